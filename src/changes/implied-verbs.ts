@@ -105,7 +105,7 @@ export function equivalentCommands(
   const target = exactName(object);
   if (operation === "delete") return [{ verb: "delete", args: { target } }];
   const where = { cluster: object.cluster, ...(object.namespace === null ? {} : { namespace: object.namespace }) };
-  const isApply = operation === "create" ? intent !== "grant" : countsAsApply(intent);
+  const isApply = operation === "create" && before === null ? intent !== "grant" : countsAsApply(intent);
   const commands: Invocation[] = isApply ? [{ verb: "apply", args: where }] : [];
   const changedValue = (...path: readonly string[]): Json | undefined => {
     const value = at(after ?? undefined, ...path);

@@ -1,14 +1,14 @@
 // Inverts a change made through Git or Helm, and lists the parts of it that an approved undo is bound to.
 
 import { type Digest, digestOf } from "../core/json/digest.ts";
-import type { Json } from "../core/json/json.ts";
+import { type Json, textAt } from "../core/json/json.ts";
 import { fullName } from "../core/kube/kube.ts";
 import type { CommitChange, RenderedParts } from "../core/records/git.ts";
 import { type ReleaseChange, revisionAfter } from "../core/records/helm.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
 import { allObjectChanges, type Invocation, type PlannedChange } from "../core/records/plan.ts";
 import { visible } from "../core/text/visible.ts";
-import { commitSummary } from "./commit.ts";
+import { commitTitle } from "./commit.ts";
 import { approvedFields } from "./object-content.ts";
 import { objectLines, releaseView } from "./release.ts";
 
@@ -40,20 +40,20 @@ function invertUpgrade(change: ReleaseChange, inverse: ReleaseChange): Inverse {
 function invertCommit(change: CommitChange, { before, after, hooks }: RenderedParts): Inverse | string {
   if (change.waiting.objects.length > 0)
     return "Its sync also deploys what waits in Git, and the undo would leave that.";
-  const irreversible = change.objects.find(
-    ({ operation, object }) => operation !== "update" || object.kind.kind === "Secret",
-  );
+  const irreversible = change.objects.find(({ before, object }) => before === null || object.kind.kind === "Secret");
   if (irreversible !== undefined)
     return `It also writes ${fullName(irreversible.object)}, which the bot can't restore exactly.`;
-  const objects = change.objects.map((object) => ({ ...object, before: object.after, after: object.before }));
+  const objects = change.objects.map(({ object, before: old, after: now, ...rest }) => {
+    const otherName = [old, now].map((side) => textAt(side, "metadata", "name")).find((name) => name !== object.name);
+    return { ...rest, object: { ...object, name: otherName || object.name }, before: now, after: old };
+  });
   const synced = change.apps.filter(({ isSyncedByBot }) => isSyncedByBot).map(({ app }) => app.name);
-  const summary = commitSummary(change);
   return {
     change: { ...change, objects, rendered: { before: after, after: before, hooks } },
     owner: "git",
     by: change.delivery === "commit" ? "by commit" : "by pull request",
     lines: [
-      `${summary.kind === "lines" ? summary.title : ""}: ${visible(change.files.map(({ path }) => path).join(", "))}`,
+      `${commitTitle(change)}: ${visible(change.files.map(({ path }) => path).join(", "))}`,
       ...synced.map((name) => `sync ${name}, only if that deploys nothing else`),
       ...hooks.names.map((name) => visible(`hook ${name} runs again`)),
       ...objects.flatMap(objectLines),

@@ -26,7 +26,9 @@ function render(given: JsonObject): readonly JsonObject[] {
     metadata: { name },
     spec: { template: { spec: { containers: [container] } } },
   });
-  return [deployment("web"), ...(values.worker === true ? [deployment("worker")] : [])];
+  const job = { ...deployment("migrate"), apiVersion: "batch/v1", kind: "Job" };
+  const worker = values.worker === true ? [deployment("worker")] : [];
+  return [deployment("web"), ...worker, ...(values.job === true ? [job] : [])];
 }
 
 async function valuesFor(values: JsonObject, ...fields: WantedField[]): Promise<JsonObject | string> {
@@ -52,6 +54,11 @@ test("the values of a release get an image, a variable and resources, and lose t
   });
   assert.deepEqual(await valuesFor({ ...tagged, ...more }, noVariable("A"), limit()), tagged);
   assert.match(String(await valuesFor(more, limit("1024Mi"))), /^already-so/);
+});
+
+test("a worker with the same image follows, and a Job whose pods can't change refuses the tag", async () => {
+  assert.deepEqual(await valuesFor({ worker: true }, image("shop/web:2")), { worker: true, image: { tag: "2" } });
+  assert.match(String(await valuesFor({ job: true }, image("shop/web:2"))), /pods of Job migrate, which is immutable/);
 });
 
 test("Guarantee (git): values are chosen for an edit only if their render differs by that edit and nothing else", async () => {

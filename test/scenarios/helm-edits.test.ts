@@ -41,6 +41,7 @@ test("edits of what Helm owns", async (t) => {
   useFakeHelm(t);
   const rules = [
     { name: "no-zero", when: { risks: "scale-to-zero", names: "floor" }, deny: "It stays up." },
+    { name: "no-rc", when: { names: "twin-worker", args: { images: "*:rc" } }, deny: "No candidate works." },
     { name: "no-upgrades", when: { verbs: "helm upgrade", args: { release: "pinned" } }, deny: "Not by Helm." },
     { name: "not-typed", when: { names: "worded", if: 'typed == "helm upgrade"' }, deny: "No upgrade is typed." },
   ];
@@ -149,11 +150,14 @@ test("edits of what Helm owns", async (t) => {
     assert.match(await ask("scale pinned 3 --dry-run"), /from 2 to 3 replicas/);
   });
 
+  await t.test("a worker with the same tag gets the image too, as a target of its own", async () => {
+    assert.match(await ask(`${setImage("twin", "v2")} --via helm --dry-run`), /twin-worker.*twin:v2/s);
+    assert.match(await ask(`${setImage("twin", "rc")} --via helm`), /No candidate works/);
+  });
+
   await t.test(
     "Guarantee (delivery): An edit through Helm is refused if it would also change another image",
     async () => {
-      const shared = await ask(`${setImage("twin", "v2")} --via helm`);
-      assert.match(shared, /twin-worker.*helm upgrade twin -n shop.*--via cluster/s);
       byHand("fixed", (live) =>
         Object.assign(live.spec.template.spec.containers[0], { image: "registry.example/fixed:hot" }),
       );

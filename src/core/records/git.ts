@@ -85,7 +85,7 @@ export interface RenderedParts {
   /** Hashes of the changed objects, as the files give them. */
   readonly before: string;
   readonly after: string;
-  /** The other objects that run in each sync of the apps. */
+  /** The objects that run in each sync of the apps. The hash leaves out those that the commit changes. */
   readonly hooks: { readonly names: readonly string[]; readonly fingerprint: string };
 }
 

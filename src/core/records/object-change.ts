@@ -25,7 +25,7 @@ export interface ObjectChange {
   readonly overwrites?: string;
   /** The plan's next change is sent only after this judge has seen this one succeed. Only `flux-fetch` is known. */
   readonly awaits?: { readonly judge: string; readonly expected: JsonObject };
-  /** The live object, without status, managedFields and version fields; null before a creation. */
+  /** The live object, without status, managedFields and version fields; null before a creation, unless an app runs a Job anew. */
   readonly before: KubeObject | null;
 }
 

@@ -30,12 +30,12 @@ export interface Attempt<P> {
   prove(): Promise<P | Failed | Refusal>;
 }
 
-export interface Rejected<C> extends Pick<Failed, "reason" | "setsField"> {
+export interface Rejected<C> extends Omit<Failed, "kind"> {
   readonly candidate: C;
 }
 
 type Chosen<C, P> = { readonly kind: "chosen"; readonly candidate: C; readonly proof: P };
-type Choice<C, P> =
+export type Choice<C, P> =
   | Chosen<C, P>
   | { readonly kind: "several"; readonly both: readonly C[] }
   | { readonly kind: "none"; readonly rejected: readonly Rejected<C>[] };
@@ -47,7 +47,7 @@ const untried = failedEdit("was not tried, because there are too many candidates
 /** `isRival`: whether two equally narrow candidates are different places, of which nobody can tell the right one. */
 export async function choose<C extends Rank, P extends { readonly kind: "proved" }>(
   candidates: readonly C[],
-  attempt: (candidate: C) => Attempt<P>,
+  attempt: (candidate: C, rejected: readonly Rejected<C>[]) => Attempt<P>,
   isRival: (a: C, b: C) => boolean,
 ): Promise<Choice<C, P> | Refusal> {
   const rejected: Rejected<C>[] = [];
@@ -56,7 +56,7 @@ export async function choose<C extends Rank, P extends { readonly kind: "proved"
   for (const candidate of candidates) {
     if (chosen !== null && byNarrowness(chosen.candidate, candidate) !== 0) break;
     if (chosen !== null && !isRival(chosen.candidate, candidate)) continue;
-    const { key, obstacle, prove } = attempt(candidate);
+    const { key, obstacle, prove } = attempt(candidate, rejected);
     if (tried.has(key)) continue;
     const failure = tried.size >= maxTrials ? untried : obstacle;
     if (failure !== null) {

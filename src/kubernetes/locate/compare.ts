@@ -1,9 +1,18 @@
 // Compares two renders of an app or a release, without the fields that differ from one render to the next.
 import { isDeepStrictEqual } from "node:util";
-import { at, isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
+import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Path } from "./assignments.ts";
 import type { Identity } from "./fields.ts";
+import {
+  countCommonWords,
+  hasHookAnnotation,
+  identityKey,
+  isConfigMap,
+  isJob,
+  pairObjects,
+  renderedName,
+} from "./pairs.ts";
 
 export function objectIdentity(object: KubeObject): Identity {
   const [group = "", version] = textAt(object, "apiVersion").split("/");
@@ -36,52 +45,75 @@ function without(value: Json, paths: readonly Path[]): Json {
   return Object.fromEntries(Object.entries(value).flatMap(([key, item]) => kept(key, item).map((v) => [key, v])));
 }
 
-/** Each object by its identity. Objects that `other` lacks may have random names, so they go by their kind and order. */
-function indexByIdentity(
-  objects: readonly KubeObject[],
-  other: readonly KubeObject[],
-): ReadonlyMap<string, KubeObject> {
-  const keyOf = (object: KubeObject) => Object.values(objectIdentity(object)).join("/");
-  const otherKeys = new Set(other.map(keyOf));
-  const groups = Map.groupBy(objects, (object) =>
-    otherKeys.has(keyOf(object)) ? keyOf(object) : `?${textAt(object, "kind")}`,
-  );
-  return new Map(
-    [...groups].flatMap(([key, group]) => group.map((object, index) => [`${key}#${index}`, object] as const)),
-  );
-}
-
 export interface Comparison {
-  /** The objects that the edit changes, without the fields that differ from one render to the next. */
+  /** The objects that the edit changes or renames, without the fields that differ from one render to the next. */
   readonly changed: readonly { readonly before: KubeObject; readonly after: KubeObject }[];
-  /** Everything that is rendered with the edit, likewise. */
+  /** Everything that is rendered with the edit, likewise, except objects with random names. */
   readonly all: readonly KubeObject[];
 }
 
-/** `again` is a second render of `before`, or `before` itself. null if the edit adds, removes or renames an object. */
+/** Among the changed objects, one with a random name has a `generateName` with `*` for the random end. */
+export const hasRandomName = (object: KubeObject): boolean => renderedName(object).endsWith("*");
+
+/** Other objects would lose their data, their address or their pods with a new name. */
+function mayFollow(old: KubeObject, now: KubeObject, isRandom: boolean): boolean {
+  const isDisposable = isJob(old) || (isConfigMap(old) ? !isRandom : hasHookAnnotation(old) && old.kind !== "Secret");
+  return isDisposable && objectIdentity(old).namespace === objectIdentity(now).namespace;
+}
+
+/**
+ * `again` is a second render of `before`, or `before` itself. null if the edit adds or removes an object, or renames
+ * one that is no Job, hook or ConfigMap.
+ */
 export function compare(
   before: readonly KubeObject[],
   again: readonly KubeObject[],
   after: readonly KubeObject[],
 ): Comparison | null {
-  const [first, second, edited] = [
-    indexByIdentity(before, again),
-    indexByIdentity(again, before),
-    indexByIdentity(after, before),
-  ];
-  if (first.size !== edited.size) return null;
-  const pairs: Comparison["changed"][number][] = [];
-  for (const [key, old] of first) {
-    const [repeated, now] = [second.get(key), edited.get(key)];
+  const [second, edited] = [pairObjects(before, again), pairObjects(before, after)];
+  if (edited.added.length > 0) return null;
+  const [changed, all]: [Comparison["changed"][number][], KubeObject[]] = [[], []];
+  for (const [index, old] of before.entries()) {
+    const [repeated, now] = [second.partners[index], edited.partners[index]];
     if (repeated === undefined || now === undefined) return null;
+    const isRandom = identityKey(old) !== identityKey(repeated);
     const random = differences(old, repeated);
-    const pair = { before: without(old, random) as KubeObject, after: without(now, random) as KubeObject };
-    // An object with a random name can't be shown or bound, so it must not change.
-    if (!key.startsWith("?")) pairs.push(pair);
-    else if (!isDeepStrictEqual(pair.before, pair.after)) return null;
+    const stable = (object: KubeObject): KubeObject => {
+      const kept = without(object, random) as KubeObject;
+      if (!isRandom) return kept;
+      const generateName = withoutRandomEnd(renderedName(object), [renderedName(old), renderedName(repeated)]);
+      return { ...kept, metadata: { ...mapAt(kept, "metadata"), generateName } };
+    };
+    const pair = { before: stable(old), after: stable(now) };
+    if (!isRandom) all.push(pair.after);
+    if (isDeepStrictEqual(pair.before, pair.after)) continue;
+    if (identityKey(old) !== identityKey(now) && !mayFollow(old, now, isRandom)) return null;
+    changed.push(pair);
   }
-  return {
-    changed: pairs.filter((pair) => !isDeepStrictEqual(pair.before, pair.after)),
-    all: pairs.map((pair) => pair.after),
-  };
+  return { changed, all };
+}
+
+/** `samples` are two names of one object, which show how many words at the end are random. */
+function withoutRandomEnd(name: string, [a, b]: readonly [string, string]): string {
+  const randomWords = a.split("-").length - countCommonWords(a, b);
+  return [...name.split("-").slice(0, -randomWords), "*"].join("-");
+}
+
+/** Names an object for which `compare` fails: "adds Service web-v2". */
+export function describeMismatch(
+  before: readonly KubeObject[],
+  again: readonly KubeObject[],
+  after: readonly KubeObject[],
+): string {
+  const title = (object: KubeObject) => `${textAt(object, "kind")} ${renderedName(object)}`;
+  const [second, edited] = [pairObjects(before, again), pairObjects(before, after)];
+  if (edited.added[0] !== undefined) return `adds ${title(edited.added[0])}`;
+  for (const [index, old] of before.entries()) {
+    const [repeated = old, now] = [second.partners[index], edited.partners[index]];
+    if (now === undefined) return `removes ${title(old)}`;
+    if (compare([old], [repeated], [now]) !== null) continue;
+    const isRandom = identityKey(old) !== identityKey(repeated);
+    return isRandom ? `changes a ${textAt(old, "kind")} with a random name` : `renames ${title(old)}`;
+  }
+  return "gives other objects from one render to the next";
 }

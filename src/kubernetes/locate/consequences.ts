@@ -1,11 +1,12 @@
 // Sorts the rendered differences of an edit into the wanted fields, their inherent consequences, and everything else.
-import { at } from "../../core/json/json.ts";
+import { at, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Path } from "./assignments.ts";
-import { type Comparison, differences, isNamed, objectIdentity } from "./compare.ts";
+import { type Comparison, differences, isNamed } from "./compare.ts";
 import { hasValue, pathIn, type Target, valueIn, withoutFields } from "./fields.ts";
 import { fieldKind } from "./goal.ts";
 import { parseImage } from "./image.ts";
+import { renderedName } from "./pairs.ts";
 
 export interface Difference {
   readonly before: KubeObject;
@@ -18,7 +19,7 @@ const startsWith = (path: Path, beginning: Path): boolean => beginning.every((st
 /** What still differs once the fields that have their wanted values are left out on both sides. */
 export function unwantedDifferences({ changed }: Comparison, { workload, fields }: Target): readonly Difference[] {
   return changed.flatMap((pair) => {
-    const met = isNamed(pair.after, workload) ? fields.filter((field) => hasValue(pair.after, field)) : [];
+    const met = isNamed(pair.before, workload) ? fields.filter((field) => hasValue(pair.after, field)) : [];
     const [before, after] = [withoutFields(pair.before, met), withoutFields(pair.after, met)];
     return differences(before, after).map((path) => ({ before, after, path }));
   });
@@ -31,7 +32,7 @@ export function isInherent(
   target: Target,
 ): boolean {
   const [old, now] = [at(before, ...path), at(after, ...path)];
-  const workload = changed.find((pair) => isNamed(pair.after, target.workload));
+  const workload = changed.find((pair) => isNamed(pair.before, target.workload));
   if (typeof old !== "string" || typeof now !== "string" || workload === undefined) return false;
   const map = path.at(-3) === "metadata" ? path.at(-2) : null;
   if (map === "annotations" && /checksum|hash/i.test(String(path.at(-1)))) return true;
@@ -40,12 +41,18 @@ export function isInherent(
     const container = pathIn(after, field.path).slice(0, -1);
     const isVariable =
       isNamed(after, target.workload) && startsWith(path, [...container, "env"]) && path.at(-1) === "value";
-    const [from, to] = [versionForms(String(valueIn(workload.before, field))), versionForms(String(field.value))];
-    const follows = from.some(
-      (text, index) => text !== "" && to[index] !== undefined && old.replaceAll(text, () => to[index] ?? "") === now,
-    );
+    const follows = repeatsVersion([old, now], [String(valueIn(workload.before, field)), String(field.value)]);
     return follows && (isVariable || map === "labels" || map === "annotations");
   });
+}
+
+/** A text before and after an edit. */
+export type TextChange = readonly [string, string];
+
+/** Whether the text changes only where it names the image, or its version. */
+export function repeatsVersion([old, now]: TextChange, images: TextChange): boolean {
+  const [from, to] = [versionForms(images[0]), versionForms(images[1])];
+  return from.some((text, index) => text !== "" && old.replaceAll(text, () => to[index] ?? "") === now);
 }
 
 /** A label has at most 63 characters, and neither `@` nor `:`. */
@@ -54,10 +61,9 @@ function versionForms(image: string): readonly string[] {
   return [image, version, tag, tag.replace(/^v/, ""), version.replaceAll(/[@:]/g, "-").slice(0, 63)];
 }
 
-export function formatDifference({ after, path }: Difference): string {
-  const { kind, name } = objectIdentity(after);
+export function formatDifference({ before, after, path }: Difference): string {
   const steps = path.map((step, index) =>
     typeof step === "number" ? (at(after, ...path.slice(0, index + 1), "name") ?? step) : step,
   );
-  return `${steps.slice(-3).join(".")} of ${kind} ${name}`;
+  return `${steps.slice(-3).join(".")} of ${textAt(before, "kind")} ${renderedName(before)}`;
 }

@@ -3,7 +3,8 @@ import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { type Comparison, isNamed } from "./compare.ts";
 import { type Difference, isInherent, unwantedDifferences } from "./consequences.ts";
-import { hasValue, type Target, valueIn, type WantedField } from "./fields.ts";
+import { hasValue, type Identity, type Target, valueIn, type WantedField } from "./fields.ts";
+import { isConfigMap, renderedName, withoutHash } from "./pairs.ts";
 
 export interface Failed {
   readonly kind: "failed";
@@ -11,6 +12,8 @@ export interface Failed {
   readonly reason: string;
   /** The place is right, but the edit does more or can't be checked. */
   readonly setsField: boolean;
+  /** Other apps take their value from the same place. */
+  readonly isShared?: true;
 }
 
 export const failedEdit = (reason: string): Failed => ({ kind: "failed", reason, setsField: false });
@@ -24,23 +27,33 @@ interface Checked {
   readonly extras: readonly Difference[];
 }
 
-/** `due`: those of the target's fields that must have their values by now. */
+/** `compare` may say why it can't. `due`: those of the target's fields that must have their values by now. */
 export async function checkRender(
   after: readonly KubeObject[],
-  compare: () => Promise<Comparison | null>,
+  compare: () => Promise<Comparison | string>,
   target: Target,
   due: readonly WantedField[],
 ): Promise<Checked | Failed> {
-  const workload = after.find((object) => isNamed(object, target.workload));
+  const workload = findTarget(after, target.workload);
   if (workload === undefined) return failedEdit("removes or renames the object");
   if (!due.every((field) => hasValue(workload, field))) return failedEdit("does not give the wanted value");
   const comparison = await compare();
-  if (comparison === null) return inexactEdit("adds, removes or renames an object");
-  const own = comparison.changed.find((pair) => isNamed(pair.after, target.workload));
+  if (typeof comparison === "string") return inexactEdit(comparison);
+  const own = comparison.changed.find((pair) => isNamed(pair.before, target.workload));
   if (own === undefined) return failedEdit("changes nothing that stays the same from one render to the next");
   if (!due.every((field) => isInOrder(own, field))) return inexactEdit("may put it at the wrong place in its list");
   const extras = unwantedDifferences(comparison, target).filter((d) => !isInherent(d, comparison.changed, target));
   return { kind: "checked", workload, comparison, extras };
+}
+
+/** A generated ConfigMap has another hash in its name once its data has changed. */
+function findTarget(objects: readonly KubeObject[], id: Identity): KubeObject | undefined {
+  const isRehashed = (object: KubeObject) => {
+    const name = renderedName(object);
+    return isConfigMap(object) && withoutHash(name) === withoutHash(id.name) && isNamed(object, { ...id, name });
+  };
+  const hasHash = withoutHash(id.name) !== id.name;
+  return objects.find((object) => isNamed(object, id)) ?? (hasHash ? objects.find(isRehashed) : undefined);
 }
 
 /**

@@ -5,13 +5,16 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { formatValuePath } from "../helm-values.ts";
 import { type Assignment, applyAssignments } from "./assignments.ts";
-import { byNarrowness, choose, describeRejected } from "./choose.ts";
-import { type Comparison, compare, isNamed } from "./compare.ts";
+import { byNarrowness, describeRejected } from "./choose.ts";
+import { chooseShared, countOldImages } from "./choose-shared.ts";
+import { type Comparison, compare, describeMismatch, isNamed } from "./compare.ts";
 import { formatDifference } from "./consequences.ts";
 import { fieldsFor } from "./field-changes.ts";
 import { hasValue, type Target, type WantedField } from "./fields.ts";
+import { changesJobTemplate, withoutFollowers } from "./followers.ts";
 import { fieldName, type Goal, toGoal, workloadName } from "./goal.ts";
 import type { Layer, ValuesCandidate } from "./layers.ts";
+import { renderedName } from "./pairs.ts";
 import { valuesReadBy } from "./passed-through.ts";
 import { checkRender, type Failed, failedEdit, inexactEdit } from "./prove.ts";
 import { valuesCandidates } from "./values.ts";
@@ -38,6 +41,7 @@ interface LocatedValues extends Pick<Comparison, "changed"> {
 interface Proved extends LocatedValues {
   readonly kind: "proved";
   readonly workload: KubeObject;
+  readonly objects: readonly KubeObject[];
 }
 
 const hint = "Name the values yourself: `/ops helm upgrade RELEASE --set KEY=VALUE -n NAMESPACE`";
@@ -82,20 +86,25 @@ async function changeField(
     const compared = (objects: readonly KubeObject[]) =>
       objects.filter((object) => !search.mayChangeMore || isNamed(object, search.workload));
     const before = compared(search.objects);
-    const checked = await checkRender(after, async () => compare(before, before, compared(after)), search, due);
+    const sides = [before, before, compared(after)] as const;
+    const checked = await checkRender(after, async () => compare(...sides) ?? describeMismatch(...sides), search, due);
     if (checked.kind === "failed") return checked;
-    if (checked.extras[0] !== undefined && !search.mayChangeMore)
-      return inexactEdit(`also changes ${formatDifference(checked.extras[0])}`);
-    return { kind: "proved", changes, changed: checked.comparison.changed, workload: checked.workload };
+    const { changed } = checked.comparison;
+    // A plan through Helm refuses an image that nobody asked for, as it may replace a hot fix.
+    const [extra] = withoutFollowers(checked.extras, changed, { ...search, isSameImageOnly: true });
+    if (extra !== undefined && !search.mayChangeMore) return inexactEdit(`also changes ${formatDifference(extra)}`);
+    const job = changed.find(changesJobTemplate);
+    if (job !== undefined) return inexactEdit(`changes the pods of Job ${renderedName(job.after)}, which is immutable`);
+    return { kind: "proved", changes, changed, workload: checked.workload, objects: after };
   };
-  const choice = await choose<ValuesCandidate<Layer>, Proved>(
+  const choice = await chooseShared<ValuesCandidate<Layer>, Proved>(
     candidates,
     ({ assignments }) => ({
       key: JSON.stringify(assignments),
       obstacle: null,
       prove: () => prove([...earlier, ...assignments]),
     }),
-    (a, b) => placeName(a) !== placeName(b),
+    { isRival: (a, b) => placeName(a) !== placeName(b), countLeft: ({ objects }) => countOldImages(objects, goal) },
   );
   if (isRefusal(choice)) return choice;
   if (choice.kind === "chosen") return choice.proof;

@@ -4,9 +4,10 @@ import { byNarrowness } from "../../../kubernetes/locate/choose.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import type { Candidate, Input } from "./candidate.ts";
 import { chartEntryCandidates, withoutChartEntries } from "./chart-entries.ts";
+import { generatorCandidates, variableCandidates } from "./generators.ts";
 import { helmCandidates, markParentBases } from "./helm-layers.ts";
 import { findMatchingObjects, findObjects, inPlaceCandidates, isFromVariable, type WrittenObject } from "./in-place.ts";
-import { generatorCandidates, imageEntryCandidates, kustomizeOverrides } from "./kustomize.ts";
+import { imageEntryCandidates, kustomizeOverrides } from "./kustomize.ts";
 import { nodeAt, nodeText } from "./nodes.ts";
 import { patchCandidates } from "./patches.ts";
 import type { Search } from "./wanted.ts";
@@ -24,13 +25,14 @@ export function findCandidates(inputs: readonly Input[], goal: Goal, search: Sea
     const node = nodeAt(definition.node, "spec");
     return node === undefined ? [] : [{ ...definition, node, prefix: [...definition.prefix, "spec"] }];
   });
-  const generated = kustomizations.flatMap((written) => generatorCandidates(written, goal));
+  const generated = generatorCandidates(inputs, goal);
   // A patch would hide every later edit of the app's own generator.
   const patches = generated.some(({ tier }) => tier !== "base") ? [] : patchCandidates(inputs, kustomizations, goal);
   return [
     ...generated,
+    ...variableCandidates(inputs, goal, search),
     ...[...specs, ...kustomizations].flatMap((written) => imageEntryCandidates(written, goal)),
-    ...helmCandidates(withoutChartEntries(inputs), definitions, goal),
+    ...helmCandidates(withoutChartEntries(inputs), definitions, goal, search),
     ...chartEntryCandidates(inputs, goal),
     ...inPlaceCandidates(markParentBases(inputs), goal, search),
     ...(isFromVariable(inputs, goal, search) ? [] : [...kustomizeOverrides(kustomizations, goal), ...patches]),

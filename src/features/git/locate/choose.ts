@@ -1,11 +1,13 @@
 // Tries the candidates for one field in the repository's files, and refuses those that the bot must not make.
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { type Attempt, choose, type Rejected } from "../../../kubernetes/locate/choose.ts";
+import type { Attempt, Rejected } from "../../../kubernetes/locate/choose.ts";
+import { chooseShared, countOldImages } from "../../../kubernetes/locate/choose-shared.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import { type Failed, failedEdit } from "../../../kubernetes/locate/prove.ts";
 import { findAutomation } from "./automation.ts";
 import type { Candidate } from "./candidate.ts";
 import { splicesFor } from "./edit.ts";
+import { makeHidingCheck } from "./hiding.ts";
 import { type ProvedEdit, prove, type Trial } from "./prove.ts";
 import { refuseAutomated } from "./refusals.ts";
 import type { Renders } from "./renders.ts";
@@ -32,16 +34,26 @@ export type Undecided =
 
 export async function chooseEdit(renders: Renders, choice: EditChoice): Promise<ChosenEdit | Undecided | Refusal> {
   const candidates = choice.candidates.filter(({ assignments }) => assignments.length > 0);
-  const result = await choose(candidates, (candidate) => makeAttempt(renders, choice, candidate), isRival);
+  const { app, isEarlierRequest = false } = renders.search;
+  // An admin who names a place knows what it overrides.
+  const checkHiding = isEarlierRequest || choice.isAtPlace ? null : await makeHidingCheck(renders, choice.goal);
+  const attempt = (candidate: Candidate, rejected: readonly Rejected<Candidate>[]): Attempt<ChosenEdit> => {
+    const made = makeAttempt(renders, choice, candidate);
+    return { ...made, obstacle: made.obstacle ?? checkHiding?.(candidate, rejected) ?? null };
+  };
+  const countLeft = (proof: ChosenEdit) =>
+    isEarlierRequest ? 0 : countOldImages(proof.renders.find((render) => render.app === app)?.all ?? [], choice.goal);
+  const result = await chooseShared(candidates, attempt, { isRival, countLeft });
   return !isRefusal(result) && result.kind === "chosen" ? result.proof : result;
 }
 
 function makeAttempt(renders: Renders, choice: EditChoice, candidate: Candidate): Attempt<ChosenEdit> {
   const { input, document, assignments } = candidate;
-  const splices = splicesFor(input.text, document, assignments);
+  const splices = candidate.splices ?? splicesFor(input.text, document, assignments);
+  const unwritable = { ...failedEdit("can't be written there"), setsField: candidate.tier === "written" };
   return {
     key: JSON.stringify([input.path, splices]),
-    obstacle: checkAllowed(candidate, choice) ?? (splices === null ? failedEdit("can't be written there") : null),
+    obstacle: checkAllowed(candidate, choice) ?? (splices === null ? unwritable : null),
     async prove() {
       const edits = withEdit(choice.trial.edits, input, splices ?? []);
       const proof = await prove(renders, { ...choice.trial, edits });

@@ -1,11 +1,12 @@
 // Reads an app's definition, which is its Application, Kustomization or HelmRelease, from what its parent renders.
 import { memoizeWeak } from "../../../core/async/memoize.ts";
-import { at, textAt } from "../../../core/json/json.ts";
+import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { withLiveVariables } from "../../../kubernetes/gitops/live-variables.ts";
 import { differences, isNamed, objectIdentity } from "../../../kubernetes/locate/compare.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
+import { isConfigMap, renderedName, withoutHash } from "../../../kubernetes/locate/pairs.ts";
 import { soughtText } from "./candidate.ts";
 import type { RenderResult, Renders } from "./renders.ts";
 import type { AppInCluster } from "./wanted.ts";
@@ -39,11 +40,46 @@ export function findAppDefinition(parent: RenderResult, app: AppInCluster): AppI
     return found === undefined || live.status === undefined ? found : { ...found, status: live.status };
   };
   const object = findInGit(app.object);
-  return object === undefined ? null : { ...app, object, related: app.related.map((live) => findInGit(live) ?? live) };
+  if (object === undefined) return null;
+  const related = app.related.map((live) => findInGit(withNameIn(object, live)) ?? live);
+  return { ...app, object, related };
+}
+
+const listConfigMapNames = (app: Json): readonly string[] =>
+  [...listAt(app, "spec", "valuesFrom"), ...listAt(app, "spec", "postBuild", "substituteFrom")]
+    .filter((entry) => textAt(entry, "kind") === "ConfigMap")
+    .map((entry) => textAt(entry, "name"));
+
+/** A generated ConfigMap has another hash for other data, and the definition refers to it by that name. */
+function withNameIn(definition: KubeObject, live: KubeObject): KubeObject {
+  const [names, old] = [listConfigMapNames(definition), renderedName(live)];
+  const name =
+    isConfigMap(live) && !names.includes(old) && names.find((other) => withoutHash(other) === withoutHash(old));
+  return name ? { ...live, metadata: { ...mapAt(live, "metadata"), name } } : live;
+}
+
+/** Finds the other HelmReleases that take values from the object, among the known apps and in what the parent deploys. */
+export async function findReleasesUsing(
+  { search, before }: Renders,
+  object: KubeObject,
+): Promise<readonly KubeObject[]> {
+  if (!isConfigMap(object)) return [];
+  const { app, parent, others } = search;
+  const deployed = parent === null ? [] : await before(parent);
+  const known = others.filter(({ cluster }) => cluster.name === app.cluster.name).map((other) => other.object);
+  const { namespace, name } = objectIdentity(object);
+  const using = [...known, ...(isRefusal(deployed) ? [] : deployed)].filter(
+    (release) =>
+      release.kind === "HelmRelease" &&
+      objectIdentity(release).namespace === namespace &&
+      listConfigMapNames(release).includes(name) &&
+      !isNamed(release, objectIdentity(app.object)),
+  );
+  return [...new Map(using.map((release) => [renderedName(release), release])).values()];
 }
 
 const settingKeys: readonly unknown[] =
-  "metadata helm kustomize values images patches postBuild postRenderers data".split(" ");
+  "metadata helm kustomize values valuesFrom images patches postBuild postRenderers data".split(" ");
 
 /** A chart's version often equals the image's tag, but another version of the chart is not what was asked for. */
 export const changesOnlySettings = (old: AppInCluster, updated: AppInCluster): boolean =>

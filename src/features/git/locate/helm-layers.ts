@@ -1,5 +1,6 @@
 // Lists an app's sets of Helm values, highest precedence first, and says which are the app's own.
 import { basename, dirname } from "node:path/posix";
+import { at } from "../../../core/json/json.ts";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
 import { isScalar } from "../../../kubernetes/edits.ts";
 import { type Assignment, applyAssignments, type Path, withPrefix } from "../../../kubernetes/locate/assignments.ts";
@@ -11,6 +12,7 @@ import { type Candidate, type Input, isValues } from "./candidate.ts";
 import type { WrittenObject } from "./in-place.ts";
 import { isAliasAt, jsonAt, nodeAt, nodeItems, nodeText, toJson } from "./nodes.ts";
 import { isWithin } from "./readers.ts";
+import type { Search } from "./wanted.ts";
 
 /** One set of values: a file, or the values or parameters in the app's definition. */
 interface WrittenLayer extends Layer {
@@ -25,23 +27,31 @@ export function helmCandidates(
   inputs: readonly Input[],
   definitions: readonly WrittenObject[],
   goal: Goal,
+  search: Search,
 ): readonly Candidate[] {
   const read = inputs.flatMap(({ valuesRead = [] }) => valuesRead);
-  return valuesCandidates(buildLayers(inputs, definitions), read, goal).map(
-    ({ layer, assignments, tier, fit, ...rest }) => {
-      const { input, document, place } = layer;
-      const path = place([{ path: rest.path, value: "" }]).at(-1)?.path ?? [];
-      const isAlias = tier === "written" && isAliasAt(document, path);
-      return { input, document, path, assignments: place(assignments), tier: isAlias ? "alias" : tier, fit };
-    },
-  );
+  const layers = buildLayers(inputs, definitions);
+  const holdsOwnValues = makeOwnFileTest(layers, search);
+  return valuesCandidates(layers, read, goal).map(({ layer, assignments, tier: found, fit, ...rest }) => {
+    const { input, document, place } = layer;
+    const path = place([{ path: rest.path, value: "" }]).at(-1)?.path ?? [];
+    const isHeld = (at(layer.values, ...rest.path) ?? "") !== "" && isScalar(at(layer.values, ...rest.path));
+    const tier = found === "base" && isHeld && holdsOwnValues(input) ? "written" : found;
+    const isAlias = tier === "written" && isAliasAt(document, path);
+    return { input, document, path, assignments: place(assignments), tier: isAlias ? "alias" : tier, fit };
+  });
 }
 
 function buildLayers(inputs: readonly Input[], definitions: readonly WrittenObject[]): readonly WrittenLayer[] {
   const files = inputs.filter((input) => !input.isParents && isValues(input));
   const inline = definitions.flatMap((definition) => inlineLayers(definition, files));
-  const specificFiles = appSpecificFiles(files, inline);
-  const inFiles = files.map((input): WrittenLayer => {
+  const hasGenerated = inputs.some(({ valuesFrom }) => valuesFrom !== undefined);
+  const specificFiles =
+    hasGenerated && !files.some(({ role }) => role === "values") ? [] : appSpecificFiles(files, inline);
+  const generated = inputs
+    .filter(({ valuesFrom }) => valuesFrom !== undefined)
+    .toSorted((a, b) => (b.valuesFrom?.index ?? 0) - (a.valuesFrom?.index ?? 0));
+  const inFiles = [...generated, ...files].map((input): WrittenLayer => {
     const [document] = input.documents;
     const prefix = input.subchart === undefined ? [] : [input.subchart];
     return {
@@ -51,7 +61,7 @@ function buildLayers(inputs: readonly Input[], definitions: readonly WrittenObje
       isParents: false,
       isLocked: input.locked !== null,
       place: (all) => all.map(({ path, value }) => ({ path: path.slice(prefix.length), value })),
-      isOwn: specificFiles.includes(input),
+      isOwn: specificFiles.includes(input) || (input.valuesFrom?.isShared === false && !isCommon(input)),
     };
   });
   return [...inline, ...inFiles];
@@ -67,6 +77,25 @@ export function markParentBases(inputs: readonly Input[]): readonly Input[] {
 }
 
 const commonName = /(^|[/._-])(common|base|globals?|defaults?|shared)(\/[^/]*|[._-][^/]*)$/i;
+const isCommon = ({ isBase, path }: Input): boolean => isBase || commonName.test(path);
+
+/**
+ * Finds the further values files that are the app's own, though no new key goes into them: one that the bot may not
+ * change, and an earlier one in another folder that is named for versions, or like the last one. Where other apps read
+ * such a file, the proof fails, and a new key overrides it.
+ */
+function makeOwnFileTest(layers: readonly WrittenLayer[], { isEarlierRequest }: Search): (input: Input) => boolean {
+  const files = layers.map(({ input }) => input).filter(({ role, isParents }) => role === "values" && !isParents);
+  const last = files.find((input) => !isCommon(input))?.path ?? "";
+  const isNamedAsOwn = (path: string): boolean => {
+    const [words, lastWords] = [path.split(/[/._-]/), last.split(/[/._-]/)];
+    const start = words.findIndex((word, index) => word !== lastWords[index]);
+    if (start === -1) return true;
+    const isTelling = (word: string) => !/^(values|ya?ml|json)$/.test(word) && lastWords.slice(start).includes(word);
+    return words.slice(start).some((word) => /^(version|image|tag|release)s?$/i.test(word) || isTelling(word));
+  };
+  return (input) => isEarlierRequest !== true && files.includes(input) && !isCommon(input) && isNamedAsOwn(input.path);
+}
 
 /** Returns the last values file and the equally specific ones in its folder. `values.yaml` is less so than `values-prod.yaml`. */
 function appSpecificFiles(files: readonly Input[], inline: readonly WrittenLayer[]): readonly Input[] {
@@ -76,7 +105,7 @@ function appSpecificFiles(files: readonly Input[], inline: readonly WrittenLayer
     return inline.some(({ values }) => listLeaves(values).length > 0)
       ? []
       : files.filter(({ subchart }) => subchart === undefined);
-  const usable = valuesFiles.filter(({ locked, isBase, path }) => locked === null && !isBase && !commonName.test(path));
+  const usable = valuesFiles.filter((input) => input.locked === null && !isCommon(input));
   const last = usable[0]?.path ?? "";
   const isLessSpecific = (path: string) =>
     /^values\.ya?ml$/.test(basename(path)) && !basename(last).startsWith("secret");

@@ -7,9 +7,11 @@ import type { RenderInput } from "../../../core/ports/rendering.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { stepName } from "../../../kubernetes/locate/fields.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
+import { withoutHash } from "../../../kubernetes/locate/pairs.ts";
 import { valuesReadBy } from "../../../kubernetes/locate/passed-through.ts";
 import { makeBaseFileTest } from "./bases.ts";
 import { type Input, isValues, soughtText } from "./candidate.ts";
+import { withGeneratorFiles } from "./generator-files.ts";
 import { nodeItems, nodeText } from "./nodes.ts";
 import { listFiles, readsFile } from "./readers.ts";
 import type { Renders } from "./renders.ts";
@@ -64,7 +66,9 @@ export async function readInputs(
     const locked = source.locked ?? checkChartIsRead(app);
     return [{ ...file, ...source, locked, isParents, isBase: isBase(file), valuesRead }];
   });
-  return inputs.find(isRefusal) ?? inputs.flatMap((input) => (isRefusal(input) ? [] : input));
+  const read = inputs.flatMap((input) => (isRefusal(input) ? [] : input));
+  const reading = { goal, edits, isParents, isBase: (path: string) => isBase({ path, role: "other" }) };
+  return inputs.find(isRefusal) ?? withGeneratorFiles(renders, read, reading);
 }
 
 /** Whether the file exists, and the app or its parent reads it. */
@@ -92,7 +96,7 @@ function appSearchTerms({ workload }: Search, { role }: RenderInput, goal: Goal)
 
 /** A parent may have a file for each of hundreds of apps. */
 function parentSearchTerms({ app }: Search, { role }: RenderInput, goal: Goal): readonly string[] {
-  const names = [app.object, ...app.related].map((object) => textAt(object, "metadata", "name"));
+  const names = [app.object, ...app.related].map((object) => withoutHash(textAt(object, "metadata", "name")));
   return role === "manifest" ? names : [...names, soughtText(goal)];
 }
 

@@ -1,10 +1,10 @@
-// Finds candidates in the `images`, `replicas` and generators of a kustomization, or of a Flux Kustomization.
+// Finds candidates in the `images` and `replicas` of a kustomization, or of a Flux Kustomization.
 import { dirname } from "node:path/posix";
-import { textAt } from "../../../core/json/json.ts";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
 import { type Assignment, withPrefix } from "../../../kubernetes/locate/assignments.ts";
 import { type Goal, matchScore } from "../../../kubernetes/locate/goal.ts";
 import { parseImage } from "../../../kubernetes/locate/image.ts";
+import { isConfigMap, withoutHash } from "../../../kubernetes/locate/pairs.ts";
 import type { Candidate } from "./candidate.ts";
 import type { WrittenObject } from "./in-place.ts";
 import { nodeItems, nodeText } from "./nodes.ts";
@@ -45,8 +45,9 @@ function folderMatchScore({ input }: WrittenObject, goal: Goal): number {
   return Math.max(0, ...folders.map((folder) => matchScore([folder], goal)));
 }
 
-/** The workload's name before this kustomization adds its prefix and suffix. */
-export function nameWithoutAffixes({ node }: WrittenObject, { names: [name = ""] }: Goal): string {
+/** The workload's name before this kustomization adds its prefix and suffix, and before a generator's hash. */
+export function nameWithoutAffixes({ node }: WrittenObject, { names: [rendered = ""], object }: Goal): string {
+  const name = isConfigMap(object) ? withoutHash(rendered) : rendered;
   const [prefix, suffix] = [nodeText(node, "namePrefix"), nodeText(node, "nameSuffix")];
   return name.startsWith(prefix) && name.endsWith(suffix)
     ? name.slice(prefix.length, name.length - suffix.length)
@@ -66,21 +67,5 @@ export function kustomizeOverrides(kustomizations: readonly WrittenObject[], goa
     const keys = goal.kind === "image" ? entryChange(undefined, goal) : [{ path: ["count"], value: goal.value }];
     const assignments = withPrefix([list, entries.length], [{ path: ["name"], value: name }, ...keys]);
     return [{ input, document, path: [list], assignments, tier: "override", fit: folderMatchScore(overlay, goal) }];
-  });
-}
-
-/** Returns candidates in the `literals` of the generators that may produce the ConfigMap. */
-export function generatorCandidates({ input, document, node }: WrittenObject, goal: Goal): readonly Candidate[] {
-  const [map, key] = goal.path;
-  if (textAt(goal.object, "kind") !== "ConfigMap" || map !== "data" || typeof key !== "string") return [];
-  return nodeItems(node, "configMapGenerator").flatMap((generator, index): readonly Candidate[] => {
-    const literals = nodeItems(generator, "literals");
-    const found = literals.findIndex((literal) => nodeText(literal).startsWith(`${key}=`));
-    const name = nodeText(generator, "name");
-    if (!goal.names[0]?.includes(name)) return [];
-    const path = ["configMapGenerator", index, "literals", found === -1 ? literals.length : found];
-    const value = goal.value === undefined ? undefined : `${key}=${goal.value}`;
-    const assignments = found === -1 && value === undefined ? [] : [{ path, value }];
-    return [{ input, document, path, assignments, tier: input.isBase ? "base" : "written", fit: name.length }];
   });
 }

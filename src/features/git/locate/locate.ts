@@ -13,6 +13,7 @@ import { fileChange, findSecretValues } from "./file-change.ts";
 import { refuseAlreadyInGit, refuseFailedRender, refuseNotRendered } from "./refusals.ts";
 import { openRenders, type Renders } from "./renders.ts";
 import { checkSecretName, checkSecretVariables } from "./secret-variables.ts";
+import { outlineText } from "./text-files.ts";
 import type { AppInCluster, Located, Search } from "./wanted.ts";
 
 export interface OpenSearch {
@@ -59,7 +60,8 @@ async function changeFields(renders: Renders, original: KubeObject): Promise<Loc
   const secretValues = [original, last.workload].flatMap((workload) => findSecretValues(workload, search.fields));
   const files: FileChange[] = [];
   for (const file of last.edits.values()) {
-    const after = await search.manifests.outline(file.text);
+    const { format } = file.before;
+    const after = format === undefined ? await search.manifests.outline(file.text) : outlineText(file.text, format);
     if (isRefusal(after)) return after;
     if (after === null) throw new Error("an edit that renders has left a file that is no YAML");
     files.push(fileChange(file, after, secretValues));

@@ -1,13 +1,30 @@
-// Renders the apps that read an edit, and accepts it only if it changes what was asked for.
+// Renders the apps that read an edit, and accepts it only if it changes what was asked for and what belongs to that.
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
-import { type Comparison, compare } from "../../../kubernetes/locate/compare.ts";
+import {
+  type Comparison,
+  compare,
+  describeMismatch,
+  differences,
+  isNamed,
+  objectIdentity,
+} from "../../../kubernetes/locate/compare.ts";
 import { formatDifference, unwantedDifferences } from "../../../kubernetes/locate/consequences.ts";
 import type { WantedField } from "../../../kubernetes/locate/fields.ts";
+import { isRenamed, withoutFollowers } from "../../../kubernetes/locate/followers.ts";
+import { renderedName } from "../../../kubernetes/locate/pairs.ts";
 import { checkRender, type Failed, failedEdit, inexactEdit } from "../../../kubernetes/locate/prove.ts";
-import { changesOnlySettings, definesApp, findAppDefinition, findAppInGit, isPartOf } from "./definitions.ts";
+import { wasRenderedEarlier } from "../plan/binding.ts";
+import {
+  changesOnlySettings,
+  definesApp,
+  findAppDefinition,
+  findAppInGit,
+  findReleasesUsing,
+  isPartOf,
+} from "./definitions.ts";
 import type { RenderResult, Renders } from "./renders.ts";
 import type { Edits } from "./sources.ts";
 import type { AppInCluster, AppRender } from "./wanted.ts";
@@ -26,8 +43,18 @@ export interface ProvedEdit {
   readonly workload: KubeObject;
 }
 
+type Pair = Comparison["changed"][number];
+
 const formatTitle = ({ title }: AppInCluster): string => title ?? "an app that you can't read";
+const sharedEdit = (reason: string): Failed => ({ ...inexactEdit(reason), isShared: true });
 const maxOtherApps = 30;
+
+/** Names the app, and for a person who may read it, the object and the first field that changes. */
+function formatChange(app: AppInCluster, pair: Pair): string {
+  const paths = differences(pair.before, pair.after);
+  const path = paths.find(([first]) => first !== "metadata") ?? paths[0] ?? [];
+  return app.title === null ? formatTitle(app) : `${app.title}: ${formatDifference({ ...pair, path })}`;
+}
 
 export async function prove(renders: Renders, trial: Trial): Promise<ProvedEdit | Failed> {
   const { app, parent, others } = renders.search;
@@ -40,20 +67,52 @@ export async function prove(renders: Renders, trial: Trial): Promise<ProvedEdit 
   ]);
   if (appProof.kind === "failed") return appProof;
   const readers = others.filter((_, index) => isReader[index]);
-  if (readers.length > maxOtherApps) return inexactEdit(`is in a file that more than ${maxOtherApps} other apps read`);
+  if (readers.length > maxOtherApps) return sharedEdit(`is in a file that more than ${maxOtherApps} other apps read`);
+  const inGit = (parents.length > 0 && (await findAppInGit(renders))) || app;
   const changed: AppRender[] = [];
   for (const other of [...parents, ...readers]) {
     const result = await compareRenders(renders, other, await renders.after(other, trial.edits), []);
-    if (result === null)
-      return inexactEdit(`may change ${formatTitle(other)}, which can't be rendered or gets other objects`);
-    const unrelatedChanges = result.changed.filter((pair) => other !== parent || !isPartOf(app, pair.after));
-    if (unrelatedChanges.length > 0 && !trial.isConfigured) return inexactEdit(`also changes ${formatTitle(other)}`);
-    if (unrelatedChanges.some((pair) => definesApp(pair.after, others)))
-      return inexactEdit(`changes another app's definition in ${formatTitle(other)}`);
+    if (result === null) return inexactEdit(`may change ${formatTitle(other)}, which can't be rendered`);
+    if (typeof result === "string")
+      return sharedEdit(`also changes ${formatTitle(other)}${other.title === null ? "" : `: it ${result}`}`);
+    const unrelated = result.changed.filter((pair) => other !== parent || !isPartOf(inGit, pair.before));
+    if (unrelated[0] !== undefined && !trial.isConfigured)
+      return sharedEdit(`also changes ${formatChange(other, unrelated[0])}`);
+    const definition = unrelated.find((pair) => definesApp(pair.before, others));
+    if (definition !== undefined)
+      return sharedEdit(`changes another app's definition in ${formatChange(other, definition)}`);
+    const failure = other === parent ? await checkOtherReleases(renders, trial, result.changed) : null;
+    if (failure !== null) return failure;
     if (result.changed.length > 0) changed.push({ app: other, ...result });
   }
   const parentRenders = changed.filter((render) => render.app === parent);
   return { ...appProof, renders: [...parentRenders, ...appProof.renders, ...changed.slice(parentRenders.length)] };
+}
+
+/** A release that takes values from a changed ConfigMap reads no edited file, and may change all the same. */
+async function checkOtherReleases(
+  renders: Renders,
+  { edits }: Trial,
+  changed: readonly Pair[],
+): Promise<Failed | null> {
+  const { app, parent, others, isEarlierRequest } = renders.search;
+  if (parent === null || isEarlierRequest === true) return null;
+  const releases = await Promise.all(changed.map(({ before }) => findReleasesUsing(renders, before)));
+  for (const release of releases.flat()) {
+    const known = others.find(
+      ({ object, cluster }) => cluster.name === app.cluster.name && isNamed(object, objectIdentity(release)),
+    );
+    const sides = await Promise.all([renders.before(parent), renders.after(parent, edits)]);
+    const [old = null, updated = null] = sides.map((objects) => known && findAppDefinition(objects, known));
+    const result = old && updated && (await compareRenders(renders, old, await renders.after(updated, edits), []));
+    if (known === undefined || result === null) {
+      const title = parent.title === null ? "another release" : `HelmRelease ${renderedName(release)}`;
+      return inexactEdit(`may change ${title}, which takes its values from the same ConfigMap`);
+    }
+    if (typeof result === "string") return sharedEdit(`also changes ${formatTitle(known)}`);
+    if (result.changed[0] !== undefined) return sharedEdit(`also changes ${formatChange(known, result.changed[0])}`);
+  }
+  return null;
 }
 
 /** `parent` is given if it reads an edited file. The app is then rendered from the definition that the parent gives. */
@@ -72,33 +131,47 @@ async function proveForApp(
   const after = await renders.after(updated, trial.edits);
   if (isRefusal(after))
     return failedEdit(app.title === null ? "makes the render fail" : `fails with “${oneLine(after.message, 160)}”`);
-  const appProof = await checkRender(
-    after,
-    () => compareRenders(renders, old, after, search.fields),
-    search,
-    trial.fields,
-  );
+  const compareOwn = async () => {
+    const result = (await compareRenders(renders, old, after, search.fields)) ?? "can't be compared";
+    return typeof result === "string" && app.title === null ? "adds, removes or renames an object" : result;
+  };
+  const appProof = await checkRender(after, compareOwn, search, trial.fields);
   if (appProof.kind === "failed") return appProof;
   const { extras, comparison, workload } = appProof;
-  if (extras[0] !== undefined && !trial.isConfigured)
-    return inexactEdit(`also changes ${app.title === null ? "another field" : formatDifference(extras[0])}`);
-  if (extras.some((extra) => definesApp(extra.after, search.others)))
-    return inexactEdit("changes another app's definition");
+  const [extra] = search.isEarlierRequest === true ? extras : withoutFollowers(extras, comparison.changed, search);
+  if (extra !== undefined && !trial.isConfigured)
+    return inexactEdit(`also changes ${app.title === null ? "another field" : formatDifference(extra)}`);
+  const definition = extras.find(({ before }) => definesApp(before, search.others));
+  if (definition !== undefined)
+    return inexactEdit(
+      `changes another app's definition${app.title === null ? "" : `: ${formatDifference(definition)}`}`,
+    );
   return { kind: "proved", renders: [{ app, ...comparison }], workload };
 }
 
-/** Renders once more only if there are differences besides the expected ones, since those may be random. */
+/**
+ * Renders once more only if there are differences besides the expected ones, since those may be random. Returns null if
+ * a render fails, and a text if the objects are not the same ones.
+ */
 async function compareRenders(
   renders: Renders,
   app: AppInCluster,
-  after: RenderResult,
+  edited: RenderResult,
   fields: readonly WantedField[],
-): Promise<Comparison | null> {
-  const before = await renders.before(app);
-  if (isRefusal(before) || isRefusal(after)) return null;
+): Promise<Comparison | string | null> {
+  const { isEarlierRequest = false } = renders.search;
+  const compared = (objects: readonly KubeObject[]) =>
+    isEarlierRequest ? objects.filter((object) => wasRenderedEarlier(app, object)) : objects;
+  const first = await renders.before(app);
+  if (isRefusal(first) || isRefusal(edited)) return null;
+  const [before, after] = [compared(first), compared(edited)];
   const comparison = compare(before, before, after);
   if (comparison !== null && unwantedDifferences(comparison, { ...renders.search, fields }).length === 0)
     return comparison;
-  const secondRender = await renders.again(app);
-  return isRefusal(secondRender) ? null : compare(before, secondRender, after);
+  const second = await renders.again(app);
+  if (isRefusal(second)) return null;
+  const stable = compare(before, compared(second), after) ?? describeMismatch(before, compared(second), after);
+  return isEarlierRequest && typeof stable !== "string" && stable.changed.some(isRenamed)
+    ? "renames an object"
+    : stable;
 }

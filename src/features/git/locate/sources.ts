@@ -6,6 +6,7 @@ import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
 import { applySplices, type Splice } from "../../../core/records/git.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { nodeAt, nodeText } from "./nodes.ts";
+import { outlineText, type TextFormat } from "./text-files.ts";
 import type { Search } from "./wanted.ts";
 
 export interface Source {
@@ -14,6 +15,8 @@ export interface Source {
   readonly documents: readonly YamlNode[];
   /** Why the bot never changes the file: "is encrypted". */
   readonly locked: string | null;
+  /** Set for a file that is not read as YAML. */
+  readonly format?: TextFormat;
 }
 
 export interface EditedFile {
@@ -54,6 +57,18 @@ export async function readSource(
   if (documents === null || isRefusal(documents)) return documents;
   const locked = documents.some(isEncrypted) ? "is encrypted" : isUtf8(file) ? null : "is not UTF-8";
   return { path, text, documents, locked };
+}
+
+export async function readTextSource(
+  search: Search,
+  { path, format }: { readonly path: string; readonly format: TextFormat },
+  edits: Edits,
+): Promise<Source | null> {
+  const file = await readInTree(search.trees[0].directory, path);
+  if (file === null) return null;
+  const text = edits.get(path)?.text ?? file.toString("utf8");
+  const locked = text.includes("ENC[AES256_GCM,") ? "is encrypted" : isUtf8(file) ? null : "is not UTF-8";
+  return { path, text, documents: outlineText(text, format), locked, format };
 }
 
 /** The checksum of SOPS also covers the values that it leaves readable. */

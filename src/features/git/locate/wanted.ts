@@ -30,6 +30,8 @@ export interface Search extends Target {
   readonly hasMisplacedPattern?: boolean;
   /** The repository's name, for messages. */
   readonly repository?: string;
+  /** An earlier version planned the request. It keeps its digest only if the search finds the same edit as then. */
+  readonly isEarlierRequest?: boolean;
 }
 
 export interface AppRender extends Comparison {

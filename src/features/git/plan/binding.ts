@@ -6,7 +6,7 @@ import type { RenderedApp } from "../../../core/ports/rendering.ts";
 import { type AppBinding, findCommit } from "../../../core/records/git.ts";
 import { isArgo } from "../../../kubernetes/gitops/app.ts";
 import { argoSources } from "../../../kubernetes/gitops/argo-history.ts";
-import { objectIdentity } from "../../../kubernetes/locate/compare.ts";
+import { hasRandomName, objectIdentity } from "../../../kubernetes/locate/compare.ts";
 import type { AppRender } from "../locate/wanted.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 
@@ -20,10 +20,11 @@ export const wasRenderedEarlier = ({ object: app }: RenderedApp, object: KubeObj
 
 export function bindApp({ app, all, changed }: AppRender, key: string): AppBinding {
   const hashes = hashEachObject(all, key);
-  const objects = changed.map(({ after }) => [
-    formatObject(after),
-    hashes.get(formatObject(after)) ?? fingerprintOf([after], key),
-  ]);
+  // The old name of a renamed object gets "", and must be gone. A random name can't be found in a later render.
+  const objects = changed
+    .filter(({ after }) => !hasRandomName(after))
+    .flatMap(({ before, after }) => [formatObject(before), formatObject(after)])
+    .map((name) => [name, hashes.get(name) ?? ""]);
   return { source: hashSource(app, key), objects: Object.fromEntries(objects), hooks: hashHooks(app, all, key) };
 }
 

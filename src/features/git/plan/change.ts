@@ -17,6 +17,7 @@ import { fingerprintOf } from "./fingerprint.ts";
 import type { Branch } from "./follows.ts";
 import { changeFromGit, liveChange } from "./objects.ts";
 import { checkShowable, findHubApps, previewChanges } from "./preview.ts";
+import { withRuns } from "./runs.ts";
 import { findWaitingChanges } from "./waiting.ts";
 
 export interface CommitChangeInput extends Pick<OwnerInput, "clusters" | "commandContext" | "digestKey"> {
@@ -56,19 +57,16 @@ export async function buildCommitChange(
     if (obstacle !== null) return obstacle;
     // The app's own object only carries the values from its parent, and the file's diff shows those.
     const changed = render.changed.filter(({ after }) => app !== parent || !isAppObject(input.app, after));
-    const committedChanges = await previewChanges(
-      clusters,
-      render,
-      changed,
-      input.startsFromGit ? changeFromGit : liveChange,
-    );
+    const asSynced = (preview: typeof liveChange) => (isEarlier ? preview : withRuns(app.object, preview));
+    const preview = asSynced(input.startsFromGit ? changeFromGit : liveChange);
+    const committedChanges = await previewChanges(clusters, render, changed, preview);
     if (isRefusal(committedChanges)) return committedChanges;
     objects.push(...committedChanges);
     const pending = isSyncedByBot(app)
       ? await findWaitingChanges(app, { renderer: deps.renderer, trees, branch })
       : null;
     if (isRefusal(pending)) return pending;
-    const pendingChanges = await previewChanges(clusters, render, pending?.changes ?? [], liveChange);
+    const pendingChanges = await previewChanges(clusters, render, pending?.changes ?? [], asSynced(liveChange));
     if (isRefusal(pendingChanges))
       return { ...pendingChanges, message: `The sync would also deploy what waits in Git. ${pendingChanges.message}` };
     waiting.push(...pendingChanges);

@@ -61,8 +61,9 @@ export async function withCheckout<T>(
   const { manifests } = deps;
   const renderer = isBoundInFull(input.commandContext.approved) ? withoutSecretVariables(deps.renderer) : deps.renderer;
   const repositories = deps.systems.repositories();
+  const isEarlierRequest = isBoundInFull(input.commandContext.approved);
   const openSearchIn = (trees: RenderJob["trees"]) =>
-    openSearch({ renderer, manifests, trees, app, parent, others, workload, ...configured });
+    openSearch({ renderer, manifests, trees, app, parent, others, isEarlierRequest, workload, ...configured });
   const declaredAt = (commit: string) =>
     withTrees({ branch: { ...branch, commit }, app, repositories }, (trees) =>
       openSearchIn(trees).present(fieldsToRead(input)),

@@ -83,7 +83,7 @@ async function compareApps(bound: BoundCommit, apps: readonly AppAtCommit[], how
     if (planned.bound === undefined || isBoundToWholeApp(planned))
       return { what: `what ${name} renders`, wholeApp: name };
     const hashes = hashEachObject(objects, digestKey);
-    const other = Object.entries(planned.bound.objects).find(([object, hash]) => hashes.get(object) !== hash);
+    const other = Object.entries(planned.bound.objects).find(([object, hash]) => (hashes.get(object) ?? "") !== hash);
     if (other !== undefined) return { what: withVariableNames(other[0]) };
     if (how.hooks && hashHooks(live, objects, digestKey) !== planned.bound.hooks) return { what: `a hook of ${name}` };
     // The neighbours may differ, but not because of the edit.

@@ -10,6 +10,7 @@ import { onlyTemplateNote } from "../../../core/records/restored.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { PlannedCommit } from "./commit.ts";
+import { withTargets } from "./targets.ts";
 
 /** Argo CD polls a repository every three minutes by default, and Flux as often as it is told. */
 const syncWithinMs = 15 * minuteMs;
@@ -27,7 +28,7 @@ export function commitDraft({ draft }: DryRunDraft, { change, risks }: PlannedCo
   );
   return {
     changes: [change],
-    draft: {
+    draft: withTargets(change.objects, {
       ...committed,
       changes: [change],
       goals: [{ kind: "commit", afterwards: [...draft.goals, ...extraChanges.flatMap(commitGoals)] }],
@@ -35,7 +36,7 @@ export function commitDraft({ draft }: DryRunDraft, { change, risks }: PlannedCo
       risks: [...committed.risks, ...risks],
       highlights: [...(draft.highlights ?? []), ...lines, ...waitingLine(change)],
       verifyWithinMs: draft.verifyWithinMs + syncWithinMs,
-    },
+    }),
   };
 }
 

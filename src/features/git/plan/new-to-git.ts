@@ -45,7 +45,8 @@ export async function commandsForNewValues(
 
 export const isImage = ({ path }: Edit): boolean => path.at(-1) === "image" && path.length === podSpecPath.length + 3;
 
-const hasNewValues = ({ sameAs }: CommitChange): boolean => sameAs.some((command) => "sideEffect" in command);
+const hasNewValues = ({ sameAs }: CommitChange): boolean =>
+  sameAs.some((command) => "sideEffect" in command && command.sideEffect === sideEffect);
 
 export const formatNewValues = (change: CommitChange): readonly string[] =>
   hasNewValues(change) ? [`${sideEffect}. They may have been set by hand.`] : [];

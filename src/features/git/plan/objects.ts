@@ -61,7 +61,7 @@ export async function changeFromGit(cluster: Cluster, rendered: RenderedChange):
 }
 
 /** The app makes the call, so it has no body. */
-function previewChange(object: ObjectRef, { before, after }: RenderedChange): PreviewedChange {
+export function previewChange(object: ObjectRef, { before, after }: RenderedChange): PreviewedChange {
   const call: Call = {
     method: "PATCH",
     path: pathOf(object),

@@ -31,7 +31,7 @@ export async function previewWithLiveVariables(
   const inName = findPlaceholder([textAt(after, "apiVersion"), kind, namespace, name]);
   if (inName !== null)
     return refuseSecretVariable(app, inName, `the name or namespace of ${kind} ${name}, which would change`);
-  const live = isSecret(after) ? null : await readObject(cluster, after);
+  const live = isSecret(after) ? null : await readObject(cluster, before ?? after);
   if (isRefusal(live)) return live;
   const fill = (object: KubeObject) => withLiveVariables(object, live ?? undefined, "keep placeholder");
   const filled = { ...change, before: before && fill(before), after: fill(after) };

@@ -11,6 +11,7 @@ import { oneLine } from "../../../core/text/one-line.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
 import { appTitle } from "../../../kubernetes/gitops/app.ts";
 import { syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
+import { renderedName } from "../../../kubernetes/locate/pairs.ts";
 import type { App } from "./apps.ts";
 import { type Branch, followedSources, isOnBranch } from "./follows.ts";
 import type { RenderedChange } from "./objects.ts";
@@ -70,7 +71,7 @@ const objectKey = (object: KubeObject): string =>
     textAt(object, "apiVersion").replace(/\/?[^/]*$/, ""),
     textAt(object, "kind"),
     textAt(object, "metadata", "namespace"),
-    textAt(object, "metadata", "name"),
+    renderedName(object),
   ].join();
 
 const changedPaths = ({ before, after }: RenderedChange): readonly string[] =>

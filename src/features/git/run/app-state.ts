@@ -40,7 +40,7 @@ export async function argoState(app: JsonObject, { follows, contains, token }: A
   const isOwn = carriesToken(last.operation, token);
   const isFailed = last.phase === "Failed" || last.phase === "Error";
   if (isFailed && (isOwn || (await hasCommit(last.syncResult)) || (await hasCommit(at(last, "operation", "sync")))))
-    return { kind: "failed", why };
+    return { kind: "failed", why: formatFailedHook(last) ?? why };
   // An app stays out of sync while it has objects to prune. Its history has only the full syncs that succeeded.
   const compared = mapAt(app, "status", "sync");
   const isSynced =
@@ -48,6 +48,16 @@ export async function argoState(app: JsonObject, { follows, contains, token }: A
     (await hasCommit(listAt(app, "status", "history").at(-1))) ||
     (compared.status === "Synced" && (!follows.includes(true) || (await hasCommit(compared))));
   return isSynced ? { kind: "synced", why: "" } : { kind: "behind", why: findSyncBlocker(app) };
+}
+
+/** The operation's own message says only that a task has failed. */
+function formatFailedHook(operation: JsonObject): string | null {
+  const hook = listAt(operation, "syncResult", "resources").find(
+    (resource) => textAt(resource, "hookType") !== "" && textAt(resource, "hookPhase") === "Failed",
+  );
+  if (hook === undefined) return null;
+  const [type, kind, name, message] = ["hookType", "kind", "name", "message"].map((key) => textAt(hook, key));
+  return safeLine(`Its ${type} hook ${kind} ${name} failed: ${message}`);
 }
 
 interface FluxFacts {

@@ -16,6 +16,7 @@ import { endEarly } from "../../../dispatch/temporary/record.ts";
 import { appTitle, isArgo, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import { checkRendered } from "../plan/check-rendered.ts";
 import { checkUndoMaySync } from "../undo/checks.ts";
+import { checkJobs } from "./jobs.ts";
 import { formatDifference } from "./live-values.ts";
 import { appReader, type ObservedApp, type ReadApp } from "./read-app.ts";
 import { record, showWait } from "./record.ts";
@@ -90,7 +91,8 @@ async function pollApps(context: SyncContext, request: Request): Promise<PollRes
   const lateRefusal = await checkRenderOnce(context, request, commit.id);
   if (lateRefusal !== null) return refusalOutcome(context, lateRefusal);
   const difference = await formatDifference(acting, request);
-  return difference === null ? null : ((await context.replacement.lately(request)) ?? waitingOutcome(difference));
+  if (difference === null) return context.suspended.size > 0 ? null : checkJobs(acting.clusters, run.change);
+  return (await context.replacement.lately(request)) ?? waitingOutcome(difference);
 }
 
 async function pollApp(context: SyncContext, request: Request, planned: CommittedApp): Promise<PollResult> {

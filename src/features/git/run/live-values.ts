@@ -1,5 +1,6 @@
 // Compares the live workloads of a commit with the values that its plan has for them.
 
+import { textAt } from "../../../core/json/json.ts";
 import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
 import { findCommit } from "../../../core/records/git.ts";
 import type { Goal } from "../../../core/records/plan.ts";
@@ -24,9 +25,11 @@ export async function formatDifference(
     const name = fullName(change.object);
     if (index > 0 && !watched.includes(name)) continue;
     const cluster = requireCluster(clusters, change.object.cluster);
+    // A generated ConfigMap has a new name by now.
+    const object = { ...change.object, name: textAt(change.after, "metadata", "name") || change.object.name };
     const live = isRefusal(cluster)
       ? cluster
-      : await cluster.readToWrite(change.object, change.after?.kind === "Scale" ? "scale" : undefined);
+      : await cluster.readToWrite(object, change.after?.kind === "Scale" ? "scale" : undefined);
     if (isRefusal(live)) return live.message;
     if (live === null) return `${name} does not exist.`;
     const unstable = clusterConfig(deps, change.object.cluster)?.unstablePaths ?? [];

@@ -15,10 +15,11 @@ export function hashRenderedParts(renders: readonly Render[], key: string): Rend
   const changed = renders.flatMap((render) => render.changed);
   const [before, after] = [changed.map((pair) => pair.before), changed.map((pair) => pair.after)];
   const hooks = renders.flatMap(({ all }) => all.filter((object) => runsInSync(object) && !after.includes(object)));
+  const names = renders.flatMap(({ all }) => all.filter(runsInSync).map(formatHook)).sort();
   return {
     before: fingerprintOf(before, key),
     after: fingerprintOf(after, key),
-    hooks: { names: hooks.map(formatHook).sort(), fingerprint: fingerprintOf(hooks, key) },
+    hooks: { names, fingerprint: fingerprintOf(hooks, key) },
   };
 }
 

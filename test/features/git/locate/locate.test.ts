@@ -32,7 +32,7 @@ describe("plain manifests", () => {
 
 test("Guarantee (git): an edit changes what another app renders only at a place that the configuration names", async () => {
   const others = [argo("canary", "web")];
-  await check({ others, gives: /also changes canary/ });
+  await check({ others, gives: /also changes canary: containers.app.image of Deployment web\./ });
   await check({
     others,
     place: { file, path: "spec.template.spec.containers[0].image" },

@@ -73,7 +73,11 @@ test("nothing more is asked for values that a rollback by the bot wrote", async 
 test("an approved request keeps its first answer", async () => {
   const approvedWith = (...sameAs: readonly object[]) => [{ kind: "commit", sameAs }];
   assert.deepEqual(await verbsFor({ approved: approvedWith() }), []);
-  const approved = approvedWith({ verb: "set image", sideEffect: "New values" });
+  const runsJob = approvedWith({ verb: "apply", sideEffect: "The commit also runs Job migrate" });
+  assert.deepEqual(await verbsFor({ approved: runsJob }), []);
+  // Stored plans are recognised by this text.
+  const sideEffect = "The commit gives Git values that it is not known to have had";
+  const approved = approvedWith({ verb: "set image", sideEffect });
   assert.deepEqual(await verbsFor({ approved, synced: [earlier] }), ["set image"]);
 });
 

@@ -21,6 +21,7 @@ const kindOf = (group: string, kind: string): Kind =>
 const kinds = [
   kindOf("apps", "Deployment"),
   kindOf("", "ConfigMap"),
+  kindOf("batch", "Job"),
   kindOf("argoproj.io", "Application"),
   kindOf("kustomize.toolkit.fluxcd.io", "Kustomization"),
 ];

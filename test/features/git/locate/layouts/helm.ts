@@ -221,7 +221,8 @@ export const helmRows: readonly Row[] = [
     name: "a migration has the same tag",
     ...prod(tagged, migration),
     set,
-    gives: /also changes containers.app.image of Deployment migrate/,
+    gives: { [file]: newTag },
+    renders: 3,
   },
   {
     name: "the configuration names the tag that a migration has too",

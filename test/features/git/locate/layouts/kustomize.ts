@@ -175,7 +175,8 @@ export const kustomizeRows: readonly Row[] = [
     name: "a worker has the same image",
     ...prod(tagged, withWorker),
     set,
-    gives: /images.shop\/web.newTag also changes containers.app.image of Deployment worker/,
+    gives: { [file]: ["-  newTag: v1 # released on Monday", '+  newTag: "1.10" # released on Monday'] },
+    renders: 3,
   },
   {
     name: "the configuration names the base",

@@ -6,6 +6,7 @@ const app = argo("web", "web");
 const web = deployment("web", "shop/web:1.0");
 const set = [image("shop/web:1.1")];
 const newTag = ["-          image: shop/web:1.0", "+          image: shop/web:1.1"];
+const newAnchor = newTag.map((line) => line.replace("image:", "image: &image"));
 const sidecar = (written: string) => `        - name: proxy\n          image: ${written}\n`;
 const indented = (text: string) => text.trimEnd().replaceAll("\n", "\n    ");
 
@@ -83,16 +84,24 @@ export const plainRows: readonly Row[] = [
     files: { "web/web.yaml": deployment("web", "&image shop/web:1.0", 2, sidecar("*image")) },
     app,
     set: [image("shop/web:1.1", "proxy")],
-    gives: { "web/web.yaml": ["-          image: *image", "+          image: shop/web:1.1"] },
-    renders: 4,
+    gives: { "web/web.yaml": newAnchor },
+    renders: 3,
   },
   {
     name: "an anchor that another container uses",
     files: { "web/web.yaml": deployment("web", "&image shop/web:1.0", 2, sidecar("*image")) },
     app,
     set,
-    gives:
-      /web\/web.yaml at spec.template.spec.containers.app.image also changes containers.proxy.image of Deployment web/,
+    gives: { "web/web.yaml": newAnchor },
+    renders: 3,
+  },
+  {
+    name: "two containers with one anchor get different images",
+    files: { "web/web.yaml": deployment("web", "&image shop/web:1.0", 2, sidecar("*image")) },
+    app,
+    set: [...set, image("shop/web:1.2", "proxy")],
+    gives: { "web/web.yaml": [...newAnchor, "-          image: *image", "+          image: shop/web:1.2"] },
+    renders: 5,
   },
   { name: "the value is there already", files: { "web/web.yaml": web }, app, set: [replicas(2)], gives: /^already-so/ },
   {
