@@ -106,7 +106,9 @@ async function measureIn(t: Teardown, root: string, rounds: number): Promise<rea
   delay.disable();
   // In a busy repository, each plan finds a commit that it has not seen.
   const [ours, theirs, fetching]: [number[], number[], number[]] = [[], [], []];
-  for (let round = 0; round < rounds; round += 1) {
+  // The first two link every file, and later ones reuse a folder. The median needs more of those.
+  const commits = Math.max(rounds, 7);
+  for (let round = 0; round < commits; round += 1) {
     const release = { "helm-1/values-prod.yaml": `image:\n  tag: v${round + 2}\n` };
     whole.push(release);
     await clone.push(release);
@@ -120,7 +122,8 @@ async function measureIn(t: Teardown, root: string, rounds: number): Promise<rea
     { name: "git-planning.held", value: delay.max / 1e6, unit: "ms" },
     ...compared("git-planning.later-commit", ours, theirs),
     { name: "git-planning.later-commit.fetch", value: median(fetching), unit: "ms" },
-    ...downloads(first, whole.takeTraffic(), rounds),
+    { name: "git-planning.later-commit.longest-fetch", value: Math.max(...fetching), unit: "ms" },
+    ...downloads(first, whole.takeTraffic(), commits),
   ];
 }
 

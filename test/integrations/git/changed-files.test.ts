@@ -71,6 +71,8 @@ async function cached(t: TestContext, files: FakeChanges, blocks = 10_000) {
     server,
     first,
     push,
+    holdFirst: <T>(use: () => Promise<T>) =>
+      cache.use({ repository: "r", commit: git.log("main").at(-1)?.id ?? "" }, () => assert.fail("it is gone"), use),
     pushAndRead: async (changes: FakeChanges) => readTree(String(await push(changes))),
     archives: () => server.calls.filter(isArchive).length,
   };
@@ -145,4 +147,22 @@ test("a shared file outlives the eviction of its first tree, and a cache for one
   const forOne = await cached(t, { one: "1", two: "2" }, 5);
   assert.deepEqual(await forOne.pushAndRead({ two: "3" }), { one: "1", two: "3" });
   assert.deepEqual([forOne.archives(), readdirSync(dirname(forOne.first)).length], [2, 1]);
+});
+
+test("the folder of an older commit becomes the new one's, with exactly its files, unless it is in use", async (t) => {
+  const files = manyServices(12);
+  const { first, push, holdFirst, archives } = await cached(t, { ...files, "a/b": "1", c: "2", l: link("a") });
+  const trees = () => readdirSync(dirname(first)).length;
+  const changes = { "a/b": null, a: "3", c: null, "c/d": "4", l: null, "l/b": "5" };
+  await holdFirst(async () => {
+    const before = readTree(first);
+    for (const change of [changes, { a: "6" }, { a: "7" }]) await push(change);
+    assert.deepEqual([readTree(first), trees()], [before, 4]);
+  });
+  const lost = Object.keys(files)[0] ?? "";
+  rmSync(join(first, lost));
+  const inode = statSync(first).ino;
+  const last = String(await push({ a: "8" }));
+  assert.deepEqual(readTree(last), { ...files, a: "8", "c/d": "4", "l/b": "5" });
+  assert.deepEqual([statSync(last).ino, trees(), archives()], [inode, 4, 1]);
 });

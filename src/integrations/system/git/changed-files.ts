@@ -30,7 +30,6 @@ export async function changedFiles(
   trees: readonly CachedTree[],
   checkTime: () => void,
 ): Promise<ChangedTree | null> {
-  const known = indexById(trees);
   const [folders, kept, missing]: [CachedEntry[], ChangedTree["kept"][number][], TreeEntry[]] = [[], [], []];
   const wholeFolders = new Map<CachedTree, Set<string>>();
   let calls = 0;
@@ -41,6 +40,7 @@ export async function changedFiles(
     const lists = await mapConcurrently(level, concurrency, (folder) => host.list(commit, folder));
     // A list that is cut, or that has names which JSON can't carry, does not give the folder's id.
     if (level.some(({ path, id }, index) => path !== "" && treeId(lists[index] ?? [], commit) !== id)) return null;
+    const known = findSources(trees, lists.flat());
     level = [];
     for (const entry of lists.flat().filter(({ mode }) => mode !== modes.submodule)) {
       const source = known.get(reuseKey(entry));
@@ -84,9 +84,10 @@ async function fetchAll(
 const reuseKey = ({ path, mode, id }: TreeEntry): string =>
   mode === modes.folder ? `${id}/${path}` : mode === modes.link ? `${id} link` : id;
 
-function indexById(trees: readonly CachedTree[]): ReadonlyMap<string, Source> {
-  const known = new Map<string, Source>();
+function findSources(trees: readonly CachedTree[], wanted: readonly TreeEntry[]): ReadonlyMap<string, Source> {
+  const [known, ids] = [new Map<string, Source>(), new Set(wanted.map(({ id }) => id))];
   for (const tree of trees)
-    for (const entry of tree.entries) if (!known.has(reuseKey(entry))) known.set(reuseKey(entry), { tree, entry });
+    for (const entry of tree.entries)
+      if (ids.has(entry.id) && !known.has(reuseKey(entry))) known.set(reuseKey(entry), { tree, entry });
   return known;
 }

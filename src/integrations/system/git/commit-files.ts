@@ -97,6 +97,10 @@ export function checkAndCount({ path, size }: Pick<ArchivedFile, "path" | "size"
   const names = path.split("/");
   if (path.length > 1_000 || names.length > 50 || names.some((name) => /^(\.{0,2}|\.git)$|[\\\0]/i.test(name)))
     throw budget.refuse(`the path ${JSON.stringify(path.slice(0, 100))} is not allowed`);
+  countFile({ size }, budget);
+}
+
+export function countFile({ size }: Pick<ArchivedFile, "size">, budget: Budget): void {
   budget.spend("files", 1);
   budget.spend("bytes", size);
 }

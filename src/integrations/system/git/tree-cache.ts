@@ -1,6 +1,6 @@
 // Caches the files of commits on disk, up to a limit. The least recently used folder is evicted first.
 
-import { existsSync, rmSync } from "node:fs";
+import { existsSync, renameSync, rmSync } from "node:fs";
 import { lstat, mkdir, mkdtemp, readdir, realpath, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -29,6 +29,8 @@ export interface Folder {
   reserve(bytes: number): Promise<void>;
   /** The trees of the same repository that were used last, the most recent first. */
   related(): readonly CachedTree[];
+  /** Evicts the tree by moving its files into this folder, which must be empty. Returns false if it is in use or gone. */
+  takeOver(tree: CachedTree): boolean;
   /** These trees are not evicted until `use` has ended. Returns null if one is gone already. */
   keeping<T>(trees: readonly CachedTree[], use: () => Promise<T>): Promise<T | null>;
 }
@@ -97,6 +99,7 @@ export class TreeCache {
         directory,
         reserve: (bytes) => this.#reserve(root, tree, bytes),
         related: () => this.#related(tree),
+        takeOver: (spare) => this.#takeOver(spare, tree, join(root, tree.name)),
         keeping: (trees, use) => this.#keeping(trees, use),
       });
       tree.content = { directory, entries };
@@ -115,6 +118,16 @@ export class TreeCache {
       .flatMap(({ content }) => content ?? [])
       .slice(-maxRelated)
       .reverse();
+  }
+
+  #takeOver(spare: CachedTree, tree: Tree, directory: string): boolean {
+    const [key, old] = [...this.#trees].find(([, { content }]) => content === spare) ?? [];
+    if (key === undefined || old?.users !== 0) return false;
+    this.#trees.delete(key);
+    tree.bytes = old.bytes;
+    if (!existsSync(spare.directory)) return false;
+    renameSync(spare.directory, directory);
+    return true;
   }
 
   async #keeping<T>(wanted: readonly CachedTree[], use: () => Promise<T>): Promise<T | null> {

@@ -7,9 +7,10 @@ import { timeSlices } from "../../../core/async/event-loop.ts";
 import { tooLarge } from "../../https/get.ts";
 import { Refused } from "./calls.ts";
 import { changedFiles } from "./changed-files.ts";
-import { type Budget, checkAndCount, commitFiles, createTreeBudget, treeLimits } from "./commit-files.ts";
+import { type Budget, checkAndCount, commitFiles, countFile, createTreeBudget, treeLimits } from "./commit-files.ts";
 import { parentFolder } from "./files.ts";
 import { type Host, modes } from "./host.ts";
+import { recycleTree } from "./recycle-tree.ts";
 import type { CachedEntry, Folder } from "./tree-cache.ts";
 
 /** What a small file or a folder takes on disk. */
@@ -57,7 +58,9 @@ async function writeChanges(host: Host, commit: string, folder: Folder, budget: 
       content: async () => content,
     })),
   ];
-  for (const { entry } of files) checkAndCount(entry, budget);
+  // The paths in an unchanged folder were checked with their first tree.
+  const checked = new Set(changed.kept.filter(({ entry, as }) => entry === as).map(({ entry }) => entry));
+  for (const { entry } of files) (checked.has(entry) ? countFile : checkAndCount)(entry, budget);
   budget.spend("files", changed.folders.length + 1);
   const sources = [...new Set(changed.kept.map(({ tree }) => tree))];
   const entries = await folder.keeping(sources, () => writeFiles(files, folder, budget));
@@ -71,6 +74,11 @@ async function writeFiles(files: readonly NewFile[], folder: Folder, budget: Bud
       folders.add(path);
   // A shared file counts in each tree, so the limit holds whichever of them is evicted.
   const blocks = files.reduce((sum, { entry }) => sum + (Math.ceil(entry.size / blockBytes) || 1), folders.size + 1);
+  const present = await recycleTree(
+    folder,
+    files.map(({ entry }) => entry),
+    folders,
+  );
   await folder.reserve(blocks * blockBytes);
   const pause = timeSlices();
 
@@ -89,8 +97,12 @@ async function writeFiles(files: readonly NewFile[], folder: Folder, budget: Bud
   }
 
   // All folders come first and nothing is overwritten, so no write can pass through a link.
-  await writeInBatches([...folders].sort(), async (path) => mkdirSync(`${folder.directory}/${path}`, { mode: 0o700 }));
-  return writeInBatches(files, (file) => writeEntry(file, `${folder.directory}/${file.entry.path}`));
+  await writeInBatches([...folders].filter((path) => !present.has(path)).sort(), async (path) =>
+    mkdirSync(`${folder.directory}/${path}`, { mode: 0o700 }),
+  );
+  const missing = files.filter(({ entry }) => !present.has(entry.path));
+  const written = await writeInBatches(missing, (file) => writeEntry(file, `${folder.directory}/${file.entry.path}`));
+  return [...files.map(({ entry }) => entry).filter(({ path }) => present.has(path)), ...written];
 }
 
 /** Calls without content are synchronous: through the thread pool, ten thousand of them take several times as long. */
