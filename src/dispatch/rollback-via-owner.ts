@@ -95,7 +95,9 @@ async function planWithoutWaiting(rollback: Rollback, committed: Planned, wait: 
   if (!isRefusal(plan) && plan.end !== undefined && (await refusalReason(rollback, { invoked, plan })) === null)
     return withRemark({ invoked, plan }, "The rollback does not wait for that, as with --now.");
   const other = await planWithoutGit({ ...rollback, invoked: committed.invoked });
-  const lasts = !isRefusal(other.plan) && !other.plan.risks.some(({ kind }) => kind === "gitops-owns");
+  // A way that Argo CD would revert is refused. Flux reverts any at its next interval.
+  const apps = isRefusal(committed.plan) ? [] : (findCommit(committed.plan.changes)?.apps ?? []);
+  const lasts = apps.every(({ app }) => app.kind.group === "argoproj.io");
   return lasts && (await refusalReason(rollback, other)) === null
     ? withRemark(other, `No commit: it would wait for somebody at ${wait}.`)
     : committed;

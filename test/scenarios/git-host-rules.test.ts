@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { fakeGithubRepositories } from "../../demo/fakes/github-repositories/fake.ts";
 import type { FakeProtection } from "../../demo/fakes/system/git/fake-repository.ts";
 import { imageOf, manifestPath } from "../../demo/git/seed.ts";
+import { mapAt } from "../../src/core/json/json.ts";
 import { approve, messageText, requestChange, sendCommand } from "../support/chat.ts";
 import { startCommitRuns, waitFor } from "../support/commit-runs.ts";
 import { ana, ben } from "../support/test-env.ts";
@@ -92,6 +93,15 @@ test("Guarantee (git): A rule that the bot can't meet refuses a change before an
     /by sync.*No commit: .*signed commits/s,
   );
   assert.equal(host.writes.length, before);
+});
+
+test("under a required review, an app without automatic sync is rolled back by a sync", async (t) => {
+  repository.protections.set("main", { needsReview: true });
+  const spec = mapAt(env.app(), "spec");
+  env.cluster.objects.put({ ...env.app(), spec: { ...spec, syncPolicy: {} } });
+  t.after(() => void env.cluster.objects.put({ ...env.app(), spec }));
+  const answer = await sendCommand(env, ana, "rollback marketing/coupons --dry-run");
+  assert.match(answer, /by sync.*No commit: it would wait for somebody.*requires a review/s);
 });
 
 test("a rollback does not wait for the host's review, and its pull request does", async () => {

@@ -1,7 +1,10 @@
 // Tests which of a host's rules are known before a commit, and which runs of GitHub's checks count.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Graphql } from "../../../src/integrations/github-repositories/graphql.ts";
+import { JsonApi } from "../../../src/integrations/https/json.ts";
 import { given, propose } from "../../contracts/git-hosts.ts";
+import { startTlsApi } from "../../support/tls-api.ts";
 import { type Patches, patched } from "./fakes.ts";
 
 const preview = {
@@ -140,4 +143,13 @@ test("gitlab: no rebase without its setting, and no job passes by being skipped 
   assert.match(given(await port.pullRequest(number)).statusText, /^test\./);
   replace(patches, { "/merge_requests/1": { detailed_merge_status: "need_rebase" } });
   assert.match(given(await port.pullRequest(number)).statusText, /only with `rebase: true`/);
+});
+
+test("github: Enterprise Server is asked at /api/graphql", async (t) => {
+  const server = await startTlsApi(() => ({ status: 404 }));
+  t.after(() => server.stop());
+  const base = `${server.url}/api/v3`;
+  const api = new JsonApi({ system: "GitHub", base, ca: server.ca, headers: {}, privateAddresses: true });
+  const graphql = new Graphql({ api, name: "acme/deploy", credential: { client: async () => api } } as never);
+  assert.deepEqual([await graphql.find("query", {}), server.calls.map(({ path }) => path)], [null, ["/api/graphql"]]);
 });
