@@ -13,7 +13,7 @@ import { isSecret, type liveChange, previewChange, type RenderedChange, toObject
 import { isLeftBehind, isRecreated, prunes, readHookPhases, recreateHint } from "./sync-rules.ts";
 
 /** How the app runs an object for the commit. `kept`: a Job of that name is still there, so nothing runs. */
-export type Run =
+type Run =
   | { readonly kind: "hook"; readonly phases: readonly string[] }
   | { readonly kind: "job" | "kept"; readonly deletes: string | null };
 

@@ -76,6 +76,7 @@ export async function checkRestoredValues(
 /** Earlier versions rendered no parent with such a variable. A request of theirs must find the same place again. */
 export const withoutSecretVariables = (renderer: Renderer): Renderer => ({
   inputs: (job) => renderer.inputs(job),
+  chartDefaults: (job) => renderer.chartDefaults(job),
   async render(job) {
     const objects = await renderer.render(job);
     const found = isRefusal(objects) ? null : findPlaceholder(objects);

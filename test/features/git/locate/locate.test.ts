@@ -100,5 +100,5 @@ test("Guarantee (git): a file's diff shows no secret, and no line of any length"
 
 test("a file that can't be parsed in time is not passed over", async () => {
   const slow = refuse("slow-manifest", "The manifest took too long.", "Try it again.");
-  assert.equal(await withSearch(usual, { ...ports, manifests: { outline: async () => slow } }, locate), slow);
+  assert.deepEqual(await withSearch(usual, { ...ports, manifests: { outline: async () => slow } }, locate), slow);
 });
