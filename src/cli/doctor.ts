@@ -8,7 +8,6 @@ import { isConfigErrors } from "../config/load.ts";
 import { renderConfigErrors } from "../config/problem.ts";
 import type { Config } from "../core/config/config.ts";
 import { createOwnSecrets } from "../core/secrets/own-secrets.ts";
-import { redact } from "../core/secrets/secrets.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { errorMessage } from "../core/text/error-message.ts";
 import { counted } from "../core/text/plural.ts";
@@ -37,7 +36,9 @@ import { checkClusterIdentities } from "./doctor/cluster-identities.ts";
 import { checkClusters } from "./doctor/clusters.ts";
 import { checkDatabase } from "./doctor/database.ts";
 import { checkDeadEnds } from "./doctor/dead-ends.ts";
+import { checkDestinations } from "./doctor/destinations.ts";
 import { type Check, type CheckContext, type Finding, fail, ok, type Slack, warn } from "./doctor/finding.ts";
+import { formatFinding, withoutSecrets } from "./doctor/format.ts";
 import { checkGrantEnds } from "./doctor/grant-ends.ts";
 import { checkGroups } from "./doctor/groups.ts";
 import { checkHelm } from "./doctor/helm.ts";
@@ -58,18 +59,33 @@ import { checkSystemRules, checkSystems } from "./doctor/systems.ts";
 import { checkRotation, checkTokens } from "./doctor/tokens.ts";
 import { checkWatches, checkWatchRules } from "./doctor/watches.ts";
 import { checkWebhook } from "./doctor/webhook.ts";
+import { parseWorkloadOptions, type WorkloadOptions } from "./doctor/workload-options.ts";
+import { checkWorkloads } from "./doctor/workloads.ts";
 import { checkCards, checkUploads, checkWorkspacePlan } from "./doctor/workspace.ts";
 import { openLog } from "./log.ts";
 import { configFile, nonEmpty, readConfigFile } from "./settings.ts";
 import { pinOptions, withPinFlags, withPins } from "./store-pins.ts";
 
+const flags = {
+  config: { type: "string" },
+  unapproved: { type: "boolean" },
+  workloads: { type: "boolean" },
+  account: { type: "string" },
+  ...pinOptions,
+} as const;
+
 export const doctor: CliRun = async (argv, inherited) => {
-  const options = { config: { type: "string" }, unapproved: { type: "boolean" }, ...pinOptions } as const;
-  const { values } = parseOptions({ args: [...argv], options, strict: true });
+  const { values, positionals } = parseOptions({
+    args: [...argv],
+    options: flags,
+    strict: true,
+    allowPositionals: true,
+  });
+  const workloads = parseWorkloadOptions(values, positionals);
   const env = withPinFlags(inherited, values);
   const uses = values.unapproved === true ? "file" : "accepted";
   const write = (text: string): void => void process.stdout.write(text);
-  const { failed } = await runDoctor({ file: configFile(values.config, env), env, write, uses });
+  const { failed } = await runDoctor({ file: configFile(values.config, env), env, write, uses, workloads });
   return failed > 0 ? 1 : 0;
 };
 
@@ -85,6 +101,8 @@ export interface DoctorOptions {
   readonly skip?: readonly DoctorPart[];
   /** Which settings are used to reach systems if the file differs. With "file", credentials go wherever the file says. */
   readonly uses?: "file" | "accepted";
+  /** If set, only the checks of commits run, in full and without a time limit. */
+  readonly workloads?: WorkloadOptions | null;
 }
 
 export interface DoctorCounts {
@@ -99,6 +117,7 @@ export async function runDoctor({
   write,
   skip: skipped = [],
   uses = "accepted",
+  workloads = null,
 }: DoctorOptions): Promise<DoctorCounts> {
   const reported: Finding[] = [];
   const report = (findings: readonly Finding[]): void => {
@@ -108,10 +127,7 @@ export async function runDoctor({
   const fileConfig = checkConfigFile(file, report);
   const config = fileConfig && withPins(fileConfig, env);
   report(checkProxy());
-  const auth = await trySlackToken("auth.test", env.SLACK_BOT_TOKEN, env);
-  const socket = await trySlackToken("apps.connections.open", env.SLACK_APP_TOKEN, env);
-  report(checkTokens({ auth, socket, hasSigningSecret: (env.SLACK_SIGNING_SECRET ?? "") !== "" }));
-  report(checkRotation(env.SLACK_BOT_TOKEN ?? ""));
+  const auth = workloads === null ? await checkSlackTokens(env, report) : null;
   const isOutsidePod =
     !skipped.includes("clusters") &&
     !env.KUBERNETES_SERVICE_HOST &&
@@ -126,7 +142,7 @@ export async function runDoctor({
     ]);
   const skip = isOutsidePod ? podParts : skipped;
   if (fileConfig !== null && !skip.includes("store")) report(checkPins(fileConfig, env));
-  if (config !== null) await runChecks(config, { auth, env, skip, uses, tell: report });
+  if (config !== null) await runChecks(config, { auth, env, skip, uses, workloads, tell: report });
   if (skip.length > 0) write(`skip  ${skip.join(", ")}: To check these, run countersign doctor where the bot runs.\n`);
   const count = (level: Finding["level"]) => reported.filter((finding) => finding.level === level).length;
   const counts = { ok: count("ok"), warnings: count("warn"), failed: count("fail") };
@@ -161,6 +177,15 @@ function checkConfigFile(file: string, report: Report): Config | null {
     report([fail(what, isMissing ? `${file} not found.` : errorMessage(error), fix)]);
     return null;
   }
+}
+
+/** Returns the answer to the bot's token. */
+async function checkSlackTokens(env: NodeJS.ProcessEnv, report: Report): Promise<SlackProbeResult | null> {
+  const auth = await trySlackToken("auth.test", env.SLACK_BOT_TOKEN, env);
+  const socket = await trySlackToken("apps.connections.open", env.SLACK_APP_TOKEN, env);
+  report(checkTokens({ auth, socket, hasSigningSecret: (env.SLACK_SIGNING_SECRET ?? "") !== "" }));
+  report(checkRotation(env.SLACK_BOT_TOKEN ?? ""));
+  return auth;
 }
 
 async function trySlackToken(
@@ -208,7 +233,12 @@ const checks: readonly (readonly [what: string, check: Check, ...parts: DoctorPa
   ["checkpoints", checkCheckpoints, "directories"],
   ["archive", checkArchive, "directories"],
   ["audit log", checkAuditLog, "store"],
+  ["Argo CD hubs", checkDestinations, "clusters"],
+  ["images in Git", checkWorkloads, "clusters", "systems"],
 ];
+
+/** The checks that `--workloads` runs. */
+const commitChecks: ReadonlySet<Check> = new Set([checkClusters, checkRendering, checkDestinations, checkWorkloads]);
 
 /**
  * These check the file, so that an admin learns of a mistake before asking for approval. They run nothing and call
@@ -229,7 +259,7 @@ const fileChecks: ReadonlySet<Check> = new Set([
   checkArchive,
 ]);
 
-type RunChecksOptions = Required<Pick<DoctorOptions, "env" | "skip" | "uses">> & {
+type RunChecksOptions = Required<Pick<DoctorOptions, "env" | "skip" | "uses" | "workloads">> & {
   readonly auth: SlackProbeResult | null;
   readonly tell: Report;
 };
@@ -258,9 +288,11 @@ async function runChecks(file: Config, options: RunChecksOptions): Promise<void>
   const clusters = await Promise.all(inspected.map((cluster) => inspectCluster(cluster, inspectOptions)));
   const slack = options.auth === null ? null : await connectSlack(config, options.auth, options.env);
   const bot = hasStore ? await findBot(config.dataDirectory).catch(() => null) : null;
-  const context: CheckContext = { config, slack, clusters, bot, database, env: options.env, secrets };
+  const { env, workloads } = options;
+  const context: CheckContext = { config, slack, clusters, bot, database, env, secrets, workloads };
   try {
     for (const [what, check, ...parts] of checks) {
+      if (workloads !== null && !commitChecks.has(check)) continue;
       const isFileCheck = fileChecks.has(check);
       if (parts.some((part) => (isFileCheck ? options.skip : skip).includes(part))) continue;
       options.tell(
@@ -339,20 +371,4 @@ async function connectSlack(config: Config, auth: SlackProbeResult, env: NodeJS.
       restricting: () => new Set(groups.map((group) => group.name)),
     });
   return { auth, open: { api, uncached: clients.outbox, directory } };
-}
-
-const levelLabels = { ok: "ok  ", warn: "warn", fail: "FAIL" } as const;
-
-function formatFinding({ level, what, saw, fix }: Finding): string {
-  const first = `${levelLabels[level]}  ${what}: ${saw}\n`;
-  return fix === "" ? first : `${first}      → ${fix}\n`;
-}
-
-/** Redacts the environment's secrets, whichever check put them into a message. */
-function withoutSecrets(line: string, env: NodeJS.ProcessEnv): string {
-  const secrets = [env.SLACK_BOT_TOKEN, env.SLACK_APP_TOKEN, env.SLACK_SIGNING_SECRET, env.REDIS_URL];
-  return secrets.reduce<string>(
-    (text, secret) => (secret === undefined || secret === "" ? text : text.replaceAll(secret, "[redacted]")),
-    redact(line),
-  );
 }

@@ -17,6 +17,7 @@ import { envFileBeside, envFileName, withVariables } from "./env-file.ts";
 import { addAlerts, tokenFileName } from "./init/alerts.ts";
 import { homeCluster } from "./init/cluster-setup.ts";
 import { addCluster } from "./init/clusters.ts";
+import { mapDestinations } from "./init/destinations.ts";
 import { casesFileName, type Draft, pathBesideConfig, readText, secretName, YamlFile } from "./init/draft.ts";
 import { type OutputFile, writeFiles } from "./init/files.ts";
 import { type Build, chooseImage, readBuild } from "./init/image.ts";
@@ -40,7 +41,7 @@ const answerFlags = [
   ...["add", "runs-on", "image", "namespace", "installation", "storage-class"],
   ...["policy", "engineers", "approvers", "approvals-channel", "audit-channel"],
   ...["context", "name", "environment", "with", "prometheus-url", "alertmanager-url", "loki-url"],
-  ...["cloud-identity", "bot-user", "on-call", "time-zone", "url"],
+  ...["cloud-identity", "bot-user", "destinations", "on-call", "time-zone", "url"],
   ...["issuer", "client-id", "slack-client-id", "idp-engineers", "idp-approvers", "user-prefix"],
 ];
 
@@ -174,6 +175,7 @@ async function setUp(run: InitRun): Promise<() => Promise<void>> {
   addBaseRules(draft, approvals);
   do await addCluster(run, approvals);
   while (await questions.confirm("Add another cluster?", false));
+  await mapDestinations(run);
   const hasAlertmanager = listAt(config.json, "alertmanager").length > 0;
   if (
     questions.has("on-call") ||
@@ -191,6 +193,7 @@ async function addToInstallation(run: InitRun): Promise<undefined> {
       { value: "cluster", label: "A cluster" },
       { value: "alerts", label: "Incidents from Alertmanager's alerts" },
       { value: "sign-in", label: "Company sign-in", hint: "people then act with their own rights" },
+      { value: "destinations", label: "The destinations of an Argo CD hub", hint: "which cluster each one is" },
       { value: "rbac", label: "Nothing: write the RBAC again", hint: "after an upgrade, or a change of the policy" },
       { value: "tokens", label: "Nothing: replace tokens" },
     ],
@@ -203,6 +206,7 @@ async function addToInstallation(run: InitRun): Promise<undefined> {
   if (choice === "cluster") await addCluster(run, detectStartingPolicy(draft));
   else if (choice === "alerts") await addAlerts(questions, draft, workspace);
   else if (choice === "sign-in") await addSignIn(questions, draft, env);
+  if (choice === "cluster" || choice === "destinations") await mapDestinations(run);
 }
 
 function loadDraftConfig({ config: { text, file } }: Draft): Config {

@@ -54,6 +54,7 @@ export const slowFiles: readonly string[] = [
   "test/cli/doctor-dead-ends.test.ts",
   "test/cli/doctor-sources.test.ts",
   "test/cli/doctor-watches.test.ts",
+  "test/cli/doctor-workloads.test.ts",
   "test/cli/doctor-workspace.test.ts",
   "test/cli/doctor.test.ts",
   "test/cli/file-encodings.test.ts",

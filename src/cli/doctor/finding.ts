@@ -8,6 +8,7 @@ import type { Api } from "../../integrations/slack/clients.ts";
 import type { Directory } from "../../integrations/slack/directory.ts";
 import type { SlackProbeResult } from "../../integrations/slack/probe.ts";
 import type { NamedDatabase } from "../database.ts";
+import type { WorkloadOptions } from "./workload-options.ts";
 
 export interface Finding {
   readonly level: "ok" | "warn" | "fail";
@@ -31,6 +32,8 @@ export interface CheckContext {
   readonly env: NodeJS.ProcessEnv;
   /** Looks up secrets by the environment variable names in the configuration. */
   readonly secrets: { readonly named?: (name: string) => string | undefined };
+  /** What `--workloads` asks for; null in a plain run. */
+  readonly workloads?: WorkloadOptions | null;
 }
 
 export interface Slack {

@@ -36,7 +36,11 @@ export function onlyKubeconfigFile({ file }: KubeContext, kubeconfigFlag: string
   return kubeconfigFlag === null && (process.env.KUBECONFIG ?? "").includes(delimiter) ? null : file;
 }
 
-export function surveyOptions({ name }: KubeContext, login: ShellLogin | null, file: string | null): Visit {
+export function surveyOptions(
+  { name }: Pick<KubeContext, "name">,
+  login: ShellLogin | null,
+  file: string | null,
+): Visit {
   const access = { kind: "kubeconfig", file, context: name } as const;
   return { name, access, login, clock: systemClock, version: readVersion() };
 }

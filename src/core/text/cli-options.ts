@@ -2,7 +2,14 @@
 import { type ParseArgsConfig, parseArgs } from "node:util";
 
 /** These options take comma-separated lists, so repeating one adds to its list. */
-const listOptions: readonly string[] = ["--namespaces", "--kinds", "--groups", "--users", "--on-call"];
+const listOptions: readonly string[] = [
+  "--namespaces",
+  "--kinds",
+  "--groups",
+  "--users",
+  "--on-call",
+  "--destinations",
+];
 
 /** Merges the values of a repeated option. Throws a usage error, with a code like those of `parseArgs`. */
 export function mergeOptionValues(option: string, values: readonly string[]): string | undefined {
