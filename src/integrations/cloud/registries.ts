@@ -68,7 +68,7 @@ export function googlePasswords(clock: Now): RegistryPasswords {
   };
 }
 
-/** Source: docs/AAD-OAuth.md of Azure/acr. The registry exchanges a token of Entra ID for a refresh token of its own. */
+/** Source: AAD-OAuth.md in the docs of Azure/acr. The registry exchanges a token of Entra ID for a refresh token of its own. */
 export function acrPasswords(
   registry: URL,
   rules: Pick<CallOptions, "privateAddresses" | "ca">,
