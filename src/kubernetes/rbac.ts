@@ -2,7 +2,7 @@
 
 import type { JsonObject } from "../core/json/json.ts";
 import { approvedGroup } from "../core/kube/approved-group.ts";
-import { appKinds, gitRepositories, imageUpdaters } from "../core/kube/gitops-app.ts";
+import { appKinds, artifactGenerators, gitRepositories, imageUpdaters } from "../core/kube/gitops-app.ts";
 import { botObjectName, type Installation } from "../core/kube/installation.ts";
 import type { AccessRule } from "../core/verbs/action.ts";
 import {
@@ -135,7 +135,7 @@ export const cacheRules = ({
     resources: [resource],
     verbs: ["list", "watch"],
   })),
-  ...(commits === true ? [...Object.values(appKinds), gitRepositories, imageUpdaters] : []).map(
+  ...(commits === true ? [...Object.values(appKinds), gitRepositories, artifactGenerators, imageUpdaters] : []).map(
     ({ group, resource }) => ({
       apiGroups: [group],
       resources: [resource],

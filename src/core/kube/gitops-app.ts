@@ -7,6 +7,7 @@ export const appKinds = {
 } as const;
 
 export const gitRepositories = { group: "source.toolkit.fluxcd.io", resource: "gitrepositories" } as const;
+export const artifactGenerators = { group: "source.extensions.fluxcd.io", resource: "artifactgenerators" } as const;
 
 export const imageUpdaters = { group: "argocd-image-updater.argoproj.io", resource: "imageupdaters" } as const;
 

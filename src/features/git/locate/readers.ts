@@ -4,6 +4,7 @@ import { dirname, join, normalize, relative } from "node:path/posix";
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { RenderedApp, RenderInput } from "../../../core/ports/rendering.ts";
+import { listGeneratedFolders } from "../../../kubernetes/gitops/artifact-generator.ts";
 import { readInTree, realPathIn } from "./sources.ts";
 
 export const isWithin = (path: string, folder: string): boolean =>
@@ -20,6 +21,8 @@ const appSources = ({ object }: RenderedApp): readonly Json[] =>
 /** The folders that the app's definition names. */
 export function appFolders(app: RenderedApp): readonly string[] {
   const { object } = app;
+  const generated = listGeneratedFolders(app);
+  if (generated !== null) return generated;
   if (textAt(object, "kind") === "Kustomization") return [cleanPath(textAt(object, "spec", "path"))];
   if (textAt(object, "kind") === "HelmRelease") return [cleanPath(textAt(object, "spec", "chart", "spec", "chart"))];
   const hasFiles = (source: Json) =>

@@ -1,6 +1,7 @@
 // Refuses an edit that depends on a Flux variable from a Secret, and names the Secret.
 import { at, type Json, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { Renderer } from "../../../core/ports/rendering.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { fits, withLiveVariables } from "../../../kubernetes/gitops/live-variables.ts";
 import {
@@ -117,3 +118,13 @@ async function checkDefinition(
   }
   return null;
 }
+
+/** Earlier versions rendered no parent with such a variable. A request of theirs must find the same place again. */
+export const withoutSecretVariables = (renderer: Renderer): Renderer => ({
+  ...renderer,
+  async render(job) {
+    const objects = await renderer.render(job);
+    const found = isRefusal(objects) ? null : findPlaceholder(objects);
+    return found === null ? objects : refuseSecretVariable({ title: "the app" }, found, "what it renders");
+  },
+});

@@ -2,20 +2,21 @@
 
 import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
-import { appKinds, gitRepositories, maxApps } from "../../../core/kube/gitops-app.ts";
-import type { Kind, KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
+import { appKinds, gitRepositories } from "../../../core/kube/gitops-app.ts";
+import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { appTitle, isArgo } from "../../../kubernetes/gitops/app.ts";
+import { appTitle } from "../../../kubernetes/gitops/app.ts";
 import { isName, ownerClaims } from "../../../kubernetes/gitops/claimed-owners.ts";
 import { formatFluxName, toFluxName } from "../../../kubernetes/gitops/flux-names.ts";
-import { sourceGroup, sourceName } from "../../../kubernetes/gitops/flux-source.ts";
 import { targetCluster } from "../../../kubernetes/gitops/inventory.ts";
 import { mappedCluster } from "../../../kubernetes/live/destinations.ts";
 import { type Live, requireCluster } from "../../../kubernetes/live/live.ts";
-import { provenOwner, readIfPossible } from "../../../kubernetes/live/owners.ts";
+import { provenOwner } from "../../../kubernetes/live/owners.ts";
 import type { AppInCluster } from "../locate/wanted.ts";
 import { type Branch, followedSources, isOnBranch, servesCluster } from "./follows.ts";
+import { findSources, listGenerators, readSources } from "./generators.ts";
+import { listAll } from "./list-all.ts";
 
 export interface App extends AppInCluster {
   readonly ref: ObjectRef;
@@ -40,7 +41,8 @@ export async function readApp(clusters: Clusters, { object, ref }: Live): Promis
   const home = requireCluster(clusters, ref.cluster);
   if (isRefusal(home)) return home;
   const target = mappedCluster(clusters, ref.cluster, object) ?? home;
-  const [facts, related] = await Promise.all([readClusterFacts(target), readRelated(home, object)]);
+  const [facts, related] = await Promise.all([readClusterFacts(target), readRelated(clusters, home, { object, ref })]);
+  if (isRefusal(related)) return related;
   return isRefusal(facts) ? facts : { object, ref, ...related, cluster: facts, title: appTitle(object) };
 }
 
@@ -58,10 +60,14 @@ async function readClusterFacts(cluster: Cluster): Promise<App["cluster"] | Refu
 type Related = Pick<App, "related" | "absent">;
 
 /** Objects that can't be read are left out. The renderer then refuses the app, and names what it lacks. */
-async function readRelated(cluster: Cluster, app: JsonObject): Promise<Related> {
-  const sourceRef = isArgo(app) ? null : sourceName(app);
-  const source = sourceRef === null ? null : await readIfPossible(cluster, { ...sourceRef, group: sourceGroup });
-  return withConfigMaps(cluster, app, source === null ? [] : [source.object]);
+async function readRelated(clusters: Clusters, home: Cluster, app: Live): Promise<Related | Refusal> {
+  const sources = await readSources(clusters, app);
+  if (isRefusal(sources)) return sources;
+  return withConfigMaps(
+    home,
+    app.object,
+    sources.map(({ object }) => object),
+  );
 }
 
 async function withConfigMaps(cluster: Cluster, app: JsonObject, sources: readonly KubeObject[]): Promise<Related> {
@@ -126,10 +132,12 @@ async function findAppsOnBranch(
   if (refusal !== undefined) return refusal;
   const [sources = [], ...apps] = lists.map((result) => (isRefusal(result) ? [] : result));
   const sourcesByName = new Map(sources.map(({ object }) => [formatFluxName(toFluxName(object)), object]));
+  const allGenerators = await listGenerators(bot, apps.flat());
+  if (isRefusal(allGenerators)) return allGenerators;
   const following = apps.flat().flatMap((app) => {
-    const sourceRef = isArgo(app.object) ? null : sourceName(app.object);
-    const source = sourceRef === null ? undefined : sourcesByName.get(formatFluxName(sourceRef));
-    const follower = { ...app, related: source === undefined ? [] : [source] };
+    const { generators, names } = findSources(app.object, allGenerators);
+    const found = names.map((name) => sourcesByName.get(formatFluxName(name))).filter((source) => source !== undefined);
+    const follower = { ...app, related: [...found, ...generators.map(({ object }) => object)] };
     return followedSources(follower, [branch.repository]).some(({ revision }) => isOnBranch(branch, revision))
       ? [follower]
       : [];
@@ -150,32 +158,6 @@ async function findAppsOnBranch(
       const title = isReadable ? appTitle(app.object) : null;
       all.push({ ...app, ...related, cluster, title, ...(target === null && { isElsewhere: true }) });
     }
-  }
-  return all;
-}
-
-const pageSize = 500;
-
-async function listAll(cluster: Cluster, kind: Kind | undefined): Promise<readonly Live[] | Refusal> {
-  const all: Live[] = [];
-  let from: string | undefined;
-  while (kind !== undefined) {
-    const page = await cluster.list({ kind, namespace: null, limit: pageSize, ...(from && { from }) });
-    if (isRefusal(page)) return page;
-    for (const object of page.items) {
-      const metadataText = (key: string) => textAt(object, "metadata", key);
-      const ref = {
-        cluster: cluster.info.name,
-        kind,
-        namespace: metadataText("namespace"),
-        name: metadataText("name"),
-      };
-      all.push({ object: { ...object, kind: kind.kind }, ref: { ...ref, uid: metadataText("uid") } });
-    }
-    from = page.next;
-    if (from === undefined) break;
-    if (all.length >= maxApps)
-      return refuse("over-limit", `${cluster.info.name} has over ${maxApps} ${kind.resource}.`, "Change it in Git.");
   }
   return all;
 }

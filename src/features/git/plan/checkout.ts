@@ -10,15 +10,16 @@ import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { valueAt } from "../../../kubernetes/edits.ts";
 import { comparedRevision, syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
+import { toGitRevision } from "../../../kubernetes/gitops/artifact-generator.ts";
 import { withLiveVariables } from "../../../kubernetes/gitops/live-variables.ts";
 import type { WantedField } from "../../../kubernetes/locate/fields.ts";
 import { type OpenSearch, openSearch } from "../locate/locate.ts";
 import { placesFor } from "../locate/places.ts";
+import { withoutSecretVariables } from "../locate/secret-variables.ts";
 import { type App, readAppsOnBranch } from "./apps.ts";
 import { isBoundInFull } from "./binding.ts";
 import type { DeployingApp } from "./find-app.ts";
 import { type Branch, followedSources, isOnBranch, resolveBranch } from "./follows.ts";
-import { withoutSecretVariables } from "./secret-variables.ts";
 import { withTrees } from "./trees.ts";
 
 export interface Checkout {
@@ -95,5 +96,5 @@ function hasDeployed({ object }: App, commit: string): boolean {
     at(object, "status", "sync", "status") === "Synced" ? comparedRevision(object) : "",
     textAt(object, "status", object.kind === "HelmRelease" ? "lastAttemptedRevision" : "lastAppliedRevision"),
   ];
-  return revisions.some((revision) => revision.includes(commit.slice(0, 12)));
+  return revisions.some((revision) => toGitRevision(object, revision).includes(commit.slice(0, 12)));
 }

@@ -13,6 +13,7 @@ import { isRefusal } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { isApplied } from "../../../kubernetes/edits.ts";
 import { syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
+import { toGitRevision } from "../../../kubernetes/gitops/artifact-generator.ts";
 import type { Checkout } from "./checkout.ts";
 import type { DeployingApp } from "./find-app.ts";
 import { wasRolledBackTo } from "./rolled-back.ts";
@@ -83,6 +84,6 @@ function deployedCommits({ app: { object }, index }: DeployingApp["source"]): re
       .toReversed(),
     textAt(object, "status", "lastAppliedRevision"),
     ...listAt(object, "status", "history").map((entry) => textAt(entry, "metadata", "revision")),
-  ];
+  ].map((revision) => toGitRevision(object, revision));
   return [...new Set(revisions.flatMap((text) => /\b[0-9a-f]{40}(?:[0-9a-f]{24})?$/.exec(text)?.[0] ?? []))];
 }

@@ -4,7 +4,6 @@ import { type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { DryRunDraft, OwnerInput } from "../../../core/ports/owner.ts";
-import type { Renderer } from "../../../core/ports/rendering.ts";
 import type { Edit } from "../../../core/records/edit.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
@@ -72,14 +71,3 @@ export async function checkRestoredValues(
     "Revert the release's commit in Git.",
   );
 }
-
-/** Earlier versions rendered no parent with such a variable. A request of theirs must find the same place again. */
-export const withoutSecretVariables = (renderer: Renderer): Renderer => ({
-  inputs: (job) => renderer.inputs(job),
-  chartDefaults: (job) => renderer.chartDefaults(job),
-  async render(job) {
-    const objects = await renderer.render(job);
-    const found = isRefusal(objects) ? null : findPlaceholder(objects);
-    return found === null ? objects : refuseSecretVariable({ title: "the app" }, found, "what it renders");
-  },
-});

@@ -6,6 +6,7 @@ import { findCondition } from "../../../kubernetes/find-condition.ts";
 import { formatRevision, isSyncing, safeLine } from "../../../kubernetes/gitops/app.ts";
 import { appRow } from "../../../kubernetes/gitops/app-row.ts";
 import { argoSources } from "../../../kubernetes/gitops/argo-history.ts";
+import { toGitRevision } from "../../../kubernetes/gitops/artifact-generator.ts";
 import { carriesToken } from "../../../kubernetes/gitops/stop-operation.ts";
 import { isRetrying, isWaiting } from "../../../kubernetes/judges/flux-sync.ts";
 
@@ -70,7 +71,8 @@ interface FluxFacts {
 
 export async function fluxState(app: JsonObject, { source, isChanged, contains }: FluxFacts): Promise<AppState> {
   const [status, ready] = [mapAt(app, "status"), findCondition(app, "Ready")];
-  const attempted = parseCommit(textAt(status, "lastAttemptedRevision"));
+  const readCommit = (key: string) => parseCommit(toGitRevision(app, textAt(status, key)));
+  const attempted = readCommit("lastAttemptedRevision");
   const isCurrent =
     (at(ready, "observedGeneration") ?? status.observedGeneration) === at(app, "metadata", "generation");
   const hasTried = isChanged ? isCurrent : source !== null && (await contains(attempted));
@@ -80,7 +82,7 @@ export async function fluxState(app: JsonObject, { source, isChanged, contains }
   const fetched = attempted || parseCommit(textAt(source, "status", "artifact", "revision"));
   const isSynced =
     app.kind === "Kustomization" && source !== null
-      ? await contains(parseCommit(textAt(status, "lastAppliedRevision")))
+      ? await contains(readCommit("lastAppliedRevision"))
       : state === "in sync" && (source === null || isChanged || (await contains(fetched)));
   if (isSynced) return { kind: "synced", why: "" };
   return { kind: state === "syncing" ? "syncing" : "behind", why: findSyncBlocker(app) };

@@ -8,10 +8,9 @@ import type { CommitChange } from "../../../core/records/git.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { isArgo } from "../../../kubernetes/gitops/app.ts";
 import { argoSources, comparedRevision } from "../../../kubernetes/gitops/argo-history.ts";
-import { sourceGroup, sourceName } from "../../../kubernetes/gitops/flux-source.ts";
 import { type Live, readLive } from "../../../kubernetes/live/live.ts";
-import { readIfPossible } from "../../../kubernetes/live/owners.ts";
 import { followedSources, isOnBranch } from "../plan/follows.ts";
+import { readSources } from "../plan/generators.ts";
 import { type AppState, argoState, type ContainsCommit, fluxState, parseCommit } from "./app-state.ts";
 import type { CommitRun } from "./run.ts";
 
@@ -39,8 +38,9 @@ export function appReader(run: CommitRun, clusters: Clusters, commit: string): R
     const app = await readLive(clusters, ref);
     if (isRefusal(app)) return app;
     const { object } = app;
-    const [cluster, sourceRef] = [clusters.get(ref.cluster), isArgo(object) ? null : sourceName(object)];
-    const related = cluster && sourceRef && (await readIfPossible(cluster, { ...sourceRef, group: sourceGroup }));
+    const sources = await readSources(clusters, app);
+    if (isRefusal(sources)) return sources;
+    const [related = null] = sources;
     const branch = { repository, commit, branch: change.branch, isDefault: defaultBranch === change.branch };
     const followed = followedSources({ object, related: related ? [related.object] : [] }, [repository])
       .filter(({ revision }) => isOnBranch(branch, revision))

@@ -12,7 +12,7 @@ import { checkKeys, unsupported } from "../refused.ts";
 import { blockRender, type Work } from "../work.ts";
 import { listValuesFiles, mergedFiles, releaseValues } from "./helm-values.ts";
 import { postRender } from "./post-render.ts";
-import { fluxSource, loadArtifact } from "./source.ts";
+import { findBuild, loadArtifact } from "./source.ts";
 
 const fields = `chart chartRef releaseName targetNamespace values valuesFrom commonMetadata postRenderers postRenderStrategy
   interval kubeConfig suspend storageNamespace dependsOn timeout maxHistory serviceAccountName persistentClient
@@ -26,7 +26,7 @@ export async function renderHelmRelease(work: Work): Promise<readonly KubeObject
   blockRender(work, checkKeys(spec, fields, "the HelmRelease"));
   blockRender(work, checkKeys(mapAt(spec, "chart", "spec"), chartFields, "the HelmRelease's chart"));
   if (upgrade.preserveValues === true) blockRender(work, unsupported("preserveValues in the HelmRelease"));
-  const chart = await loadChart(work, fluxSource(app));
+  const chart = await loadChart(work, findBuild(app).source);
   if (chart === null) return [];
   const valuesFiles = await listValuesFiles(work, chart.files);
   const copies = await copyChart(work, chart);

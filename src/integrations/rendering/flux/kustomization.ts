@@ -7,7 +7,7 @@ import { kustomizationFile, kustomize, readKustomization } from "../kustomize.ts
 import { parseObjects, withDefaultNamespace, withMetadata } from "../objects.ts";
 import { checkKeys, isEmpty, unsupported } from "../refused.ts";
 import { blockRender, textsAt, type Work } from "../work.ts";
-import { type Artifact, fluxSource, loadArtifact } from "./source.ts";
+import { type Artifact, findBuild, loadArtifact } from "./source.ts";
 import { substituteAll } from "./substitute.ts";
 
 const fields = `sourceRef path targetNamespace namePrefix nameSuffix images patches components ignoreMissingComponents
@@ -18,10 +18,10 @@ export async function renderKustomization(work: Work): Promise<readonly KubeObje
   const { app } = work.job;
   const spec = mapAt(app.object, "spec");
   blockRender(work, checkKeys(spec, fields, "the Kustomization"));
-  const source = fluxSource(app);
+  const { source, path } = findBuild(app);
   if (source.kind !== "GitRepository") throw unsupported(`a Kustomization from a ${source.kind}`);
   const artifact = loadArtifact(work, source);
-  const folder = joinInside(".", `./${textAt(spec, "path")}`);
+  const folder = joinInside(".", `./${path}`);
   if (artifact === null || (!work.isRendering && (await artifact.files.find(folder)) === null)) return [];
   const { files } = artifact;
   const existing = await readKustomization(work, files, folder);

@@ -1,6 +1,7 @@
 // Finds what a Flux app refers to among the related objects: its source and its ConfigMaps.
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { RenderedApp } from "../../../core/ports/rendering.ts";
+import { findGeneratedFolder } from "../../../kubernetes/gitops/artifact-generator.ts";
 import type { FluxName } from "../../../kubernetes/gitops/flux-names.ts";
 import { formatFluxName, toFluxName } from "../../../kubernetes/gitops/flux-names.ts";
 import { sourceName } from "../../../kubernetes/gitops/flux-source.ts";
@@ -18,11 +19,25 @@ export const refuseUnread = (title: string): Refused =>
 const findRelated = ({ related }: RenderedApp, name: FluxName): JsonObject | undefined =>
   related.find((object) => formatFluxName(toFluxName(object)) === formatFluxName(name));
 
-export function fluxSource(app: RenderedApp): JsonObject {
+/** Returns the app's source, and the path that a Kustomization builds in it. */
+export function findBuild(app: RenderedApp): { readonly source: JsonObject; readonly path: string } {
   const name = sourceName(app.object);
+  if (name?.kind === "ExternalArtifact") return findGeneratedBuild(app, name);
   const source = name === null ? undefined : findRelated(app, name);
   if (source === undefined) throw refuseUnread(name === null ? "its source" : formatFluxName(name));
-  return source;
+  return { source, path: textAt(app.object, "spec", "path") };
+}
+
+function findGeneratedBuild(app: RenderedApp, artifact: FluxName): ReturnType<typeof findBuild> {
+  const found = findGeneratedFolder(app);
+  if ("obstacle" in found)
+    throw cannotRender(
+      `${formatFluxName(artifact)} ${found.obstacle}`,
+      "Point the app at the GitRepository itself, or make this change in Git by hand. docs/use/delivery/flux.md says which generators work.",
+    );
+  const source = app.related.find(({ kind }) => kind === "GitRepository");
+  if (source === undefined) throw refuseUnread(`the GitRepository behind ${formatFluxName(artifact)}`);
+  return { source, path: found.folder };
 }
 
 /** Returns "unknown" if the bot has not read the object. It never reads a Secret. */

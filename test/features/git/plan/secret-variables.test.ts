@@ -4,12 +4,9 @@ import { test } from "node:test";
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import { type Edit, podSpecPath } from "../../../../src/core/records/edit.ts";
 import { isRefusal } from "../../../../src/core/refusal.ts";
+import { withoutSecretVariables } from "../../../../src/features/git/locate/secret-variables.ts";
 import { changeFromGit } from "../../../../src/features/git/plan/objects.ts";
-import {
-  checkRestoredValues,
-  previewWithLiveVariables,
-  withoutSecretVariables,
-} from "../../../../src/features/git/plan/secret-variables.ts";
+import { checkRestoredValues, previewWithLiveVariables } from "../../../../src/features/git/plan/secret-variables.ts";
 import { applyEdits } from "../../../../src/kubernetes/edits.ts";
 import { withLiveVariables } from "../../../../src/kubernetes/gitops/live-variables.ts";
 import { formatPlaceholder } from "../../../../src/kubernetes/gitops/placeholders.ts";

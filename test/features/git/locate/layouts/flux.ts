@@ -54,7 +54,43 @@ const fromVariable = {
 };
 const substituted = kustomization("web", "web", "  postBuild:\n    substitute:\n      VERSION: v1\n");
 
+const generator = `${head("source.extensions.fluxcd.io/v1beta1", "ArtifactGenerator", "fleet")}spec:
+  sources: [{alias: repo, kind: GitRepository, name: deploy}]
+  artifacts:
+    - name: apps
+      originRevision: "@repo"
+      copy:
+        - {from: "@repo/apps/base/**", to: "@artifact/base/"}
+        - {from: "@repo/apps/production/**", to: "@artifact/production/"}
+`;
+const generated = (name: string, text: string) =>
+  flux(kustomization(name, "production").replace(sourceRef, "sourceRef: {kind: ExternalArtifact, name: apps}"), text);
+const merging = generator.replace('production/"', 'production/", strategy: Merge');
+
 export const fluxRows: readonly Row[] = [
+  {
+    name: "a HelmRelease that an ArtifactGenerator copies",
+    ...patched(tagged, "  interval: 5m\n", tagged),
+    parent: generated("root", generator),
+    set,
+    gives: { "apps/production/values.yaml": ["+  values:", "+    image:", "+      tag: v2"] },
+    ...viaRoot,
+  },
+  {
+    name: "an ArtifactGenerator that merges files",
+    files: { "apps/production/web.yaml": deployment("web", "shop/web:v1") },
+    app: generated("web", merging),
+    set,
+    gives: /^cannot-render: .*ExternalArtifact shop\/apps comes from ArtifactGenerator fleet, which renames, merges/,
+  },
+  {
+    name: "a file that such a generator copies for another app",
+    files: { "apps/production/web.yaml": deployment("web", "shop/web:v1") },
+    app: flux(kustomization("web", "apps/production")),
+    others: [generated("other", merging)],
+    set,
+    gives: /may change other/,
+  },
   {
     name: "a new variable in the values of a HelmRelease",
     ...inRoot(release(tagged), chart("chart", { more: "          env: {{ toJson .Values.env }}\n" })),
