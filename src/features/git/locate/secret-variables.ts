@@ -12,9 +12,9 @@ import {
 } from "../../../kubernetes/gitops/placeholders.ts";
 import { differences, isNamed, objectIdentity } from "../../../kubernetes/locate/compare.ts";
 import { hasValue, type Identity, valueIn, type WantedField } from "../../../kubernetes/locate/fields.ts";
-import { toGoal } from "../../../kubernetes/locate/goal.ts";
+import { type Goal, toGoal } from "../../../kubernetes/locate/goal.ts";
+import { parseImage } from "../../../kubernetes/locate/image.ts";
 import { listLeaves } from "../../../kubernetes/locate/leaves.ts";
-import { soughtText } from "./candidate.ts";
 import type { Renders } from "./renders.ts";
 import type { AppInCluster, Located } from "./wanted.ts";
 
@@ -95,9 +95,7 @@ async function checkDefinition(
 ): Promise<Refusal | null> {
   const objects = parent === null ? [] : await before(parent);
   if (parent === null || isRefusal(objects)) return null;
-  const sought = fields
-    .filter((field) => !hasValue(workload, field))
-    .map((field) => soughtText(toGoal(field, workload)));
+  const goals = fields.filter((field) => !hasValue(workload, field)).map((field) => toGoal(field, workload));
   for (const live of [app.object, ...app.related]) {
     const inGit = objects.find((object) => isNamed(object, objectIdentity(live)));
     if (inGit === undefined && live === app.object) return checkSecretName(parent, objects, objectIdentity(live));
@@ -105,10 +103,9 @@ async function checkDefinition(
     const what = `the definition of ${textAt(app.object, "kind")} ${textAt(app.object, "metadata", "name")}`;
     for (const { path, value } of listLeaves(inGit ?? {})) {
       const liveLines = String(at(filled, ...path)).split("\n");
-      const holdsSought = (line = "") =>
-        line.split(/[\s:"']+/).some((word) => sought.includes(word)) || sought.includes(line);
+      const holdsPresent = (line: string) => goals.some((goal) => holdsValue(goal, `${path.at(-1)}: ${line}`));
       const lines = String(value).split("\n");
-      const found = findPlaceholder(lines.filter((_, index) => holdsSought(liveLines[index])));
+      const found = findPlaceholder(lines.filter((_, index) => holdsPresent(liveLines[index] ?? "")));
       if (found !== null) return refuseSecretVariable(parent, found, `the present value in ${what}`);
     }
     const unfilled = findPlaceholder([filled.spec ?? null, filled.data ?? null]);
@@ -117,6 +114,13 @@ async function checkDefinition(
     return { ...refusal, hint: "Sync that app and try again, or make this change in Git yourself." };
   }
   return null;
+}
+
+/** A guess, which only chooses the words of a refusal. */
+function holdsValue({ kind, current }: Goal, line: string): boolean {
+  const words = line.split(/[\s:@"']+/);
+  if (kind === "image") return words.includes(parseImage(String(current)).tag || String(current));
+  return words.includes(String(current)) && (kind === "other" || /replica/i.test(line));
 }
 
 /** Earlier versions rendered no parent with such a variable. A request of theirs must find the same place again. */

@@ -95,6 +95,12 @@ const rows: readonly Row[] = [
     ),
     ...changed,
   },
+  {
+    name: "as the replicas in a HelmRelease",
+    ...viaRoot(release(`${inline("v1")}    replicaCount: \${COUNT}\n`)),
+    set: [replicas(4)],
+    gives: refused("COUNT", ""),
+  },
   { name: "as the tag in a HelmRelease", ...viaRoot(release(inline(`\${TAG}`))), gives: refused("TAG", "") },
   { name: "in a HelmRelease's name", ...viaRoot(release(inline("v1"), `\${APP}`)), gives: refused("APP", "the name") },
   {
