@@ -75,7 +75,7 @@ async function copyEntry(walk: Walk, place: Place, entry: JsonObject, chartHome:
     const inChart = isAddress(reference)
       ? ".."
       : posix.relative(`/${folder}`, `/${joinInside(place.folder, reference)}`);
-    if (isLocal || chart === null || inChart.startsWith("..")) return copyFile(walk, place, reference, "values");
+    if (isLocal || chart === null || inChart.startsWith("..")) return copyValuesFile(walk, place, reference);
     return addText(walk, place, await chart.files.read(inChart));
   };
   const additional: string[] = [];
@@ -89,6 +89,14 @@ async function copyEntry(walk: Walk, place: Place, entry: JsonObject, chartHome:
     valuesFile,
     additionalValuesFiles: additional,
   };
+}
+
+/** Helm reads the argument of `--values` as a line of CSV, so what follows a comma would be a path on the bot's disk. */
+async function copyValuesFile(walk: Walk, place: Place, reference: string): Promise<string> {
+  const copied = await copyFile(walk, place, reference, "values");
+  const path = posix.join(place.root, place.folder, copied);
+  const data = /[,"\r\n]/.test(path) ? walk.copies.get(path) : undefined;
+  return data === undefined ? copied : addText(walk, place, data);
 }
 
 /** Returns null while the inputs are being listed. `folder` is where kustomize would have found the chart. */

@@ -137,6 +137,21 @@ helmCharts:
   assert.equal(names.length, 10);
 });
 
+test("a comma in the path of a values file does not make Helm read the rest as a path of its own", async (t) => {
+  const outside = writeTemporaryFile(t, "outside.yaml", "a: outside\n");
+  const path = `one.yaml,${outside}`;
+  const tree = treeOf(t, {
+    ...within("prod/charts/web", chart("web")),
+    "prod/one.yaml": "a: one\n",
+    [`prod/${path}`]: "a: inside\n",
+    "prod/kustomization.yaml": {
+      helmCharts: [{ name: "web", releaseName: "web", additionalValuesFiles: ["one.yaml", path] }],
+    },
+  });
+  const rendered = JSON.stringify(value(await renderer.render(jobOf(argo({ path: "prod" }), tree))));
+  assert.deepEqual([rendered.includes("inside"), rendered.includes("outside")], [true, false]);
+});
+
 test("charts of both kinds of repository render as kustomize builds them, in a base that two overlays share", async (t) => {
   served.set("/files/values", "a: remote\n");
   const pulled = { name: "redis", version: "1.2.3", skipHooks: true };
