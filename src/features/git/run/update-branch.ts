@@ -1,6 +1,6 @@
 // Brings a pull request that is behind up to date, and accepts its new head only if that is the approved change on a newer base.
 
-import type { PullRequest } from "../../../core/ports/git.ts";
+import type { CommitList, PullRequest } from "../../../core/ports/git.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
@@ -95,7 +95,11 @@ async function isApprovedOnNewBase(
   const added = await repository.commitsBetween(base.commit, head);
   if (isRefusal(added)) return added;
   const newBase = added.commits.find(({ id }) => id === head)?.parents.at(-1);
-  const isOnlyOwn = added.isComplete && added.commits.every(({ id }) => id === head || earlier.includes(id));
-  if (newBase === undefined || earlier.includes(newBase) || !isOnlyOwn) return false;
-  return makesOnlyTheChange(run, newBase, head);
+  const isOnlyOwn = ({ isComplete, commits }: CommitList) =>
+    isComplete && commits.every(({ id }) => id === head || earlier.includes(id));
+  if (newBase === undefined || earlier.includes(newBase) || !isOnlyOwn(added)) return false;
+  // If another parent had newer commits of the base branch, a merge of this head would revert them.
+  const sinceBase = await repository.commitsBetween(newBase, head);
+  if (isRefusal(sinceBase)) return sinceBase;
+  return isOnlyOwn(sinceBase) && makesOnlyTheChange(run, newBase, head);
 }

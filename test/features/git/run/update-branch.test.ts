@@ -41,6 +41,11 @@ const forgeries: Record<string, (staged: Staged) => readonly [readonly string[],
     [git.store([git.get("main").id], { "extra.txt": "" }).id],
     { [path]: newText },
   ],
+  // A merge of this would take the newer base's commit back.
+  "an older base as its last parent": ({ git, base }) => [
+    [git.get("main").id, base],
+    { "README.md": null, [path]: newText },
+  ],
   "none of the base's changes": ({ git, pull }) => [[pull.head, git.get("main").id], {}],
 };
 
