@@ -33,7 +33,9 @@ export async function findBlocker(github: Github, pull: Json): Promise<Block> {
   const place = await readPlace(github, numberAt(pull, 0, "number"));
   if (github.calls.settings.mergeQueue !== true) return { ...place, ...queueNotAllowed };
   if (place === null) throw github.calls.notUnderstood();
-  const block = place.queue === "queued" ? unblocked : await findOutsideQueue(github, pull, protection);
+  const outside = await findOutsideQueue(github, pull, protection);
+  // The queue does not heed a check that the branch does not require.
+  const block = place.queue === "queued" && outside.blockedBy !== "failed" ? unblocked : outside;
   return block.blockedBy === null ? { ...block, ...place } : { ...place, ...block };
 }
 
@@ -42,11 +44,14 @@ async function findOutsideQueue(github: Github, pull: Json, protection: Protecti
   const state = at(pull, "draft") === true ? "draft" : textAt(pull, "mergeable_state");
   if (state === "dirty") return { blockedBy: "conflict", statusText: "it conflicts with the base branch" };
   const runs = await readRuns(calls, textAt(pull, "head", "sha"));
-  const byChecks = blockOfChecks(runs, {
-    isRequired: (name) => protection.checks.includes(name),
+  const rules = {
+    isRequired: (name: string) => protection.checks.includes(name),
     missing: protection.checks.filter((name) => !runs.some((run) => run.name === name)),
     ignored: calls.settings.ignoreChecks,
-  });
+  };
+  // These states let the pull request pass below, and don't say that GitHub takes all its checks as passed.
+  const isDoubtful = state === "unstable" || (state === "behind" && protection.hasMergeQueue);
+  const byChecks = blockOfChecks(runs, rules) ?? (isDoubtful ? blockOfChecks(inOwnSuites(runs), rules) : null);
   if (byChecks?.blockedBy === "failed") return byChecks;
   // A queue tests the pull request on the newest commit by itself.
   if (state === "behind" && protection.hasMergeQueue) return byChecks ?? unblocked;
@@ -65,12 +70,22 @@ async function awaitsReview({ graphql }: Github, pull: Json, { needsReview }: Pr
   return ["REVIEW_REQUIRED", "CHANGES_REQUESTED"].includes(textAt(found, "pullRequest", "reviewDecision"));
 }
 
-async function readRuns(calls: Calls, head: string): Promise<readonly CheckResult[]> {
+interface Run extends CheckResult {
+  readonly suite?: number;
+  readonly isCancelled?: boolean;
+}
+
+/** All workflows of GitHub Actions are one app, and a run does not name its workflow. So a newer suite may be another's. */
+const inOwnSuites = (runs: readonly Run[]): readonly CheckResult[] =>
+  runs.filter(({ isCancelled }) => !isCancelled).map((run) => ({ ...run, source: `${run.source} ${run.suite}` }));
+
+async function readRuns(calls: Calls, head: string): Promise<readonly Run[]> {
   const listed = await calls.all(`/commits/${head}/check-runs`, { key: "check_runs" });
   const statuses = await calls.all(`/commits/${head}/status`, { key: "statuses" });
   const runs = listed.map((run) => ({
     ...toCheckResult(run, textAt(run, "name"), textAt(run, "conclusion") || "pending"),
     source: appOf(run),
+    suite: numberAt(run, 0, "check_suite", "id"),
     isCancelled: at(run, "conclusion") === "cancelled",
   }));
   // A workflow that cancels its earlier run may list its own jobs only later.
@@ -78,9 +93,7 @@ async function readRuns(calls: Calls, head: string): Promise<readonly CheckResul
   const suites = hasCancelled ? await calls.all(`/commits/${head}/check-suites`, { key: "check_suites" }) : [];
   const busyApps = suites.filter((suite) => at(suite, "status") !== "completed").map(appOf);
   return [
-    ...runs.map(
-      (run): CheckResult => (run.isCancelled && busyApps.includes(run.source) ? { ...run, state: "pending" } : run),
-    ),
+    ...runs.map((run): Run => (run.isCancelled && busyApps.includes(run.source) ? { ...run, state: "pending" } : run)),
     ...statuses.map((status) => toCheckResult(status, textAt(status, "context"), textAt(status, "state"))),
   ];
 }

@@ -129,6 +129,37 @@ test("github: the newest run of each app and name counts, and a cancelled one wa
   }
 });
 
+test("github: a job does not hide one with its name in another workflow, unless GitHub takes it for its rerun", async (t) => {
+  const patches = {};
+  const { port } = await patched(t, "github", patches);
+  const { number } = await propose(port, "main");
+  const inSuite = (id: number, conclusion: string) => ({ ...run(id, conclusion), check_suite: { id } });
+  for (const [earlier, state, expected] of [
+    ["failure", "unstable", "failed"],
+    ["", "unstable", "checks"],
+    ["cancelled", "unstable", null],
+    ["failure", "clean", null],
+  ] as const) {
+    replace(patches, { ...runs(inSuite(1, earlier), inSuite(2, "success")), "/pulls/1": { mergeable_state: state } });
+    assert.equal(given(await port.pullRequest(number)).blockedBy, expected, `${earlier}, ${state}`);
+  }
+});
+
+test("github: a check that fails while the pull request is queued counts, and one that runs does not", async (t) => {
+  const { port, git } = await patched(t, "github", {}, { mergeQueue: true });
+  git.protections.set("main", { hasQueue: true });
+  const { number, head } = await propose(port, "main");
+  assert.equal((await port.enqueue(number, head, 15_000)).kind, "done");
+  for (const [state, expected] of [
+    ["pending", null],
+    ["failed", "failed"],
+  ] as const) {
+    git.setCheck(head, "scan", state);
+    const { blockedBy, queue } = given(await port.pullRequest(number));
+    assert.deepEqual([blockedBy, queue], [expected, "queued"]);
+  }
+});
+
 test("gitlab: no rebase without its setting, and no job passes by being skipped after an ignored one", async (t) => {
   const patches = {};
   const { port, git } = await patched(t, "gitlab", patches, { ignoreChecks: ["lint"] });
