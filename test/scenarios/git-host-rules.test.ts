@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fakeGithubRepositories } from "../../demo/fakes/github-repositories/fake.ts";
 import type { FakeProtection } from "../../demo/fakes/system/git/fake-repository.ts";
-import { imageOf, manifestPath } from "../../demo/git/seed.ts";
+import { imageOf, manifestOf, manifestPath } from "../../demo/git/seed.ts";
 import { mapAt } from "../../src/core/json/json.ts";
 import { approve, messageText, requestChange, sendCommand } from "../support/chat.ts";
 import { startCommitRuns, waitFor } from "../support/commit-runs.ts";
@@ -80,6 +80,22 @@ test("Guarantee (git): A cancel takes a pull request out of the merge queue, or 
   host.beforeNext("dequeue", () => repository.merge(lastPull()));
   assert.doesNotMatch(await sendCommand(env, ana, `cancel ${late.id}`), /Nothing (was|is) changed/);
   assert.match(await late.says(/too late/), /The merge queue merged pull request.*will still be deployed/s);
+  await late.says(/What it merged is what was approved/);
+  await Promise.all([isCleanedUp(), env.settled()]);
+});
+
+test("the card says so if what the queue has merged after a cancel is not what was approved", async () => {
+  const run = await approvedUnder({ hasQueue: true }, /merge queue/);
+  await run.says(/It is in the merge queue/);
+  // Of two objects with one name, Argo CD takes the last.
+  const path = "apps/coupons/other.yaml";
+  host.beforeNext("dequeue", () => {
+    repository.push("main", { [path]: manifestOf("coupons", "v7") });
+    repository.merge(lastPull());
+  });
+  await sendCommand(env, ana, `cancel ${run.id}`);
+  assert.match(await run.says(/too late/), /is not what was approved/);
+  repository.push("main", { [path]: null });
   await Promise.all([isCleanedUp(), env.settled()]);
 });
 

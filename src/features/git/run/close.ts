@@ -5,8 +5,10 @@ import type { Job, Tx } from "../../../core/ports/store.ts";
 import { isApprovedWithRun, type Request } from "../../../core/records/request.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { hourMs, minuteMs } from "../../../core/time/duration.ts";
+import { contextAsRequester } from "../../../dispatch/execute/context.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { cardKey } from "../../../dispatch/request/card-key.ts";
+import { checkRendered } from "../plan/check-rendered.ts";
 import { cleanUp } from "./clean-up.ts";
 import { unlockBranch } from "./merge.ts";
 import { describeMerge, type MergedPullRequest } from "./merged.ts";
@@ -19,14 +21,15 @@ const expectedWithinMs = 2 * minuteMs;
 
 /** The job repeats until the host shows the pull request as closed or merged, and the branch is gone. */
 export async function closePullRequest(
-  { deps }: CommandDeps,
+  commandDeps: CommandDeps,
   job: Job,
 ): Promise<undefined | { readonly againAt: number }> {
+  const { deps } = commandDeps;
   const request = await deps.store.requests.get(job.request);
   if (request === null || commitProgress(request).cleanUp === "done") return undefined;
   const subject = toSubject(deps, request);
   const run = createRun(subject);
-  const result = isRefusal(run) ? run : await cleanUp(run, request, (pull) => recordLateMerge(run, pull));
+  const result = isRefusal(run) ? run : await cleanUp(run, request, (pull) => recordLateMerge(commandDeps, run, pull));
   if (result === "done") return undefined;
   const isFree = await unlockBranch(subject);
   const now = deps.clock.now();
@@ -41,16 +44,27 @@ export async function closePullRequest(
   return { againAt: now + Math.min(hourMs, Math.max(pollMs, ageMs / 2)) };
 }
 
-async function recordLateMerge(run: CommitRun, pull: MergedPullRequest): Promise<void> {
+async function recordLateMerge(commandDeps: CommandDeps, run: CommitRun, pull: MergedPullRequest): Promise<void> {
   const request = await storedRequest(run);
   const merged = describeMerge(run, request, pull);
   if (request.says.includes(merged.message)) return;
-  const text = `${merged.message} It was too late to close it, and the bot does not follow the change.`;
+  const isByQueue = merged.isAsApproved && mayBeQueued(commitProgress(request));
+  const compared = isByQueue ? ` ${await compareMerged(commandDeps, request, pull.mergedAs)}` : "";
+  const text = `${merged.message} It was too late to close it, and the bot does not follow the change.${compared}`;
   await record(run, {
     ...merged.entry,
     says: `${request.says.replace(/\.?$/, ".")} ${text}`,
     also: (tx, next) => notify(tx, next, "merged", text),
   });
+}
+
+/** A queue merges onto commits that the bot may not have seen. */
+async function compareMerged(commandDeps: CommandDeps, request: Request, commit: string): Promise<string> {
+  const execution = await contextAsRequester(commandDeps, request);
+  const refusal = isRefusal(execution) ? execution : await checkRendered(execution, request, commit);
+  if (refusal === null) return "What it merged is what was approved.";
+  if (refusal.code === "plan-drifted") return refusal.message;
+  return `The bot could not compare it with what was approved. ${refusal.message}`;
 }
 
 /** Posts once for each key, in the card's thread. A step of a runbook has no card. */

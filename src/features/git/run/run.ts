@@ -59,8 +59,9 @@ export const commitProgress = ({ execution }: Request): CommitProgress => execut
 export const branchName = ({ id, execution }: Pick<Request, "id" | "execution">): string =>
   execution?.commit?.branch ?? `countersign/${id}`;
 
-/** Held while its pull request is queued. It keeps back only the bot's next one for that queue, and no rollback. */
-export const queueLock = ({ repository, branch }: CommitChange): string => `Merge queue of ${repository} (${branch})`;
+/** Held while its pull request is queued. It keeps back only the bot's next pull request for that queue. */
+export const queueLock = ({ identity, repository, branch }: CommitChange): string =>
+  `Merge queue of ${repository} (${branch}) at ${identity}`;
 
 export const mayBeQueued = ({ queue, landed, cleanUp }: CommitProgress): boolean =>
   queue !== undefined && queue.state !== "out" && landed === undefined && cleanUp !== "done";

@@ -58,6 +58,13 @@ test("a pull request waits while another one of the bot's is in the queue", asyn
   assert.deepEqual([await watch(), host.writes], [null, []]);
 });
 
+test("a pull request on a server that the bot can't clean up any more keeps back none on the repository's new server", async (t) => {
+  const { watch, host, deps, run } = await proposed(t);
+  const old = queueLock({ ...run.change, identity: "https://old.example" });
+  await deps.store.transact((tx) => tx.locks.take([old], requestId("other")));
+  assert.deepEqual([await watch(), host.writes], [null, ["enqueue"]]);
+});
+
 const ends: Record<string, readonly [(staged: Staged) => unknown, RegExp]> = {
   "an approver has left": [({ people }) => people.delete("ben"), /approvals no longer count/],
   "its requester has left": [({ people }) => people.delete("asker"), /asker has left/],
