@@ -40,6 +40,16 @@ for (const [version, asStored] of Object.entries(forms))
       assert.equal((await checkRendered(execution, request, head()))?.code, "plan-drifted");
     });
 
+test("the undo of a stored commit is planned in that commit's form, in which it was approved", async () => {
+  const { plan, planOrRefuse } = oneApp();
+  const today = await plan();
+  const stored = { ...today, apps: today.apps.map(({ bound: _bound, ...app }) => app) };
+  for (const change of [stored, today]) {
+    const undo = (await planOrRefuse(undefined, { undoes: [change] })) as CommitChange;
+    assert.deepEqual(undo.apps, change.apps);
+  }
+});
+
 test("a stored commit is compared without the hooks of a HelmRelease, which its version did not render", () => {
   const isKept = (kind: string, hook: string) =>
     wasRenderedEarlier({ object: { kind }, related: [] }, { metadata: { annotations: { "helm.sh/hook": hook } } });

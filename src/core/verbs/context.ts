@@ -30,6 +30,8 @@ export interface CommandContext {
   readonly reason?: string | null;
   /** The approved changes, when the plan is made again right before it runs. */
   readonly approved?: readonly Change[];
+  /** For the first plan of an automatic undo: the changes that it undoes. */
+  readonly undoes?: readonly Change[];
   /** With `approved`, for an extension: the total length that was approved. */
   readonly approvedLengthMs?: number | undefined;
   /** Why a Flux sync must not fetch its source. */

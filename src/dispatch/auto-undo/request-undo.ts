@@ -40,7 +40,8 @@ export async function requestUndo(
   if (isRefusal(invoked)) return invoked;
   const [now, requestId] = [deps.clock.now(), newRequestId(deps.random)];
   const owner = planned.byOwner?.owner ?? "cluster";
-  const commandContext = { ...commandContextOfRequest(change, person), requestedAt: now, requestId, owner } as const;
+  const ofUndo = { requestedAt: now, requestId, owner, undoes: change.plan.changes } as const;
+  const commandContext = { ...commandContextOfRequest(change, person), ...ofUndo };
   const ports = commandDeps.portsFor(person, action);
   const { args, invocation } = invoked;
   const plan = await preparePlan(deps, ports, { action, args, invocation, commandContext, digestKey });

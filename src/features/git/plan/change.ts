@@ -44,7 +44,7 @@ export async function buildCommitChange(
 ): Promise<Omit<CommitChange, "asked" | "sameAs"> | Refusal> {
   const { clusters, direct, parent, digestKey } = input;
   const { files, branch, trees } = found;
-  const isEarlier = isBoundInFull(input.commandContext.approved);
+  const isEarlier = isBoundInFull(input.commandContext);
   const renders = isEarlier ? found.renders.map(asRenderedEarlier) : found.renders;
   const [objects, waiting, commits]: [PreviewedChange[], PreviewedChange[], CommitChange["waiting"]["commits"][]] = [
     [],

@@ -60,9 +60,9 @@ export async function withCheckout<T>(
   const isAtPlace = configured.places.some(({ isPattern }) => isPattern !== true);
   const workload = { group: kind.group, kind: kind.kind, namespace: namespace ?? "", name };
   const { manifests } = deps;
-  const renderer = isBoundInFull(input.commandContext.approved) ? withoutSecretVariables(deps.renderer) : deps.renderer;
+  const isEarlierRequest = isBoundInFull(input.commandContext);
+  const renderer = isEarlierRequest ? withoutSecretVariables(deps.renderer) : deps.renderer;
   const repositories = deps.systems.repositories();
-  const isEarlierRequest = isBoundInFull(input.commandContext.approved);
   const openSearchIn = (trees: RenderJob["trees"]) =>
     openSearch({ renderer, manifests, trees, app, parent, others, isEarlierRequest, workload, ...configured });
   const declaredAt = (commit: string) =>

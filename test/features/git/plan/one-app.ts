@@ -56,8 +56,8 @@ export function oneApp(spec: JsonObject = {}) {
   const edits = { object: change.object, fields: [{ path: replicasPath, before: 2, after: 3 }] };
   const direct = { draft: { changes: [change], edits, risks: [], goals: [], notes: [], undo: {} }, changes: [change] };
 
-  async function planOrRefuse(approved?: CommitChange): Promise<CommitChange | Refusal> {
-    const commandContext = { person: {}, ...(approved && { approved: [approved] }) };
+  async function planOrRefuse(approved?: CommitChange, context = {}): Promise<CommitChange | Refusal> {
+    const commandContext = { person: {}, ...(approved && { approved: [approved] }), ...context };
     const input = { edits, direct, decideFrom: async () => direct, clusters, commandContext, digestKey: "key" };
     const routed = await routeViaGit(deps as never, input as never);
     return isRefusal(routed) ? routed : (findCommit(routed?.changes ?? []) ?? assert.fail(JSON.stringify(routed)));
