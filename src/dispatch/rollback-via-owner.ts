@@ -20,7 +20,7 @@ import { readLive } from "../kubernetes/live/live.ts";
 import { provenOwner } from "../kubernetes/live/owners.ts";
 import { listRevisions } from "../kubernetes/live/revisions.ts";
 import { undoTarget } from "../kubernetes/revisions/undo-target.ts";
-import { assessPlan, isHarder } from "./decide/prospect.ts";
+import { assessPlan, isHarder, type RunRequirements } from "./decide/prospect.ts";
 import type { ExecutionDeps } from "./handling.ts";
 import { planWithOptionalFetch } from "./optional-fetch.ts";
 import { type Invoked, invoke } from "./parse/invoke.ts";
@@ -59,16 +59,18 @@ async function planForWorkload(rollback: Rollback): Promise<Planned> {
   if (!isCommit) return planWithoutCommit(rollback, plan);
   const committed = await planLastHealthy(rollback, plan);
   const prospect = await assess(rollback, committed);
+  if (isRefusal(prospect)) return withRemark(await planWithoutGit(rollback), `No commit: ${prospect.message}`);
+  const easier = prospect.burden === null ? null : await planEasier(rollback, prospect);
+  if (easier !== null) return withRemark(easier, `No commit: ${prospect.burden}, and the policy asks more for that.`);
   const wait = isRefusal(committed.plan) ? undefined : findCommit(committed.plan.changes)?.waitsForPerson;
-  if (!isRefusal(prospect) && wait !== undefined) return planWithoutWaiting(rollback, committed, wait);
-  if (!isRefusal(prospect) && prospect.burden === null) return committed;
+  return wait === undefined ? committed : planWithoutWaiting(rollback, { committed, prospect }, wait);
+}
+
+/** The way without Git, if it needs fewer approvals or keeps the break-glass. */
+async function planEasier(rollback: Rollback, than: RunRequirements): Promise<Planned | null> {
   const other = await planWithoutGit(rollback);
-  if (!isRefusal(prospect)) {
-    const otherwise = await assess(rollback, other);
-    if (isRefusal(otherwise) || !isHarder(prospect, otherwise)) return committed;
-  }
-  const why = `No commit: ${isRefusal(prospect) ? prospect.message : `${prospect.burden}, and the policy asks more for that.`}`;
-  return withRemark(other, why);
+  const otherwise = await assess(rollback, other);
+  return !isRefusal(otherwise) && isHarder(than, otherwise) ? other : null;
 }
 
 const withRemark = ({ invoked, plan }: Planned, remark: string): Planned => ({
@@ -87,20 +89,28 @@ async function planWithoutGit(rollback: Rollback): Promise<Planned> {
  * The bot can't wake a reviewer on the Git host. So it rolls back first and lets the pull request wait, or takes a way
  * without Git that lasts. The commit remains if the policy allows neither.
  */
-async function planWithoutWaiting(rollback: Rollback, committed: Planned, wait: string): Promise<Planned> {
+async function planWithoutWaiting(
+  rollback: Rollback,
+  { committed, prospect }: { readonly committed: Planned; readonly prospect: RunRequirements },
+  wait: string,
+): Promise<Planned> {
   const { args, invocation } = committed.invoked;
   const withNow = { ...invocation, args: { ...invocation.args, now: "" } };
   const invoked = { ...committed.invoked, args: { ...(args as object), now: true }, invocation: withNow };
   const plan = await planVerb(rollback.planner, invoked, withOwner(rollback.context, "git"));
-  if (!isRefusal(plan) && plan.end !== undefined && (await refusalReason(rollback, { invoked, plan })) === null)
+  const why = `No commit: it would wait for somebody at ${wait}.`;
+  const atOnce = isRefusal(plan) || plan.end === undefined ? null : await assess(rollback, { invoked, plan });
+  if (atOnce !== null && !isRefusal(atOnce)) {
+    // The suspension is in the app's namespace or in a hub, which break-glass for the workload may not cover.
+    const easier = isHarder(atOnce, prospect) ? await planEasier(rollback, atOnce) : null;
+    if (easier !== null) return withRemark(easier, why);
     return withRemark({ invoked, plan }, "The rollback does not wait for that, as with --now.");
+  }
   const other = await planWithoutGit({ ...rollback, invoked: committed.invoked });
   // A way that Argo CD would revert is refused. Flux reverts any at its next interval.
   const apps = isRefusal(committed.plan) ? [] : (findCommit(committed.plan.changes)?.apps ?? []);
   const lasts = apps.every(({ app }) => app.kind.group === "argoproj.io");
-  return lasts && (await refusalReason(rollback, other)) === null
-    ? withRemark(other, `No commit: it would wait for somebody at ${wait}.`)
-    : committed;
+  return lasts && (await refusalReason(rollback, other)) === null ? withRemark(other, why) : committed;
 }
 
 async function planLastHealthy({ planner, invoked: typed, context }: Rollback, plan: Plan | Refusal): Promise<Planned> {

@@ -2,7 +2,9 @@
 
 import { checkBreakGlassPlan } from "../../approvals/policy/break-glass.ts";
 import { requirementCovers } from "../../approvals/policy/steps.ts";
+import { fullName } from "../../core/kube/kube.ts";
 import type { Question, Requirement } from "../../core/policy/policy.ts";
+import { findCommit } from "../../core/records/git.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
@@ -28,15 +30,31 @@ export async function assessPlan(
 ): Promise<RunRequirements | Refusal> {
   if (isRefusal(plan)) return plan;
   const { person, requestedAt: now, reason = null } = commandContext;
-  const base = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason });
-  const question = await withIncidents(deps, base, originOfCommand(commandContext, invoked.action.name));
+  const ask = async (asked: Plan) => {
+    const base = await buildQuestion(deps, invoked, asked, { person, now, dryRun: false, reason });
+    return withIncidents(deps, base, originOfCommand(commandContext, invoked.action.name));
+  };
+  const question = await ask(plan);
   if (isRefusal(question)) return question;
   const whole = await decide(deps, plan, question);
   const { steps = [] } = question;
   const burden = steps.findLast(({ sideEffect }) => sideEffect !== undefined)?.sideEffect;
   if (isRefusal(whole) || burden === undefined) return whole;
-  const core = await decide(deps, plan, { ...question, steps: steps.filter((step) => step.sideEffect === undefined) });
+  const narrow = await ask(withTypedObjectOnly(plan));
+  if (isRefusal(narrow)) return whole;
+  const ownSteps = (narrow.steps ?? []).filter((step) => step.sideEffect === undefined);
+  const core = await decide(deps, plan, { ...narrow, steps: ownSteps });
   return !isRefusal(core) && isHarder(whole, core) ? { ...whole, burden } : whole;
+}
+
+/** A commit's other objects, such as a migration Job, also count by their places and their risks. */
+function withTypedObjectOnly(plan: Plan): Plan {
+  const others = (findCommit(plan.changes)?.objects ?? []).slice(1).map(({ object }) => fullName(object));
+  return {
+    ...plan,
+    changes: plan.changes.map((one) => (one.kind === "commit" ? { ...one, objects: one.objects.slice(0, 1) } : one)),
+    risks: plan.risks.filter(({ object }) => !others.some((name) => name === object)),
+  };
 }
 
 async function decide(deps: Deps, plan: Plan, question: Question): Promise<RunRequirements | Refusal> {
