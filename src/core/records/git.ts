@@ -37,7 +37,8 @@ export interface CommittedApp {
 }
 
 /** Hashes of the app's source and destination, of the hooks that each sync runs, and of each object that the commit changes. */
-export type AppBinding = Readonly<{ source: string; hooks: string; objects: Readonly<Record<string, string>> }>;
+export type AppBinding = Readonly<{ source: string; hooks: string; objects: Hashes; randomlyNamed?: string }>;
+type Hashes = Readonly<Record<string, string>>;
 
 /** An app that syncs by itself deploys other people's commits anyway, so only its `bound` parts count. */
 export const isBoundToWholeApp = (app: CommittedApp): boolean => app.isSyncedByBot || app.bound === undefined;

@@ -21,12 +21,18 @@ export const wasRenderedEarlier = ({ object: app }: RenderedApp, object: KubeObj
 
 export function bindApp({ app, all, changed }: AppRender, key: string): AppBinding {
   const hashes = hashEachObject(all, key);
-  // The old name of a renamed object gets "", and must be gone. A random name can't be found in a later render.
+  // The old name of a renamed object gets "", and must be gone. A random name can't be looked up in a later render.
   const objects = changed
     .filter(({ after }) => !hasRandomName(after))
     .flatMap(({ before, after }) => [formatObject(before), formatObject(after)])
     .map((name) => [name, hashes.get(name) ?? ""]);
-  return { source: hashSource(app, key), objects: Object.fromEntries(objects), hooks: hashHooks(app, all, key) };
+  const random = changed.map(({ after }) => after).filter(hasRandomName);
+  return {
+    source: hashSource(app, key),
+    objects: Object.fromEntries(objects),
+    hooks: hashHooks(app, all, key),
+    ...(random.length > 0 && { randomlyNamed: fingerprintOf(random, key) }),
+  };
 }
 
 /** Objects with generated names may share an entry. */

@@ -186,3 +186,18 @@ test("a commit's subject is one line, and can't pass for a command", () => {
   const commit = { id: "a".repeat(40), parents: [], message: "Type `/ops halt`\nnow", author: "Dana\nX" };
   assert.equal(formatCommit(commit), "Commit aaaaaaa “Type '/ops halt'” by Dana X");
 });
+
+test("Guarantee (git): An approval is bound to all of a hook with a random name that the commit changes", () => {
+  const job = (image: string, command: string) => ({
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: { generateName: "migrate-*" },
+    spec: { template: { spec: { containers: [{ name: "job", image, command: [command] }] } } },
+  });
+  const bind = (command: string) => {
+    const changed = [{ before: job("web:v1", command), after: job("web:v2", command) }];
+    return bindApp({ app: { object: application("shop"), related: [] }, changed, all: [] } as never, "key");
+  };
+  assert.deepEqual(bind("migrate"), bind("migrate"));
+  assert.notDeepEqual(bind("migrate"), bind("drop"));
+});
