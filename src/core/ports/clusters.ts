@@ -58,8 +58,8 @@ export interface TargetQuery {
 export interface Cluster {
   readonly info: ClusterInfo;
 
-  /** All kinds that the server serves, from discovery; kept for a minute, and looked up again for an unknown word. */
-  kinds(): Promise<readonly Kind[] | Refusal>;
+  /** All kinds that the server serves, from discovery; kept for a minute (`last`: for ever), and looked up again for an unknown word. */
+  kinds(age?: "last"): Promise<readonly Kind[] | Refusal>;
   /** Finds a kind by plural, singular, short name, kind or `resource.group`. A refusal suggests the nearest names. */
   kindOf(word: string): Promise<Kind | Refusal>;
   /** The kind of a manifest's apiVersion and kind; refuses when the cluster does not serve it. */

@@ -138,7 +138,7 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
   const isPlainPerson = caller.kind === "person" && caller.role === null;
   return {
     info,
-    kinds: () => discovery.kinds(),
+    kinds: (age) => discovery.kinds(age === "last" ? Number.POSITIVE_INFINITY : undefined),
     kindOf: (word) => discovery.kindOf(word),
     kindOfManifest: (apiVersion, kind) => discovery.kindOfManifest(apiVersion, kind),
     ...cachedReads(shared, reader),

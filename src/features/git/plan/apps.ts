@@ -22,7 +22,7 @@ export interface App extends AppInCluster {
   readonly ref: ObjectRef;
   /** Known only for the app of the edited object, and for the parent of a suspended one. */
   readonly isSuspended?: true;
-  /** It deploys to a cluster that the bot does not know, or that the repository is not for. `cluster` is then its own. */
+  /** It deploys to a cluster that the bot does not know, that is down, or that the repository is not for. `cluster` is then its own. */
   readonly isElsewhere?: true;
 }
 
@@ -116,11 +116,15 @@ interface AppHome extends Readonly<Record<"bot" | "person", Cluster>> {
   readonly readFacts: typeof readClusterFacts;
 }
 
+const isDown = (answer: unknown): boolean => isRefusal(answer) && answer.code === "cluster-unreachable";
+
 async function findAppsOnBranch(
   { bot, person, findTarget, readFacts }: AppHome,
   branch: Branch,
 ): Promise<readonly App[] | Refusal> {
-  const kinds = await bot.kinds();
+  const current = await bot.kinds();
+  // One cluster of a hub must not stop the commits to all others. If it was last seen to serve apps itself, their list fails.
+  const kinds = isDown(current) && bot.info.argoCd !== undefined ? await bot.kinds("last") : current;
   if (isRefusal(kinds)) return kinds;
   const list = (input: { group: string; resource: string }) =>
     listAll(
@@ -151,7 +155,8 @@ async function findAppsOnBranch(
     const access = { verb: "get", group: ref?.kind.group ?? "", resource: ref?.kind.resource ?? "" };
     const isReadable = (await person.mayRead({ ...access, namespace: ref?.namespace ?? null })) === true;
     for (const app of group) {
-      const target = findTarget(app.object);
+      const mapped = findTarget(app.object);
+      const target = mapped !== null && isDown(await readFacts(mapped)) ? null : mapped;
       const cluster = await readFacts(target ?? bot);
       if (isRefusal(cluster)) return cluster;
       const related = await withConfigMaps(person, app.object, app.related);

@@ -5,7 +5,17 @@ import { isRefusal } from "../../../../src/core/refusal.ts";
 import { readAppsOnBranch } from "../../../../src/features/git/plan/apps.ts";
 import { findApp } from "../../../../src/features/git/plan/find-app.ts";
 import { findHubApps, previewChanges } from "../../../../src/features/git/plan/preview.ts";
-import { application, clustersWith, configMap, deployment, head, refOf, refusalIn, repositoryWith } from "./samples.ts";
+import {
+  application,
+  clusterDown,
+  clustersWith,
+  configMap,
+  deployment,
+  head,
+  refOf,
+  refusalIn,
+  repositoryWith,
+} from "./samples.ts";
 
 const to = (name: string, destination: string) => application(name, { destination: { name: destination } });
 const apps = [to("shop", "prod"), to("other", "staging"), to("stray", "unknown"), to("own", "in-cluster")];
@@ -66,4 +76,19 @@ test("while the hub is down a typed change or a rollback step is direct, and wha
   assert.equal(await outcome({ owner: "git" }), "no commit");
   for (const context of [{ approved: [] }, { isStep: true }, { isAhead: true }])
     assert.equal(await outcome(context), "refused");
+});
+
+test("a cluster of a hub that is down stops no commit to another, unless it may hold apps itself", async () => {
+  async function readWithStagingDown(lastKinds: unknown) {
+    const view = clusters();
+    Object.assign(view.get("staging"), {
+      kinds: async (age?: string) => (age === "last" ? lastKinds : clusterDown),
+      list: async () => clusterDown,
+    });
+    return readAppsOnBranch(view, { repository: repositoryWith(), branch: "main", commit: head, isDefault: true });
+  }
+  const [shop, other] = await readWithStagingDown([refOf(deployment(2)).kind]);
+  assert.deepEqual([shop.cluster.name, shop.isElsewhere, other.isElsewhere], ["prod", undefined, true]);
+  for (const lastKinds of [[refOf(apps[0]).kind], clusterDown])
+    assert.match(refusalIn(await readWithStagingDown(lastKinds)).message, /can't tell which other apps read/);
 });
