@@ -6,7 +6,7 @@ import { isRefusal } from "../../../core/refusal.ts";
 import { withLiveVariables } from "../../../kubernetes/gitops/live-variables.ts";
 import { differences, isNamed, objectIdentity } from "../../../kubernetes/locate/compare.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
-import { isConfigMap, renderedName, withoutHash } from "../../../kubernetes/locate/pairs.ts";
+import { identityKey, isConfigMap, renderedName, withoutHash } from "../../../kubernetes/locate/pairs.ts";
 import { soughtText } from "./candidate.ts";
 import type { RenderResult, Renders } from "./renders.ts";
 import type { AppInCluster } from "./wanted.ts";
@@ -58,25 +58,26 @@ function withNameIn(definition: KubeObject, live: KubeObject): KubeObject {
   return name ? { ...live, metadata: { ...mapAt(live, "metadata"), name } } : live;
 }
 
-/** Finds the other HelmReleases that take values from the object, among the known apps and in what the parent deploys. */
-export async function findReleasesUsing(
-  { search, before }: Renders,
-  object: KubeObject,
-): Promise<readonly KubeObject[]> {
+/** Finds the other Flux apps that take values or variables from the object, among the known apps and in what the parent deploys. */
+export async function findAppsUsing({ search, before }: Renders, object: KubeObject): Promise<readonly KubeObject[]> {
   if (!isConfigMap(object)) return [];
   const { app, parent, others } = search;
   const deployed = parent === null ? [] : await before(parent);
-  const known = others.filter(({ cluster }) => cluster.name === app.cluster.name).map((other) => other.object);
+  const known = [...others, ...(parent === null ? [] : [parent])]
+    .filter(({ cluster }) => cluster.name === app.cluster.name)
+    .map((other) => other.object);
   const { namespace, name } = objectIdentity(object);
   const using = [...known, ...(isRefusal(deployed) ? [] : deployed)].filter(
-    (release) =>
-      release.kind === "HelmRelease" &&
-      objectIdentity(release).namespace === namespace &&
-      listConfigMapNames(release).includes(name) &&
-      !isNamed(release, objectIdentity(app.object)),
+    (user) =>
+      objectIdentity(user).namespace === namespace &&
+      listConfigMapNames(user).includes(name) &&
+      !isNamed(user, objectIdentity(app.object)),
   );
-  return [...new Map(using.map((release) => [renderedName(release), release])).values()];
+  return [...new Map(using.map((user) => [identityKey(user), user])).values()];
 }
+
+export const findReleasesUsing = async (renders: Renders, object: KubeObject): Promise<readonly KubeObject[]> =>
+  (await findAppsUsing(renders, object)).filter(({ kind }) => kind === "HelmRelease");
 
 const settingKeys: readonly unknown[] =
   "metadata helm kustomize values valuesFrom images patches postBuild postRenderers data".split(" ");

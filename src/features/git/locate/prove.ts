@@ -22,7 +22,7 @@ import {
   definesApp,
   findAppDefinition,
   findAppInGit,
-  findReleasesUsing,
+  findAppsUsing,
   isPartOf,
 } from "./definitions.ts";
 import type { RenderResult, Renders } from "./renders.ts";
@@ -81,7 +81,7 @@ export async function prove(renders: Renders, trial: Trial): Promise<ProvedEdit 
     const definition = unrelated.find((pair) => definesApp(pair.before, others));
     if (definition !== undefined)
       return sharedEdit(`changes another app's definition in ${formatChange(other, definition)}`);
-    const failure = other === parent ? await checkOtherReleases(renders, trial, result.changed) : null;
+    const failure = other === parent ? await checkConfigMapUsers(renders, trial, result.changed) : null;
     if (failure !== null) return failure;
     if (result.changed.length > 0) changed.push({ app: other, ...result });
   }
@@ -89,30 +89,43 @@ export async function prove(renders: Renders, trial: Trial): Promise<ProvedEdit 
   return { ...appProof, renders: [...parentRenders, ...appProof.renders, ...changed.slice(parentRenders.length)] };
 }
 
-/** A release that takes values from a changed ConfigMap reads no edited file, and may change all the same. */
-async function checkOtherReleases(
-  renders: Renders,
-  { edits }: Trial,
-  changed: readonly Pair[],
-): Promise<Failed | null> {
+/** An app that takes values or variables from a changed ConfigMap reads no edited file, and may change all the same. */
+async function checkConfigMapUsers(renders: Renders, trial: Trial, changed: readonly Pair[]): Promise<Failed | null> {
   const { app, parent, others, isEarlierRequest } = renders.search;
   if (parent === null || isEarlierRequest === true) return null;
-  const releases = await Promise.all(changed.map(({ before }) => findReleasesUsing(renders, before)));
-  for (const release of releases.flat()) {
-    const known = others.find(
-      ({ object, cluster }) => cluster.name === app.cluster.name && isNamed(object, objectIdentity(release)),
+  const users = (await Promise.all(changed.map(({ before }) => findAppsUsing(renders, before)))).flat();
+  if (users.length > maxOtherApps) return sharedEdit(`is in a ConfigMap that more than ${maxOtherApps} other apps use`);
+  for (const user of users) {
+    const known = [parent, ...others].find(
+      ({ object, cluster }) => cluster.name === app.cluster.name && isNamed(object, objectIdentity(user)),
     );
-    const sides = await Promise.all([renders.before(parent), renders.after(parent, edits)]);
-    const [old = null, updated = null] = sides.map((objects) => known && findAppDefinition(objects, known));
-    const result = old && updated && (await compareRenders(renders, old, await renders.after(updated, edits), []));
+    const result = known === undefined ? null : await compareUser(renders, trial, { parent, user: known });
     if (known === undefined || result === null) {
-      const title = parent.title === null ? "another release" : `HelmRelease ${renderedName(release)}`;
+      const title = parent.title === null ? "another app" : `${user.kind} ${renderedName(user)}`;
       return inexactEdit(`may change ${title}, which takes its values from the same ConfigMap`);
     }
     if (typeof result === "string") return sharedEdit(`also changes ${formatTitle(known)}`);
     if (result.changed[0] !== undefined) return sharedEdit(`also changes ${formatChange(known, result.changed[0])}`);
   }
   return null;
+}
+
+/** Compares the user's renders with the ConfigMap before and after. The parent need not deploy the user itself. */
+async function compareUser(
+  renders: Renders,
+  { edits }: Trial,
+  { parent, user }: Readonly<Record<"parent" | "user", AppInCluster>>,
+): Promise<Comparison | string | null> {
+  const sides = await Promise.all([renders.before(parent), renders.after(parent, edits)]);
+  const [old = null, updated = null] = sides.map((objects) =>
+    isRefusal(objects) ? null : findAppDefinition([...objects, user.object], user),
+  );
+  if (old === null || updated === null) return null;
+  const after = await renders.after(updated, edits);
+  if (user !== parent) return compareRenders(renders, old, after, []);
+  // The parent reads the edit, so both of its renders have it.
+  const before = await renders.after(old, edits);
+  return isRefusal(before) || isRefusal(after) ? null : compare(before, before, after);
 }
 
 /** `parent` is given if it reads an edited file. The app is then rendered from the definition that the parent gives. */

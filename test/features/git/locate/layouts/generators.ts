@@ -76,6 +76,31 @@ const fromVariable = (generator: string, files = {}) => ({
   objects: ["ConfigMap settings-# → settings-#", "Kustomization web", "Deployment web"],
 });
 
+const substituting = "  postBuild:\n    substituteFrom:\n      - {kind: ConfigMap, name: settings}\n";
+const unhashed = "  literals: [VERSION=v1]\n  options: {disableNameSuffixHash: true}\n";
+const withWorker = (tag: string) =>
+  fromVariable(unhashed, {
+    "cluster/apps.yaml": ["web", "worker"].map((name) => kustomization(name, name, substituting)).join("---\n"),
+    "worker/worker.yaml": deployment("worker", `shop/worker:${tag}`),
+  });
+/** The parent takes variables from the ConfigMap that it deploys. `label` is in another of its objects. */
+const withParentUsing = (label: string) => ({
+  ...fromVariable(unhashed, {
+    "cluster/apps.yaml": `${kustomization("web", "web", substituting)}---\n${head("v1", "ConfigMap", "other")}data: {label: "${label}"}\n`,
+  }),
+  async adapt(search: Search): Promise<Search> {
+    const deployed = await asDeployed()(search);
+    return {
+      ...deployed,
+      parent: appOf(parse(kustomization("root", "cluster", substituting)), "root", deployed.app.related),
+    };
+  },
+});
+const editedVariable = {
+  gives: { "cluster/kustomization.yaml": ["-  literals: [VERSION=v1]", "+  literals: [VERSION=v2]"] },
+  objects: ["ConfigMap settings", "Deployment web"],
+};
+
 const overlay = "web/kustomization.yaml";
 const reading = deployment("web", "shop/web:v1", 2, "          envFrom:\n            - configMapRef: {name: web}\n");
 const withConfig = (generator: string, files = {}) => ({
@@ -140,6 +165,22 @@ export const generatorRows: readonly TargetRow[] = [
     ...fromVariable("  envs: [prod.env]\n", { "cluster/prod.env": "# VERSION=v1\nREGION=eu\nVERSION=v1\n" }),
     gives: { "cluster/prod.env": ["-VERSION=v1", "+VERSION=v2"] },
   },
+  {
+    name: "Guarantee (git): a variable that another Kustomization takes too is not edited",
+    ...withWorker(`\${VERSION}`),
+    gives: /also changes worker: \S+ of Deployment worker/,
+  },
+  {
+    name: "one that takes only other variables of the ConfigMap is no obstacle",
+    ...withWorker("v1"),
+    ...editedVariable,
+  },
+  {
+    name: "a variable that the parent takes too is not edited",
+    ...withParentUsing(`\${VERSION}`),
+    gives: /also changes root: data.label of ConfigMap other/,
+  },
+  { name: "a parent that takes only other variables is no obstacle", ...withParentUsing("v1"), ...editedVariable },
   {
     name: "a key in `literals`",
     ...withConfig("  literals:\n  - MODE=slow\n"),
