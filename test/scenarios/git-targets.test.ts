@@ -2,7 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { applicationOf, imageOf, manifestPath } from "../../demo/git/seed.ts";
-import { approve, messageText, oneApproval, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
+import {
+  approve,
+  messageText,
+  oneApproval,
+  requestAndComplete,
+  requestChange,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { startGitTestEnv } from "../support/git.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { noRateLimit } from "../support/runbooks.ts";
@@ -63,6 +71,18 @@ test("a tag that feeds several objects", async (t) => {
     assert.match(await sendCommand(env, ana, setImage("rc")), /No candidate migrates/);
     assert.match(await sendCommand(env, ana, setImage("beta")), /No beta cleans up/);
     assert.match(await sendCommand(env, ana, setImage("alpha")), /No alpha waits/);
+  });
+
+  await t.test("Guarantee (git): A freeze of Jobs blocks a commit that would run one", async () => {
+    await requestAndComplete(
+      env,
+      ana,
+      "freeze production/marketing --kinds job --name sale because it is busy",
+      /is done/,
+    );
+    assert.match(await sendCommand(env, ana, setImage("v2")), /it is busy/);
+    assert.doesNotMatch(await sendCommand(env, ana, "restart marketing/flyers --dry-run"), /it is busy/);
+    await requestAndComplete(env, ana, "unfreeze sale because it is over", /is done/);
   });
 
   await t.test("Guarantee (git): A rule that lets anybody set an image lets nobody run a Job", async () => {
