@@ -4,15 +4,19 @@ import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import type { RenderedApp, RenderInput } from "../../../core/ports/rendering.ts";
 import { appFolders, isWithin, listFiles, pathsNamedBy } from "./readers.ts";
 import { readInTree } from "./sources.ts";
+import type { Search } from "./wanted.ts";
 
 const baseFolderPattern = /(^|\/)_?(bases?|common|shared|defaults?)(\/|$)/i;
 /** A variable or a pattern may name the file. */
 const isNamedIndirectly = /ARGOCD_|"valueFiles":\[[^\]]*[*?[]/;
 const isKustomization = (path: string): boolean => /^kustomization(\.ya?ml)?$/i.test(basename(path));
 
-/** Outside the app's folder, only an overlay that no other kustomization includes is the app's own. */
+/**
+ * Outside the app's folder, only an overlay or a patch that no other kustomization includes is the app's own. Earlier
+ * versions took every such patch for a base, and their requests keep their edits.
+ */
 export async function makeBaseFileTest(
-  directory: string,
+  { trees: [{ directory }], isEarlierRequest }: Search,
   app: RenderedApp,
   appInputs: readonly RenderInput[],
 ): Promise<(input: RenderInput) => boolean> {
@@ -24,8 +28,15 @@ export async function makeBaseFileTest(
   const outside = appKustomizations.filter((path) => folderOf(path) === undefined && !isNamedBase(path));
   const isInnerBase = ({ path }: RenderInput) =>
     appKustomizations.length > 0 && folderOf(path) !== undefined && isNamedBase(path);
+  const inner = appKustomizations.filter((path) => folderOf(path) !== undefined && !isNamedBase(path));
+  const outerPatches = appInputs
+    .filter(({ path, role }) => role === "patch" && folderOf(path) === undefined && !isNamedBase(path))
+    .map(({ path }) => path);
+  const listing = outerPatches.length === 0 || isEarlierRequest === true ? [] : inner;
+  const listed = (await mapConcurrently(listing, 8, (path) => readEntries(directory, path))).flat();
+  const listedPatches = outerPatches.filter((path) => listed.includes(path));
   const included =
-    outside.length > 0 || appInputs.some(isInnerBase)
+    outside.length > 0 || listedPatches.length > 0 || appInputs.some(isInnerBase)
       ? await includedByOthers(directory, appKustomizations)
       : new Set();
   const isIncluded = (path: string): boolean => path !== "." && (included.has(path) || isIncluded(dirname(path)));
@@ -37,6 +48,7 @@ export async function makeBaseFileTest(
     if (role === "values")
       return !namedPaths.includes(path) && !isNamedIndirectly.test(JSON.stringify(app.object.spec));
     if (folderOf(path) !== undefined) return isInnerBase({ path, role }) && isIncluded(path);
+    if (listedPatches.includes(path)) return included.has(path);
     const isInOverlay = overlays.some((folder) => isWithin(path, folder)) && !isNamedBase(path);
     return !isInOverlay || role === "manifest" || included.has(path) || included.has(dirname(path));
   };
@@ -44,19 +56,21 @@ export async function makeBaseFileTest(
 
 /** Returns what the repository's other kustomizations include, also through this one. */
 async function includedByOthers(directory: string, appKustomizations: readonly string[]): Promise<ReadonlySet<string>> {
-  const entriesOf = async (path: string) => {
-    const text = (await readInTree(directory, path))?.toString("utf8") ?? "";
-    const words = text.replaceAll(/#.*/g, "").match(/[\w./@+-]+/g) ?? [];
-    return words.map((word) => join(dirname(path), word).replace(/\/$/, "")).filter((entry) => entry !== dirname(path));
-  };
   const others = (await listFiles(directory, ".")).filter(
     (path) => isKustomization(path) && !appKustomizations.includes(path),
   );
-  const included = new Set((await mapConcurrently(others, 8, entriesOf)).flat());
+  const included = new Set((await mapConcurrently(others, 8, (path) => readEntries(directory, path))).flat());
   const byFolder = new Map(appKustomizations.map((path) => [dirname(path), path]));
   for (const folder of included) {
     const path = byFolder.get(folder);
-    if (path !== undefined) for (const entry of await entriesOf(path)) included.add(entry);
+    if (path !== undefined) for (const entry of await readEntries(directory, path)) included.add(entry);
   }
   return included;
+}
+
+/** Takes each word of a kustomization for a path. */
+async function readEntries(directory: string, path: string): Promise<readonly string[]> {
+  const text = (await readInTree(directory, path))?.toString("utf8") ?? "";
+  const words = text.replaceAll(/#.*/g, "").match(/[\w./@+-]+/g) ?? [];
+  return words.map((word) => join(dirname(path), word).replace(/\/$/, "")).filter((entry) => entry !== dirname(path));
 }

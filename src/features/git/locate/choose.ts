@@ -8,14 +8,17 @@ import { findAutomation } from "./automation.ts";
 import type { Candidate } from "./candidate.ts";
 import { splicesFor } from "./edit.ts";
 import { makeHidingCheck } from "./hiding.ts";
+import { findOverridden } from "./overridden.ts";
 import { type ProvedEdit, prove, type Trial } from "./prove.ts";
-import { refuseAutomated } from "./refusals.ts";
+import { placeName, refuseAutomated } from "./refusals.ts";
 import type { Renders } from "./renders.ts";
 import { type Edits, withEdit } from "./sources.ts";
 import type { Search } from "./wanted.ts";
 
 export interface ChosenEdit extends ProvedEdit {
   readonly edits: Edits;
+  /** The shared place whose image the edit overrides. */
+  readonly overridden: string | null;
 }
 
 interface EditChoice {
@@ -38,7 +41,7 @@ export async function chooseEdit(renders: Renders, choice: EditChoice): Promise<
   // An admin who names a place knows what it overrides.
   const checkHiding = isEarlierRequest || choice.isAtPlace ? null : await makeHidingCheck(renders, choice.goal);
   const attempt = (candidate: Candidate, rejected: readonly Rejected<Candidate>[]): Attempt<ChosenEdit> => {
-    const made = makeAttempt(renders, choice, candidate);
+    const made = makeAttempt(renders, { ...choice, rejected }, candidate);
     return { ...made, obstacle: made.obstacle ?? checkHiding?.(candidate, rejected) ?? null };
   };
   const countLeft = (proof: ChosenEdit) =>
@@ -47,7 +50,11 @@ export async function chooseEdit(renders: Renders, choice: EditChoice): Promise<
   return !isRefusal(result) && result.kind === "chosen" ? result.proof : result;
 }
 
-function makeAttempt(renders: Renders, choice: EditChoice, candidate: Candidate): Attempt<ChosenEdit> {
+function makeAttempt(
+  renders: Renders,
+  choice: EditChoice & { readonly rejected: readonly Rejected<Candidate>[] },
+  candidate: Candidate,
+): Attempt<ChosenEdit> {
   const { input, document, assignments } = candidate;
   const splices = candidate.splices ?? splicesFor(input.text, document, assignments);
   const unwritable = { ...failedEdit("can't be written there"), setsField: candidate.tier === "written" };
@@ -59,7 +66,9 @@ function makeAttempt(renders: Renders, choice: EditChoice, candidate: Candidate)
       const proof = await prove(renders, { ...choice.trial, edits });
       const isSource = proof.kind === "proved" || proof.setsField;
       const automation = isSource ? checkAutomation(renders.search, candidate, choice) : null;
-      return automation ?? (proof.kind === "proved" ? { ...proof, edits } : proof);
+      const shared = findOverridden(candidate, choice);
+      const overridden = shared && placeName(shared, renders.search);
+      return automation ?? (proof.kind === "proved" ? { ...proof, edits, overridden } : proof);
     },
   };
 }

@@ -3,6 +3,7 @@ import { basename, dirname } from "node:path/posix";
 import { at } from "../../../core/json/json.ts";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
 import { isScalar } from "../../../kubernetes/edits.ts";
+import { argoSources } from "../../../kubernetes/gitops/argo-history.ts";
 import { type Assignment, applyAssignments, type Path, withPrefix } from "../../../kubernetes/locate/assignments.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import type { Layer } from "../../../kubernetes/locate/layers.ts";
@@ -30,7 +31,7 @@ export function helmCandidates(
   search: Search,
 ): readonly Candidate[] {
   const read = inputs.flatMap(({ valuesRead = [] }) => valuesRead);
-  const layers = buildLayers(inputs, definitions);
+  const layers = buildLayers(inputs, definitions, search);
   const holdsOwnValues = makeOwnFileTest(layers, search);
   return valuesCandidates(layers, read, goal).map(({ layer, assignments, tier: found, fit, ...rest }) => {
     const { input, document, place } = layer;
@@ -42,12 +43,17 @@ export function helmCandidates(
   });
 }
 
-function buildLayers(inputs: readonly Input[], definitions: readonly WrittenObject[]): readonly WrittenLayer[] {
+function buildLayers(
+  inputs: readonly Input[],
+  definitions: readonly WrittenObject[],
+  search: Search,
+): readonly WrittenLayer[] {
   const files = inputs.filter((input) => !input.isParents && isValues(input));
   const inline = definitions.flatMap((definition) => inlineLayers(definition, files));
-  const hasGenerated = inputs.some(({ valuesFrom }) => valuesFrom !== undefined);
+  const hasOtherValues =
+    inputs.some(({ valuesFrom }) => valuesFrom !== undefined) || (inline.length === 0 && hasValuesFromParent(search));
   const specificFiles =
-    hasGenerated && !files.some(({ role }) => role === "values") ? [] : appSpecificFiles(files, inline);
+    hasOtherValues && !files.some(({ role }) => role === "values") ? [] : appSpecificFiles(files, inline);
   const generated = inputs
     .filter(({ valuesFrom }) => valuesFrom !== undefined)
     .toSorted((a, b) => (b.valuesFrom?.index ?? 0) - (a.valuesFrom?.index ?? 0));
@@ -65,6 +71,17 @@ function buildLayers(inputs: readonly Input[], definitions: readonly WrittenObje
     };
   });
   return [...inline, ...inFiles];
+}
+
+/** A parent that is a chart writes the app's values, so only the app in the cluster shows that it has some. */
+function hasValuesFromParent({ app: { object }, parent, isEarlierRequest }: Search): boolean {
+  const inSources = argoSources(object.spec).flatMap((source) =>
+    ["values", "valuesObject", "parameters"].map((key) => at(source, "helm", key)),
+  );
+  const hasValues = [at(object, "spec", "values"), ...inSources].some((values) =>
+    listLeaves(values).some(({ value }) => (value ?? "") !== ""),
+  );
+  return hasValues && parent !== null && isEarlierRequest !== true;
 }
 
 /** A parent that is a chart may have values that other parents share, too. */

@@ -1,4 +1,5 @@
 // Finds candidates in manifests, patches and other files where the value itself is written.
+import { dirname, join } from "node:path/posix";
 import { textAt } from "../../../core/json/json.ts";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
 import { type Path, withPrefix } from "../../../kubernetes/locate/assignments.ts";
@@ -45,9 +46,15 @@ export function inPlaceCandidates(inputs: readonly Input[], goal: Goal, search: 
   const appObjects = all.filter(({ input }) => !input.isParents);
   const parentObjects = all.filter(({ input }) => input.isParents);
   const workloads = findMatchingObjects(appObjects, search.workload.kind, search.workload.name);
-  const definitions = [search.app.object, ...search.app.related].flatMap((object) =>
-    findMatchingObjects(parentObjects, textAt(object, "kind"), textAt(object, "metadata", "name")),
-  );
+  const byOwnName = listPatchesWithoutTarget(parentObjects);
+  const definitions = [search.app.object, ...search.app.related].flatMap((object) => {
+    const name = textAt(object, "metadata", "name");
+    const isNeighbours = ({ input, node }: WrittenObject) => {
+      const patched = nodeText(node, "metadata", "name");
+      return byOwnName.includes(input.path) && !name.includes(patched) && !patched.includes("${");
+    };
+    return findMatchingObjects(parentObjects, textAt(object, "kind"), name).filter((found) => !isNeighbours(found));
+  });
   const isObject = ({ input, node }: WrittenObject) =>
     input.role !== "kustomization" && nodeText(node, "metadata", "name") !== "";
   const isOwnValues = ({ input }: WrittenObject) => !input.isParents && isValues(input);
@@ -56,6 +63,20 @@ export function inPlaceCandidates(inputs: readonly Input[], goal: Goal, search: 
     ...workloads.flatMap((workload) => workloadCandidates(workload, goal)),
     ...[...definitions, ...settings].flatMap((written) => candidatesByValue(written, goal)),
   ];
+}
+
+/** Such a patch changes only the object that it names. A parent may have one for each of its apps, with equal values. */
+function listPatchesWithoutTarget(all: readonly WrittenObject[]): readonly string[] {
+  const entries = all
+    .filter(({ input }) => input.role === "kustomization")
+    .flatMap(({ input, node }) =>
+      [...nodeItems(node, "patches"), ...nodeItems(node, "patchesStrategicMerge")].map((entry) => ({
+        path: join(dirname(input.path), nodeText(entry, "path") || nodeText(entry)),
+        hasTarget: nodeAt(entry, "target") !== undefined,
+      })),
+    );
+  const withTarget = new Set(entries.filter(({ hasTarget }) => hasTarget).map(({ path }) => path));
+  return entries.map(({ path }) => path).filter((path) => !withTarget.has(path));
 }
 
 function workloadCandidates({ input, document, prefix, node }: WrittenObject, goal: Goal): readonly Candidate[] {

@@ -51,7 +51,7 @@ export async function readInputs(
     ...subcharts,
     ...extraFiles.map((path) => ({ path, role: "other" as const })),
   ];
-  const isBase = await makeBaseFileTest(search.trees[0].directory, app, listed);
+  const isBase = await makeBaseFileTest(search, app, listed);
   const inputs = await mapConcurrently(files, 8, async (file): Promise<readonly Input[] | Refusal> => {
     const searchTerms =
       configured.includes(file.path) || isValues(file)
@@ -97,7 +97,8 @@ function appSearchTerms({ workload }: Search, { role }: RenderInput, goal: Goal)
 /** A parent may have a file for each of hundreds of apps. */
 function parentSearchTerms({ app }: Search, { role }: RenderInput, goal: Goal): readonly string[] {
   const names = [app.object, ...app.related].map((object) => withoutHash(textAt(object, "metadata", "name")));
-  return role === "manifest" ? names : [...names, soughtText(goal)];
+  if (role === "manifest") return names;
+  return [...names, soughtText(goal), ...(role === "kustomization" ? ["patches"] : [])];
 }
 
 /** By default, Flux packs a chart and its values files again only when its version changes. */

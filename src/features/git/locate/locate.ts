@@ -42,6 +42,7 @@ async function changeFields(renders: Renders, original: KubeObject): Promise<Loc
   const { search } = renders;
   let last: ChosenEdit | null = null;
   let isConfigured = false;
+  const overridden = new Set<string>();
   for (const [index, field] of search.fields.entries()) {
     const workload: KubeObject = last?.workload ?? original;
     if (hasValue(workload, field)) continue;
@@ -54,6 +55,7 @@ async function changeFields(renders: Renders, original: KubeObject): Promise<Loc
     });
     if (isRefusal(chosen)) return chosen;
     isConfigured ||= chosen.isAtPlace;
+    if (chosen.overridden !== null) overridden.add(chosen.overridden);
     last = chosen;
   }
   if (last === null) return refuseAlreadyInGit(search);
@@ -66,7 +68,7 @@ async function changeFields(renders: Renders, original: KubeObject): Promise<Loc
     if (after === null) throw new Error("an edit that renders has left a file that is no YAML");
     files.push(fileChange(file, after, secretValues));
   }
-  return { files, renders: last.renders, isAtPlace: isConfigured };
+  return { files, renders: last.renders, isAtPlace: isConfigured, overridden: [...overridden] };
 }
 
 async function workloadInGit(renders: Renders, fields: readonly WantedField[]): Promise<KubeObject | Refusal> {

@@ -43,6 +43,8 @@ export interface Located {
   readonly files: readonly FileChange[];
   /** A configured place was used. */
   readonly isAtPlace: boolean;
+  /** The shared places whose images the edits override, by their names for the card. */
+  readonly overridden: readonly string[];
   /** The apps whose render changes: the parent, the workload's app, the others. */
   readonly renders: readonly AppRender[];
 }

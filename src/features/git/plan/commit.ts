@@ -15,6 +15,7 @@ import { clustersAs } from "../../../dispatch/execute/context.ts";
 import { asNewlyKnown } from "../../../dispatch/plan/rollout-goals.ts";
 import { isApplied, valueAt } from "../../../kubernetes/edits.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { formatOverridden } from "../locate/overridden.ts";
 import { buildCommitChange, isSyncedByBot, type LocatedCommit } from "./change.ts";
 import type { Checkout } from "./checkout.ts";
 import type { DeployingApp } from "./find-app.ts";
@@ -30,6 +31,8 @@ export interface PlannedCommit {
   readonly mergeWithinMs: number;
   /** The risks that the commit's objects don't show, such as those of the bot's own syncs. */
   readonly risks: readonly RiskFact[];
+  /** Lines for the card about the place of the edit. */
+  readonly highlights: readonly string[];
 }
 
 type Input = OwnerInput & DeployingApp & { readonly decided: DryRunDraft };
@@ -77,6 +80,7 @@ export async function planCommit(deps: Deps, input: Input, git: Checkout): Promi
     change: { ...change, asked, sameAs, ...(fromGit && { startsFromGit: true }) },
     mergeWithinMs: branch.repository.settings.mergeWithinMs,
     risks: [...riskFactsOf(syncs), ...replicaRisks, ...updaterRisks, ...toolRisks],
+    highlights: located.overridden.map(formatOverridden),
   };
 }
 

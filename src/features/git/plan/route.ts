@@ -99,6 +99,7 @@ async function planFromGit(deps: Deps, input: Input, git: Checkout): Promise<Rou
     ...formatDifferences(decided, live, git.declared),
     ...formatKeptInGit(decided, live, git.declared),
     ...formatNewValues(commit.change),
+    ...commit.highlights,
   ];
   const planned = { ...decided, draft: { ...decided.draft, highlights } };
   const isAtOnce =

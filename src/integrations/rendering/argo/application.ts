@@ -8,7 +8,7 @@ import { unpack } from "../downloads.ts";
 import { type Files, joinInside } from "../files.ts";
 import { kustomizationFile } from "../kustomize.ts";
 import { keepLastDuplicate, withDefaultNamespace } from "../objects.ts";
-import { cannotRender, checkKeys, isEmpty, unsupported } from "../refused.ts";
+import { cannotRender, checkKeys, isEmpty, type Refused, unsupported } from "../refused.ts";
 import { blockRender, findTree, textsAt, type Work } from "../work.ts";
 import { renderDirectory } from "./directory.ts";
 import { renderHelm } from "./helm.ts";
@@ -21,20 +21,27 @@ const sourceFields = "repoURL path targetRevision helm kustomize directory chart
 const renderers = { helm: renderHelm, kustomize: renderKustomize, directory: renderDirectory } as const;
 type Tool = keyof typeof renderers;
 
+/** Many plugins exist only to pass this flag, which Argo CD can do by itself. */
+const refusePlugin = (): Refused =>
+  cannotRender(
+    "it does not support config management plugins",
+    "Make this change in Git by hand. If the plugin only runs `kustomize build --enable-helm`, put that flag into Argo CD's `kustomize.buildOptions` and remove the plugin: the bot renders helmCharts.",
+  );
+
 export async function renderApplication(work: Work): Promise<readonly KubeObject[]> {
   const app = work.job.app.object;
   if (!isEmpty(mapAt(app, "spec").sourceHydrator)) throw unsupported("sourceHydrator");
   blockRender(work, checkKeys(mapAt(app, "spec"), specFields, "the Application"));
   const tools = [textAt(app, "status", "sourceType"), ...textsAt(app, "status", "sourceTypes")];
   // Argo CD also discovers plugins by itself, and then only the app's status shows that.
-  if (tools.includes("Plugin")) throw unsupported("config management plugins");
+  if (tools.includes("Plugin")) throw refusePlugin();
   const rendered: (readonly KubeObject[])[] = [];
   // A later source overrides an earlier one, so its inputs come first.
   for (const [index, spec] of [...argoSources(app.spec).entries()].toReversed()) {
     const isOnlyRef = textAt(spec, "ref") !== "" && textAt(spec, "path") === "" && textAt(spec, "chart") === "";
     if (isOnlyRef) continue;
     const source = await openSource(work, spec, index);
-    if (isJsonObject(source.spec.plugin)) throw unsupported("config management plugins");
+    if (isJsonObject(source.spec.plugin)) throw refusePlugin();
     blockRender(work, checkKeys(source.spec, sourceFields, "the Application's source"));
     rendered.unshift(await renderForAnyRevision(work, source, renderers[await detectTool(source)]));
   }
