@@ -40,7 +40,9 @@ function invertUpgrade(change: ReleaseChange, inverse: ReleaseChange): Inverse {
 function invertCommit(change: CommitChange, { before, after, hooks }: RenderedParts): Inverse | string {
   if (change.waiting.objects.length > 0)
     return "Its sync also deploys what waits in Git, and the undo would leave that.";
-  const irreversible = change.objects.find(({ before, object }) => before === null || object.kind.kind === "Secret");
+  const irreversible = change.objects.find(
+    ({ operation, before, object }) => operation === "delete" || before === null || object.kind.kind === "Secret",
+  );
   if (irreversible !== undefined)
     return `It also writes ${fullName(irreversible.object)}, which the bot can't restore exactly.`;
   const objects = change.objects.map(({ object, before: old, after: now, ...rest }) => {

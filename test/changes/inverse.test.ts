@@ -26,7 +26,7 @@ const inverse = (change: CommitChange) => invertChange(change) as Inverse;
 test("a commit that also creates or deletes an object, or updates a Secret, has no inverse", () => {
   assert.equal(inverse(commit()).owner, "git");
   const secret = { ...update.object, kind: { ...update.object.kind, group: "", kind: "Secret" } };
-  for (const other of [{ operation: "create" }, { operation: "delete" }, { object: secret }])
+  for (const other of [{ operation: "create", before: null }, { operation: "delete" }, { object: secret }])
     assert.match(String(invertChange(commit({ objects: [update, { ...update, ...other }] }))), /can't restore exactly/);
 });
 
