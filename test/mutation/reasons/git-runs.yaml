@@ -3,4 +3,4 @@ src/features/git/run/record.ts:
 src/features/git/run/await-merge.ts:
   'pollPullRequest: isRefusal(pull)': It only narrows the type. For a refusal `look` is a wait and never null, so the operand before it has already returned.
 src/features/git/run/approved.ts:
-  'approvedHead: head !== undefined': It only narrows the type. A plan with the approved digest has the approved commit, and every commit has a base.
+  'approvedHead: change !== undefined': It only narrows the type. A plan with the approved digest has the approved commit.
