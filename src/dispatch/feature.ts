@@ -81,6 +81,8 @@ export interface Feature {
   readonly facts?: (deps: Deps, question: Question) => Promise<Question>;
   /** Can only refuse. Called right before a request is claimed, and again when it resumes after a crash. */
   readonly checkStart?: (deps: Deps, request: Request) => Promise<Refusal | null>;
+  /** An interrupted request can't be resumed yet, so nobody watches it. Can only keep a change from happening. */
+  readonly onUnwatched?: (deps: Deps, request: Request, why: Refusal) => Done;
   /** A request was stored in a new state. In a transition it runs before the audit records; for a new request, after them. */
   readonly onTransition?: (deps: Deps, tx: Tx, request: Request) => Done;
   /** The audit records of a request's step were appended. */

@@ -52,7 +52,10 @@ export async function recover(executor: ExecutionDeps, id: RequestId, mustLeave:
   const isHalted = request.state === "executing" && (await haltFor(deps.store, request.requester)) !== null;
   if (isHalted && !changesOnlySettings(request.plan)) return { kind: "later", at: deps.clock.now() + haltRetryMs };
   const acting = await recoveryContext(executor, request);
-  if (isRefusal(acting) && acting.code === "identity-unknown") return { kind: "later", at: deps.clock.now() + leaseMs };
+  if (isRefusal(acting) && acting.code === "identity-unknown") {
+    for (const feature of deps.features) await feature.onUnwatched?.(deps, request, acting);
+    return { kind: "later", at: deps.clock.now() + leaseMs };
+  }
   const taken = await transition(deps, id, { kind: "recovered", runner: deps.runner, leaseMs });
   // Somebody claimed the request again after it was read. This job is its recovery job, so it must stay.
   if (isRefusal(taken) || taken.execution === null) return { kind: "later", at: deps.clock.now() + leaseMs };

@@ -5,6 +5,7 @@ import type { Owner } from "../../core/ports/owner.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { checkOwnRight } from "./plan/own-right.ts";
 import { queuePullRequestClose } from "./run/close-later.ts";
+import { commitProgress, mayBeQueued } from "./run/run.ts";
 
 export const gitFeature: Feature = {
   name: "git",
@@ -22,6 +23,9 @@ export const gitFeature: Feature = {
   checkStart: checkOwnRight,
   changes: { commit: async (...step) => (await import("./run/commit.ts")).makeCommit(...step) },
   goals: { commit: async (...goal) => (await import("./run/follow.ts")).followCommit(...goal) },
+  async onUnwatched(deps, request, why) {
+    if (mayBeQueued(commitProgress(request))) await (await import("./run/unwatched.ts")).leaveQueue(deps, request, why);
+  },
   onRecorded: queuePullRequestClose,
   jobs: {
     "close-pull-request": async (commandDeps, job) =>

@@ -75,7 +75,7 @@ async function hasLanded({ repository, change }: CommitRun, { number }: PullRequ
 }
 
 /** It only keeps a change from happening, so no halt or freeze holds it back. */
-async function takeOut(run: CommitRun, request: Request, stop: string): Promise<Unmerged> {
+export async function takeOut(run: CommitRun, request: Request, stop: string): Promise<Unmerged> {
   const { queue, pullRequest } = commitProgress(request);
   const number = pullRequest?.number ?? 0;
   const says = `The bot takes pull request #${number} out of the merge queue. ${stop}`;

@@ -1,7 +1,10 @@
 // Tests a pull request in a merge queue: when it gets in, what takes it out, and what is said of a merge that came first.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { refuse } from "../../../../src/core/refusal.ts";
+import { recover } from "../../../../src/dispatch/execute/recover.ts";
 import { commitStepParts } from "../../../../src/dispatch/render/commit-steps.ts";
+import { gitFeature } from "../../../../src/features/git/index.ts";
 import { awaitMerge } from "../../../../src/features/git/run/await-merge.ts";
 import { cleanUp } from "../../../../src/features/git/run/clean-up.ts";
 import { queueLock } from "../../../../src/features/git/run/run.ts";
@@ -112,6 +115,21 @@ test("a pull request is taken out while the bot can't check it, also one that so
     assert.deepEqual([await watch(), host.writes], [null, ["dequeue"]]);
     await deps.store.transact((tx) => tx.locks.free(id));
   }
+});
+
+test("after a crash, a pull request is out of the queue for as long as its requester can't be looked up", async (t) => {
+  const { id, watch, host, deps, acting, update, stored, audited } = await queued(t);
+  const { people } = deps;
+  const down = refuse("identity-unknown", "The directory does not answer.", "Try again.");
+  Object.assign(deps, { features: [gitFeature], people: { person: async () => down } });
+  await update({}, { leaseUntil: start });
+  for (const _ of [1, 2]) assert.equal((await recover(acting, id, () => false)).kind, "later");
+  assert.deepEqual([host.writes, (await audited()).slice(2)], [["enqueue", "dequeue"], ["pull-request.dequeuing"]]);
+  assert.match((await stored()).says, /out of the merge queue\. The directory does not answer/);
+
+  Object.assign(deps, { features: [], people });
+  await update({}, { leaseUntil: start + mergeWithinMs });
+  assert.deepEqual([await watch(15), host.writes], [null, ["enqueue", "dequeue", "enqueue"]]);
 });
 
 test("the card says so if the host does not take it out, and the bot tries again", async (t) => {
