@@ -2,7 +2,7 @@
 
 import { at, type Json, numberAt, textAt } from "../../core/json/json.ts";
 import { queueNotAllowed, unblocked, undecidedBlock } from "../system/git/answers.ts";
-import type { Calls } from "../system/git/calls.ts";
+import { type Calls, Refused } from "../system/git/calls.ts";
 import { blockOfChecks, type CheckResult, newestRuns } from "../system/git/checks.ts";
 import type { Block } from "../system/git/host.ts";
 import type { Github } from "./graphql.ts";
@@ -29,6 +29,11 @@ const reviewQuery = `query Review($owner: String!, $name: String!, $number: Int!
 
 export async function findBlocker(github: Github, pull: Json): Promise<Block> {
   const protection = await readProtection(github, textAt(pull, "base", "ref"));
+  const { queueDoubt } = protection;
+  // A pull request that the bot may have queued must not look as if it had left the queue.
+  if (queueDoubt !== null && github.calls.settings.mergeQueue === true)
+    throw new Refused(github.calls.api.unreachable(queueDoubt));
+  if (queueDoubt !== null) return { blockedBy: "checks", statusText: queueDoubt };
   if (!protection.hasMergeQueue) return findOutsideQueue(github, pull, protection);
   const place = await readPlace(github, numberAt(pull, 0, "number"));
   if (github.calls.settings.mergeQueue !== true) return { ...place, ...queueNotAllowed };

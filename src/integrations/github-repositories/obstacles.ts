@@ -88,6 +88,7 @@ function mergeObstacles({ calls }: Github, protection: Protection, repository: J
     ...requiredChecks(protection.checks),
     ...(protection.needsReview ? [needsReview] : isClassic ? [classicRule] : []),
     ...(hasMergeQueue ? [queueObstacle(calls.settings, "the branch has a merge queue")] : []),
+    ...(protection.queueDoubt === null ? [] : [unknownRule(protection.queueDoubt)]),
     ...(!hasMergeQueue && chooseMethod(protection, repository) === undefined ? [noMethod] : []),
     ...rules.flatMap((rule) => {
       const type = textAt(rule, "type");

@@ -10,6 +10,8 @@ export interface Protection {
   readonly isClassic: boolean;
   readonly checks: readonly string[];
   readonly hasMergeQueue: boolean;
+  /** Says that GitHub has failed to tell whether there is a queue. A plain merge might pass it by. */
+  readonly queueDoubt: string | null;
   readonly needsReview: boolean;
   readonly needsSignatures: boolean;
   readonly hasMessageRule: boolean;
@@ -47,7 +49,10 @@ export async function needsPullRequest(calls: Calls, branch: string): Promise<bo
 
 export async function readProtection({ calls, graphql }: Github, branch: string): Promise<Protection> {
   const { found, rules, isClassic, types } = await readRules(calls, branch);
-  const classic = isClassic ? await graphql.find(classicQuery, { branch, ref: `refs/heads/${branch}` }) : null;
+  const answer = isClassic ? await graphql.ask(classicQuery, { branch, ref: `refs/heads/${branch}` }) : null;
+  const classic = answer?.repository;
+  const hasMergeQueue = types.includes("merge_queue") || textAt(classic, "mergeQueue", "id") !== "";
+  const failure = hasMergeQueue ? null : (answer?.failure("mergeQueue") ?? null);
   const classicRule = at(classic, "ref", "refUpdateRule");
   const required = rules.flatMap((rule) => listAt(rule, "parameters", "required_status_checks"));
   const limits = rules.map((rule) => listAt(rule, "parameters", "allowed_merge_methods"));
@@ -62,7 +67,8 @@ export async function readProtection({ calls, graphql }: Github, branch: string)
       ...listAt(found, "protection", "required_status_checks", "contexts").map((check) => textAt(check)),
       ...required.map((check) => textAt(check, "context")),
     ],
-    hasMergeQueue: types.includes("merge_queue") || textAt(classic, "mergeQueue", "id") !== "",
+    hasMergeQueue,
+    queueDoubt: failure === null ? null : `GitHub does not say whether the branch has a merge queue (${failure})`,
     needsReview:
       rules.some(asksForReview) ||
       numberAt(classicRule, 0, "requiredApprovingReviewCount") > 0 ||

@@ -40,6 +40,8 @@ export function pullRequests(github: Github): PullRequests {
     },
     async merge({ number, head, base }, ownMessage) {
       const protection = await readProtection(github, base);
+      const queue = protection.hasMergeQueue ? "the branch has a merge queue" : protection.queueDoubt;
+      if (queue !== null) return { kind: "moved", message: queue };
       const method = chooseMethod(protection, await calls.read(""));
       if (method === undefined)
         return { kind: "refused", refusal: calls.api.message(`no merge method is allowed for ${base}`) };
