@@ -8,6 +8,7 @@ import { at } from "../../src/core/json/json.ts";
 import { comparedRevision, syncedRevisions } from "../../src/kubernetes/gitops/argo-history.ts";
 import { until } from "../cluster/until.ts";
 import { appNamed, complete, env, inGit, setImage, staging, type, verified } from "../support/argo-hub-bot.ts";
+import { dev } from "../support/test-env.ts";
 import { waitUntilTold, watchIn } from "../support/watched-changes.ts";
 
 test("set image, scale and rollback are commits that the hub deploys, and the releases watch names its app", async () => {
@@ -32,6 +33,50 @@ test("a failed sync in the hub is posted to the watch of the cluster that it dep
   env.hub.objects.edit(appNamed("referrals"), { operation: { sync: { revision: "f".repeat(40) } } }, "argocd-server");
   const posted = await waitUntilTold(env, "#shop", /Release of referrals has failed/);
   assert.match(JSON.stringify(posted.blocks), /apps management:argocd\/application\/referrals/);
+});
+
+test("diagnose reports a failing app in the hub, to those who may read it there", async () => {
+  await env.settled("coupons");
+  assert.doesNotMatch(await type("diagnose production:coupons"), /Argo CD|hub/);
+  const conditions = [{ type: "SyncError", message: "The hook has failed." }];
+  // The fake Argo CD leaves an app alone that is not in its namespace.
+  const { spec, status } = env.app("coupons");
+  const resources = [{ group: "apps", kind: "Deployment", namespace: "marketing", name: "gifts" }];
+  const metadata = { name: "gifts", namespace: "marketing" };
+  const app = { apiVersion: "argoproj.io/v1alpha1", kind: "Application", metadata, spec };
+  env.hub.objects.put({ ...app, status: { ...status, resources, conditions } });
+  const workload = parse(manifestOf("gifts", "v1"));
+  const annotations = { "argocd.argoproj.io/tracking-id": "marketing_gifts:apps/Deployment:marketing/gifts" };
+  env.cluster.objects.put({ ...workload, metadata: { ...workload.metadata, annotations } });
+  const command = "diagnose production:marketing/deployment/gifts";
+  assert.match(
+    await type(command),
+    /application gifts in management is failing\. The hook has failed.*apps management:marketing\/application\/gifts/s,
+  );
+  const hidden = await type(command, dev);
+  assert.match(hidden, /Its app in the hub was not read/);
+  assert.doesNotMatch(hidden, /hook has failed/);
+  env.hub.objects.delete({ kind: "Application", ...metadata });
+});
+
+test("sync --terminate ends a sync that waits in the hub", async () => {
+  const project = { kind: "AppProject", namespace: "argocd", name: "default" };
+  const closed = [{ kind: "deny", schedule: "* * * * *", duration: "1h", applications: ["referrals"] }];
+  const stateAt = (field: string) => at(env.app("referrals"), "status", "operationState", field);
+  await until(
+    { what: "the last sync to end", withinMs: 60_000 },
+    async () => !env.app("referrals").operation || undefined,
+  );
+  env.hub.objects.edit(project, { spec: { syncWindows: closed } }, "argocd-server");
+  const operation = { sync: { revision: env.repository.get("main").id } };
+  env.hub.objects.edit(appNamed("referrals"), { operation }, "argocd-server");
+  const isHeld = () => /blocked by sync window/.test(String(stateAt("message"))) || undefined;
+  await until({ what: "the sync to wait", withinMs: 60_000 }, async () => isHeld());
+  const done = await complete("sync production:referrals --terminate");
+  env.hub.objects.edit(project, { spec: { syncWindows: null } }, "argocd-server");
+  assert.match(done, /Terminate the sync of .*is done and verified.*It deploys to marketing on production/s);
+  assert.deepEqual([stateAt("phase"), env.app("referrals").operation], ["Failed", undefined]);
+  assert.match(await type("sync production:referrals --terminate"), /is not syncing.*apps management:argocd/s);
 });
 
 test("promote commits through the hub", async () => {

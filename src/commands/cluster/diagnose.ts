@@ -3,7 +3,7 @@
 import { yieldToEventLoop } from "../../core/async/event-loop.ts";
 import { trackWait } from "../../core/async/waiting.ts";
 import { listAt, mapAt, textAt } from "../../core/json/json.ts";
-import type { Attachment } from "../../core/messages/message.ts";
+import type { Attachment, Part } from "../../core/messages/message.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import { plotFile } from "../../core/messages/plot-file.ts";
 import type { Ports } from "../../core/ports/index.ts";
@@ -62,14 +62,19 @@ export const diagnose = defineRead({
     why: onOff("all evidence, the strongest first"),
   },
   needs: ["clusters", "clock", "systems", "policy", "checks"],
-  observe: async (ports, { target }, { person }) =>
-    runDiagnosis(
-      { ...ports, clusters: await restrictByPolicy(ports, target, person) },
-      target,
-      person.zone,
-      gatherShared,
-    ),
-  answer: ({ cluster, diagnosis, pictures, releases, symptoms, pages }, { why }, { isForProgram = false }) => {
+  async observe(ports, { target }, { person }) {
+    const clusters = await restrictByPolicy(ports, target, person);
+    const [result, hubApp] = await Promise.all([
+      runDiagnosis({ ...ports, clusters }, target, person.zone, gatherShared),
+      hubAppParts(ports, target),
+    ]);
+    return isRefusal(result) ? result : { ...result, hubApp };
+  },
+  answer: (
+    { cluster, diagnosis, pictures, releases, symptoms, pages, hubApp = [] },
+    { why },
+    { isForProgram = false },
+  ) => {
     const rendered = render(diagnosis, { cluster, isWhole: why, withWeights: isForProgram });
     const cause = diagnosis.causes[0]?.message ?? null;
     const namespaces = [...new Set(diagnosis.causes.flatMap(({ object, on }) => [object.namespace, on.namespace]))];
@@ -83,9 +88,22 @@ export const diagnose = defineRead({
       releases,
       namespaces: namespaces.filter((namespace) => namespace !== ""),
     };
-    return { ...rendered, gist, parts: [...rendered.parts, ...linksTo(pages)], attachments: pictures.map(toPlot) };
+    return {
+      ...rendered,
+      gist,
+      parts: [...rendered.parts, ...hubApp, ...linksTo(pages)],
+      attachments: pictures.map(toPlot),
+    };
   },
 });
+
+async function hubAppParts(
+  ports: Pick<Ports, "clusters" | "checks" | "clock">,
+  target: Target,
+): Promise<readonly Part[]> {
+  if (target.kind !== "object" || !ports.clusters.get(target.object.cluster)?.info.argoCd?.length) return [];
+  return (await import("../diagnose/gather/hub-app.ts")).describeHubApp(ports, target.object);
+}
 
 export async function runDiagnosis(
   { clusters, clock, systems }: Pick<Ports, "clusters" | "clock" | "systems">,
