@@ -2,15 +2,17 @@
 // Entry point of the `countersign` command line; each subcommand is one file under `cli/`.
 import nodeModule from "node:module";
 import { fileURLToPath } from "node:url";
-import { clearHeapFlags, missingHeapFlags, restartWithHeapFlags } from "./cli/heap.ts";
+import { clearHeapFlags, findHeapUser, missingHeapFlags, restartWithHeapFlags } from "./cli/heap.ts";
 import { followParentSignals, isTooOld, runWithPackagedNode } from "./cli/node-24.ts";
 
-const startsBuiltBot = process.argv[2] === "start" && import.meta.url.endsWith(".js");
+const heapUser = import.meta.url.endsWith(".js") ? findHeapUser(process.argv.slice(2)) : null;
 
 async function run(): Promise<number> {
-  if (startsBuiltBot) {
-    restartWithHeapFlags(process.env);
+  if (heapUser !== null) {
+    restartWithHeapFlags(process.env, heapUser);
     await clearHeapFlags();
+  }
+  if (heapUser === "bot") {
     // This is safe, since whoever can write there can change the program too. If it is read-only, there is no cache.
     nodeModule.enableCompileCache(fileURLToPath(new URL("../compile-cache", import.meta.url)));
   }
@@ -19,7 +21,7 @@ async function run(): Promise<number> {
 }
 
 const runWithNewerNode = () =>
-  runWithPackagedNode([...(startsBuiltBot ? missingHeapFlags(process.env) : []), ...process.argv.slice(1)]);
+  runWithPackagedNode([...(heapUser ? missingHeapFlags(process.env, heapUser) : []), ...process.argv.slice(1)]);
 
 followParentSignals();
 // Exits explicitly: an SDK may leave a timer running if a socket was cut during shutdown.

@@ -13,13 +13,27 @@ const defaultHeapMb = 1_536;
 /** The memory for Node itself, the young generation and the threads. */
 const nonHeapMb = 128;
 
-/** Returns the heap flags that are not set yet. `limitBytes` is null outside a container with a limit. */
-export function heapFlags(limitBytes: number | null, existingFlags: string): readonly string[] {
-  const limitMb = limitBytes === null ? null : limitBytes / mebibyte;
+/** A `check` may run in the container of a bot, and must rather run out of heap than get both killed. */
+export type HeapUser = "bot" | "check";
+
+/** Returns null for a command that keeps Node's own sizes. */
+export function findHeapUser([command, ...words]: readonly string[]): HeapUser | null {
+  if (command === "start") return "bot";
+  return command === "doctor" && words.includes("--workloads") ? "check" : null;
+}
+
+function heapSizes(limitMb: number | null, user: HeapUser): readonly [oldMb: number, semiMb: number] {
+  if (user === "check") return [limitMb === null ? defaultHeapMb : Math.floor(Math.max(limitMb / 4, 128)), 8];
   const oldMb =
     limitMb === null ? defaultHeapMb : Math.floor(Math.max(limitMb / 2, Math.min(limitMb * 0.75, limitMb - nonHeapMb)));
   // A larger young generation is collected less often, and takes up to three times this size.
   const semiMb = limitMb === null || limitMb >= 1_024 ? 32 : 16;
+  return [oldMb, semiMb];
+}
+
+/** Returns the heap flags that are not set yet. `limitBytes` is null outside a container with a limit. */
+export function heapFlags(limitBytes: number | null, existingFlags: string, user: HeapUser = "bot"): readonly string[] {
+  const [oldMb, semiMb] = heapSizes(limitBytes === null ? null : limitBytes / mebibyte, user);
   const isUnset = (flag: string) =>
     ![flag, "--max-heap-size"].some((name) => existingFlags.replaceAll("_", "-").includes(name));
   return [
@@ -29,19 +43,19 @@ export function heapFlags(limitBytes: number | null, existingFlags: string): rea
 }
 
 /** Returns the flags that this process lacks. The operator's own flags, also those in NODE_OPTIONS, are kept. */
-export function missingHeapFlags(env: NodeJS.ProcessEnv): readonly string[] {
+export function missingHeapFlags(env: NodeJS.ProcessEnv, user: HeapUser): readonly string[] {
   // Without a limit, this is 0 or a number larger than the machine's memory.
   const limit = process.constrainedMemory();
   const existingFlags = [...process.execArgv, env.NODE_OPTIONS ?? ""].join(" ");
-  return heapFlags(limit > 0 && limit < totalmem() ? limit : null, existingFlags);
+  return heapFlags(limit > 0 && limit < totalmem() ? limit : null, existingFlags, user);
 }
 
 /**
  * Replaces this process with a Node that has the flags; its id and its standard streams stay. Returns if none is
  * missing, on Windows, which can't do that, and where a parent's message channel or a named descriptor would be lost.
  */
-export function restartWithHeapFlags(env: NodeJS.ProcessEnv): void {
-  const flags = missingHeapFlags(env);
+export function restartWithHeapFlags(env: NodeJS.ProcessEnv, user: HeapUser): void {
+  const flags = missingHeapFlags(env, user);
   if (flags.length === 0 || process.platform === "win32" || process.channel !== undefined) return;
   if (/\/(dev|proc\/self)\/fd\//.test([...process.argv, ...Object.values(env)].join(" "))) return;
   process.execve?.(process.execPath, [process.execPath, ...flags, ...process.execArgv, ...process.argv.slice(1)], env);

@@ -1,7 +1,7 @@
 // Tests which heap sizes follow from a container's limit and the operator's own flags.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { heapFlags } from "../../src/cli/heap.ts";
+import { findHeapUser, heapFlags } from "../../src/cli/heap.ts";
 
 const cases: readonly (readonly [limitMi: number | null, given: string, flags: string])[] = [
   [null, "", "--max-old-space-size=1536 --max-semi-space-size=32"],
@@ -20,3 +20,11 @@ for (const [limitMi, given, flags] of cases)
     assert.equal(added.join(" "), flags);
     assert.deepEqual(heapFlags(null, [given, ...added].join(" ")), [], "the process is replaced only once");
   });
+
+test("doctor --workloads leaves most of the container to the bot", () => {
+  const users = ["start", "doctor --config c.yaml --workloads shop", "doctor"].map((line) =>
+    findHeapUser(line.split(" ")),
+  );
+  assert.deepEqual(users, ["bot", "check", null]);
+  assert.deepEqual(heapFlags(2 ** 30, "", "check"), ["--max-old-space-size=256", "--max-semi-space-size=8"]);
+});
