@@ -1,7 +1,7 @@
 // Loads the configuration file's text into the typed configuration, or returns every error with its line.
 
 import type { Config, PolicyCheck, PolicyFacts } from "../core/config/config.ts";
-import type { Section } from "../core/config/settings.ts";
+import type { Section, SectionProblem } from "../core/config/settings.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
 import type { Refusal } from "../core/refusal.ts";
 import type { TraitsByVerb } from "../core/verbs/verb-traits.ts";
@@ -43,6 +43,8 @@ export interface LoadContext extends KnownNames {
   readonly runbookFiles?: RunbookFiles;
   /** Sections that are defined outside this folder. */
   readonly sections?: readonly Section[];
+  /** The parts that need approval are those of an accepted policy. */
+  readonly isAccepted?: true;
 }
 
 /** The same text or bytes, with the same runbook files, give the same configuration. An unreadable or empty policy never loads. */
@@ -65,7 +67,7 @@ export function withPolicy(config: Config, source: JsonObject, context: LoadCont
   const file = withApprovedParts(config.file, mapAt(accepted));
   return buildConfig(
     { value: file, slips: [], errors: (all) => errorsAt(() => 0, "the accepted policy", all) },
-    context,
+    { ...context, isAccepted: true },
   );
 }
 
@@ -107,13 +109,18 @@ function analyzeConfig(
     stepCommand,
     checkUnambiguous,
     sections,
+    isAccepted,
     traits = {},
     ...knownNames
   }: LoadContext,
 ): Analysis {
   const baseConfig = toConfig(file, sections);
   const config = { ...baseConfig, policy: { ...baseConfig.policy, verbs: traits } };
-  const policyProblems = check(policyFacts(config, knownNames));
+  // An accepted policy must still load once a cluster that it names is gone.
+  const sectionProblems = checkSections(config, sections).map((problem) =>
+    isAccepted ? { ...problem, isWarning: true as const } : problem,
+  );
+  const policyProblems = [...check(policyFacts(config, knownNames)), ...sectionProblems];
   const selectPolicyProblems = (isWarning: boolean) =>
     policyProblems
       .filter((problem) => (problem.isWarning === true) === isWarning)
@@ -141,6 +148,16 @@ function analyzeConfig(
     ],
     warnings: selectPolicyProblems(true),
   };
+}
+
+function checkSections({ file, clusters }: Config, sections: readonly Section[] = []): readonly SectionProblem[] {
+  const names = clusters.map(({ name }) => name);
+  return sections.flatMap(({ name, checkWithClusters }) =>
+    (checkWithClusters?.(file[name] ?? null, names) ?? []).map((problem) => ({
+      ...problem,
+      path: [name, ...problem.path],
+    })),
+  );
 }
 
 export function isConfigErrors(value: Config | ConfigErrors): value is ConfigErrors {

@@ -55,7 +55,7 @@ function toProblem(error: ErrorObject): Problem {
     case "type":
       return {
         path,
-        message: `${actual} is ${formatValueKind(error.data)}, but ${formatTypes(params.type)} is needed.`,
+        message: `${actual} is ${formatValueKind(error.data)}, but ${formatTypes(params.type)} is needed.${formatQuotesHint(error.data, params.type)}`,
         actual,
       };
     case "pattern":
@@ -94,6 +94,14 @@ function formatValueKind(value: unknown): string {
   return (
     { object: "a map", number: "a number", boolean: "yes or no", string: "a text" }[typeof value as "string"] ?? "odd"
   );
+}
+
+/** YAML reads `{title}` as a map with a key and no value, and `[bot]` as a list. */
+function formatQuotesHint(value: unknown, types: unknown): string {
+  if (typeof value !== "object" || value === null || !String(types).includes("string")) return "";
+  const [only, ...others] = Object.values(value);
+  const isText = others.length === 0 && (Array.isArray(value) ? typeof only === "string" : only === null);
+  return isText ? ` Put a text that begins with “${Array.isArray(value) ? "[" : "{"}” in double quotes.` : "";
 }
 
 function formatTypes(types: unknown): string {

@@ -184,11 +184,16 @@ function parseMs(written: Json): number {
   return read;
 }
 
+/** `known` are the valid values, of which the nearest is suggested. With `isWarning`, the file still loads. */
+export type SectionProblem = Problem & { readonly known?: readonly string[]; readonly isWarning?: true };
+
 /** A section of the configuration that is defined outside src/config, such as the settings of an outside system. */
 export interface Section<Value = unknown> {
   /** Its key in the file. */
   readonly name: string;
   readonly setting: Setting<Value>;
+  /** Checks the section against the names of the configured clusters. */
+  readonly checkWithClusters?: (written: Json, clusters: readonly string[]) => readonly SectionProblem[];
 }
 
 /** Reads a section, or returns null if the file does not have it. */

@@ -7,6 +7,7 @@ import * as s from "../../core/config/settings.ts";
 import { isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { AnySystem, ConfiguredServer } from "./define.ts";
 import { duplicateRepositories } from "./git/settings.ts";
+import { findUnmatchedPlaces } from "./git/unmatched-places.ts";
 import { isOverNats } from "./over-nats.ts";
 
 const name = s.kind<string>({ type: "string", pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$" });
@@ -81,7 +82,7 @@ export function buildSection(system: SystemWithSection): s.Section {
       ...(system.repositories ? duplicateRepositories(written, key) : []),
     ],
   });
-  return { name: key, setting: servers };
+  return { name: key, setting: servers, ...(system.repositories && { checkWithClusters: findUnmatchedPlaces }) };
 }
 
 /** Reads the servers from a validated file. Throws for a cluster that is not configured, naming it. */

@@ -133,3 +133,42 @@ test("a template has only known placeholders, and gives each request a valid bra
     assert.match(isConfigErrors(config) ? renderConfigErrors(config) : "", says, text);
   }
 });
+
+const withRepository = (keys: string) =>
+  load(`gitea: [{ url: "https://git.example.com", repositories: [{ name: a/b, ${keys} }] }]`);
+const errorsIn = (config: ReturnType<typeof load>) => (isConfigErrors(config) ? renderConfigErrors(config) : "");
+const withPlace = (keys: object) =>
+  withRepository(`places: [${JSON.stringify({ value: "image", file: "a.yaml", ...keys })}]`);
+
+test("a place that can never match is a warning with workload, and an error with workloads", () => {
+  for (const [name, file, expected] of [
+    ["prod:shop/web", "a.yaml", /no cluster “prod”; did you mean “production”/],
+    ["Production:shop/web", "a.yaml", /did you mean “production”/],
+    ["production:Shop/web", "a.yaml", /did you mean “production:shop\/web”/],
+    ["production:shop/web", "/apps/a.yaml", /did you mean “apps\/a.yaml”/],
+    ["production:shop/web", "./apps//a.yaml", /did you mean “apps\/a.yaml”/],
+    ["production:shop/web", "apps/", /a folder/],
+  ] as const) {
+    assert.match(valid(withPlace({ workload: name, file })).warnings?.join() ?? "", expected);
+    assert.match(errorsIn(withPlace({ workloads: name, file })), expected);
+  }
+  for (const keys of [{ workload: "production:shop/*" }, { workload: "production:shop/web", file: "{name}.yaml" }])
+    assert.match(valid(withPlace(keys)).warnings?.join() ?? "", /did you mean `workloads`/);
+  assert.match(errorsIn(withPlace({ workloads: "stag*:*/*" })), /no cluster “stag\*”/);
+  for (const keys of [{ workload: "production:shop/web" }, { workloads: "prod{Rest}:*/{App}", file: "{App}/a.yaml" }])
+    assert.equal(valid(withPlace(keys)).warnings, undefined);
+});
+
+test("an accepted policy still loads with a place whose cluster is gone", () => {
+  const config = valid(withPlace({ workloads: "production:*/*" }));
+  const accepted = JSON.parse(JSON.stringify(config.policySource).replace("production:*", "gone:*"));
+  assert.match(valid(withPolicy(config, accepted, context)).warnings?.join() ?? "", /no cluster “gone”/);
+});
+
+test("a single text stands for a list, and a text in braces gets the hint to quote it", () => {
+  valid(withRepository('ignoreChecks: lint, branches: main, allowedRemotes: "https://a/", urls: "https://a/b.git"'));
+  valid(withRepository("ignoreChecks: [], branches: [], urls: []"));
+  assert.match(errorsIn(withRepository("urls: nonsense")), /does not have the right form/);
+  assert.match(errorsIn(withRepository("titleTemplate: {title}")), /begins with “\{” in double quotes/);
+  assert.match(errorsIn(withRepository("titleTemplate: [bot]")), /begins with “\[” in double quotes/);
+});

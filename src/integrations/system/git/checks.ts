@@ -29,7 +29,8 @@ export function newestRuns<T extends CheckResult>(runs: readonly T[]): readonly 
 /** The newest run of every reported check counts, unless the check is ignored and not required. */
 export function blockOfChecks(runs: readonly CheckResult[], rules: CheckRules): Block | null {
   const { isRequired, missing, ignored = [] } = rules;
-  const counts = ({ name }: CheckResult) => isRequired(name) || !ignored.some((pattern) => matchesGlob(pattern, name));
+  const isIgnored = (name: string) => ignored.some((pattern) => matchesGlob(pattern.toLowerCase(), name.toLowerCase()));
+  const counts = ({ name }: CheckResult) => isRequired(name) || !isIgnored(name);
   const checks = newestRuns(runs).filter(counts);
   const namesInState = (state: CheckResult["state"]) =>
     checks.filter((check) => check.state === state).map(({ name }) => name);

@@ -1,18 +1,28 @@
 // The configuration schema of a Git host's repositories.
 
 import * as s from "../../../core/config/settings.ts";
-import { type Json, listAt, textAt } from "../../../core/json/json.ts";
+import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { RepositorySettings } from "../../../core/ports/git.ts";
 import { cloneUrls, githubWeb, isSameUrl } from "./clone-url.ts";
 import { patternSetting, place } from "./place-settings.ts";
 import { branchTemplate, titleTemplate } from "./templates.ts";
+
+/** A single text stands for a list of one, as with `clusters`. */
+const textOrList = <const More extends s.Schema = object>(description: string, items: s.Setting<string>, more?: More) =>
+  s.oneOrMany<string>({
+    items,
+    minItems: 0,
+    maxLength: 500,
+    ...(items.pattern && { pattern: items.pattern }),
+    ...(items.examples && { examples: items.examples }),
+  })<More>(description, more);
 
 const repository = s.object("One repository.", ["name"], {
   name: patternSetting("^[\\w-][\\w.-]*(/\\.*[\\w-][\\w.-]*)+$", "acme/deploy")("OWNER/NAME, or GitLab's full path."),
   delivery: s.choice(["commit", "pullRequest"])("A commit to the branch, or a pull request that the bot merges.", {
     default: "pullRequest",
   }),
-  branches: s.list(
+  branches: textOrList(
     "The branches that the bot may change. By default those that the apps follow.",
     s.text("A branch."),
     {
@@ -21,7 +31,7 @@ const repository = s.object("One repository.", ["name"], {
   ),
   mergeWithin: s.duration("How long a pull request may wait for checks and reviews.", { default: "1h" }),
   checksStartWithin: s.duration("How long a new pull request waits for its checks to show up.", { default: "30s" }),
-  ignoreChecks: s.list(
+  ignoreChecks: textOrList(
     "Checks that the bot does not wait for, unless the branch requires them.",
     s.text("A check's name. `*` matches any text.", { examples: ["title-lint"] }),
   ),
@@ -29,7 +39,7 @@ const repository = s.object("One repository.", ["name"], {
   rebase: s.flag("Lets GitLab rebase the bot's own branch when it is behind. By default the request then fails."),
   titleTemplate,
   branchTemplate,
-  urls: s.list(
+  urls: textOrList(
     "Further addresses by which apps name it, such as one inside the cluster.",
     patternSetting(
       "^([a-z+]+://[^/ ]+/|[^/: ]+:)[^ ]+$",
@@ -37,7 +47,7 @@ const repository = s.object("One repository.", ["name"], {
     )("A clone address."),
     { default: [] },
   ),
-  allowedRemotes: s.list(
+  allowedRemotes: textOrList(
     "Beginnings of the addresses from which a render may load Kustomize bases, patches and values files.",
     s.text("The beginning of an address.", { examples: ["https://github.com/acme/"] }),
     { default: [] },
@@ -74,7 +84,7 @@ export function duplicateRepositories(servers: Json, section: string): readonly 
     listAt(server, "repositories").map((entry, place) => {
       const [url, name] = [textAt(server, "url"), textAt(entry, "name")];
       const defaultUrls = cloneUrls(section.startsWith("github") ? githubWeb(url) : url, name);
-      const extraUrls = listAt(entry, "urls").map((address) => textAt(address));
+      const extraUrls = [at(entry, "urls") ?? []].flat().map((address) => textAt(address));
 
       return { path: [index, "repositories", place], name, urls: [...defaultUrls, ...extraUrls] };
     }),
