@@ -40,6 +40,8 @@ export interface TemporaryChange extends PlannedEnd {
   /** The last report that people got about a failing undo. */
   readonly trouble: { readonly at: number; readonly says: string } | null;
   readonly outcome: { readonly kind: TemporaryChangeOutcome; readonly at: number; readonly says: string } | null;
+  /** For a suspension: how far the write of the last `unsuspend` has come. */
+  readonly unsuspend?: "none" | "unsure" | "made";
   readonly course?: CanaryProgress;
   readonly drill?: PlannedDrill;
   readonly incident?: string;

@@ -4,6 +4,7 @@ import { parseRequestId } from "../../core/ids.ts";
 import type { PastChanges } from "../../core/ports/past-changes.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
+import { isUnsuspended } from "../temporary/record.ts";
 
 const states = ["verifying", "done", "failed", "unconfirmed", "superseded"] as const;
 const maxRequests = 50;
@@ -35,7 +36,7 @@ export function pastChangesPort(deps: Pick<Deps, "store">): PastChanges {
     },
     held: async () =>
       (await deps.store.temporaryChanges.all())
-        .filter(({ write, outcome }) => write !== "none" && outcome === null)
+        .filter((temporary) => temporary.write !== "none" && temporary.outcome === null && !isUnsuspended(temporary))
         .map(({ object, field, before, during }) => ({ object, field, before, during })),
   };
 }

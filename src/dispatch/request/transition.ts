@@ -17,7 +17,7 @@ import { onTransition } from "../hooks.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
 import { recordAudit } from "../record-audit.ts";
 import { stopSyncLater } from "../syncs/started.ts";
-import { syncTemporaryChange } from "../temporary/record.ts";
+import { noteUnsuspend, syncTemporaryChange } from "../temporary/record.ts";
 import { haltFor, haltSetting } from "./on-hold.ts";
 
 export interface TransitionOptions {
@@ -142,6 +142,7 @@ export async function storeStep(deps: Deps, tx: Tx, step: { before: Request; nex
     throw new Error(`request ${request.id} changed within its own transaction`);
   await onTransition(deps, tx, request);
   await syncTemporaryChange(deps, tx, request);
+  await noteUnsuspend(deps, tx, step.before, request);
   await stopSyncLater(tx, request, step.now);
   await scheduleCheck(tx, request, step.now);
   await writeEffects(deps, tx, request, effects);

@@ -31,7 +31,7 @@ export async function recordIntent(deps: Deps, temporary: TemporaryChange): Prom
 }
 
 export function recordOutcome(deps: Deps, temporary: TemporaryChange, kind: TemporaryChangeOutcome): Promise<void> {
-  const message = {
+  const usual = {
     undone:
       temporary.canary !== undefined
         ? `The weights are back at ${beforeText(temporary)}.`
@@ -43,6 +43,9 @@ export function recordOutcome(deps: Deps, temporary: TemporaryChange, kind: Temp
   }[kind];
   return whileOpen(deps, temporary, async (current, tx) => {
     if (isOvertaken(temporary, current)) return;
+    // The card of the `unsuspend` has told people already.
+    const isRequested = kind === "changed" && (current.unsuspend ?? "none") !== "none";
+    const message = isRequested ? "It was ended early by `unsuspend`." : usual;
     const ended = { ...current, outcome: { kind, at: deps.clock.now(), says: message } };
     await tx.temporaryChanges.put(ended);
     await appendAudit(
@@ -51,7 +54,7 @@ export function recordOutcome(deps: Deps, temporary: TemporaryChange, kind: Temp
       deps.channels.audit,
     );
     await onTemporaryChange(deps, tx, ended);
-    if (current.canary !== undefined && current.trouble === null) return;
+    if ((current.canary !== undefined || isRequested) && current.trouble === null) return;
     await notify(deps, tx, current, notice("undo", [`${current.title} (${current.id}). ${message}`]));
   });
 }

@@ -7,7 +7,6 @@ import type { Person } from "../../core/person.ts";
 import type { RowReads } from "../../core/ports/rows.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
-import type { ExpiringItem } from "../../core/records/access.ts";
 import { findCommit } from "../../core/records/git.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isOver, type Request, type StepRecord } from "../../core/records/request.ts";
@@ -33,7 +32,7 @@ export async function checkNoTemporaryChange(
   request: string | undefined,
 ): Promise<Refusal | null> {
   const other = (await temporary.all())
-    .filter(({ canary, outcome }) => canary === undefined || outcome === null)
+    .filter((change) => (change.canary === undefined || change.outcome === null) && !isUnsuspended(change))
     .find((change) => change.id !== request && fullName(change.object) === fullName(object));
   if (other === undefined) return null;
   if (other.canary !== undefined)
@@ -110,10 +109,28 @@ export async function syncTemporaryChange(deps: Deps, tx: Tx, request: Request):
   await tx.jobs.put(temporaryChangeJob(temporary.id, deps.clock.now()));
 }
 
+/** Notes each step of an `unsuspend` on the suspension that it ends. The first comes before the write, so it survives a crash. */
+export async function noteUnsuspend(deps: Deps, tx: Tx, before: Request, request: Request): Promise<void> {
+  const [was, state] = [before, request].map(({ execution }) => execution?.steps.at(-1)?.state);
+  if (request.plan.verb !== "unsuspend" || state === undefined || state === was) return;
+  // A result that differs from the approved one may have left the app suspended.
+  const unsuspend = state === "changed" ? "unsure" : writeByStepState[state];
+  const app = objectChanges(request.plan.changes)[0]?.object;
+  for (const temporary of await tx.temporaryChanges.all()) {
+    if (app?.uid !== temporary.object.uid || fullName(app) !== fullName(temporary.object)) continue;
+    await tx.temporaryChanges.put({ ...temporary, unsuspend });
+    await tx.jobs.put(temporaryChangeJob(temporary.id, deps.clock.now()));
+  }
+}
+
+/** Its job then only records the end, and leaves the app alone. One that has begun its own undo finishes that. */
+export const isUnsuspended = ({ unsuspend, write, ending }: TemporaryChange): boolean =>
+  unsuspend === "made" && write === "made" && ending === null;
+
 /** `why` is a sentence. Only the first reason is kept. */
 export async function endEarly(deps: Deps, tx: Tx, temporary: TemporaryChange, why: string): Promise<void> {
   const { clock } = deps;
-  if (temporary.canary !== undefined && temporary.outcome !== null) return;
+  if ((temporary.canary !== undefined && temporary.outcome !== null) || isUnsuspended(temporary)) return;
   const ended = { ...temporary, ending: temporary.ending ?? { at: clock.now(), why } };
   await tx.temporaryChanges.put(ended);
   await onTemporaryChange(deps, tx, ended);
@@ -128,16 +145,4 @@ export async function checkTimeNotOver(
   const temporary = await store.temporaryChanges.get(id);
   if (temporary?.ending === null && clock.now() < temporary.endsAt) return null;
   return refuse("expired", "The time of this change is over.", `See what happened: \`/ops audit ${id}\``);
-}
-
-export async function listTemporaryChanges({ store }: Deps): Promise<readonly ExpiringItem[]> {
-  return (await store.temporaryChanges.all())
-    .filter(({ outcome }) => outcome === null)
-    .map(({ id, title, trouble, ending, endsAt, as }) => ({
-      id,
-      userId: as.person.account.userId,
-      from: null,
-      until: ending?.at ?? endsAt,
-      what: trouble === null ? title : `${title} (NOT undone yet: ${trouble.says})`,
-    }));
 }

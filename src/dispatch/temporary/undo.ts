@@ -11,6 +11,7 @@ import { routeSplit, splitPatch } from "../../kubernetes/routes.ts";
 import type { Deps } from "../deps.ts";
 import { writeDeadlineMs } from "../execute/context.ts";
 import { fenceObject } from "../execute/unknown-outcome.ts";
+import { isUnsuspended } from "./record.ts";
 import { recordIntent, recordOutcome, recordUndoProblem } from "./record-undo.ts";
 
 export interface LiveTarget {
@@ -47,6 +48,7 @@ export function undoOutcome(temporary: TemporaryChange, live: KubeObject | null)
 /** Runs before the end. Once somebody has changed the field, the bot leaves it alone, even if they set the same value again. */
 export async function watchTemporaryChange(deps: Deps, temporary: TemporaryChange): Promise<void> {
   if (temporary.write !== "made") return;
+  if (isUnsuspended(temporary)) return recordOutcome(deps, temporary, "changed");
   const target = await readTemporaryTarget(deps, temporary);
   const outcome = isRefusal(target) ? null : undoOutcome(temporary, target.live);
   if (outcome !== null) await recordOutcome(deps, temporary, outcome);

@@ -9,7 +9,7 @@ import type { ExpiringItem, Grant } from "../../core/records/access.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { ExecutionDeps } from "../../dispatch/handling.ts";
-import { listTemporaryChanges } from "../../dispatch/temporary/record.ts";
+import { listTemporaryChanges } from "../../dispatch/temporary/list.ts";
 import { checkMayEndGrant } from "./model/may-end.ts";
 import type { EndGrantOptions, Grants } from "./model/port.ts";
 import { shortenGrant } from "./shorten.ts";
