@@ -45,7 +45,7 @@ function invertCommit(change: CommitChange, { before, after, hooks }: RenderedPa
   );
   if (irreversible !== undefined)
     return `It also writes ${fullName(irreversible.object)}, which the bot can't restore exactly.`;
-  const objects = change.objects.map(({ object, before: old, after: now, ...rest }) => {
+  const objects = change.objects.map(({ object, before: old, after: now, runsAlready: _, ...rest }) => {
     const otherName = [old, now].map((side) => textAt(side, "metadata", "name")).find((name) => name !== object.name);
     return { ...rest, object: { ...object, name: otherName || object.name }, before: now, after: old };
   });

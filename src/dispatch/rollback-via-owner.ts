@@ -103,8 +103,7 @@ async function planWithoutWaiting(
   if (atOnce !== null && !isRefusal(atOnce)) {
     // The suspension is in the app's namespace or in a hub, which break-glass for the workload may not cover.
     const easier = isHarder(atOnce, prospect) ? await planEasier(rollback, atOnce) : null;
-    if (easier !== null) return withRemark(easier, why);
-    return withRemark({ invoked, plan }, "The rollback does not wait for that, as with --now.");
+    return easier === null ? { invoked, plan } : withRemark(easier, why);
   }
   const other = await planWithoutGit({ ...rollback, invoked: committed.invoked });
   // A way that Argo CD would revert is refused. Flux reverts any at its next interval.

@@ -14,8 +14,8 @@ const env = await startCommitRuns({
   settings: {
     mergeQueue: true,
     checksStartWithin: "0s",
-    ignoreChecks: ["title"],
-    titleTemplate: "chore(deploy): {title}",
+    ignoreChecks: "TITLE",
+    titleTemplate: "chore({workload}): {summary}",
     branchTemplate: "deploy/{workload}-{id}",
   },
 });
@@ -41,7 +41,8 @@ test("a pull request follows the templates, is brought up to date, and is merged
   });
   await run.says(/Waiting for the checks/);
   const pull = lastPull();
-  assert.deepEqual([pull.branch, pull.title.slice(0, 19)], [`deploy/coupons-${run.id}`, "chore(deploy): Set "]);
+  assert.equal(pull.branch, `deploy/coupons-${run.id}`);
+  assert.match(pull.title, /^chore\(coupons\): set image to v[\w.]+$/);
   const [first, onto] = [pull.head, repository.push("main", { "README.md": "Unrelated.\n" }).id];
   await waitFor("the update", () => pull.head !== first);
   assert.deepEqual(repository.get(pull.head).parents, [first, onto]);
@@ -124,7 +125,10 @@ test("a rollback does not wait for the host's review, and its pull request does"
   repository.protections.set("main", { needsReview: true });
   const [bad, known] = [env.image(), repository.pullRequests.length];
   const card = await requestChange(env, ana, "rollback marketing/coupons because it is broken");
-  assert.match(messageText(card), /now, and then in Git.*requires a review.*does not wait for that/s);
+  assert.match(
+    messageText(card),
+    /now, and then in Git.*rolled back at once\. Git follows by pull request\.\n.*requires a review/s,
+  );
   await approve(env, ben, card);
   await waitFor("the rollback", () => env.image() !== bad && repository.pullRequests.length > known);
   assert.ok(repository.read("main", manifestPath("coupons"))?.includes(bad));

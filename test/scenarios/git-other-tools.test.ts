@@ -103,6 +103,7 @@ test("files that other tools write", async (t) => {
     const text = await ask("scale coupons 5");
     const [entry = ""] = offeredEntries(text);
     assert.match(entry, /workload: "\w+:marketing\/coupons"/, text);
+    assert.match(text, /repeat your command\.\nOr ask the bot's admin.*\n`- \{.*\}`$/m);
     const host = `gitea:\n  - url: https://git.example.com\n    repositories:\n      - name: a/b\n        places:\n          ${entry}\n`;
     const config = readFileSync(testEnv.configFile, "utf8").replace(/^gitea: .*\n/m, host);
     const loaded = loadConfig(config, testEnv.configFile, { verbs: [...verbs.keys()], check: checkPolicy, sections });

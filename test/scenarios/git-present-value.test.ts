@@ -20,6 +20,7 @@ const rules = `  rules:
     - { name: no-latest, when: { verbs: set image, args: { images: "*:latest" } }, deny: Pin a version. }
     - { name: doubles, when: { verbs: scale, if: 'plan.replicas.after > plan.replicas.before * 2' }, deny: At most twice. }
     - { name: no-fewer, when: { risks: scale-down, names: counted }, deny: No fewer. }
+    - { name: no-restarts, when: { newRisks: all-pods-restart, verbs: set image, names: back }, deny: No restart. }
     - { name: no-manifests, when: { verbs: apply, names: [made, removed], if: 'typed == "apply"' }, deny: No manifests. }
 `;
 const env = await startCommitRuns({
@@ -79,6 +80,8 @@ test("Guarantee (git): A waiting commit keeps its votes after the same hot fix, 
     [true, history],
   );
   assert.match(await ask(setImage("fix", "v2")), /already runs/);
+  await complete("unsuspend fix");
+  assert.match(await ask("rollback marketing/fix --now --dry-run"), /now, and then in Git/);
 });
 
 test("a rollback that only the cluster got is committed by the next one", async () => {
@@ -86,6 +89,7 @@ test("a rollback that only the cluster got is committed by the next one", async 
   await complete("suspend back for 1h");
   await complete("rollback marketing/back");
   assert.deepEqual([env.image("back"), inGit("back")], [imageOf("back", "v1"), manifestOf("back", "v2")]);
+  assert.match(await ask(setImage("back", "v1")), /No restart/);
   const result = await complete("rollback marketing/back");
   assert.match(result, /from revision 2 to the running revision 3 \(back:v1\), by commit/);
   assert.deepEqual([env.image("back"), inGit("back")], [imageOf("back", "v1"), manifestOf("back", "v1")]);
@@ -101,6 +105,8 @@ test("Guarantee (git): While Git is ahead, a rollback returns to the revision th
   assert.match(await ask("rollback marketing/ahead --to 1 --dry-run"), /to 1 \(ahead:v1\), by commit/);
   const card = await requestChange(env, ana, "rollback marketing/ahead");
   assert.match(messageText(card), says);
+  assert.match(messageText(card), /The pods stay as they are/);
+  assert.doesNotMatch(messageText(card), /is replaced/);
   // The votes hold whether or not the app deploys the release in the meantime.
   letArgoGo();
   await env.settled("ahead");

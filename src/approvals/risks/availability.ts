@@ -80,12 +80,13 @@ function restartRisks(change: PreviewedChange): readonly RiskFact[] {
   if ((change.pods?.staying ?? 0) > 0) return [];
   const recreateNote =
     textAt(change.after ?? undefined, "spec", "strategy", "type") === "Recreate" ? ", all at once (Recreate)" : "";
-  return [
-    riskFact(
-      "all-pods-restart",
-      recreateNote === "" ? "low" : "medium",
-      `Every pod of ${nameOf(change)} is replaced${recreateNote}.`,
-      change,
-    ),
-  ];
+  const message = `Every pod of ${nameOf(change)} is replaced${recreateNote}.`;
+  const risk = riskFact("all-pods-restart", recreateNote === "" ? "low" : "medium", message, change);
+  return [change.runsAlready ? asRunningAlready(risk, change) : risk];
+}
+
+/** Rules still match it as new, since the policy decides a commit as the change from Git's value. */
+export function asRunningAlready(risk: RiskFact, change: PreviewedChange): RiskFact {
+  const message = `Git gets another pod template for ${nameOf(change)}. The cluster has it already.`;
+  return { ...risk, says: message, isKnown: true, countsAsNew: true };
 }

@@ -15,6 +15,7 @@ import {
   controllerReference,
   ownerClaims,
 } from "../../kubernetes/gitops/claimed-owners.ts";
+import { unmappedHint } from "../../kubernetes/gitops/unmapped-hint.ts";
 import { type Live, readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { provenOwner, readIfPossible } from "../../kubernetes/live/owners.ts";
 import { type ReadContext, readDetails } from "./apps/details.ts";
@@ -108,7 +109,9 @@ async function readOwner(
   if (app === null || isRefusal(app))
     return {
       title: `${title} (not confirmed)`,
-      doubt: app?.message ?? "The bot found no such app that lists this object. It may run in another cluster.",
+      doubt:
+        app?.message ??
+        `The bot found no such app that lists this object. ${claim.kind === "argo" ? unmappedHint : "It may run in another cluster."}`,
     };
   if (checks.denies("apps", [{ kind: "object", object: app.ref }]) !== null)
     return { title, doubt: "The policy does not let you see it." };

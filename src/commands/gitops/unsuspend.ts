@@ -7,6 +7,7 @@ import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { appTitle, isSuspended, suspension } from "../../kubernetes/gitops/app.ts";
 import { appSetSuspension, isApplicationSet } from "../../kubernetes/gitops/argo-owners.ts";
+import { findSuspension } from "../../kubernetes/live/own-suspension.ts";
 import {
   appPatch,
   boundToSource,
@@ -20,7 +21,7 @@ import {
   suspendAccessRules,
   suspendableParam,
 } from "./apps/app-change.ts";
-import { findSuspension, removesAutomated } from "./apps/suspension.ts";
+import { removesAutomated } from "./apps/suspension.ts";
 
 export const unsuspend = defineChange({
   name: "unsuspend",

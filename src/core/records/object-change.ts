@@ -45,6 +45,8 @@ export interface PreviewedChange extends ObjectChange {
    * don't.
    */
   readonly pods?: { readonly staying: number; readonly replaced: number };
+  /** `before` has the pod template of Git, and the cluster has the new one already. It is outside the digest. */
+  readonly runsAlready?: true;
   /** Redacted `before` and `after`, if they contain Secret values outside a Secret's own fields. */
   readonly shown?: RedactedChange;
 }

@@ -65,3 +65,24 @@ test("Guarantee (git): With any template, the commit and the branch of a private
   );
   assert.equal(nameBranch(templates, hidden), "private/private/private-r-4k7m2qx");
 });
+
+test("a title leaves out how the change reaches Git", () => {
+  for (const ending of [", by pull request", ", by commit", " now, and then in Git"])
+    assert.equal(composeCommitText({}, naming, { ...typed, title: `Scale web${ending}` }).title, "Scale web");
+});
+
+test("the summary has the new tag or count, and only the id in a private incident", () => {
+  const workload = (replicas: number, ...images: string[]) => ({
+    spec: { replicas, template: { spec: { containers: images.map((image) => ({ image })) } } },
+  });
+  const summary = (verb: string, after: object, isPrivate = false) => {
+    const change = { before: workload(2, "a.example:5000/web:v1", "proxy:1"), after };
+    return composeCommitText({ titleTemplate: "{summary}" }, { ...naming, verb, change, isPrivate }, typed).title;
+  };
+  assert.equal(summary("promote", workload(2, "a.example:5000/web:v2", "proxy:1")), "set image to v2");
+  assert.equal(summary("rollback", workload(2, "web:v0", "proxy:0")), "roll back to v0 and more");
+  assert.equal(summary("set image", workload(2, `web@sha256:${"a".repeat(64)}`)), "set image to sha256:aaaaaaaaaaaa");
+  assert.equal(summary("scale", workload(0, "a.example:5000/web:v1")), "scale to 0");
+  assert.equal(summary("resize", workload(2, "a.example:5000/web:v1")), "resize");
+  assert.equal(summary("scale", workload(0), true), "request r-4k7m2qx");
+});

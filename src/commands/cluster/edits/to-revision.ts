@@ -93,7 +93,7 @@ export function formatReturnToRunning(
   const images = running.images.map(shortImage).join(", ");
   const podsNote =
     ownerRevision === undefined
-      ? "The pods stay as they are, unless the release also removes fields: those may stay removed."
+      ? "The pods stay as they are, unless the release also removes fields."
       : "The pods stay as they are.";
   return {
     title: `Roll back ${formatObjectInProse(live.ref)}${from} to the running revision ${running.revision} (${images})`,
@@ -105,6 +105,6 @@ export function formatReturnToRunning(
             invocation: { verb, args: { target: name, to: String(ownerRevision.revision) } },
             says: `Go forward to revision ${ownerRevision.revision} again`,
           },
-    highlights: [`${podsNote} To go further back, name a revision with --to.`],
+    highlights: [`${podsNote} To go further back, use --to.`],
   };
 }

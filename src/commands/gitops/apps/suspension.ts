@@ -1,6 +1,5 @@
-// Plans the suspension of an app or an ApplicationSet, and finds the suspension that is in force.
+// Plans the suspension of an app or an ApplicationSet.
 
-import { canonicalJson } from "../../../core/json/digest.ts";
 import { at, type JsonObject, mapAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
@@ -17,6 +16,7 @@ import {
   withoutAutomated,
 } from "../../../kubernetes/gitops/argo-owners.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { findSuspension } from "../../../kubernetes/live/own-suspension.ts";
 import {
   firstToSuspend,
   readSpecOwner,
@@ -39,15 +39,6 @@ export async function readSuspendable(clusters: Clusters, app: Live, held: reado
   const first = owner?.kind === "read" && owner.undoes ? await firstToSuspend(clusters, owner.live) : null;
   return { how, owner, first, held };
 }
-
-/** The bot's own suspension of the object, while the object still shows it. */
-export const findSuspension = ({ object, ref }: Live, held: readonly HeldField[]): HeldField | undefined =>
-  held.find(
-    (hold) =>
-      fullName(hold.object) === fullName(ref) &&
-      hold.object.uid === ref.uid &&
-      canonicalJson(at(object, ...hold.field) ?? null) === canonicalJson(hold.during),
-  );
 
 export const removesAutomated = ({ field }: Suspension): boolean => field.join() === withoutAutomated.field.join();
 

@@ -48,7 +48,7 @@ export async function findHolders(renders: Renders, goal: Goal): Promise<Holders
     const text = bytes > limits.bytes ? "" : ((await readInTree(trees[0].directory, path))?.toString() ?? "");
     bytes += text.length;
     const isRelated = readsFile(listed, path) || isNamed(path) || isNamed(text);
-    const line = isRelated && isSearchable(text, goal) ? findLine(text, pattern, isNamed) : 0;
+    const line = isRelated && isSearchable(text, goal) ? findLine(text, pattern, goal, isNamed) : 0;
     return line === 0 ? [] : [{ path, line }];
   });
   const matches = found.flat();
@@ -80,10 +80,17 @@ const isSearchable = (text: string, { kind, item, path }: Goal): boolean =>
   !secretFilePattern.test(text) &&
   (kind !== "other" || (!/kind"?: *"?Secret\b/.test(text) && text.includes(item ?? stepName(path.at(-1) ?? ""))));
 
+/** A tag such as `2`, or `v2` without its `v`, also matches counts and ports. So a plain number needs a fitting key, or none. */
+function mayHoldTag(line: string, pattern: RegExp): boolean {
+  const isNumber = /^\d+(\.\d+)?$/.test(pattern.exec(line)?.[0] ?? "");
+  return !isNumber || !/[:=]/.test(line) || /tag|version|image|release|build|revision|value/i.test(line);
+}
+
 /** In a file for many apps, the line that follows this one's name is the likeliest. Returns 0 if there is none. */
-function findLine(text: string, pattern: RegExp, isNamed: (text: string) => boolean): number {
+function findLine(text: string, pattern: RegExp, goal: Goal, isNamed: (text: string) => boolean): number {
+  const isLikely = (line: string) => goal.kind !== "image" || isNamed(line) || mayHoldTag(line, pattern);
   const lines = pattern.test(text) ? text.split("\n") : [];
-  const holds = (line: string) => pattern.test(line) && !line.trimStart().startsWith("#");
+  const holds = (line: string) => pattern.test(line) && !/^\s*(#|(- )?"?apiVersion"?:)/.test(line) && isLikely(line);
   const named = lines.findIndex(isNamed);
   return lines.findIndex((line, index) => index >= named && holds(line)) + 1 || lines.findIndex(holds) + 1;
 }

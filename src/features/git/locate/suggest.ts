@@ -1,20 +1,24 @@
 // Finds the entries of `places` that would let the bot make an edit. Each is proved as if it were configured.
+import { at, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
+import { isNamed } from "../../../kubernetes/locate/compare.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import { parseImage } from "../../../kubernetes/locate/image.ts";
+import { renderedName } from "../../../kubernetes/locate/pairs.ts";
 import type { Candidate } from "./candidate.ts";
 import type { Holder } from "./holders.ts";
 import { dottedPath, scalarsIn } from "./nodes.ts";
 import { readSource } from "./sources.ts";
 import { type FieldSearch, type Place, tryPlaces, type Unsuccessful } from "./try-places.ts";
-import type { AppInCluster, Search } from "./wanted.ts";
+import type { AppRender, Search } from "./wanted.ts";
 
 export interface Suggestion {
   /** One line of YAML for the list `places`. */
   readonly entry: string;
-  /** The other apps that an edit there changes. */
-  readonly otherApps: readonly AppInCluster[];
+  /** The names of the app's other workloads, and of the other apps, that an edit there changes. */
+  readonly alsoChanged: readonly string[];
 }
 
 /** Each costs a render or two, while somebody waits for the refusal. */
@@ -39,11 +43,23 @@ export async function suggestPlaces(
   for (const [entry, place] of [...entries].filter(([text]) => canBePasted(text)).slice(0, maxTrials)) {
     const result = await tryPlaces(field, [place]);
     if (isRefusal(result) || result.kind !== "proved") continue;
-    const otherApps = result.renders.map(({ app }) => app).filter((app) => search.others.includes(app));
-    if (suggestions.push({ entry, otherApps }) >= (failed.kind === "several" ? 2 : 1)) break;
+    const alsoChanged = result.renders.flatMap((render) => nameOthers(render, search));
+    if (suggestions.push({ entry, alsoChanged }) >= (failed.kind === "several" ? 2 : 1)) break;
   }
   return suggestions;
 }
+
+function nameOthers({ app, changed }: AppRender, search: Search): readonly string[] {
+  if (search.others.includes(app)) return [app.title ?? "an app that you can't read"];
+  if (app !== search.app) return [];
+  return changed
+    .map(({ before }) => before)
+    .filter((object) => runsPods(object) && !isNamed(object, search.workload))
+    .map((object) => oneLine(`${textAt(object, "kind")} ${renderedName(object)}`, 100));
+}
+
+const runsPods = (object: KubeObject): boolean =>
+  (at(object, "spec", "template") ?? at(object, "spec", "jobTemplate")) !== undefined;
 
 function likelyCandidates(failed: Unsuccessful): readonly Candidate[] {
   if (failed.kind === "several") return failed.both;

@@ -30,9 +30,9 @@ export async function refuseUncertain(field: FieldSearch, failed: Unsuccessful):
     ...(search.hasMisplacedPattern
       ? ["An entry of `places` has a pattern under `workload`, where it matches nothing. Write `workloads`."]
       : []),
-    ...formatSuggestions(suggestions, failed, search),
-  ];
-  return refuse("no-place-in-git", [...message, ...formatHolders(holders)].join(" "), hint.join(" "));
+  ].join(" ");
+  const offer = formatSuggestions(suggestions, failed, search);
+  return refuse("no-place-in-git", [...message, ...formatHolders(holders)].join(" "), [hint, ...offer].join("\n"));
 }
 
 async function findReasons(field: FieldSearch, failed: Unsuccessful & { readonly kind: "none" }) {
@@ -108,21 +108,16 @@ function formatWaysOut(field: FieldSearch, failed: Unsuccessful): readonly strin
   ];
 }
 
-/** The entries come last and in backticks, so that nothing else is copied with them. */
+/** Returns lines. Each entry has one of its own at the end, so that nothing else is copied with it. */
 function formatSuggestions(all: readonly Suggestion[], { places }: Unsuccessful, search: Search): readonly string[] {
   if (all.length === 0) return [];
-  const others = new Set(
-    all.flatMap(({ otherApps }) => otherApps.map(({ title }) => title ?? "an app that you can't read")),
-  );
+  const others = [...new Set(all.flatMap(({ alsoChanged }) => alsoChanged))];
+  const named = `${others.slice(0, maxShown).join(", ")}${others.length > maxShown ? " and more" : ""}`;
   const which = all.length === 1 ? "this" : "one of these";
   const list = `\`places\` of ${search.repository ?? "the repository"}`;
+  const ask = `Or ask the bot's admin to ${places.length > 0 ? `put ${which} first in` : `add ${which} to`} the ${list}.`;
   return [
-    `Or ask the bot's admin to ${places.length > 0 ? `put ${which} first in` : `add ${which} to`} the ${list}.`,
-    ...(others.size > 0
-      ? [
-          `An edit there also changes ${[...others].slice(0, maxShown).join(", ")}${others.size > maxShown ? " and more" : ""}.`,
-        ]
-      : []),
-    all.map(({ entry }) => `\`${entry}\``).join(" or "),
+    others.length === 0 ? ask : `${ask} Each edit there also changes ${named}.`,
+    ...all.map(({ entry }) => `\`${entry}\``),
   ];
 }

@@ -62,6 +62,7 @@ export async function planImmediateRollback(
   const afterMs = hourMs + (commit.delivery === "commit" ? 0 : mergeWithinMs);
   const { draft } = commitDraft(input, planned);
   const changes = [suspension, ...input.changes, commit];
+  const orderNote = `The cluster is rolled back at once. Git follows by ${commit.delivery === "commit" ? "commit" : "pull request"}.`;
   const suspensionNote = `${app.ref.name} stays suspended until it has the commit. Without the commit, it deploys the bad release again after ${formatDuration(afterMs)}.`;
   return {
     changes,
@@ -70,7 +71,7 @@ export async function planImmediateRollback(
       title: `${input.draft.title} now, and then in Git`,
       changes,
       end: { ...method, afterMs, before: at(app.object, ...method.field) ?? null },
-      highlights: [...(draft.highlights ?? []), suspensionNote],
+      highlights: [orderNote, ...(draft.highlights ?? []), suspensionNote],
       alsoDecidedAs: [
         draft.alsoDecidedAs ?? [],
         { verb: "suspend", args: { target: exactName(app.ref) } },

@@ -1,7 +1,9 @@
 // Rewrites a verb's draft for the commit that takes the place of its call.
 
+import { asRunningAlready } from "../../../approvals/risks/availability.ts";
 import { rolloutGoalsAndNotes } from "../../../changes/drafts/rollout.ts";
 import { fullName } from "../../../core/kube/kube.ts";
+import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { DryRunDraft } from "../../../core/ports/owner.ts";
 import { type Delivery, ownerRisks } from "../../../core/records/git.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
@@ -33,12 +35,18 @@ export function commitDraft({ draft }: DryRunDraft, { change, risks }: PlannedCo
       changes: [change],
       goals: [{ kind: "commit", afterwards: [...draft.goals, ...extraChanges.flatMap(commitGoals)] }],
       ...(others.length + change.waiting.objects.length > 0 && scopeToTarget(draft, change)),
-      risks: [...committed.risks, ...risks],
+      risks: [...committed.risks.map((risk) => withoutRestart(risk, targetChange)), ...risks],
       highlights: [...(draft.highlights ?? []), ...lines, ...waitingLine(change)],
       verifyWithinMs: draft.verifyWithinMs + syncWithinMs,
     }),
   };
 }
+
+/** The verb reports the restart of a Rollout itself. */
+const withoutRestart = (risk: RiskFact, target: PreviewedChange | undefined): RiskFact =>
+  target?.runsAlready && risk.kind === "all-pods-restart" && risk.object === fullName(target.object)
+    ? asRunningAlready(risk, target)
+    : risk;
 
 /** Adds the delivery to the draft's title, and drops the warnings that apply only to a direct change. */
 export function asCommitted(draft: Draft, targetChange: PreviewedChange | undefined, delivery: Delivery): Draft {

@@ -1,7 +1,6 @@
 // Finds the app that takes the edited fields from a configured repository.
 
 import { listAt, textAt } from "../../../core/json/json.ts";
-import { fullName } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { OwnerInput } from "../../../core/ports/owner.ts";
 import { type Edits, replicasPath, startsWith } from "../../../core/records/edit.ts";
@@ -9,7 +8,9 @@ import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { pastChangesPort } from "../../../dispatch/request/past-changes.ts";
 import { isSuspended } from "../../../kubernetes/gitops/app.ts";
+import { type Claim, ownerClaims } from "../../../kubernetes/gitops/claimed-owners.ts";
 import { type Live, readLive } from "../../../kubernetes/live/live.ts";
+import { findSuspension } from "../../../kubernetes/live/own-suspension.ts";
 import { type App, readOwner } from "./apps.ts";
 import { type FollowedSource, followedSources, servesCluster } from "./follows.ts";
 
@@ -25,6 +26,12 @@ export interface DeployingApp {
 }
 
 export async function findApp(deps: Deps, input: OwnerInput): Promise<DeployingApp | Refusal | null> {
+  const found = await lookUpApp(deps, input);
+  return found === "unlisted" ? null : found;
+}
+
+/** "unlisted": the object names an Argo CD app, and none that the person may read lists it. */
+export async function lookUpApp(deps: Deps, input: OwnerInput): Promise<DeployingApp | Refusal | "unlisted" | null> {
   const { edits, clusters } = input;
   const repositories = deps.systems
     .repositories()
@@ -34,7 +41,8 @@ export async function findApp(deps: Deps, input: OwnerInput): Promise<DeployingA
   const live = await readLive(clusters, edits.object);
   if (isRefusal(live)) return live;
   const owner = await readOwner(clusters, live);
-  if (owner === null || isRefusal(owner)) return owner && withoutHub(input, owner);
+  if (owner === null) return ownerClaims(live.object, live.ref).some(isNamedArgoApp) ? "unlisted" : null;
+  if (isRefusal(owner)) return withoutHub(input, owner);
   const found = await readOwner(clusters, owner);
   // A hub that only deploys the app's definition is not needed for a commit to the app's own source.
   const ownerParent = isRefusal(found) && found.isOfHub ? null : found;
@@ -42,10 +50,8 @@ export async function findApp(deps: Deps, input: OwnerInput): Promise<DeployingA
   if (ignoresEdits(owner, edits)) return null;
   const held = await pastChangesPort(deps).held();
   // Before Argo CD 3.1, a suspended app looks like one without automatic sync.
-  const isHeld = ({ ref }: App) =>
-    held.some(({ object }) => object.uid === ref.uid && fullName(object) === fullName(ref));
   const markSuspended = (candidate: App): App =>
-    isSuspended(candidate.object) || isHeld(candidate) ? { ...candidate, isSuspended: true } : candidate;
+    isSuspended(candidate.object) || findSuspension(candidate, held) ? { ...candidate, isSuspended: true } : candidate;
   const app = markSuspended(owner);
   // A sync of the parent would end the app's suspension.
   const parent = ownerParent !== null && app.isSuspended ? markSuspended(ownerParent) : ownerParent;
@@ -56,6 +62,9 @@ export async function findApp(deps: Deps, input: OwnerInput): Promise<DeployingA
   );
   return source === undefined ? null : { cluster, live, app, parent, source };
 }
+
+/** A name that is guessed from a label may be that of a Helm release. */
+const isNamedArgoApp = ({ kind, otherwise }: Claim): boolean => kind === "argo" && otherwise === undefined;
 
 /**
  * A cluster can still be changed directly while its hub is down, and the card says what that means. What people have

@@ -57,7 +57,14 @@ export async function changeFromGit(cluster: Cluster, rendered: RenderedChange):
   const reverseEdits = editsBetween(rendered.after, rendered.before).filter(({ path }) =>
     isSameValue(path, valueAt(before, path), valueAt(after, path)),
   );
-  return { ...change, before: applyEdits(before, reverseEdits) };
+  const fromGit = applyEdits(before, reverseEdits);
+  const hasNewTemplate = (object: Json) =>
+    editsBetween(at(object, "spec", "template"), at(after, "spec", "template")).length === 0;
+  return {
+    ...change,
+    before: fromGit,
+    ...(hasNewTemplate(before) && !hasNewTemplate(fromGit) && { runsAlready: true }),
+  };
 }
 
 /** The app makes the call, so it has no body. */

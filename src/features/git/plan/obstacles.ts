@@ -68,6 +68,7 @@ function previewCommit(
     id: requestId,
     verb: invocation?.verb ?? "",
     target: change.objects[0]?.object,
+    change: change.objects[0],
     isPrivate: incident?.isPrivate === true,
   };
   const people = ["Requested-by: somebody", "Approved-by: somebody"];

@@ -44,8 +44,6 @@ export function isInCluster({ draft }: DryRunDraft, live: Live): boolean {
 }
 
 const maxListedFields = 3;
-const alreadyInClusterNote =
-  "The cluster has the new values already. The commit makes them last. Its risks compare with Git, not with what runs.";
 
 /** Returns lines for the card, or none if Git and the cluster agree. */
 export function formatDifferences(decided: DryRunDraft, live: Live, { isAhead }: Declared): readonly string[] {
@@ -53,10 +51,10 @@ export function formatDifferences(decided: DryRunDraft, live: Live, { isAhead }:
   const differing = fields.filter(({ path, before }) => !isSameValue(path, before, valueAt(live.object, path)));
   if (differing.length === 0) return [];
   const heading = isAhead ? "Git is ahead of the cluster" : "Git and the cluster differ";
-  return [
-    visible(`${heading}: ${formatFields(differing, live)}.`),
-    ...(isInCluster(decided, live) ? [alreadyInClusterNote] : []),
-  ];
+  // A rollback says itself that the pods stay.
+  const isOnlyGit = isInCluster(decided, live) && decided.draft.restores === undefined;
+  const note = isOnlyGit ? " Only Git changes, and the risks compare with Git." : "";
+  return [visible(`${heading}: ${formatFields(differing, live)}.${note}`)];
 }
 
 /** Lists the fields that keep Git's value, since a rollback commits only those in which the cluster differs from the revision. */

@@ -11,6 +11,7 @@ import type { Deps } from "../../../dispatch/deps.ts";
 import { commandText } from "../../../dispatch/parse/command-text.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
 import { syncsByItself } from "../../../kubernetes/gitops/app.ts";
+import { unmappedHint } from "../../../kubernetes/gitops/unmapped-hint.ts";
 import { suspendCommand } from "../../../kubernetes/live/suspension.ts";
 import type { App } from "./apps.ts";
 import { planImmediateRollback } from "./at-once.ts";
@@ -18,7 +19,7 @@ import { type Checkout, withCheckout } from "./checkout.ts";
 import { planCommit } from "./commit.ts";
 import { asCommitted, commitDraft } from "./draft.ts";
 import { withDrift } from "./drift.ts";
-import { type DeployingApp, findApp } from "./find-app.ts";
+import { type DeployingApp, lookUpApp } from "./find-app.ts";
 import { formatNewValues } from "./new-to-git.ts";
 import { withObstacles } from "./obstacles.ts";
 import { decideFromGit, formatDifferences, formatKeptInGit, isInCluster } from "./present-values.ts";
@@ -28,7 +29,8 @@ type RouteResult = DryRunDraft | Refusal | null;
 
 export async function routeViaGit(deps: Deps, ownerInput: OwnerInput): Promise<RouteResult> {
   const { direct, commandContext } = ownerInput;
-  const deployed = mayCommit(ownerInput) ? await findApp(deps, ownerInput) : null;
+  const deployed = mayCommit(ownerInput) ? await lookUpApp(deps, ownerInput) : null;
+  if (deployed === "unlisted") return withMappingHint(direct);
   if (deployed === null || isRefusal(deployed)) return deployed;
   const input = { ...ownerInput, ...deployed };
   const { app, source } = deployed;
@@ -60,6 +62,13 @@ function mayCommitWhileSuspended({ direct, commandContext: { isStep, isAhead } }
   if (isStep === true || isAhead === true) return false;
   if (isRefusal(direct)) return true;
   return direct.draft.restores !== undefined && direct.draft.risks.some(({ kind }) => kind === "bad-revision");
+}
+
+/** Helm takes no change of an object with the risk `gitops-owns`, so the direct one is final. */
+function withMappingHint(direct: OwnerInput["direct"]): RouteResult {
+  if (isRefusal(direct) || !direct.draft.risks.some(({ kind }) => kind === "gitops-owns")) return null;
+  const line = `No commit: no Argo CD app that you may read lists it. ${unmappedHint}`;
+  return { ...direct, draft: { ...direct.draft, highlights: [...(direct.draft.highlights ?? []), line] } };
 }
 
 /** Says how to commit later, except for a step, which nobody repeats, and a rollback, which may then go further back. */
@@ -135,9 +144,12 @@ function withNextStep(refusal: Refusal, app: App): Refusal {
   }
   if (!syncsByItself(app.object)) return refusal;
   const command = suspendCommand(app, hourMs);
+  // Further lines offer an entry of `places`, which stays last.
+  const [first, ...offer] = refusal.hint.split("\n");
+  const wayOut = `To change only the cluster, type \`/ops ${command}\` and then repeat your command.`;
   return {
     ...refusal,
-    hint: `${refusal.hint} To change only the cluster, type \`/ops ${command}\` and then repeat your command.`,
+    hint: [`${first} ${wayOut}`, ...offer].join("\n"),
     choices: [{ label: "Suspend the app for 1h", command }],
   };
 }

@@ -4,9 +4,11 @@ import type { RequestId } from "../../../core/ids.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { RepositorySettings } from "../../../core/ports/git.ts";
 import { formatRequester } from "../../../core/records/agent-names.ts";
+import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { activeBreakGlassUse, activeVotes, type Request } from "../../../core/records/request.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { visible } from "../../../core/text/visible.ts";
+import { summarizeCommit } from "./summary.ts";
 
 export interface CommitText {
   readonly title: string;
@@ -22,6 +24,8 @@ export interface Naming {
   readonly id: RequestId;
   readonly verb: string;
   readonly target: Pick<ObjectRef, "cluster" | "namespace" | "name"> | undefined;
+  /** The change of the target. */
+  readonly change: Pick<PreviewedChange, "before" | "after"> | undefined;
   /** A request of a private incident reveals only its id. */
   readonly isPrivate: boolean;
 }
@@ -32,7 +36,7 @@ type Templates = Pick<RepositorySettings, "titleTemplate" | "branchTemplate">;
 const maxTitleLength = 250;
 
 /** The names keep only letters, digits and hyphens, so they trigger nothing and fit into a branch's name. */
-function fillTemplate(template: string, { id, verb, target, isPrivate }: Naming, title = ""): string {
+function fillTemplate(template: string, { id, verb, target, isPrivate }: Naming, texts = {}): string {
   const toWord = (name: string | null | undefined) =>
     isPrivate
       ? "private"
@@ -42,8 +46,8 @@ function fillTemplate(template: string, { id, verb, target, isPrivate }: Naming,
           .slice(0, 63) ?? "none");
   const [cluster, namespace, workload] = [target?.cluster, target?.namespace, target?.name].map(toWord);
   const values: Readonly<Record<string, string | undefined>> = {
+    ...texts,
     id,
-    title,
     verb: toWord(verb),
     cluster,
     namespace,
@@ -55,6 +59,9 @@ function fillTemplate(template: string, { id, verb, target, isPrivate }: Naming,
 export const nameBranch = ({ branchTemplate = "countersign/{id}" }: Templates, naming: Naming): string =>
   fillTemplate(branchTemplate, naming);
 
+/** A plan's title ends with how the change reaches Git, which says nothing there. */
+const deliveryEnding = /(, by (commit|pull request)| now, and then in Git)$/;
+
 /** `people` are the trailers that name them. */
 export function composeCommitText(
   { titleTemplate = "{title}" }: Templates,
@@ -65,8 +72,14 @@ export function composeCommitText(
     people,
   }: { readonly title: string; readonly reason: string | null; readonly people: readonly string[] },
 ): CommitText {
-  const { id, isPrivate } = naming;
-  const filled = fillTemplate(titleTemplate, naming, isPrivate ? `Countersign request ${id}` : neutralize(title, 200));
+  const { id, verb, change, isPrivate } = naming;
+  const texts = isPrivate
+    ? { title: `Countersign request ${id}`, summary: `request ${id}` }
+    : {
+        title: neutralize(title.replace(deliveryEnding, ""), 200),
+        summary: neutralize(change === undefined ? verb : summarizeCommit(verb, change), 100),
+      };
+  const filled = fillTemplate(titleTemplate, naming, texts);
   const details = isPrivate ? [] : [...(reason === null ? [] : [`Reason: ${neutralize(reason, 500)}`, ""]), ...people];
   return formatCommitText(filled.slice(0, maxTitleLength).toWellFormed(), [...details, requestTrailer(id)]);
 }

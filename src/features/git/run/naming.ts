@@ -7,7 +7,8 @@ import { branchName, type CommitRun, commitProgress } from "./run.ts";
 
 async function readNaming({ deps, id, change }: CommitRun, request: Request): Promise<Naming> {
   const isPrivate = (await findPrivateIncident(deps.store, request)) !== null;
-  return { id, verb: request.invocation.verb, target: change.objects[0]?.object, isPrivate };
+  const [first] = change.objects;
+  return { id, verb: request.invocation.verb, target: first?.object, change: first, isPrivate };
 }
 
 export async function commitText(run: CommitRun, request: Request): Promise<CommitText> {

@@ -18,12 +18,12 @@ const template = (example: string, findProblem: (text: string) => string | null)
     },
   });
 
-export const titleTemplate = template("chore(deploy): {title}", (text) => {
-  if (/[{}]/.test(text.replaceAll(placeholder, "").replaceAll("{title}", "")))
-    return `The placeholders are {title}, ${placeholders}.`;
+export const titleTemplate = template("chore({workload}): {summary}", (text) => {
+  if (/[{}]/.test(text.replaceAll(placeholder, "").replaceAll(/\{(title|summary)\}/g, "")))
+    return `The placeholders are {title}, {summary}, ${placeholders}.`;
   if (/\p{Cc}/u.test(text) || text.trim() !== text) return "A title is one line, without spaces at its ends.";
   return /^[[(]?(draft|wip)[\]):]/i.test(text) ? "This title makes a draft, which the bot can't merge." : null;
-})(`The title of a commit and its pull request, with {title}, ${placeholders}. By default {title}.`);
+})(`The title of a commit and its pull request, with {title}, {summary}, ${placeholders}. By default {title}.`);
 
 export const branchTemplate = template("deploy/{workload}-{id}", (text) => {
   const name = text.replaceAll(placeholder, "x");

@@ -224,3 +224,12 @@ test("a file is marked as generated where git says so", async (t) => {
       );
   }
 });
+
+test("the offer of an entry names the other workload that it releases", async () => {
+  const files = {
+    ...chart("chart", { image: "shop/web:{{ .Values.tag }}", values: "tag: v1\n" }),
+    "chart/templates/ui.yaml": deployment("ui", "shop/ui:{{ .Values.tag }}"),
+  };
+  const text = await changed({ files, app: argo("web", { path: "chart" }), set });
+  assert.match(text, /Each edit there also changes Deployment ui\.\n`- \{/);
+});

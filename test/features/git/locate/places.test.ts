@@ -78,14 +78,14 @@ test("the workload's own entry wins, then the first pattern that sets the field,
   assert.ok(!isRefusal(searched) && !searched.isAtPlace, JSON.stringify(searched));
   assert.match(await refusalText({}, `[${wrong}]`), /also changes.* canary/);
   const own = '{ workload: "prod:shop/web", value: image, file: gone.yaml }';
-  assert.match(await refusalText({}, `[${right}, ${own}]`), /does not read gone\.yaml.*put this first in/);
+  assert.match(await refusalText({}, `[${right}, ${own}]`), /does not read gone\.yaml.*put this first in/s);
 });
 
 test("Guarantee (git): the entry that a refusal offers is valid configuration, and gives the edit", async () => {
   const odd = 'web/no: #1 "é".yaml';
   for (const layout of [{}, { set: [replicas(3)] }, { files: { [odd]: web } }]) {
     const text = await refusalText(layout);
-    assert.match(text, /The present value is in web\/.*\.yaml:\d+\..*also changes canary\. `- \{/);
+    assert.match(text, /The present value is in web\/.*\.yaml:\d+\..*also changes canary\.\n`- \{.*\}`$/s);
     const found = await find(layout, offeredEntries(text)[0]);
     assert.deepEqual(isRefusal(found) ? found : found.renders.map(({ app }) => app.title), ["web", "canary"]);
   }
@@ -116,4 +116,14 @@ test("a refusal lists six files, and says that there are more", async () => {
   const text = await refusalText({ files: { [file]: web, ...copies } });
   assert.equal(text.match(/\.yaml:\d+/g)?.length, 6);
   assert.match(text, /Further files may hold it/);
+});
+
+test("a short tag is found neither in an API version nor in a count", async () => {
+  const files = {
+    [file]: deployment("web", "shop/web:v2"),
+    "ci/web.yaml": "apiVersion: v2\nreplicas: 2\nport: 2\nappVersion: 2\n",
+    "ci/web-chart.yaml": "apiVersion: v2\n",
+  };
+  const text = await refusalText({ files });
+  assert.match(text, /is in web\/web\.yaml:17\. The app does not read ci\/web\.yaml:4, where/);
 });

@@ -5,6 +5,7 @@ import { isRefusal } from "../../../../src/core/refusal.ts";
 import { readAppsOnBranch } from "../../../../src/features/git/plan/apps.ts";
 import { findApp } from "../../../../src/features/git/plan/find-app.ts";
 import { findHubApps, previewChanges } from "../../../../src/features/git/plan/preview.ts";
+import { routeViaGit } from "../../../../src/features/git/plan/route.ts";
 import {
   application,
   clusterDown,
@@ -91,4 +92,29 @@ test("a cluster of a hub that is down stops no commit to another, unless it may 
   assert.deepEqual([shop.cluster.name, shop.isElsewhere, other.isElsewhere], ["prod", undefined, true]);
   for (const lastKinds of [[refOf(apps[0]).kind], clusterDown])
     assert.match(refusalIn(await readWithStagingDown(lastKinds)).message, /can't tell which other apps read/);
+});
+
+test("a direct change of a workload whose app is not found names the mapping", async () => {
+  const deps = { systems: { repositories: () => [repositoryWith()] } };
+  const direct = { draft: { risks: [{ kind: "gitops-owns" }] } };
+  const edits = { object: refOf(deployment(2)), fields: [] };
+  const routed = await routeViaGit(deps, {
+    edits,
+    direct,
+    commandContext: {},
+    clusters: clustersWith([deployment(2)]),
+  });
+  assert.match(routed.draft.highlights.join(), /^No commit: no Argo CD app.*“argoCd”.*countersign doctor/);
+});
+
+test("the record of a suspension counts only while the app shows it", async () => {
+  const isSuspended = async (syncPolicy: object) => {
+    const app = application("shop", { syncPolicy });
+    const field = ["spec", "syncPolicy", "automated"];
+    const record = { object: refOf(app), field, during: null, write: "made", outcome: null };
+    const store = { temporaryChanges: { all: async () => [record] } };
+    const input = { edits: { object: refOf(deployment(2)), fields: [] }, clusters: clustersWith([deployment(2), app]) };
+    return (await findApp({ store, systems: { repositories: () => [repositoryWith()] } }, input)).app.isSuspended;
+  };
+  assert.deepEqual([await isSuspended({}), await isSuspended({ automated: { selfHeal: true } })], [true, undefined]);
 });

@@ -74,7 +74,9 @@ async function route({ app = application("shop"), repositories = [unreachable()]
 const refusalFor = async (of: Case) => refusalIn((await route(of)).routed);
 const ignoresReplicas = shopWith({ ignoreDifferences: [{ kind: "Deployment", jsonPointers: ["/spec/replicas"] }] });
 const rollback = { draft: { restores: {} } };
-const suspensionOf = (app: JsonObject) => [{ object: refOf(app), write: "written", outcome: null }];
+const suspensionOf = (app: JsonObject) => [
+  { object: refOf(app), field: ["spec", "syncPolicy", "automated"], during: null, write: "made", outcome: null },
+];
 
 const direct: Readonly<Record<string, Case>> = {
   "a step that is planned ahead of its run": { commandContext: { isAhead: true } },
