@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { build, type Plugin } from "esbuild-wasm";
 import { assets, builtName, installedAt } from "../src/integrations/pictures/assets.ts";
 import { inAscii } from "./ascii.ts";
-import { compiledSchema, schemaSections } from "./compiled-schema.ts";
+import { compiledSchema, isSchemaSection, schemaSections } from "./compiled-schema.ts";
 import {
   builtSource,
   httpByRequire,
@@ -71,18 +71,27 @@ export async function bundle(entries: readonly Entry[], outdir: string): Promise
       memoryLimiterOnly,
     ],
   });
-  const lateFiles = await build({
-    ...common,
-    entryPoints: [...late].map(([name, module]) => ({ in: module, out: `src/late/${name}` })),
-    outdir,
-    outExtension: { ".js": ".cjs" },
-    format: "cjs",
-    // An ES module among them may ask where it is.
-    define: { "import.meta.url": "lateFileUrl" },
-    banner: { js: '"use strict"; const lateFileUrl = require("node:url").pathToFileURL(__filename).href;' },
-    plugins: [schemaSections],
-  });
-  const made = [program.metafile, lateFiles.metafile];
+  const { sections = [], libraries = [] } = Object.groupBy(late, ([, module]) =>
+    isSchemaSection(module) ? "sections" : "libraries",
+  );
+  const buildLate = (files: typeof libraries, minify: boolean) =>
+    build({
+      ...common,
+      entryPoints: files.map(([name, module]) => ({ in: module, out: `src/late/${name}` })),
+      outdir,
+      outExtension: { ".js": ".cjs" },
+      format: "cjs",
+      minifyWhitespace: minify,
+      minifyIdentifiers: minify,
+      // An ES module among them may ask where it is.
+      define: { "import.meta.url": "lateFileUrl" },
+      banner: { js: '"use strict"; const lateFileUrl = require("node:url").pathToFileURL(__filename).href;' },
+      plugins: [schemaSections],
+    });
+  // The schema's validators are generated code that nobody reads, and half of it is indentation and long names.
+  const made = [program, await buildLate(libraries, false), await buildLate(sections, true)].map(
+    ({ metafile }) => metafile,
+  );
   for (const file of made.flatMap(({ outputs }) => Object.keys(outputs)).map((one) => resolve(repository, one)))
     writeFileSync(file, inAscii(readFileSync(file, "utf8")));
   const beside = Object.values(assets);

@@ -14,6 +14,8 @@ const namespace = "schema-section";
 const { properties = {}, $defs = {}, ...whole } = configSchemaWith(sections);
 const keys = Object.keys(properties);
 
+export const isSchemaSection = (module: string): boolean => module.startsWith(`${namespace}:`);
+
 /** In place of the module that would compile it. Its errors are the same, and in the same order. */
 export function compiledSchema(late: LateFiles): Plugin {
   return {
