@@ -32,6 +32,7 @@ import { startPortal } from "./secrets/start.ts";
 import type { SignInAddresses } from "./sign-in/addresses.ts";
 import { clusterGroup } from "./sign-in/section.ts";
 import { startDemoSignIn } from "./sign-in/start.ts";
+import type { Clock as SlackClock } from "./slack/clock.ts";
 import type { LocalSlack } from "./slack/local-slack.ts";
 import { startLocalSlack } from "./slack/start.ts";
 import { seedSpark } from "./spark/seed.ts";
@@ -49,6 +50,8 @@ export interface DemoOptions {
   readonly context: string | null;
   /** For scripts: pods are ready at once, and Slack has no rate limits. */
   readonly isFast?: boolean;
+  /** For tests, whose Slack waits for a busy machine. */
+  readonly slackClock?: SlackClock;
   readonly log: Log;
 }
 
@@ -131,6 +134,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
     const slack = await startLocalSlack({
       port: options.port,
       limits: options.isFast ? "off" : "on",
+      ...(options.slackClock && { clock: options.slackClock }),
       dataFile: join(directory, "slack.json"),
       greeting: [...demoGreeting, ...further.map((step) => ({ ...step, isLater: true }))],
       completions: configured.completions,

@@ -15,6 +15,7 @@ import { silent } from "../store/samples.ts";
 import { sendCommandUntilSettled } from "../support/chat.ts";
 import { statusOver } from "../support/https-status.ts";
 import { longPause } from "../support/pause.ts";
+import { slackClock } from "../support/slack-clock.ts";
 
 /** Hooks run in the order they were given: the demos end before their directory goes. */
 const running = new Map<string, Demo[]>();
@@ -32,7 +33,7 @@ function directoryFor(t: TestContext): string {
 const plain = { fresh: false, port: 0, kubeconfig: null, context: null, log: silent } as const;
 
 async function start(options: Partial<DemoOptions> & { readonly directory: string }): Promise<Demo> {
-  const demo = await startDemo({ ...plain, ...options });
+  const demo = await startDemo({ ...plain, slackClock, ...options });
   running.get(options.directory)?.push(demo);
   return demo;
 }
