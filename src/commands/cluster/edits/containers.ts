@@ -1,0 +1,56 @@
+// The flag `--container`, and the containers of a pod template that it chooses.
+
+import { type Json, type JsonObject, textAt } from "../../../core/json/json.ts";
+import { containerEntries } from "../../../core/kube/containers.ts";
+import { type FieldPath, podSpecPath } from "../../../core/records/edit.ts";
+import { type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
+import { matchesWildcard } from "../../../core/text/glob.ts";
+import { nearest } from "../../../core/text/nearest.ts";
+import { parsedListFlag } from "../../../core/verbs/params.ts";
+import { valueAt } from "../../../kubernetes/edits.ts";
+
+export const containerFlag = parsedListFlag(
+  { usage: "NAME", summary: "the containers, with commas between or with *; all if left out, init containers too" },
+  (text): readonly string[] => text.split(",").map((name) => name.trim()),
+);
+
+export interface ChosenContainer {
+  readonly list: "containers" | "initContainers";
+  readonly name: string;
+  /** From the object to the container. */
+  readonly path: FieldPath;
+  readonly container: Json;
+}
+
+const cronJobPodSpecPath: FieldPath = ["spec", "jobTemplate", ...podSpecPath];
+
+/** App containers come first, then init containers. */
+export function listTemplateContainers(object: JsonObject): readonly ChosenContainer[] {
+  const podSpec = valueAt(object, cronJobPodSpecPath) === undefined ? podSpecPath : cronJobPodSpecPath;
+  return containerEntries(valueAt(object, podSpec), "app-first").map(({ list, container }) => {
+    const name = textAt(container, "name");
+    return { list, name, path: [...podSpec, list, { name }], container };
+  });
+}
+
+/**
+ * As in kubectl (pkg/cmd/set/helper.go), no flag and `*` both mean all containers, init containers too. A pattern must
+ * match the whole name, where kubectl's `app*` also takes `myapp`. `workload` names the object in the refusal.
+ */
+export function chooseContainers(
+  object: JsonObject,
+  patterns: readonly string[] | undefined,
+  workload: string,
+): readonly ChosenContainer[] | Refusal {
+  const all = listTemplateContainers(object);
+  const names = all.map(({ name }) => name);
+  const wanted = patterns ?? ["*"];
+  const unknown = wanted.find((pattern) => !names.some((name) => matchesWildcard(pattern, name)));
+  if (unknown === undefined) return all.filter(({ name }) => wanted.some((pattern) => matchesWildcard(pattern, name)));
+  const fixes = nearest(unknown, names, 1).map((near) => ({
+    container: wanted.map((pattern) => (pattern === unknown ? near : pattern)).join(","),
+  }));
+  const hint = `Its containers: ${names.join(", ") || "none"}.`;
+  const refusal = refuse("bad-argument", `${workload} has no container “${unknown}”.`, hint);
+  return fixes.length === 0 ? refusal : withFixes(fixes, refusal);
+}
