@@ -1,7 +1,9 @@
-// The flags that verbs which edit a workload share: `--via` and `--undo-if-worse`.
+// The flags that verbs which edit a workload share: `for`, `--via` and `--undo-if-worse`.
 
-import { type Refusal, refuse } from "../refusal.ts";
-import { onOff, parsedFlag } from "./params.ts";
+import { isRefusal, type Refusal, refuse } from "../refusal.ts";
+import { dayMs, minuteMs } from "../time/duration.ts";
+import { onOff, parsedFlag, withKeyword } from "./params.ts";
+import { readDuration } from "./read-args.ts";
 import type { Via } from "./via.ts";
 
 const readVia = (text: string): Via | Refusal =>
@@ -19,3 +21,16 @@ export const viaFlag = parsedFlag(
 );
 
 export const undoIfWorseFlag = onOff("approve its undo too; the bot runs that by itself if things get worse");
+
+function readLength(text: string): number | Refusal {
+  const ms = readDuration(text.toLowerCase());
+  if (isRefusal(ms) || (ms >= minuteMs && ms <= 7 * dayMs)) return ms;
+  const hint = ms < minuteMs ? "For example: for 15m" : "For longer, leave out “for”, and change it back yourself.";
+  return refuse("bad-argument", `A change for a time lasts from 1m to 7d, not ${text}.`, hint);
+}
+
+/** A verb that edits lists this as `for`. Dispatch then plans the return from the verb's edits. */
+export const forFlag = withKeyword(
+  "for",
+  parsedFlag({ usage: "DURATION", summary: "how long, up to 7d; the bot then sets the old values again" }, readLength),
+);

@@ -45,6 +45,8 @@ export function preparePlan(deps: PlanContext, given: Ports, input: PlanInput): 
   const ports = new ReadsOnce().through(given);
   const about = { "countersign.verb": input.action.name };
   return (deps.spans ?? noSpans).within({ name: "plan", request: null, about }, async () => {
+    if (input.action.edits !== undefined && (input.args as { readonly for?: number }).for !== undefined)
+      return refuse("bad-argument", "This bot can't make this change for a time.", "Type it without “for”.");
     const plan = await buildPlan(deps, ports, input);
     if (isRefusal(plan) || (input.args as Readonly<Record<string, unknown>>)[undoIfWorseParam] !== true)
       return withoutEdits(plan);
