@@ -33,6 +33,7 @@ export const refusalCodes = {
   "no-exact-undo": "The bot can't undo the change by itself, and `--undo-if-worse` or a rule asks for that.",
   paused: "The rollout is paused.",
   "owner-reverts": "Argo CD or Flux would revert the change within seconds.",
+  "operator-owns": "An operator or a VerticalPodAutoscaler sets the field, and would reset it.",
   "sync-window": "A sync window of the Argo CD project blocks the sync.",
   "no-logs": "There is no log to show.",
   "no-metrics": "The cluster has no metrics API.",

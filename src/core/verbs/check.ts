@@ -47,6 +47,8 @@ export interface Problem {
   readonly how?: string;
   /** The command that fixes it, or the most useful read if no change does. */
   readonly fix: SuggestedFix;
+  /** Further buttons: another way to fix it, or the same fix for another container. */
+  readonly moreFixes?: readonly SuggestedFix[];
   /** If no verb fixes it: what to do by hand, and the command for that if there is one. */
   readonly byHand?: ManualFix;
 }

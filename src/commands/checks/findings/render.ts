@@ -51,7 +51,8 @@ function renderSummary(digest: Digest, { set, place }: View): string {
   return `${title}: ${counts}${digest.unchecked.length > 0 ? " (incomplete)" : ""}`;
 }
 
-function renderRow({ message, isFailing, since, fix, byHand }: Finding, show: FindingFilter): readonly Piece[] {
+function renderRow(finding: Finding, show: FindingFilter): readonly Piece[] {
+  const { message, isFailing, since, fix, moreFixes = [], byHand } = finding;
   const text = show === "new" ? [oneLine(message)] : [oneLine(message), "\nKnown since ", time(since)];
   return [
     {
@@ -60,7 +61,7 @@ function renderRow({ message, isFailing, since, fix, byHand }: Finding, show: Fi
       text: byHand ? [...text, `\n${oneLine(byHand.message)}`] : text,
     },
     ...(byHand?.paste === undefined ? [] : [{ kind: "code", text: byHand.paste } as const]),
-    { kind: "buttons", buttons: [renderButton(fix)] },
+    { kind: "buttons", buttons: [fix, ...moreFixes].map(renderButton) },
   ];
 }
 
