@@ -9,7 +9,7 @@ import type { ObjectRef } from "../core/kube/kube.ts";
 import type { Message, Part } from "../core/messages/message.ts";
 import type { Person } from "../core/person.ts";
 import type { Question } from "../core/policy/question.ts";
-import type { GoalOutcome } from "../core/ports/clusters.ts";
+import type { Cluster, GoalOutcome } from "../core/ports/clusters.ts";
 import type { Effect, EffectSystem } from "../core/ports/effects.ts";
 import type { ChatEvent } from "../core/ports/incident-channels.ts";
 import type { Ports } from "../core/ports/index.ts";
@@ -37,6 +37,7 @@ import type {
   ExecutionContext,
   FailedCommand,
   PortsFor,
+  ReleaseStep,
   ResolvedCommand,
   StepDone,
 } from "./handling.ts";
@@ -104,6 +105,11 @@ export interface Feature {
       execution: ExecutionContext,
       request: Request,
       step: ChangeStep<RunbookChange>,
+    ) => Promise<StepDone | EarlyOutcome>;
+    readonly release?: (
+      execution: ExecutionContext,
+      request: Request,
+      step: ReleaseStep,
     ) => Promise<StepDone | EarlyOutcome>;
     readonly commit?: (execution: ExecutionContext, request: Request, step: CommitStep) => Promise<CommitOutcome>;
   };
@@ -212,6 +218,7 @@ export interface FeatureGoals {
     readonly startTimer: () => void;
   };
   readonly canary: Extract<Goal, { kind: "canary" }>;
+  readonly endpoints: { readonly goal: Extract<Goal, { kind: "endpoints" }>; readonly cluster: Cluster };
   readonly access: Extract<Goal, { kind: "access" }>;
   /** A Job that validates a dataset has ended. */
   readonly validation: { readonly job: ObjectRef; readonly dataset: string; readonly ended: GoalOutcome };

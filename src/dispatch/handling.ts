@@ -8,6 +8,7 @@ import type { Ports } from "../core/ports/index.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import type { AfterChange } from "../core/records/after-change.ts";
 import type { CommitChange } from "../core/records/git.ts";
+import type { ReleaseChange } from "../core/records/helm.ts";
 import type { Plan, PlannedChange } from "../core/records/plan.ts";
 import type { Request, StepRecord } from "../core/records/request.ts";
 import type { Refusal } from "../core/refusal.ts";
@@ -77,6 +78,8 @@ export interface CommitStep extends ChangeStep<CommitChange> {
   /** The runner is shutting down. */
   readonly mustLeave: () => boolean;
 }
+
+export type ReleaseStep = ChangeStep<ReleaseChange> & Pick<CommitStep, "maySend">;
 
 export type CommitOutcome = StepDone | Exclude<ApplyOutcome, { readonly kind: "all-written" }>;
 

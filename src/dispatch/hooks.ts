@@ -2,7 +2,6 @@
 
 import type { Question } from "../core/policy/question.ts";
 import type { Tx } from "../core/ports/store.ts";
-import type { RunbookChange } from "../core/records/planned-runbook.ts";
 import type { Request } from "../core/records/request.ts";
 import type { TemporaryChange } from "../core/records/temporary-change.ts";
 import type { Refusal } from "../core/refusal.ts";
@@ -10,7 +9,7 @@ import { refuse } from "../core/refusal.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { Deps } from "./deps.ts";
 import type { Feature, FeatureGoals, GoalWatcher, InTransition, NextChange } from "./feature.ts";
-import type { ChangeStep, CommitOutcome, CommitStep, EarlyOutcome, ExecutionContext, StepDone } from "./handling.ts";
+import type { EarlyOutcome, ExecutionContext } from "./handling.ts";
 
 type WithFeatures = Pick<Deps, "features">;
 
@@ -59,25 +58,12 @@ export async function beforeChange(
   return null;
 }
 
-export async function executeInFeature(
-  execution: ExecutionContext,
-  request: Request,
-  step: ChangeStep<RunbookChange>,
-): Promise<StepDone | EarlyOutcome> {
-  const { kind } = step.change;
-  const executor = firstResult(execution.deps, ({ changes }) => changes?.[kind]);
-  if (executor !== undefined) return executor(execution, request, step);
-  return { kind: "stopped", outcome: "failed", message: `This bot has no feature that executes a “${kind}” change.` };
-}
+type Executors = Required<NonNullable<Feature["changes"]>>;
 
-export async function commitInFeature(
-  execution: ExecutionContext,
-  request: Request,
-  step: CommitStep,
-): Promise<CommitOutcome> {
-  const executor = firstResult(execution.deps, ({ changes }) => changes?.commit);
-  if (executor !== undefined) return executor(execution, request, step);
-  return { kind: "stopped", outcome: "failed", message: "This bot has no feature that makes a commit." };
+export function changeExecutor<K extends keyof Executors>(deps: WithFeatures, kind: K) {
+  const message = `This bot has no feature that executes a “${kind}” change.`;
+  const missing = async (): Promise<EarlyOutcome> => ({ kind: "stopped", outcome: "failed", message });
+  return firstResult(deps, ({ changes }) => changes?.[kind]) ?? missing;
 }
 
 export function goalWatcher<K extends keyof FeatureGoals>(deps: WithFeatures, kind: K): GoalWatcher<FeatureGoals[K]> {

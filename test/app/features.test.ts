@@ -8,7 +8,7 @@ import { features } from "../../src/app/features.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { allJobKinds } from "../../src/core/ports/stored-jobs.ts";
 import { refuse } from "../../src/core/refusal.ts";
-import { checkStart, confirmResult, executeInFeature, findVerb, goalWatcher } from "../../src/dispatch/hooks.ts";
+import { changeExecutor, checkStart, confirmResult, findVerb, goalWatcher } from "../../src/dispatch/hooks.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 
 async function dispatchWith(t: TestContext, chosen = features) {
@@ -68,9 +68,11 @@ test("no two features handle the same kind of change or goal", () => {
 
 test("Guarantee (execution): A change or result whose feature is missing fails, and is never reported as done", async () => {
   const deps = { features: [], verbs };
-  const change = await executeInFeature({ deps }, {}, { change: { kind: "procedure" } });
-  assert.deepEqual([change.kind, change.outcome], ["stopped", "failed"]);
-  for (const kind of ["procedure", "canary", "access", "validation"])
+  for (const kind of ["procedure", "commit", "release"]) {
+    const change = await changeExecutor(deps, kind)();
+    assert.deepEqual([change.kind, change.outcome], ["stopped", "failed"]);
+  }
+  for (const kind of ["procedure", "canary", "endpoints", "access", "validation"])
     assert.equal((await goalWatcher(deps, kind)({ deps }, {}, { signal })).kind, "aborted");
   assert.equal((await checkStart(deps, { under: { run: "r-0000000" } }))?.code, "no-such-verb");
   assert.equal(findVerb(deps, "runbook create"), undefined);

@@ -7,7 +7,7 @@ import { formatMutualTls } from "../../src/commands/traffic/routing/mutual-tls.t
 import { emptyView } from "../../src/core/config/cluster-scope.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
-import { watchEndpoints } from "../../src/dispatch/execute/watch-endpoints.ts";
+import { watchEndpoints } from "../../src/features/traffic/watch-endpoints.ts";
 import { gauge } from "../../src/integrations/prometheus/gauge.ts";
 import { splitAt, splitPatch } from "../../src/kubernetes/routes.ts";
 import { openVerbHarness, type VerbHarness } from "./harness.ts";

@@ -11,11 +11,10 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { clusterConfig } from "../cluster-config.ts";
 import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
 import type { ApplyOutcome, ChangeStep, EarlyOutcome, ExecutionContext } from "../handling.ts";
-import { beforeChange, commitInFeature, executeInFeature } from "../hooks.ts";
+import { beforeChange, changeExecutor } from "../hooks.ts";
 import { formatRequestAgainHint } from "../parse/command-text.ts";
 import { transition } from "../request/transition.ts";
 import { applyEffectChange } from "./apply-effect.ts";
-import { applyReleaseChange } from "./apply-release.ts";
 import { awaitChangeBefore } from "./await-change.ts";
 import { leaseMs, type MaySend, planAgain, writeDeadlineMs } from "./context.ts";
 import { finishChange, needsFinishing } from "./finish-change.ts";
@@ -80,11 +79,11 @@ function applyChange(
     case "setting":
       return setSetting(execution, request, { ...rest, change });
     case "commit":
-      return commitInFeature(execution, request, { ...rest, change });
+      return changeExecutor(execution.deps, change.kind)(execution, request, { ...rest, change });
     case "procedure":
-      return executeInFeature(execution, request, { ...rest, change });
+      return changeExecutor(execution.deps, change.kind)(execution, request, { ...rest, change });
     case "release":
-      return applyReleaseChange(execution, request, { ...rest, change });
+      return changeExecutor(execution.deps, change.kind)(execution, request, { ...rest, change });
     case "effect":
       return applyEffectChange(execution, request, { ...rest, change });
   }

@@ -26,7 +26,6 @@ import { scheduleMark } from "./schedule-mark.ts";
 import { findEntry } from "./setting-entry.ts";
 import { verifyFields } from "./verify-fields.ts";
 import { watchDrain } from "./watch-drain.ts";
-import { watchEndpoints } from "./watch-endpoints.ts";
 import { watchStatus } from "./watch-status.ts";
 import { isTemplateGoal, watchTemplate } from "./watch-template.ts";
 
@@ -213,7 +212,7 @@ async function watchGoal(execution: ExecutionContext, goal: Goal, options: GoalW
   if (goal.kind === "access") return goalWatcher(deps, goal.kind)(execution, goal, { request, signal });
   const cluster = clusters.get(goal.object.cluster);
   if (cluster === null) return { kind: "aborted", message: `Cluster ${goal.object.cluster} is no longer configured.` };
-  if (goal.kind === "endpoints") return watchEndpoints(cluster, goal, { clock: deps.clock, signal });
+  if (goal.kind === "endpoints") return goalWatcher(deps, goal.kind)(execution, { goal, cluster }, options);
   if (goal.kind === "drained")
     return watchDrain(cluster, request.plan, { node: goal.object.name, clock: deps.clock, signal, progress });
   if (goal.kind === "status")

@@ -1,12 +1,14 @@
-// Makes a verb's edits by an upgrade of the Helm release that owns the object.
+// Runs Helm for approved changes, and makes a verb's edits by an upgrade of the release that owns the object.
 
 import { isRefusal } from "../../core/refusal.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { claimedHelmRelease } from "../../kubernetes/gitops/claimed-owners.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
+import { applyReleaseChange } from "./apply-release.ts";
 
 export const helmFeature: Feature = {
   name: "helm",
+  changes: { release: applyReleaseChange },
   ports: (planner) => (_, verb) => ({
     async helmOwner(input) {
       const live = await readLive(input.clusters, input.edits.object);

@@ -6,16 +6,14 @@ import { formatRequester } from "../../core/records/agent-names.ts";
 import { formatReleaseArgs, isPending, type ReleaseChange, revisionAfter } from "../../core/records/helm.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
-import type { ChangeStep, EarlyOutcome, ExecutionContext } from "../handling.ts";
-import { transition } from "../request/transition.ts";
-import type { MaySend } from "./context.ts";
-import { leaseMs } from "./context.ts";
-import { checkMayWrite } from "./may-write.ts";
-import { lostOrHalted, recordChangeStep } from "./step.ts";
+import { goesThroughFreezes } from "../../dispatch/emergencies/read-freezes.ts";
+import { leaseMs } from "../../dispatch/execute/context.ts";
+import { checkMayWrite } from "../../dispatch/execute/may-write.ts";
+import { lostOrHalted, recordChangeStep } from "../../dispatch/execute/step.ts";
+import type { EarlyOutcome, ExecutionContext, ReleaseStep } from "../../dispatch/handling.ts";
+import { transition } from "../../dispatch/request/transition.ts";
 
 type StepDone = { readonly kind: "stepped"; readonly request: Request } | EarlyOutcome;
-type ReleaseStep = ChangeStep<ReleaseChange> & { readonly maySend: MaySend };
 type ReleaseOutcome = { readonly kind: "done" | "absent" | "failed" | "unknown"; readonly message: string };
 
 /** Longer than a Helm call may take, so that none is running when another replica takes over. */

@@ -3,10 +3,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Helm, ReleaseContent, RevisionHead } from "../../../src/core/ports/helm.ts";
 import type { ReleaseChange } from "../../../src/core/records/helm.ts";
-import { inspectRelease } from "../../../src/dispatch/execute/apply-release.ts";
+import { inspectRelease } from "../../../src/features/helm/apply-release.ts";
+import { helmFeature } from "../../../src/features/helm/index.ts";
 import { requestId } from "../../approvals/make.ts";
-import { frozen } from "./samples.ts";
-import { halt, type Script, Stage, settled, summaryOf, takeOver } from "./stage.ts";
+import { frozen } from "../../dispatch/execute/samples.ts";
+import { halt, type Script, Stage, settled, summaryOf, takeOver } from "../../dispatch/execute/stage.ts";
 
 const rollback: ReleaseChange = {
   kind: "release",
@@ -40,7 +41,12 @@ function helmWith(history: readonly RevisionHead[], phases: readonly string[] = 
 }
 
 const staged = (helm: Helm, script: Script = {}): Stage =>
-  new Stage({ changes: [rollback], cluster: { helm: async () => helm }, ...script });
+  new Stage({
+    changes: [rollback],
+    cluster: { helm: async () => helm },
+    ...script,
+    deps: { features: [helmFeature], ...script.deps },
+  });
 
 for (const [what, history, kind] of [
   ["its own revision is deployed", [head(5, requestId)], "done"],
