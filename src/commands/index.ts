@@ -104,10 +104,11 @@ const policyActions = [...policyVerbs.values()];
 
 /** The traits of each verb as plain data, so that a configuration can hold them. */
 export const verbTraits: TraitsByVerb = Object.fromEntries(
-  policyActions.map(({ name, intent = "other", alsoDecidedAs = [], usableBy, stops, shows = [], showsKinds = [] }) => [
-    name,
-    { intent, alsoDecidedAs, usableBy, stops, shows, showsKinds },
-  ]),
+  policyActions.map((action) => {
+    const { name, intent = "other", alsoDecidedAs = [], usableBy, stops, shows = [], showsKinds = [] } = action;
+    const likeApply = action.sets && { isLikeApply: true as const };
+    return [name, { intent, alsoDecidedAs, usableBy, stops, shows, showsKinds, ...likeApply }];
+  }),
 );
 
 /** What a policy is checked against: the names of all verbs, and of those that request a change. */

@@ -4,6 +4,7 @@ import type { Digest } from "../json/digest.ts";
 import type { Json, JsonObject } from "../json/json.ts";
 import type { Access, ClusterNames } from "../kube/access.ts";
 import type { ObjectRef } from "../kube/kube.ts";
+import type { AffectedWorkload, Assignment } from "../policy/edited.ts";
 import type { StepQuestion } from "../policy/policy.ts";
 import type { RiskFact } from "../policy/risk.ts";
 import type { Choice } from "../refusal.ts";
@@ -198,6 +199,10 @@ export interface Draft {
   readonly decidedAs?: Invocation;
   /** A rule must allow this command too. It gives the arguments for the verb's `alsoDecidedAs`, or adds to it. */
   readonly alsoDecidedAs?: Invocation | readonly Invocation[];
+  /** The keys that it sets, where the plan knows more than the verb's `sets`. They are outside the digest. */
+  readonly sets?: readonly Assignment[];
+  /** The workloads that an edit of another object reaches. The policy decides on them too. They are outside the digest. */
+  readonly affected?: readonly AffectedWorkload[];
   /** The typed command, if the policy decides the plan as another verb's. Its rules apply too. */
   readonly typedAs?: StepQuestion;
   /** A better way to make the same change. The card has a button that requests it. */

@@ -1,6 +1,7 @@
 // Defines a verb as one value (an action). A read returns an answer; a change returns a plan and changes nothing.
 
 import type { Message } from "../messages/message.ts";
+import type { Assignment } from "../policy/edited.ts";
 import type { Ports } from "../ports/index.ts";
 import type { FieldOption, Form } from "../ports/surface.ts";
 import type { FieldPath } from "../records/edit.ts";
@@ -76,6 +77,12 @@ export interface ChangeAction<P extends Params, N extends PortName, F> extends A
   readonly access?: readonly AccessRule[];
   /** For a verb that returns edits, and so works with every owner: the part of the object that they lie in. */
   readonly edits?: FieldPath;
+  /**
+   * Pure. For a verb that does a part of what `apply` does: the keys that these arguments set, or null if only the plan
+   * knows them. A verb that has this is never easier than the same `apply`, unless a rule spells out its name.
+   * `can-i` may leave out any argument. Targets, documents and a form's fields are always left out.
+   */
+  readonly sets?: (args: Partial<ArgsOf<P>>) => readonly Assignment[] | null;
   readonly observe: (ports: Pick<Ports, N>, args: ArgsOf<P>, context: CommandContext) => Promise<F | Refusal>;
   /**
    * Pure: the same facts, arguments and request time give the same draft. No verb writes by itself. Dispatch sends the
@@ -162,6 +169,7 @@ export interface AnyAction extends VerbTraits {
   readonly edits?: FieldPath;
   readonly typedOnly?: true;
   readonly documentForm?: Omit<OwnForm, "text">;
+  sets?(args: unknown): readonly Assignment[] | null;
   looksAt?(ports: Partial<Ports>, args: unknown): Promise<readonly (Target | SystemPlace)[] | Refusal>;
   observe?(ports: Partial<Ports>, args: unknown, context: CommandContext): Promise<unknown>;
   answer?(facts: unknown, args: unknown, context: CommandContext): Message | Refusal;

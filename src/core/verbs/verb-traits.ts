@@ -61,6 +61,8 @@ export interface OwnTraits {
 export interface VerbTraits {
   readonly intent?: Intent | BasicRead;
   readonly alsoDecidedAs?: readonly string[];
+  /** The verb has `sets`. */
+  readonly isLikeApply?: true;
   readonly usableBy: readonly Automation[];
   readonly stops: boolean;
   readonly defaultVia?: Via;

@@ -46,6 +46,8 @@ export function upgradeDraft(
     ...upgrade,
     changes: [change],
     ...(own.draft.edits && { edits: own.draft.edits }),
+    ...(own.draft.sets && { sets: own.draft.sets }),
+    ...(own.draft.affected && { affected: own.draft.affected }),
     title: `${own.draft.title}, by helm upgrade`,
     highlights: [...new Set(lines)],
     risks: [...remainingRisks.filter((risk) => !isCovered(risk)), ...upgrade.risks],

@@ -1,0 +1,25 @@
+// What a verb that does a part of `apply` tells the policy: its keys and values, and the workloads that it reaches.
+
+import type { ObjectRef } from "../kube/kube.ts";
+
+/** One key that a command sets. It enters the audit log, so it holds only a value that somebody typed. */
+export interface Assignment {
+  readonly key: string;
+  /** null: the key is removed. Absent: the value is not known, as that of a reference or a file. */
+  readonly value?: string | null;
+  /** The value is a Kubernetes quantity or a count, so rules compare it by its amount. */
+  readonly isQuantity?: true;
+}
+
+/** A workload that an edit of another object reaches: a user of a ConfigMap, or the target of an autoscaler. */
+export interface AffectedWorkload {
+  readonly object: ObjectRef;
+  /** null where it could not be read. */
+  readonly labels: Readonly<Record<string, string>> | null;
+  /** How many it has now. Absent for kinds without replicas. */
+  readonly replicas?: number;
+  /** Its pods will be replaced, by the plan or by anybody else. */
+  readonly restarts?: boolean;
+  /** For the target of an autoscaler: the bounds that change. Each counts as a `scale` to that number. */
+  readonly scalesTo?: readonly number[];
+}
