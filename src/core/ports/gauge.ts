@@ -3,8 +3,9 @@
 import type { ObjectRef } from "../kube/kube.ts";
 import type { Picture } from "../messages/picture.ts";
 import type { Refusal } from "../refusal.ts";
+import type { ContainerHistory } from "./container-use.ts";
 
-export interface Gauge {
+export interface Gauge extends ContainerHistory {
   /**
    * One value for each series, NaN included; none where nothing matches. A wrong query is refused as `bad-argument`. Any other
    * refusal is about the server, and asking again may help.

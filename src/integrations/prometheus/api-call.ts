@@ -16,15 +16,17 @@ export interface CallOptions {
   readonly query: NonNullable<JsonRequest["query"]>;
   readonly headers: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal | undefined;
+  readonly timeoutMs?: number;
 }
 
 export async function callPrometheus(
   api: JsonApi,
   path: string,
-  { query, headers, signal }: CallOptions,
+  { signal, ...request }: CallOptions,
 ): Promise<ApiResult | Refusal> {
+  const { query } = request;
   const withSignal = signal === undefined ? {} : { signal };
-  const answer = await api.send({ method: "GET", path: `/api/v1/${path}`, query, headers, ...withSignal });
+  const answer = await api.send({ method: "GET", path: `/api/v1/${path}`, ...request, ...withSignal });
   // 400: the query can't be read. 422: it can't be carried out.
   if (answer.kind === "refused" && (answer.status === 400 || answer.status === 422) && typeof query.query === "string")
     return badQueryRefusal(api, query.query, answer.says);

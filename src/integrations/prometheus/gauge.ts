@@ -54,6 +54,8 @@ export function gauge(port: Prometheus): Gauge {
     },
     traffic: (object, query) => readTraffic(port, object, query),
     neighbours: (object, times) => readNeighbours(port, object, times),
+    containerUse: async (query) => (await import("./container-use/read.ts")).readContainerUse(port, query),
+    containerUseLine: async (query) => (await import("./container-use/read.ts")).readUseLine(port, query),
     async errorPlot(object, { zone, ...times }) {
       const place = toPlace({ kind: "object", object });
       if (place === null || checkOneCluster(port.title, port.view) !== null) return null;

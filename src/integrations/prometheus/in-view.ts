@@ -18,6 +18,7 @@ export function inView(port: Prometheus, view: ClusterView): Prometheus {
     view,
     whole: port,
     at: (query, ms, signal) => port.at(narrowed(query), ms, signal),
+    slowAt: (query, ms) => port.slowAt(narrowed(query), ms),
     over: (query, range, signal) => port.over(narrowed(query), range, signal),
     names: (selectors, range, signal) => port.names(selectors.map(narrowed), range, signal),
     async targets() {

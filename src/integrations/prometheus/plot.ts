@@ -39,7 +39,7 @@ export function buildPicture(input: PlotInput): Picture {
 }
 
 /** Prometheus leaves out the steps in which a series had no value. */
-function seriesPoints({ samples }: Series, stepMs: number): Line["points"] {
+export function seriesPoints({ samples }: Series, stepMs: number): Line["points"] {
   return samples.flatMap(([at, value], index): Line["points"] => {
     const point = [at, Number.isFinite(value) ? value : null] as const;
     const before = samples[index - 1]?.[0] ?? at;

@@ -26,6 +26,8 @@ export interface Prometheus {
   readonly queries: Readonly<Record<string, string>>;
   /** An instant query: each series has one sample. `signal` is a deadline shared with other calls. */
   at(query: string, ms: number, signal?: AbortSignal): Promise<PromqlResult | Refusal>;
+  /** An instant query over weeks of samples, which may take a minute. */
+  slowAt(query: string, ms: number): Promise<PromqlResult | Refusal>;
   /** Each series has a sample for each step in which it had a value. */
   over(query: string, range: Range, signal?: AbortSignal): Promise<PromqlResult | Refusal>;
   /** Returns the names of the metrics that match one of the selectors. */

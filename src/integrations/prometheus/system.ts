@@ -40,13 +40,14 @@ export const system = defineSystem<Prometheus, s.ValueOf<typeof settings>>({
 
 /** This is shorter than the time that the client waits for the whole answer. */
 const timeout = "7s";
+const slowTimeout = { server: "60s", clientMs: 62_000 };
 
 const toSeconds = (ms: number): string => String(ms / 1_000);
 
 function createClient(api: JsonApi, tenant: string | undefined): Omit<Prometheus, "title" | "queries" | "view"> {
   const headers = tenant === undefined ? {} : { "x-scope-orgid": tenant, "thanos-tenant": tenant };
-  const series = async (path: string, query: QueryParams, signal?: AbortSignal): Promise<PromqlResult | Refusal> => {
-    const response = await callPrometheus(api, path, { query: { ...query, timeout }, signal, headers });
+  const series = async (path: string, query: QueryParams, waiting: Waiting = {}): Promise<PromqlResult | Refusal> => {
+    const response = await callPrometheus(api, path, { query: { timeout, ...query }, ...waiting, headers });
     if (isRefusal(response)) return response;
     const found = await parseSeries(response.data);
     return found === null ? notUnderstood(api) : { series: found, warnings: response.warnings };
@@ -56,9 +57,11 @@ function createClient(api: JsonApi, tenant: string | undefined): Omit<Prometheus
     return isRefusal(response) ? response : (request.reader(response.data) ?? notUnderstood(api));
   };
   return {
-    at: (query, ms, signal) => series("query", { query, time: toSeconds(ms) }, signal),
+    at: (query, ms, signal) => series("query", { query, time: toSeconds(ms) }, { signal }),
+    slowAt: (query, ms) =>
+      series("query", { query, time: toSeconds(ms), timeout: slowTimeout.server }, { timeoutMs: slowTimeout.clientMs }),
     over: (query, { fromMs, untilMs, stepMs }, signal) =>
-      series("query_range", { query, ...rangeParams({ fromMs, untilMs }), step: toSeconds(stepMs) }, signal),
+      series("query_range", { query, ...rangeParams({ fromMs, untilMs }), step: toSeconds(stepMs) }, { signal }),
     names: (selectors, range, signal) =>
       read({
         path: "label/__name__/values",
@@ -75,6 +78,7 @@ function createClient(api: JsonApi, tenant: string | undefined): Omit<Prometheus
   };
 }
 
+type Waiting = Pick<CallOptions, "signal" | "timeoutMs">;
 type QueryParams = Readonly<Record<string, string | readonly string[]>>;
 
 interface ReadRequest<T> extends Omit<CallOptions, "headers"> {

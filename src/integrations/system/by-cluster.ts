@@ -24,6 +24,8 @@ export function portsByCluster(
             served: (workload, range) => gauge(portForCluster(workload.cluster)).served(workload, range),
             traffic: (workload, query) => gauge(portForCluster(workload.cluster)).traffic(workload, query),
             neighbours: (workload, times) => gauge(portForCluster(workload.cluster)).neighbours(workload, times),
+            containerUse: (query) => gauge(portForCluster(query.cluster)).containerUse(query),
+            containerUseLine: (query) => gauge(portForCluster(query.cluster)).containerUseLine(query),
             errorPlot: (workload, range) => gauge(portForCluster(workload.cluster)).errorPlot(workload, range),
           },
     signals:
