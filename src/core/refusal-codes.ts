@@ -5,6 +5,7 @@ export const refusalCodes = {
   "no-such-verb": "Unknown command.",
   "missing-argument": "The command lacks a word.",
   "bad-argument": "A word or flag has an invalid value.",
+  "bad-value": "A KEY=VALUE can be read in two ways, is repeated, or is too long.",
   "unknown-flag": "The command has no such flag.",
   "too-many-words": "The command has more words than it takes.",
   "unclosed-quote": "A quotation mark is not closed.",

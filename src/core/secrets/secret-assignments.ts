@@ -40,11 +40,13 @@ interface Assignment {
   readonly start: number;
 }
 
-export function assignmentSpans(text: string, kind: TextKind): Iterable<Span> {
+type NamedSpan = Span & { readonly name: string; readonly isAfterSpace: boolean };
+
+export function assignmentSpans(text: string, kind: TextKind): Iterable<NamedSpan> {
   return secretHint.test(text) ? findSpans(text, kind) : [];
 }
 
-function* findSpans(text: string, kind: TextKind): Iterable<Span> {
+function* findSpans(text: string, kind: TextKind): Iterable<NamedSpan> {
   const words = /[\w.-]+/g;
   // Up to here the text is inside a map of secrets, such as `credentials:`.
   let mapEnd = 0;
@@ -58,7 +60,7 @@ function* findSpans(text: string, kind: TextKind): Iterable<Span> {
     if (end !== null || !isCandidate(assignment, kind, isInMap ? "in-map" : "alone")) continue;
     for (const value of findValues(text, assignment, kind)) {
       if (!isSecret(text, assignment, { value, kind })) continue;
-      yield value;
+      yield { ...value, name: assignment.name, isAfterSpace: assignment.form === "space" };
       words.lastIndex = value.end;
     }
   }

@@ -4,7 +4,7 @@
 export type Mask = (secret: string, kind: string) => string;
 
 /** Converts `spark.ssl.keyPassword` to `spark_ssl_key_password_`. An annotation's domain is ignored. */
-function toSnakeCase(name: string): string {
+export function toSnakeCase(name: string): string {
   const end = name.slice(-120);
   const localName = end.slice(end.lastIndexOf("/") + 1);
   return `${localName.replace(/([a-z0-9])([A-Z])/g, "$1_$2")}_`.toLowerCase().replace(/[^a-z0-9]+/g, "_");

@@ -24,6 +24,8 @@ export interface Param<T> {
   readonly isProse?: true;
   /** For `rest`: KEY=VALUE words. A value with a space keeps its quotes, so that it is never taken for two. */
   readonly isPairs?: true;
+  /** For `rest`: KEY=VALUE and KEY- words whose values stay exactly what was typed. See `key-values.ts`. */
+  readonly isKeyValues?: true;
   /**
    * For a word: it is accepted, as `read` spells it, only if it is valid and the only word. Any other words are too
    * many.

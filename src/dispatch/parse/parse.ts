@@ -11,6 +11,7 @@ import { withoutCodeFormat } from "./code-format.ts";
 import { commandText } from "./command-text.ts";
 import { fromDataosCtl } from "./dataos-ctl.ts";
 import { splitLastWord } from "./last-word.ts";
+import { takePairs, withPairs } from "./pair-args.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
 import { assignPositionalArgs, hasValidArgs } from "./positional-args.ts";
 import { namesEnvironment } from "./promotion.ts";
@@ -19,11 +20,14 @@ import { questionAsCommand } from "./question.ts";
 import { readFlags } from "./read-flags.ts";
 import { checkRepeatedFlags } from "./repeated-flag.ts";
 import { withRunbook } from "./run-shorthand.ts";
+import { sealValues, withSealedValues } from "./seal-values.ts";
 import { plainText, tokenize } from "./tokens.ts";
 import { unknownVerb } from "./unknown-verb.ts";
 
 export function parse(slackText: string, verbs: Verbs): Parsed | Refusal {
-  const text = commandLine(slackText, verbs);
+  const sealed = sealValues(slackText, verbs);
+  if (isRefusal(sealed)) return sealed;
+  const text = withoutMarkup(sealed, verbs);
   const asTyped = parseAsTyped(text, verbs);
   if (asTyped !== null) return asTyped;
   const words = tokenize(text);
@@ -42,7 +46,10 @@ export function parse(slackText: string, verbs: Verbs): Parsed | Refusal {
 }
 
 /** The command as it would be typed in a terminal: without Slack's entities and code format. */
-export function commandLine(slackText: string, verbs: Verbs): string {
+export const commandLine = (slackText: string, verbs: Verbs): string =>
+  withoutMarkup(withSealedValues(slackText, verbs), verbs);
+
+function withoutMarkup(slackText: string, verbs: Verbs): string {
   const text = plainText(slackText);
   if (!text.includes("`")) return text;
   const words = text.replaceAll("`", "").trim().split(/ +/);
@@ -120,7 +127,9 @@ function lookUpVerb(text: string, verbs: Verbs): AnyAction | undefined {
 /** The text after `because` is the reason, but the verb's flags count anywhere, so that a --dry-run is never lost. */
 export function parseArguments(action: AnyAction, words: readonly string[]): Parsed | Refusal {
   const because = action.kind === "change" ? words.findIndex((word) => word.toLowerCase() === "because") : -1;
-  const flags = readFlags(action, because === -1 ? words : words.slice(0, because), "strict");
+  const pairs = takePairs(action, because === -1 ? words : words.slice(0, because));
+  if (isRefusal(pairs)) return pairs;
+  const flags = readFlags(action, pairs.others, "strict");
   if (isRefusal(flags)) return flags;
   const after = readFlags(action, because === -1 ? [] : words.slice(because + 1), "known-only", flags);
   if (isRefusal(after)) return after;
@@ -128,10 +137,12 @@ export function parseArguments(action: AnyAction, words: readonly string[]): Par
   const place = { cluster: common.get("cluster") ?? null, namespace: common.get("namespace") ?? null };
   const placed = assignPositionalArgs(action, after.typed, { words: flags.words, place });
   if (isRefusal(placed)) return placed;
+  const typed = withPairs(action, placed, pairs.pairs);
+  if (isRefusal(typed)) return typed;
   const reasons = [common.get("reason") ?? "", reasonAfter(after.words.join(" "))].filter((text) => text !== "");
   const parsed = {
     action,
-    typed: placed,
+    typed,
     reason: reasons.length > 0 ? [...new Set(reasons)].join("; ") : (common.get("reason") ?? null),
     dryRun: common.has("dry-run"),
     share: common.has("share"),

@@ -28,6 +28,7 @@ const aliases: ReadonlyMap<string, string> = new Map([
   ["o", "output"],
   ["w", "watch"],
   ["to-revision", "to"],
+  ["containers", "container"],
 ]);
 
 interface Spec {
@@ -136,7 +137,8 @@ function correctSpelling(
 function flagSpec(action: AnyAction, match: RegExpExecArray): Spec | null {
   const typed = match[1]?.toLowerCase() ?? match[2] ?? "";
   // As in dataos-ctl, where a verb has workspaces.
-  const name = typed === "w" && "workspace" in action.params ? "workspace" : (aliases.get(typed) ?? typed);
+  const alias = typed === "w" && "workspace" in action.params ? "workspace" : (aliases.get(typed) ?? typed);
+  const name = typed === "containers" && typed in action.params ? typed : alias;
   for (const [key, param] of Object.entries(action.params)) {
     if (flagName(key) !== name) continue;
     if (param.place === "flag" || param.place === "word" || param.place === "field")

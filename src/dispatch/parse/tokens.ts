@@ -26,7 +26,7 @@ export function plainText(slackText: string): string {
     .trim();
 }
 
-function entityText(inner: string): string {
+export function entityText(inner: string): string {
   const bar = inner.indexOf("|");
   const target = bar === -1 ? inner : inner.slice(0, bar);
   const label = bar === -1 ? "" : inner.slice(bar + 1);

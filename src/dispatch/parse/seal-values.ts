@@ -1,0 +1,116 @@
+// Reads the values of a command from the text as Slack sent it, and respells each as one word that no later step alters.
+// The rest of the parser straightens quotes, joins lines and splits at spaces, which suits every word but a value.
+
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
+import { refuseStrayWord } from "../../core/verbs/key-values.ts";
+import { readTypedPair, type TypedPair } from "../../core/verbs/typed-pair.ts";
+import { valueRefusal } from "../../core/verbs/value-checks.ts";
+import { sealValue } from "../../core/verbs/value-quoting.ts";
+import { envFlag, keyValuesParam, takesNextWord } from "./pair-args.ts";
+import type { Verbs } from "./parsed.ts";
+import { checkNoMarks, decodeWithMarks, withoutMarks } from "./slack-markup.ts";
+import { plainText } from "./tokens.ts";
+
+/** Returns the text as Slack would send it. That of other verbs stays as it is. */
+export function sealValues(slackText: string, verbs: Verbs): string | Refusal {
+  if (!slackText.includes("=")) return slackText;
+  const text = decodeWithMarks(slackText).trim();
+  const line = /^(`{1,3})([^`]+)\1$/.exec(text)?.[2]?.trim() ?? text;
+  const sealed = sealLine(line, verbs) ?? sealScheduled(line, verbs);
+  return sealed === null ? slackText : isRefusal(sealed) ? sealed : escapedText(withoutMarks(sealed));
+}
+
+/** For code that reads a line again after the parser has answered. */
+export function withSealedValues(slackText: string, verbs: Verbs): string {
+  const sealed = sealValues(slackText, verbs);
+  return isRefusal(sealed) ? slackText : sealed;
+}
+
+/** A prompt, the slash command, and kubectl with the flags that it takes before its verb. */
+const beforeVerb =
+  /^(?:(?:\$|\/[\w-]+|kubectl|kc?|oc|(?:-n|(?:--|—)(?:namespace|context|cluster))(?:[ =]\S+)?|-n\S+) ){0,6}/i;
+
+/** Returns the verb that the line begins with, if that takes KEY=VALUE. */
+export function findPairsVerb(line: string, verbs: Verbs): AnyAction | undefined {
+  const start = line.slice(0, 400).replaceAll("`", "").trim().replaceAll(/\s+/g, " ");
+  const words = start.replace(beforeVerb, "").toLowerCase().split(" ", 2);
+  const action = verbs.get(words.join(" ")) ?? verbs.get(words[0] ?? "");
+  return action !== undefined && keyValuesParam(action) !== null ? action : undefined;
+}
+
+function sealLine(line: string, verbs: Verbs): string | Refusal | null {
+  const action = findPairsVerb(line, verbs);
+  return action === undefined ? null : sealWords(action, line);
+}
+
+/** A word with its quoted or code-formatted part. */
+const otherWord = /(?:[^\s=]*=)?(?:["“”„][^"“”]*["“”]|['‘’‚][^'‘’]*['‘’]|```[^`]+```|`[^`]+`)\S*|\S+/y;
+
+function sealWords(action: AnyAction, text: string): string | Refusal {
+  const words: string[] = [];
+  const starts = /\S/g;
+  let previous: TypedPair | null = null;
+  let isFlagValue = false;
+  for (let found = starts.exec(text); found !== null; found = starts.exec(text)) {
+    otherWord.lastIndex = found.index;
+    const [word = ""] = otherWord.exec(text) ?? [];
+    const plain = plainText(escapedText(word));
+    if (/^because(?: |$)/i.test(plain)) return [...words, text.slice(found.index)].join(" ");
+    const flag = envFlag.exec(word.replace(/^—/, "--"))?.[0] ?? "";
+    const at = found.index + flag.length - (flag !== "" && word.startsWith("—") ? 1 : 0);
+    const pair: TypedPair | Refusal | null = isFlagValue ? null : readPair(text, at);
+    const code = pair === null && !isFlagValue ? /^(`{1,3})([^`]*=[^`]*)\1$/.exec(word)?.[2] : undefined;
+    const sealed = isRefusal(pair) ? pair : (checkNotCut(previous, pair, plain) ?? (code && sealWords(action, code)));
+    if (isRefusal(sealed)) return sealed;
+    previous = isRefusal(pair) ? null : pair;
+    // A backslash before a line break continues a shell's line.
+    if (word !== "\\") words.push(previous === null ? (sealed ?? word) : flag + sealPair(previous));
+    isFlagValue = !isFlagValue && previous === null && takesNextWord(action, plain);
+    starts.lastIndex = previous?.end ?? found.index + word.length;
+  }
+  return words.join(" ");
+}
+
+const sealPair = ({ key, value }: TypedPair): string => (value === null ? `${key}-` : `${key}=${sealValue(value)}`);
+
+function readPair(text: string, at: number): TypedPair | Refusal | null {
+  const pair = readTypedPair(text, at);
+  return pair === null || isRefusal(pair) ? pair : (checkNoMarks(pair.key, text.slice(at, pair.end)) ?? pair);
+}
+
+/** Refuses a word that would be valid by itself, but more likely continues the unquoted value before it. */
+function checkNotCut(previous: TypedPair | null, pair: TypedPair | null, word: string): Refusal | null {
+  if (previous?.isBare !== true) return null;
+  const { key, value } = previous;
+  if (pair !== null && /[,;]$/.test(value ?? ""))
+    return valueRefusal(
+      key,
+      "a comma or semicolon at its end",
+      "Put only spaces between keys, or the value in quotes.",
+    );
+  // In `JAVA_OPTS=-Xmx1g -noverify`, the last word is not `-n overify`.
+  const isOption = pair === null && /^-[A-Za-z][^=]/.test(word) && (value?.startsWith("-") || !/^-[nc]/.test(word));
+  const isOwnFlag = pair !== null && /^-e[^=]/.test(word) && value?.startsWith("-");
+  return isOption || isOwnFlag ? refuseStrayWord(previous, word) : null;
+}
+
+const scheduleStart = /^((?:\/[\w-]+\s+)?schedule\s+)(["“”„]|['‘’‚]|`)/i;
+const maxClosingQuotes = 30;
+
+/** The command of a schedule ends at the first quote that leaves none of its values open. */
+function sealScheduled(line: string, verbs: Verbs): string | Refusal | null {
+  const [start, verb = "", quote = ""] = scheduleStart.exec(line) ?? [];
+  const rest = line.slice(start?.length);
+  const action = start === undefined ? undefined : findPairsVerb(rest, verbs);
+  if (action === undefined) return null;
+  const closing = quote === "`" ? /`(?!\S)/g : /["“”„]/.test(quote) ? /["“”](?!\S)/g : /['‘’](?!\S)/g;
+  let first: Refusal | null = null;
+  for (const { index } of [...rest.matchAll(closing)].slice(0, maxClosingQuotes)) {
+    const sealed = sealWords(action, rest.slice(0, index));
+    if (!isRefusal(sealed)) return `${verb}"${sealed}"${rest.slice(index + 1)}`;
+    first ??= sealed;
+  }
+  return first;
+}
