@@ -5,7 +5,6 @@ import type { Kind } from "../../core/kube/kube.ts";
 import { readSelector } from "../../core/kube/label-selector.ts";
 import { message, type Part } from "../../core/messages/message.ts";
 import { phoneTable } from "../../core/messages/phone-table.ts";
-import type { KubeTable } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import {
@@ -19,6 +18,7 @@ import {
 } from "../../core/verbs/params.ts";
 import { withKindChoices } from "../../kubernetes/kind-choices.ts";
 import { checkNamespace, clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
+import { readTable, type VisibleTable } from "./rights/visible-table.ts";
 import { podLines, tableLayout } from "./workloads/table-layout.ts";
 
 const limitParam = { usage: "N", summary: "how many rows at most; 100 by default", min: 1, max: 1000 };
@@ -30,7 +30,7 @@ interface KindName {
 }
 
 interface Facts {
-  readonly table: KubeTable;
+  readonly table: VisibleTable;
   /** What was listed, such as `deployments checkout on production in shop`. */
   readonly what: string;
 }
@@ -80,7 +80,7 @@ export const get = defineRead({
     }
     const name = args.kind.name ?? args.name;
     const namespace = chooseNamespace(kind, args);
-    const table = await cluster.table({
+    const table = await readTable(cluster, {
       kind,
       namespace,
       limit: args.limit ?? 100,
@@ -91,12 +91,14 @@ export const get = defineRead({
     const missing = table.rows.length === 0 && namespace !== null ? await checkNamespace(cluster, namespace) : null;
     const count = table.rows.length;
     const word = count === 1 ? kind.singular || kind.kind.toLowerCase() : kind.resource;
-    const what = `${name === undefined ? word : `${word} ${name}`} on ${cluster.info.name}${formatNamespace(namespace)}`;
+    const what = `${name === undefined ? word : `${word} ${name}`} on ${cluster.info.name}${formatNamespace(namespace)}${formatPartial(table)}`;
     return missing ?? { table, what };
   },
   answer: ({ table, what }, args, { isForProgram }) => {
+    const notes: readonly Part[] =
+      table.onlyIn === undefined ? [] : [{ kind: "small", text: [`You may list them only${formatPartial(table)}.`] }];
     if (table.rows.length === 0) {
-      const emptyMessage = message(`No ${what}.`, [{ kind: "text", icon: "info", text: [`No ${what}.`] }]);
+      const emptyMessage = message(`No ${what}.`, [{ kind: "text", icon: "info", text: [`No ${what}.`] }, ...notes]);
       return args.name === undefined ? emptyMessage : { ...emptyMessage, isEmpty: true };
     }
     const showNamespace =
@@ -117,7 +119,7 @@ export const get = defineRead({
         kind: "small",
         text: [`At least ${table.remaining} more. Filter with -n or -l, or raise --limit.`],
       });
-    return message(`${table.rows.length} ${what}`, parts);
+    return message(`${table.rows.length} ${what}`, [...parts, ...notes]);
   },
 });
 
@@ -164,6 +166,11 @@ function readKind(text: string): KindName | Refusal {
     );
   }
   return { kind, name };
+}
+
+function formatPartial({ onlyIn }: VisibleTable): string {
+  if (onlyIn === undefined) return "";
+  return ` in ${onlyIn.length > 3 ? `${onlyIn.length} namespaces` : onlyIn.join(", ")}`;
 }
 
 function formatNamespace(namespace: string | null): string {

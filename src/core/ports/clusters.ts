@@ -73,6 +73,8 @@ export interface Cluster {
   find(query: TargetQuery, resources: readonly string[]): Promise<readonly ObjectRef[] | Refusal>;
   /** Lists the namespaces that the caller may get. */
   namespaces(): Promise<readonly string[] | Refusal>;
+  /** The namespaces in which the caller may list the kind, by access reviews. `[null]` means all. Refuses if there is none. */
+  namespacesToList(kind: Kind): Promise<readonly (string | null)[] | Refusal>;
 
   /** One object, fresh from the server; null when there is none. Secret values are replaced before they leave the adapter. */
   read(object: Locator): Promise<KubeObject | null | Refusal>;

@@ -22,7 +22,7 @@ import type { Endpoint } from "./connect.ts";
 import { CurrentAccess } from "./current-access.ts";
 import { Discovery } from "./discovery.ts";
 import { Expiries } from "./expiries.ts";
-import { find } from "./find.ts";
+import { find, listableNamespaces } from "./find.ts";
 import { extractHelmManifest } from "./helm-manifest.ts";
 import { Identity } from "./identity.ts";
 import { type CallerIdentity, mapCaller } from "./impersonate.ts";
@@ -237,7 +237,7 @@ function sharedReads(
 const isUnfiltered = ({ labelSelector, fieldSelector, from }: ListQuery): boolean =>
   labelSelector === undefined && fieldSelector === undefined && from === undefined;
 
-type CachedReads = Pick<Cluster, "find" | "namespaces" | "overview" | "loadOverview" | "changes" | "mayRead">;
+type CachedReads = Pick<Cluster, "find" | "namespaces" | "namespacesToList" | "overview" | "loadOverview" | "changes" | "mayRead">;
 
 /** The bot sees the whole cache. A person sees what an access review of the last 30 s lets them list. */
 function cachedReads(shared: SharedState, reader: Api): CachedReads {
@@ -250,6 +250,7 @@ function cachedReads(shared: SharedState, reader: Api): CachedReads {
     return {
       find: refused,
       namespaces: refused,
+      namespacesToList: refused,
       overview: () => null,
       loadOverview: refused,
       changes: refused,
@@ -261,6 +262,7 @@ function cachedReads(shared: SharedState, reader: Api): CachedReads {
   const cachedNamespaces = (): readonly string[] => cache.namespaces();
   return {
     find: (words, resources) => find(findParts, words, resources),
+    namespacesToList: (kind) => listableNamespaces(findParts, kind, null),
     mayRead: async (access) => reviews === null || (await reviews.allowed(access)),
     namespaces: async () => {
       const names = await namespaces.names();

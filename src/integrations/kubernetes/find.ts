@@ -133,7 +133,7 @@ async function findUncached(
 }
 
 /** The namespaces in which the caller may list the kind. A null entry means all namespaces. */
-async function listableNamespaces(
+export async function listableNamespaces(
   { api, cache, reviews, namespaces }: FindParts,
   kind: Kind,
   namespace: string | null,
