@@ -118,6 +118,7 @@ const extraReads: Readonly<Record<string, readonly Resource[]>> = {
   backups,
   backup: backups,
   checks: [...diagnosisResources, ...backups, ...roles],
+  capacity: ["persistentvolumeclaims", "persistentvolumes", "resourcequotas"],
   versions: [...rollouts, ...jobs],
   "helm status": rollouts,
   "access review start": roles,

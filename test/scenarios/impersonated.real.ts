@@ -159,6 +159,8 @@ test("Guarantee (kubernetes): The cluster's audit log names the person behind ea
   for (const verb of writing)
     if (verb.name === "apply") await apply(place);
     else await requestAndComplete(place, ana, changeBy(verb));
+  const everywhere = await sendCommand(place, ana, "get pods -A");
+  assert.match(everywhere, new RegExp(`web-[\\s\\S]*You may list them only in ${namespace}\\.`));
   const refused = await sendCommand(place, ana, "restart kube-system/nothing");
   assert.match(refused, /There is no namespace|no permission to list/);
   await place.stopBot();

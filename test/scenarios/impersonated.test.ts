@@ -15,6 +15,10 @@ test("with the printed rights, who can only read carries out what was approved, 
   const testEnv = await startLinkedTestEnv(t, asks);
   await testEnv.startBot();
   await sendCommand(testEnv, ana, "status shop");
+  const pods = await sendCommand(testEnv, ana, "get pods");
+  assert.match(pods, /cart-[\s\S]*You may list them only in shop\./);
+  assert.doesNotMatch(pods, /postgres|kube-system/);
+  assert.match(await sendCommand(testEnv, ana, "get secrets"), /at the cluster scope/);
   testEnv.cluster.forgetRequests();
   const card = await requestChange(testEnv, ana, "restart shop/cart because of the leak");
   const planned = testEnv.cluster.requests().length;

@@ -1,4 +1,5 @@
 // Lists the verbs for routine checks.
+import { capacity } from "../capacity/index.ts";
 import { checks } from "./checks.ts";
 
-export const checkVerbs = { title: "Routine checks", verbs: [checks] } as const;
+export const checkVerbs = { title: "Routine checks", verbs: [checks, capacity] } as const;

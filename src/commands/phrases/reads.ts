@@ -183,6 +183,16 @@ export const readPhrases: PhraseTable = {
       ],
     },
   ],
+  capacity: {
+    on: "namespace cluster",
+    context: "room space nodes volumes disks quotas full largest biggest",
+    samples: [
+      "capacity review|report|planning|forecast",
+      "volume|disk|quota|storage run_out|runs_out|running_out|fill_up|filling_up",
+      "can|could lose|survive|spare|afford node",
+      "enough capacity|headroom !NAME",
+    ],
+  },
   history: {
     on: anyName,
     synonyms: "history revisions",

@@ -5,6 +5,7 @@ import type { ClusterScope } from "../config/covered-clusters.ts";
 import type { Picture } from "../messages/picture.ts";
 import type { FiredAlert, SentAlert } from "../records/alert.ts";
 import type { Refusal } from "../refusal.ts";
+import type { Trends } from "./trends.ts";
 
 export interface SignalPlace {
   readonly cluster: string;
@@ -62,6 +63,8 @@ export interface AlertSource {
 
 export interface Signals {
   readonly source?: AlertSource;
+  /** Reads the use of volumes and quotas in this cluster. */
+  readonly trends?: (cluster: string) => Trends | undefined;
   about(place: SignalPlace): Promise<readonly Signal[] | Refusal>;
 }
 

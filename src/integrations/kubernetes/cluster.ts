@@ -237,7 +237,10 @@ function sharedReads(
 const isUnfiltered = ({ labelSelector, fieldSelector, from }: ListQuery): boolean =>
   labelSelector === undefined && fieldSelector === undefined && from === undefined;
 
-type CachedReads = Pick<Cluster, "find" | "namespaces" | "namespacesToList" | "overview" | "loadOverview" | "changes" | "mayRead">;
+type CachedReads = Pick<
+  Cluster,
+  "find" | "namespaces" | "namespacesToList" | "overview" | "loadOverview" | "changes" | "mayRead"
+>;
 
 /** The bot sees the whole cache. A person sees what an access review of the last 30 s lets them list. */
 function cachedReads(shared: SharedState, reader: Api): CachedReads {

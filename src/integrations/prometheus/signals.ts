@@ -12,6 +12,7 @@ import { findRise, type Limits, type Rise } from "./rise.ts";
 import type { Series } from "./series.ts";
 import { findThreshold } from "./threshold.ts";
 import { throttling } from "./throttling.ts";
+import { trends } from "./trends.ts";
 
 interface WatchedMetric {
   readonly metric: string;
@@ -51,6 +52,7 @@ const stepMs = 120_000;
 const minAffectedRequests = 5;
 
 export const signals = (port: Prometheus): Signals => ({
+  trends: () => trends(port),
   async about({ namespace, ...signalPlace }) {
     if (namespace === null || signalPlace.workload === null) return [];
     const clusterRefusal = checkOneCluster(port.title, port.view);

@@ -31,7 +31,11 @@ export function portsByCluster(
     signals:
       signals === undefined
         ? null
-        : { ...signals(portForCluster(null)), about: (place) => signals(portForCluster(place.cluster)).about(place) },
+        : {
+            ...signals(portForCluster(null)),
+            trends: (cluster) => signals(portForCluster(cluster)).trends?.(cluster),
+            about: (place) => signals(portForCluster(place.cluster)).about(place),
+          },
     pages: pages === undefined ? null : { about: (place) => pages(portForCluster(place.cluster)).about(place) },
   };
 }

@@ -13,7 +13,10 @@ export interface VisibleTable extends KubeTable {
 export const maxNamespaces = 100;
 const maxCalls = 8;
 
-export async function readTable(cluster: Cluster, query: Parameters<Cluster["table"]>[0]): Promise<VisibleTable | Refusal> {
+export async function readTable(
+  cluster: Cluster,
+  query: Parameters<Cluster["table"]>[0],
+): Promise<VisibleTable | Refusal> {
   const whole = await cluster.table(query);
   if (!isRefusal(whole) || whole.code !== "cluster-forbids" || query.namespace !== null) return whole;
   const permitted = await cluster.namespacesToList(query.kind);
@@ -31,7 +34,15 @@ export async function readTable(cluster: Cluster, query: Parameters<Cluster["tab
     );
   const answers = await mapConcurrently(onlyIn, maxCalls, (namespace) => cluster.table({ ...query, namespace }));
   // A table that silently lacks a namespace would pass for a complete one.
-  return answers.find(isRefusal) ?? { ...joinTables(answers.flatMap((one) => (isRefusal(one) ? [] : one)), query.limit), onlyIn };
+  return (
+    answers.find(isRefusal) ?? {
+      ...joinTables(
+        answers.flatMap((one) => (isRefusal(one) ? [] : one)),
+        query.limit,
+      ),
+      onlyIn,
+    }
+  );
 }
 
 function joinTables(tables: readonly KubeTable[], limit: number): KubeTable {
