@@ -99,12 +99,12 @@ async function readNodes(here: ListingContext, claims: readonly Live[]) {
 }
 
 function volumeFinder(volumes: readonly Live[]): VolumeFinder {
-  const claimOf = ({ object }: Live) => ["namespace", "name"].map((key) => textAt(object, "spec", "claimRef", key));
-  const byClaim = new Map(volumes.map((volume) => [claimOf(volume).join("/"), volume.object]));
+  const claimName = ({ object }: Live) => ["namespace", "name"].map((key) => textAt(object, "spec", "claimRef", key));
+  const byClaim = new Map(volumes.map((volume) => [claimName(volume).join("/"), volume.object]));
   return ({ ref, object }) =>
-    listAt(object, "spec", "volumes").flatMap(
-      (volume) => byClaim.get(`${ref.namespace}/${textAt(volume, "persistentVolumeClaim", "claimName")}`) ?? [],
-    );
+    listAt(object, "spec", "volumes")
+      .map((volume) => byClaim.get(`${ref.namespace}/${textAt(volume, "persistentVolumeClaim", "claimName")}`))
+      .filter((volume) => volume !== undefined);
 }
 
 /** Keeps only what decides where a pod may run. */
