@@ -2,7 +2,7 @@
 
 import { approvalService } from "../core/records/statement.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
-import type { TraitsByVerb } from "../core/verbs/verb-traits.ts";
+import type { TraitsByVerb, VerbTraits } from "../core/verbs/verb-traits.ts";
 import { statementAction } from "../features/approval-service/model/verb.ts";
 import { sections, systems } from "../integrations/index.ts";
 import { access } from "./access/index.ts";
@@ -102,12 +102,15 @@ export const verbs: ReadonlyMap<string, AnyAction> = new Map(allActions.map((act
 export const policyVerbs: ReadonlyMap<string, AnyAction> = new Map([...verbs, [statementAction.name, statementAction]]);
 const policyActions = [...policyVerbs.values()];
 
+function likeApplyTraits({ sets, edits = [] }: AnyAction): Pick<VerbTraits, "isLikeApply" | "restartsPods"> {
+  return sets === undefined ? {} : { isLikeApply: true, ...(edits.includes("template") && { restartsPods: true }) };
+}
+
 /** The traits of each verb as plain data, so that a configuration can hold them. */
 export const verbTraits: TraitsByVerb = Object.fromEntries(
   policyActions.map((action) => {
     const { name, intent = "other", alsoDecidedAs = [], usableBy, stops, shows = [], showsKinds = [] } = action;
-    const likeApply = action.sets && { isLikeApply: true as const };
-    return [name, { intent, alsoDecidedAs, usableBy, stops, shows, showsKinds, ...likeApply }];
+    return [name, { intent, alsoDecidedAs, usableBy, stops, shows, showsKinds, ...likeApplyTraits(action) }];
   }),
 );
 

@@ -21,12 +21,12 @@ import { planTyped } from "./rollback-via-owner.ts";
 /** Returns null if the verb and target alone make no plan, such as `scale` without a number. */
 export async function plannedQuestion(
   planner: Pick<ExecutionDeps, "deps" | "portsFor">,
-  { verb, target, args, waiting, kind }: SimulatedCommand,
+  { verb, target, args, waiting, kind, sets }: SimulatedCommand,
   commandContext: CommandContext,
 ): Promise<Question | Refusal | null> {
   const { deps, portsFor } = planner;
   const { person, requestedAt: now } = commandContext;
-  if (target.kind !== "object" || kind !== undefined || waiting !== undefined) return null;
+  if (target.kind !== "object" || (kind ?? waiting ?? sets) !== undefined) return null;
   if (verb !== promotionVerb && Object.keys(args).length > 0) return null;
   const environment = args.to ?? deps.clusters.get(target.object.cluster)?.info.environment;
   const to = verb === promotionVerb ? ` to ${environment}` : "";

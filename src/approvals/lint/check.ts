@@ -16,6 +16,7 @@ import { needProblems } from "./need.ts";
 import { pairProblems } from "./pairs.ts";
 import { assuranceProblems, notifyGroupProblems, slackGroupProblems, verifiedApproverProblems } from "./people.ts";
 import { reasonProblems, ticketProblems } from "./reason.ts";
+import { setsProblems } from "./sets.ts";
 import { signInProblems } from "./sign-in.ts";
 import { calendarProblems, windowProblems } from "./time.ts";
 import { undoProblems } from "./undo.ts";
@@ -58,6 +59,7 @@ function ruleProblems(rule: Rule, index: number, facts: PolicyFacts): readonly P
     ...ciProblems(rule, index, facts),
     ...gateProblems(rule, index, facts),
     ...healthProblems(rule, index, facts),
+    ...setsProblems(rule, [...path, "when"], facts),
     ...waitingProblems(rule, index, facts),
     ...(rule.effect.kind === "deny" ? denialProblems(rule.match, [...path, "when"]) : []),
   ];

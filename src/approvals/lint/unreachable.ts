@@ -48,6 +48,8 @@ const exactConditions = [
   "calendars",
   "outsideCalendars",
   "if",
+  "sets",
+  "for",
   "incident",
   "ci",
   "quality",

@@ -11,6 +11,7 @@ import type { Request } from "../../core/records/request.ts";
 import { findStatementChange } from "../../core/records/statement.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDuration } from "../../core/time/duration.ts";
+import { mayBeWorkload, sameApply, spellsOut } from "./like-apply.ts";
 import { matchQuestion } from "./match.ts";
 import { checkReason } from "./reason.ts";
 import { stepQuestions } from "./steps.ts";
@@ -60,7 +61,8 @@ export function checkBreakGlassPlan(rule: BreakGlass, plan: Plan, question: Ques
 
 /** Permission to patch does not include running a chart's hooks, so an edit through Helm must be covered as both. */
 function checkEditViaHelm(rule: BreakGlass, { typedAs, title }: Plan, question: Question): Refusal | null {
-  const typedRefusal = checkBreakGlassScope(rule, { ...question, ...typedAs }, title);
+  const withKeys = question.steps?.find(({ sets, sideEffect, step }) => sets && !sideEffect && step === typedAs?.step);
+  const typedRefusal = checkBreakGlassScope(rule, { ...question, ...(withKeys ?? typedAs) }, title);
   const upgradeRefusal =
     checkBreakGlassScope(rule, question, title) ??
     checkBreakGlassScope(rule, { ...question, typed: helmUpgradeVerb }, title);
@@ -95,7 +97,7 @@ function asTypedRollback({ match }: BreakGlass, plan: Plan, question: Question):
   const scope: Match = { ...matchAll, clusters, environments, namespaces };
   const { verb, args, places } = plan.typedAs;
   // The owner's other workloads are rolled back too, so the rule must cover them as well.
-  const others = changed.filter((place) => isWorkload(place) && !places.some((typed) => isSameObject(typed, place)));
+  const others = changed.filter((place) => mayBeWorkload(place) && !places.some((typed) => isSameObject(typed, place)));
   const asRollback = { ...question, verb, args, places: [...places, ...others] };
   return matchesAllPlaces(scope, { ...question, places: changed }) ? asRollback : question;
 }
@@ -104,10 +106,6 @@ type ObjectIdentity = Pick<Place, "kind" | "namespace" | "name">;
 
 const isSameObject = (a: ObjectIdentity, b: ObjectIdentity): boolean =>
   a.kind === b.kind && a.namespace === b.namespace && a.name === b.name;
-
-/** A place of unknown kind in an app's list may be a workload too. */
-const isWorkload = ({ kind }: Place): boolean =>
-  kind === "" || kind.endsWith(".apps") || kind === "rollout.argoproj.io";
 
 const matchAll: Match = {
   verbs: [],
@@ -182,7 +180,10 @@ export function checkBreakGlassScope(rule: BreakGlass, question: Question, title
   const risk = question.risks.find((kind) => rule.exceptRisks.includes(kind));
   if (risk !== undefined)
     return forbidden(`Break-glass can't be used for changes with the risk ${risk}.`, "Wait for its approvals.");
-  if (matchesAllPlaces(rule.match, question)) return null;
+  const isLikeApply = question.sets !== undefined && !spellsOut(rule.match, question.verb);
+  const others = isLikeApply ? [sameApply(question), ...(question.implied ?? []).filter((q) => q.needsRule)] : [];
+  const all = [question, ...others.map((other) => ({ ...question, ...other, typed: other.verb }))];
+  if (all.every((one) => matchesAllPlaces(rule.match, one))) return null;
   return forbidden(`The policy does not allow break-glass for this: ${title}.`, "Wait for its approvals.");
 }
 

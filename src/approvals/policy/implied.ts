@@ -9,6 +9,7 @@ import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { resolveVerbName, typedVerbWord } from "../../core/verbs/verb-aliases.ts";
 import type { VerbTraits } from "../../core/verbs/verb-traits.ts";
 import { readExpression } from "../cel/expression.ts";
+import { restartQuestions, sameApply } from "./like-apply.ts";
 import { stepQuestions } from "./steps.ts";
 
 type Verbs = Pick<Policy, "verbs">;
@@ -20,23 +21,27 @@ export function expandQuestion(policy: Verbs, question: Question): readonly Ques
 
 /** Adds the verb's intent, unless the verb is also decided as that intent: then a step covers it, with the rules that relax it. */
 export function withIntent({ verbs }: Verbs, question: Question): Question {
-  const { intent, alsoDecidedAs = [] } = getOwn(verbs, question.verb) ?? {};
-  if (intent === undefined || intent === "other" || intent === question.verb) return question;
+  const { intent, alsoDecidedAs = [], isLikeApply } = getOwn(verbs, question.verb) ?? {};
+  if (intent === undefined || intent === "other" || intent === question.verb || isLikeApply) return question;
   return alsoDecidedAs.includes(intent) ? question : { ...question, intent };
 }
 
 export function impliedQuestions(policy: Verbs, question: Question): readonly Question[] {
   const { steps: _steps, intent: _intent, implied = [], ...shared } = question;
-  const shown = question.verbKind === "read" ? shownDataQuestions(getOwn(policy.verbs, question.verb), question) : [];
+  const traits = getOwn(policy.verbs, question.verb);
+  const shown = question.verbKind === "read" ? shownDataQuestions(traits, question) : [];
+  const apply = traits?.isLikeApply ? [{ ...sameApply(question), needsRule: true as const }] : [];
+  const restarts = traits?.restartsPods ? restartQuestions(question) : [];
   const typed = question.typed ?? question.verb;
   // People can't type the verbs that only runbooks have.
   const isKnown = (q: ImpliedQuestion) => !q.isTypedWord || getOwn(policy.verbs, resolveVerbName(q.verb)) !== undefined;
-  return [...implied.filter(isKnown), ...typedWordQuestions([typedVerbWord(question.verb)], question), ...shown].map(
-    (q) => {
-      const part = { ...shared, ...q, typed: q.isTypedWord ? q.verb : typed, impliedBy: question.verb };
-      return q.verb === question.verb ? withIntent(policy, part) : part;
-    },
-  );
+  const words = typedWordQuestions([typedVerbWord(question.verb)], question);
+  return [...apply, ...restarts, ...implied.filter(isKnown), ...words, ...shown].map((q) => {
+    // All rules see these as typed commands. A general rule may be relaxed for the verb, and not for them.
+    if (traits?.isLikeApply && q.verb !== question.verb && !q.isTypedWord) return { ...shared, ...q, typed: q.verb };
+    const part = { ...shared, ...q, typed: q.isTypedWord ? q.verb : typed, impliedBy: question.verb };
+    return q.verb === question.verb ? withIntent(policy, part) : part;
+  });
 }
 
 /** Rules that restrict a typed word also apply to the command that it is decided as. `typedArgs` are the word's own arguments. */

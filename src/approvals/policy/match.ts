@@ -7,6 +7,7 @@ import { type Condition, type ConditionResult, combineConditions, countsAsMatch,
 import { agentConditions } from "./match-agent.ts";
 import { ifConditions } from "./match-if.ts";
 import { placeConditions } from "./match-place.ts";
+import { lengthConditions, setsConditions } from "./match-sets.ts";
 import { timeConditions } from "./match-time.ts";
 import { commandConditions, peopleConditions, withVerifiedGroups } from "./match-who.ts";
 
@@ -67,6 +68,8 @@ function matchWithoutRewrite({ name, match, stance, more }: Matching, original: 
   const question = withVerifiedGroups(match, original);
   const general = [
     ...commandConditions(match, question),
+    ...setsConditions(match, question),
+    ...lengthConditions(match, question),
     ...peopleConditions(match, question, stance === "denies"),
     ...agentConditions(match, question),
     ...timeConditions(match, question.now),

@@ -8,6 +8,7 @@ import { namesSystemVerbs } from "../../core/policy/rule-verbs.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { typedVerbWord } from "../../core/verbs/verb-aliases.ts";
+import { spellsOut } from "./like-apply.ts";
 import { matchesAgent } from "./match-agent.ts";
 import { isSelfServiceVerb, onlyExplainsRules, rulesFor } from "./policy.ts";
 
@@ -23,7 +24,10 @@ export function mayEverUse(
   if (isSelfServiceVerb(verb)) return true;
   const { agent, ...self } = person;
   if (agent !== undefined && !mayEverUse(policy, verb, verbKind, self, system)) return false;
-  const personRules = rulesMatchingVerb(policy, verb, verbKind).filter(({ match }) => matchesPerson(match, person));
+  const counts = ruleFilter(policy, verb, () => mayEverUse(policy, "apply", "change", person));
+  const personRules = rulesMatchingVerb(policy, verb, verbKind).filter(
+    (rule) => matchesPerson(rule.match, person) && counts(rule),
+  );
   const deniedEverywhere = denyingRules(policy, verb, verbKind).some(
     ({ match }) => matchesPerson(match, person) && hasNoOtherConditions(match),
   );
@@ -55,9 +59,15 @@ export function allowingRules(
       hasNoOtherConditions({ ...match, clusters: [], environments: [] }),
   );
   if (isDenied) return [];
-  return rulesMatchingVerb(policy, name, kind).filter(
-    (rule) => allows(rule, name, kind) && matchesCluster(rule.match) && mayMatchSystem(rule, name, system),
-  );
+  const mayApply = () => allowingRules(policy, { name: "apply", kind: "change" }, cluster).length > 0;
+  return rulesMatchingVerb(policy, name, kind)
+    .filter((rule) => allows(rule, name, kind) && matchesCluster(rule.match) && mayMatchSystem(rule, name, system))
+    .filter(ruleFilter(policy, name, mayApply));
+}
+
+/** Where nobody may `apply`, only a rule that spells out a verb such as `set env` can allow it. */
+function ruleFilter({ verbs }: Policy, verb: string, mayApply: () => boolean): (rule: Rule) => boolean {
+  return getOwn(verbs, verb)?.isLikeApply && !mayApply() ? ({ match }) => spellsOut(match, verb) : () => true;
 }
 
 /** The rules that deny the verb, its word, its intent or what it shows, and that no other rule replaces. */
@@ -140,7 +150,7 @@ function hasNoOtherConditions(match: Match): boolean {
     ...times,
   ].map((list) => list ?? []);
   const maps = [match.labels, match.args];
-  if ((match.quality ?? match.healthy ?? match.notHealthy) !== undefined) return false;
+  if ((match.quality ?? match.healthy ?? match.notHealthy ?? match.sets ?? match.for) !== undefined) return false;
   if (match.if !== undefined || match.ci !== undefined || match.beneficiary !== undefined) return false;
   return [...lists, ...others].every((list) => list.length === 0) && maps.every((map) => Object.keys(map).length === 0);
 }

@@ -10,6 +10,7 @@ import { dependsOnExpiredGroups } from "./expired-groups.ts";
 import { decideForAgent } from "./for-agents.ts";
 import { impliedQuestions, ruleAppliesTo, withIntent } from "./implied.ts";
 import { withIncidentPowers } from "./incident-powers.ts";
+import { spellsOut } from "./like-apply.ts";
 import { checkLimits, type LimitCheck } from "./limits.ts";
 import { type MatchResult, matchQuestion, withRollouts } from "./match.ts";
 import { asAgentAndPerson } from "./match-agent.ts";
@@ -96,7 +97,7 @@ function decideWithBreakGlass(policy: Policy, question: Question): Decision {
 function decideWithImplied(policy: Policy, question: Question): Decision {
   const combined = decideByRules(policy, withIntent(policy, question));
   return impliedQuestions(policy, question).reduce((combined, part) => {
-    if (combined.kind === "deny" || !isRestricted(policy, part)) return combined;
+    if (combined.kind === "deny" || !(part.needsRule || isRestricted(policy, part))) return combined;
     const prefix = formatCountsAs(question, part);
     return mergeDecisionPart(combined, decideByRules(policy, part, question), prefix);
   }, combined);
@@ -111,7 +112,7 @@ function isRestricted(policy: Policy, part: Question): boolean {
   return [...restricting, ...policy.freezes].some(({ match }) => ruleAppliesTo(match, part));
 }
 
-/** If `origin` is given, it implies the question. Then no rule needs to allow it, and the origin's replacements apply. */
+/** If `origin` is given, it implies the question. Then the origin's replacements apply, and only `needsRule` needs a rule. */
 function decideByRules(policy: Policy, question: Question, origin?: Question): Decision {
   if (isSelfServiceVerb(question.verb)) return { kind: "allow", rules: [], because: [], policy: policy.digest };
   const freeze = policy.freezes.find((candidate) => freezeBlocks(candidate, question));
@@ -119,7 +120,8 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
     .filter((rule) => rule.replaces !== null || ruleAppliesTo(rule.match, question))
     .map((rule) => ({ rule, matched: matchRule(rule, policy, question) }));
   const matchedRules = all.filter(({ rule }) => ruleAppliesTo(rule.match, question));
-  const replacing = [...all, ...(origin === undefined ? [] : replacingRules(policy, origin, question))];
+  const ofOrigin = origin === undefined ? [] : originRules(policy, origin, question);
+  const replacing = [...all, ...ofOrigin];
   const inForce = rulesInForce(matchedRules, replacing, Math.max(question.places.length, 1));
   const limitChecks = new Map(
     matchedRules.map(({ rule }) => [rule, checkLimits(rule, rulePlaces(rule, inForce, question))]),
@@ -156,7 +158,10 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
       };
     }
   }
-  const uncovered = origin === undefined ? findUncoveredPlace(matchedRules, inForce) : -1;
+  // A rule that spells out the origin takes the place of a rule for `apply`, and only of that.
+  const ownInForce = origin && question.needsRule ? rulesInForce(matchedRules, all, inForce.length) : inForce;
+  const named = question.verb === "apply" ? ofOrigin : [];
+  const uncovered = !origin || question.needsRule ? findUncoveredPlace(matchedRules, ownInForce, named) : -1;
   if (uncovered >= 0) {
     const allowing = matchedRules.filter(
       ({ rule, matched }) => rule.effect.kind !== "deny" && matched.possibly.has(uncovered),
@@ -188,13 +193,13 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
   return { kind: "approvals", rules: approvalRules, requirement, ...shared };
 }
 
-/** This lets a rule for `drain` replace one about `delete`, but only by naming it. */
-function replacingRules(policy: Policy, origin: Question, part: Question): readonly MatchedRule[] {
+/** This lets a rule for `drain` replace one about `delete`, but only by naming it. `set env` must be spelled out too. */
+function originRules(policy: Policy, origin: Question, part: Question): readonly MatchedRule[] {
   const { verb, args, typed = verb } = origin;
   // Under the same verb the part has its own arguments, so a rule that the typed arguments relax must still apply to it.
   if (verb === part.verb) return [];
   return rulesFor(policy, verb)
-    .filter(({ replaces }) => replaces !== null)
+    .filter(({ replaces, match }) => (policy.verbs[verb]?.isLikeApply ? spellsOut(match, verb) : replaces !== null))
     .map((rule) => ({ rule, matched: matchRule(rule, policy, { ...part, verb, args, typed }) }));
 }
 
@@ -288,12 +293,15 @@ function isUnreplaced(rule: Rule, certainRules: readonly Rule[], seen: ReadonlyS
 }
 
 /** The first place that no rule certainly allows, or -1. A rule that only may match adds demands but allows nothing. */
-function findUncoveredPlace(matchedRules: readonly MatchedRule[], inForce: readonly ReadonlySet<Rule>[]): number {
-  return inForce.findIndex(
-    (rules, place) =>
-      !matchedRules.some(
-        ({ rule, matched }) => rule.effect.kind !== "deny" && rules.has(rule) && matched.surely.has(place),
-      ),
+function findUncoveredPlace(
+  matchedRules: readonly MatchedRule[],
+  inForce: readonly ReadonlySet<Rule>[],
+  named: readonly MatchedRule[],
+): number {
+  return inForce.findIndex((rules, place) =>
+    [...matchedRules.filter(({ rule }) => rules.has(rule)), ...named].every(
+      ({ rule, matched }) => rule.effect.kind === "deny" || !matched.surely.has(place),
+    ),
   );
 }
 

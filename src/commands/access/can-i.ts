@@ -124,7 +124,9 @@ export const canI = defineRead({
         text: [
           lines.some((line) => line.includes("cannot be decided"))
             ? "A rule looks at arguments that this question lacks, so the command itself may pass. Add --dry-run to it."
-            : "The exact change can need more approvals, or be refused. To see that, add --dry-run to the command itself.",
+            : lines.some((line) => line.includes("keys that are not known"))
+              ? "A rule looks at the keys, so the command itself may be easier. To name them, add --sets KEY=VALUE."
+              : "The exact change can need more approvals, or be refused. To see that, add --dry-run to the command itself.",
         ],
       },
     ];

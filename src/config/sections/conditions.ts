@@ -1,6 +1,8 @@
 // Defines the `when` conditions of policy rules, freezes and break-glass.
 
 import * as s from "../../core/config/settings.ts";
+import { isJsonObject } from "../../core/json/json.ts";
+import type { Bounds, ValueCondition } from "../../core/policy/edited.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Calendar, Question } from "../../core/policy/policy.ts";
 import type { RiskKind } from "../../core/policy/risk.ts";
@@ -8,6 +10,7 @@ import { ciResults } from "../../core/records/ci.ts";
 import type { Severity } from "../../core/records/incident-status.ts";
 import { severities } from "../../core/records/incident-status.ts";
 import { datasetPattern, gateResults } from "../../core/records/quality.ts";
+import { durationPattern } from "../../core/time/duration.ts";
 import { resolveVerbName } from "../../core/verbs/verb-aliases.ts";
 import { assurance, groups, name, weekly, weeklyWindow } from "../kinds.ts";
 
@@ -110,8 +113,32 @@ const healthCondition = (description: string) =>
     },
   );
 
+const bounds = (description: string, bound: (description: string) => s.Setting<string, "">) =>
+  s.object(
+    description,
+    [],
+    { min: bound("At least."), max: bound("At most."), above: bound("More than."), below: bound("Less than.") },
+    { minProperties: 1 },
+  );
+
+const amount = s.kind({ type: ["string", "number"], minLength: 1, maxLength: 64 }, String);
+const length = s.kind<string>({ type: "string", pattern: durationPattern, minLength: 1, examples: ["1h"] });
+const [valueList, valueBounds] = [s.names("Values."), bounds("Bounds.", amount)];
+
+const valueCondition = s.kind<ValueCondition>(
+  { ...valueList, ...valueBounds, type: ["string", "array", "object"] },
+  (written) =>
+    isJsonObject(written) ? s.readSetting<Bounds>(valueBounds, written) : s.readSetting(valueList, written),
+);
+
 export const ruleCondition = s.optional(matchDescription, {
   ...requestKeys,
+  sets: s.map(
+    "The keys that the command sets, such as `LOG_LEVEL` or `limits.memory`. A rule permits only if every key fits, and restricts if any does: see docs/policy/edits.md.",
+    valueCondition("The values that fit, or their bounds as numbers or quantities."),
+    { minProperties: 1 },
+  ),
+  for: bounds("How long a change such as `set env` lasts. One without `for` is longer than any time.", length),
   ci: s.object(
     "The result of a workflow in GitHub Actions. Only for changes: see docs/integrations/github-actions.md.",
     ["workflow"],

@@ -1,6 +1,7 @@
 // What a verb that does a part of `apply` tells the policy: its keys and values, and the workloads that it reaches.
 
 import type { ObjectRef } from "../kube/kube.ts";
+import type { RiskFact } from "./risk.ts";
 
 /** One key that a command sets. It enters the audit log, so it holds only a value that somebody typed. */
 export interface Assignment {
@@ -20,6 +21,14 @@ export interface AffectedWorkload {
   readonly replicas?: number;
   /** Its pods will be replaced, by the plan or by anybody else. */
   readonly restarts?: boolean;
+  /** The risks that only a typed `restart` of it would have, such as `helm-owns`. They are not the plan's. */
+  readonly risks?: readonly RiskFact[];
   /** For the target of an autoscaler: the bounds that change. Each counts as a `scale` to that number. */
   readonly scalesTo?: readonly number[];
 }
+
+/** Quantities or durations, as a rule spells them. `min` and `max` include their value; `above` and `below` don't. */
+export type Bounds = Readonly<Partial<Record<"min" | "max" | "above" | "below", string>>>;
+
+/** The values that fit, or their bounds. A lone `*` also covers a removal and an unknown value. */
+export type ValueCondition = readonly string[] | Bounds;

@@ -6,6 +6,7 @@ import type { CiCondition } from "../records/ci.ts";
 import type { Severity } from "../records/incident-status.ts";
 import type { HealthCondition } from "../records/promotion.ts";
 import type { GateCondition } from "../records/quality.ts";
+import type { Bounds, ValueCondition } from "./edited.ts";
 import type { Calendar, WeeklyWindow } from "./policy-times.ts";
 import type { Question } from "./question.ts";
 import type { RiskKind } from "./risk.ts";
@@ -47,6 +48,10 @@ export interface Match {
   readonly repositories?: readonly string[];
   /** Argument → values, any of which matches. */
   readonly args: Readonly<Record<string, readonly string[]>>;
+  /** Key → values. The rule permits only if every key of the command fits, and restricts if any does. */
+  readonly sets?: Readonly<Record<string, ValueCondition>>;
+  /** How long the change lasts. */
+  readonly for?: Bounds;
   /** `issuer#sub` of a sign-in, or a member id of Slack. */
   readonly subjects?: readonly string[];
   /** Whether an agent makes the request, or the client ids of the agents that match. */

@@ -4,6 +4,7 @@ import type { Person } from "../person.ts";
 import type { CiResult, Commit } from "../records/ci.ts";
 import type { IncidentFacts } from "../records/incident-powers.ts";
 import type { GateResult } from "../records/quality.ts";
+import type { Assignment } from "./edited.ts";
 import type { PolicyRequester } from "./requester.ts";
 import type { RiskKind } from "./risk.ts";
 
@@ -12,6 +13,8 @@ export interface Question {
   readonly verb: string;
   readonly verbKind: "read" | "change" | "own";
   readonly args: Readonly<Record<string, string>>;
+  /** Only for a verb that does a part of `apply`. Empty: its keys are not known. */
+  readonly sets?: readonly Assignment[];
   readonly who: PolicyRequester;
   /** The person who gains access. Absent if nobody but the requester does. */
   readonly beneficiary?: PolicyRequester;
@@ -43,6 +46,8 @@ export interface Question {
   readonly impliedBy?: string;
   /** On an implied question: its verb is the word that was typed for a command with another name. */
   readonly isTypedWord?: true;
+  /** On an implied question: a rule must also allow it. */
+  readonly needsRule?: true;
   /** Absent if not looked up. Rules about incidents then restrict, and permit nothing. */
   readonly incidents?: IncidentFacts;
   /** The Git repository that gets a commit. Absent: the change is direct. */
@@ -61,12 +66,13 @@ export function asDiff(question: Question): Question {
   return { ...question, verb: "diff", typed: "diff", verbKind: "read", args: {}, risks: [], implied: [] };
 }
 
-export type ImpliedQuestion = Pick<Question, "verb" | "args" | "places" | "isTypedWord">;
+export type ImpliedQuestion = Pick<Question, "verb" | "args" | "places" | "isTypedWord" | "needsRule"> &
+  Partial<Pick<Question, "risks" | "newRisks">>;
 
 export interface StepQuestion
   extends Pick<
     Question,
-    "implied" | "typed" | "verb" | "verbKind" | "args" | "places" | "risks" | "newRisks" | "cataloguedRisks"
+    "implied" | "typed" | "verb" | "verbKind" | "args" | "sets" | "places" | "risks" | "newRisks" | "cataloguedRisks"
   > {
   /** The step's name. */
   readonly step: string;

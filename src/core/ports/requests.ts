@@ -3,6 +3,7 @@
 import type { RequestId } from "../ids.ts";
 import type { Text } from "../messages/message.ts";
 import type { Person, PersonRef } from "../person.ts";
+import type { Assignment } from "../policy/edited.ts";
 import type { Decision, Question, Requirement } from "../policy/policy.ts";
 import type { AuditRecord } from "../records/audit.ts";
 import type { Halt, HaltSetting } from "../records/halt.ts";
@@ -57,6 +58,8 @@ export interface SimulatedCommand {
   readonly kind?: string;
   /** For `breakglass`: the verb of the waiting request. */
   readonly waiting?: string;
+  /** For a verb such as `set env`: the keys that it would set. */
+  readonly sets?: readonly Assignment[];
 }
 
 export interface PolicyView {

@@ -63,6 +63,8 @@ export interface VerbTraits {
   readonly alsoDecidedAs?: readonly string[];
   /** The verb has `sets`. */
   readonly isLikeApply?: true;
+  /** The verb has `sets`, and its edits lie in the pod template. */
+  readonly restartsPods?: true;
   readonly usableBy: readonly Automation[];
   readonly stops: boolean;
   readonly defaultVia?: Via;

@@ -17,13 +17,14 @@ import { findRunbookChange, type Invocation, objectChanges, type Plan } from "..
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { undoIfWorseParam } from "../../core/verbs/undo-if-worse.ts";
+import { editSideEffects, withEdits } from "./edit-questions.ts";
 import { type RiskFields, riskFields } from "./risk-kinds.ts";
 import { asTypedUpgrade, sideEffectQuestions } from "./side-effects.ts";
 import { stepQuestions, typedPlaces } from "./step-questions.ts";
 
 /** The part of an invocation that the policy needs. A stored invocation has only this part once its verb is removed. */
 export interface Verb {
-  readonly action: Pick<AnyAction, "name" | "kind" | "params" | "intent" | "alsoDecidedAs">;
+  readonly action: Pick<AnyAction, "name" | "kind" | "params" | "intent" | "alsoDecidedAs" | "sets">;
   readonly invocation: Invocation;
 }
 
@@ -62,9 +63,10 @@ export async function buildQuestion(
   const command = { verb: decided.invocation.verb, args: baseQuestion(decided, context).args };
   const typed = plan.typedAs?.verb ?? command.verb;
   const withName = (step: StepQuestion): StepQuestion => ({ ...step, args: { ...step.args, ...runbookArg } });
-  const otherSteps = otherVerbQuestions(invoked, plan, scope);
+  const edit = { action: invoked.action, args: withoutDocuments(invoked), plan, environmentOf: where.environmentOf };
+  const otherSteps = otherVerbQuestions(invoked, plan, scope).map((step) => withEdits(edit, step));
   const marked = otherSteps.filter(({ sideEffect }) => sideEffect !== undefined);
-  const sideEffects = [...sideEffectQuestions({ plan, asked: command, environmentOf: where.environmentOf }), ...marked];
+  const sideEffects = [...sideEffectQuestions({ ...edit, asked: command }), ...editSideEffects(edit), ...marked];
   const extraSteps = [
     ...otherSteps.filter((step) => !marked.includes(step)).map((step) => withName({ ...step, typed })),
     // A runbook's rules restrict its side effects, and relax none.
@@ -79,7 +81,9 @@ export async function buildQuestion(
     args: { ...step.args, ...runbookArg },
   }));
   const own = { ...command, ...scope, step: command.verb, verbKind: "change", implied: planImplied } as const;
-  const typedSteps = [plan.typedAs ?? [], asTypedUpgrade(plan, [own, ...otherSteps])].flat().map(withName);
+  const typedSteps = [plan.typedAs ?? [], asTypedUpgrade(plan, [own, ...otherSteps])]
+    .flat()
+    .map((step) => withEdits(edit, withName(step)));
   const steps = [...extraSteps, ...typedSteps, ...runbookSteps, ...undoSteps];
   // A typed verb that has a step of its own is asked about its target, and not about all objects of a release.
   const words = [invoked.action.name === plan.typedAs?.verb ? undefined : invoked.action.name, plan.typedWord];
@@ -89,7 +93,7 @@ export async function buildQuestion(
     ...typedWordQuestions(words, { ...command, ...scope }, baseQuestion(invoked, context).args),
   ];
   const repository = findCommit(plan.changes)?.repository;
-  return toQuestion({
+  const question = toQuestion({
     ...baseQuestion(decided, context),
     ...(repository !== undefined && { repository }),
     verb: command.verb,
@@ -100,6 +104,7 @@ export async function buildQuestion(
     ...(implied.length === 0 ? {} : { implied }),
     ...(plan.commit === undefined ? {} : { commit: plan.commit }),
   });
+  return withEdits(edit, question);
 }
 
 /** Returns the questions that a typed undo would get, as steps of the question about its change. */
@@ -109,7 +114,9 @@ export function undoQuestions(deps: Omit<QuestionDeps, "people">, undo: Verb, pl
   const scope = planScope(plan, where);
   const implied = impliedByPlan(plan, { verb, args, intent: undo.action.intent }, where.environmentOf);
   const own = { ...scope, verb, args, verbKind: "change", ...(implied.length === 0 ? {} : { implied }) } as const;
-  return [own, ...otherVerbQuestions(undo, plan, scope)].map((step) => ({ ...step, step: "undo", typed: verb }));
+  const edit = { action: undo.action, args: withoutDocuments(undo), plan, environmentOf: where.environmentOf };
+  const steps = [own, ...otherVerbQuestions(undo, plan, scope)];
+  return steps.map((step) => withEdits(edit, { ...step, step: "undo", typed: verb }));
 }
 
 /** Returns the questions for the other verbs that a rule must also allow, whether the plan or only the verb names them. */

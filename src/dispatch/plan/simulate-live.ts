@@ -80,7 +80,7 @@ export interface SimulationTarget {
 
 export async function simulateAtPlaces(
   deps: LiveSimulationDeps,
-  { verb, target, args, gains, waiting }: SimulatedCommand,
+  { verb, target, args, gains, waiting, sets }: SimulatedCommand,
   { person, places }: SimulationTarget,
 ): Promise<Question | Refusal> {
   const beneficiary = await findBeneficiary(deps, gains);
@@ -100,6 +100,7 @@ export async function simulateAtPlaces(
       now: deps.clock.now(),
       places: places(deps.verbs.get(waiting ?? verb)?.intent === "delete" ? "delete" : "update"),
       ...(waiting === undefined ? {} : { waiting }),
+      ...(sets === undefined ? {} : { sets }),
     },
   );
 }

@@ -7,11 +7,12 @@ import type { AnyAction } from "../../core/verbs/action.ts";
 import { otherVerbQuestions, planScope } from "./question.ts";
 import { systemPlace } from "./read-question.ts";
 import { simulateChange } from "./simulate-change.ts";
+import { simulateEdits } from "./simulate-edits.ts";
 import { simulateGrant } from "./simulate-grant.ts";
 
 type SimulatedVerb = Pick<
   AnyAction,
-  "name" | "kind" | "params" | "system" | "asks" | "intent" | "alsoDecidedAs" | "access"
+  "name" | "kind" | "params" | "system" | "asks" | "intent" | "alsoDecidedAs" | "access" | "sets"
 >;
 
 export interface SimulationDeps {
@@ -67,7 +68,7 @@ function simulateVerb(
   const { implied: _, ...shared } = scope;
   const others = otherVerbQuestions({ action, invocation: input }, { changes: [] }, shared);
   const steps = others.map((step) => ({ ...step, typed: verb, args: { ...windowArgs(input), ...step.args } }));
-  return toQuestion({ ...input, ...scope, ...(steps.length === 0 ? {} : { steps }) });
+  return simulateEdits(action, toQuestion({ ...input, ...scope, ...(steps.length === 0 ? {} : { steps }) }));
 }
 
 /** A window is a freeze of everything else. */

@@ -20,6 +20,7 @@ import { builtInRunValues, fillPlaceholders } from "../../core/runbooks/fill.ts"
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { asAccount } from "../../dispatch/decide/requester.ts";
 import { findVerb } from "../../dispatch/hooks.ts";
+import { withEdits } from "../../dispatch/plan/edit-questions.ts";
 import { otherVerbQuestions, placeContext, planScope, withoutDocuments } from "../../dispatch/plan/question.ts";
 import { questionOfRead } from "../../dispatch/plan/read-question.ts";
 import { ReadsOnce } from "../../dispatch/plan/reads-once.ts";
@@ -292,7 +293,10 @@ async function currentUndoRisks(
   return isRefusal(plan) ? [] : plan.risks;
 }
 
-type ChangingStep = Pick<Plan, "changes" | "risks" | "alsoDecidedAs" | "typedAs" | "typedObjects">;
+type ChangingStep = Pick<
+  Plan,
+  "changes" | "risks" | "alsoDecidedAs" | "typedAs" | "typedObjects" | "sets" | "affected"
+>;
 
 /** The policy is asked about the risks that the runbook permits as if the step had them. */
 function dryRunChangingStep(
@@ -310,7 +314,10 @@ function dryRunChangingStep(
   const planFacts = planScope({ changes: plan.changes, risks }, where);
   const action = findVerb(planner.deps, verb) ?? { name: verb, kind: "change", params: {}, intent: "other" };
   const implied = impliedByPlan(plan, { verb, args, intent: action.intent }, where.environmentOf);
-  const asks: StepQuestion = {
+  // Through Helm, `verb` is the upgrade's, and the keys belong to the verb that was typed.
+  const typedAction = (plan.typedAs && findVerb(planner.deps, plan.typedAs.verb)) ?? action;
+  const edit = { action: typedAction, args: plan.typedAs?.args ?? args, plan, environmentOf: where.environmentOf };
+  const asks = withEdits<StepQuestion>(edit, {
     step: stepTitle(step),
     verb,
     verbKind: "change",
@@ -318,13 +325,13 @@ function dryRunChangingStep(
     args,
     ...planFacts,
     ...(implied.length === 0 ? {} : { implied }),
-  };
+  });
   const others = otherVerbQuestions({ action, invocation: { verb, args } }, plan, planFacts);
   const typed = plan.typedAs?.verb ?? verb;
   const alsoAsks = [
     ...[others, plan.typedAs ?? []].flat().map((question) => ({ ...question, typed })),
     ...asTypedUpgrade(plan, [asks, ...others]),
-  ].map((question) => ({ ...question, step: asks.step }));
+  ].map((question) => withEdits(edit, { ...question, step: asks.step }));
   return {
     step: { ...step, risks: planFacts.risks.toSorted(), asks, ...(alsoAsks.length === 0 ? {} : { alsoAsks }) },
     risks,
