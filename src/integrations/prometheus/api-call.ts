@@ -26,7 +26,7 @@ export async function callPrometheus(
 ): Promise<ApiResult | Refusal> {
   const { query } = request;
   const withSignal = signal === undefined ? {} : { signal };
-  const answer = await api.send({ method: "GET", path: `/api/v1/${path}`, ...request, ...withSignal });
+  const answer = await api.send({ method: "GET", ...request, path: `/api/v1/${path}`, ...withSignal });
   // 400: the query can't be read. 422: it can't be carried out.
   if (answer.kind === "refused" && (answer.status === 400 || answer.status === 422) && typeof query.query === "string")
     return badQueryRefusal(api, query.query, answer.says);
