@@ -39,6 +39,7 @@ const guardedKinds: Readonly<Record<string, readonly string[]>> = {
   apps: [...scaled("deployments", "statefulsets", "replicasets"), "daemonsets"],
   batch: ["jobs", "cronjobs"],
   autoscaling: ["horizontalpodautoscalers"],
+  "keda.sh": ["scaledobjects"],
   policy: ["poddisruptionbudgets"],
   // A Rollout is promoted through its status. Its exempt controller creates pods and Jobs from the other kinds.
   "argoproj.io": [...scaled("rollouts"), "rollouts/status", "experiments", "analysisruns", "analysistemplates"],

@@ -1,5 +1,6 @@
 // Checks that the bot can impersonate the configured people and groups in each cluster, and nobody else.
 
+import { verbTraits } from "../../commands/index.ts";
 import type { Access } from "../../core/kube/access.ts";
 import { approvedGroup, approvedGroupPrefix } from "../../core/kube/approved-group.ts";
 import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
@@ -158,14 +159,16 @@ async function mayActOnBehalf(cluster: InspectedCluster, [name]: readonly string
 function approvedGroups(rights: Rights): Record<"usual" | "optional", readonly string[]> {
   const roles = approvedRoles(rights).map(({ name }) => name);
   const usual = rights.verbs.flatMap(({ name, role, access }) =>
-    // An installation without blue-green needs no right to patch Services.
-    name !== "switch" && isBuiltInVerb(access) ? [approvedGroup(role, rights.installation)] : [],
+    !isOptionalVerb(name) && isBuiltInVerb(access) ? [approvedGroup(role, rights.installation)] : [],
   );
   return {
     usual: roles.filter((role) => usual.includes(role)),
     optional: roles.filter((role) => !usual.includes(role)),
   };
 }
+
+/** An installation without blue-green needs no `switch`, and one that has just upgraded works without `set env` and its like. */
+const isOptionalVerb = (name: string): boolean => name === "switch" || verbTraits[name]?.isLikeApply === true;
 
 function isBuiltInVerb(access: readonly AccessRule[]): boolean {
   // The first rule says what a verb is for. A verb for a custom resource may change a Deployment too.
