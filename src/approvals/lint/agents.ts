@@ -4,6 +4,7 @@ import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import { asGroupName, type GroupName } from "../../core/ids.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Policy, Rule } from "../../core/policy/policy.ts";
+import { replacesRule } from "../../core/policy/replaces.ts";
 import { matchesWildcard } from "../../core/text/glob.ts";
 import { needProblems } from "./need.ts";
 
@@ -63,14 +64,15 @@ function clientIdProblems({ agent }: Match, path: Path, facts: PolicyFacts): rea
 }
 
 /** Returns why the rule has no effect, but only when that is certain. */
-function explainNoEffect({ match, effect, replaces, limits }: Rule, rules: readonly Rule[]): string | null {
+function explainNoEffect(rule: Rule, rules: readonly Rule[]): string | null {
+  const { match, effect, replaces, limits } = rule;
   if (match.agent === undefined) return null;
   if (match.agent === false) return effect.kind === "deny" && replaces === null ? agentFalseWarning : null;
   if (effect.kind !== "allow" || limits !== undefined) return null;
   const mayAllowOnlyPeople = (other: Rule) =>
     other.effect.kind !== "deny" && (other.match.agent === false || mentionsAgentInCel(other));
   const isReplacedAgentRule = (other: Rule) =>
-    other.name === replaces && (other.match.agent !== undefined || mentionsAgentInCel(other));
+    replacesRule(rule, other.name) && (other.match.agent !== undefined || mentionsAgentInCel(other));
   if (rules.some((other) => mayAllowOnlyPeople(other) || isReplacedAgentRule(other))) return null;
   return "This rule has no effect: an agent may do only what its person may, and its changes always need an approval. To limit agents, write a rule with “deny” or “approvals”";
 }

@@ -111,27 +111,22 @@ function duplicateNameProblems(
 
 function replacementProblems(rules: readonly Rule[]): readonly PolicyProblem[] {
   const names = rules.map((rule) => rule.name);
-  return rules.flatMap((rule, index) => {
-    if (rule.replaces === null) return [];
-    const path = ["policy", "rules", index, "replaces"];
-    if (!names.includes(rule.replaces)) {
-      const known = names.filter((name) => name !== rule.name);
-      return [{ path, message: `There is no rule “${rule.replaces}” to replace`, actual: rule.replaces, known }];
-    }
-    if (!isInCycle(rule, rules)) return [];
-    return [
-      { path, message: `Rule “${rule.name}” replaces itself, by way of what it replaces`, actual: rule.replaces },
-    ];
-  });
+  return rules.flatMap((rule, index) =>
+    [rule.replaces ?? []].flat().flatMap((actual): readonly PolicyProblem[] => {
+      const path = ["policy", "rules", index, "replaces"];
+      const known = () => names.filter((name) => name !== rule.name);
+      if (!names.includes(actual))
+        return [{ path, message: `There is no rule “${actual}” to replace`, actual, known: known() }];
+      if (!leadsTo(actual, rule, rules)) return [];
+      return [{ path, message: `Rule “${rule.name}” replaces itself, by way of what it replaces`, actual }];
+    }),
+  );
 }
 
-function isInCycle(rule: Rule, rules: readonly Rule[]): boolean {
-  let current: Rule | undefined = rule;
-  for (let steps = 0; steps < rules.length; steps += 1) {
-    const next: string | null = current?.replaces ?? null;
-    if (next === null) return false;
-    if (next === rule.name) return true;
-    current = rules.find((candidate) => candidate.name === next);
-  }
-  return false;
+/** Whether the named rule is the goal, or replaces it, by way of any others. */
+function leadsTo(start: string, goal: Rule, rules: readonly Rule[]): boolean {
+  const reached = new Set([start]);
+  for (const name of reached)
+    for (const next of [rules.find((rule) => rule.name === name)?.replaces ?? []].flat()) reached.add(next);
+  return reached.has(goal.name);
 }

@@ -2,6 +2,7 @@
 
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Rule } from "../../core/policy/policy.ts";
+import { replacesRule } from "../../core/policy/replaces.ts";
 import { severities } from "../../core/records/incident-status.ts";
 import { matchesWildcard } from "../../core/text/glob.ts";
 import { relaxesReplacedRule } from "../policy/match-incident.ts";
@@ -12,7 +13,7 @@ export function incidentProblems(rule: Rule, index: number, facts: PolicyFacts):
   if (match.incident === undefined) {
     const incidentRule = effect.kind === "allow" ? findReplacedRelaxingRule(rule, facts.policy.rules) : undefined;
     if (incidentRule === undefined) return [];
-    const message = `Rule “${name}” needs no approval, and its “replaces” leads to the incident rule “${incidentRule.name}”. Ask for an approval, or replace “${incidentRule.replaces}” directly`;
+    const message = `Rule “${name}” needs no approval, and its “replaces” leads to the incident rule “${incidentRule.name}”. Ask for an approval, or replace “${[incidentRule.replaces].flat().join("” and “")}” directly`;
     return [{ path: [...path, "replaces"], message }];
   }
   const problems: PolicyProblem[] = match.incident.flatMap((actual, at) =>
@@ -53,9 +54,6 @@ export function matchesOnlyChanges(
 /** Finds a relaxing incident rule in the `replaces` chain. Replacing a restricting one is fine, since that needs no incident. */
 function findReplacedRelaxingRule(rule: Rule, rules: readonly Rule[]): Rule | undefined {
   const chain = new Set([rule]);
-  for (const { replaces } of chain) {
-    const next = rules.find(({ name }) => name === replaces);
-    if (next !== undefined) chain.add(next);
-  }
+  for (const link of chain) for (const next of rules) if (replacesRule(link, next.name)) chain.add(next);
   return [...chain].find((link) => link.match.incident !== undefined && relaxesReplacedRule(link, rules));
 }

@@ -1,8 +1,10 @@
 // Warns of two rules that each need their own approvers, although the same people could approve for both.
+
 import type { PolicyProblem } from "../../core/config/config.ts";
 import type { GroupName } from "../../core/ids.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Need, Rule } from "../../core/policy/policy.ts";
+import { replacesRule } from "../../core/policy/replaces.ts";
 import { wildcardCovers } from "../../core/text/glob.ts";
 
 /** A warning for each pair that may match one change, whose groups overlap and are not the same. */
@@ -17,7 +19,7 @@ export function pairProblems(rules: readonly Rule[]): readonly PolicyProblem[] {
 
 function approversOverlap(a: Rule, b: Rule): boolean {
   if (a.effect.kind !== "approvals" || b.effect.kind !== "approvals") return false;
-  if (a.replaces === b.name || b.replaces === a.name || !canBothMatch(a.match, b.match)) return false;
+  if (replacesRule(a, b.name) || replacesRule(b, a.name) || !canBothMatch(a.match, b.match)) return false;
   const [first, other] = [a.effect.requirement, b.effect.requirement];
   if (first.onePersonMeets === "several-rules" && other.onePersonMeets === "several-rules") return false;
   return requiredGroups(first.need).some((groups) =>

@@ -1,7 +1,9 @@
 // Finds policy rules that provably never apply.
+
 import type { PolicyProblem } from "../../core/config/config.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Rule } from "../../core/policy/policy.ts";
+import { replacesRule } from "../../core/policy/replaces.ts";
 import { wildcardCovers } from "../../core/text/glob.ts";
 
 /**
@@ -9,12 +11,12 @@ import { wildcardCovers } from "../../core/text/glob.ts";
  * cases are reported, so an empty result is no guarantee.
  */
 export function unreachableRuleProblems(rules: readonly Rule[]): readonly PolicyProblem[] {
-  const replaced = new Set(rules.map(({ replaces }) => replaces));
+  const replaced = new Set(rules.flatMap(({ replaces }) => replaces ?? []));
   const candidates = rules.filter(({ name }) => !replaced.has(name));
   return rules.flatMap((rule, index) => {
     const winner = candidates.find((other) => other !== rule && alwaysOverrules(other, rule));
     if (winner === undefined) return [];
-    const action = winner.replaces === rule.name ? "replaces it" : "denies";
+    const action = replacesRule(winner, rule.name) ? "replaces it" : "denies";
     const message = `Rule “${rule.name}” never counts: wherever it matches, “${winner.name}” ${action}`;
     return [{ path: ["policy", "rules", index], message }];
   });
@@ -29,8 +31,8 @@ function overrules(other: Rule, rule: Rule): boolean {
   // An incident rule replaces others only in the incident's channel.
   if (other.match.incident !== undefined && other.effect.kind !== "deny") return false;
   // A rule without a system does not replace a rule with one.
-  if (other.replaces === rule.name) return rule.match.system === undefined || other.match.system !== undefined;
-  return other.effect.kind === "deny" && rule.effect.kind !== "deny" && rule.replaces !== other.name;
+  if (replacesRule(other, rule.name)) return rule.match.system === undefined || other.match.system !== undefined;
+  return other.effect.kind === "deny" && rule.effect.kind !== "deny" && !replacesRule(rule, other.name);
 }
 
 /** Conditions that are compared only for equality. */

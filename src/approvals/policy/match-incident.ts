@@ -2,6 +2,7 @@
 // Anybody can declare an incident, so any incident restricts, and only a confirmed one permits.
 
 import type { Place, Policy, Question, Requirement, Rule } from "../../core/policy/policy.ts";
+import { replacesRule } from "../../core/policy/replaces.ts";
 import type { ChannelIncident, OpenIncident, SeveritySetter } from "../../core/records/incident-powers.ts";
 import { isOngoing, serviceText, severities } from "../../core/records/incident-status.ts";
 import { meetsAssurance, verifiedGroups } from "../quorum/assurance.ts";
@@ -12,11 +13,12 @@ import { requirementCovers } from "./steps.ts";
 export const asksAboutIncidents = ({ rules }: Policy): boolean =>
   rules.some(({ match }) => match.incident !== undefined);
 
-/** Whether it may ask for less than the rule that it replaces. */
-export function relaxesReplacedRule({ effect, replaces }: Rule, rules: readonly Rule[]): boolean {
-  const replaced = rules.find(({ name }) => name === replaces)?.effect;
-  if (effect.kind !== "approvals" || replaced === undefined || replaced.kind === "allow") return false;
-  return replaced.kind === "deny" || !requirementCovers(effect.requirement, replaced.requirement);
+/** Whether it may ask for less than a rule that it replaces. */
+export function relaxesReplacedRule(rule: Rule, rules: readonly Rule[]): boolean {
+  return rules.some(({ name, effect: replaced }) => {
+    if (rule.effect.kind !== "approvals" || replaced.kind === "allow" || !replacesRule(rule, name)) return false;
+    return replaced.kind === "deny" || !requirementCovers(rule.effect.requirement, replaced.requirement);
+  });
 }
 
 /** An undecided result (`open`) makes a rule add its demands, but it then permits and replaces nothing. */

@@ -4,6 +4,7 @@ import { getOwn } from "../../core/get-own.ts";
 import { assurances, type Person } from "../../core/person.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Policy, Question, Rule } from "../../core/policy/policy.ts";
+import { replacesRule } from "../../core/policy/replaces.ts";
 import { namesSystemVerbs } from "../../core/policy/rule-verbs.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -75,7 +76,7 @@ function denyingRules(policy: Policy, verb: string, verbKind: Question["verbKind
   const { intent = verb, shows = [] } = getOwn(policy.verbs, verb) ?? {};
   return [...new Set([verb, typedVerbWord(verb), intent === "other" ? verb : intent, ...shows])]
     .flatMap((name) => rulesMatchingVerb(policy, name, verbKind))
-    .filter(({ effect, name }) => effect.kind === "deny" && !policy.rules.some(({ replaces }) => replaces === name));
+    .filter(({ effect, name }) => effect.kind === "deny" && !policy.rules.some((rule) => replacesRule(rule, name)));
 }
 
 function allows({ effect }: Rule, verb: string, verbKind: Question["verbKind"]): boolean {

@@ -1,6 +1,7 @@
 // The policy engine: decides a question as allow, deny or approvals, with a tree of reasons.
 
 import type { Because, Decision, Freeze, Policy, Question, Requirement, Rule } from "../../core/policy/policy.ts";
+import { replacesRule } from "../../core/policy/replaces.ts";
 import { drillVerb } from "../../core/records/drill.ts";
 import { isInWindow } from "../../core/records/freezes.ts";
 import { statementVerb } from "../../core/records/statement.ts";
@@ -136,7 +137,7 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
       ? { ...shared, needsFreshGroups: true as const }
       : shared;
   const replacersOf = ({ name }: Rule): readonly Rule[] =>
-    replacing.flatMap(({ rule, matched }) => (rule.replaces === name && matched.possibly.size > 0 ? [rule] : []));
+    replacing.flatMap(({ rule, matched }) => (replacesRule(rule, name) && matched.possibly.size > 0 ? [rule] : []));
   // A gate opens by itself, so permanent denials are reported first.
   for (const { rule } of matchedRules.toSorted((a, b) => Number(isGateRule(a.rule)) - Number(isGateRule(b.rule)))) {
     if (rule.effect.kind === "deny" && inForce.some((rules) => rules.has(rule))) {
@@ -288,7 +289,7 @@ function isUnreplaced(rule: Rule, certainRules: readonly Rule[], seen: ReadonlyS
   if (seen.has(rule)) return false;
   const visited = new Set([...seen, rule]);
   return !certainRules.some(
-    (other) => other.replaces === rule.name && other !== rule && isUnreplaced(other, certainRules, visited),
+    (other) => replacesRule(other, rule.name) && other !== rule && isUnreplaced(other, certainRules, visited),
   );
 }
 

@@ -13,6 +13,14 @@ import { type BreakGlassSection, toBreakGlass } from "./break-glass.ts";
 import { type ConditionContext, condition, resolveCalendars, ruleCondition, toMatch } from "./conditions.ts";
 
 const ruleName = { examples: ["production-changes"] };
+const oneRule = name("A rule.", ruleName);
+const ruleNames = s.kind<string | readonly string[]>(
+  { ...oneRule, type: ["string", "array"], items: oneRule, minItems: 1, maxItems: 20 },
+  (written) => {
+    const names = [written as string | readonly string[]].flat();
+    return names.length === 1 ? String(names[0]) : names;
+  },
+);
 const limitRange = { minimum: 0, maximum: 1_000_000 };
 
 export const ruleLimits = s.object(
@@ -39,7 +47,10 @@ const rule = s.object(
     undoIfWorse: s.flag(
       "Add `--undo-if-worse` to each change that matches, and refuse one that has no exact undo. `when` must name verbs.",
     ),
-    replaces: name("A rule that does not count where this one matches. Nothing else relaxes a rule.", ruleName),
+    replaces: ruleNames(
+      "A rule, or a list of rules, that does not count where this one matches. Nothing else relaxes a rule.",
+      ruleName,
+    ),
   },
   { check: exactlyOne("Rule", ["allow", "deny", "approvals"]) },
 );

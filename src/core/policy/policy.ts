@@ -197,8 +197,8 @@ export interface Rule {
     | { readonly kind: "allow" }
     | { readonly kind: "deny"; readonly reason: string }
     | { readonly kind: "approvals"; readonly requirement: Requirement };
-  /** Names a rule that is ignored where this one matches. */
-  readonly replaces: string | null;
+  /** Names the rules that are ignored where this one matches. A single name is no list, which keeps older digests. */
+  readonly replaces: string | readonly string[] | null;
   /** Where the rule matches, a request that exceeds one of these limits is denied. */
   readonly limits?: Limits;
   /** Where the rule matches, a change is approved only together with its undo. */
