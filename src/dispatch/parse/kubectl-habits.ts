@@ -21,3 +21,24 @@ export const kubectlFlagHints: ReadonlyMap<string, string> = new Map([
   ["force", "Only apply has something like it: --conflicts take. Approvers see it."],
   ["context", "Use --cluster CLUSTER. List of clusters: `/ops status`"],
 ]);
+
+const oneWorkload = "A command changes one workload. Name it, and use a command for each.";
+const selecting = [
+  ["all", oneWorkload],
+  ["selector", oneWorkload],
+] as const;
+const onlyBounds = "It changes only --min and --max. Another target for CPU or memory is a manifest for `/ops apply`.";
+
+/** Verb → the flags that kubectl's verb of that name has besides, and what to do instead. */
+export const editFlagHints: ReadonlyMap<string, ReadonlyMap<string, string>> = new Map([
+  [
+    "set env",
+    new Map([
+      ...selecting,
+      ...["list", "resolve"].map((name) => [name, "To see the variables in a form: `/ops set env TARGET`"] as const),
+      ["overwrite", "A value is always overwritten. The card shows the old one, and so does --dry-run."],
+    ]),
+  ],
+  ["set resources", new Map(selecting)],
+  ["autoscale", new Map(["cpu-percent", "cpu", "memory"].map((name) => [name, onlyBounds]))],
+]);

@@ -5,7 +5,7 @@ import { nearest } from "../../core/text/nearest.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { noUndoOfVerb } from "../../core/verbs/undo-if-worse.ts";
 import { flagName } from "./command-text.ts";
-import { kubectlFlagHints } from "./kubectl-habits.ts";
+import { editFlagHints, kubectlFlagHints } from "./kubectl-habits.ts";
 import { commonFlags, formatPlaceholder } from "./usage.ts";
 
 export interface Flags {
@@ -153,8 +153,9 @@ function flagSpec(action: AnyAction, match: RegExpExecArray): Spec | null {
 function unknownFlag(action: AnyAction, word: string): Refusal {
   const typed = /^--?([A-Za-z-]+)/.exec(word)?.[1] ?? "";
   const takesManifest = Object.values(action.params).some((param) => param.place === "document");
-  const name = typed === "f" ? (takesManifest ? "filename" : "follow") : (aliases.get(typed) ?? typed.toLowerCase());
-  const habit = kubectlFlagHints.get(name);
+  const letterF = takesManifest ? "filename" : action.kind === "change" ? "f" : "follow";
+  const name = typed === "f" ? letterF : (aliases.get(typed) ?? typed.toLowerCase());
+  const habit = editFlagHints.get(action.name)?.get(name) ?? kubectlFlagHints.get(name);
   const own = Object.entries(action.params)
     .filter(([, param]) => param.place === "flag" || param.place === "switch")
     .map(([key]) => `--${flagName(key)}`);
@@ -165,7 +166,8 @@ function unknownFlag(action: AnyAction, word: string): Refusal {
     "--namespace",
   ]);
   const [near] = nearest(word.split("=")[0] ?? "", [...all], 1);
-  const list = `Its flags are ${[...all].join(", ")}.`;
+  const hasValues = Object.values(action.params).some(({ isKeyValues }) => isKeyValues);
+  const list = `${hasValues ? "If it belongs to a value, put that value in quotes. " : ""}Its flags are ${[...all].join(", ")}.`;
   const hint = habit ?? (near === undefined ? list : `Did you mean ${near}?`);
   const meant = habit !== undefined || near === undefined ? null : word.replace(/^[^=]*/, near);
   const wrongFlag = { verb: action.name, typed: word, meant };

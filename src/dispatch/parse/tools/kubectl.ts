@@ -1,6 +1,7 @@
 // Translates the command lines of kubectl and its Argo Rollouts plugin.
 
 import { isBuiltInKind } from "../kind-names.ts";
+import { editTranslations } from "./kubectl-edits.ts";
 import { flagValue, ignored, type Line, type Tool, type Translation } from "./line.ts";
 
 /** `deploy checkout` is `deploy/checkout`. */
@@ -56,6 +57,11 @@ export const kubectl: Tool = {
   names: ["kubectl", "k", "kc", "oc"],
   valueFlags: `n namespace context cluster kubeconfig o output l selector c container f filename k kustomize since since-time tail
     sort-by field-selector to-revision revision replicas current-replicas timeout from image for types type grace-period L as`,
+  verbValueFlags: new Map([
+    ["set", "e env containers keys prefix limits requests field-manager"],
+    ["autoscale", "min max cpu-percent cpu memory name"],
+    ["patch", "p patch"],
+  ]),
   flags: {
     ...ignored("w watch no-headers timeout wait record show-labels sort-by A all-namespaces o output no-color"),
     context: "--cluster {}",
@@ -118,6 +124,7 @@ export const kubectl: Tool = {
           ...line.words.filter((word) => word.includes("=")).map((word) => ` ${word}`),
         ) ?? null,
     },
+    ...editTranslations(singleTarget),
     {
       typed: "create job",
       command: (line) =>
@@ -139,9 +146,10 @@ export const kubectl: Tool = {
         "The bot opens no shell and no port. To use kubectl yourself, request temporary access with `/ops grant`.",
     },
     {
-      typed: "create|edit|patch|replace|expose|autoscale|label|annotate|taint|set",
-      command: "help apply",
-      instead: "Here such a change is a manifest for `/ops apply`. There are also `/ops scale` and `/ops set image`.",
+      typed: "create|edit|patch|replace|expose|label|annotate|taint|set",
+      command: ({ words: [what = ""] }) => (/^(?:env|resources|config)$/i.test(what) ? null : "help apply"),
+      instead:
+        "Here such a change is a manifest for `/ops apply`. Images, variables, resources and ConfigMaps have commands: `/ops help set`. So do replicas, autoscalers and volumes: `/ops help scale`, `/ops help autoscale`, `/ops help expand`.",
     },
   ],
 };

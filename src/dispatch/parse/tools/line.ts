@@ -23,6 +23,8 @@ export interface Tool {
   readonly names: readonly string[];
   /** Its flags that take a value, with spaces between. */
   readonly valueFlags: string;
+  /** A word of its verbs → the flags that take a value only there. */
+  readonly verbValueFlags?: ReadonlyMap<string, string>;
   readonly flags: Readonly<Record<string, string>>;
   /** The first that fits is taken. */
   readonly translations: readonly Translation[];
@@ -35,8 +37,9 @@ export const flagValue = ({ flags }: Line, ...names: string[]): string | null | 
 export const ignored = (names: string): Readonly<Record<string, string>> =>
   Object.fromEntries(names.split(" ").map((name) => [name, ""]));
 
-export function readLine(all: readonly string[], { valueFlags }: Tool): Line {
-  const takesValue = new Set(valueFlags.split(/\s+/));
+export function readLine(all: readonly string[], { valueFlags, verbValueFlags }: Tool): Line {
+  const ofVerb = all.flatMap((word) => verbValueFlags?.get(word) ?? []);
+  const takesValue = new Set([valueFlags, ...ofVerb].join(" ").split(/\s+/));
   // In `logs -f NAME`, -f follows. Everywhere else it has a value.
   if (all.some((word) => /^logs?$/.test(word))) takesValue.delete("f");
   const end = all.findIndex((word) => ["--", "|", "&&", ";", ">"].includes(word));

@@ -20,7 +20,7 @@ const tools = [kubectl, helm, argocd, flux, gh];
 
 /** kubectl's verbs that are not ordinary English, and so need no `kubectl` before them. */
 const kubectlVerbs =
-  /^(?:rollout \w+|auth \S+|argo rollouts|config \w+-\w+|(?:exec|attach|port-forward|cluster-info|edit|patch|annotate|taint|autoscale)\b)/;
+  /^(?:rollout \w+|auth \S+|argo rollouts|config \w+-\w+|(?:exec|attach|port-forward|cluster-info|edit|patch|annotate|taint)\b)/;
 
 /** These beginnings belong to one tool, so people leave its name out. */
 const impliedTools: readonly (readonly [RegExp, string])[] = [
