@@ -6,7 +6,7 @@ import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { credentialRefusal } from "../core/secrets/credentials.ts";
 import type { CommandContext } from "../core/verbs/context.ts";
 import { buildCommandContext } from "./command-context.ts";
-import { checkNoCredential, redactIfStopping, reportCredential } from "./credentials.ts";
+import { checkNoCredential, redactIfStopping, reportCredential, withRotationHint } from "./credentials.ts";
 import { withAwaitedApproval } from "./decide/awaits-approval.ts";
 import { checkEverAllowed } from "./decide/ever-allowed.ts";
 import { replyToSignInAgain } from "./decide/expired-groups.ts";
@@ -23,9 +23,11 @@ import { findDefaultScope, withThreadRequest } from "./parse/default-scope.ts";
 import { manifestForm } from "./parse/forms.ts";
 import { invoke } from "./parse/invoke.ts";
 import { withNextCommand } from "./parse/next-command.ts";
+import { checkNoAttachment } from "./parse/pair-args.ts";
 import { parse } from "./parse/parse.ts";
 import type { Parsed } from "./parse/parsed.ts";
 import { respell } from "./parse/respell.ts";
+import { findPairsVerb } from "./parse/seal-values.ts";
 import type { DefaultScope } from "./parse/target-query.ts";
 import { invokeCanI } from "./planned-question.ts";
 import { findHidden, withoutDetails } from "./privacy/commands.ts";
@@ -58,14 +60,15 @@ async function replyTo(commandDeps: CommandDeps, typed: CommandInput, asTyped: P
   const { input, parsed } = await respell(deps, typed, asTyped);
   const leak = checkNoCredential(input, parsed);
   if (leak !== null) {
-    const command = isRefusal(parsed) ? "a command" : parsed.action.name;
+    const command = (isRefusal(parsed) ? findPairsVerb(input.text, deps.verbs) : parsed.action)?.name ?? "a command";
     const refused = await reportCredential(deps, origin, { command, refusal: leak });
     const clean = redactIfStopping(command, input);
     return clean === null ? refused : replyTo(commandDeps, clean, parse(clean.text, deps.verbs));
   }
   // From here on the text holds no credential and may be repeated. A form keeps its input and is corrected there.
   const reply = await replyToParsed(commandDeps, input, parsed);
-  return reply.kind === "refusal" ? withHints(commandDeps, { input, parsed }, reply) : reply;
+  if (reply.kind !== "refusal") return reply;
+  return withHints(commandDeps, { input, parsed }, refusal(withRotationHint(reply.refusal, origin)));
 }
 
 type ParsedInput = { readonly input: CommandInput; readonly parsed: Parsed | Refusal };
@@ -196,6 +199,8 @@ async function readDocument(
   source: { readonly input: CommandInput; readonly context: DefaultScope; readonly person: Person },
 ): Promise<WithDocument> {
   const key = Object.entries(parsed.action.params).find(([, param]) => param.place === "document")?.[0];
+  const unused = key === undefined && source.input.document !== null ? checkNoAttachment(parsed.action) : null;
+  if (unused !== null) return { kind: "refusal", refusal: unused };
   if (key === undefined) return { kind: "parsed", parsed };
   const { document, text } = source.input;
   const { documentForm, name: verb } = parsed.action;

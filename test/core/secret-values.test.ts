@@ -69,7 +69,7 @@ test("settings about credentials, references to them and removals stay possible"
     ),
     `IMAGE=docker://app:1.2@sha256:${"a1".repeat(32)}`,
     "NOTE=Your password expired. Bearer authentication is needed.",
-    "auth.yaml=auth:\n  provider: oidc\n  clientId: shop-web\n  password: ${DB_PASSWORD}\n  tokenTtl: 5m\n",
+    `auth.yaml=auth:\n  provider: oidc\n  clientId: shop-web\n  password: \${DB_PASSWORD}\n  tokenTtl: 5m\n`,
     "secrets.properties=secret.name=db\ncache.key=orders\n",
     "nginx.conf=location / {\n  proxy_pass http://api:8080;\n  ssl_certificate_key /etc/tls/tls.key;\n}\n",
     'app.json={"key": "orders", "secretName": "db", "maxTokens": 100}',

@@ -6,6 +6,7 @@ import { runRunbookVerb } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Parameter } from "../../core/runbooks/runbook.ts";
+import { findTypedSecrets } from "../../core/secrets/typed-secrets.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { optionalRest, word } from "../../core/verbs/params.ts";
@@ -26,7 +27,10 @@ export const runRunbook = defineChange({
   examples: ["run runbook nightly-pipeline", "run nightly-pipeline workers=4 because last night's load failed"],
   params: {
     runbook: word({ usage: "NAME", summary: "the runbook" }),
-    values: optionalRest({ usage: "KEY=VALUE…", summary: "its parameters; a form asks for those that are missing" }),
+    values: {
+      ...optionalRest({ usage: "KEY=VALUE…", summary: "its parameters; a form asks for those that are missing" }),
+      hide: (text) => (findTypedSecrets(text).length === 0 ? text : "[redacted: credentials]"),
+    },
   },
   needs: ["runbookService"],
   settle: (typed, scopeFlags) => checkNoScopeFlags(scopeFlags) ?? typed,

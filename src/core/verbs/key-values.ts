@@ -18,13 +18,16 @@ export function keyValues(help: Help): Param<readonly KeyValue[]> {
     const given = text.read(typed?.trim());
     return isRefusal(given) ? given : readKeyValues(given);
   };
-  return { ...text, isKeyValues: true, read };
+  return { ...text, isKeyValues: true, read, hide };
 }
 
 export function optionalKeyValues(help: Help): Param<readonly KeyValue[] | undefined> {
   const read = (typed = "") => (typed.trim() === "" ? undefined : readKeyValues(typed));
-  return { ...optionalRest(help), isKeyValues: true, read };
+  return { ...optionalRest(help), isKeyValues: true, read, hide };
 }
+
+/** Pairs from a file or a form have not passed the parser, so they may hold a credential. */
+const hide = (text: string): string => (isRefusal(readKeyValues(text)) ? "[redacted: refused values]" : text);
 
 /** The text is one line without backticks. It reads back to the same pairs, whether or not it was escaped for Slack. */
 export const formatKeyValues = (pairs: readonly KeyValue[]): string =>

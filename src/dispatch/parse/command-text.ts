@@ -43,7 +43,9 @@ export function formatRequestAgainHint(
   if (action === undefined) return "List of commands: `/ops help`";
   // An agent's reason would become the person's own.
   const why = reason === null || requester.agent !== undefined || /[`\n]/.test(reason) ? "REASON" : reason;
-  return `To request it again: \`/ops ${commandText(action, invocation.args, { reason: why })}\``;
+  const command = commandText(action, invocation.args, { reason: why });
+  // Slack would cut a longer one, such as a command with a whole file as a value.
+  return command.length > 2_000 ? "Request it again as before." : `To request it again: \`/ops ${command}\``;
 }
 
 function quoted(value: string): string {

@@ -1,6 +1,7 @@
 // Takes the KEY=VALUE words out of a command before its flags are read, so that no value becomes a flag or a target.
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { readSpokenDuration } from "../../core/time/spoken.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { checkKeyValues, formatKeyValues, type KeyValue, refuseStrayWord } from "../../core/verbs/key-values.ts";
 import { unescapeValue } from "../../core/verbs/value-quoting.ts";
@@ -44,9 +45,17 @@ export function takePairs(action: AnyAction, words: readonly string[]): Split | 
       others.push(word, words[at + 1] ?? "");
       at += 1;
     } else if (last === undefined || word.startsWith("-")) others.push(word);
-    else return refuseStrayWord(last, word);
+    else return refuseSpokenDuration(last, words, at) ?? refuseStrayWord(last, word);
   }
   return { pairs, others };
+}
+
+/** `NOTE=closed for an hour` may be a time or a sentence. `at` is the second word after `for`. */
+function refuseSpokenDuration({ key }: KeyValue, words: readonly string[], at: number): Refusal | null {
+  const spoken = words[at - 2]?.toLowerCase() === "for" ? readSpokenDuration(words.slice(at - 1)) : null;
+  if (spoken === null || spoken.length < 2) return null;
+  const hint = `For a time, write “for ${spoken.value}”. For the value, use quotes: ${key}='two words'.`;
+  return refuse("bad-value", `The words after ${key} may be a time, or a part of its value.`, hint);
 }
 
 function toPair(word: string): KeyValue | null {
@@ -70,6 +79,8 @@ export function withPairs(
   const problem = checkKeyValues(pairs);
   if (problem !== null) return problem;
   const stray = typed[key];
+  // A key alone says where an attached file goes.
+  if ("attachment" in action && pairs.length === 0 && /^[\w.-]+$/.test(stray ?? "")) return typed;
   if (stray !== undefined) {
     const { code, message, hint } = refuseStrayWord(undefined, stray);
     return refuse(code, message, `${hint} Usage: \`/ops help ${action.name}\``);
@@ -91,4 +102,11 @@ function checkKeywords({ params }: AnyAction, typed: Parsed["typed"], pairs: rea
     );
   }
   return null;
+}
+
+/** A code block after `KEY=` arrives as an attachment, which would leave the value empty. */
+export function checkNoAttachment(action: AnyAction): Refusal | null {
+  if (keyValuesParam(action) === null) return null;
+  const hint = "Put the value in single quotes. They may hold several lines.";
+  return refuse("bad-value", `${action.name} takes no file and no code block.`, hint);
 }

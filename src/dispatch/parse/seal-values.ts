@@ -46,7 +46,7 @@ function sealLine(line: string, verbs: Verbs): string | Refusal | null {
 }
 
 /** A word with its quoted or code-formatted part. */
-const otherWord = /(?:[^\s=]*=)?(?:["“”„][^"“”]*["“”]|['‘’‚][^'‘’]*['‘’]|```[^`]+```|`[^`]+`)\S*|\S+/y;
+const otherWord = /(?:[^\s=]*=)?(?:["“”„][^"“”„]*["“”]|['‘’‚][^'‘’‚]*['‘’]|```[^`]+```|`[^`]+`)\S*|\S+/y;
 
 function sealWords(action: AnyAction, text: string): string | Refusal {
   const words: string[] = [];
@@ -113,4 +113,16 @@ function sealScheduled(line: string, verbs: Verbs): string | Refusal | null {
     first ??= sealed;
   }
   return first;
+}
+
+/** A shell has removed its quotes already, so each value of these arguments is exact. */
+export function sealShellArguments(words: readonly string[], verbs: Verbs): readonly string[] {
+  const action = findPairsVerb(words.join(" "), verbs);
+  if (action === undefined) return words;
+  const because = words.findIndex((word) => word.toLowerCase() === "because");
+  return words.map((word, at) => {
+    const isOther = (because !== -1 && at > because) || takesNextWord(action, words[at - 1] ?? "");
+    const [, start, value = ""] = /^((?:--env=|-e=?)?[\w.][\w.-]*=)(.*)$/s.exec(word) ?? [];
+    return isOther || start === undefined ? word : start + sealValue(value);
+  });
 }

@@ -1,16 +1,23 @@
 // Checks whether a command may be a step of a runbook or a schedule.
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { fillPlaceholders, findPlaceholders } from "../../core/runbooks/fill.ts";
+import { checkNoSecretValues } from "../../core/secrets/secret-values.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
+import { splitKeyValues } from "../../core/verbs/key-values.ts";
 import { undoIfWorseParam } from "../../core/verbs/undo-if-worse.ts";
 import type { Automation } from "../../core/verbs/verb-traits.ts";
 import { isBuiltInKind } from "./kind-names.ts";
+import { keyValuesParam } from "./pair-args.ts";
 import { parse } from "./parse.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
+import { findPairsVerb } from "./seal-values.ts";
 import { readTarget } from "./target.ts";
 
 /** Parses a complete command. A word that still holds a `{{placeholder}}` counts as valid. */
 export function parseStepCommand(text: string, verbs: Verbs, by: Automation = "runbooks"): Parsed | Refusal {
-  const parsed = parse(text, verbs);
+  // A step is no text from Slack, so `&amp;` or `<a:b>` in its values mean themselves.
+  const parsed = parse(findPairsVerb(text, verbs) === undefined ? text : escapedText(text), verbs);
   if (isRefusal(parsed)) return parsed;
   const { usableBy, name } = parsed.action;
   const usage = `Usage: \`/ops help ${name}\``;
@@ -24,8 +31,18 @@ export function parseStepCommand(text: string, verbs: Verbs, by: Automation = "r
       "A step can't have --undo-if-worse: only its run undoes it.",
       `Leave it out. ${usage}`,
     );
+  const secret = by === "runbooks" ? checkNoSecretParameter(parsed) : null;
+  if (secret !== null) return secret;
   const wrong = checkArgs(parsed);
   return wrong === null ? parsed : refuse(wrong.code, wrong.message, usage);
+}
+
+/** With `DB_PASSWORD={{password}}`, people would type the secret into `run`, whose arguments are recorded. */
+function checkNoSecretParameter({ action, typed }: Parsed): Refusal | null {
+  const text = typed[keyValuesParam(action) ?? ""] ?? "";
+  const filled = fillPlaceholders(text, Object.fromEntries(findPlaceholders(text).map((name) => [name, "word"])));
+  const pairs = splitKeyValues(filled);
+  return isRefusal(pairs) ? pairs : checkNoSecretValues(pairs);
 }
 
 function checkArgs({ action, typed }: Parsed): Pick<Refusal, "code" | "message"> | null {

@@ -41,7 +41,9 @@ export async function runAgentCommand(
     );
   const typed = buildCommandInput(commandDeps, person, command);
   const { input, parsed } = await respell(deps, typed, parse(typed.text, deps.verbs));
-  const leak = checkNoCredential(input, parsed) ?? credentialRefusal("reason", credentialKinds(command.reason ?? ""));
+  const leak =
+    checkNoCredential(input, isRefusal(parsed) ? parsed : withReason(parsed, command)) ??
+    credentialRefusal("reason", credentialKinds(command.reason ?? ""));
   if (leak !== null) {
     const command = isRefusal(parsed) ? "a command" : parsed.action.name;
     await reportCredential(deps, input.origin, { command, refusal: leak, by: person });
@@ -59,6 +61,12 @@ export async function runAgentCommand(
   if (reply.kind === "message") return reply;
   return input.document === null ? withFix(reply.refusal) : reply.refusal;
 }
+
+/** An agent gives its reason beside the command. */
+const withReason = (parsed: Parsed, { reason = "" }: AgentCommand): Parsed => ({
+  ...parsed,
+  reason: `${parsed.reason ?? ""} ${reason}`,
+});
 
 function buildCommandInput(
   { deps }: CommandDeps,

@@ -11,8 +11,10 @@ import { fillPlaceholders } from "../../core/runbooks/fill.ts";
 import type { Pause, Runbook, RunbookStep, Task } from "../../core/runbooks/runbook.ts";
 import { counted } from "../../core/text/plural.ts";
 import { formatDuration } from "../../core/time/duration.ts";
+import { commandText } from "../../dispatch/parse/command-text.ts";
 import type { Verbs } from "../../dispatch/parse/parsed.ts";
 import { parseStepCommand } from "../../dispatch/parse/step-command.ts";
+import { fillPairs } from "./fill-pairs.ts";
 import { formatBounds } from "./metric.ts";
 import { createStep } from "./model/step-verbs.ts";
 
@@ -100,18 +102,25 @@ function commandWork(
     { typed: { ...parsed.typed }, cluster: parsed.cluster, namespace: parsed.namespace },
     values,
   );
+  const pairs = fillPairs(parsed, values);
+  if (isRefusal(pairs)) return pairs;
   // A freeze has its own syntax for naming a place.
   const defaults = parsed.action.name === "freeze" ? filled : place;
   const command = {
     verb: parsed.action.name,
     typed: {
       ...filled.typed,
+      ...pairs,
       ...(manifest === null ? {} : { manifest: JSON.stringify(fillPlaceholders(manifest, values)) }),
     },
     cluster: filled.cluster ?? defaults.cluster,
     namespace: filled.namespace ?? defaults.namespace,
   };
-  return { work: { kind: "command", command }, says: fillPlaceholders(text, values) };
+  const hasPairs = Object.keys(pairs).length > 0;
+  const shown = hasPairs
+    ? commandText(parsed.action, command.typed, { place: filled, reason: fillPlaceholders(parsed.reason, values) })
+    : fillPlaceholders(text, values);
+  return { work: { kind: "command", command }, says: shown };
 }
 
 /** A Job gets the step's deadline, so that the cluster ends it even while the bot is down. */
