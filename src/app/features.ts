@@ -16,6 +16,7 @@ import { incidentsFeature } from "../features/incidents/index.ts";
 import { promotionFeature } from "../features/promotion/index.ts";
 import { qualityFeature } from "../features/quality/index.ts";
 import { runbooksFeature } from "../features/runbooks/index.ts";
+import { timedEditsFeature } from "../features/timed-edits/index.ts";
 import { trafficFeature } from "../features/traffic/index.ts";
 import { upgradesFeature } from "../features/upgrades/index.ts";
 import { watchesFeature } from "../features/watches/index.ts";
@@ -39,4 +40,5 @@ export const features: readonly Feature[] = [
   guessingFeature,
   formsFeature,
   helmFeature,
+  timedEditsFeature,
 ];

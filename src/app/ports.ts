@@ -111,7 +111,9 @@ function explainApprovals(request: Request, decision: Decision | Refusal): reado
   if (request.undoes?.isByBreakGlass === true)
     return [`It is the undo of ${request.undoes.request}, and the use of break-glass there covers it.`];
   if (request.undoes !== undefined) return [`It is the undo of ${request.undoes.request}, and was approved there.`];
-  const { requirement, rules } = request;
+  const { requirement, rules, plan } = request;
+  if (plan.returns?.approval && requirement === null)
+    return [`It is the return of ${plan.returns.request}, and was approved there.`];
   const hasEnded = isOver(request);
   const needs = hasEnded ? "It needed" : "It needs";
   const need =
@@ -164,6 +166,10 @@ function requestsPort(deps: Deps, watchers: Watchers): Requests {
     async cancel(id, by, reason) {
       const calledOff = await callOffUndo(deps, id, { by, reason });
       if (calledOff !== null && (isRefusal(calledOff) || calledOff.state !== "verifying")) return calledOff;
+      for (const feature of deps.features) {
+        const ended = (await feature.cancel?.(deps, id, by)) ?? null;
+        if (ended !== null) return ended;
+      }
       const also = async (tx: Tx, request: Request): Promise<null> => {
         for (const feature of deps.features) await feature.onCancel?.(deps, tx, request, by);
         return null;

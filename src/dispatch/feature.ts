@@ -88,6 +88,8 @@ export interface Feature {
   readonly onTransition?: (deps: Deps, tx: Tx, request: Request) => Done;
   /** The audit records of a request's step were appended. */
   readonly onRecorded?: (deps: Deps, tx: Tx, request: Request, records: readonly AuditRecord[]) => Done;
+  /** Gives `cancel` a meaning for a request that has ended. Returns null where it has none. */
+  readonly cancel?: (deps: Deps, id: RequestId, by: Person) => Promise<Request | Refusal | null>;
   /** Somebody cancelled the request. */
   readonly onCancel?: (deps: Deps, tx: Tx, request: Request, by: Person) => Done;
   /** An approved request changed one of the bot's own settings. */

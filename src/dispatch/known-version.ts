@@ -1,6 +1,6 @@
 // Checks that this replica's version knows a request's verb, since two versions share the store during an upgrade.
 import { helmUpgradeVerb, releaseIn } from "../core/records/helm.ts";
-import type { PlannedChange } from "../core/records/plan.ts";
+import type { Plan } from "../core/records/plan.ts";
 import type { Request } from "../core/records/request.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { Deps } from "./deps.ts";
@@ -9,11 +9,15 @@ import { findVerb } from "./hooks.ts";
 /** Returns why the request must wait for another version, or null if this one can run it. */
 export function versionMismatch(deps: Pick<Deps, "verbs" | "features">, { invocation, plan }: Request): string | null {
   const action = findVerb(deps, invocation.verb);
-  if (action !== undefined && plan.schema <= planSchema(action, plan.changes)) return null;
+  if (action !== undefined && plan.schema <= planSchema(action, plan)) return null;
   return `waiting for a replica of another version: this one does not know this “${invocation.verb}”`;
 }
 
-/** An older replica would replan another verb's Helm upgrade as a patch, so such a plan's schema is one higher. */
-export function planSchema({ name, schema = 1 }: AnyAction, changes: readonly PlannedChange[]): number {
-  return name !== helmUpgradeVerb && releaseIn(changes)?.action === "upgrade" ? schema + 1 : schema;
+/**
+ * An older replica would replan another verb's Helm upgrade as a patch, and would make a timed edit without its return.
+ * So each of these makes a plan's schema one higher.
+ */
+export function planSchema({ name, schema = 1 }: AnyAction, plan: Pick<Plan, "changes" | "timed" | "returns">): number {
+  const isEditViaHelm = name !== helmUpgradeVerb && releaseIn(plan.changes)?.action === "upgrade";
+  return schema + Number(isEditViaHelm) + Number((plan.timed ?? plan.returns) !== undefined);
 }

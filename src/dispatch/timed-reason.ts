@@ -3,9 +3,11 @@
 import type { Person } from "../core/person.ts";
 import type { CommandInput } from "../core/ports/surface.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
+import { formatDuration, parseDuration } from "../core/time/duration.ts";
 import { parseReason } from "../core/verbs/reason.ts";
 import type { Deps } from "./deps.ts";
 import { firstResult } from "./hooks.ts";
+import { commandText } from "./parse/command-text.ts";
 import type { Parsed } from "./parse/parsed.ts";
 import { timeInReason } from "./parse/reason-time.ts";
 import { findTimes } from "./parse/times.ts";
@@ -42,6 +44,35 @@ function isStopForNow({ name }: Parsed["action"], when: string): boolean {
   return name === "halt" && findTimes(when).every(({ kind }) => kind === "end" || kind === "other");
 }
 
+/** In “it has been slow for 2h”, the time looks back. */
+const looksBack = /\b(?:been|has|have|had|was|were)\b|'ve\b/i;
+
+/** “because of the sale for 2h” would be a lasting change, which nobody meant. */
+function checkLengthInReason(parsed: Parsed): Refusal | null {
+  const { action, typed, reason, cluster, namespace } = parsed;
+  if (reason === null || action.edits === undefined || !("for" in action.params) || "for" in typed) return null;
+  const found = findTimes(reason).find(({ kind, text }) => kind === "end" && /^for /i.test(text));
+  const clause =
+    reason
+      .slice(0, found?.from)
+      .split(/[,;.] /)
+      .at(-1) ?? "";
+  if (found === undefined || looksBack.test(clause)) return null;
+  const ms = parseDuration(found.text.replace(/^for /i, "").toLowerCase());
+  const cause = `${reason.slice(0, found.from)}${reason.slice(found.to)}`.replace(/[\s,;]+$/, "").replaceAll("`", "'");
+  const length = ms === null ? "DURATION" : formatDuration(ms);
+  const command = commandText(
+    action,
+    { ...typed, for: length },
+    { reason: cause.trim() || null, place: { cluster, namespace } },
+  );
+  return refuse(
+    "bad-argument",
+    `Nothing was requested: “${found.text}” is in the reason, so the change would last.`,
+    `For a time: \`/ops ${command}\`. For good: leave the time out of the reason.`,
+  );
+}
+
 /** Only what a person typed or filled in is checked. A feature can word the refusal, but not lift it. */
 export async function checkReason(
   deps: Pick<Deps, "features" | "clock">,
@@ -53,7 +84,8 @@ export async function checkReason(
   if (input.isFromPerson !== true || action.kind === "read" || parsed.dryRun || saysWhen) return null;
   const [reason, withCause] = splitReason(parsed);
   const timed = reason === null ? null : timeInReason(reason);
-  if (timed === null || isStopForNow(action, timed.when)) return null;
+  if (timed === null) return checkLengthInReason(parsed);
+  if (isStopForNow(action, timed.when)) return null;
   const note = `“${timed.when.replaceAll("`", "'").replaceAll(/ +/g, " ")}” says when, not why. To do it now, give only the cause as the reason.`;
   const later = { parsed: withCause(timed.cause), when: timed.when, note, now: deps.clock.now(), zone: person.zone };
   const offer = await firstResult(deps, ({ guessing }) => guessing)?.offerForLater(later);

@@ -13,6 +13,7 @@ const poolOfKind: Readonly<Record<JobKind, JobPool>> = {
   "grant-end": "ends",
   timed: "ends",
   "auto-undo": "ends",
+  return: "ends",
   "stop-sync": "ends",
   "close-pull-request": "people",
   "freeze-over": "ends",

@@ -6,6 +6,7 @@ import type { Job, Store, Tx } from "../core/ports/store.ts";
 import type { OutboxMessage } from "../core/records/outbox.ts";
 import type { Request } from "../core/records/request.ts";
 import type { TemporaryChange } from "../core/records/temporary-change.ts";
+import type { TimedEdit } from "../core/records/timed-edit.ts";
 import type { Notice, Watch, WatchState } from "../core/records/watch.ts";
 import { append, auditReads, type HashRecord, prune } from "./audit.ts";
 import type { Transaction, Writes } from "./backend.ts";
@@ -127,6 +128,7 @@ export function createStore(backend: Backend, options: StoreOptions): Store {
     runs: runReads(database),
     incidents: incidentReads(backend),
     temporaryChanges: rowReads(backend, "timed_changes"),
+    timedEdits: rowReads(backend, "timed_edits"),
     watches: rowReads(backend, "watches"),
     watchNotices: rowReads(backend, "watch_notices"),
     watchStates: rowReads(backend, "watch_states"),
@@ -210,6 +212,9 @@ function createTx(transaction: Transaction, { clock, seal }: StoreOptions, conte
     runs: runOperations(transaction),
     get temporaryChanges() {
       return rowOperations<TemporaryChange>(transaction, "timed_changes");
+    },
+    get timedEdits() {
+      return rowOperations<TimedEdit>(transaction, "timed_edits");
     },
     get watches() {
       return rowOperations<Watch>(transaction, "watches");

@@ -52,6 +52,7 @@ export interface Tables {
   readonly incident_owners: { incident: string; owner: string };
   readonly private_requests: { request: string; incident: string };
   readonly timed_changes: { id: string; body: string };
+  readonly timed_edits: { id: string; body: string };
   readonly watches: { id: string; body: string };
   readonly watch_notices: { id: string; body: string };
   readonly watch_states: { id: string; body: string };

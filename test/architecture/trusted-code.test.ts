@@ -57,6 +57,7 @@ test("only these files replace a stored request", () => {
     "src/dispatch/restore/requests.ts",
     "src/features/approval-service/issue.ts",
     "src/features/git/run/record.ts",
+    "src/features/timed-edits/record.ts",
   ]);
 });
 

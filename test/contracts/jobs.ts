@@ -39,6 +39,7 @@ const kinds: readonly JobKind[] = [
     "timed",
     "stop-sync",
     "auto-undo",
+    "return",
     "freeze-over",
     "window",
     "campaign",

@@ -9,7 +9,7 @@ import { type JsonObject, textAt } from "../../src/core/json/json.ts";
 import { fullName } from "../../src/core/kube/kube.ts";
 import { type FieldPath, podSpecPath } from "../../src/core/records/edit.ts";
 import { defineChange } from "../../src/core/verbs/action.ts";
-import { undoIfWorseFlag, viaFlag } from "../../src/core/verbs/edit-flags.ts";
+import { forFlag, undoIfWorseFlag, viaFlag } from "../../src/core/verbs/edit-flags.ts";
 import { target, word } from "../../src/core/verbs/params.ts";
 import { valueAt } from "../../src/kubernetes/edits.ts";
 import { readWithRollouts } from "../../src/kubernetes/live/with-rollouts.ts";
@@ -35,6 +35,7 @@ export const loglevel = defineChange({
   params: {
     target: target({ kinds: workloads, scope: "object", summary: "the workload" }),
     level: word({ usage: "LEVEL", summary: "the level, or none" }),
+    for: forFlag,
     via: viaFlag,
     undoIfWorse: undoIfWorseFlag,
   },

@@ -184,7 +184,8 @@ function openingEffects(request: Request, { requester: by, question }: OpenReque
   };
   const created = auditEffect("request.created", request, { by, details });
   if (request.requirement !== null) return [created, expireJob(request, request.expiresAt), { kind: "card" }];
-  const approvedIn = (request.under ?? request.undoes)?.request;
+  const { returns } = request.plan;
+  const approvedIn = (request.under ?? request.undoes ?? (returns?.approval ? returns : undefined))?.request;
   const approved = auditEffect("request.approved", request, {
     details: {
       approvers: [],

@@ -13,7 +13,7 @@ type Path = readonly (string | number)[];
 
 export function setsProblems({ match }: Rule, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
   const editing = Object.keys(facts.policy.verbs).filter((verb) => facts.policy.verbs[verb]?.isLikeApply);
-  const timed = editing.filter((verb) => facts.params?.[verb]?.includes("for") !== false);
+  const timed = [...editing, "scale"].filter((verb) => facts.params?.[verb]?.includes("for") !== false);
   return [
     ...(match.sets === undefined ? [] : verbProblems(match, editing, [...path, "sets"])),
     ...(match.for === undefined ? [] : verbProblems(match, timed, [...path, "for"])),

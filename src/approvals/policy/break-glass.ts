@@ -52,8 +52,9 @@ export function checkBreakGlassPlan(rule: BreakGlass, plan: Plan, question: Ques
     : checkBreakGlassScope(rule, asTypedRollback(rule, plan, question), plan.title);
   const planRefusal = scopeRefusal ?? checkSideEffects(rule, question);
   // Break-glass also replaces the approvals of the undo, so it must cover the undo too.
-  const { title = "", questions = [] } = plan.undoIfWorse ?? {};
-  return questions.reduce(
+  const { title = plan.title, questions = [] } = plan.undoIfWorse ?? {};
+  const timed = (plan.timed?.questions ?? []).filter(({ verb, typed, sideEffect }) => verb === typed && !sideEffect);
+  return [...questions, ...timed].reduce(
     (found, undo) => found ?? checkBreakGlassScope(rule, { ...question, ...undo }, title),
     planRefusal,
   );

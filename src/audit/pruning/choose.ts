@@ -26,6 +26,8 @@ export interface InUse {
  */
 export function mayPruneRequest(request: Request, inUse: Omit<InUse, "requests">): boolean {
   if (request.endedAt === null || request.endedAt >= inUse.before || awaitsFollowUp(request)) return false;
+  // The return of a timed edit needs its request.
+  if (request.plan.timed?.wayBack && request.execution !== null && request.timedEnd === undefined) return false;
   return !settingChanges(request.plan.changes).some(
     ({ setting, item, after }) =>
       (setting === "policy" && textAt(after, "digest") === inUse.policy) ||

@@ -39,6 +39,7 @@ import { changeView } from "../view.ts";
 import { plannedUndoParts } from "./auto-undo.ts";
 import { groupedParts, maxListedObjects } from "./grouped-changes.ts";
 import { stateLabels } from "./state-labels.ts";
+import { plannedReturnParts } from "./timed-edit.ts";
 
 /** How many changed fields the card shows. The rest are in the attached diff, and the card says so. */
 const maxFieldsShown = 12;
@@ -51,6 +52,7 @@ export function planParts(plan: Plan): readonly Piece[] {
     ...changeParts(plan.changes),
     ...notRestoredParts(plan),
     ...highlightParts(plan),
+    ...plannedReturnParts(plan),
     ...plannedUndoParts(plan),
     ...(preexisting.length === 0 ? [] : [{ kind: "text", text: ["Risks that were there before and stay:"] } as const]),
     ...riskParts(preexisting),

@@ -12,7 +12,7 @@ import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { undoIfWorseFlag, viaFlag } from "../../core/verbs/edit-flags.ts";
+import { forFlag, undoIfWorseFlag, viaFlag } from "../../core/verbs/edit-flags.ts";
 import { parsedWord, target, wholeNumber } from "../../core/verbs/params.ts";
 import { controllerNotes } from "../../kubernetes/gitops/claimed-owners.ts";
 import { templateImages } from "../../kubernetes/history.ts";
@@ -50,6 +50,7 @@ export const scale = defineChange({
   params: {
     target: target({ kinds: scalable, scope: "object", summary: "the workload or Rollout" }),
     replicas: parsedWord(replicas, wholeNumber(replicas)),
+    for: forFlag,
     undoIfWorse: undoIfWorseFlag,
     via: viaFlag,
   },

@@ -64,7 +64,7 @@ export const startDrill = defineChange({
       );
     const workload = await scale.observe(
       { clusters },
-      { target: args.target, replicas: args.fault.replicas, undoIfWorse: false, via: undefined },
+      { target: args.target, replicas: args.fault.replicas, for: undefined, undoIfWorse: false, via: undefined },
       commandContext,
     );
     if (isRefusal(workload)) return workload;
@@ -97,7 +97,7 @@ export const startDrill = defineChange({
       );
     const scaled = scale.decide(
       workload,
-      { target: object, replicas, undoIfWorse: false, via: undefined },
+      { target: object, replicas, for: undefined, undoIfWorse: false, via: undefined },
       commandContext,
     );
     if (isRefusal(scaled)) return scaled;

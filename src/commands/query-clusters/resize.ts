@@ -34,7 +34,7 @@ export const resize = defineChange({
   params: { target: scale.params.target, replicas: withKeyword("to", scale.params.replicas), via: scale.params.via },
   needs: ["clusters", "systems", "policy", "prices"],
   async observe({ clusters, systems, policy, prices }, args, commandContext) {
-    const workload = await scale.observe({ clusters }, { ...args, undoIfWorse: false }, commandContext);
+    const workload = await scale.observe({ clusters }, { ...args, for: undefined, undoIfWorse: false }, commandContext);
     if (isRefusal(workload)) return workload;
     // A Rollout's pod template may be in a Deployment.
     const rollout = isRollout(args.target) ? await readRollout(clusters, args.target) : null;
@@ -51,7 +51,7 @@ export const resize = defineChange({
   decide({ workload, template, isEngine, load, prices }, args, commandContext) {
     const scaled =
       redirectToRollout(workload.live, "resize", `to ${args.replicas}`) ??
-      scale.decide(workload, { ...args, undoIfWorse: false }, commandContext);
+      scale.decide(workload, { ...args, for: undefined, undoIfWorse: false }, commandContext);
     if (isRefusal(scaled)) return scaled;
     const { ref } = workload.live;
     const liveReplicas = numberAt(workload.scale, 0, "spec", "replicas");

@@ -1,7 +1,8 @@
-// `cancel`: withdraws a request before it starts, stops watching its result, or calls off its undo.
+// `cancel`: withdraws a request before it starts, stops watching its result, calls off its undo, or ends its time.
 
 import { leftCommitParts } from "../../changes/render/stopped-commit.ts";
 import { code, message, personName } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
 import { isNoLongerWatched } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
@@ -24,8 +25,10 @@ export const cancel = defineOwn({
   run: async ({ requests }, args, commandContext) => {
     const cancelled = await requests.cancel(args.request, commandContext.person, parseReason(args.reason));
     if (isRefusal(cancelled)) return cancelled;
+    if (cancelled.timedEnd !== undefined) return notice("undo", [cancelled.timedEnd]);
     if (cancelled.autoUndo !== undefined) {
-      const text = `The undo of ${cancelled.id} is called off. The change stays: ${cancelled.plan.title}`;
+      const until = cancelled.plan.timed?.wayBack === undefined ? "" : " until its time is over";
+      const text = `The undo of ${cancelled.id} is called off. The change stays${until}: ${cancelled.plan.title}`;
       return message(text, [{ kind: "text", icon: "ok", text: [text] }, ...leftCommitParts(cancelled)]);
     }
     if (isNoLongerWatched(cancelled)) {

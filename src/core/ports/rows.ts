@@ -1,5 +1,9 @@
 // The port to a table that holds one JSON document for each id.
 
+import type { TemporaryChange } from "../records/temporary-change.ts";
+import type { TimedEdit } from "../records/timed-edit.ts";
+import type { Notice, Watch, WatchState } from "../records/watch.ts";
+
 export interface RowReads<T> {
   get(id: string): Promise<T | null>;
   /** Ordered by id. */
@@ -11,3 +15,15 @@ export interface RowWrites<T> extends RowReads<T> {
   put(row: T): Promise<void>;
   remove(id: string): Promise<void>;
 }
+
+/** The store's tables of this kind, each with its document. */
+interface Documents {
+  readonly temporaryChanges: TemporaryChange;
+  readonly timedEdits: TimedEdit;
+  readonly watches: Watch;
+  readonly watchNotices: Notice;
+  readonly watchStates: WatchState;
+}
+
+export type TableReads = { readonly [K in keyof Documents]: RowReads<Documents[K]> };
+export type TableWrites = { readonly [K in keyof Documents]: RowWrites<Documents[K]> };

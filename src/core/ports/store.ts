@@ -13,12 +13,10 @@ import type { QualityHistory } from "../records/quality.ts";
 import type { Request, RequestState } from "../records/request.ts";
 import type { Schedule } from "../records/run.ts";
 import type { AccountLink, SignIn } from "../records/sign-in.ts";
-import type { TemporaryChange } from "../records/temporary-change.ts";
-import type { Notice, Watch, WatchState } from "../records/watch.ts";
 import type { IssuedToken } from "./clusters.ts";
 import type { IncidentReads, IncidentWrites } from "./incidents.ts";
 import type { LeftoverReads, PrunedRequest, PrunedRequestReads, PruningReads } from "./pruning.ts";
-import type { RowReads, RowWrites } from "./rows.ts";
+import type { TableReads, TableWrites } from "./rows.ts";
 import type { RunReads, RunWrites, ScheduleReads } from "./runbooks.ts";
 import type { Claim, Job, JobKind, JobReads, JobRetry } from "./stored-jobs.ts";
 
@@ -27,7 +25,7 @@ import type { Claim, Job, JobKind, JobReads, JobRetry } from "./stored-jobs.ts";
  * a transaction or none of it. If `work` throws, it is rolled back and the error is passed on. Throws
  * `StoreUnavailable` if the disk is full, read-only, gone or hangs past the deadline. The write is then not guaranteed.
  */
-export interface Store {
+export interface Store extends TableReads {
   /** `reads` names a request that the work will read, so that one query can serve several waiting transactions. */
   transact<T>(work: (tx: Tx) => Promise<T>, reads?: { readonly request: RequestId }): Promise<T>;
   /** No other process can have it open, so anything that another runner held is stale. */
@@ -47,10 +45,6 @@ export interface Store {
   readonly reviews: ReviewReads;
   readonly runs: RunReads;
   readonly incidents: IncidentReads;
-  readonly temporaryChanges: RowReads<TemporaryChange>;
-  readonly watches: RowReads<Watch>;
-  readonly watchNotices: RowReads<Notice>;
-  readonly watchStates: RowReads<WatchState>;
   readonly schedules: ScheduleReads;
   readonly links: LinkReads;
   readonly signIns: SignInReads;
@@ -66,7 +60,7 @@ export interface Store {
   close(): Promise<void>;
 }
 
-export interface Tx {
+export interface Tx extends TableWrites {
   readonly requests: RequestReads & {
     insert(request: Request): Promise<void>;
     /** Compare-and-set on `revision`. Stores `next`, whose revision is one higher, and returns true. Otherwise changes nothing and returns false. */
@@ -136,10 +130,6 @@ export interface Tx {
   };
   readonly runs: Pick<RunReads, "get" | "list"> & RunWrites;
   readonly incidents: IncidentReads & IncidentWrites;
-  readonly temporaryChanges: RowWrites<TemporaryChange>;
-  readonly watches: RowWrites<Watch>;
-  readonly watchNotices: RowWrites<Notice>;
-  readonly watchStates: RowWrites<WatchState>;
   readonly schedules: Pick<ScheduleReads, "get"> & { put(schedule: Schedule): Promise<void> };
   readonly links: LinkReads & {
     get(id: string): Promise<AccountLink | null>;

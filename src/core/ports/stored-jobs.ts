@@ -15,6 +15,7 @@ export const allJobKinds = [
   "grant-end",
   "timed",
   "auto-undo",
+  "return",
   "stop-sync",
   "close-pull-request",
   "freeze-over",

@@ -20,6 +20,7 @@ import type { ObjectChange, PreviewedChange, RedactedChange } from "./object-cha
 import type { RunbookChange } from "./planned-runbook.ts";
 import type { Restoration, Restores } from "./restored.ts";
 import type { PlannedEnd } from "./temporary-change.ts";
+import type { PlannedTiming, ReturnedChange, TakenFields } from "./timed-edit.ts";
 
 /** A change of the bot's own settings, for verbs such as halt. */
 export interface SettingChange {
@@ -261,6 +262,10 @@ export interface Plan extends Omit<Draft, "changes" | "restores">, Restoration {
   readonly typedObjects?: readonly TypedObject[];
   /** The approvals cover this undo too, and so does the digest. */
   readonly undoIfWorse?: PlannedUndo;
+  readonly timed?: PlannedTiming;
+  /** It is outside the digest. */
+  readonly takes?: TakenFields;
+  readonly returns?: ReturnedChange;
   /** The plan's input may hold secret values. Such plans are stored encrypted and erased after they end. */
   readonly sensitive: boolean;
 }

@@ -216,6 +216,8 @@ export interface Request {
   readonly autoUndo?: AutoUndo;
   /** Set if the bot requested it, as the undo that was approved with another request. */
   readonly undoes?: UndoneChange;
+  /** For an edit that lasted for a time: how that ended, in a sentence. */
+  readonly timedEnd?: string;
   /** For a request of the approval service: its signed statement, once it is decided. */
   readonly statement?: Statement;
   /** Absent until somebody is asked. */

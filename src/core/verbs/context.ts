@@ -3,7 +3,7 @@
 import type { RequestId } from "../ids.ts";
 import type { Person } from "../person.ts";
 import type { ChatMessage } from "../ports/incident-channels.ts";
-import type { Declared } from "../records/edit.ts";
+import type { Declared, Edit } from "../records/edit.ts";
 import type { Incident } from "../records/incident.ts";
 import type { Change } from "../records/plan.ts";
 import type { Restores } from "../records/restored.ts";
@@ -32,6 +32,10 @@ export interface CommandContext {
   readonly approved?: readonly Change[];
   /** For the first plan of an automatic undo: the changes that it undoes. */
   readonly undoes?: readonly Change[];
+  /** The plan is the return of this timed edit. */
+  readonly returns?: RequestId;
+  /** For a return: the edits that the verb makes, in place of those that its arguments ask for. */
+  readonly returning?: readonly Edit[];
   /** With `approved`, for an extension: the total length that was approved. */
   readonly approvedLengthMs?: number | undefined;
   /** Why a Flux sync must not fetch its source. */

@@ -10,6 +10,7 @@ import { approvalStepVerb } from "../../core/verbs/verb-names.ts";
 import type { Deps } from "../deps.ts";
 import { findVerb } from "../hooks.ts";
 import { buildQuestion } from "../plan/question.ts";
+import { asApprovedReturn } from "./approved-return.ts";
 import { decideNow, type FreezeOptions } from "./decide-now.ts";
 import { asApprovedUndo, checkDemandedUndo } from "./demanded-undo.ts";
 import { lookUpRequester } from "./requester.ts";
@@ -45,6 +46,7 @@ export async function decideAgain(
   if (isRefusal(question)) return question;
   const decision = await decideNow(deps, question, options);
   if (request.undoes !== undefined) return asApprovedUndo(deps, request.undoes, decision);
+  if (plan.returns !== undefined) return asApprovedReturn(deps.policy(), plan.returns, decision);
   if (isRefusal(decision) || decision.kind === "deny") return decision;
   const lacking = checkDemandedUndo(deps.policy(), question, whole);
   return lacking ?? (isApprovedWithRun(request) ? withParentVotes(request.under, decision) : decision);

@@ -12,7 +12,7 @@ import { recheckBreakGlass } from "./recheck-break-glass.ts";
 
 /** The rule that the plan does not meet, or null. */
 export function unmetUndoRule(policy: Policy, question: Question, plan: Plan): string | null {
-  return plan.undoIfWorse === undefined ? ruleDemandingUndo(policy, question) : null;
+  return (plan.undoIfWorse ?? plan.returns) === undefined ? ruleDemandingUndo(policy, question) : null;
 }
 
 /** Covers every entry point that can't add the undo: steps, later stages, and requests that are older than the rule. */

@@ -1,6 +1,7 @@
 // Looks up the current identity of a requester, for policy decisions and for calls to clusters.
 
 import { agentField, type Person, type PersonRef } from "../../core/person.ts";
+import type { Plan } from "../../core/records/plan.ts";
 import type { ParentRun } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
@@ -8,17 +9,25 @@ import type { Deps } from "../deps.ts";
 
 type RequesterDeps = Pick<Deps, "people" | "inForce">;
 
+interface Requested {
+  readonly requester: PersonRef;
+  readonly under?: Pick<ParentRun, "account">;
+  readonly plan?: Pick<Plan, "returns">;
+}
+
 /**
  * For a step, the policy sees the requester and clusters see the account. A sign-in expires overnight, so the groups of
  * the last one count. A person who has left or signed out is still refused. An agent's proposal stays the agent's.
  */
 export async function lookUpRequester(
   deps: RequesterDeps,
-  { requester, under }: { readonly requester: PersonRef; readonly under?: Pick<ParentRun, "account"> },
+  { requester, under, plan }: Requested,
 ): Promise<Person | Refusal> {
   const self = await deps.people.person(requester.userId);
   const found = isRefusal(self) ? self : { ...self, ...agentField(requester) };
-  if (isRefusal(found) || under === undefined) return found;
+  if (isRefusal(found)) return found;
+  // A return may be due overnight too.
+  if (under === undefined) return plan?.returns === undefined ? found : withLastGroups(found);
   return checkSamePerson(requester, found) ?? asAccount(deps, withLastGroups(found), under.account);
 }
 

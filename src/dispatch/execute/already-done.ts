@@ -38,7 +38,7 @@ export async function endIfAlreadyDone(
   const other = await findLastWithSameGoal(deps, request);
   if (other !== undefined && other.state !== "done" && other.state !== "verifying") return null;
   const hasSameTerms = other !== undefined && isSameChange(other, request);
-  if (!hasSameTerms && (await isTemporary(deps, request))) return null;
+  if (!hasSameTerms && (await isTemporary(deps, request, replan))) return null;
   const isReached =
     other === undefined
       ? await isReachedOutside(execution, request, replan)
@@ -59,8 +59,9 @@ async function findLastWithSameGoal({ store }: Deps, request: Request): Promise<
 }
 
 /** Whether the request is temporary, or writes a field that the bot will restore. An equal value would not last as long. */
-async function isTemporary({ store }: Deps, { plan }: Request): Promise<boolean> {
-  if (plan.end !== undefined) return true;
+async function isTemporary({ store }: Deps, { plan }: Request, replan: Plan | Refusal): Promise<boolean> {
+  const timed = isRefusal(replan) ? plan.timed?.wayBack : replan.timed;
+  if ((plan.end ?? plan.returns ?? timed) !== undefined) return true;
   const running = (await store.temporaryChanges.all()).filter(({ outcome }) => outcome === null);
   return objectChanges(plan.changes).some(({ object, before, after }) =>
     running.some(

@@ -86,6 +86,7 @@ export async function planAgain(
       ...commandContextOfRequest(request, requester),
       approved: request.plan.changes,
       approvedLengthMs: request.plan.access?.lengthMs,
+      ...(request.plan.returns && { returns: request.plan.returns.request }),
     },
     digestKey: request.digestKey,
   });

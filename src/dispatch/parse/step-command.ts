@@ -33,6 +33,12 @@ export function parseStepCommand(text: string, verbs: Verbs, by: Automation = "r
     );
   const secret = by === "runbooks" ? checkNoSecretParameter(parsed) : null;
   if (secret !== null) return secret;
+  if (parsed.action.edits !== undefined && "for" in parsed.typed)
+    return refuse(
+      "no-exact-undo",
+      "A step can't be made for a time: only its run undoes it.",
+      `Leave out “for”. In a schedule, write “until TIME”. ${usage}`,
+    );
   const wrong = checkArgs(parsed);
   return wrong === null ? parsed : refuse(wrong.code, wrong.message, usage);
 }

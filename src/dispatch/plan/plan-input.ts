@@ -1,6 +1,8 @@
 // Defines what a plan is made from.
 
-import type { Invocation } from "../../core/records/plan.ts";
+import type { Ports } from "../../core/ports/index.ts";
+import type { Invocation, Plan } from "../../core/records/plan.ts";
+import type { Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 
@@ -13,4 +15,18 @@ export interface PlanInput {
   readonly commandContext: CommandContext;
   /** The request's key. Secret values enter the digest as HMACs under it. */
   readonly digestKey: string;
+}
+
+export interface EditPlanning {
+  readonly ports: Ports;
+  readonly input: PlanInput;
+  /** Plans a lasting change, and keeps its edits. */
+  readonly build: (ports: Ports, input: PlanInput) => Promise<Plan | Refusal>;
+}
+
+declare module "../../core/ports/index.ts" {
+  interface Ports {
+    /** The planner uses this for each verb that edits. If it is absent, no edit is made for a time. */
+    readonly timedEdits?: (planning: EditPlanning) => Promise<Plan | Refusal>;
+  }
 }

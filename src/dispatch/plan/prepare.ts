@@ -15,6 +15,7 @@ import { type Draft, effectChanges, objectChanges, type Plan, type PlannedChange
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
+import { lengthArgument } from "../../core/verbs/edit-length.ts";
 import { undoIfWorseParam } from "../../core/verbs/undo-if-worse.ts";
 import type { Deps } from "../deps.ts";
 import { planSchema } from "../known-version.ts";
@@ -22,7 +23,7 @@ import { checkVia } from "./check-via.ts";
 import { keptPodNotes, withoutPodCounts, withoutSparedBudgets } from "./kept-pods.ts";
 import { askOwners } from "./owners.ts";
 import { planDigest } from "./plan-digest.ts";
-import type { PlanInput } from "./plan-input.ts";
+import type { EditPlanning, PlanInput } from "./plan-input.ts";
 import { noSuchCluster, previewAll } from "./preview.ts";
 import { ReadsOnce } from "./reads-once.ts";
 import { withRestoration } from "./restoration.ts";
@@ -45,16 +46,27 @@ export function preparePlan(deps: PlanContext, given: Ports, input: PlanInput): 
   const ports = new ReadsOnce().through(given);
   const about = { "countersign.verb": input.action.name };
   return (deps.spans ?? noSpans).within({ name: "plan", request: null, about }, async () => {
-    if (input.action.edits !== undefined && (input.args as { readonly for?: number }).for !== undefined)
-      return refuse("bad-argument", "This bot can't make this change for a time.", "Type it without “for”.");
-    const plan = await buildPlan(deps, ports, input);
+    const build = (scoped: Ports, next: PlanInput) => buildPlan(deps, scoped, next);
+    const plan = await (input.action.edits === undefined ? build(ports, input) : planEdit({ ports, input, build }));
     if (isRefusal(plan) || (input.args as Readonly<Record<string, unknown>>)[undoIfWorseParam] !== true)
       return withoutEdits(plan);
     const { config, effects } = deps;
-    return withoutEdits(
-      await withUndo({ config, effects, ports, plan: (scoped, undo) => buildPlan(deps, scoped, undo) }, input, plan),
-    );
+    return withoutEdits(await withUndo({ config, effects, ports, plan: build }, input, plan));
   });
+}
+
+async function planEdit(planning: EditPlanning): Promise<Plan | Refusal> {
+  const { ports, input, build } = planning;
+  if (ports.timedEdits === undefined)
+    return lengthArgument(input.args) === undefined
+      ? build(ports, input)
+      : refuse(
+          "bad-argument",
+          "Only the running bot can plan a change for a time.",
+          "Type it in Slack, with --dry-run.",
+        );
+  const plan = await ports.timedEdits(planning);
+  return isRefusal(plan) ? plan : { ...plan, schema: planSchema(input.action, plan) };
 }
 
 /** Plans and refusals are stored and logged, and edits may hold secrets. */
@@ -116,7 +128,7 @@ function assemblePlan({ action, draft, changes, key, identities }: Parts): Plan 
   const risks = sortRisks([...riskFactsOf(changes, draft.access), ...withoutSparedBudgets(draft.risks, changes)]);
   const meaning = {
     verb: action.name,
-    schema: planSchema(action, changes),
+    schema: planSchema(action, { changes }),
     changes,
     goals: draft.goals,
     risks,

@@ -75,6 +75,7 @@ export async function buildQuestion(
   ];
   const runbookSteps = procedure === undefined ? [] : stepQuestions(procedure);
   const undoSteps = plan.undoIfWorse?.questions ?? [];
+  const timedSteps = (plan.timed?.questions ?? []).map(withName);
   const intent = command.verb === helmUpgradeVerb ? "apply" : invoked.action.intent;
   const planImplied = impliedByPlan(plan, { ...command, intent }, where.environmentOf).map((step) => ({
     ...step,
@@ -84,7 +85,7 @@ export async function buildQuestion(
   const typedSteps = [plan.typedAs ?? [], asTypedUpgrade(plan, [own, ...otherSteps])]
     .flat()
     .map((step) => withEdits(edit, withName(step)));
-  const steps = [...extraSteps, ...typedSteps, ...runbookSteps, ...undoSteps];
+  const steps = [...extraSteps, ...typedSteps, ...runbookSteps, ...undoSteps, ...timedSteps];
   // A typed verb that has a step of its own is asked about its target, and not about all objects of a release.
   const words = [invoked.action.name === plan.typedAs?.verb ? undefined : invoked.action.name, plan.typedWord];
   const implied = [
@@ -92,7 +93,7 @@ export async function buildQuestion(
     ...addTypedObjectQuestions([], command, typedPlaces(procedure?.steps ?? [])),
     ...typedWordQuestions(words, { ...command, ...scope }, baseQuestion(invoked, context).args),
   ];
-  const repository = findCommit(plan.changes)?.repository;
+  const repository = findCommit(plan.changes)?.repository ?? plan.timed?.repository;
   const question = toQuestion({
     ...baseQuestion(decided, context),
     ...(repository !== undefined && { repository }),

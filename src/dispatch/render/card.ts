@@ -20,6 +20,7 @@ import {
 } from "../../changes/render/request.ts";
 import { calledText, remindButtons, reviewButtons } from "../../changes/render/review.ts";
 import { leftCommitParts } from "../../changes/render/stopped-commit.ts";
+import { timedEditParts } from "../../changes/render/timed-edit.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import {
   type Button,
@@ -107,6 +108,7 @@ function openParts(facts: CardFacts): readonly Part[] {
     ...diffInFormParts(request),
     ...lookupParts(context.lookups, "card"),
     ...(request.undoes === undefined ? autoUndoParts(request) : []),
+    ...timedEditParts(request),
     ...foldedRiskParts(plan, folded),
     ...undoParts(request),
     ...voteParts(request),
@@ -130,6 +132,7 @@ function finishedParts(facts: CardFacts): readonly Part[] {
     ...commitStepParts(request),
     ...verdictParts(request),
     ...autoUndoParts(request),
+    ...timedEditParts(request),
     ...whyParts(request, contextOnCard(request)),
     ...runParts(request),
     ...(accessText(request) === null
@@ -147,7 +150,9 @@ function finishedParts(facts: CardFacts): readonly Part[] {
 /** An undo that the bot runs by itself has a line of its own. */
 function undoParts({ plan, autoUndo, undoes }: Request): readonly Part[] {
   const isAutomatic = undoes !== undefined || (plan.undoIfWorse !== undefined && autoUndo?.state !== "not-undone");
-  return isAutomatic ? [] : [{ kind: "small", text: undoText(plan) }];
+  return isAutomatic || (plan.timed?.wayBack ?? plan.returns) !== undefined
+    ? []
+    : [{ kind: "small", text: undoText(plan) }];
 }
 
 const spaced = (text: Text): Text => (text.length === 0 ? [] : [" ", ...text]);

@@ -13,6 +13,7 @@ import {
   undoText,
   voteParts,
 } from "../../changes/render/request.ts";
+import { plannedReturnParts } from "../../changes/render/timed-edit.ts";
 import { changeView } from "../../changes/view.ts";
 import { bold, code, type Message, message, type Piece } from "../../core/messages/message.ts";
 import { objectChanges } from "../../core/records/plan.ts";
@@ -44,6 +45,7 @@ export function formBody(request: Request, choice: "approve" | "deny", facts: Fo
     ...changeParts(plan.changes, formContent),
     ...notRestoredParts(plan),
     ...highlightParts(plan),
+    ...plannedReturnParts(plan),
     ...plannedUndoParts(plan),
     ...lookupParts(facts.lookups, "form"),
     ...incidentParts(request),

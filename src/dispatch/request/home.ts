@@ -5,6 +5,7 @@ import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { grantParts } from "../../changes/render/grant.ts";
 import { formatState, lookingParts, stateIcons } from "../../changes/render/request.ts";
 import { calledText, remindButtons, reviewButton } from "../../changes/render/review.ts";
+import { expiringEditParts } from "../../changes/render/timed-edit.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import {
   type Button,
@@ -45,15 +46,16 @@ const maxTargets = 5;
 export async function renderHome(commandDeps: CommandDeps, person: Person): Promise<Message> {
   const { deps } = commandDeps;
   const me = person.account.userId;
-  const [pending, mine, access, recent, broken] = await Promise.all([
+  const [pending, mine, access, recent, broken, timed] = await Promise.all([
     deps.store.requests.list({ states: ["pending"], limit: 100 }),
     deps.store.requests.list({ requesterUserId: me, limit: 20 }),
     deps.store.grants.list({ states: ["planned", "active", "ending"], beneficiaryUserId: me, limit: maxGrants }),
     deps.store.requests.list({ states: ["done", "failed", "unconfirmed", "unknown"], limit: 5 }),
     brokenParts(commandDeps, person),
+    deps.store.timedEdits.all(),
   ]);
   const hidden = await new Visibility(deps, { person, channelId: "" }).hidden(
-    [...pending, ...recent].flatMap(({ id, incident }) => (incident === undefined ? [] : [id])),
+    [...[...pending, ...recent].filter(({ incident }) => incident !== undefined), ...timed].map(({ id }) => id),
   );
   const lineOrId = (request: Request): readonly Part[] => {
     const incident = hidden.get(request.id);
@@ -79,6 +81,7 @@ export async function renderHome(commandDeps: CommandDeps, person: Person): Prom
     section("info", "My access", access.flatMap(grantParts)),
     section("info", "Temporary", [
       ...(mayUse("temp") ? await haltAndFreezeParts(deps) : []),
+      ...expiringEditParts(timed.filter(({ id, userId }) => !hidden.has(id) && (userId === me || mayUse("temp")))),
       ...(await delegationParts(deps, me)),
     ]),
     section("ok", "Recent changes", byOthers.flatMap(lineOrId)),

@@ -78,10 +78,12 @@ function isComparable({ plan, isUnreadable }: Request): boolean {
 }
 
 function termsKey(request: Request): string {
-  const { end, notBefore, access, followUp, commit, isInDrill, drill, undoIfWorse } = request.plan;
+  const { end, notBefore, access, followUp, commit, isInDrill, drill, undoIfWorse, timed, returns } = request.plan;
   const granted = access && [access.kind, access.role, access.where, access.beneficiary.userId, access.lengthMs];
   const terms = [end, notBefore, granted, followUp, commit, isInDrill, drill !== undefined, request.endsWith];
-  return withoutStamps(JSON.stringify([...terms, undoIfWorse?.title]), request);
+  // A plan that keeps a temporary value changes no field, so only its title tells what it keeps.
+  const timing = [timed && request.plan.title, returns?.request];
+  return withoutStamps(JSON.stringify([...terms, undoIfWorse?.title, ...timing]), request);
 }
 
 function commandKey(request: Request): string {

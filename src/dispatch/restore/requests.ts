@@ -39,10 +39,10 @@ export async function resetRequests(deps: Deps, tx: Tx): Promise<void> {
 export function mayAskAgain(request: Request, now: number): boolean {
   const { plan, requirement, execution, under, undoes, isUnreadable, expiresAt } = request;
   if (requirement === null || execution !== null || isUnreadable === true || now >= expiresAt) return false;
-  if (under !== undefined || undoes !== undefined) return false;
+  if (under !== undefined || undoes !== undefined || plan.returns !== undefined) return false;
   if ((plan.notBefore ?? 0) > now) return true;
   // A change that ends by itself leaves no trace of having run.
-  if (plan.access !== undefined || plan.end !== undefined || isRepeatable(request)) return false;
+  if ((plan.access ?? plan.end ?? plan.timed) !== undefined || isRepeatable(request)) return false;
   return plan.changes.length > 0 && plan.changes.every(({ kind }) => kind === "object" || kind === "setting");
 }
 

@@ -21,6 +21,7 @@ import { checks } from "./0017-checks.ts";
 import { alertChecks } from "./0018-alert-checks.ts";
 import { refreshTokens } from "./0019-refresh-tokens.ts";
 import { watches } from "./0020-watches.ts";
+import { timedEdits } from "./0021-timed-edits.ts";
 
 export const migrations: readonly Migration[] = [
   firstTables,
@@ -43,4 +44,5 @@ export const migrations: readonly Migration[] = [
   alertChecks,
   refreshTokens,
   watches,
+  timedEdits,
 ];

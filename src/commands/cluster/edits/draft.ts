@@ -35,8 +35,9 @@ export interface EditParts {
   readonly alreadySo: string;
 }
 
-export function editDraft(parts: EditParts, { declared }: CommandContext): Draft | Refusal {
-  const { live, holder = live, wanted } = parts;
+export function editDraft(parts: EditParts, { declared, returning }: CommandContext): Draft | Refusal {
+  const { live, holder = live } = parts;
+  const wanted = returning ?? parts.wanted;
   const [name, paths] = [fullName(holder.ref), wanted.map(({ path }) => path)];
   const missing =
     checkParents(holder.object, paths, name) ??

@@ -26,10 +26,11 @@ export async function checkOwnRight(deps: Deps, request: Request): Promise<Refus
   return null;
 }
 
-/** The votes for a change count for its automatic undo. */
+/** The votes for a change count for its automatic undo, and for its return. */
 function isApprovedByVotes(request: Request): boolean {
   const { undoes, requirement } = request;
   if (undoes !== undefined) return undoes.met !== null && undoes.isByBreakGlass !== true;
+  if (requirement === null && request.plan.returns?.approval?.met) return true;
   return requirement !== null && activeBreakGlassUse(request) === null;
 }
 

@@ -48,7 +48,7 @@ async function offerNewRequest(
   { invocation, plan, undoes, reason, requester }: Request,
 ): Promise<void> {
   const action = run.deps.verbs.get(invocation.verb);
-  if (action === undefined || plan.sensitive || undoes !== undefined) return;
+  if (action === undefined || plan.sensitive || (undoes ?? plan.returns) !== undefined) return;
   // An agent's reason would become the person's own.
   const extras = { reason: requester.agent === undefined ? reason : null };
   const command = escapedText(commandText(action, invocation.args, extras));

@@ -1,0 +1,74 @@
+// Renders an edit that lasts for a time: its return on the card, and its line in lists.
+
+import { bold, code, type Piece, type Text, time } from "../../core/messages/message.ts";
+import { buttonRow } from "../../core/messages/notice.ts";
+import type { ExpiringItem } from "../../core/records/access.ts";
+import { findCommit } from "../../core/records/git.ts";
+import type { Plan } from "../../core/records/plan.ts";
+import { isOver, type Request } from "../../core/records/request.ts";
+import type { TimedEdit } from "../../core/records/timed-edit.ts";
+import { formatDuration } from "../../core/time/duration.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+
+const ways = { cluster: "", git: " through Git", helm: " by a Helm upgrade" } as const;
+
+/** The approvals cover the return, so it is never folded where people decide. */
+export function plannedReturnParts({ timed, changes }: Plan): readonly Piece[] {
+  if (timed?.wayBack === undefined) return [];
+  const { lengthMs, title, owner, risks } = timed.wayBack;
+  const start = findCommit(changes)?.delivery === "pullRequest" ? " from the merge" : "";
+  const text = [
+    bold(`For ${formatDuration(lengthMs)}${start}.`),
+    ` Then the bot does this by itself${ways[owner]}: ${title}.`,
+  ];
+  return [
+    { kind: "text", icon: "undo", text },
+    ...risks.map(({ level, says }): Piece => ({ kind: "text", icon: level, text: [`Risk of the return: ${says}`] })),
+  ];
+}
+
+/** When the time began. null before the claim, and while a commit is not in its branch. */
+export function timeStartedAt({ plan, execution }: Request): number | null {
+  return (findCommit(plan.changes) === undefined ? execution?.startedAt : execution?.commit?.landed?.at) ?? null;
+}
+
+export function timedEditParts(request: Request): readonly Piece[] {
+  const { id, plan, timedEnd, state } = request;
+  if (timedEnd !== undefined) return [{ kind: "text", icon: "undo", text: sentence(timedEnd) }];
+  const [wayBack, startedAt] = [plan.timed?.wayBack, timeStartedAt(request)];
+  if (wayBack === undefined || startedAt === null) return isOver(request) ? [] : plannedReturnParts(plan);
+  const { lengthMs, owner, title, keep } = wayBack;
+  const until = [bold("Until"), " ", time(startedAt + lengthMs), `. Then the bot does this${ways[owner]}: ${title}.`];
+  const early = isOver(request) ? [" To do it now: ", code(`/ops cancel ${id}`)] : [];
+  const mayKeep = state === "done" && keep !== undefined;
+  return [
+    { kind: "text", icon: "undo", text: [...until, ...early] },
+    ...buttonRow(mayKeep ? [{ action: "run-command", label: "Request it for good", value: keep }] : []),
+  ];
+}
+
+/** Lists the edits whose time has begun, soonest end first. */
+export function toExpiringEdits(edits: readonly TimedEdit[]): readonly ExpiringItem[] {
+  return edits
+    .filter(({ endsAt }) => endsAt !== null)
+    .map((edit) => ({ id: edit.id, what: withState(edit), userId: edit.userId, from: null, until: edit.endsAt }))
+    .sort((a, b) => (a.until ?? 0) - (b.until ?? 0));
+}
+
+function withState({ what, trouble, waitsFor, isUnsure }: TimedEdit): string {
+  if (waitsFor !== undefined) return `${what} (its return waits: ${waitsFor})`;
+  if (trouble !== undefined) return `${what} (NOT returned yet: ${trouble.says})`;
+  return isUnsure === true ? `${what} (not known to be written)` : what;
+}
+
+const maxLines = 5;
+
+export function expiringEditParts(edits: readonly TimedEdit[]): readonly Piece[] {
+  const items = toExpiringEdits(edits);
+  const lines = items.slice(0, maxLines).map(({ id, what, until }): Piece => {
+    const text: Text = [code(id), ` ${what}, until `, time(until ?? 0)];
+    return { kind: "text", icon: "undo", text };
+  });
+  const more: Text = [`And ${items.length - maxLines} more. See all: `, code("/ops temporary")];
+  return items.length > maxLines ? [...lines, { kind: "small", text: more }] : lines;
+}

@@ -1,0 +1,54 @@
+// The feature for edits that last for a time: it plans their return with them, and requests it when the time is over.
+
+import { toExpiringEdits } from "../../changes/render/timed-edit.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { lengthArgument } from "../../core/verbs/edit-length.ts";
+import type { Feature } from "../../dispatch/feature.ts";
+
+/** Most changes and answers have nothing to do with a timed edit, so all other files are loaded when they are needed. */
+export const timedEditsFeature: Feature = {
+  name: "timed-edits",
+  ports:
+    ({ deps }) =>
+    () => ({
+      async timedEdits(planning) {
+        const { action, args, commandContext } = planning.input;
+        if (commandContext.returns !== undefined)
+          return (await import("./plan/return.ts")).planReturn(deps, planning, commandContext.returns);
+        const plan = await planning.build(planning.ports, planning.input);
+        const { edits } = plan;
+        const isTimed = lengthArgument(args) !== undefined;
+        if (!isTimed && (edits === undefined || commandContext.isAhead === true)) return plan;
+        const name = edits && fullName(edits.object);
+        const others = (await deps.store.timedEdits.all()).filter(
+          ({ id, object }) => fullName(object) === name && id !== commandContext.requestId,
+        );
+        const planned =
+          isTimed || others.length > 0
+            ? await (await import("./plan/change.ts")).planWithTime({ ...planning, deps }, plan, others)
+            : plan;
+        if (action.intent !== "rollback" || isRefusal(planned)) return planned;
+        return (await import("./plan/rollback.ts")).withTemporaryValueNote(planning.ports, planned);
+      },
+    }),
+  jobs: { return: async (commandDeps, job) => (await import("./job.ts")).advanceTimedEdit(commandDeps, job) },
+  async onRecorded(deps, tx, request) {
+    const { timed, takes, returns } = request.plan;
+    if ((timed ?? takes ?? returns) !== undefined) await (await import("./sync.ts")).syncTimedEdits(deps, tx, request);
+  },
+  cancel: async (deps, id, by) => (await import("./end-early.ts")).endEarly(deps, id, by),
+  onRestore: async (deps, tx) => (await import("./upkeep.ts")).endAfterRestore(deps, tx),
+  clusterRecords: {
+    list: async ({ store }, cluster) =>
+      (await store.timedEdits.all())
+        .filter(({ object }) => object.cluster === cluster)
+        .map(({ id }) => ({ what: `the return of ${id}`, onRename: "clean-up" })),
+    rename: async (_deps, tx, rename) => (await import("./upkeep.ts")).renameTimedEdits(tx, rename),
+  },
+  temporary: async ({ store }) => toExpiringEdits(await store.timedEdits.all()),
+  async afterRead(deps, read, answer) {
+    if (read.invoked.action.name !== "status" || isRefusal(answer)) return answer;
+    return (await import("./status.ts")).withTimedEdits(deps, read, answer);
+  },
+};

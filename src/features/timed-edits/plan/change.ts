@@ -1,0 +1,119 @@
+// Completes the plan of an edit that has `for`, or that touches a field which has a temporary value.
+
+import { digestOf } from "../../../core/json/digest.ts";
+import type { Json } from "../../../core/json/json.ts";
+import type { StepQuestion } from "../../../core/policy/policy.ts";
+import type { Edits } from "../../../core/records/edit.ts";
+import type { Plan } from "../../../core/records/plan.ts";
+import type { PlannedTiming, TakenFields, TimedEdit } from "../../../core/records/timed-edit.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { formatDuration } from "../../../core/time/duration.ts";
+import { lengthArgument } from "../../../core/verbs/edit-length.ts";
+import { noExactUndo, undoIfWorseParam } from "../../../core/verbs/undo-if-worse.ts";
+import { readLive } from "../../../kubernetes/live/live.ts";
+import { findOwner, formatFields, hasTemporaryValue, overlaps, ownerTitles } from "../fields.ts";
+import { type Planning, planAhead, toSteps } from "./ahead.ts";
+import { inheritedTiming, planWithoutWrite } from "./same-value.ts";
+import { findTakeOver, type TakeOver } from "./take-over.ts";
+import { noReturn, planWayBack } from "./way-back.ts";
+
+/** `planned` is the verb's own answer. `others` are the timed edits of the same object. */
+export async function planWithTime(
+  planning: Planning,
+  planned: Plan | Refusal,
+  others: readonly TimedEdit[],
+): Promise<Plan | Refusal> {
+  const { args, action, invocation } = planning.input;
+  const [{ edits }, lengthMs] = [planned, lengthArgument(args)];
+  if (edits === undefined || invocation === undefined) {
+    if (isRefusal(planned) || lengthMs === undefined) return planned;
+    const owner = planned.risks.find(({ kind }) => kind === "autoscaler-owns");
+    return owner === undefined
+      ? noReturn("It is no plain edit of fields.")
+      : { ...noReturn(owner.says), hint: "Raise the autoscaler's minimum for that time: `/ops help autoscale`" };
+  }
+  const paths = edits.fields.map(({ path }) => path);
+  const isTouched = others.some(({ fields }) =>
+    fields.some((field) => paths.some((path) => overlaps(path, field.path))),
+  );
+  if (!isTouched && (lengthMs === undefined || isRefusal(planned))) return planned;
+  const live = await readLive(planning.ports.clusters, edits.object);
+  if (isRefusal(live)) return live;
+  const takeOver = findTakeOver(live.object, edits.fields, others);
+  const { holders, changed } = takeOver;
+  const [holder] = holders;
+  const isInPlace = edits.fields.every((field) => hasTemporaryValue(live.object, field));
+  if (isRefusal(planned) && (holder === undefined || !isInPlace)) return planned;
+  const owner = isRefusal(planned) ? (holder?.owner ?? "cluster") : findOwner(planned);
+  const takes: TakenFields = { object: edits.object, owner, paths };
+  const obstacle = checkTakeOver(planning, takeOver, takes);
+  if (obstacle !== null) return obstacle;
+  // A change back to the original values needs no further decision, and a rollback is decided by its revision.
+  const isPlain = holder === undefined || changed.length === 0 || action.intent === "rollback";
+  if (isPlain && lengthMs === undefined) return isRefusal(planned) ? planned : { ...planned, takes };
+
+  const whole = isPlain
+    ? planned
+    : await planAhead(planning, { invocation, object: edits.object, owner, edits: takeOver.fields });
+  if (isRefusal(whole)) return whole;
+  const plan = isRefusal(planned) ? planWithoutWrite(planning, whole, live) : planned;
+  const fromOriginal = isPlain ? [] : await toSteps(planning, "from the original value", { invocation, plan: whole });
+  if (isRefusal(fromOriginal)) return fromOriginal;
+  const inherited = await inheritedTiming(planning, isRefusal(planned) ? holders : []);
+  if (isRefusal(inherited)) return inherited;
+  const back =
+    lengthMs === undefined
+      ? null
+      : await planWayBack(planning, { plan, undo: whole.undo, invocation, live, owner, lengthMs, ...takeOver });
+  if (isRefusal(back)) return back;
+  const questions = distinct([...fromOriginal, ...inherited.questions, ...(back?.questions ?? [])]);
+  const timed: PlannedTiming = { ...inherited, questions, ...(back && { wayBack: back.wayBack }) };
+  return withTiming({ ...plan, undo: whole.undo, takes, edits }, timed, takeOver);
+}
+
+function checkTakeOver({ input }: Planning, { holders, changed }: TakeOver, { owner }: TakenFields): Refusal | null {
+  const [holder] = holders;
+  if (holder !== undefined && (input.args as Readonly<Record<string, unknown>>)[undoIfWorseParam] === true)
+    return noExactUndo(`The undo would restore the temporary value of ${holder.id} for good.`);
+  if (lengthArgument(input.args) === undefined) return null;
+  const other = holders.find((earlier) => earlier.owner !== owner);
+  if (other !== undefined)
+    return refuse(
+      "unsupported-strategy",
+      `${other.id} has set this for a time in ${ownerTitles[other.owner]}, and this change would go to ${ownerTitles[owner]}.`,
+      `Make it the same way, or end the first one: \`/ops cancel ${other.id}\``,
+    );
+  if (changed.length > 0) return null;
+  const hint = holder === undefined ? "Type it without “for”." : `To go back now: \`/ops cancel ${holder.id}\``;
+  return refuse("bad-argument", "That is the original value, so nothing would be left to return.", hint);
+}
+
+const distinct = (steps: readonly StepQuestion[]): readonly StepQuestion[] => [
+  ...new Map(steps.map((step) => [JSON.stringify({ ...step, step: "" }), step])).values(),
+];
+
+/** The verb's offer would repeat the command with its `for`, so a plan with a return has a button of its own. */
+function withTiming(plan: Plan & { readonly edits: Edits }, timed: PlannedTiming, takeOver: TakeOver): Plan {
+  const { offer: _, ...withoutOffer } = plan;
+  const { wayBack } = timed;
+  const lines = takeOver.holders.map(({ id, fields }) => {
+    const names = formatFields(fields.filter(({ path }) => takeOver.fields.some((own) => overlaps(own.path, path))));
+    const effect = wayBack === undefined ? "This change lasts, and ends that." : "This change takes over its return.";
+    return `${id} has set ${names} for a time. ${effect}`;
+  });
+  const values = (wayBack?.fields ?? []).map(({ path, before, after }): Json => [path, before ?? null, after ?? null]);
+  const risks = (wayBack?.risks ?? []).filter(({ level }) => level === "high").map(({ kind }) => kind);
+  return {
+    ...(wayBack === undefined ? plan : withoutOffer),
+    title: wayBack === undefined ? plan.title : `${plan.title}, for ${formatDuration(wayBack.lengthMs)}`,
+    highlights: [...(plan.highlights ?? []), ...lines],
+    timed,
+    digest: digestOf({
+      change: plan.digest,
+      lengthMs: wayBack?.lengthMs ?? null,
+      owner: wayBack?.owner ?? null,
+      values,
+      risks: [...new Set(risks)].sort(),
+    }),
+  };
+}

@@ -1,0 +1,118 @@
+// Stores what happens to a timed edit, with its audit record, its line on the card and its messages.
+
+import type { RequestId } from "../../core/ids.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import { person } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
+import type { Person } from "../../core/person.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import type { Edit } from "../../core/records/edit.ts";
+import { postTo } from "../../core/records/outbox.ts";
+import { approvingUsers } from "../../core/records/request.ts";
+import type { TimedEdit } from "../../core/records/timed-edit.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+import { requestEvent } from "../../dispatch/audit-events.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { commandText } from "../../dispatch/parse/command-text.ts";
+import { recordAudit } from "../../dispatch/record-audit.ts";
+import { cardKey } from "../../dispatch/request/card-key.ts";
+import { formatFields } from "./fields.ts";
+
+/** A job that is stored while it runs is lost. That costs one poll, because the job repeats until the record is gone. */
+export const wake = ({ clock }: Deps, tx: Tx, id: RequestId): Promise<void> =>
+  tx.jobs.put({ id: `return:${id}`, kind: "return", request: id, dueAt: clock.now() });
+
+/** Runs `work` on the record as it is stored now, unless it has ended. */
+export async function update(
+  deps: Deps,
+  { id }: TimedEdit,
+  work: (tx: Tx, edit: TimedEdit) => Promise<void>,
+): Promise<void> {
+  await deps.store.transact(async (tx) => {
+    const edit = await tx.timedEdits.get(id);
+    if (edit !== null) await work(tx, edit);
+  });
+  deps.nudge();
+}
+
+interface Report {
+  readonly code: `undo.${"intended" | "delayed" | "ended"}`;
+  readonly message: string;
+  /** `requester`: under the card. `everybody`: also the approvers, the approvals channel and a direct message. */
+  readonly to?: "requester" | "everybody" | undefined;
+  readonly isFailure?: true;
+  readonly by?: Person;
+}
+
+export async function report(deps: Deps, tx: Tx, edit: TimedEdit, entry: Report): Promise<void> {
+  const { code, message, to, isFailure, by = null } = entry;
+  const change = await tx.requests.get(edit.id);
+  if (change === null) throw new Error(`the timed edit ${edit.id} has no request`);
+  const details = { object: fullName(edit.object), says: message, isDrill: false };
+  const event = requestEvent(code, change, { actor: by, outcome: isFailure ? "failed" : "ok", details });
+  const { seq } = await recordAudit(deps, tx, event);
+  if (to === undefined) return;
+  const users = [...new Set([edit.userId, ...(to === "everybody" ? approvingUsers(change) : [])])];
+  const icon = isFailure ? "stop" : code === "undo.delayed" ? "wait" : "undo";
+  const text = [`${edit.what} (${edit.id}). `, ...sentence(message)];
+  const { channelId } = change.card;
+  await tx.outbox.put({
+    ...postTo(
+      channelId,
+      `return:${edit.id}:${seq}`,
+      notice(icon, [...users.flatMap((id) => [person(id), " "]), ...text]),
+    ),
+    to: { channelId, thread: { key: cardKey(change) } },
+    request: edit.id,
+    lane: "story",
+  });
+  for (const other of to === "everybody" ? [deps.channels.approvals, edit.userId] : [])
+    await tx.outbox.put({
+      ...postTo(other, `return:${edit.id}:${seq}:${other}`, notice(icon, text)),
+      request: edit.id,
+    });
+}
+
+interface Dropped extends Pick<Report, "message" | "isFailure"> {
+  /** All of them, if it is left out. */
+  readonly fields?: readonly Edit[];
+  readonly notifies: boolean;
+}
+
+/** The bot will not return these fields. Without any field the edit is over. Whoever was called hears of that too. */
+export async function dropFields(deps: Deps, tx: Tx, edit: TimedEdit, dropped: Dropped): Promise<void> {
+  const { fields = edit.fields, message, notifies, isFailure } = dropped;
+  const audience = isFailure || edit.trouble !== undefined ? "everybody" : "requester";
+  await report(deps, tx, edit, {
+    code: "undo.ended",
+    message,
+    to: notifies ? audience : undefined,
+    ...(isFailure && { isFailure }),
+  });
+  const left = edit.fields.filter((field) => !fields.includes(field));
+  // The verb's command would also set the fields that are gone.
+  if (left.length > 0) return tx.timedEdits.put({ ...edit, fields: left, isSpelled: false });
+  await tx.timedEdits.remove(edit.id);
+  const change = await tx.requests.get(edit.id);
+  if (change === null) return;
+  const next = { ...change, timedEnd: message, revision: change.revision + 1 };
+  if (!(await tx.requests.replace(next, change.revision)))
+    throw new Error(`request ${edit.id} changed within its own transaction`);
+  await tx.outbox.put(deps.messages.cardOf(deps, next, { halted: null }));
+}
+
+const maxValueLength = 200;
+
+/** Says how a person sets the original values. */
+export function formatByHand({ verbs }: Deps, { id, invocation, isSpelled, fields, object }: TimedEdit): string {
+  const { for: _, ...args } = invocation.args;
+  const action = verbs.get(invocation.verb);
+  const command = isSpelled && action !== undefined ? commandText(action, args) : null;
+  if (command !== null && !command.includes("`")) return `To do it by hand: \`/ops ${command}\``;
+  const steps = fields.map((field) => {
+    const [name, value] = [formatFields([field]), JSON.stringify(field.before)];
+    if (field.before === undefined) return `remove ${name}`;
+    return value.length > maxValueLength ? `restore ${name} from the diff of ${id}` : `set ${name} to ${value}`;
+  });
+  return `To do it by hand, in ${fullName(object)}: ${steps.join("; ")}.`;
+}

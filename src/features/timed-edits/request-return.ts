@@ -1,0 +1,77 @@
+// Turns the return of a timed edit into a request of its own, which the executor runs like any other.
+
+import { newRequestId } from "../../core/ids.ts";
+import type { Request } from "../../core/records/request.ts";
+import type { TimedEdit } from "../../core/records/timed-edit.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { asApprovedReturn } from "../../dispatch/decide/approved-return.ts";
+import { decideNow } from "../../dispatch/decide/decide-now.ts";
+import { refuseDenied } from "../../dispatch/decide/denied.ts";
+import { checkSamePerson, lookUpRequester, withLastGroups } from "../../dispatch/decide/requester.ts";
+import { originOfRequest, withIncidents } from "../../dispatch/decide/with-incidents.ts";
+import { commandContextOfRequest } from "../../dispatch/execute/context.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
+import { invokeAgain } from "../../dispatch/parse/invoke-again.ts";
+import { preparePlan } from "../../dispatch/plan/prepare.ts";
+import { buildQuestion } from "../../dispatch/plan/question.ts";
+import { createRequest } from "../../dispatch/request/create.ts";
+import { formatFields } from "./fields.ts";
+import { report } from "./record.ts";
+
+/** Returns null once the request is stored. It is made in the requester's name, and with their rights. */
+export async function requestReturn(
+  commandDeps: CommandDeps,
+  edit: TimedEdit,
+  change: Request,
+): Promise<Refusal | null> {
+  const { deps } = commandDeps;
+  const { verb } = edit.invocation;
+  const action = deps.verbs.get(verb);
+  if (action === undefined) return refuse("no-such-verb", `The command “${verb}” no longer exists.`, "");
+  const found = await lookUpRequester(deps, change);
+  const absent = isRefusal(found) ? found : checkSamePerson(change.requester, found);
+  if (absent !== null)
+    return { ...absent, message: `The bot can't act as ${change.requester.name}: ${absent.message}` };
+  if (isRefusal(found)) return found;
+  const person = withLastGroups(found);
+  const ports = commandDeps.portsFor(person, action);
+  const invoked = await invokeAgain(ports.clusters, action, edit.invocation);
+  if (isRefusal(invoked)) return invoked;
+  const [now, requestId] = [deps.clock.now(), newRequestId(deps.random)];
+  const commandContext = { ...commandContextOfRequest(change, person), requestedAt: now, requestId, returns: edit.id };
+  const { digestKey, reason, authors, askedIn, incident } = change;
+  const { args, invocation } = invoked;
+  const plan = await preparePlan(deps, ports, { action, args, invocation, commandContext, digestKey });
+  if (isRefusal(plan)) return plan;
+  if (plan.returns === undefined) throw new Error(`the plan for ${edit.id} is no return`);
+  const base = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason });
+  const question = await withIncidents(deps, base, originOfRequest(change));
+  if (isRefusal(question)) return question;
+  const decision = asApprovedReturn(deps.policy(), plan.returns, await decideNow(deps, question));
+  if (isRefusal(decision)) return decision;
+  if (decision.kind === "deny") return refuseDenied(decision, { verb });
+  const created = await createRequest(deps, {
+    invoked,
+    plan,
+    question,
+    decision,
+    commandContext,
+    reason,
+    authors,
+    askedIn,
+    digestKey,
+    incident,
+    deliveryKey: `return:${requestId}`,
+    // The record and the request are stored together, so two replicas or a crash can't request it twice.
+    admits: async (tx) => {
+      const stored = await tx.timedEdits.get(edit.id);
+      if (stored === null || stored.returnedBy !== undefined)
+        return refuse("request-over", "It is requested already.", "");
+      await tx.timedEdits.put({ ...stored, returnedBy: requestId });
+      const message = `The time is over. The bot returns ${formatFields(stored.fields)} by ${requestId}.`;
+      await report(deps, tx, stored, { code: "undo.intended", message });
+      return null;
+    },
+  });
+  return isRefusal(created) ? created : null;
+}

@@ -1,0 +1,28 @@
+// Adds to the answer of `status` the timed edits that reach its object or its namespace.
+
+import { expiringEditParts } from "../../changes/render/timed-edit.ts";
+import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
+import type { Message } from "../../core/messages/message.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import type { ResolvedCommand } from "../../dispatch/handling.ts";
+import { Visibility } from "../../dispatch/privacy/visibility.ts";
+import { mayRead } from "../../dispatch/request/home-broken.ts";
+
+export async function withTimedEdits(deps: Deps, read: ResolvedCommand, answer: Message): Promise<Message> {
+  const { target } = read.invoked.targets;
+  if (target?.kind !== "object" && target?.kind !== "namespace") return answer;
+  const isMeant = (object: ObjectRef): boolean =>
+    target.kind === "object"
+      ? fullName(object) === fullName(target.object)
+      : object.cluster === target.cluster && object.namespace === target.namespace;
+  // `status` must answer while the store is away.
+  const all = await deps.store.timedEdits.all().catch(() => []);
+  const found = all.filter(
+    ({ scope, object }) => scope.objects.some(isMeant) && mayRead(deps, read.person, "status", object),
+  );
+  if (found.length === 0) return answer;
+  const hidden = await new Visibility(deps, read.commandContext).hidden(found.map(({ id }) => id));
+  const lines = expiringEditParts(found.filter(({ id }) => !hidden.has(id)));
+  const buttons = answer.parts.findIndex(({ kind }) => kind === "buttons");
+  return { ...answer, parts: answer.parts.toSpliced(buttons === -1 ? answer.parts.length : buttons, 0, ...lines) };
+}
