@@ -8,7 +8,7 @@ import type { Json } from "../core/json/json.ts";
 import type { ObjectRef } from "../core/kube/kube.ts";
 import type { Message, Part } from "../core/messages/message.ts";
 import type { Person } from "../core/person.ts";
-import type { Question } from "../core/policy/question.ts";
+import type { Question } from "../core/policy/policy.ts";
 import type { Cluster, GoalOutcome } from "../core/ports/clusters.ts";
 import type { Effect, EffectSystem } from "../core/ports/effects.ts";
 import type { ChatEvent } from "../core/ports/incident-channels.ts";

@@ -1,6 +1,6 @@
 // Calls those hooks of features whose results must be combined. A change, goal or step without its feature fails.
 
-import type { Question } from "../core/policy/question.ts";
+import type { Question } from "../core/policy/policy.ts";
 import type { Tx } from "../core/ports/store.ts";
 import type { Request } from "../core/records/request.ts";
 import type { TemporaryChange } from "../core/records/temporary-change.ts";

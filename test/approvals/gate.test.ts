@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { demoConfig } from "../../demo/config.ts";
-import { neededGates } from "../../src/approvals/policy/match-gate.ts";
+import { neededGates } from "../../src/approvals/policy/needed-facts.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { buildSimulatedQuestion, casesContext } from "../../src/cli/policy-question.ts";
 import { readGiven } from "../../src/cli/policy-tests/given.ts";

@@ -1,18 +1,14 @@
 // Evaluates a rule's condition on a dataset's quality gate. An unknown gate restricts, and permits nothing.
 
 import type { Match } from "../../core/policy/match.ts";
-import type { Policy, Question, Rule } from "../../core/policy/policy.ts";
-import type { GateCondition } from "../../core/records/quality.ts";
+import type { Question, Rule } from "../../core/policy/policy.ts";
 import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
-import { expandQuestion } from "./implied.ts";
-import { matchQuestion } from "./match.ts";
-import { asAgentAndPerson } from "./match-agent.ts";
 import { appliesToChange } from "./match-ci.ts";
 
 const datasetVerbs = ["validate", "quarantine", "unquarantine"];
 
 /** A closed gate must not block `halt`, nor the verbs that open it or make it safe, unless the rule names them. */
-function gateApplies(match: Match, question: Question): boolean {
+export function gateApplies(match: Match, question: Question): boolean {
   const verb = question.impliedBy ?? question.verb;
   return datasetVerbs.includes(verb) ? match.verbs.includes(verb) : appliesToChange(match, question);
 }
@@ -31,19 +27,6 @@ export function gateConditions(match: Match, question: Question): readonly Condi
       result === undefined ? "open" : yesOrNo(result === is),
     ),
   ];
-}
-
-/** The gates that can change the decision. Other requests read no log. */
-export function neededGates(policy: Policy, question: Question): readonly GateCondition[] {
-  const needed = new Map<string, GateCondition>();
-  for (const { name, match } of policy.rules) {
-    if (match.quality === undefined) continue;
-    const mayMatch = (part: Question) =>
-      gateApplies(match, part) && matchQuestion(name, match, "denies", part).places.size > 0;
-    if (expandQuestion(policy, question).flatMap(asAgentAndPerson).some(mayMatch))
-      needed.set(`${match.quality.dataset} ${match.quality.account}`, match.quality);
-  }
-  return [...needed.values()];
 }
 
 /** Whether the rule denies only until a gate opens. */

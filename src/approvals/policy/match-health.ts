@@ -2,12 +2,9 @@
 
 import { getOwn } from "../../core/get-own.ts";
 import type { Match } from "../../core/policy/match.ts";
-import type { Policy, Question } from "../../core/policy/policy.ts";
+import type { Question } from "../../core/policy/policy.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
-import { expandQuestion } from "./implied.ts";
-import { matchQuestion } from "./match.ts";
-import { asAgentAndPerson } from "./match-agent.ts";
 
 export function healthChecks({ healthy, notHealthy }: Match) {
   return [
@@ -30,18 +27,6 @@ export function healthConditions(match: Match, question: Question): readonly Con
       ms === undefined ? "open" : yesOrNo(key === "healthy" ? ms >= forMs : ms < forMs),
     );
   });
-}
-
-/** The environments whose health can change the decision. Other requests read no pods. */
-export function neededHealthEnvironments(policy: Policy, question: Question): readonly string[] {
-  const needed = policy.rules.flatMap(({ name, match }) => {
-    const environments = healthChecks(match).map((check) => check.in);
-    const mayMatch = (part: Question) => matchQuestion(name, match, "denies", part).places.size > 0;
-    return environments.length > 0 && expandQuestion(policy, question).flatMap(asAgentAndPerson).some(mayMatch)
-      ? environments
-      : [];
-  });
-  return [...new Set(needed)];
 }
 
 /** Text to add to the reason of a rule that denies; "" if it does not ask about health. */

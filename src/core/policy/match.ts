@@ -8,7 +8,7 @@ import type { HealthCondition } from "../records/promotion.ts";
 import type { GateCondition } from "../records/quality.ts";
 import type { Bounds, ValueCondition } from "./edited.ts";
 import type { Calendar, WeeklyWindow } from "./policy-times.ts";
-import type { Question } from "./question.ts";
+import type { Question } from "./question-types.ts";
 import type { RiskKind } from "./risk.ts";
 
 export type ReasonRule =

@@ -11,7 +11,7 @@ import type { Match, ReasonRule } from "./match.ts";
 import type { Ping } from "./pings.ts";
 import type { Calendar, WeeklyWindow } from "./policy-times.ts";
 
-export type { ImpliedQuestion, Place, Question, StepQuestion } from "./question.ts";
+export type { ImpliedQuestion, Place, Question, StepQuestion } from "./question-types.ts";
 export type { PolicyRequester } from "./requester.ts";
 export type { Calendar, WeeklyWindow };
 

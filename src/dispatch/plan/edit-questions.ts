@@ -44,7 +44,8 @@ export function withEdits<Q extends Asked>(context: EditContext, question: Q): Q
     ];
     if (scalesTo === undefined && !places.some((other) => isAt(other, object))) places.push(place);
     const restart = { verb: "restart", args: { target, ...runbook }, places: at(), needsRule: true } as const;
-    if (restarts) implied.push({ ...restart, ...riskFields([...plan.risks, ...risks]) });
+    const own = riskFields([...plan.risks.filter((risk) => risk.object === fullName(object)), ...risks]);
+    if (restarts) implied.push({ ...restart, newRisks: own.risks, ...own });
     for (const bound of scalesTo ?? [])
       implied.push(
         { verb: action.name, args: { ...args, target }, places: at(bound) },

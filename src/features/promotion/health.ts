@@ -1,7 +1,7 @@
 // Tells the policy how long the images that a change sets have been healthy in another environment.
 
 import { expandQuestion } from "../../approvals/policy/implied.ts";
-import { neededHealthEnvironments } from "../../approvals/policy/match-health.ts";
+import { neededHealthEnvironments } from "../../approvals/policy/needed-facts.ts";
 import { stepQuestions } from "../../approvals/policy/steps.ts";
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import type { Question, StepQuestion } from "../../core/policy/policy.ts";

@@ -1,5 +1,5 @@
 // Reads the current quality gate of a configured dataset, for policy rules and runbook steps.
-import { neededGates } from "../../approvals/policy/match-gate.ts";
+import { neededGates } from "../../approvals/policy/needed-facts.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { Question } from "../../core/policy/policy.ts";

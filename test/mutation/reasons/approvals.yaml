@@ -2,11 +2,9 @@ src/approvals/policy/policy.ts:
   'decideWithSteps: question.steps === undefined': It only saves work. Without steps, the reduction below returns its first value, which is the same decision.
   'decideOne: catalogued.length === 0': It only saves work. With no risk left out, the same question is decided twice, and the stricter of two equal decisions is the first.
   'decideWithImplied: combined.kind === "deny"': It only saves work. `mergeDecisionPart` returns a denied whole unchanged.
-  'decideWithImplied: !isRestricted(policy, part)': It only saves work. An implied question that no restricting rule or freeze concerns is allowed, and `mergeDecisionPart` then returns the whole unchanged.
+  'decideWithImplied: !(part.needsRule || isRestricted(policy, part))': It only saves work. An implied question that no restricting rule or freeze concerns is allowed, and `mergeDecisionPart` then returns the whole unchanged.
   'decideByRules: rule.effect.kind !== "deny"': A deny rule that may match a place has either denied above, or is replaced there by a rule that denies or covers the place. Only a circle of replacements leaves the place uncovered, and loading refuses that.
-  'replacingRules: replaces !== null': It only saves work. The result is searched only for rules whose `replaces` is another rule's name.
   'isUnreplaced: other !== rule': The next condition is false for the rule itself, since `further` holds it. Loading also refuses a rule that replaces itself.
-  'findUncoveredPlace: rule.effect.kind !== "deny"': The only caller has already returned a denial if a deny rule is in force at any place, so `rules.has(rule)` is false for each.
 src/approvals/policy/implied.ts:
   'withIntent: intent === question.verb': Only `isOfVerb` reads the intent, after the verb has failed to match the same patterns. An intent that equals the verb fails too.
 src/approvals/quorum/quorum.ts:

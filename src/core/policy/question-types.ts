@@ -1,0 +1,100 @@
+// Types for the question that the policy decides: who does what, and where.
+
+import type { CiResult, Commit } from "../records/ci.ts";
+import type { IncidentFacts } from "../records/incident-powers.ts";
+import type { GateResult } from "../records/quality.ts";
+import type { Assignment } from "./edited.ts";
+import type { PolicyRequester } from "./requester.ts";
+import type { RiskKind } from "./risk.ts";
+
+/** The input of a policy decision. It holds everything that a rule may check, and nothing else. */
+export interface Question {
+  readonly verb: string;
+  readonly verbKind: "read" | "change" | "own";
+  readonly args: Readonly<Record<string, string>>;
+  /** Only for a verb that does a part of `apply`. Empty: its keys are not known. */
+  readonly sets?: readonly Assignment[];
+  readonly who: PolicyRequester;
+  /** The person who gains access. Absent if nobody but the requester does. */
+  readonly beneficiary?: PolicyRequester;
+  /**
+   * One per object that the plan changes, or one per scope that a read covers. Some rule must allow each, and a
+   * restriction on one applies to the whole. Empty for verbs about the bot itself.
+   */
+  readonly places: readonly Place[];
+  readonly risks: readonly RiskKind[];
+  /** The `risks` that the change introduces. If absent, all of them are new. */
+  readonly newRisks?: readonly RiskKind[];
+  /** The subset of `risks` known only from the catalogue of kinds. They restrict, and never allow. Absent: none. */
+  readonly cataloguedRisks?: readonly RiskKind[];
+  readonly dryRun: boolean;
+  readonly now: number;
+  /** As the requester typed it. Absent if nobody was asked for one yet. */
+  readonly reason?: string | null;
+  /** For `breakglass`: the verb of the waiting request. Absent if no request is named. */
+  readonly waiting?: string;
+  /** The steps of a runbook or a schedule. Each is decided too, and the strictest result counts. */
+  readonly steps?: readonly StepQuestion[];
+  /** The plan's effects, expressed as other verbs or as changes to typed objects. Only restricting rules apply to these. */
+  readonly implied?: readonly ImpliedQuestion[];
+  /** The verb that was typed, even if the bot chose another. Absent if `verb` is checked for a part of another answer. */
+  readonly typed?: string;
+  /** Set by `approvals`: rules that restrict this verb match too. */
+  readonly intent?: string;
+  /** Set by `approvals` on an implied question: the verb that implies it. */
+  readonly impliedBy?: string;
+  /** On an implied question: its verb is the word that was typed for a command with another name. */
+  readonly isTypedWord?: true;
+  /** On an implied question: a rule must also allow it. */
+  readonly needsRule?: true;
+  /** Absent if not looked up. Rules about incidents then restrict, and permit nothing. */
+  readonly incidents?: IncidentFacts;
+  /** The Git repository that gets a commit. Absent: the change is direct. */
+  readonly repository?: string;
+  readonly commit?: Commit;
+  /** The CI results by `ciKey`. If a result is missing, restricting rules match and allowing rules do not. */
+  readonly ci?: Readonly<Record<string, CiResult>>;
+  /** The gates by dataset. If a gate is missing, restricting rules match and allowing rules do not. */
+  readonly gates?: Readonly<Record<string, GateResult>>;
+  /** How long the plan's images have been healthy in each environment. If a time is missing, only restricting rules match. */
+  readonly healthyMs?: Readonly<Record<string, number>>;
+}
+
+export type ImpliedQuestion = Pick<Question, "verb" | "args" | "places" | "isTypedWord" | "needsRule"> &
+  Partial<Pick<Question, "risks" | "newRisks">>;
+
+export interface StepQuestion
+  extends Pick<
+    Question,
+    "implied" | "typed" | "verb" | "verbKind" | "args" | "sets" | "places" | "risks" | "newRisks" | "cataloguedRisks"
+  > {
+  /** The step's name. */
+  readonly step: string;
+  /** The first run time of a schedule. Freezes are checked only for that time. */
+  readonly at?: number;
+  /** Set if the plan does this without being asked. Holds the reason, as the start of a sentence. */
+  readonly sideEffect?: string;
+  /** The health of a side effect's own images. A side effect never inherits the question's value. */
+  readonly healthyMs?: NonNullable<Question["healthyMs"]>;
+}
+
+export interface Place {
+  readonly cluster: string;
+  readonly environment: string;
+  readonly namespace: string | null;
+  /** The name of an outside system. Absent for objects in a cluster. */
+  readonly system?: string;
+  /** The outside system that stores what is read. No rule needs to allow it, but a rule that denies it applies. */
+  readonly keptIn?: string;
+  /** As kubectl prints it in `-o name`: `deployment.apps`, `configmap`. */
+  readonly kind: string;
+  /** "" for the scope of a read. A field that a scope leaves open ("" or null) may hold anything. */
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  /** false: the object was not read, so it may have any labels. Absent: they are known, except for a scope. */
+  readonly labelsKnown?: false;
+  /** The plan's operation on the object. Absent for reads. */
+  readonly operation?: "create" | "update" | "delete";
+  /** The object's replicas before and after. Absent for kinds without replicas. */
+  readonly replicas?: { readonly before: number; readonly after: number };
+}
