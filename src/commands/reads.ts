@@ -99,6 +99,8 @@ const extraReads: Readonly<Record<string, readonly Resource[]>> = {
   changes: ["configmaps"],
   top: usage,
   "who-can": roles,
+  autoscale: ["resourcequotas"],
+  expand: ["resourcequotas", "storageclasses.storage.k8s.io"],
   drain: jobs,
   watch: ["cronjobs.batch"],
   rollouts,

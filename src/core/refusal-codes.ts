@@ -36,6 +36,8 @@ export const refusalCodes = {
   "owner-reverts": "Argo CD or Flux would revert the change within seconds.",
   "operator-owns": "An operator or a VerticalPodAutoscaler sets the field, and would reset it.",
   "sync-window": "A sync window of the Argo CD project blocks the sync.",
+  "no-autoscaler": "The workload has no autoscaler.",
+  "not-expandable": "The volume can't grow, or not now.",
   "no-logs": "There is no log to show.",
   "no-metrics": "The cluster has no metrics API.",
   "unsupported-strategy": "The workload's update strategy is not supported.",

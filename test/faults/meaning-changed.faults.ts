@@ -74,7 +74,7 @@ const changesOfMeaning: readonly Case[] = [
         apiVersion: "autoscaling/v2",
         kind: "HorizontalPodAutoscaler",
         metadata: { name, namespace: "shop" },
-        spec: { scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name }, minReplicas: 1, maxReplicas: 3 },
+        spec: { scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name }, minReplicas: 1, maxReplicas: 9 },
       }),
     asksAgain: /new risk: /,
   },

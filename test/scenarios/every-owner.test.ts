@@ -12,6 +12,7 @@ import { verbs, verbTraits } from "../../src/commands/index.ts";
 import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import { undoIfWorseParam } from "../../src/core/verbs/undo-if-worse.ts";
 import { viaParam } from "../../src/core/verbs/via.ts";
+import { blockClaim, hpa } from "../commands/scaling-objects.ts";
 import { approve, requestChange } from "../support/chat.ts";
 import { startCommitRuns, waitFor } from "../support/commit-runs.ts";
 import { installRelease, storedRelease, useFakeHelm } from "../support/helm-release.ts";
@@ -31,6 +32,13 @@ after(() => {
   Reflect.deleteProperty(verbTraits, loglevel.name);
 });
 
+interface Beside {
+  readonly make: (name: string, value: Json) => JsonObject;
+  readonly value: Json;
+  /** `gives` is the value of this field. */
+  readonly path: readonly string[];
+}
+
 interface Row {
   /** NAME stands for the workload. */
   readonly command: string;
@@ -41,12 +49,30 @@ interface Row {
   readonly kind?: "Rollout";
   /** Helm's release keeps its values. */
   readonly isNeverByHelm?: true;
+  /** The object that the verb edits, if it is not the workload. The owner has only this one. */
+  readonly beside?: Beside;
+  readonly hasNoUndo?: true;
 }
 
 const release = "set image NAME app=registry.example/web:v2";
 const rows: Readonly<Record<string, readonly Row[]>> = {
   "set image": [{ command: release, gives: "v2 x2" }],
   scale: [{ command: "scale NAME 3", gives: "v1 x3" }],
+  autoscale: [
+    {
+      command: "autoscale NAME --max 9",
+      gives: "9",
+      beside: { make: (name, maxReplicas) => hpa(name, { maxReplicas }), value: 4, path: ["spec", "maxReplicas"] },
+    },
+  ],
+  expand: [
+    {
+      command: "expand NAME 2Gi",
+      gives: "2Gi",
+      beside: { make: blockClaim, value: "1Gi", path: ["spec", "resources", "requests", "storage"] },
+      hasNoUndo: true,
+    },
+  ],
   resize: [{ command: "resize NAME to 1", gives: "v1 x1" }],
   promotion: [{ command: "promote NAME to production", gives: "v2 x2" }],
   rollback: [{ first: release, command: "rollback NAME", gives: "v1 x2" }],
@@ -87,6 +113,7 @@ await env.start();
 /** Hands the workload to its owner, and resolves when it runs. */
 async function install(one: Case): Promise<void> {
   const { name, owner } = one;
+  if (one.beside !== undefined) return installBeside(one, one.beside);
   if (owner === "cluster") env.cluster.objects.put(workload(one));
   if (owner === "Helm") {
     const more = { env: "{{ toJson .Values.env }}" };
@@ -97,6 +124,21 @@ async function install(one: Case): Promise<void> {
   }
   if (owner === "Git") {
     env.repository.push("main", { [manifestPath(name)]: stringify(workload(one)) });
+    env.cluster.objects.put(applicationOf(name, "automated"));
+    await env.settled(name);
+  }
+  await waitFor("its pods", () => numberAt(liveOf(one), 0, "status", "availableReplicas") === 2);
+  await env.idle();
+}
+
+async function installBeside(one: Case, { make, value }: Beside): Promise<void> {
+  const { name, owner } = one;
+  env.cluster.objects.put(workload(one));
+  if (owner === "cluster") env.cluster.objects.put(make(name, value));
+  const objects = [make(name, "{{ toJson .Values.value }}")];
+  if (owner === "Helm") installRelease(env, { name, namespace: "shop", objects, defaults: { value } });
+  if (owner === "Git") {
+    env.repository.push("main", { [manifestPath(name)]: stringify(make(name, value)) });
     env.cluster.objects.put(applicationOf(name, "automated"));
     await env.settled(name);
   }
@@ -121,6 +163,16 @@ function statesOf(one: Case) {
     Helm: () => parse(storedRelease(env, "shop", one.name).manifest),
     Git: () => parse(env.repository.read("main", manifestPath(one.name)) ?? ""),
   };
+  if (one.beside !== undefined) {
+    const { make, value, path } = one.beside;
+    const live = env.cluster.objects.get({
+      kind: String(make(one.name, value).kind),
+      namespace: "shop",
+      name: one.name,
+    });
+    const owner = one.owner === "cluster" ? live : declared[one.owner]();
+    return { cluster: String(at(live, ...path)), owner: String(at(owner, ...path)) };
+  }
   return { cluster: stateIn(liveOf(one)), owner: stateIn(declared[one.owner]()) };
 }
 
@@ -154,6 +206,7 @@ for (const one of cases)
     const isKept = one.owner === "Helm" && one.isNeverByHelm;
     assert.deepEqual(statesOf(one), { cluster: one.gives, owner: isKept ? before.owner : one.gives });
     const undo = pressablesOf(card.blocks).find(({ label }) => label === "Plan the undo");
+    if (one.hasNoUndo) return assert.equal(undo, undefined);
     await run(undo?.value.replace(" --dry-run", "") ?? assert.fail("the card offers no undo"));
     assert.deepEqual(statesOf(one), before);
     if (!(undoIfWorseParam in (verbs.get(one.verb)?.params ?? {}))) return;

@@ -10,6 +10,7 @@ import type { AnyAction } from "../../src/core/verbs/action.ts";
 import { flagName } from "../../src/dispatch/parse/command-text.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import type { AuditEvent } from "../cluster/audit-events.ts";
+import { createBoundClaim, growWhenAsked } from "../cluster/claims.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
@@ -47,6 +48,9 @@ async function prepare(): Promise<string> {
   await there("rollout", "status", "deployment/web", "--timeout=60s");
   await there("set", "image", "deployment/web", "app=registry.test/app:v2");
   await there("rollout", "status", "deployment/web", "--timeout=60s");
+  await there("create", "deployment", "api", "--image=registry.test/app:v1", "--replicas=4");
+  await there("autoscale", "deployment", "api", "--min=2", "--max=6");
+  await createBoundClaim(cluster, { namespace, name: "data", size: "10Gi" });
   await there("create", "configmap", "old", "--from-literal=a=1");
   await there("create", "cronjob", "nightly", "--image=registry.test/app:v1", "--schedule=0 3 * * *");
   await there("label", "cronjob", "nightly", "countersign.dev/backup=web");
@@ -100,6 +104,8 @@ const reads = [
 /** What verbs are tried on, by the kinds that they work on; a verb for any kind takes anything. */
 const anything = ["configmaps", `${namespace}/configmap/old`] as const;
 const things = [
+  ["horizontalpodautoscalers.autoscaling", `${namespace}/deployment/api`],
+  ["persistentvolumeclaims", `${namespace}/pvc/data`],
   ["deployments.apps", `${namespace}/deployment/web`],
   ["nodes", "node/node-b"],
   ["cronjobs.batch", `${namespace}/cronjob/nightly`],
@@ -122,7 +128,9 @@ function changeBy({ name, params, examples }: AnyAction): string {
   const parsed = parse(examples[0] ?? name, verbs);
   assert.ok(!isRefusal(parsed), name);
   const words = Object.entries(params).flatMap(([key, { place, target }]) => {
-    const thing = things.find(([kind]) => target?.kinds.includes(kind)) ?? anything;
+    const thing =
+      things.find(([kind]) => [target?.kinds, name === "autoscale" && target?.otherwise].flat().includes(kind)) ??
+      anything;
     if (target !== undefined) return [thing[1]];
     // The container here is `app`.
     const said = parsed.typed[key]?.replace(/^checkout=/, "app=");
@@ -158,6 +166,11 @@ test("Guarantee (kubernetes): The cluster's audit log names the person behind ea
     assert.doesNotMatch(answer, /Forbidden by|no permission|not signed in|Internal error/, command);
   for (const verb of writing)
     if (verb.name === "apply") await apply(place);
+    else if (verb.name === "expand")
+      await Promise.all([
+        requestAndComplete(place, ana, changeBy(verb)),
+        growWhenAsked(cluster, { namespace, name: "data", size: "20Gi" }),
+      ]);
     else await requestAndComplete(place, ana, changeBy(verb));
   const everywhere = await sendCommand(place, ana, "get pods -A");
   assert.match(everywhere, new RegExp(`web-[\\s\\S]*You may list them only in ${namespace}\\.`));

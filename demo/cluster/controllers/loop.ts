@@ -17,8 +17,10 @@ import { establishDefinition } from "./definition.ts";
 import { reconcileDeployment } from "./deployment.ts";
 import { reconcileBudget } from "./disruption-budget.ts";
 import { reconcileJob } from "./job.ts";
+import { reconcileScaledObject, SCALED_OBJECTS } from "./keda.ts";
 import { initializeNamespace } from "./namespace.ts";
 import { reconcileReplicaSet } from "./replica-set.ts";
+import { CLAIMS, reconcileClaim } from "./resizer.ts";
 import { reconcileService } from "./service.ts";
 import { reconcileSpark, reconcileSparkSchedule, SPARK_APPS, SPARK_SCHEDULES } from "./spark.ts";
 import { reconcileStatefulSet } from "./stateful-set.ts";
@@ -33,6 +35,8 @@ const CONTROLLERS: Readonly<Record<string, Reconcile>> = {
   [ROLLOUTS]: reconcileRollout,
   [SPARK_APPS]: reconcileSpark,
   [SPARK_SCHEDULES]: reconcileSparkSchedule,
+  [SCALED_OBJECTS]: reconcileScaledObject,
+  [CLAIMS]: reconcileClaim,
   "batch/jobs": reconcileJob,
   "/services": reconcileService,
   "/namespaces": initializeNamespace,
@@ -95,7 +99,8 @@ export class ControllerLoop {
     const ownerResource = OWNERS[asString(owner?.kind)];
     if (owner !== undefined && ownerResource !== undefined)
       this.#enqueue(ownerResource, { namespace: object.metadata.namespace ?? "", name: asString(owner.name) });
-    if (resource === "/pods") this.#enqueueAll(["/services", "policy/poddisruptionbudgets"], object.metadata.namespace);
+    if (resource === "/pods")
+      this.#enqueueAll(["/services", "policy/poddisruptionbudgets", CLAIMS], object.metadata.namespace);
     if (resource === "apps/deployments") this.#enqueueAll([ROLLOUTS], object.metadata.namespace);
     if (resource === "/nodes") this.#enqueueUnscheduled();
     if (["apps/deployments", "apps/statefulsets", ROLLOUTS].includes(resource))

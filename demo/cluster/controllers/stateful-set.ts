@@ -1,5 +1,5 @@
 // The StatefulSet controller: pods with fixed names, made and updated one after another.
-import { asNumber, asObject, asString, at, type JsonObject } from "../json.ts";
+import { asNumber, asObject, asObjects, asString, at, clone, type JsonObject } from "../json.ts";
 import { type KubeObject, keyOf } from "../object.ts";
 import {
   availableInMs,
@@ -7,6 +7,7 @@ import {
   isPodActive,
   isPodReady,
   kindOf,
+  MANAGER,
   nowMs,
   numberAt,
   owned,
@@ -14,6 +15,7 @@ import {
   specOf,
 } from "./context.ts";
 import { deletePod, makePod } from "./pod-maker.ts";
+import { CLAIMS } from "./resizer.ts";
 import { currentRevision, revisionsOf, trimRevisions } from "./revisions.ts";
 
 const RESOURCE = "apps/statefulsets";
@@ -86,6 +88,7 @@ function make(turn: Turn, ordinal: number): void {
   const template = asObject(at(revision, "data", "spec", "template"));
   const { $patch: _patch, ...clean } = template;
   const name = `${turn.set.metadata.name}-${ordinal}`;
+  const volumes = asObjects(specOf(turn.set).volumeClaimTemplates).map((one) => claimVolume(turn, one, name));
   makePod(turn.context, {
     owner: turn.set,
     component: COMPONENT,
@@ -97,10 +100,22 @@ function make(turn: Turn, ordinal: number): void {
       "apps.kubernetes.io/pod-index": String(ordinal),
     },
     edit: (spec) => {
+      if (volumes.length > 0) spec.volumes = [...volumes, ...asObjects(spec.volumes)];
       spec.hostname = name;
       spec.subdomain = asString(specOf(turn.set).serviceName);
     },
   });
+}
+
+/** Makes the pod's claim if it is missing. It gets the labels of the selector, and no owner. */
+function claimVolume({ context, set }: Turn, template: JsonObject, pod: string): JsonObject {
+  const name = asString(at(template, "metadata", "name"));
+  const key = { namespace: set.metadata.namespace ?? "", name: `${name}-${pod}` };
+  const metadata = { ...key, labels: at(set, "spec", "selector", "matchLabels") };
+  const claim = clone({ metadata, spec: template.spec });
+  if (context.registry.storage.get(CLAIMS, key) === undefined)
+    context.registry.create(kindOf(context, CLAIMS), key.namespace, claim, { manager: MANAGER });
+  return { name, persistentVolumeClaim: { claimName: key.name } };
 }
 
 function writeStatus(turn: Turn): void {

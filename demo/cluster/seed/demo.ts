@@ -43,6 +43,7 @@ export const botRights: readonly JsonObject[] = [
         verbs: ["create", "patch", "delete"],
       },
       { apiGroups: ["argoproj.io"], resources: ["rollouts", "rollouts/status"], verbs: ["patch"] },
+      { apiGroups: ["keda.sh"], resources: ["scaledobjects"], verbs: ["patch"] },
       { apiGroups: ["sparkoperator.k8s.io"], resources: ["*"], verbs: ["create", "patch", "delete"] },
       // For access for a time: what an approved grant and its end take, on the whole.
       { apiGroups: [RBAC], resources: ["rolebindings", "clusterrolebindings"], verbs: ["create", "patch", "delete"] },

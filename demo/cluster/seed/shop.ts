@@ -5,6 +5,7 @@ import { templateHash } from "../identity.ts";
 import { asObject, at, clone, type JsonObject } from "../json.ts";
 import { controllerReference, type KubeObject } from "../object.ts";
 import type { ObjectAccess } from "../objects.ts";
+import { storageClass } from "./volumes.ts";
 import {
   cronJob,
   deployment,
@@ -68,6 +69,7 @@ const around: readonly JsonObject[] = [
     image: `${REGISTRY}/cart:v3.2.0`,
     replicas: 3,
     memory: "512Mi",
+    storage: "10Gi",
     labels: { team: "storefront" },
   }),
   deployment({
@@ -182,6 +184,7 @@ function replicaSet(owner: KubeObject, release: Release): JsonObject {
 
 export function seedShop(objects: ObjectAccess, nowMs: number): void {
   objects.put(namespace("shop", { environment: "production", team: "storefront" }));
+  objects.put(storageClass("acme-disk"));
   const broken = deployment({
     ...checkout(BROKEN_CHECKOUT),
     annotations: { "kubernetes.io/change-cause": "release v2.42.0 (#4163)" },

@@ -1,5 +1,6 @@
 // Short builders for the manifests of ordinary workloads, used by the seeds.
 import type { JsonObject } from "../json.ts";
+import { claimSpec } from "./volumes.ts";
 
 export interface Workload {
   readonly namespace: string;
@@ -11,6 +12,8 @@ export interface Workload {
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
   readonly env?: Readonly<Record<string, string>>;
+  /** For a StatefulSet: the size of each pod's volume. */
+  readonly storage?: string;
   readonly restartPolicy?: "Always" | "OnFailure" | "Never";
 }
 
@@ -65,6 +68,7 @@ export function deployment(of: Workload): JsonObject {
 export function statefulSet(of: Workload): JsonObject {
   const spec = {
     serviceName: of.name,
+    ...(of.storage && { volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claimSpec(of.storage) }] }),
     replicas: of.replicas ?? 2,
     selector: { matchLabels: selectorOf(of.name) },
     template: podTemplate(of),

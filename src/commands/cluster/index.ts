@@ -1,5 +1,6 @@
 // Lists the verbs that read and change Kubernetes objects.
 import { apply } from "./apply.ts";
+import { autoscale } from "./autoscale.ts";
 import { changes } from "./changes.ts";
 import { cordon } from "./cordon.ts";
 import { deleteObject } from "./delete.ts";
@@ -8,6 +9,7 @@ import { diagnose } from "./diagnose.ts";
 import { diff } from "./diff.ts";
 import { drain } from "./drain.ts";
 import { events } from "./events.ts";
+import { expand } from "./expand.ts";
 import { get } from "./get.ts";
 import { history } from "./history.ts";
 import { logs } from "./logs.ts";
@@ -45,6 +47,8 @@ export const cluster = {
     rollback,
     restart,
     scale,
+    autoscale,
+    expand,
     setImage,
     run,
     pause,

@@ -3,9 +3,8 @@
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { draft, formatObjectInProse, guardedMergePatch, mergePatch } from "../../changes/drafts/change.ts";
 import { digestOf, shortDigest } from "../../core/json/digest.ts";
-import { type JsonObject, mapAt, numberAt, textAt } from "../../core/json/json.ts";
+import { type JsonObject, mapAt, numberAt } from "../../core/json/json.ts";
 import { fieldManager, fullName, type KubeObject, labelsOf, pathOf } from "../../core/kube/kube.ts";
-import type { RiskFact } from "../../core/policy/risk.ts";
 import { type Edits, replicasPath } from "../../core/records/edit.ts";
 import type { BoundFields } from "../../core/records/object-change.ts";
 import type { Draft } from "../../core/records/plan.ts";
@@ -25,7 +24,9 @@ import { readWithRollouts, withPodTemplate } from "../../kubernetes/live/with-ro
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { isAppliedWith, ownershipFacts } from "../../kubernetes/ownership.ts";
 import { formatRunBy, redirectToRollout } from "../rollouts/argo/use-rollout.ts";
+import { offerAutoscale } from "./autoscalers/offer.ts";
 import { patchScales } from "./rights/access.ts";
+import { lostClaimRisks } from "./workloads/lost-claims.ts";
 import { scalable } from "./workloads/workloads.ts";
 
 const replicas = { usage: "N", summary: "the number of replicas", min: 0, max: 10_000 };
@@ -77,7 +78,7 @@ export const scale = defineChange({
     const workload = withPodTemplate(live);
     const risks = [
       ...scalingOwnershipRisks(workload, { from: largestCount, to: args.replicas }),
-      ...lostClaimRisks(live, args.replicas < largestCount),
+      ...(args.replicas < largestCount ? lostClaimRisks(live) : []),
     ];
     const edits: Edits = { object: live.ref, fields: [{ path: replicasPath, before: from, after: args.replicas }] };
     // If an autoscaler sets the replicas, no other owner is edited.
@@ -117,6 +118,7 @@ export const scale = defineChange({
         says: `Scale back to ${from}`,
       },
       risks,
+      ...offerAutoscale(live, { from: count, to: args.replicas }),
       // The Scale in the plan has no owner references.
       notes: controllerNotes(live.object, "update"),
       observations: toObservations(live.neighbours),
@@ -152,12 +154,4 @@ function scalingOwnershipRisks({ object, ref, neighbours }: Workload, { from, to
   const autoscalers = to === 0 ? [] : neighbours.autoscalers;
   const facts = ownershipFacts(object, fullName(ref), { autoscalers, disruptionBudgets });
   return isAppliedWith(object, "spec", "replicas") ? facts : facts.filter(({ kind }) => kind !== "kubectl-owns");
-}
-
-/** A StatefulSet may delete the claims of removed pods. The Scale in the dry run does not show that. */
-function lostClaimRisks({ object, ref }: Workload, isScalingDown: boolean): readonly RiskFact[] {
-  const policy = textAt(object, "spec", "persistentVolumeClaimRetentionPolicy", "whenScaled");
-  if (!isScalingDown || policy !== "Delete") return [];
-  const message = `${ref.kind.kind} ${ref.name} deletes the volumes of the removed pods, with their data.`;
-  return [{ kind: "data-loss", level: "high", says: message, object: fullName(ref) }];
 }

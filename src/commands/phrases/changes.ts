@@ -57,6 +57,19 @@ export const changePhrases: PhraseTable = {
       ],
     },
   ],
+  autoscale: {
+    on: "workload rollout",
+    synonyms: "autoscale",
+    context: "replicas pods",
+    samples: [
+      "set|change|raise|increase|bump|lower|reduce autoscaler|hpa|autoscaling",
+      "set|change|raise|increase|bump|lower|reduce min|max|minimum|maximum replicas|autoscaler|hpa",
+    ],
+  },
+  expand: {
+    context: "size space",
+    samples: ["expand|grow|enlarge|extend|increase|resize volume|disk|pvc|claim"],
+  },
   "set image": {
     context: "version tag container roll out new",
     samples: [

@@ -32,6 +32,7 @@ export const riskKinds = {
   "mutable-tag": "An image is named by a tag that may point elsewhere tomorrow.",
   "bad-revision": "It goes to a revision that failed or was rolled back.",
   "chart-change": "A Helm upgrade goes to another version of the chart.",
+  "large-expansion": "A volume grows to ten times its size or more, and can't shrink again.",
   "large-change": "More than ten objects change.",
   "not-classified": "A custom resource of a kind that nobody has looked up: what its controller does is not known.",
   // Other owners, and the bot's own settings

@@ -22,8 +22,9 @@ export function readableSystems(
       systemPlace(server.system, { cluster: info?.name ?? "", environment: info?.environment ?? "" }),
     );
     const question = toQuestion({
-      verb: name,
-      verbKind: kind,
+      // What a change shows on its card is a read of metrics.
+      verb: kind === "change" ? "metrics" : name,
+      verbKind: kind === "change" ? "read" : kind,
       args: {},
       who: toPolicyRequester(person),
       beneficiary: null,

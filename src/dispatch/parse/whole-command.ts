@@ -60,7 +60,7 @@ export function withWholeCommand(incomplete: Incomplete, refusal: Refusal): Refu
   const saysMore =
     Object.keys(typed).length > wrong.length || incomplete.cluster !== null || incomplete.namespace !== null;
   const hint = saysMore ? refusal.hint.replace(/ ?(?:Example|Usage): `[^`]+`$/u, "") : refusal.hint;
-  if (wrong.length === 0 || findCommands(hint).length > 0) return refusal;
+  if (wrong.length === 0 || refusal.instead !== undefined || findCommands(hint).length > 0) return refusal;
   const whole = wholeCommand(
     incomplete,
     Object.fromEntries(wrong.map(([key, param]) => [key, formatPlaceholder(key, param)])),

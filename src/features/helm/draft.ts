@@ -10,6 +10,7 @@ import { ownerRisks } from "../../core/records/git.ts";
 import type { ReleaseChange } from "../../core/records/helm.ts";
 import type { Draft, Undo } from "../../core/records/plan.ts";
 import { placeContext, planScope, withoutDocuments } from "../../dispatch/plan/question.ts";
+import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import { differenceLines, type ManualChange, manualChanges } from "./differences.ts";
 import { type HelmEdit, hasViaFlag, type OwningRelease, type Planner, withVia } from "./edit.ts";
 
@@ -48,6 +49,8 @@ export function upgradeDraft(
     ...(own.draft.edits && { edits: own.draft.edits }),
     ...(own.draft.sets && { sets: own.draft.sets }),
     ...(own.draft.affected && { affected: own.draft.affected }),
+    // The upgrade verifies its own rollouts, and knows nothing of autoscalers and volumes.
+    goals: [...upgrade.goals, ...own.draft.goals.filter((goal) => goal.kind === "status" && !isRollout(goal.object))],
     title: `${own.draft.title}, by helm upgrade`,
     highlights: [...new Set(lines)],
     risks: [...remainingRisks.filter((risk) => !isCovered(risk)), ...upgrade.risks],

@@ -2,6 +2,8 @@
 
 import { argoRollout } from "./argo-rollout.ts";
 import { argoTermination } from "./argo-termination.ts";
+import { autoscalerJudge } from "./autoscaler.ts";
+import { expanded } from "./expanded.ts";
 import { fluxSync } from "./flux-sync.ts";
 import { argoSync } from "./gitops.ts";
 import { helmReleaseJudge } from "./helm-release.ts";
@@ -19,4 +21,6 @@ export const judges: readonly Judge[] = [
   refreshed,
   helmReleaseJudge,
   sparkJudge,
+  autoscalerJudge,
+  expanded,
 ];

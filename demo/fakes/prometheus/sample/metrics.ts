@@ -51,8 +51,20 @@ export function metricsOf(trouble: SampleOutage): readonly SampleSeries[] {
     ...requests(service, index, trouble),
     ...service.pods.flatMap((pod) => ofContainer(service, pod, { index, trouble })),
   ]);
-  return [...shop, ...gallery(trouble.galleryPercent ?? 0)];
+  return [...shop, ...volumes(trouble), ...gallery(trouble.galleryPercent ?? 0)];
 }
+
+/** The cart's volumes have 10Gi. Each has this share in use when the outage begins, and gains 2 % a day. */
+const volumes = ({ fromMs }: SampleOutage): readonly SampleSeries[] =>
+  [0.91, 0.44, 0.38].flatMap((share, index) => {
+    const [labels, size] = [{ namespace: "shop", persistentvolumeclaim: `data-cart-${index}` }, 10 * 2 ** 30];
+    const days = (second: number): number => (second - fromMs / 1_000) / (24 * 60 * minute);
+    const used = (second: number): number => size * Math.min(0.99, Math.max(0.05, share + 0.02 * days(second)));
+    return [
+      named("kubelet_volume_stats_used_bytes", labels, used),
+      named("kubelet_volume_stats_available_bytes", labels, (second) => size - used(second)),
+    ];
+  });
 
 /** The gallery's new version copes with a tenth of the traffic, and fails with more. */
 function gallery(percent: number): readonly SampleSeries[] {

@@ -30,7 +30,9 @@ export interface EditParts {
   readonly title: (edits: readonly Edit[]) => string;
   readonly risks?: (edits: readonly Edit[]) => readonly RiskFact[];
   /** Formats the inverse edits as a command, with a description of what it does. */
-  readonly undo: (inverse: readonly Edit[]) => { readonly invocation: Invocation; readonly says: string };
+  readonly undo: (
+    inverse: readonly Edit[],
+  ) => { readonly invocation: Invocation; readonly says: string } | Draft["undo"];
   /** The sentence for when nothing is left to change. */
   readonly alreadySo: string;
 }

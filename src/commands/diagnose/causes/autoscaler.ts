@@ -8,6 +8,7 @@ import { parseQuantity } from "../../../kubernetes/quantity.ts";
 import { namespaceWorkloads } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
+import { raiseMaximumStep } from "../scaling-steps.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** Metrics of new pods take some minutes. */
@@ -98,7 +99,7 @@ const atMaximum: Cause = {
   means:
     "A workload has as many pods as its autoscaler may give it, and they are busier than they should be. People notice slow answers.",
   shownBy: "The autoscaler's condition ScalingLimited, and its metrics above their target.",
-  fix: "Raise maxReplicas, or find out why the load is higher than usual.",
+  fix: "Raise its maximum with `autoscale`, or find out why the load is higher than usual.",
   find: (snapshot) =>
     snapshot.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
       const scalingLimited = readCondition(autoscaler, "ScalingLimited");
@@ -106,19 +107,12 @@ const atMaximum: Cause = {
       if (scalingLimited?.isTrue !== true || scalingLimited.reason !== "TooManyReplicas" || load === null) return [];
       const max = numberAt(autoscaler, 1, "spec", "maxReplicas");
       const neededPods = Math.max(max + 1, Math.ceil(max * load.ratio));
-      const { namespace, name } = nameOf(autoscaler);
       return [
         {
           ...findingFields(autoscaler, scalingLimited.since),
           message: `Its pods are too busy, and its autoscaler may not go beyond ${max}`,
           evidence: [{ message: `${load.name} is at ${load.current}; the target is ${load.target}.`, weight: 55 }],
-          next: [
-            {
-              kind: "edit",
-              message: `This load needs about ${neededPods} pods:`,
-              paste: `kubectl patch hpa ${name} --namespace ${namespace} --type merge --patch '{"spec":{"maxReplicas":${neededPods}}}'`,
-            },
-          ],
+          next: [raiseMaximumStep(autoscaler, neededPods)],
         },
       ];
     }),

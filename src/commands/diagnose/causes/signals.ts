@@ -1,7 +1,9 @@
 // Turns alerts and request metrics from outside systems into findings. They show a problem, not its cause.
+import type { Signal } from "../../../core/ports/signals.ts";
 import type { Cause } from "../cause.ts";
 import type { NextStep } from "../finding.ts";
 import { type ObjectName, objectKey } from "../object-names.ts";
+import { expandStep } from "../scaling-steps.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 const weights = { alert: 35, symptom: 45 } as const;
@@ -21,10 +23,17 @@ const signalCause = (kind: keyof typeof weights, docs: Pick<Cause, "slug" | "mea
           since: signal.since,
           message: signal.message,
           evidence: [{ message: `${signal.message} (${signal.source}).`, weight: weights[kind], isInSummary: true }],
-          next: signal.matchers === undefined ? [] : [silenceStep(object, signal.matchers)],
+          next: [
+            ...(isFillingUp(signal) ? [expandStep(snapshot, object)] : []),
+            ...(signal.matchers === undefined ? [] : [silenceStep(object, signal.matchers)]),
+          ],
         };
       }),
 });
+
+/** Such as kubernetes-mixin's KubePersistentVolumeFillingUp. Its other alerts about a claim are about errors or inodes. */
+const isFillingUp = ({ on, alert }: Signal): boolean =>
+  on?.kind === "PersistentVolumeClaim" && /^(?!.*inode).*(?:fill|full|space|usage)/i.test(alert?.name ?? "");
 
 const silenceStep = (on: ObjectName, matchers: string): NextStep => ({
   kind: "run",

@@ -9,6 +9,7 @@ import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../object-names.ts";
 import { groupPodsBySymptom, nameInSameNamespace, problemSince, workloadFindingFields } from "../pod-groups.ts";
+import { expandStep } from "../scaling-steps.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 const diskFullPattern = /no space left on device|\bENOSPC\b|disk quota exceeded/i;
@@ -48,7 +49,7 @@ const volumeFull: Cause = {
   layer: "storage",
   means: "A volume is full, and the program that writes to it ends.",
   shownBy: "The program's log says that no space is left, and it has a PersistentVolumeClaim.",
-  fix: "Enlarge the claim if its StorageClass allows it, or remove what is no longer needed.",
+  fix: "Give it a larger size with `expand` if its StorageClass allows it, or remove what is no longer needed.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod)).map((group) => {
       const object = nameInSameNamespace(group.workload, "PersistentVolumeClaim", group.sign.claim);
@@ -58,12 +59,7 @@ const volumeFull: Cause = {
         object,
         message: `the volume ${object.name}${size === "" ? "" : ` (${size})`} is full`,
         evidence: [{ message: `The log says: ${group.sign.said}`, weight: 90 }],
-        next: [
-          {
-            kind: "edit",
-            message: `Raise spec.resources.requests.storage of the PersistentVolumeClaim ${object.name}, or free space on it.`,
-          },
-        ],
+        next: [expandStep(snapshot, object)],
       };
     }),
 };

@@ -206,6 +206,7 @@ export const notCarriedOut: Readonly<Record<string, string>> = {
   "kubectl create role": "No program runs in the test bed's pods that could ask the API server.",
   "kubectl delete apiservice": "It gives up an API whose server is gone, and is not meant to bring that back.",
   "kubectl delete pod": "It takes a kubelet that fails to stop a pod on a node that stays ready.",
-  "kubectl patch hpa": "The test bed's pods use what an annotation says, however many there are.",
+  expand: "It takes a CSI driver. test/commands/scaling.systems.ts carries it out on the demo's.",
+  autoscale: "The test bed's pods use what an annotation says, however many there are.",
   "kubectl set resources": "Throttling comes from a real kubelet's counters.",
 };
