@@ -111,6 +111,9 @@ export interface FormField {
   readonly reloads?: true;
   /** The field for whose initial value the options were listed. */
   readonly dependsOn?: string;
+  /** For `text`: a reloaded form keeps what was typed only while this stays the same. */
+  readonly version?: string;
+  readonly isMultiline?: true;
 }
 
 export interface FieldOption {

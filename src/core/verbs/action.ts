@@ -10,6 +10,7 @@ import type { Refusal } from "../refusal.ts";
 import type { CommandContext, SystemPlace, TypedArgs } from "./context.ts";
 import type { ArgsOf, Params, Target } from "./params.ts";
 import type { Phrases } from "./phrases.ts";
+import type { PresentValues } from "./present-values.ts";
 import type { ChangeTraits, OwnTraits, ReadTraits, VerbTraits } from "./verb-traits.ts";
 
 export type PortName = keyof Ports;
@@ -96,6 +97,8 @@ export interface ChangeAction<P extends Params, N extends PortName, F> extends A
   readonly settle?: (typed: TypedArgs, context: SettleContext) => TypedArgs | Refusal;
   /** Opened where `observe` refuses with `missing-argument`. */
   readonly form?: OwnAction<P, N>["form"];
+  /** Fills in the verb's form with the target's values. The form opens where `observe` refuses with `missing-argument`. */
+  readonly present?: PresentValues;
 }
 
 /** The context that a command's arguments may depend on. */
@@ -167,6 +170,7 @@ export interface AnyAction extends VerbTraits {
   readonly schema?: number;
   readonly access?: readonly AccessRule[];
   readonly edits?: FieldPath;
+  readonly present?: PresentValues;
   readonly typedOnly?: true;
   readonly documentForm?: Omit<OwnForm, "text">;
   sets?(args: unknown): readonly Assignment[] | null;

@@ -18,6 +18,7 @@ import { resolveTarget } from "../../dispatch/parse/resolve.ts";
 import type { DefaultScope } from "../../dispatch/parse/target-query.ts";
 import { capitalize, fieldHint, fieldLabel } from "./labels.ts";
 import { objectOption, revisionOptions, roleOptions } from "./options.ts";
+import { withPresentValues } from "./present/fields.ts";
 import { formQuestions, type Question } from "./questions.ts";
 import { formCommandText, withValues } from "./values.ts";
 
@@ -41,7 +42,10 @@ export async function buildForm(commandDeps: CommandDeps, context: FormContext, 
   const kept = text.slice(verbWord(action.name).length).trim();
   const count =
     action.name === "scale" && found?.object ? await currentCountText(commandDeps, context, found.object) : "";
-  return {
+  const reloads = (name: string): boolean =>
+    (action.present !== undefined && name === "target") ||
+    questions.some(({ picker }) => picker.kind === "revision" && picker.of === name);
+  const form: Form = {
     verb: action.name,
     title: action.name === "cancel" ? "Cancel a request" : capitalize(verbWord(action.name)),
     intro: `${action.summary}.${kept && ` With: ${kept}`}`,
@@ -58,9 +62,12 @@ export async function buildForm(commandDeps: CommandDeps, context: FormContext, 
       ...field,
       ...(field.name === "replicas" && count !== "" && { hint: `${count} ${field.hint}`.trim() }),
       ...(field.name === found?.key && found.option && { options: [found.option] }),
-      ...(questions.some(({ picker }) => picker.kind === "revision" && picker.of === field.name) && { reloads: true }),
+      ...(reloads(field.name) && { reloads: true }),
     })),
   };
+  if (action.present === undefined || found?.object === undefined) return form;
+  const reader = { person: context.person, channelId: context.input.origin.channelId };
+  return withPresentValues(commandDeps, { ...reader, action, object: found.object, given }, form);
 }
 
 function submitLabel({ action, dryRun }: Parsed): string {

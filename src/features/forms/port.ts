@@ -1,7 +1,15 @@
 // Serves the data of open forms: the list of verbs, a verb's form, and the options of a picker.
 
 import type { Person } from "../../core/person.ts";
-import type { CommandInput, FieldOption, Forms, OptionGroup, Reply, Suggestion } from "../../core/ports/surface.ts";
+import type {
+  CommandInput,
+  FieldOption,
+  Forms,
+  FormValues,
+  OptionGroup,
+  Reply,
+  Suggestion,
+} from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { verbWord } from "../../core/verbs/verb-aliases.ts";
@@ -13,11 +21,12 @@ import { handle } from "../../dispatch/handle.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { findDefaultScope } from "../../dispatch/parse/default-scope.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
+import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { personRate } from "../../dispatch/rate.ts";
 import { refusal } from "../../dispatch/refused.ts";
 import { buildForm } from "./form.ts";
 import { mayUse, searchOptions } from "./options.ts";
-import { allQuestions } from "./questions.ts";
+import { allQuestions, showsPresentValue } from "./questions.ts";
 import { cleanValues, toFormValues } from "./values.ts";
 
 /** Slack sends searches while a person types. They have their own rate limit, so they don't count as commands. */
@@ -86,6 +95,13 @@ export async function openForm(commandDeps: CommandDeps, person: Person, input: 
   // Anybody can name a channel in a form, so a private incident's service is not filled in.
   const service = commandContext.incident?.isPrivate === false ? commandContext.incident.service : null;
   const context = await findDefaultScope(deps, origin, { channelName: channel.name, service });
-  const values = input.values === undefined ? toFormValues(parsed) : cleanValues(parsed, input.values);
+  const values =
+    input.values === undefined ? toFormValues(parsed) : cleanValues(parsed, typedOnly(parsed, input.values));
   return { kind: "form", form: await buildForm(commandDeps, { input, person, parsed, context }, values) };
+}
+
+/** Leaves out the present values of what was chosen before, so that they are never copied to another object. */
+function typedOnly({ action }: Parsed, values: FormValues): FormValues {
+  if (values.token === undefined) return values;
+  return Object.fromEntries(Object.entries(values).filter(([key]) => !showsPresentValue(action, key)));
 }

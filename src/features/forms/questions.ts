@@ -23,8 +23,11 @@ const neededOptionalParams: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /** Whether the verb itself may find that an argument is missing. */
-export const checksOwnArguments = ({ name }: AnyAction): boolean =>
-  neededOptionalParams.has(name) || findCompound(name) !== null;
+export const checksOwnArguments = ({ name, present }: AnyAction): boolean =>
+  present !== undefined || neededOptionalParams.has(name) || findCompound(name) !== null;
+
+export const showsPresentValue = ({ present }: AnyAction, key: string): boolean =>
+  present?.params.includes(key) === true;
 
 /** Parameters that a form leaves in the text of its command. */
 export const staysInText = (key: string, { place }: Param<unknown>): boolean =>
@@ -42,7 +45,8 @@ export function allQuestions(action: AnyAction): readonly Question[] {
     key,
     param,
     picker: choosePicker(action, key, param),
-    isRequired: !param.optional || (action.name === "note" && key === "text"),
+    // Such a field may stay empty until the form has a target, whose values it then shows.
+    isRequired: (!param.optional && !showsPresentValue(action, key)) || (action.name === "note" && key === "text"),
   }));
 }
 
@@ -51,6 +55,7 @@ export function formQuestions(action: AnyAction, values: FormValues): readonly Q
   return allQuestions(action).filter(({ key, param, picker }) => {
     if (param.place === "field") return false;
     if (Object.hasOwn(values, key) || neededOptionalParams.get(action.name)?.includes(key)) return true;
+    if (showsPresentValue(action, key)) return true;
     // The verb's own form asks for these one by one.
     if (param.optional && param.usage === "KEY=VALUE…") return false;
     return param.place !== "flag" || param.after !== undefined || picker.kind === "revision";

@@ -6,6 +6,7 @@ import { runRunbookVerb } from "../../core/records/run.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
+import { formatKeyValues, splitKeyValues } from "../../core/verbs/key-values.ts";
 import { reportCredential } from "../../dispatch/credentials.ts";
 import { handle } from "../../dispatch/handle.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
@@ -13,33 +14,67 @@ import { parse } from "../../dispatch/parse/parse.ts";
 import type { Parsed, Verbs } from "../../dispatch/parse/parsed.ts";
 import { runbookPrefix } from "./options.ts";
 import type { Picker } from "./picker.ts";
-import { allQuestions } from "./questions.ts";
-import { checkValues, cleanValues, withValues } from "./values.ts";
+import { openForm } from "./port.ts";
+import { keepChangedValues, nothingChanged } from "./present/submit.ts";
+import { allQuestions, showsPresentValue } from "./questions.ts";
+import { checkValues, withValues } from "./values.ts";
 
 export async function handleForm(commandDeps: CommandDeps, input: CommandInput): Promise<Reply> {
   const { deps } = commandDeps;
-  const { origin, values: submitted = {} } = input;
   const baseCommand = parse(input.text, deps.verbs);
   if (isRefusal(baseCommand)) return { kind: "refusal", refusal: baseCommand };
-  const values = cleanValues(baseCommand, submitted);
+  const [field] = baseCommand.action.present?.params ?? [];
+  const atField = (why: Refusal) => fieldRefusalReply(baseCommand, new Map([[field ?? "target", why]]), why);
+  const values = await keepChangedValues(commandDeps, baseCommand, input);
+  if (isRefusal(values)) return atField(values);
+  const reply = await handleValues(commandDeps, input, { baseCommand, values });
+  if (field === undefined || reply.kind !== "refusal" || reply.refusal.code !== "missing-argument") return reply;
+  if (Object.keys(values).some((key) => showsPresentValue(baseCommand.action, key))) return reply;
+  if (input.values?.token !== undefined) return atField(nothingChanged());
+  // A target that was typed, and not picked, has not loaded its values yet.
+  const person = await deps.people.person(input.origin.account.userId);
+  const filled = isRefusal(person) ? null : await openForm(commandDeps, person, input);
+  return filled?.kind === "form" && filled.form.token !== undefined ? filled : reply;
+}
+
+async function handleValues(
+  commandDeps: CommandDeps,
+  input: CommandInput,
+  { baseCommand, values }: { readonly baseCommand: Parsed; readonly values: FormValues },
+): Promise<Reply> {
+  const { deps } = commandDeps;
+  const { origin, values: submitted = {} } = input;
+  const errors = checkValues(baseCommand, values);
   for (const [key, value] of Object.entries(values)) {
-    const leak = credentialRefusal("form", credentialKinds(value));
+    const error = errors.get(key);
+    const leak = error?.code === "contains-credential" ? error : credentialRefusal("form", credentialKinds(value));
     if (leak === null) continue;
     const rateRefusal = await commandDeps.commandRate.take(origin.account.userId);
     if (rateRefusal === null) await reportCredential(deps, origin, { command: baseCommand.action.name, refusal: leak });
     return fieldRefusalReply(baseCommand, new Map([[key, leak]]), leak);
   }
-  const errors = checkValues(baseCommand, values);
   const [first] = errors.values();
   if (first !== undefined) return fieldRefusalReply(baseCommand, errors, first);
   const parsed = asRunbook(
-    withValues(baseCommand, replaceOwnIdWithMe(baseCommand, values, origin.account.userId)),
+    withValues(
+      baseCommand,
+      replaceOwnIdWithMe(baseCommand, withSpelledPairs(baseCommand, values), origin.account.userId),
+    ),
     deps.verbs,
   );
   const reply = await handle(commandDeps, input, withSeparateTarget(parsed));
   if (reply.kind !== "refusal") return reply;
   const field = findField(baseCommand, { submitted, values }, reply.refusal);
   return field === undefined ? reply : fieldRefusalReply(baseCommand, new Map([[field, reply.refusal]]), reply.refusal);
+}
+
+/** Spells pairs as the parser does: on one line, and safe in a message. */
+function withSpelledPairs({ action }: Parsed, values: FormValues): FormValues {
+  const spelled = Object.entries(values).map(([key, text]) => {
+    const pairs = action.params[key]?.isKeyValues ? splitKeyValues(text) : null;
+    return [key, pairs === null || isRefusal(pairs) ? text : formatKeyValues(pairs)];
+  });
+  return Object.fromEntries(spelled);
 }
 
 /** Replaces the person's own id with `me`: rules may match `person: me`, and a picker returns only ids. */
@@ -98,6 +133,7 @@ function findField(
     ) ??
     shown.find(({ key }) => key !== "reason" && message.includes(`“${values[key]}”`)) ??
     shown.find(({ key, picker }) => code === "already-so" && key in values && picker.kind === "revision") ??
+    shown.find(({ key }) => showsPresentValue(action, key) && key in values) ??
     shown.find(({ picker }) => picker.kind !== "person");
   return question?.key ?? Object.keys(submitted)[0];
 }

@@ -21,11 +21,12 @@ export function formCommandText(parsed: Parsed): string {
   return escapedText(commandText(action, switches, { dryRun, share, place: parsed }));
 }
 
-/** Returns the verb's filled-in fields, with quotes and spaces normalized as in a typed command. */
+/** Returns the verb's filled-in fields, with quotes and spaces normalized as in a typed command. Pairs stay exact. */
 export function cleanValues({ action }: Parsed, values: FormValues): FormValues {
   return Object.fromEntries(
-    allQuestions(action).flatMap(({ key }) => {
-      const value = Object.hasOwn(values, key) ? plainText(escapedText(values[key] ?? "")) : "";
+    allQuestions(action).flatMap(({ key, param }) => {
+      const text = Object.hasOwn(values, key) ? (values[key] ?? "") : "";
+      const value = param.isKeyValues ? text.trim() : plainText(escapedText(text));
       return value === "" ? [] : [[key, value]];
     }),
   );

@@ -7,6 +7,7 @@ import { type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
 import { matchesWildcard } from "../../../core/text/glob.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import { parsedListFlag } from "../../../core/verbs/params.ts";
+import type { PresentChoice } from "../../../core/verbs/present-values.ts";
 import { valueAt } from "../../../kubernetes/edits.ts";
 
 export const containerFlag = parsedListFlag(
@@ -53,4 +54,25 @@ export function chooseContainers(
   const hint = `Its containers: ${names.join(", ") || "none"}.`;
   const refusal = refuse("bad-argument", `${workload} has no container “${unknown}”.`, hint);
   return fixes.length === 0 ? refusal : withFixes(fixes, refusal);
+}
+
+/**
+ * The container whose values a form shows, and the choice of another one. `typed` is the text of `--container`. Without
+ * it, this is the container that `kubectl logs` would take.
+ */
+export function containerChoice(
+  object: JsonObject,
+  typed: string | undefined,
+): { readonly container: ChosenContainer | undefined; readonly choice?: PresentChoice } {
+  const all = listTemplateContainers(object);
+  const template = valueAt(object, all[0]?.path.slice(0, -3) ?? []);
+  const usual = textAt(template, "metadata", "annotations", "kubectl.kubernetes.io/default-container");
+  const matched = all.find(({ name }) => typed?.split(",").some((pattern) => matchesWildcard(pattern.trim(), name)));
+  const container = matched ?? all.find(({ name }) => name === usual) ?? all[0];
+  if (container === undefined || all.length === 1) return { container };
+  const value = matched === undefined || typed === undefined ? container.name : typed;
+  return {
+    container,
+    choice: { param: "container", value, options: [...new Set([...all.map(({ name }) => name), value])] },
+  };
 }

@@ -48,7 +48,8 @@ export function formInput(memo: FormMemo, values: Values): FormInput {
 /** For a form with `byParams`. Text that was typed next to a picker takes precedence over the picked value. */
 export function formValues(memo: FormMemo, values: Values): FormValues {
   const textOf = (name: string): string => values.get(name)?.text ?? "";
-  return Object.fromEntries(memo.fields.map(([name]) => [name, textOf(blockIds.typedOf(name)).trim() || textOf(name)]));
+  const fields = memo.fields.map(([name]) => [name, textOf(blockIds.typedOf(name)).trim() || textOf(name)]);
+  return Object.fromEntries(memo.token === undefined ? fields : [...fields, ["token", memo.token]]);
 }
 
 /** The fields whose chosen option was listed for another target than the one that is chosen now. */

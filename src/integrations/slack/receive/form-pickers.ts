@@ -1,4 +1,4 @@
-// Serves the pickers of an open form: sends the options for a search, and lists a new target's revisions.
+// Serves the pickers of an open form: sends the options for a search, and loads what depends on a new choice.
 
 import { withTimeout } from "../../../core/async/timeout.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
@@ -8,7 +8,7 @@ import { limits } from "../render/limits.ts";
 import { type FormMemo, formMemo, readFormMemo } from "../render/memo.ts";
 import type { Ack, SlackContext } from "./context.ts";
 import { toAccount } from "./decode.ts";
-import { formValues } from "./form-input.ts";
+import { formValues, outdatedFields } from "./form-input.ts";
 import type { Incoming } from "./incoming.ts";
 
 /** Slack waits three seconds. Name lookups give up after two, and then return what they have found so far. */
@@ -47,13 +47,13 @@ export async function reloadForm(
   const memo = readFormMemo(change.metadata);
   if (memo === null) return;
   const origin = formOrigin(slack, change, memo);
-  const outdated = (memo.listedFor ?? []).map(({ field }) => [field, ""]);
-  const values = { ...formValues(memo, change.values), ...Object.fromEntries(outdated) };
+  const chosen = formValues(memo, change.values);
+  const values = { ...chosen, ...Object.fromEntries(outdatedFields(memo, chosen).map((field) => [field, ""])) };
   const reply = await slack.surface.forms?.open({ origin, text: memo.text, document: null, values });
   if (reply?.kind !== "form") return;
   // A select keeps the person's choice through the update, so the memo must record the value exactly as it was chosen.
   const fields = reply.form.fields.map((field) =>
-    field.reloads && field.initial !== values[field.name]
+    field.kind === "search" && field.reloads && field.initial !== values[field.name]
       ? { ...field, initial: values[field.name] ?? "", options: [] }
       : field,
   );

@@ -63,10 +63,12 @@ function fieldBlocks(field: FormField, { form, memo, selects }: RenderContext): 
     case "same-manifest":
       if (memo.file === undefined) return [input(field, textElement(field.initial))];
       return [{ type: "context", elements: [plainTextObject(`${field.label}: ${memo.file.name}`, limits.textChars)] }];
-    case "text":
-      return [input(field, textElement(field.initial))];
+    case "text": {
+      const element = { ...textElement(field.initial), action_id: `text${field.version ?? ""}` };
+      return [input(field, field.isMultiline ? { ...element, multiline: true } : element)];
+    }
     case "choice":
-      return [input(field, choiceElement(field, form))];
+      return [{ ...input(field, choiceElement(field, form)), ...(field.reloads && { dispatch_action: true }) }];
     case "search":
       return searchBlocks(field, selects);
     case "person": {
@@ -125,7 +127,7 @@ function choiceElement(field: FormField, form: Form): InputBlock["element"] {
   const suffix = field.dependsOn === undefined ? "" : digestOf(initialValue(form, field.dependsOn)).slice(-8);
   return {
     type: "static_select",
-    action_id: `text${suffix}`,
+    action_id: `${field.reloads ? actionId(reloadAction, 0, 0) : "text"}${suffix}`,
     options,
     ...(chosen === undefined ? {} : { initial_option: chosen }),
   };
