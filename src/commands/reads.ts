@@ -101,6 +101,7 @@ const extraReads: Readonly<Record<string, readonly Resource[]>> = {
   "who-can": roles,
   autoscale: ["resourcequotas"],
   expand: ["resourcequotas", "storageclasses.storage.k8s.io"],
+  "set env": ["configmaps"],
   drain: jobs,
   watch: ["cronjobs.batch"],
   rollouts,

@@ -8,7 +8,7 @@ import { applicationOf, manifestPath } from "../../demo/git/seed.ts";
 import { appsNamespace } from "../../demo/gitops/seed.ts";
 import { pressablesOf } from "../../demo/slack/block-ids.ts";
 import type { Message } from "../../demo/slack/records.ts";
-import { verbs, verbTraits } from "../../src/commands/index.ts";
+import { verbs } from "../../src/commands/index.ts";
 import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import { undoIfWorseParam } from "../../src/core/verbs/undo-if-worse.ts";
 import { viaParam } from "../../src/core/verbs/via.ts";
@@ -16,21 +16,11 @@ import { blockClaim, hpa } from "../commands/scaling-objects.ts";
 import { approve, requestChange } from "../support/chat.ts";
 import { startCommitRuns, waitFor } from "../support/commit-runs.ts";
 import { installRelease, storedRelease, useFakeHelm } from "../support/helm-release.ts";
-import { loglevel } from "../support/next-verb.ts";
 import { startStaging } from "../support/promotion.ts";
 import { withFastTime } from "../support/scenario-steps.ts";
 import { ana, ben } from "../support/test-env.ts";
 import { cardSaying, crashOnePod } from "../support/undo-if-worse.ts";
 import { makeBotAdmin } from "./ways/stage.ts";
-
-// The verb's line in the registry.
-(verbs as Map<string, unknown>).set(loglevel.name, loglevel);
-Object.assign(verbTraits, { [loglevel.name]: { intent: loglevel.intent, usableBy: [], stops: false } });
-// Other test files share this process.
-after(() => {
-  (verbs as Map<string, unknown>).delete(loglevel.name);
-  Reflect.deleteProperty(verbTraits, loglevel.name);
-});
 
 interface Beside {
   readonly make: (name: string, value: Json) => JsonObject;
@@ -77,9 +67,9 @@ const rows: Readonly<Record<string, readonly Row[]>> = {
   promotion: [{ command: "promote NAME to production", gives: "v2 x2" }],
   rollback: [{ first: release, command: "rollback NAME", gives: "v1 x2" }],
   undo: [{ first: release, command: "undo NAME", gives: "v1 x2", kind: "Rollout", isNeverByHelm: true }],
-  loglevel: [
-    { command: "loglevel NAME debug", gives: "v1 x2 debug" },
-    { first: "loglevel NAME info", command: "loglevel NAME none", gives: "v1 x2" },
+  "set env": [
+    { command: "set env NAME LOG_LEVEL=1.10", gives: "v1 x2 1.10" },
+    { first: "set env NAME LOG_LEVEL=no", command: "set env NAME LOG_LEVEL-", gives: "v1 x2" },
   ],
 };
 

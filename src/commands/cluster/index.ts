@@ -20,6 +20,7 @@ import { rollback } from "./rollback.ts";
 import { run } from "./run.ts";
 import { scale } from "./scale.ts";
 import { search } from "./search.ts";
+import { setEnv } from "./set-env.ts";
 import { setImage } from "./set-image.ts";
 import { status } from "./status.ts";
 import { top } from "./top.ts";
@@ -50,6 +51,7 @@ export const cluster = {
     autoscale,
     expand,
     setImage,
+    setEnv,
     run,
     pause,
     resume,

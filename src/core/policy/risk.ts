@@ -19,6 +19,8 @@ export const riskKinds = {
   "namespace-security": "A namespace's Pod Security labels change.",
   "persistent-volume": "A PersistentVolume with a path on a node.",
   "secret-change": "The contents of a Secret change, or what writes Secrets does.",
+  "secret-reference": "`set env` makes a variable take its value from a Secret, or copy a secret variable.",
+  "loads-code": "`set env` changes a variable that makes a program load or run other code, such as LD_PRELOAD.",
   // Data and availability
   deletion: "Something is deleted.",
   "data-loss": "Deleting it deletes data (volumes, claims, namespaces, custom resource definitions).",

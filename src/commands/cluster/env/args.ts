@@ -1,0 +1,93 @@
+// Checks the arguments of `set env` together, and turns them into the variables to set and to remove.
+
+import type { Json } from "../../../core/json/json.ts";
+import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
+import type { Assignment } from "../../../core/policy/edited.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { checkNoSecretValues } from "../../../core/secrets/secret-values.ts";
+import { type KeyValue, optionalKeyValues } from "../../../core/verbs/key-values.ts";
+import { type From, type Source, variableNamePattern } from "./sources.ts";
+import { type Env, textVariable, variableName, variableText } from "./variables.ts";
+
+export const variablesParam = optionalKeyValues({
+  usage: "KEY=VALUE KEY-",
+  summary: "KEY=VALUE sets a variable, and KEY- removes it",
+});
+
+export interface EnvArgs {
+  readonly target: ObjectRef;
+  readonly variables: readonly KeyValue[] | undefined;
+  readonly container: readonly string[] | undefined;
+  readonly from: From | undefined;
+  readonly keys: readonly string[] | undefined;
+  readonly prefix: string | undefined;
+  readonly undoIfWorse: boolean;
+}
+
+export interface Wanted {
+  readonly set: Env;
+  readonly removed: readonly string[];
+  /** The names in `set` and `removed`, or those that are copied from a revision. */
+  readonly names: readonly string[];
+  readonly revision?: number;
+}
+
+/** More than this can't be read on a card. */
+const maxVariables = 100;
+
+export function checkArgs({ target, variables, from, keys, prefix }: EnvArgs): Refusal | null {
+  const example = (rest: string) => `Example: \`/ops set env ${typedName(target)} ${rest}\``;
+  if (from === undefined && keys !== undefined)
+    return refuse("bad-argument", "--keys needs --from.", example(`--from secret/NAME --keys ${keys.join(",")}`));
+  if (from === undefined && variables === undefined)
+    return refuse("missing-argument", "set env needs KEY=VALUE, KEY- or --from.", example("LOG_LEVEL=debug"));
+  if (from?.kind === "revision" && (keys === undefined || variables !== undefined || prefix !== undefined))
+    return refuse(
+      "bad-argument",
+      "--from revision takes the variables' names in --keys, and no other variables or prefix.",
+      example(`--from revision/${from.revision} --keys LOG_LEVEL`),
+    );
+  const wrong = variables?.find(({ key, value }) => value !== null && !variableNamePattern.test(key));
+  if (wrong !== undefined)
+    return refuse(
+      "bad-argument",
+      `“${wrong.key}” is not a valid name for a variable.`,
+      "A name has letters, digits, _, - and dots, and does not begin with a digit.",
+    );
+  // With its prefix, a name may be that of a secret.
+  return checkNoSecretValues(withPrefix(variables ?? [], prefix));
+}
+
+/** As in kubectl, the prefix also goes before typed names, but not before those that are removed. */
+export const withPrefix = (pairs: readonly KeyValue[], prefix = ""): readonly KeyValue[] =>
+  pairs.map(({ key, value }) => ({ key: value === null ? key : `${prefix}${key}`, value }));
+
+/** `keys` are those of `--from`. kubectl adds them in a random order, so they are sorted here. */
+export function toWanted({ variables = [], from, prefix = "" }: EnvArgs, keys: readonly string[]): Wanted | Refusal {
+  if (keys.length + variables.length > maxVariables)
+    return refuse("bad-argument", `set env takes at most ${maxVariables} variables.`, "Choose some with --keys.");
+  if (from?.kind === "revision") return { set: [], removed: [], names: keys, revision: from.revision };
+  const pairs = withPrefix(variables, prefix);
+  const references = from === undefined ? [] : keys.toSorted().map((key) => toReference(from, key, prefix));
+  const set = [...pairs.flatMap(({ key, value }) => (value === null ? [] : [textVariable(key, value)])), ...references];
+  const removed = pairs.flatMap(({ key, value }) => (value === null ? [key] : []));
+  const names = [...set.map(variableName), ...removed];
+  const twice = names.find((name, index) => names.indexOf(name) !== index);
+  if (twice === undefined) return { set, removed, names };
+  return refuse("bad-argument", `The command names the variable ${twice} twice.`, "Leave one out, or use --keys.");
+}
+
+/** The name is made from the key as in kubectl's `keyToEnvName`. */
+function toReference({ kind, name }: Source, key: string, prefix: string): Json {
+  const field = kind === "Secret" ? "secretKeyRef" : "configMapKeyRef";
+  return { name: `${prefix}${key.replaceAll(/\W/g, "_").toUpperCase()}`, valueFrom: { [field]: { name, key } } };
+}
+
+/** What the policy is told. It enters the audit log, so it holds no value but those that were typed. */
+export function toAssignments({ set, removed, names }: Wanted): readonly Assignment[] {
+  return names.map((key) => {
+    const variable = set.find((candidate) => variableName(candidate) === key);
+    const value = variable === undefined ? null : variableText(variable);
+    return value !== null || removed.includes(key) ? { key, value } : { key };
+  });
+}

@@ -1,0 +1,41 @@
+// Words the title of `set env`, and lists of names.
+
+import { formatObjectInProse } from "../../../changes/drafts/change.ts";
+import { plural } from "../../../core/text/plural.ts";
+import { visible } from "../../../core/text/visible.ts";
+import type { EnvChange } from "./changes.ts";
+import type { EnvFacts } from "./observe.ts";
+import { variableText, withName } from "./variables.ts";
+
+const maxNames = 5;
+const maxValueChars = 40;
+
+export function formatNames(names: readonly string[]): string {
+  const shown =
+    names.length > maxNames ? [...names.slice(0, maxNames - 1), `${names.length - maxNames + 1} more`] : names;
+  return shown.length < 2 ? shown.join("") : `${shown.slice(0, -1).join(", ")} and ${shown.at(-1)}`;
+}
+
+/** The diff has the values that are too long for a sentence. */
+export function formatAssignment(name: string, value: string): string {
+  if (value.length > maxValueChars) return name;
+  return `${name}=${/^\S+$/.test(value) ? visible(value) : `“${visible(value)}”`}`;
+}
+
+export function formatTitle({ live, wanted, isSecret }: EnvFacts, changes: readonly EnvChange[]): string {
+  const place = formatObjectInProse(live.ref);
+  const changed = new Map(
+    changes.flatMap(({ changed, after }) => changed.map((name) => [name, withName(after, name).at(-1)])),
+  );
+  if (wanted.revision !== undefined)
+    return `Restore ${formatNames([...changed.keys()])} from revision ${wanted.revision} in ${place}`;
+  const set = [...changed].flatMap(([name, variable]) => {
+    const value = variableText(variable);
+    return variable === undefined
+      ? []
+      : [value === null || isSecret(name, value) ? name : formatAssignment(name, value)];
+  });
+  const removed = formatNames([...changed].flatMap(([name, variable]) => (variable === undefined ? [name] : [])));
+  if (set.length === 0) return `Remove the ${plural(changed.size, "variable")} ${removed} from ${place}`;
+  return `Set ${formatNames(set)}${removed && `, and remove ${removed},`} in ${place}`;
+}
