@@ -15,6 +15,8 @@ import { looksInexact, replyByNames } from "./names/reply.ts";
 export async function reread(commandDeps: CommandDeps, failed: FailedCommand): Promise<Reply | null> {
   const { input, parsed, code } = failed;
   if (!mayGuess(input) || input.isReread === true || input.document !== null) return null;
+  // `set env checkout` asks for the form with the present values, and not to see them.
+  if (code === "missing-argument" && !isRefusal(parsed) && parsed.action.present && parsed.typed.target) return null;
   // A verb alone is not a phrase. It opens its form, for which Slack allows three seconds.
   const isVerbAlone = !isRefusal(parsed) && input.text.trim().toLowerCase() === parsed.action.name;
   if (code !== null && (isVerbAlone || !wordingCodes.test(code))) return replyByNames(commandDeps, { ...failed, code });
