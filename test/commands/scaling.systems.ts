@@ -12,6 +12,8 @@ import { at } from "../../src/core/json/json.ts";
 import { makeBotAdmin } from "../scenarios/ways/stage.ts";
 import { approve, messageText, requestChange, sendCommand } from "../support/chat.ts";
 import { startCommitRuns, waitFor } from "../support/commit-runs.ts";
+import { closeForms, openFormOf } from "../support/forms.ts";
+import { withFastTime } from "../support/scenario-steps.ts";
 import { serveFake } from "../support/serve-fake.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { ana, ben, dev } from "../support/test-env.ts";
@@ -110,7 +112,7 @@ test("a slip's answer has the whole corrected command", async () => {
   assert.match(await sendCommand(env, ana, "autoscale payments --min 10"), /autoscale \S*payments --min 10 --max 10/);
   assert.match(
     await sendCommand(env, ana, "expand data-cart-0 50GB"),
-    /expand \S*data-cart-0 50Gi.*expand \S*data-cart-0 50G\b/,
+    /expand \S*data-cart-0 50Gi\s+or\s+\/ops expand \S*data-cart-0 50G\b/,
   );
   assert.match(
     await sendCommand(env, ana, "kubectl autoscale deploy payments --min=4 --max=8 -n shop"),
@@ -133,4 +135,32 @@ test("a size that the driver refuses fails with its words, and a smaller one the
   await run("expand data-db-0 30Gi", /can't grow to 30Gi: .*the largest disk has 20Gi\. Expand it to a size/);
   await run("expand data-db-0 20Gi");
   assert.equal(field("PersistentVolumeClaim", "data-db-0", "status", "capacity", "storage"), "20Gi");
+});
+
+test("bounds for a time return by themselves, also to fields that were absent", async () => {
+  objects.put(web("sale"));
+  objects.put(scaledObject("sale", { minReplicaCount: 1 }));
+  await waitFor("its HPA", () => field("HorizontalPodAutoscaler", "keda-hpa-sale", "status", "conditions"));
+  await run("autoscale shop/deployment/sale --min 4 --max 8 for 1m");
+  assert.equal(field("Deployment", "sale", "spec", "replicas"), 4);
+  const hpaField = (name: string) => field("HorizontalPodAutoscaler", "keda-hpa-sale", "spec", name);
+  await withFastTime(
+    env.clock,
+    waitFor("the return", () => hpaField("maxReplicas") === 100),
+  );
+  assert.deepEqual([hpaField("minReplicas"), field("ScaledObject", "sale", "spec", "maxReplicaCount")], [1, undefined]);
+});
+
+test("the forms show the present bounds and the present size", async () => {
+  const formFor = async (command: string): Promise<string> => {
+    await openFormOf(env.slack, ana, command);
+    const shown = () => JSON.stringify(env.slack.openModalOf(ana)?.view.blocks);
+    await waitFor("the values", () => / now\b/.test(shown()));
+    return shown();
+  };
+  const bounds = await formFor("autoscale shop/hpa/payments");
+  for (const part of ["payments has 3 replicas now", '"initial_value":"3"', '"initial_value":"9"'])
+    assert.ok(bounds.includes(part), bounds);
+  assert.match(await formFor("expand data-cart-2"), /It has 10Gi now/);
+  await closeForms(env.slack, ana);
 });

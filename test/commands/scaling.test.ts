@@ -150,7 +150,7 @@ test("expand patches a StatefulSet's claim directly, and names what stays", asyn
   assert.match(planned.offer.command, /^expand \S+data-cart-1 20Gi$/);
   assert.deepEqual(riskKinds(await plan("expand data-ledger-0 49Gi")), []);
   assert.deepEqual(riskKinds(await plan("expand data-ledger-0 50Gi")), ["large-expansion"]);
-  assert.match((await plan("expand failed 40Gi")).title, /from 80Gi to 40Gi/);
+  assert.match((await plan("expand failed 40Gi")).title, /from 10Gi to 40Gi, in place of 80Gi/);
 });
 
 test("slips are refused with their cause, and with the likely command", async () => {

@@ -48,9 +48,9 @@ test("Guarantee (execution): An expansion is done only when the claim has the ca
   });
   for (const [status, says, storage = "20Gi"] of [
     [{ capacity: { storage: "20480Mi" } }, /^succeeded/],
-    [{ capacity: { storage: "32Gi" } }, /^succeeded data has 32Gi now/],
+    [{ capacity: { storage: "32Gi" } }, /^succeeded The claim data has 32Gi now/],
     [{ capacity: { storage: "20G" } }, /^running No driver has begun/],
-    [at("20Gi", "ControllerResizeInProgress"), /^running data is growing to 20Gi/],
+    [at("20Gi", "ControllerResizeInProgress"), /^running The claim data is growing to 20Gi/],
     [at("20Gi", "NodeResizePending", "FileSystemResizePending"), /^running The disk .* restart that pod/],
     [at("20Gi", "ControllerResizeInProgress", "ControllerResizeError"), /^running .*too large\. It tries again/],
     [
@@ -58,7 +58,7 @@ test("Guarantee (execution): An expansion is done only when the claim has the ca
       /^failed .*too large\. Expand it .* above 10Gi/,
     ],
     [at("20Gi", "NodeResizeInfeasible", "FileSystemResizePending", "NodeResizeError"), /^failed .*look at the node/],
-    [at("90Gi", "ControllerResizeInfeasible", "ControllerResizeError"), /^running data is growing/],
+    [at("90Gi", "ControllerResizeInfeasible", "ControllerResizeError"), /^running The claim data is growing/],
     [{}, /^failed Somebody set data to 15Gi/, "15Gi"],
   ]) {
     const claim = {

@@ -21,6 +21,7 @@ import {
   type WantedBounds,
 } from "./autoscalers/bounds.ts";
 import { affectedWorkload, boundGoals, boundRisks, effectLines } from "./autoscalers/effects.ts";
+import { presentBounds } from "./autoscalers/present.ts";
 import { quotaLines } from "./autoscalers/quota.ts";
 import { type Autoscaled, readAutoscaled } from "./autoscalers/read.ts";
 import { checkBounds } from "./autoscalers/slips.ts";
@@ -63,6 +64,7 @@ export const autoscale = defineChange({
     for: forFlag,
     via: viaFlag,
   },
+  present: presentBounds,
   needs: ["clusters"],
   observe: async ({ clusters }, args): Promise<(Autoscaled & { readonly quotas: readonly Live[] }) | Refusal> => {
     const found = await readAutoscaled(clusters, args.target);

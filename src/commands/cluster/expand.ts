@@ -8,9 +8,10 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { viaFlag } from "../../core/verbs/edit-flags.ts";
 import { parsedWord, target } from "../../core/verbs/params.ts";
 import { claimedHelmRelease, isAppliedByArgo } from "../../kubernetes/gitops/claimed-owners.ts";
-import { expanded, readResize, requestedSize } from "../../kubernetes/judges/expanded.ts";
+import { claimCapacity, expanded, readResize, requestedSize } from "../../kubernetes/judges/expanded.ts";
 import { managedWrites } from "../../kubernetes/writers.ts";
 import { expansionRisks, statefulSetParts } from "./claims/card.ts";
+import { presentSize } from "./claims/present.ts";
 import { type Claim, claimResource, readClaim } from "./claims/read.ts";
 import { readSize, sizePath } from "./claims/size.ts";
 import { checkExpansion, isResizing } from "./claims/slips.ts";
@@ -34,6 +35,7 @@ export const expand = defineChange({
     size: parsedWord({ usage: "SIZE", summary: "the whole new size, such as 50Gi" }, readSize),
     via: viaFlag,
   },
+  present: presentSize,
   needs: ["clusters", "systems", "clock"],
   observe: async (ports, args, { approved }): Promise<(Claim & { readonly use: string }) | Refusal> => {
     const claim = await readClaim(ports.clusters, args.target);
@@ -50,11 +52,15 @@ export const expand = defineChange({
       return refuse("unsupported-strategy", message, "Type it without --via.");
     }
     const from = requestedSize(context.declared?.object ?? object);
+    const step =
+      isResizing(object) && from === requestedSize(object)
+        ? `${claimCapacity(object)} to ${size}, in place of ${from}`
+        : `${from} to ${size}`;
     const planned = editDraft(
       {
         live: claim,
         wanted: [{ path: sizePath, after: size }],
-        title: () => `Expand ${formatObjectInProse(ref)} from ${from} to ${size}`,
+        title: () => `Expand ${formatObjectInProse(ref)} from ${step}`,
         undo: () => ({ kind: "none", because: "not possible, a volume can't shrink." }),
         alreadySo: `${fullName(ref)} has ${requestedSize(object)} already.`,
       },

@@ -31,7 +31,9 @@ export function raiseMaximumStep(hpa: KubeObject, max: number): NextStep {
 
 export function expandStep(snapshot: Snapshot, on: ObjectName): NextStep {
   const claim = snapshot.get(on);
-  if (claim === undefined || claimCapacity(claim) === "" || textAt(claim, "status", "phase") !== "Bound")
+  // A diagnosis of a healthy workload does not read its claims.
+  if (claim === undefined) return { kind: "run", label: "Diagnose the volume", verb: "diagnose", on };
+  if (claimCapacity(claim) === "" || textAt(claim, "status", "phase") !== "Bound")
     return { kind: "run", label: "Show the volume", verb: "describe", on };
   if (isResizing(claim)) return { kind: "run", label: "See its expansion", verb: "events", on };
   const [size, operator] = [suggestSize(claimCapacity(claim)), findOperator(claim, [sizePath])];

@@ -40,6 +40,9 @@ const labelsByParam: ReadonlyMap<string, string> = new Map([
   ["extend.for", "How much longer"],
   ...["validate", "quarantine", "unquarantine"].map((verb) => [`${verb}.target`, "Dataset"] as const),
   ...["sync", "suspend", "unsuspend"].map((verb) => [`${verb}.target`, "App"] as const),
+  ["autoscale.target", "Workload"],
+  ["autoscale.min", "Minimum"],
+  ["autoscale.max", "Maximum"],
   ["spark.target", "Spark application"],
   ["backup.target", "Backup schedule"],
 ]);

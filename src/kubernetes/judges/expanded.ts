@@ -23,7 +23,7 @@ export function readResize(claim: JsonObject): Resize {
   const [name, size] = [textAt(claim, "metadata", "name"), requestedSize(claim)];
   const status = textAt(claim, "status", "allocatedResourceStatuses", "storage");
   const allocated = textAt(claim, "status", "allocatedResources", "storage");
-  const growing = { state: "growing", isAtDriver: false, message: `${name} is growing to ${size}.` } as const;
+  const growing = { state: "growing", isAtDriver: false, message: `The claim ${name} is growing to ${size}.` } as const;
   // Until the resizer has seen this size, the status is about an earlier attempt.
   if (allocated !== "" && parseBytes(allocated) !== parseBytes(size)) return growing;
   const error = ["ControllerResizeError", "NodeResizeError"].find((type) => isTrue(claim, type));
@@ -33,7 +33,7 @@ export function readResize(claim: JsonObject): Resize {
     const next = isAtDriver
       ? `Expand it to a size that the storage system allows, above ${claimCapacity(claim)}.`
       : "The disk has grown, but not its file system. The cluster's admin must look at the node.";
-    return { state: "infeasible", isAtDriver, message: `${name} can't grow to ${size}: ${why}. ${next}` };
+    return { state: "infeasible", isAtDriver, message: `The claim ${name} can't grow to ${size}: ${why}. ${next}` };
   }
   if (error !== undefined) {
     const next = "It tries again by itself, so fix the cause and wait.";
@@ -53,7 +53,7 @@ export const expanded: Judge = {
   read(claim, expected) {
     const [name, size] = [textAt(claim, "metadata", "name"), textAt(expected, "size")];
     if (parseBytes(claimCapacity(claim)) >= parseBytes(size))
-      return { kind: "succeeded", done: 2, total: 2, message: `${name} has ${claimCapacity(claim)} now.` };
+      return { kind: "succeeded", done: 2, total: 2, message: `The claim ${name} has ${claimCapacity(claim)} now.` };
     if (parseBytes(requestedSize(claim)) < parseBytes(size))
       return {
         kind: "failed",

@@ -40,7 +40,7 @@ const writes = (line: string) => {
   const logs = [
     { pod: { kind: "Pod", namespace: "shop", name: "checkout-1-a" }, container: "app", text: `start\n${line}\n` },
   ];
-  return factsOf([...around, full, claim({ phase: "Bound" })], { logs });
+  return factsOf([...around, full, claim({ phase: "Bound", capacity: { storage: "20Gi" } })], { logs });
 };
 
 const growing = (minutes: number) => {
