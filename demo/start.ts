@@ -9,6 +9,7 @@ import { minuteMs } from "../src/core/time/duration.ts";
 import { acceptOwnChange, configText } from "./accept.ts";
 import { type DemoBotOptions, loadConfigured, startConfigured, unlimitedPace } from "./bot.ts";
 import { type SampleCluster, startSampleCluster } from "./cluster/cluster.ts";
+import { billing } from "./cluster/seed/billing.ts";
 import { botRights, DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens, seedDemo } from "./cluster/seed/demo.ts";
 import { helmSample } from "./cluster/seed/helm.ts";
 import { seedQueryCluster } from "./cluster/seed/query-cluster.ts";
@@ -209,7 +210,7 @@ async function startSample(directory: string, podReadyMs: () => number): Promise
       seedMigratedRollout(objects, clusterGroup("engineers"));
       seedSpark(objects);
       seedQuality(objects, nowMs);
-      for (const manifest of helmSample()) objects.put(manifest);
+      for (const manifest of [...helmSample(), ...billing(clusterGroup("engineers"))]) objects.put(manifest);
     },
     tokens: demoTokens((user) => `${user}-${randomBytes(16).toString("hex")}`),
     brokenImages: DEMO_BROKEN_IMAGES,

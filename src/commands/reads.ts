@@ -98,6 +98,12 @@ const extraReads: Readonly<Record<string, readonly Resource[]>> = {
   events: commonResources,
   changes: ["configmaps"],
   top: usage,
+  "set resources": [
+    "resourcequotas",
+    "limitranges",
+    "verticalpodautoscalers.autoscaling.k8s.io",
+    "pods.metrics.k8s.io",
+  ],
   "who-can": roles,
   autoscale: ["resourcequotas"],
   expand: ["resourcequotas", "storageclasses.storage.k8s.io"],

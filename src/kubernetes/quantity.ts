@@ -4,33 +4,18 @@
 const pattern =
   /^([+-]?(?:\d{1,30}(?:\.\d{0,30})?|\.\d{1,30}))(Ki|Mi|Gi|Ti|Pi|Ei|n|u|m|k|M|G|T|P|E|[eE][+-]?\d{1,2})?$/;
 
-const factors: Readonly<Record<string, number>> = {
-  Ki: 2 ** 10,
-  Mi: 2 ** 20,
-  Gi: 2 ** 30,
-  Ti: 2 ** 40,
-  Pi: 2 ** 50,
-  Ei: 2 ** 60,
-  n: 1e-9,
-  u: 1e-6,
-  m: 1e-3,
-  k: 1e3,
-  M: 1e6,
-  G: 1e9,
-  T: 1e12,
-  P: 1e15,
-  E: 1e18,
-};
+const binarySuffixes = ["", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"];
+const exponents: Readonly<Record<string, number>> = { n: -9, u: -6, m: -3, k: 3, M: 6, G: 9, T: 12, P: 15, E: 18 };
 
-/** The amount as a number, or null when it is not a quantity. For showing and comparing, not for sums of money. */
+/** The amount as a number, or null when it is not a quantity. Every spelling of an amount gives the same number. */
 export function parseQuantity(text: string): number | null {
   const match = pattern.exec(text);
   const digits = match?.[1];
   if (digits === undefined) return null;
   const suffix = match?.[2] ?? "";
-  if (suffix === "") return Number(digits);
-  const factor = factors[suffix];
-  return factor === undefined ? Number(`${digits}${suffix}`) : Number(digits) * factor;
+  if (binarySuffixes.includes(suffix)) return Number(digits) * 1_024 ** binarySuffixes.indexOf(suffix);
+  // A product would round twice, so that `700m` and `0.7` would differ.
+  return Number(`${digits}${suffix.length === 1 ? `e${exponents[suffix]}` : suffix}`);
 }
 
 /** CPU in thousandths of a core, rounded up as kubectl top does; 0 when it is not a quantity. */

@@ -278,7 +278,12 @@ test("findings of capacity, quotas and security come with their mend", async () 
     const cluster = { usage: async () => usage.map((one) => ({ ...one, ...use })) };
     await lines(words, { cluster, ...options });
     const found = await digest(words, { cluster, ...options });
-    return found.new.map(({ fix, byHand }) => `[${fix.command}] ${byHand?.paste ?? ""}`).join("\n");
+    return found.new
+      .map(
+        ({ fix, moreFixes = [], byHand }) =>
+          `[${[fix, ...moreFixes].map(({ command }) => command).join("] [")}] ${byHand?.paste ?? ""}`,
+      )
+      .join("\n");
   };
   const has = (all: string, ...some: string[]) => {
     for (const one of some) assert.ok(all.includes(one), `${one} is not in:\n${all}`);
@@ -290,10 +295,13 @@ test("findings of capacity, quotas and security come with their mend", async () 
   has(
     await fixes("capacity", { memoryBytes: 120 * 2 ** 20, cpuMillicores: 40 }),
     "[cordon production:node/",
-    "kubectl set resources deployment/same -n lab -c same --limits memory=192Mi",
-    "kubectl set resources deployment/agent -n lab -c a --requests cpu=40m",
+    "[set resources production:lab/deployment/same --container same --limits memory=192Mi]",
+    "[set resources production:lab/deployment/agent --container a --requests cpu=40m]",
   );
-  has(await fixes("capacity lab", {}, { denied: { verbs: ["top"] } }), "-c a --requests cpu=CPU");
+  has(
+    await fixes("capacity lab", {}, { denied: { verbs: ["top"] } }),
+    "[set resources production:lab/deployment/agent --container a]",
+  );
   has(
     await fixes("capacity weak", { cpuMillicores: 95 }),
     "[scale production:weak/deployment/root 2]",

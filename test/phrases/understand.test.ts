@@ -43,7 +43,8 @@ test("every verb declares how people say it", () => {
 });
 
 test("a word in capitals in a sample is a class, a kind of name or a kind of value", () => {
-  const values = "NUMBER DURATION SINCE SEVERITY QUOTED REQUEST INCIDENT FOLLOWUP ID PERSON PAIR IMAGE VERSION FILE";
+  const values =
+    "NUMBER DURATION SINCE SEVERITY QUOTED REQUEST INCIDENT FOLLOWUP ID PERSON PAIR IMAGE VERSION FILE SIZE";
   const terms = [
     ...wordClasses.keys(),
     ...nameKinds.map((kind) => kind.toUpperCase()),

@@ -9,9 +9,10 @@ import { appsNamespace } from "../../demo/gitops/seed.ts";
 import { pressablesOf } from "../../demo/slack/block-ids.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import { verbs } from "../../src/commands/index.ts";
-import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../../src/core/json/json.ts";
+import { at, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import { undoIfWorseParam } from "../../src/core/verbs/undo-if-worse.ts";
 import { viaParam } from "../../src/core/verbs/via.ts";
+import { parseQuantity } from "../../src/kubernetes/quantity.ts";
 import { blockClaim, hpa } from "../commands/scaling-objects.ts";
 import { approve, requestChange } from "../support/chat.ts";
 import { startCommitRuns, waitFor } from "../support/commit-runs.ts";
@@ -47,6 +48,13 @@ interface Row {
 const release = "set image NAME app=registry.example/web:v2";
 const rows: Readonly<Record<string, readonly Row[]>> = {
   "set image": [{ command: release, gives: "v2 x2" }],
+  "set resources": [
+    {
+      first: "set resources NAME --limits cpu=0.7,memory=1Gi",
+      command: "set resources NAME --requests cpu=0.3 --limits cpu=0,memory=1.5Gi",
+      gives: "v1 x2 requests.cpu=0.3 limits.memory=1610612736",
+    },
+  ],
   scale: [{ command: "scale NAME 3", gives: "v1 x3" }],
   autoscale: [
     {
@@ -106,11 +114,17 @@ async function install(one: Case): Promise<void> {
   if (one.beside !== undefined) return installBeside(one, one.beside);
   if (owner === "cluster") env.cluster.objects.put(workload(one));
   if (owner === "Helm") {
-    const more = { env: "{{ toJson .Values.env }}" };
+    const resources = one.verb === "set resources" && { resources: "{{ toJson .Values.resources }}" };
+    const more = { env: "{{ toJson .Values.env }}", ...resources };
     const objects = [workload(one, { tag: "{{ .Values.tag }}", replicas: "{{ toJson .Values.replicas }}", more })];
     // One row adds the first variable, and the other removes one of two.
     const defaults = { tag: "v1", replicas: 2, env: one.first === undefined ? [] : [{ name: "MODE", value: "web" }] };
-    installRelease(env, { name, namespace: "shop", objects, defaults });
+    installRelease(env, {
+      name,
+      namespace: "shop",
+      objects,
+      defaults: { ...defaults, ...(resources && { resources: {} }) },
+    });
   }
   if (owner === "Git") {
     env.repository.push("main", { [manifestPath(name)]: stringify(workload(one)) });
@@ -141,7 +155,17 @@ function stateIn(object: Json | undefined): string {
   const variables = listAt(container, "env").flatMap((one) =>
     at(one, "name") === "LOG_LEVEL" ? textAt(one, "value") : [],
   );
-  return [/:(v\d)/.exec(textAt(container, "image"))?.[1], `x${at(object, "spec", "replicas")}`, ...variables].join(" ");
+  const amounts = ["requests", "limits"].flatMap((bound) =>
+    Object.entries(mapAt(container, "resources", bound))
+      .map(([name, amount]) => `${bound}.${name}=${parseQuantity(String(amount))}`)
+      .toSorted(),
+  );
+  return [
+    /:(v\d)/.exec(textAt(container, "image"))?.[1],
+    `x${at(object, "spec", "replicas")}`,
+    ...variables,
+    ...amounts,
+  ].join(" ");
 }
 
 const liveOf = ({ name, kind }: Case) =>

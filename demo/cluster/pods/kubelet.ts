@@ -12,6 +12,7 @@ import {
 } from "../controllers/context.ts";
 import { asNumber, asObject, asObjects, asString, at, type JsonObject } from "../json.ts";
 import { type KubeObject, keyOf, type ObjectKey } from "../object.ts";
+import { quantityValue } from "../schema/quantity.ts";
 import { crashLines, finishedLines, type LogSource, oomLines, startLines, workLine } from "./log-lines.ts";
 import { type ContainerLifecycle, type Ending, podStatus } from "./pod-status.ts";
 
@@ -305,14 +306,19 @@ export class Kubelet {
   /** The container that decides: one with trouble, else the first. */
   #decisive(pod: KubeObject): JsonObject {
     const containers = asObjects(specOf(pod).containers);
-    return asObject(
-      containers.find((one) => this.#context.troubleOf(asString(one.image)) !== undefined) ?? containers[0],
-    );
+    return asObject(containers.find((one) => this.#troubleIn(pod, one) !== undefined) ?? containers[0]);
+  }
+
+  /** A container is killed if the pod's annotation says that it uses more memory than its limit. */
+  #troubleIn(pod: KubeObject, container: JsonObject): ImageProblem | undefined {
+    const uses = quantityValue(pod.metadata.annotations?.["sample-cluster/usage-memory"] ?? "") ?? 0;
+    const limit = quantityValue(asString(at(container, "resources", "limits", "memory"))) || Number.POSITIVE_INFINITY;
+    return this.#context.troubleOf(asString(container.image)) ?? (uses > limit ? "oom" : undefined);
   }
 
   #image = (pod: KubeObject): string => asString(this.#decisive(pod).image);
   #container = (pod: KubeObject): string => asString(this.#decisive(pod).name);
-  #trouble = (pod: KubeObject): ImageProblem | undefined => this.#context.troubleOf(this.#image(pod));
+  #trouble = (pod: KubeObject): ImageProblem | undefined => this.#troubleIn(pod, this.#decisive(pod));
 }
 
 /** `10s`, `1m20s`, `5m0s`, as Go prints durations. */

@@ -1,4 +1,5 @@
 // Lists the verbs that read and change Kubernetes objects.
+
 import { apply } from "./apply.ts";
 import { autoscale } from "./autoscale.ts";
 import { changes } from "./changes.ts";
@@ -22,6 +23,7 @@ import { scale } from "./scale.ts";
 import { search } from "./search.ts";
 import { setEnv } from "./set-env.ts";
 import { setImage } from "./set-image.ts";
+import { setResources } from "./set-resources.ts";
 import { status } from "./status.ts";
 import { top } from "./top.ts";
 import { traces } from "./traces.ts";
@@ -52,6 +54,7 @@ export const cluster = {
     expand,
     setImage,
     setEnv,
+    setResources,
     run,
     pause,
     resume,

@@ -7,12 +7,13 @@ import { containerEntries } from "../../core/kube/containers.ts";
 import { exactName, fullName, type KubeObject } from "../../core/kube/kube.ts";
 import type { PastChange } from "../../core/ports/past-changes.ts";
 import { type Edit, itemName, podSpecPath } from "../../core/records/edit.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { undoIfWorseFlag, viaFlag } from "../../core/verbs/edit-flags.ts";
 import { rest, target } from "../../core/verbs/params.ts";
 import { valueAt } from "../../kubernetes/edits.ts";
+import { formatVersion } from "../../kubernetes/images.ts";
 import type { WorkloadWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 import { readWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 import { markFailedInHelm } from "../helm/releases/failed-templates.ts";
@@ -21,6 +22,7 @@ import { editDraft } from "./edits/draft.ts";
 import { patchWorkloads } from "./rights/access.ts";
 import { badImageRisks } from "./workloads/bad-images.ts";
 import { checkRevisionNotBad, listMarkedRevisions } from "./workloads/bad-revisions.ts";
+import { bareTagRisk, findLikelyImage } from "./workloads/bare-tag.ts";
 import { workloads } from "./workloads/workloads.ts";
 
 type ObservedWorkload = WorkloadWithRollouts & { readonly past?: readonly PastChange[] };
@@ -63,8 +65,10 @@ export const setImage = defineChange({
     const name = fullName(live.ref);
     const holder = findTemplateHolder(live);
     if (isRefusal(holder)) return holder;
-    const targets = parseImages(args.images, { containers: containersOf(holder.object), name });
-    if (isRefusal(targets)) return targets;
+    const containers = containersOf(holder.object);
+    const targets = parseImages(args.images, { containers, name });
+    const { bareTags, completed } = completeImages(args.images, containers);
+    if (isRefusal(targets)) return bareTags.length === 0 ? targets : withFixes([{ images: completed }], targets);
     const planned = editDraft(
       {
         live,
@@ -74,12 +78,14 @@ export const setImage = defineChange({
           after: image,
         })),
         title: (edits) => `Set ${formatImages(edits, " to ").join(", ")} in ${formatObjectInProse(live.ref)}`,
-        risks: (edits) =>
-          badImageRisks(
+        risks: (edits) => [
+          ...bareTags.map(({ typed, likely }) => bareTagRisk(typed, likely, fullName(holder.ref))),
+          ...badImageRisks(
             holder.ref,
             edits.map(({ after }) => String(after)),
             live.past ?? [],
           ),
+        ],
         undo: (inverse) => {
           const images = formatImages(inverse, "=").join(" ");
           return { invocation: { verb: "set image", args: { target: name, images } }, says: `Set ${images} again` };
@@ -88,9 +94,14 @@ export const setImage = defineChange({
       },
       context,
     );
-    if (isRefusal(planned) || holder === live) return planned;
-    const holderArgs = { target: exactName(holder.ref), images: args.images };
-    return { ...planned, alsoDecidedAs: { verb: "set image", args: holderArgs } };
+    if (isRefusal(planned)) return planned;
+    const flags = `${args.undoIfWorse ? " --undo-if-worse" : ""}${args.via ? ` --via ${args.via}` : ""}`;
+    const offer = bareTags[0] && {
+      label: `Request ${formatVersion(bareTags[0].likely)} instead`,
+      command: `set image ${name} ${completed}${flags}`,
+    };
+    const asHolder = { verb: "set image", args: { target: exactName(holder.ref), images: args.images } };
+    return { ...planned, ...(offer && { offer }), ...(holder !== live && { alsoDecidedAs: asHolder }) };
   },
 });
 
@@ -109,6 +120,23 @@ function containersOf(object: KubeObject): readonly Container[] {
     name: textAt(container, "name"),
     image: textAt(container, "image"),
   }));
+}
+
+/** Puts the likely image in place of each bare tag. After `*` that is the first container's, and only for those that share it. */
+function completeImages(text: string, containers: readonly Container[]) {
+  const pairs = text.split(" ").filter((pair) => pair !== "");
+  const read = pairs.map((pair) => {
+    const [name, typed = ""] = pair.split("=");
+    const named = containers.filter((container) => name === "*" || container.name === name);
+    const likely = findLikelyImage(typed, named[0]?.image ?? "");
+    if (likely === null) return { words: [pair], bareTags: [] };
+    const sharing = named.filter(({ image }) => findLikelyImage(typed, image) === likely);
+    return { words: sharing.map((container) => `${container.name}=${likely}`), bareTags: [{ typed, likely }] };
+  });
+  return {
+    bareTags: read.flatMap(({ bareTags }) => bareTags),
+    completed: read.flatMap(({ words }) => words).join(" "),
+  };
 }
 
 /** A tag, or a digest of 64 hex digits, or both (distribution/reference). */

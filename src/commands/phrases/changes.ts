@@ -79,6 +79,15 @@ export const changePhrases: PhraseTable = {
       "release|deploy|ship|roll_out new build|version|image",
     ],
   },
+  "set resources": {
+    context: "container more higher up",
+    samples: [
+      "raise|increase|bump|double|lower|reduce|decrease|set|change memory|cpu limit|limits|request|requests",
+      "raise|increase|bump|double|lower|reduce|decrease memory|cpu WORKLOAD|ROLLOUT",
+      "give WORKLOAD|ROLLOUT more|less memory|cpu",
+      "give WORKLOAD|ROLLOUT SIZE memory",
+    ],
+  },
   run: {
     on: "cronjob",
     context: "cron job cronjob night manual SINCE",

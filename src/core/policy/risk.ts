@@ -32,6 +32,7 @@ export const riskKinds = {
   "network-exposure": "Something opens to the outside, or who may reach whom changes.",
   "runs-code": "A custom resource runs code: in pods, on nodes, in proxies, or from manifests that are kept elsewhere.",
   "mutable-tag": "An image is named by a tag that may point elsewhere tomorrow.",
+  "bare-tag": "An image's whole name looks like a tag, such as `v1.5.0`.",
   "bad-revision": "It goes to a revision that failed or was rolled back.",
   "chart-change": "A Helm upgrade goes to another version of the chart.",
   "large-expansion": "A volume grows to ten times its size or more, and can't shrink again.",

@@ -23,7 +23,7 @@ export interface IncidentBrief {
 /** The rights that somebody needs in order to see a fact. */
 export interface ReadRights {
   /** The read that would show it. The policy must allow that on the target. */
-  readonly verb: "status" | "changes" | "diagnose";
+  readonly verb: "status" | "changes" | "diagnose" | "top";
   readonly target: Target;
   /** In the target's cluster. With the right to read logs, no rule may deny `logs` either. */
   readonly access: readonly Access[];

@@ -10,6 +10,7 @@ import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { mergeValue } from "../../kubernetes/three-way-merge.ts";
 import { workloadStateOf } from "../../kubernetes/workload-state.ts";
+import { withStoredAmounts } from "./stored-amounts.ts";
 
 type Read = KubeObject | null | Refusal;
 
@@ -55,5 +56,8 @@ export async function stateAfter(
   const live = await readLive(clusters, object);
   if (isRefusal(live)) return live;
   if (by === "direct") return workloadStateOf({ ...live.object, spec: specAfter(live.object, change) });
-  return { ...bumped(workloadStateOf(mapAt(mergeValue(live.object, before, after)))), object: fullName(object) };
+  return {
+    ...bumped(workloadStateOf(withStoredAmounts(mapAt(mergeValue(live.object, before, after))))),
+    object: fullName(object),
+  };
 }

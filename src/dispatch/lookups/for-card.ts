@@ -6,6 +6,7 @@ import { channelOf, type Incident } from "../../core/records/incident.ts";
 import { isOngoing } from "../../core/records/incident-status.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { IncidentBrief, RequestContext } from "../../core/records/request-context.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../deps.ts";
@@ -18,6 +19,8 @@ import { cardAudience } from "./readers.ts";
 
 /** Caches answer well within this, so that most cards are posted complete. */
 const waitMs = 250;
+/** The other lookups reach the card together with a workload's use. */
+const useWithinMs = 4_500;
 
 export type FindCause = () => Promise<DiagnosedFinding | null>;
 
@@ -71,7 +74,12 @@ async function gather(deps: Deps, request: Request, findCause?: FindCause): Prom
   };
   const lookups = async (): Promise<RequestContext> => {
     const subjects = lookupSubjects(request.plan);
-    return subjects ? { lookups: { ...(await lookUp(deps, subjects, audience)), version: request.version } } : {};
+    const reader = async () => {
+      const person = await deps.people.person(request.requester.userId);
+      return isRefusal(person) ? null : person;
+    };
+    const lookup = { audience, reader, withinMs: useWithinMs };
+    return subjects ? { lookups: { ...(await lookUp(deps, subjects, lookup)), version: request.version } } : {};
   };
   const finding = async (): Promise<RequestContext> => {
     const diagnosed = (await findCause?.()) ?? null;

@@ -19,7 +19,8 @@ export async function formContext(deps: Deps, opened: OpenedForm): Promise<Shown
   if (request.diffInForm === true) return {};
   const orFallback = <T>(work: Promise<T>, fallback: T): Promise<T> =>
     withTimeout(deps.clock, waitMs, work, () => fallback).catch(() => fallback);
-  const audience = createAudience(deps, [voter]);
+  // A slow Prometheus must not cost the form its other lookups.
+  const lookup = { audience: createAudience(deps, [voter]), reader: async () => voter, withinMs: 0.75 * waitMs };
   const subjects = lookupSubjects(request.plan);
   const timedOut: Lookups = {
     at: deps.clock.now(),
@@ -29,7 +30,7 @@ export async function formContext(deps: Deps, opened: OpenedForm): Promise<Shown
   const stored = request.context?.finding;
   const [incident, lookups, finding] = await Promise.all([
     request.incident === undefined ? null : orFallback(deps.store.incidents.get(request.incident), null),
-    subjects === null ? undefined : orFallback(lookUp(deps, subjects, audience), timedOut),
+    subjects === null ? undefined : orFallback(lookUp(deps, subjects, lookup), timedOut),
     stored && findingForVoter(deps, { ...opened, stored }),
   ]);
   // The finding may be about the service of an incident that has become private since.

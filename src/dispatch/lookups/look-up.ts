@@ -1,4 +1,4 @@
-// Looks up what an approver would check: the health of a plan's targets, who changed them, and where its new images run.
+// Looks up what an approver would check: the health of a plan's targets, who changed them, their use, and where its new images run.
 
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
@@ -10,7 +10,7 @@ import { findImages } from "../../kubernetes/find-images.ts";
 import type { Deps } from "../deps.ts";
 import { changedByLine, changesRights } from "./changed-by.ts";
 import { healthLine, imageLine, type NewImage, statusRights } from "./health.ts";
-import type { Audience } from "./readers.ts";
+import { findResized, type Resized, recentUseLine, type UseLookup } from "./recent-use.ts";
 
 const workloadKinds = ["apps/Deployment", "apps/StatefulSet", "apps/DaemonSet", "argoproj.io/Rollout"];
 /** The other kinds whose changes are watched. Who changes a Secret is not for a card. */
@@ -25,6 +25,8 @@ const maxImages = 2;
 export interface Subjects {
   readonly targets: readonly ObjectRef[];
   readonly images: readonly NewImage[];
+  /** The workload whose requests or limits change. */
+  readonly resized: Resized | undefined;
   /** Objects that the command names and does not change. They are not “elsewhere”. */
   readonly own: readonly ObjectRef[];
   /** The title does not say which object a line is about. */
@@ -52,7 +54,16 @@ export function lookupSubjects(plan: Plan): Subjects | null {
   const images = added.filter((item) => item === added.find(({ image }) => image === item.image));
   const own = (plan.typedObjects ?? []).map(({ object }) => object);
   if (targets.length + images.length === 0) return null;
-  return { targets, images, own, isOneOfMany: changes.length > 1 || objects.length > 1 };
+  const [resized, other] = changes
+    .filter(({ object }) => isAmong(workloadKinds, object))
+    .flatMap((change) => findResized(change) ?? []);
+  return {
+    targets,
+    images,
+    resized: other === undefined ? resized : undefined,
+    own,
+    isOneOfMany: changes.length > 1 || objects.length > 1,
+  };
 }
 
 function newImages({ before, after }: PreviewedChange): readonly string[] {
@@ -63,8 +74,8 @@ function newImages({ before, after }: PreviewedChange): readonly string[] {
 }
 
 /** Never throws: a lookup that fails becomes a line that says so. */
-export async function lookUp(deps: Deps, subjects: Subjects, audience: Audience): Promise<Lookups> {
-  const { targets, images, own, isOneOfMany } = subjects;
+export async function lookUp(deps: Deps, subjects: Subjects, lookup: UseLookup): Promise<Lookups> {
+  const [{ targets, images, resized, own, isOneOfMany }, { audience }] = [subjects, lookup];
   const at = deps.clock.now();
   const orWarning = (what: string, line: Promise<LookupLine | null>): Promise<LookupLine | null> =>
     line.catch((error: unknown) => {
@@ -95,7 +106,8 @@ export async function lookUp(deps: Deps, subjects: Subjects, audience: Audience)
         imageLine(deps, audience, { ...image, except: [image.object, ...own], isOneOfMany }),
       ),
     );
-  const found = await Promise.all([...targetLines, ...imageLines]);
+  const useLines = resized === undefined ? [] : [orWarning("Its use", recentUseLine(deps, resized, lookup))];
+  const found = await Promise.all([...useLines, ...targetLines, ...imageLines]);
   const lines = found.filter((line) => line !== null);
   return { at, lines: [...lines, ...omissionLines(subjects)], isPartial: lines.length < found.length };
 }

@@ -2,6 +2,7 @@
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
 import { commandText } from "./command-text.ts";
 import { isBuiltInKind } from "./kind-names.ts";
 import { readTarget } from "./target.ts";
@@ -115,6 +116,14 @@ function refuseExtra(
   const isChange = action.kind === "change";
   const command = commandText(action, typed, { place, ...(isChange ? { reason: words } : {}) });
   const isTarget = typed.target !== undefined && left.every((word) => /^[\w.:-]+\/[\w./-]+$/.test(word));
+  const withFlag = Object.entries(action.params)
+    .filter(([key, param]) => param.isList && param.usage.includes("=") && typed[key] === undefined)
+    .flatMap(([key, { read }]) =>
+      words.includes("=") && !isRefusal(read(left.join())) ? [{ [key]: left.join() }] : [],
+    )
+    .map((flag) => commandText(action, { ...typed, ...flag }, { place }));
+  if (withFlag.length > 0)
+    return refuse("too-many-words", `${action.name} needs a flag before “${words}”.`, `Type ${orCommands(withFlag)}`);
   const hint = isTarget
     ? "It takes one target: use a command for each. "
     : `${isChange ? "If it is the reason" : "Without it"}: \`/ops ${command}\`. `;

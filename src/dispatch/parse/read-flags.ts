@@ -69,6 +69,9 @@ export function readFlags(
       at += 1;
       value = all[at];
     }
+    // A list of pairs may have a space after each comma.
+    const isList = spec.key !== null && action.params[spec.key]?.isList === true;
+    while (isList && /=.*,$/.test(value ?? "") && /^\w[^ =]*=/.test(all[at + 1] ?? "")) value = `${value}${all[++at]}`;
     const wrong = checkValue(action, spec, value);
     if (wrong !== null)
       return { ...wrong, wrongFlag: { verb: action.name, typed: word, meant: correctSpelling(action, spec, value) } };

@@ -41,7 +41,7 @@ export async function directWithOffer(
       ...draft,
       undo: defaultRoute === "helm" || typedVia(edit) !== undefined ? directUndo(draft.undo) : draft.undo,
       ...(lines.length > 0 && { highlights: [...(draft.highlights ?? []), ...lines] }),
-      ...(offer && keepHint && { offer, notes: [...draft.notes, keepHint] }),
+      ...(offer && keepHint && { offer: draft.offer ?? offer, notes: [...draft.notes, keepHint] }),
     },
   };
 }

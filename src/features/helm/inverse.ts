@@ -2,14 +2,15 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { shownReleaseChange } from "../../changes/release.ts";
-import { mapAt } from "../../core/json/json.ts";
+import { type Json, mapAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { ReleaseContent } from "../../core/ports/helm.ts";
-import { invertEdits } from "../../core/records/edit.ts";
+import { type FieldPath, invertEdits } from "../../core/records/edit.ts";
 import type { ReleaseChange } from "../../core/records/helm.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { noExactUndo } from "../../core/verbs/undo-if-worse.ts";
+import { withStoredAmounts } from "../../dispatch/auto-undo/stored-amounts.ts";
 import { valueAt } from "../../kubernetes/edits.ts";
 import { mergedValues } from "../../kubernetes/merge-patch.ts";
 import { manualChanges } from "./differences.ts";
@@ -44,7 +45,7 @@ export async function planInverse(
     },
   };
   const fields = invertEdits(
-    edit.edits.fields.map((field) => ({ ...field, before: valueAt(found.declared, field.path) })),
+    edit.edits.fields.map((field) => ({ ...field, before: asTyped(field.path, valueAt(found.declared, field.path)) })),
   );
   const reverseEdit = { ...edit, edits: { ...edit.edits, fields } };
   const planned = await planValues(upgraded, reverseEdit, { repositories, approved: [] });
@@ -54,6 +55,10 @@ export async function planInverse(
   const sameAs = [...commands.map((command) => ({ ...command, places: inverse.places })), ...inverse.sameAs];
   return shownReleaseChange({ ...inverse, sameAs });
 }
+
+/** The undo is a command, which spells `cpu: 1` as text. */
+const asTyped = (path: FieldPath, value: Json | undefined): Json | undefined =>
+  typeof value === "number" && path.includes("resources") ? String(value) : value;
 
 const upgradeManifests = ({ objects, hooks }: ReleaseContent) => [
   objects,
@@ -67,7 +72,7 @@ function clusterAfter(cluster: Cluster, { objects }: ReleaseChange): Cluster {
       const live = await cluster.read(ref);
       const after = objects.find(({ object }) => fullName(object) === fullName(ref))?.after;
       if (!after || live === null || isRefusal(live)) return live;
-      return { ...after, metadata: mergedValues(mapAt(live, "metadata"), mapAt(after, "metadata")) };
+      return { ...withStoredAmounts(after), metadata: mergedValues(mapAt(live, "metadata"), mapAt(after, "metadata")) };
     },
   };
 }

@@ -54,8 +54,8 @@ test("of a namespace, degraded Rollouts are found, and custom resources that fai
   assert.match(await answer([rollout({ phase: "Degraded" })]), /"abort test:shop\/rollout\/web"/);
 });
 
-test("throttling comes with the command that raises the limit, and alone it alarms nobody", () => {
-  assert.match(shown(slowed), /is failing: Container app is throttled.*--containers app --limits cpu=500m/);
+test("throttling comes with the advice to raise the limit, and alone it alarms nobody", () => {
+  assert.match(shown(slowed), /is failing: Container app is throttled.*Raise resources.limits.cpu of container app/);
   assert.match(shown(harmless), /looks well/);
   assert.doesNotMatch(shown(harmless), /throttled/);
 });

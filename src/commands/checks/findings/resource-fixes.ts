@@ -2,7 +2,7 @@
 
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
-import type { ManualFix, Problem } from "../../../core/verbs/check.ts";
+import type { Problem, SuggestedFix } from "../../../core/verbs/check.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { parseQuantity } from "../../../kubernetes/quantity.ts";
 import { describeFix, isSafeInCommand, manualFix } from "./fixes.ts";
@@ -18,7 +18,7 @@ export interface ContainerUsage {
   readonly memoryBytes: number;
 }
 
-type Fixes = Pick<Problem, "fix" | "byHand">;
+type Fixes = Pick<Problem, "fix" | "moreFixes" | "byHand">;
 
 /** Returns the workload that controls a pod, or null for a standalone pod. */
 export function findOwner({ object }: Live): Owner | null {
@@ -48,38 +48,39 @@ const resourceAmount = (container: Json | undefined, ...path: string[]): number 
 function setResourcesCommand(pod: Live, container: string, flags: string): string | null {
   const owner = findOwner(pod);
   if (owner === null || !["Deployment", "StatefulSet", "DaemonSet"].includes(owner.kind)) return null;
-  const target = `${owner.kind.toLowerCase()}/${owner.name} -n ${pod.ref.namespace}`;
-  return `kubectl set resources ${target} -c ${container} ${flags}`;
+  if (![owner.name, container].every(isSafeInCommand)) return null;
+  return `set resources ${ownerTarget(pod.ref, owner)} --container ${container} ${flags}`.trim();
 }
 
+/** A row of buttons must fit a phone. The next run offers the other containers. */
+const maxButtons = 3;
+
 /**
- * Suggests values from current usage. A guessed memory limit could kill the container, so without metrics the person
- * fills them in.
+ * Suggests values from current usage. A guessed memory limit could kill the container, so without metrics the button
+ * opens the form.
  */
-export function fixForMissingResources(pod: Live, usages: readonly ContainerUsage[]): ManualFix {
-  const commands = listAt(pod.object, "spec", "containers").flatMap((container) => {
+export function fixForMissingResources(pod: Live, usages: readonly ContainerUsage[]): Fixes {
+  const fixes = listAt(pod.object, "spec", "containers").flatMap((container): readonly SuggestedFix[] => {
     const name = textAt(container, "name");
     const use = usages.find((usage) => usage.container === name);
     const lacks = (...path: string[]) =>
       resourceAmount(container, ...path) === null && at(pod.object, "spec", "resources", ...path) === undefined;
+    const { cpuMillicores = 0, memoryBytes = 0 } = use ?? {};
     const requests = [
-      ...(lacks("requests", "cpu") ? [`cpu=${use ? formatMillicores(use.cpuMillicores) : "CPU"}`] : []),
-      ...(lacks("requests", "memory") ? [`memory=${use ? formatMebibytes(use.memoryBytes) : "SIZE"}`] : []),
+      ...(lacks("requests", "cpu") ? [`cpu=${formatMillicores(cpuMillicores)}`] : []),
+      ...(lacks("requests", "memory") ? [`memory=${formatMebibytes(memoryBytes)}`] : []),
     ];
-    const limit =
-      use &&
-      formatMebibytes(
-        Math.max(2 * use.memoryBytes, minLimitBytes, resourceAmount(container, "requests", "memory") ?? 0),
-      );
+    const limit = Math.max(2 * memoryBytes, minLimitBytes, resourceAmount(container, "requests", "memory") ?? 0);
     const flags = [
       ...(requests.length > 0 ? [`--requests ${requests.join()}`] : []),
-      ...(lacks("limits", "memory") ? [`--limits memory=${limit ?? "SIZE"}`] : []),
+      ...(lacks("limits", "memory") ? [`--limits memory=${formatMebibytes(limit)}`] : []),
     ];
-    return flags.length === 0 ? [] : [setResourcesCommand(pod, name, flags.join(" "))];
+    const command = flags.length === 0 ? null : setResourcesCommand(pod, name, use ? flags.join(" ") : "");
+    return command === null ? [] : [{ label: use ? `Size ${name} by its use now` : `Size ${name}…`, command }];
   });
-  if (commands.includes(null)) return manualFix("Set them in the manifest that the pod comes from", null);
-  const paste = commands.join("\n");
-  return manualFix(/=(?:CPU|SIZE)/.test(paste) ? "Set them, with your own values" : "Set them from its use now", paste);
+  const [fix, ...moreFixes] = fixes.slice(0, maxButtons);
+  if (fix !== undefined) return { fix, moreFixes };
+  return { fix: describeFix(pod.ref), byHand: manualFix("Set them in the manifest that the pod comes from", null) };
 }
 
 /** More replicas share the CPU load of a Deployment. They rarely lower the memory of each. */
@@ -87,15 +88,15 @@ export function fixForNearLimit(pod: Live, spec: Json | undefined, usage: { reso
   const { resource, pods } = usage;
   const raised = 1.5 * (resourceAmount(spec, "limits", resource) ?? 0);
   const value = resource === "cpu" ? formatMillicores(raised * 1_000) : formatMebibytes(raised);
-  const paste = setResourcesCommand(pod, textAt(spec, "name"), `--limits ${resource}=${value}`);
-  const owner = findOwner(pod);
-  if (resource !== "cpu" || owner?.kind !== "Deployment" || !isSafeInCommand(owner.name))
-    return { fix: describeFix(pod.ref), byHand: manualFix(`Raise the limit to ${value}`, paste) };
+  const [owner, label] = [findOwner(pod), `Raise the limit to ${value}`];
+  const command = setResourcesCommand(pod, textAt(spec, "name"), `--limits ${resource}=${value}`);
+  if (command === null) return { fix: describeFix(pod.ref), byHand: manualFix(label, null) };
+  if (resource !== "cpu" || owner?.kind !== "Deployment") return { fix: { label, command } };
   return {
-    fix: { label: `Scale to ${pods + 1}`, command: `scale ${deploymentTarget(pod.ref, owner)} ${pods + 1}` },
-    byHand: manualFix(`Add a replica, or raise the limit to ${value}`, paste),
+    fix: { label: `Scale to ${pods + 1}`, command: `scale ${ownerTarget(pod.ref, owner)} ${pods + 1}` },
+    moreFixes: [{ label, command }],
   };
 }
 
-const deploymentTarget = ({ cluster, namespace }: ObjectRef, { name }: Owner): string =>
-  `${cluster}:${namespace}/deployment/${name}`;
+const ownerTarget = ({ cluster, namespace }: ObjectRef, { kind, name }: Owner): string =>
+  `${cluster}:${namespace}/${kind.toLowerCase()}/${name}`;

@@ -12,7 +12,7 @@ import {
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { podRequestTotal } from "../../../kubernetes/pod-requests.ts";
 import { parseQuantity } from "../../../kubernetes/quantity.ts";
-import { describeFix, formatTitle, shortName } from "../findings/fixes.ts";
+import { formatTitle, shortName } from "../findings/fixes.ts";
 import {
   type ContainerUsage,
   findOwner,
@@ -98,7 +98,7 @@ function resourceSettingsVerdict(pod: Live, usages: readonly ContainerUsage[]): 
   const key = podWorkload(pod);
   if (how === "") return { key, problem: null };
   const message = `${key} has a container with ${how}`;
-  return { key, problem: { message, how, fix: describeFix(pod.ref), byHand: fixForMissingResources(pod, usages) } };
+  return { key, problem: { message, how, ...fixForMissingResources(pod, usages) } };
 }
 
 /** Returns the usage by pod, or the reason why it is unknown. */

@@ -1,4 +1,5 @@
 // Finds autoscalers that can't scale. An autoscaler at its minimum, or on a workload scaled to 0, is healthy.
+
 import { listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { nearest } from "../../../core/text/nearest.ts";
@@ -8,6 +9,7 @@ import { parseQuantity } from "../../../kubernetes/quantity.ts";
 import { namespaceWorkloads } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
+import { resourceStep } from "../resource-steps.ts";
 import { raiseMaximumStep } from "../scaling-steps.ts";
 import type { Snapshot } from "../snapshot.ts";
 
@@ -75,19 +77,19 @@ const needsRequests: Cause = {
       const scalingActive = metricsFailure(snapshot, autoscaler);
       const [, resource = "", container = ""] = missingRequestPattern.exec(scalingActive?.message ?? "") ?? [];
       if (scalingActive === null || resource === "") return [];
-      const exampleRequest = resource === "memory" ? "256Mi" : "100m";
+      const subject = {
+        snapshot,
+        workload: snapshot.get(scaleTarget(autoscaler)) ?? {},
+        byHand: `Set resources.requests.${resource} to what it usually uses.`,
+      };
+      // A start that works. The card compares it with the container's use.
+      const requests = resource === "memory" ? 256 * 2 ** 20 : 0.1;
       return [
         {
           ...findingFields(autoscaler, scalingActive.since),
           message: `Its autoscaler can't work: ${container === "" ? "the pod" : `container ${container}`} requests no ${resource}`,
           evidence: [{ message: scalingActive.message, weight: 70 }],
-          next: [
-            {
-              kind: "edit",
-              message: "Request what it usually uses, for example:",
-              paste: `resources:\n  requests:\n    ${resource}: ${exampleRequest}`,
-            },
-          ],
+          next: [resourceStep(subject, "Set", { container, resource, requests })],
         },
       ];
     }),

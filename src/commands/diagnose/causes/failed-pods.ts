@@ -1,4 +1,5 @@
 // Finds failed pods: evicted, past their deadline, refused by the kubelet or lost with their node.
+
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { dayMs, hourMs, minuteMs } from "../../../core/time/duration.ts";
@@ -9,6 +10,7 @@ import type { Cause } from "../cause.ts";
 import type { NextStep } from "../finding.ts";
 import { nameOf } from "../object-names.ts";
 import { groupPodsBySymptom, lacksReadyPods, type PodGroup, workloadFindingFields } from "../pod-groups.ts";
+import { diskLimitStep, requestUseStep } from "../resource-steps.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 interface PodFailure {
@@ -60,7 +62,7 @@ const isRefused = ({ reason, reported }: PodFailure): boolean =>
 type FailureCause = Pick<Cause, "slug" | "means" | "fix"> & {
   readonly matches: (failure: PodFailure) => boolean;
   readonly describe: (failure: PodFailure, node: string) => string;
-  readonly next?: (group: PodGroup<PodFailure>) => readonly NextStep[];
+  readonly next?: (group: PodGroup<PodFailure>, snapshot: Snapshot) => readonly NextStep[];
 };
 
 const defineCause = ({ matches, describe, next, ...docs }: FailureCause): Cause => ({
@@ -81,7 +83,7 @@ const defineCause = ({ matches, describe, next, ...docs }: FailureCause): Cause 
           ...(isShutdown(sign) && { mayBeRoutine: true }),
           message: `${pods.length === 1 ? "a pod was" : `${pods.length} pods were`} ${describe(sign, node)}`,
           evidence: [{ message: sign.reported, weight: 85 }],
-          next: next?.(group) ?? [{ kind: "run", label: "Events", verb: "events", on: nameOf(workload) }],
+          next: next?.(group, snapshot) ?? [{ kind: "run", label: "Events", verb: "events", on: nameOf(workload) }],
         };
       }),
 });
@@ -96,9 +98,10 @@ export const failedPodCauses: readonly Cause[] = [
     fix: "Raise resources.limits.ephemeral-storage or the emptyDir's sizeLimit, or write less.",
     matches: isOverDiskLimit,
     describe: () => "evicted for exceeding the disk limit",
-    next: () => [
-      { kind: "edit", message: "Raise resources.limits.ephemeral-storage or emptyDir.sizeLimit, or write less." },
-    ],
+    next: ({ workload, pods, sign }, snapshot) => {
+      const byHand = "Raise resources.limits.ephemeral-storage or emptyDir.sizeLimit, or write less.";
+      return [diskLimitStep({ snapshot, workload, byHand }, pods[0], sign.reported)];
+    },
   }),
   defineCause({
     slug: "evicted",
@@ -107,11 +110,12 @@ export const failedPodCauses: readonly Cause[] = [
     matches: (failure) => failure.reason === "Evicted" && !isOverDiskLimit(failure),
     describe: ({ reported }, node) =>
       `evicted${node === "" ? "" : ` from ${node}`}, which was low on ${lowOnResource.exec(reported)?.[1] ?? /\[(\w+)Pressure/.exec(reported)?.[1]?.toLowerCase() ?? "resources"}`,
-    next: ({ sign }) => {
+    next: ({ workload, sign }, snapshot) => {
       const resource =
         lowOnResource.exec(sign.reported)?.[1] ??
         (sign.reported.includes("DiskPressure") ? "ephemeral-storage" : "memory");
-      return [{ kind: "edit", message: `Set resources.requests.${resource} to what the pods use.` }];
+      const byHand = `Set resources.requests.${resource} to what the pods use.`;
+      return [requestUseStep({ snapshot, workload, byHand }, resource, sign.reported)];
     },
   }),
   defineCause({

@@ -1,14 +1,17 @@
 // Finds containers that the kernel killed for running out of memory.
-import { type Json, listAt, textAt } from "../../../core/json/json.ts";
+
+import { type Json, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { containerWith } from "../../../kubernetes/health/container-trouble.ts";
 import { containersOf, containerText } from "../../../kubernetes/health/containers.ts";
 import { parseBytes } from "../../../kubernetes/quantity.ts";
+import { type Heap, listHeaps } from "../../cluster/resources/heap.ts";
 import type { Cause } from "../cause.ts";
 import { podSymptoms } from "../health.ts";
 import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, workloadFindingFields } from "../pod-groups.ts";
 import { findBlamedRelease, rollbackSteps } from "../release.ts";
+import { raiseLimitStep } from "../resource-steps.ts";
 import { containerFailingSince, readyNowEvidence } from "../restarts.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { capitalize } from "./crashes.ts";
@@ -37,10 +40,13 @@ export const outOfMemory: Cause = {
                 `Set resources.requests.memory of ${containerText(container)} to what it uses.`,
               ];
       const resizeMessage = `The resize of its limit to ${specLimit} is not applied yet${pendingResize(pod)?.why ?? ""}.`;
-      const heap = findHeapSize(container.spec);
       const effectiveLimit = limit || podLimit;
+      const heap = findHeap(container.spec, parseBytes(effectiveLimit));
       const flag =
         heap !== null && effectiveLimit !== "" && heap.bytes >= parseBytes(effectiveLimit) ? heap.flag : null;
+      const hit = { container: container.name, resource: "memory", resources: container.resources };
+      // The heap should take three quarters of the limit at most.
+      const raise = raiseLimitStep({ snapshot, workload: group.workload, byHand: fix }, hit, (heap?.bytes ?? 0) / 0.75);
       return {
         ...workloadFindingFields(group),
         message: `${capitalize(containerText(container))} runs out of memory: it needs more than ${available}`,
@@ -55,6 +61,9 @@ export const outOfMemory: Cause = {
         ],
         next: [
           ...rollbackSteps(release, group.workload),
+          specLimit === limit || specLimit === ""
+            ? raise
+            : { kind: "edit", message: `Replace the pod by one with a limit of ${specLimit}.` },
           { kind: "run", label: "Usage", verb: "top", on: nameOf(group.workload) },
           ...(flag === null
             ? []
@@ -64,11 +73,6 @@ export const outOfMemory: Cause = {
                   message: `Lower ${flag} to about three quarters of the limit, or raise the limit.`,
                 },
               ]),
-          {
-            kind: "edit",
-            message:
-              specLimit === limit || specLimit === "" ? fix : `Replace the pod by one with a limit of ${specLimit}.`,
-          },
         ],
       };
     }),
@@ -88,29 +92,9 @@ function findSymptom(snapshot: Snapshot, pod: KubeObject) {
   };
 }
 
-interface Heap {
-  /** As written, such as `-Xmx1g`. */
-  readonly flag: string;
-  readonly bytes: number;
-}
-
-const heapFlagPattern =
-  /(?<![\w-])(?:(?:-Xmx|-XX:MaxHeapSize=)(\d+)([kmgtKMGT]?)|--max[-_]old[-_]space[-_]size=(\d+))(?!\w)/g;
-
-/**
- * Reads the largest heap that a container's variables and arguments allow a JVM or Node.js. Null if none is set, or if
- * several differ: which of those counts depends on the image's start script.
- */
-function findHeapSize(container: Json): Heap | null {
-  const texts = [
-    ...listAt(container, "env").map((variable) => textAt(variable, "value")),
-    ...listAt(container, "command"),
-    ...listAt(container, "args"),
-  ];
-  const heaps = [...texts.join(" ").matchAll(heapFlagPattern)].map(([flag, amount, unit, mebibytes]) => ({
-    flag,
-    bytes: Number(amount ?? mebibytes) * 1024 ** ["", "k", "m", "g", "t"].indexOf(unit?.toLowerCase() ?? "m"),
-  }));
+/** null if no heap is sized, or if several flags differ: which of those counts depends on the image's start script. */
+function findHeap(container: Json, limitBytes: number): Heap | null {
+  const heaps = listHeaps(container, limitBytes);
   const [first] = heaps;
   return first !== undefined && heaps.every(({ bytes }) => bytes === first.bytes) ? first : null;
 }

@@ -1,10 +1,13 @@
 // Finds pods that the API server refuses to create, and classifies the refusal by its message.
+
 import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { findUncreated, type UncreatedPods } from "../creation.ts";
 import type { NextStep } from "../finding.ts";
 import { nameOf, type ObjectName } from "../object-names.ts";
 import { pickTemplateFields, rollbackSteps, type TemplateFieldPicker } from "../release.ts";
+import { withinLimitRangeStep } from "../resource-steps.ts";
+import type { Snapshot } from "../snapshot.ts";
 import { quotaPatchCommand, quotaText, securityContextYaml } from "./refused-pods-fixes.ts";
 
 /** Sources: k8s.io/apiserver pkg/admission, k8s.io/kubernetes plugin/pkg/admission, k8s.io/pod-security-admission. */
@@ -14,7 +17,7 @@ interface RefusalCause extends Pick<Cause, "slug" | "layer" | "means" | "fix"> {
   readonly describe: (match: RegExpExecArray) => string;
   /** The object to fix, if it is not the workload. */
   readonly object?: (match: RegExpExecArray) => Pick<ObjectName, "kind" | "name">;
-  readonly next: (match: RegExpExecArray, uncreated: UncreatedPods) => readonly NextStep[];
+  readonly next: (match: RegExpExecArray, uncreated: UncreatedPods, snapshot: Snapshot) => readonly NextStep[];
 }
 
 const resourceFields = pickTemplateFields(["resources", "priorityClassName"], ["resources"]);
@@ -67,7 +70,10 @@ const refusalCauses: readonly RefusalCause[] = [
     means: "A LimitRange of the namespace does not allow what the containers declare.",
     fix: "Change the containers' resources, or the LimitRange.",
     describe: ([, detail = ""]) => `the namespace's LimitRange does not allow their resources: ${detail}`,
-    next: () => [{ kind: "edit", message: "Change resources of the containers to stay within the LimitRange." }],
+    next: (_, { workload, reported }, snapshot) => {
+      const byHand = "Change resources of the containers to stay within the LimitRange.";
+      return [withinLimitRangeStep({ snapshot, workload, byHand }, reported)];
+    },
   },
   {
     slug: "pod-security-refuses",
@@ -120,7 +126,7 @@ const defineCause = ({ pattern, describe, object, next, dependsOn, ...docs }: Re
           harmed: [on],
           message: `New pods can't be created: ${describe(match)}`,
           evidence: [{ message: uncreated.reported, weight: 90 }, ...(release?.evidence ?? [])],
-          next: [...rollbackSteps(release, uncreated.workload), ...next(match, uncreated)],
+          next: [...rollbackSteps(release, uncreated.workload), ...next(match, uncreated, snapshot)],
         },
       ];
     }),

@@ -6,10 +6,10 @@ import type { SignalResult } from "../../../core/ports/signals.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { containersOf, isActivePod, isFailing } from "../../../kubernetes/health/containers.ts";
 import { lastSeen } from "../../../kubernetes/health/events.ts";
-import { parseQuantity } from "../../../kubernetes/quantity.ts";
 import type { Cause } from "../cause.ts";
 import type { Finding, NextStep } from "../finding.ts";
 import { nameOf } from "../object-names.ts";
+import { raiseLimitStep } from "../resource-steps.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** Two events that begin within this time count as simultaneous. */
@@ -59,8 +59,8 @@ function throttlingFindings(snapshot: Snapshot): readonly Omit<Finding, "cause">
           ...(slowSignal === undefined ? [] : [{ message: `${slowSignal.message}, since the same time.`, weight: 35 }]),
         ],
         next: [
+          cpuLimitStep(snapshot, object, pods, signal.container ?? ""),
           { kind: "run", label: "Plot", verb: "metrics throttled", on },
-          raiseLimitStep(snapshot.workload(object), pods, signal.container ?? ""),
         ],
       },
     ];
@@ -83,15 +83,18 @@ function missesProbes(snapshot: Snapshot, pod: KubeObject, { container: name }: 
   });
 }
 
-function raiseLimitStep(workload: KubeObject, pods: readonly KubeObject[], container: string): NextStep {
-  const { kind, namespace, name } = nameOf(workload);
+function cpuLimitStep(
+  snapshot: Snapshot,
+  object: KubeObject,
+  pods: readonly KubeObject[],
+  container: string,
+): NextStep {
   const resources = pods.flatMap(containersOf).find((entry) => entry.name === container)?.resources;
-  const limit = parseQuantity(textAt(resources, "limits", "cpu"));
-  if (limit === null || !["Deployment", "StatefulSet", "DaemonSet"].includes(kind))
-    return { kind: "edit", message: `Raise resources.limits.cpu of container ${container}.` };
-  const target = `${kind.toLowerCase()}/${name} --namespace ${namespace} --containers ${container}`;
-  const paste = `kubectl set resources ${target} --limits cpu=${Math.round(limit * 2_000)}m`;
-  return { kind: "edit", message: "To double its CPU limit:", paste };
+  const byHand = `Raise resources.limits.cpu of container ${container}.`;
+  return raiseLimitStep(
+    { snapshot, workload: snapshot.workload(object), byHand },
+    { container, resource: "cpu", resources },
+  );
 }
 
 export const throttlingCauses: readonly Cause[] = [throttled, limitTight];

@@ -1,4 +1,5 @@
 // Finds pods that the scheduler can't place, with one cause for each barrier.
+
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { autoscalerEvent, eventReporter, ordersNode } from "../../../kubernetes/health/starting.ts";
@@ -10,6 +11,7 @@ import { isUnhealthyNodeTaint, selectsNode, taintText, untoleratedTaints } from 
 import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, type PodGroup, workloadFindingFields } from "../pod-groups.ts";
 import { findBlamedRelease, isReady, pickTemplateFields, rollbackSteps, type TemplateFieldPicker } from "../release.ts";
+import { fitNodeSteps } from "../resource-steps.ts";
 import type { Obstacle } from "../scheduler-message.ts";
 import { couldHostPod, obstacleDetail, pinnedNodeName, requestEvidence } from "../scheduling-details.ts";
 import type { Snapshot } from "../snapshot.ts";
@@ -122,6 +124,7 @@ function buildFinding(snapshot: Snapshot, barrier: SchedulingBarrier, group: Pod
     next: [
       ...rollbackSteps(release, group.workload),
       ...(["cordon", "room", "place", "spread", "neighbours"].includes(obstacle) ? uncordon : []),
+      ...fitNodeSteps({ snapshot, workload: group.workload, byHand: "" }, pod, insufficientResource(exclusion)),
       ...autoscaler.next,
       ...surgeSteps(snapshot, group),
       {

@@ -106,6 +106,17 @@ const sizeReader =
   (input) =>
     patterns.every((pattern) => hasWord(input, pattern)) ? firstOfKind("SIZE")(input) : undefined;
 
+/** A size is a memory limit, unless the phrase speaks of requests. “By 1Gi” is no total, so the form asks for it. */
+const memoryReader =
+  (isRequest: boolean): Reader =>
+  (input) => {
+    const word = wordsOfKind(input, "SIZE").findLast((size) => wordBefore(input, size) !== "from");
+    if (word === undefined || hasWord(input, /^requests?$/) !== isRequest) return undefined;
+    const [, digits, unit = ""] = /^(\d+)(.)/.exec(word.text) ?? [];
+    const isTotal = !hasWord(input, /^(?:by|cpu|more|less|extra|another)$/);
+    return [isTotal ? `memory=${digits}${unit.toUpperCase()}i` : "", ...wordsOfKind(input, "SIZE")];
+  };
+
 const readScope: Reader = (input) => {
   const { named } = input;
   const [cluster, namespace] = ["cluster", "namespace"].map((kind) =>
@@ -143,6 +154,8 @@ const readers: Readonly<Record<string, Reader>> = {
   "executorOverhead MEMORY": (input) => (hasWord(input, /^driver$/) ? undefined : sizeReader(/^overhead$/)(input)),
   "driverMemory MEMORY": (input) => (hasWord(input, /^overhead$/) ? undefined : sizeReader(/^driver$/)(input)),
   "driverOverhead MEMORY": sizeReader(/^driver$/, /^overhead$/),
+  "requests cpu=N,memory=SIZE": memoryReader(true),
+  "limits cpu=N,memory=SIZE": memoryReader(false),
   REVISION: readRevision,
   FROM: (input) => (wordsOfKind(input, "NUMBER").length > 1 ? firstOfKind("NUMBER")(input) : undefined),
   TO: (input) => (hasWord(input, /^(?:last|previous)$/) ? undefined : firstOfKind("NUMBER")(input)),

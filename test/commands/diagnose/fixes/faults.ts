@@ -82,6 +82,21 @@ export const fixed: readonly Fixed[] = [
     objects: () => [deployment({ fate, container: limited }), quota],
     steps: (hands) => whenReady(hands).then(() => patch(hands, "deployment/app", { replicas: 2 })),
   },
+  {
+    cause: "limit-range-refuses",
+    fix: "set resources",
+    objects: () => [
+      deployment({ fate, container: limited }),
+      kindOf("v1", "LimitRange")("most", { spec: { limits: [{ type: "Container", max: { memory: "128Mi" } }] } }),
+    ],
+    steps: (hands) => whenReady(hands).then(() => patch(hands, "deployment/app", { replicas: 2 })),
+  },
+  {
+    cause: "not-enough-memory",
+    variant: "from-the-start",
+    fix: "set resources",
+    objects: () => [deployment({ fate, container: requesting({ memory: "900Gi" }) })],
+  },
   released("container-crashes", image("app:2.0")),
   released("container-exits", image("script:1.0")),
   released("out-of-memory", image("app:3.0")),
@@ -208,5 +223,4 @@ export const notCarriedOut: Readonly<Record<string, string>> = {
   "kubectl delete pod": "It takes a kubelet that fails to stop a pod on a node that stays ready.",
   expand: "It takes a CSI driver. test/commands/scaling.systems.ts carries it out on the demo's.",
   autoscale: "The test bed's pods use what an annotation says, however many there are.",
-  "kubectl set resources": "Throttling comes from a real kubelet's counters.",
 };

@@ -1,0 +1,58 @@
+// Says whether the nodes have room for a workload's larger pods, by the requests of all that runs on them.
+// It knows selectors, taints and cordons. It leaves out affinity between pods, their spread, and volumes.
+
+import { at, type JsonObject, textAt } from "../../../core/json/json.ts";
+import { labelsOf } from "../../../core/kube/kube.ts";
+import { counted } from "../../../core/text/plural.ts";
+import { podRequestTotal } from "../../../kubernetes/pod-requests.ts";
+import { selectorMatches } from "../../../kubernetes/selectors/matches.ts";
+import { isCordoned, selectsNode, untoleratedTaints } from "../../diagnose/node-rules.ts";
+import { amountAt, grownRequests, type PodChange } from "./pod.ts";
+import { rolloutSize } from "./surge.ts";
+import { formatAmount, resourceTitle } from "./wording.ts";
+
+export interface NodeFacts {
+  readonly nodes: readonly JsonObject[];
+  /** Those of the whole cluster that have not ended. null if not all could be read. */
+  readonly pods: readonly JsonObject[] | null;
+}
+
+const unlessAdded = "The others wait until a node is added.";
+
+export function findRoomWarning(workload: JsonObject, change: PodChange, { nodes, pods }: NodeFacts): string | null {
+  const [pod, grown, isDaemonSet] = [change.after, grownRequests(change), workload.kind === "DaemonSet"];
+  const suitable = nodes.filter(
+    (node) => (isDaemonSet || !isCordoned(node)) && selectsNode(pod, node) && untoleratedTaints(pod, node).length === 0,
+  );
+  const { replicas, needsSurge } = rolloutSize(workload);
+  if (replicas === 0) return null;
+  if (suitable.length === 0) return "No node takes its pods now, whatever they request.";
+  for (const resource of grown) {
+    const largest = Math.max(...suitable.map((node) => amountAt(node, "status", "allocatable", resource)));
+    const wanted = podRequestTotal(pod, resource);
+    if (wanted > largest)
+      return `No node is large enough: a pod requests ${formatAmount(resource, wanted)} of ${resourceTitle(resource)}, and the largest that it may use has ${formatAmount(resource, largest)}.`;
+  }
+  if (pods === null) return null;
+  const byNode = Map.groupBy(pods, (one) => textAt(one, "spec", "nodeName"));
+  const resources = [...new Set(["cpu", "memory", ...grown])].filter((resource) => podRequestTotal(pod, resource) > 0);
+  const countPlaces = (stays: (running: JsonObject) => boolean): number =>
+    suitable.reduce((sum, node) => {
+      const staying = (byNode.get(textAt(node, "metadata", "name")) ?? []).filter(stays);
+      const fitting = resources.map((resource) => freeOn(node, staying, resource) / podRequestTotal(pod, resource));
+      return sum + Math.max(0, Math.floor(Math.min(isDaemonSet ? 1 : replicas, ...fitting) + 1e-9));
+    }, 0);
+  const places = countPlaces((running) => !belongsTo(workload, running));
+  if (places < replicas)
+    return `The nodes have room for ${places} of its ${counted(replicas, "pod")}.${isDaemonSet ? "" : ` ${unlessAdded}`}`;
+  return needsSurge && countPlaces(() => true) === 0
+    ? "No node has room for a new pod beside the old ones, so the rollout waits until a node is added."
+    : null;
+}
+
+const freeOn = (node: JsonObject, pods: readonly JsonObject[], resource: string): number =>
+  pods.reduce((free, pod) => free - podRequestTotal(pod, resource), amountAt(node, "status", "allocatable", resource));
+
+const belongsTo = (workload: JsonObject, pod: JsonObject): boolean =>
+  textAt(pod, "metadata", "namespace") === textAt(workload, "metadata", "namespace") &&
+  selectorMatches(at(workload, "spec", "selector"), labelsOf(pod));

@@ -1,0 +1,87 @@
+// Reads what may refuse or replace a workload's new requests and limits. What can't be read in time stays unchecked.
+
+import { withTimeout } from "../../../core/async/timeout.ts";
+import { at, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import type { ObjectRef } from "../../../core/kube/kube.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { Ports } from "../../../core/ports/index.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
+import { createLister } from "../../../kubernetes/live/list.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+
+/** The objects, or why they are not known. */
+export type Listing = readonly Live[] | string;
+
+export interface Surroundings {
+  readonly verticalAutoscalers: Listing;
+  readonly quotas: Listing;
+  readonly limitRanges: Listing;
+  /** These two are empty unless a pod requests more than before. */
+  readonly nodes: Listing;
+  readonly pods: Listing;
+}
+
+/** `countersign plan` has no policy, and so no `checks`. */
+type Readers = Pick<Ports, "clock"> & Partial<Pick<Ports, "checks">> & { readonly cluster: Cluster };
+
+const timeoutMs = 3_000;
+/** Each page holds 500 objects. */
+const maxPages = 10;
+const notAllowed = "the requester lacks the right";
+
+export async function readSurroundings(
+  readers: Readers,
+  { namespace }: ObjectRef,
+  needs: { readonly nodes: boolean },
+): Promise<Surroundings> {
+  const inTime = (listing: Promise<Listing>): Promise<Listing> =>
+    withTimeout(readers.clock, timeoutMs, listing, () => "the cluster did not answer in time");
+  const shown = (resource: string, place: string | null) => inTime(listToShow(readers, resource, place));
+  const [verticalAutoscalers, quotas, limitRanges, nodes, pods] = await Promise.all([
+    inTime(listAll(readers.cluster, "verticalpodautoscalers.autoscaling.k8s.io", namespace)),
+    shown("resourcequotas", namespace),
+    shown("limitranges", namespace),
+    needs.nodes ? shown("nodes", null) : [],
+    needs.nodes ? shown("pods", null) : [],
+  ]);
+  return { verticalAutoscalers, quotas, limitRanges, nodes, pods };
+}
+
+/** Their figures go on the card, so the policy must allow `get`. No write depends on them, so a recent list will do. */
+async function listToShow({ cluster, checks }: Readers, resource: string, namespace: string | null): Promise<Listing> {
+  const place = namespace === null ? { allNamespaces: "" } : { namespace };
+  const args = { kind: resource, cluster: cluster.info.name, ...place };
+  if (checks?.denies("get", [scopeIn(cluster, namespace)], args)) return notAllowed;
+  // Otherwise the lister would try each namespace, and a part of the pods says nothing about a node.
+  if ((await cluster.mayRead({ verb: "list", group: "", resource, namespace })) === false) return notAllowed;
+  return listAll({ ...cluster, list: cluster.shared.list }, `${resource}.`, namespace);
+}
+
+async function listAll(cluster: Cluster, resource: string, namespace: string | null): Promise<Listing> {
+  const isPods = resource === "pods.";
+  const list = await createLister(cluster, namespace, { maxPages, keep: isPods ? requestsOnly : (object) => object });
+  if (isRefusal(list)) return "the cluster did not answer";
+  const { items, gaps } = await list(resource);
+  if (gaps.length > 0) return items.length > 0 ? "there is too much to read" : "the cluster refused the read";
+  return items.filter(({ object }) => !isPods || !["Succeeded", "Failed"].includes(textAt(object, "status", "phase")));
+}
+
+function requestsOnly({ metadata, spec, status }: JsonObject): JsonObject {
+  const containers = (list: string) =>
+    listAt(spec, list).map((one) => ({
+      resources: mapAt(one, "resources"),
+      restartPolicy: textAt(one, "restartPolicy"),
+    }));
+  return {
+    metadata: { namespace: textAt(metadata, "namespace"), labels: mapAt(metadata, "labels") },
+    spec: {
+      nodeName: textAt(spec, "nodeName"),
+      overhead: mapAt(spec, "overhead"),
+      resources: mapAt(spec, "resources"),
+      containers: containers("containers"),
+      initContainers: containers("initContainers"),
+    },
+    status: { phase: at(status, "phase") ?? "" },
+  };
+}
