@@ -7,6 +7,7 @@ import { agentsFeature } from "../features/agents/index.ts";
 import { approvalServiceFeature } from "../features/approval-service/index.ts";
 import { canaryFeature } from "../features/canary/index.ts";
 import { checksFeature } from "../features/checks/index.ts";
+import { configMapsFeature } from "../features/config-maps/index.ts";
 import { deploymentsFeature } from "../features/deployments/index.ts";
 import { formsFeature } from "../features/forms/index.ts";
 import { gitFeature } from "../features/git/index.ts";
@@ -41,4 +42,5 @@ export const features: readonly Feature[] = [
   formsFeature,
   helmFeature,
   timedEditsFeature,
+  configMapsFeature,
 ];

@@ -4,6 +4,7 @@ import type { PreviewedChange } from "../core/records/object-change.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { changeSides } from "../kubernetes/omitted-zeros.ts";
 import type { ChangeView } from "./change-view.ts";
+import { changedLines } from "./changed-lines.ts";
 import { briefValue, operationLine, valueText } from "./format.ts";
 import { holdsSecrets, objectContent } from "./object-content.ts";
 import { placesOfChange } from "./object-places.ts";
@@ -36,10 +37,11 @@ export function changedFields(change: PreviewedChange): ReturnType<typeof fieldD
 /** The changed fields as a card has them. None for an object that is created or deleted. */
 export function fieldLines(change: PreviewedChange): readonly string[] {
   if (change.operation !== "update") return [];
-  const lines = changedFields(change).map(
+  const lines = changedFields(change).flatMap(
     (field) =>
-      (field.path === "operation" && operationLine(field)) ||
-      `${field.path}: ${valueText(field.before)} → ${valueText(field.after)}`,
+      changedLines(change, field) ??
+      ((field.path === "operation" && operationLine(field)) ||
+        `${field.path}: ${valueText(field.before)} → ${valueText(field.after)}`),
   );
   return lines.length === 0 ? ["no visible field changes"] : lines;
 }

@@ -109,6 +109,7 @@ const extraReads: Readonly<Record<string, readonly Resource[]>> = {
   expand: ["resourcequotas", "storageclasses.storage.k8s.io"],
   "set env": ["configmaps"],
   drain: jobs,
+  "set config": jobs,
   watch: ["cronjobs.batch"],
   rollouts,
   promote: rollouts,

@@ -219,6 +219,7 @@ export interface FeatureGoals {
     /** While a pull request waits, the plan's `verifyWithinMs` does not run. This starts it. */
     readonly startTimer: () => void;
   };
+  readonly config: Extract<Goal, { kind: "config" }> & Pick<FeatureGoals["commit"], "watch">;
   readonly canary: Extract<Goal, { kind: "canary" }>;
   readonly endpoints: { readonly goal: Extract<Goal, { kind: "endpoints" }>; readonly cluster: Cluster };
   readonly access: Extract<Goal, { kind: "access" }>;

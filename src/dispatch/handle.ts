@@ -5,6 +5,7 @@ import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { credentialRefusal } from "../core/secrets/credentials.ts";
 import type { CommandContext } from "../core/verbs/context.ts";
+import { readAttachedValue } from "./attached-value.ts";
 import { buildCommandContext } from "./command-context.ts";
 import { checkNoCredential, redactIfStopping, reportCredential, withRotationHint } from "./credentials.ts";
 import { withAwaitedApproval } from "./decide/awaits-approval.ts";
@@ -198,6 +199,8 @@ async function readDocument(
   parsed: Parsed,
   source: { readonly input: CommandInput; readonly context: DefaultScope; readonly person: Person },
 ): Promise<WithDocument> {
+  const { attachment } = parsed.action;
+  if (attachment !== undefined) return readAttachedValue(commandDeps, { parsed, attachment }, source);
   const key = Object.entries(parsed.action.params).find(([, param]) => param.place === "document")?.[0];
   const unused = key === undefined && source.input.document !== null ? checkNoAttachment(parsed.action) : null;
   if (unused !== null) return { kind: "refusal", refusal: unused };

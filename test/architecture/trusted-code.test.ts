@@ -37,6 +37,7 @@ test("only these files write to a cluster, and the auditor's list has them all",
     "src/dispatch/temporary/undo.ts",
     "src/features/access/remove.ts",
     "src/features/canary/advance.ts",
+    "src/features/config-maps/restart.ts",
     "src/features/git/run/sync.ts",
   ]);
   assert.deepEqual(
@@ -56,6 +57,7 @@ test("only these files replace a stored request", () => {
     "src/dispatch/request/transition.ts",
     "src/dispatch/restore/requests.ts",
     "src/features/approval-service/issue.ts",
+    "src/features/config-maps/record.ts",
     "src/features/git/run/record.ts",
     "src/features/timed-edits/record.ts",
   ]);

@@ -98,6 +98,7 @@ export const slowFiles: readonly string[] = [
   "test/commands/rollouts.test.ts",
   "test/commands/search.test.ts",
   "test/commands/set-resources.test.ts",
+  "test/commands/set-config.test.ts",
   "test/commands/spark.test.ts",
   "test/commands/traffic.test.ts",
   "test/commands/who-can.test.ts",

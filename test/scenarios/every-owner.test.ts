@@ -16,6 +16,7 @@ import { parseQuantity } from "../../src/kubernetes/quantity.ts";
 import { blockClaim, hpa } from "../commands/scaling-objects.ts";
 import { approve, requestChange } from "../support/chat.ts";
 import { startCommitRuns, waitFor } from "../support/commit-runs.ts";
+import { configMap } from "../support/config-maps.ts";
 import { installRelease, storedRelease, useFakeHelm } from "../support/helm-release.ts";
 import { startStaging } from "../support/promotion.ts";
 import { withFastTime } from "../support/scenario-steps.ts";
@@ -61,6 +62,13 @@ const rows: Readonly<Record<string, readonly Row[]>> = {
       command: "autoscale NAME --max 9",
       gives: "9",
       beside: { make: (name, maxReplicas) => hpa(name, { maxReplicas }), value: 4, path: ["spec", "maxReplicas"] },
+    },
+  ],
+  "set config": [
+    {
+      command: "set config NAME LEVEL=1.10",
+      gives: "1.10",
+      beside: { make: (name, LEVEL) => configMap(name, { LEVEL }), value: "info", path: ["data", "LEVEL"] },
     },
   ],
   expand: [

@@ -21,6 +21,7 @@ import { rollback } from "./rollback.ts";
 import { run } from "./run.ts";
 import { scale } from "./scale.ts";
 import { search } from "./search.ts";
+import { setConfig } from "./set-config.ts";
 import { setEnv } from "./set-env.ts";
 import { setImage } from "./set-image.ts";
 import { setResources } from "./set-resources.ts";
@@ -55,6 +56,7 @@ export const cluster = {
     setImage,
     setEnv,
     setResources,
+    setConfig,
     run,
     pause,
     resume,

@@ -1,23 +1,21 @@
 // `restart`: replaces every pod of a workload, by setting kubectl's annotation on the pod template.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
-import { draft, formatObjectInProse, patchChange } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
+import { formatRestartTime, lastRestartTime, restartChange } from "../../changes/drafts/restart.ts";
 import { rolloutBlocker, rolloutGoalsAndNotes } from "../../changes/drafts/rollout.ts";
-import { at, textAt } from "../../core/json/json.ts";
+import { at } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import { readWithRollouts, withPodTemplate } from "../../kubernetes/live/with-rollouts.ts";
-import { restartAtValue, restartRollout } from "../rollouts/argo/restarting.ts";
+import { restartRollout } from "../rollouts/argo/restarting.ts";
 import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchWorkloads } from "./rights/access.ts";
 import { templateFacts } from "./workloads/template-facts.ts";
 import { workloads } from "./workloads/workloads.ts";
-
-/** The annotation that kubectl sets (pkg/polymorphichelpers/objectrestarter.go). */
-const restartAnnotation = "kubectl.kubernetes.io/restartedAt";
 
 export const restart = defineChange({
   name: "restart",
@@ -40,7 +38,7 @@ export const restart = defineChange({
   decide: (live, _args, commandContext) => {
     const redirect = redirectToRollout(live, "restart");
     if (redirect !== null) return redirect;
-    const restartedAt = `${new Date(commandContext.requestedAt).toISOString().slice(0, 19)}Z`;
+    const restartedAt = formatRestartTime(commandContext.requestedAt);
     if (at(live.object, "spec", "paused") === true) {
       return refuse(
         "paused",
@@ -56,11 +54,8 @@ export const restart = defineChange({
         `Delete its pods one by one: \`/ops delete pod/NAME -n ${live.ref.namespace}\``,
       );
     }
-    const lastRestartedAt = isRollout(live.ref)
-      ? restartAtValue(live)
-      : textAt(live.object, "spec", "template", "metadata", "annotations", restartAnnotation);
     // kubectl refuses this too: the second patch would change nothing. A step that is planned ahead gets a later time.
-    if (commandContext.isAhead !== true && lastRestartedAt === restartedAt) {
+    if (commandContext.isAhead !== true && lastRestartTime(live) === restartedAt) {
       return refuse(
         "already-so",
         `${fullName(live.ref)} was restarted this second.`,
@@ -70,9 +65,7 @@ export const restart = defineChange({
     const facts = templateFacts(withPodTemplate(live));
     const baseDraft = draft({
       title: `Restart ${formatObjectInProse(live.ref)}`,
-      changes: [
-        patchChange(live, { spec: { template: { metadata: { annotations: { [restartAnnotation]: restartedAt } } } } }),
-      ],
+      changes: [restartChange(live, restartedAt)],
       goals: [{ kind: "rollout", object: live.ref }],
       undo: { kind: "none", because: "not possible." },
       ...facts,

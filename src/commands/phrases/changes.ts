@@ -88,6 +88,13 @@ export const changePhrases: PhraseTable = {
       "give WORKLOAD|ROLLOUT SIZE memory",
     ],
   },
+  "set config": {
+    context: "key value entry setting",
+    samples: [
+      "set|change|update|edit|patch configmap|config_map|cm",
+      "set|change|update|edit config|configuration key|value|entry",
+    ],
+  },
   run: {
     on: "cronjob",
     context: "cron job cronjob night manual SINCE",

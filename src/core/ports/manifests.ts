@@ -23,6 +23,12 @@ export interface ReinterpretedValue {
 /** `objects` is the default. `maps` is for an outside system, whose documents need no apiVersion, kind or metadata. */
 export type ManifestReadMode = "objects" | "maps";
 
+export interface SyntaxProblem {
+  /** In UTF-16 code units. */
+  readonly offset: number;
+  readonly message: string;
+}
+
 export interface Manifests {
   /**
    * Parses a YAML or JSON text into JSON documents, as kubectl does, and expands `List` kinds. Refuses, with line and
@@ -40,4 +46,6 @@ export interface Manifests {
    * large or too slow.
    */
   outline(text: string): Promise<readonly YamlNode[] | null | Refusal>;
+  /** The first error of any YAML text, such as a program's settings, or null. Refuses as `outline` does. */
+  findSyntaxError(text: string): Promise<SyntaxProblem | null | Refusal>;
 }

@@ -1,6 +1,7 @@
 // The port through which an object's owner, such as a GitOps app, plans a verb's edits in its own way.
 
 import type { Declared, Edits } from "../records/edit.ts";
+import type { PreviewedChange } from "../records/object-change.ts";
 import type { Draft, Invocation, PlannedChange } from "../records/plan.ts";
 import type { Refusal } from "../refusal.ts";
 import type { CommandContext } from "../verbs/context.ts";
@@ -10,6 +11,12 @@ export interface DryRunDraft {
   readonly draft: Draft;
   /** The draft's changes, after their dry runs. */
   readonly changes: readonly PlannedChange[];
+}
+
+export interface CompletedDraft {
+  readonly draft: Draft;
+  /** The restarts that follow from the plan, whoever makes them. The plan gets their risks. */
+  readonly restarts: readonly PreviewedChange[];
 }
 
 export interface OwnerInput {

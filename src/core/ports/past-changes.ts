@@ -24,7 +24,14 @@ export interface PastChanges {
   /** The `credit` of this request; empty where it is not known. */
   creditFor(request: string): Promise<string>;
   held(): Promise<readonly HeldField[]>;
+  /** The plan of a request that wrote all its changes, with the private incident that it belongs to. */
+  get(request: string): Promise<{ readonly plan: Plan; readonly privateTo: string | undefined } | null>;
 }
 
 /** For callers without a store. */
-export const noPastChanges: PastChanges = { list: async () => [], creditFor: async () => "", held: async () => [] };
+export const noPastChanges: PastChanges = {
+  list: async () => [],
+  creditFor: async () => "",
+  held: async () => [],
+  get: async () => null,
+};

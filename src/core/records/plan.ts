@@ -11,6 +11,7 @@ import type { Choice } from "../refusal.ts";
 import type { PlannedAccess } from "./access.ts";
 import type { PlannedUndo } from "./auto-undo.ts";
 import type { Commit, TriggeredBy } from "./ci.ts";
+import type { ConfigGoal } from "./config-users.ts";
 import type { PlannedDrill } from "./drill.ts";
 import type { Edits } from "./edit.ts";
 import { type CommitChange, committedObjects, type Delivery } from "./git.ts";
@@ -144,6 +145,7 @@ export type Goal =
   | { readonly kind: "effect"; readonly change: number }
   /** The plan's commit is in its branch, the apps have synced it, and then these goals are reached. */
   | { readonly kind: "commit"; readonly afterwards: readonly Goal[] }
+  | ConfigGoal
   /** The run has ended well, or the schedule is stored. */
   | { readonly kind: "procedure" }
   /** The setting has the value; with `item`, whether the list has an entry of that name. */
@@ -152,7 +154,8 @@ export type Goal =
 /** The goals that a cluster verifies by watching one object. */
 export type WatchedGoal = Exclude<
   Goal,
-  { readonly kind: "setting" | "access" | "effect" | "drained" | "procedure" | "endpoints" | "canary" | "commit" }
+  | ConfigGoal
+  | { readonly kind: "setting" | "access" | "effect" | "drained" | "procedure" | "endpoints" | "canary" | "commit" }
 >;
 
 /** A parsed command, as it is stored and run again. */

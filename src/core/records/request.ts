@@ -10,6 +10,7 @@ import type { AgentProposal } from "./agent.ts";
 import type { AutoUndo, UndoneChange } from "./auto-undo.ts";
 import type { BreakGlassUse } from "./break-glass.ts";
 import type { CommitProgress } from "./commit-progress.ts";
+import type { SentRestart } from "./config-users.ts";
 import type { IncidentPowers } from "./incident-powers.ts";
 import type { Severity } from "./incident-status.ts";
 import type { Invocation, Plan } from "./plan.ts";
@@ -128,6 +129,7 @@ export interface Execution {
   /** For a plan that starts an Argo CD sync: the requester at the start, with whose rights the bot can stop it. */
   readonly as?: Person;
   readonly commit?: CommitProgress;
+  readonly restarts?: readonly SentRestart[];
 }
 
 /** Ties a request to the run that it is a step of. */

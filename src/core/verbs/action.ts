@@ -3,6 +3,7 @@
 import type { Message } from "../messages/message.ts";
 import type { Assignment } from "../policy/edited.ts";
 import type { Ports } from "../ports/index.ts";
+import type { CompletedDraft, DryRunDraft } from "../ports/owner.ts";
 import type { FieldOption, Form } from "../ports/surface.ts";
 import type { FieldPath } from "../records/edit.ts";
 import type { Draft } from "../records/plan.ts";
@@ -95,10 +96,27 @@ export interface ChangeAction<P extends Params, N extends PortName, F> extends A
    * timestamp. The result is stored and planned from. Absent: they stay as typed.
    */
   readonly settle?: (typed: TypedArgs, context: SettleContext) => TypedArgs | Refusal;
+  /** For a verb that edits: adds to the draft what depends on how the owner makes the edits. It may read. */
+  readonly complete?: (
+    facts: DryRunDraft & Pick<Ports, "clusters">,
+    args: ArgsOf<P>,
+    context: CommandContext,
+  ) => Promise<CompletedDraft | Refusal>;
+  /** For a verb that may get a value as an attachment, or in a form for one. */
+  readonly attachment?: AttachedValue;
   /** Opened where `observe` refuses with `missing-argument`. */
   readonly form?: OwnAction<P, N>["form"];
   /** Fills in the verb's form with the target's values. The form opens where `observe` refuses with `missing-argument`. */
   readonly present?: PresentValues;
+}
+
+export interface AttachedValue {
+  /** The form that asks for the text, or null if the command needs none. */
+  form(typed: TypedArgs): Omit<OwnForm, "text"> | null;
+  /** Puts the text among the typed arguments. From then on it counts as typed. */
+  insert(typed: TypedArgs, text: string): TypedArgs | Refusal;
+  /** Takes a long text out again, for a button or a hint. That command asks for it anew. */
+  withoutText(typed: TypedArgs): TypedArgs;
 }
 
 /** The context that a command's arguments may depend on. */
@@ -174,12 +192,14 @@ export interface AnyAction extends VerbTraits {
   readonly typedOnly?: true;
   readonly documentForm?: Omit<OwnForm, "text">;
   sets?(args: unknown): readonly Assignment[] | null;
+  readonly attachment?: AttachedValue;
   looksAt?(ports: Partial<Ports>, args: unknown): Promise<readonly (Target | SystemPlace)[] | Refusal>;
   observe?(ports: Partial<Ports>, args: unknown, context: CommandContext): Promise<unknown>;
   answer?(facts: unknown, args: unknown, context: CommandContext): Message | Refusal;
   ready?(ports: Partial<Ports>, args: unknown, context: CommandContext): Message | Refusal | null;
   revisions?(facts: unknown, now: number): readonly FieldOption[];
   decide?(facts: unknown, args: unknown, context: CommandContext): Draft | Refusal;
+  complete?(facts: DryRunDraft, args: unknown, context: CommandContext): Promise<CompletedDraft | Refusal>;
   settle?(typed: TypedArgs, context: SettleContext): TypedArgs | Refusal;
   run?(ports: Partial<Ports>, args: unknown, context: CommandContext): Promise<Message | Refusal>;
   form?(ports: Partial<Ports>, args: unknown, context: CommandContext): Promise<OwnForm | Refusal | null>;

@@ -204,10 +204,10 @@ async function watchGoal(execution: ExecutionContext, goal: Goal, options: GoalW
   }
   if (goal.kind === "effect") return watchEffect(deps, request, goal, { signal, progress });
   if (goal.kind === "procedure") return goalWatcher(deps, goal.kind)(execution, goal, { request, signal });
-  if (goal.kind === "commit") {
-    const watch = (inner: Goal) => watchGoal(execution, inner, options);
+  const watch = (inner: Goal) => watchGoal(execution, inner, options);
+  if (goal.kind === "commit")
     return goalWatcher(deps, goal.kind)(execution, { ...goal, watch, startTimer }, options).finally(startTimer);
-  }
+  if (goal.kind === "config") return goalWatcher(deps, goal.kind)(execution, { ...goal, watch }, options);
   if (goal.kind === "canary") return goalWatcher(deps, goal.kind)(execution, goal, { request, signal });
   if (goal.kind === "access") return goalWatcher(deps, goal.kind)(execution, goal, { request, signal });
   const cluster = clusters.get(goal.object.cluster);

@@ -15,8 +15,9 @@ interface Extras {
 /** Formats the command as a person would type it, for a choice or a button. */
 export function commandText(action: AnyAction, typed: Readonly<Record<string, string>>, more: Extras = {}): string {
   const words = [verbWord(action.name)];
+  const shown = action.attachment?.withoutText(typed) ?? typed;
   for (const [key, param] of Object.entries(action.params)) {
-    const value = typed[key];
+    const value = shown[key];
     // A field of a form may hold a right, such as the token of its own submission.
     if (value === undefined || param.place === "document" || param.place === "field") continue;
     if (param.after !== undefined) words.push(param.after);

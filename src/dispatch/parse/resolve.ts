@@ -11,6 +11,7 @@ import { rolloutResource, takesRollouts } from "../../kubernetes/argo-rollout.ts
 import { withKindChoices } from "../../kubernetes/kind-choices.ts";
 import { findRollouts } from "../../kubernetes/live/find-rollouts.ts";
 import { argoResource, findInHubs } from "../../kubernetes/live/hubs.ts";
+import { findMeantConfigMap } from "./config-map-target.ts";
 import { findDeletedPod } from "./gone-pod.ts";
 import { isBuiltInKind } from "./kind-names.ts";
 import { withKubectlHint } from "./kubectl-habits.ts";
@@ -41,7 +42,8 @@ export async function resolveTarget(clusters: Clusters, query: TargetQuery): Pro
     const scope = await findScope(clusters, query, parts, candidates);
     if (scope !== null) return scope;
   }
-  const own = await findObject(clusters, query, parts, candidates);
+  const named = await findObject(clusters, query, parts, candidates);
+  const own = isRefusal(named) ? await findMeantConfigMap(clusters, query, { parts, candidates, named }) : named;
   const found = isRefusal(own) ? ((await findAppInHubs(clusters, query, { parts, candidates, own })) ?? own) : own;
   if (isRefusal(found) && found.code === "no-such-target" && isClusterWord(query))
     return chooseCluster(query, candidates);

@@ -3,6 +3,7 @@ import { boundDifferences } from "../../changes/bound-fields.ts";
 import { briefValue } from "../../changes/format.ts";
 import { changeView } from "../../changes/view.ts";
 import { digestOf } from "../../core/json/digest.ts";
+import { fullName } from "../../core/kube/kube.ts";
 import { ruleJson } from "../../core/kube/rights.ts";
 import { findCommit } from "../../core/records/git.ts";
 import { objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
@@ -25,6 +26,9 @@ export function planChanges(before: Plan, after: Plan): readonly string[] {
     old.delete(name);
   }
   for (const name of old.keys()) lines.push(`${name} would not be changed any more`);
+  const reached = new Set(before.affected?.map(({ object }) => fullName(object)));
+  for (const { object } of after.affected ?? [])
+    if (!reached.has(fullName(object))) lines.push(`${fullName(object)} would be affected too`);
   lines.push(...riskLines(before, after), ...otherLines(before, after));
   if (lines.length === 0) lines.push("the exact calls changed");
   return lines.length <= maxLines

@@ -79,5 +79,7 @@ function goalContent(goal: Goal, changes: readonly PlannedChange[], identities: 
   const object = identityFields(goal.object, identities);
   // Leaves out the groups: they come from the IdP, and may differ at execution.
   if (goal.kind === "access") return { kind: goal.kind, object, user: goal.subject.user };
-  return { ...goal, object };
+  if (goal.kind !== "config") return { ...goal, object };
+  const users = goal.users.map((user) => [user.controller ?? identityFields(user.object, identities), user.effect]);
+  return { ...goal, object, users };
 }

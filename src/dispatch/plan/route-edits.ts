@@ -1,5 +1,6 @@
 // Finds the owner that plans a verb's edits. If neither Git nor Helm takes them, they go directly to the cluster.
 
+import { riskFactsOf } from "../../approvals/risks/risks.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import type { DryRunDraft, OwnerInput } from "../../core/ports/owner.ts";
@@ -10,14 +11,32 @@ import type { CommandContext } from "../../core/verbs/context.ts";
 import { applyEdits, isApplied, valueAt } from "../../kubernetes/edits.ts";
 import type { PlanInput } from "./plan-input.ts";
 import { noSuchCluster } from "./preview.ts";
+import { withChangedRollouts } from "./rollout-goals.ts";
 import { throughRollouts } from "./through-rollouts.ts";
 
 type Decide = (commandContext: CommandContext) => Promise<Draft | Refusal>;
 
+type RouteInput = PlanInput & { readonly decide: Decide };
+
 /** `direct` is the verb's own answer after its dry run. Without edits it is returned as it is. */
 export async function routeEdits(
   ports: Ports,
-  { action, invocation, commandContext, digestKey, decide }: PlanInput & { readonly decide: Decide },
+  input: RouteInput,
+  direct: DryRunDraft | Refusal,
+): Promise<DryRunDraft | Refusal> {
+  const routed = await offerToOwners(ports, input, direct);
+  if (isRefusal(routed) || input.action.complete === undefined) return routed;
+  const facts = { ...routed, clusters: ports.clusters };
+  const completed = await input.action.complete(facts, input.args, input.commandContext);
+  if (isRefusal(completed)) return completed;
+  const draft = await withChangedRollouts(ports.clusters, completed.draft, completed.restarts);
+  if (isRefusal(draft)) return draft;
+  return { ...routed, draft: { ...draft, risks: [...draft.risks, ...riskFactsOf(completed.restarts)] } };
+}
+
+async function offerToOwners(
+  ports: Ports,
+  { action, invocation, commandContext, digestKey, decide }: RouteInput,
   direct: DryRunDraft | Refusal,
 ): Promise<DryRunDraft | Refusal> {
   // The bot ends a temporary change by a call of its own.

@@ -2,6 +2,7 @@
 
 import type { IsMatched } from "../../approvals/policy/matched-risks.ts";
 import type { ChangeCardContent } from "../../changes/change-view.ts";
+import { changedLines } from "../../changes/changed-lines.ts";
 import { commitSummary } from "../../changes/commit.ts";
 import { changeDisplay } from "../../changes/display/index.ts";
 import { moreInDiffNote, operationLabel, operationLine, valueText } from "../../changes/format.ts";
@@ -86,7 +87,7 @@ export function formContent(change: PlannedChange): ChangeCardContent {
   const whole = changeDisplay(change).card();
   if (change.kind !== "object" || whole.kind !== "lines") return whole;
   const title = `${operationLabel(change)} ${fullName(change.object)}`;
-  if (change.operation !== "update") return { ...whole, title };
+  if (change.operation !== "update" || change.object.kind.kind === "ConfigMap") return { ...whole, title };
   const { before, after } = changeSides(change);
   const lines = fieldDifferences(before, after).map((field, index) => {
     if (/^spec\.template\.spec\.containers\[[^\]]+\]\.image$/.test(field.path))
@@ -123,7 +124,7 @@ function listDifferences(change: PreviewedChange): readonly string[] {
   const fields = fieldDifferences(before, after).filter(({ path }) => !kubectlAnnotation.test(path));
   return fields
     .toSorted((a, b) => Number(isMetadata(a)) - Number(isMetadata(b)))
-    .map((field) => differenceLine(field, change.object.name));
+    .flatMap((field) => changedLines(change, field) ?? differenceLine(field, change.object.name));
 }
 
 /** These kubectl annotations are left out, because the title already says that it is a restart or a rollback. */

@@ -34,6 +34,13 @@ export function pastChangesPort(deps: Pick<Deps, "store">): PastChanges {
       const isShown = request !== null && (await deps.store.incidents.privateIncidentsFor([request.id])).size === 0;
       return isShown ? formatCredit(request) : "";
     },
+    async get(text) {
+      const id = parseRequestId(text);
+      const request = id === null ? null : await deps.store.requests.get(id);
+      if (request === null || !hasWrittenAll(request)) return null;
+      const hidden = await deps.store.incidents.privateIncidentsFor([request.id]);
+      return { plan: request.plan, privateTo: hidden.get(request.id) };
+    },
     held: async () =>
       (await deps.store.temporaryChanges.all())
         .filter((temporary) => temporary.write !== "none" && temporary.outcome === null && !isUnsuspended(temporary))

@@ -34,6 +34,7 @@ const labelsByParam: ReadonlyMap<string, string> = new Map([
   ["helm diff.from", "From revision"],
   ["helm diff.to", "To revision"],
   ["helm upgrade.set", "Values"],
+  ["set config.data", "Keys and values"],
   ["promotion.from", "From environment"],
   ["promotion.to", "To environment"],
   ["shorten.to", "New length"],

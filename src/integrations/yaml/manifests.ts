@@ -1,7 +1,7 @@
 // Implements the Manifests port: parses one text at a time in a worker thread, with a deadline.
 import { Worker } from "node:worker_threads";
 import { threadEnv } from "../../core/async/thread-env.ts";
-import type { ManifestDocument, Manifests } from "../../core/ports/manifests.ts";
+import type { ManifestDocument, Manifests, SyntaxProblem } from "../../core/ports/manifests.ts";
 import type { YamlNode } from "../../core/ports/yaml-outline.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defaultLimits, type ManifestLimits, parseDeadlineMs, sizeWithoutIndent } from "./limits.ts";
@@ -47,6 +47,11 @@ export function openManifests(overrides: Partial<ManifestLimits> = {}): OpenMani
       const bytes = sizeWithoutIndent(text);
       if (bytes > limits.bytes) return Promise.resolve(tooLarge(bytes, limits));
       return enqueue<readonly YamlNode[] | null>({ text, limits, isOutline: true });
+    },
+    findSyntaxError(text) {
+      const bytes = sizeWithoutIndent(text);
+      if (bytes > limits.bytes) return Promise.resolve(tooLarge(bytes, limits));
+      return enqueue<SyntaxProblem | null>({ text, limits, isSyntaxCheck: true });
     },
     async close() {
       const open = worker;

@@ -1,5 +1,6 @@
 // Parses a manifest's text into the values of its YAML documents, as kubectl reads them.
-import { Composer, type Document, LineCounter, type ParsedNode, Parser } from "yaml";
+import { Composer, type Document, LineCounter, type ParsedNode, Parser, parseAllDocuments } from "yaml";
+import type { SyntaxProblem } from "../../core/ports/manifests.ts";
 import { findYamlCause, type YamlMistake } from "../../core/text/yaml-causes.ts";
 import { UnreadableManifest, unexplainedError, unreadable } from "./errors.ts";
 import type { ManifestLimits } from "./limits.ts";
@@ -68,6 +69,13 @@ function compose(text: string, lines: LineCounter): Iterable<Document.Parsed> {
     strict: false,
   });
   return composer.compose(new Parser(lines.addNewLine).parse(text), false, text.length);
+}
+
+/** For a text that is no manifest. Tags and values mean what its program says, so only the syntax and the keys count. */
+export function findSyntaxError(text: string): SyntaxProblem | null {
+  const documents = parseAllDocuments(text, { schema: "failsafe", strict: false, prettyErrors: false });
+  const [error] = documents.flatMap(({ errors }) => errors);
+  return error === undefined ? null : { offset: error.pos[0], message: formatParserError(error.message)[0] };
 }
 
 type Explanation = readonly [says: string, hint?: string];

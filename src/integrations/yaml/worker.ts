@@ -6,6 +6,7 @@ import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { ManifestLimits } from "./limits.ts";
 import { buildOutline } from "./outline.ts";
 import { findFieldLines, type LinesQuery, parseManifest } from "./parse.ts";
+import { findSyntaxError } from "./read.ts";
 import { withoutValues } from "./redact-refusal.ts";
 
 /** With `asked`, the worker returns the lines of those fields. Otherwise it returns the documents. */
@@ -15,9 +16,11 @@ export interface Job {
   readonly as?: ManifestReadMode;
   readonly asked?: LinesQuery;
   readonly isOutline?: true;
+  readonly isSyntaxCheck?: true;
 }
 
-parentPort?.on("message", ({ text, limits, asked, as, isOutline }: Job) => {
+parentPort?.on("message", ({ text, limits, asked, as, isOutline, isSyntaxCheck }: Job) => {
+  if (isSyntaxCheck) return parentPort?.postMessage(findSyntaxError(text));
   if (isOutline) return parentPort?.postMessage(buildOutline(text, limits.depth));
   parentPort?.postMessage(asked === undefined ? parseJob(text, limits, as) : findFieldLines(text, limits, asked));
 });

@@ -95,6 +95,7 @@ test("a missing entry is told with who took it out", () => {
   assert.equal(found?.cause, "missing-entry");
   assert.match(found?.message ?? "", /the ConfigMap checkout-settings has no entry PAYMENTS_URL/);
   assert.ok(found?.evidence.some(({ message }) => message.startsWith("deploy-bot changed it")));
+  assert.partialDeepStrictEqual(found?.next.at(-1), { verb: "set config", flags: "--from-file=PAYMENTS_URL" });
 });
 
 test("a container that the kubelet restarts did not crash", () => {

@@ -336,7 +336,7 @@ describe("outbox", () => {
 
   it("a message that can't be rendered is dropped and reported", () =>
     onBench(async ({ store, put, round }) => {
-      const buttons = [{ action: "run-command", label: "Run", value: "x".repeat(2_001) }] as const;
+      const buttons = [{ action: "open-form", label: "Run", value: "x".repeat(2_001) }] as const;
       put("broken", { message: message("broken", [{ kind: "buttons", buttons }]) });
       await round();
       assert.match(store.reported.join(), /^broken: over Slack's limits: button value/);

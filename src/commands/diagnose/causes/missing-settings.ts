@@ -3,7 +3,9 @@ import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { listContainers } from "../../../core/kube/containers.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { containersOf, isActivePod } from "../../../kubernetes/health/containers.ts";
+import { findOperator } from "../../cluster/edits/other-owner.ts";
 import type { Cause } from "../cause.ts";
+import type { NextStep } from "../finding.ts";
 import { nameOf } from "../object-names.ts";
 import {
   formatPodCount,
@@ -102,6 +104,20 @@ function findSymptom(snapshot: Snapshot, pod: KubeObject) {
 const hasEntry = (object: KubeObject, entry: string): boolean =>
   ["data", "binaryData"].some((part) => at(object, part, entry) !== undefined);
 
+/** The button opens the form for the key's value, which only a person knows. */
+function fixStep({ kind, name, entry }: MissingSetting, existing: KubeObject | undefined): NextStep {
+  if (entry === "") return { kind: "edit", message: `Create the ${kind} ${name}.` };
+  const isEditable =
+    kind === "ConfigMap" &&
+    existing !== undefined &&
+    existing.immutable !== true &&
+    /^\w[\w.-]{0,252}$/.test(entry) &&
+    findOperator(existing, [["data", entry]]) === null;
+  return isEditable
+    ? { kind: "run", label: `Add ${entry}`, verb: "set config", on: nameOf(existing), flags: `--from-file=${entry}` }
+    : { kind: "edit", message: `Add ${entry} to the ${kind} ${name}.` };
+}
+
 const settingsCause = (
   docs: Pick<Cause, "slug" | "means" | "fix">,
   matches: (missingSetting: MissingSetting) => boolean,
@@ -142,13 +158,7 @@ const settingsCause = (
           ...(existing === undefined ? [] : recentChangeEvidence(existing, group.since)),
           ...(release?.evidence ?? []),
         ],
-        next: [
-          ...rollbackSteps(release, group.workload),
-          {
-            kind: "edit",
-            message: lacking.entry === "" ? `Create the ${title}.` : `Add ${lacking.entry} to the ${title}.`,
-          },
-        ],
+        next: [...rollbackSteps(release, group.workload), fixStep(lacking, existing)],
       };
     }),
 });

@@ -98,4 +98,10 @@ function policyCommands(
 
 const formatTyped = (all: readonly Setting[]): string => all.map(({ text }) => text).join(",");
 
-const formatSetting = ({ flag, text }: Setting): string => (flag === "--set" ? text : `${text} (as text)`);
+/** Longer than `--set` can be. Such a value is a whole file, which the card shows as a diff. */
+const maxShownLength = 500;
+
+function formatSetting({ flag, text }: Setting): string {
+  if (text.length > maxShownLength || text.includes("\n")) return `a new text for ${text.slice(0, text.indexOf("="))}`;
+  return flag === "--set" ? text : `${text} (as text)`;
+}

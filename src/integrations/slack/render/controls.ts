@@ -37,7 +37,10 @@ export function buttonBlocks(row: Omit<Extract<Part, { kind: "buttons" }>, "kind
     (button, index, all) => all.findIndex((other) => entryValue(other) === entryValue(button)) === index,
   );
   const fits = (button: Button): boolean => entryValue(button).length <= limits.optionValue;
-  const buttons = [...row.buttons, ...more.filter((button) => !fits(button))];
+  // A command that holds a whole file fits no button, and its message must still be shown.
+  const buttons = [...row.buttons, ...more.filter((button) => !fits(button))].filter(
+    ({ action, value }) => action !== "run-command" || value.length <= limits.buttonValue,
+  );
   const elements = [
     ...buttons.map((button, place) => slackButton(button, actionId(button.action, part, place))),
     ...chunks(more.filter(fits), limits.overflowOptions).map((group, place) =>

@@ -1,0 +1,24 @@
+// Builds the call that restarts a workload, as kubectl and the plugin of Argo Rollouts make it.
+
+import { textAt } from "../../core/json/json.ts";
+import type { ObjectChange } from "../../core/records/object-change.ts";
+import type { Live } from "../../kubernetes/live/live.ts";
+import { isRollout } from "../../kubernetes/live/rollouts.ts";
+import { guardedMergePatch, patchChange } from "./change.ts";
+
+/** The annotation that kubectl sets (pkg/polymorphichelpers/objectrestarter.go). */
+const restartAnnotation = "kubectl.kubernetes.io/restartedAt";
+
+export const formatRestartTime = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`;
+
+/** Empty for a workload that was never restarted. */
+export const lastRestartTime = ({ ref, object }: Live): string =>
+  isRollout(ref)
+    ? textAt(object, "spec", "restartAt")
+    : textAt(object, "spec", "template", "metadata", "annotations", restartAnnotation);
+
+/** A changed template would start a release of a Rollout. Its `restartAt` only evicts the older pods. */
+export const restartChange = (live: Live, time: string): ObjectChange =>
+  isRollout(live.ref)
+    ? guardedMergePatch(live, { spec: { restartAt: time } }, [])
+    : patchChange(live, { spec: { template: { metadata: { annotations: { [restartAnnotation]: time } } } } });

@@ -1,0 +1,88 @@
+// The undo of `set config`: a command that spells the old values, or one that takes them from the stored request.
+
+import { at, type Json, textAt } from "../../../core/json/json.ts";
+import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
+import type { PastChanges } from "../../../core/ports/past-changes.ts";
+import type { Edit } from "../../../core/records/edit.ts";
+import { allObjectChanges, type Goal, type Invocation, type Undo } from "../../../core/records/plan.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
+import { canSpell, formatKeyValues, type KeyValue } from "../../../core/verbs/key-values.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { withoutHash } from "../../../kubernetes/locate/pairs.ts";
+import { editedKey } from "./keys.ts";
+
+/** Leaves room in a button for the target, the flags and Slack's escapes. */
+const maxSpelledLength = 300;
+
+const toPair = (key: string, value: Json | undefined): KeyValue => ({ key, value: value?.toString() ?? null });
+
+interface UndoOptions {
+  readonly restart: string | undefined;
+  /** Absent outside the running bot. */
+  readonly request: string | undefined;
+}
+
+export function undoByCommand(
+  { ref }: Live,
+  inverse: readonly Edit[],
+  { restart, request = "REQUEST" }: UndoOptions,
+): { readonly invocation: Invocation; readonly says: string } {
+  const pairs = inverse.map((edit) => toPair(editedKey(edit), edit.after));
+  const data = formatKeyValues(pairs);
+  const isSpelled =
+    data.length <= maxSpelledLength && pairs.every(({ value }) => !value?.includes("\n")) && canSpell(pairs);
+  const args = { target: fullName(ref), ...(isSpelled ? { data } : { undo: request }), ...(restart && { restart }) };
+  const says = isSpelled ? `Set ${data}` : `Restore the old text of ${pairs.map(({ key }) => key).join(", ")}`;
+  return { invocation: { verb: "set config", args }, says };
+}
+
+interface Kept {
+  /** The ConfigMap's name after the change. */
+  readonly target: ObjectRef;
+  readonly edits: readonly Edit[];
+  /** The ConfigMap before the change, without the values of Secrets. A request keeps no more of it. */
+  readonly before: Json;
+  readonly isDirect: boolean;
+}
+
+/** There is no undo if an old value repeats a Secret's, or if only its owner had it. */
+export function withKeptValues(undo: Undo, { target, edits, before, isDirect }: Kept): Undo {
+  if (undo.kind === "none") return undo;
+  const { verb, args } = undo.invocation;
+  const lost = edits.filter((edit) => {
+    const kept = at(before, "data", editedKey(edit));
+    const isHidden = textAt(kept).includes("***") && kept !== edit.before;
+    return args.undo === undefined ? isHidden : kept !== edit.before;
+  });
+  if (lost.length === 0) return { ...undo, invocation: { verb, args: { ...args, target: fullName(target) } } };
+  const wayBack = isDirect ? "Apply the old manifest again." : "Revert the commit, or roll the release back.";
+  return {
+    kind: "none",
+    because: `the bot does not keep the old text of ${lost.map(editedKey).join(", ")}. ${wayBack}`,
+  };
+}
+
+const findKeys = (goals: readonly Goal[]): readonly string[] =>
+  goals.flatMap((goal) =>
+    goal.kind === "commit" ? findKeys(goal.afterwards) : goal.kind === "config" ? goal.keys : [],
+  );
+
+/** The values that a request replaced in this ConfigMap, or in an earlier generation of it. */
+export async function readReplacedValues(
+  pastChanges: PastChanges,
+  { request, target }: { readonly request: string; readonly target: ObjectRef },
+  { incident, approved }: CommandContext,
+): Promise<readonly KeyValue[] | Refusal> {
+  const past = await pastChanges.get(request);
+  const isShown = [undefined, incident?.id].includes(past?.privateTo) || approved !== undefined;
+  const plain = (object: ObjectRef) => fullName({ ...object, name: withoutHash(object.name) });
+  const plan = isShown ? past?.plan : undefined;
+  const change = allObjectChanges(plan?.changes ?? []).find(({ object }) => plain(object) === plain(target));
+  const keys = findKeys(plan?.goals ?? []);
+  const hint = `Its recent changes: \`/ops changes ${target.cluster}:${target.namespace}/\``;
+  if (plan === undefined || !change?.before || keys.length === 0)
+    return refuse("no-such-request", `The bot has no such request that set keys of ${fullName(target)}.`, hint);
+  if (plan.undo.kind === "none") return refuse("no-history", `It has no undo: ${plan.undo.because}`, hint);
+  return keys.map((key) => toPair(key, at(change.before, "data", key)));
+}

@@ -1,0 +1,59 @@
+// Tells whether Stakater's Reloader restarts a workload for a ConfigMap, and whether it has done so.
+// Source: its pkg/common/common.go (ShouldReload) and internal/pkg/handler/upgrade.go, with its default options.
+
+import { createHash } from "node:crypto";
+import { RE2JS } from "re2js";
+import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { listContainers } from "../../../core/kube/containers.ts";
+
+const [auto, typedAuto] = ["reloader.stakater.com/auto", "configmap.reloader.stakater.com/auto"];
+const [search, byName] = ["reloader.stakater.com/search", "configmap.reloader.stakater.com/reload"];
+
+const annotationsOf = (object: Json): JsonObject => mapAt(object, "metadata", "annotations");
+const splitList = (text: string): readonly string[] => text.split(",").map((item) => item.trim());
+/** The spellings that Go's `strconv.ParseBool` takes. */
+const isTrue = (text: string): boolean => /^(1|t|T|true|True|TRUE)$/.test(text);
+
+interface Candidate {
+  readonly object: JsonObject;
+  readonly template: JsonObject;
+  /** Its pods read some key of the ConfigMap. Reloader does not ask which. */
+  readonly isUser: boolean;
+}
+
+export function willReload({ object, template, isUser }: Candidate, configMap: JsonObject): boolean {
+  const [name, own] = [textAt(configMap, "metadata", "name"), annotationsOf(object)];
+  if (annotationsOf(configMap)["reloader.stakater.com/ignore"] === "true") return false;
+  if (splitList(textAt(own, "configmaps.exclude.reloader.stakater.com/reload")).includes(name)) return false;
+  const annotations = [auto, typedAuto, search, byName].some((key) => key in own) ? own : annotationsOf(template);
+  if (splitList(textAt(annotations, byName)).some((pattern) => matches(pattern, name))) return true;
+  const isMatch = annotations[search] === "true" && annotationsOf(configMap)["reloader.stakater.com/match"] === "true";
+  return isUser && (isMatch || isTrue(textAt(annotations, auto)) || isTrue(textAt(annotations, typedAuto)));
+}
+
+/** Reloader skips a pattern that does not compile. */
+function matches(pattern: string, name: string): boolean {
+  try {
+    return pattern !== "" && RE2JS.compile(`^${pattern}$`).matcher(name).find();
+  } catch {
+    return false;
+  }
+}
+
+/** Reloader sets this Rollout's `restartAt`, and leaves its template alone. */
+export const reloadsByRestart = (rollout: JsonObject): boolean =>
+  annotationsOf(rollout)["reloader.stakater.com/rollout-strategy"] === "restart";
+
+/** Reloader writes a hash of the ConfigMap into a variable or into an annotation of the pods. */
+export function hasReloaded(workload: JsonObject, configMap: JsonObject): boolean {
+  const entries = ["data", "binaryData"].flatMap((part) => Object.entries(mapAt(configMap, part)));
+  const sorted = entries.map(([key, value]) => Buffer.from(`${key}=${value}`)).toSorted(Buffer.compare);
+  const hash = createHash("sha1").update(sorted.join(";")).digest("hex");
+  const template = mapAt(workload, "spec", "template");
+  return (
+    textAt(annotationsOf(template), "reloader.stakater.com/last-reloaded-from").includes(hash) ||
+    listContainers(template.spec, "app-first")
+      .flatMap((container) => listAt(container, "env"))
+      .some((variable) => textAt(variable, "name").startsWith("STAKATER_") && textAt(variable, "value") === hash)
+  );
+}

@@ -1,0 +1,91 @@
+// Lists all that runs pods in a namespace, each with the template of its pods.
+
+import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { labelsOf } from "../../core/kube/kube.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { rolloutHash, rolloutResource } from "../argo-rollout.ts";
+import { controllerReference } from "../gitops/claimed-owners.ts";
+import { createLister } from "../live/list.ts";
+import type { Live } from "../live/live.ts";
+import { isRollout } from "../live/rollouts.ts";
+import { isDeployment, refersTo } from "../live/workload-ref.ts";
+
+export interface PodOwner extends Live {
+  /** A pod is its own template. */
+  readonly template: JsonObject;
+  /** For a Rollout: the Deployment that its `workloadRef` names. */
+  readonly holder?: Live;
+}
+
+const templateKinds = ["deployments.apps", "statefulsets.apps", "daemonsets.apps", rolloutResource, "cronjobs.batch"];
+
+/**
+ * Pods are listed only if no listed kind stands for them. Refuses unless everything was read, since a list with a gap
+ * would hide a workload from the policy.
+ */
+export async function listPodOwners(
+  cluster: Cluster,
+  namespace: string | null,
+): Promise<readonly PodOwner[] | Refusal> {
+  const list = await createLister(cluster, namespace);
+  if (isRefusal(list)) return list;
+  const keepPod = (pod: JsonObject) => (isListedElsewhere(pod) || hasEnded(pod) ? {} : pod);
+  // The core group's name is empty.
+  const lists = await Promise.all([
+    ...[...templateKinds, "jobs.batch"].map((kind) => list(kind)),
+    list("pods.", { keep: keepPod }),
+  ]);
+  const [gap] = lists.flatMap(({ gaps }) => gaps);
+  if (gap !== undefined)
+    return refuse(
+      "not-confirmed",
+      `The bot can't tell who uses the ConfigMaps of ${namespace}. Not read: ${gap}`,
+      "You must be able to list the namespace's workloads, CronJobs, Jobs and pods. Your access: `/ops whoami`",
+    );
+  const all = lists.flatMap(({ items }) => items);
+  const owners = all.flatMap((live) => toPodOwner(live, all) ?? []);
+  for (const rollout of owners.filter(({ ref, object }) => isRollout(ref) && at(object, "spec", "workloadRef")))
+    if (rollout.holder === undefined && textAt(rollout.object, "spec", "workloadRef", "kind") !== "Deployment")
+      return refuse(
+        "unsupported-strategy",
+        `The bot can't tell which ConfigMaps Rollout ${rollout.ref.name} uses: its workloadRef is no Deployment.`,
+        "Change the ConfigMap with `/ops apply`, and restart its users with `/ops restart`",
+      );
+  return owners;
+}
+
+function toPodOwner(live: Live, all: readonly Live[]): PodOwner | null {
+  const { object, ref } = live;
+  switch (ref.kind.kind) {
+    case "Pod":
+      return object.spec === undefined ? null : { ...live, template: object };
+    case "CronJob":
+      return { ...live, template: mapAt(object, "spec", "jobTemplate", "spec", "template") };
+    case "Job":
+      return at(controllerReference(object), "kind") === "CronJob"
+        ? null
+        : { ...live, template: mapAt(object, "spec", "template") };
+    default: {
+      const holder = isRollout(ref)
+        ? all.find((other) => isDeployment(other.ref) && refersTo(live, other.ref))
+        : undefined;
+      return { ...live, template: mapAt((holder ?? live).object, "spec", "template"), ...(holder && { holder }) };
+    }
+  }
+}
+
+function isListedElsewhere(pod: JsonObject): boolean {
+  const controller = controllerReference(pod);
+  const kind = `${textAt(controller, "apiVersion").split("/")[0]}/${textAt(controller, "kind")}`;
+  if (kind !== "apps/ReplicaSet") return ["apps/StatefulSet", "apps/DaemonSet", "batch/Job"].includes(kind);
+  return ["pod-template-hash", rolloutHash].some((label) => label in labelsOf(pod));
+}
+
+/** For a pod or a Job. */
+export const hasEnded = (object: JsonObject): boolean =>
+  ["Succeeded", "Failed"].includes(textAt(object, "status", "phase")) ||
+  textAt(object, "metadata", "deletionTimestamp") !== "" ||
+  listAt(object, "status", "conditions").some(
+    (condition) => ["Complete", "Failed"].includes(textAt(condition, "type")) && at(condition, "status") === "True",
+  );

@@ -1,0 +1,81 @@
+// Finds how a pod reads ConfigMaps: which keys, in which way, and without which keys it can't start.
+
+import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
+import { containerEntries } from "../../core/kube/containers.ts";
+
+export interface Use {
+  readonly configMap: string;
+  /** The kubelet refreshes only `volume`. All others are read when the container starts. */
+  readonly way: "env" | "envFrom" | "volume" | "subPath" | "init container";
+  /** null: every key, except those in `overridden`. */
+  readonly keys: readonly string[] | null;
+  /** For `envFrom`: the keys whose variables the container's own `env` replaces. */
+  readonly overridden?: readonly string[];
+  /** Without one of these keys the pod does not start, or gets a directory in place of its file. */
+  readonly required: readonly string[];
+}
+
+export const readsKey = ({ keys, overridden = [] }: Use, key: string): boolean =>
+  keys === null ? !overridden.includes(key) : keys.includes(key);
+
+/** A volume that no container mounts does not count: the kubelet skips it. */
+export function findUses(podSpec: Json | undefined): readonly Use[] {
+  return containerEntries(podSpec, "init-first").flatMap(({ list, container }) => {
+    // A sidecar keeps running, so it sees refreshed files.
+    const runsOnce = list === "initContainers" && at(container, "restartPolicy") !== "Always";
+    const mounts = listAt(container, "volumeMounts")
+      .flatMap((mount) => findMountUses(podSpec, mount))
+      .map((use): Use => (runsOnce && use.way === "volume" ? { ...use, way: "init container" } : use));
+    return [...findVariableUses(container), ...mounts].filter(({ configMap }) => configMap !== "");
+  });
+}
+
+function findVariableUses(container: Json): readonly Use[] {
+  const variables = listAt(container, "env");
+  const single = variables.map((variable): Use => {
+    const source = at(variable, "valueFrom", "configMapKeyRef");
+    const keys = [textAt(source, "key")];
+    return { configMap: textAt(source, "name"), way: "env", keys, required: unlessOptional(source, keys) };
+  });
+  // A variable that `$(NAME)` repeats still reaches the program.
+  const replaced = variables
+    .map((variable) => textAt(variable, "name"))
+    .filter((name) => !variables.some((other) => textAt(other, "value").includes(`$(${name})`)));
+  const all = listAt(container, "envFrom").map((source): Use => {
+    const prefix = textAt(source, "prefix");
+    const overridden = replaced.filter((name) => name.startsWith(prefix)).map((name) => name.slice(prefix.length));
+    const configMap = textAt(source, "configMapRef", "name");
+    return { configMap, way: "envFrom", keys: null, overridden, required: [] };
+  });
+  return [...single, ...all];
+}
+
+function findMountUses(podSpec: Json | undefined, mount: Json): readonly Use[] {
+  const volume = listAt(podSpec, "volumes").find((item) => at(item, "name") === at(mount, "name"));
+  const sources = [volume, ...listAt(volume, "projected", "sources")].map((item) => at(item, "configMap"));
+  const subPath = cleanPath(textAt(mount, "subPath"));
+  const way = subPath === "" && textAt(mount, "subPathExpr") === "" ? "volume" : "subPath";
+  return sources.map((source): Use => {
+    const [configMap, items] = [textAt(source, "name"), listAt(source, "items")];
+    const file = subPath === "" ? null : [subPath];
+    if (items.length === 0) return { configMap, way, keys: file, required: unlessOptional(source, file ?? []) };
+    const isMounted = (item: Json) => subPath === "" || `${cleanPath(textAt(item, "path"))}/`.startsWith(`${subPath}/`);
+    const listKeys = (all: readonly Json[]) => all.map((item) => textAt(item, "key"));
+    // The volume needs all its items, also those outside the subPath.
+    return {
+      configMap,
+      way,
+      keys: listKeys(items.filter(isMounted)),
+      required: unlessOptional(source, listKeys(items)),
+    };
+  });
+}
+
+const unlessOptional = (source: Json | undefined, keys: readonly string[]): readonly string[] =>
+  at(source, "optional") === true ? [] : keys;
+
+const cleanPath = (path: string): string =>
+  path
+    .split("/")
+    .filter((step) => step !== "" && step !== ".")
+    .join("/");
