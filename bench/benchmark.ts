@@ -58,6 +58,12 @@ export const benchmarks: readonly Benchmark[] = [
     load: async () => (await import("./apps.ts")).measure,
   },
   {
+    name: "rightsize",
+    guards: ["rightsize.queries.against"],
+    summary: "rightsize for 500 workloads against 50 in the same namespaces, on Prometheus: queries and time",
+    load: async () => (await import("./rightsize.ts")).measure,
+  },
+  {
     name: "helm",
     summary: "list and history of a release with 3 MB of manifests and 300 revisions, against the helm program",
     load: async () => (await import("./helm.ts")).measure,

@@ -48,6 +48,7 @@ const marksByVerb: Readonly<Record<string, readonly MarkerReader[]>> = {
   diagnose: [requestMarks],
   search: [releaseMarks, requestMarks],
   metrics: [releaseMarks, requestMarks],
+  rightsize: [requestMarks],
 };
 
 function withPlotMarks(verb: AnyAction): AnyAction {

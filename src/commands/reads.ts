@@ -128,6 +128,7 @@ const extraReads: Readonly<Record<string, readonly Resource[]>> = {
   backups,
   backup: backups,
   checks: [...diagnosisResources, ...backups, ...roles],
+  rightsize: ["limitranges", "scaledobjects.keda.sh", "verticalpodautoscalers.autoscaling.k8s.io"],
   capacity: ["persistentvolumeclaims", "persistentvolumes", "resourcequotas"],
   versions: [...rollouts, ...jobs],
   "helm status": rollouts,

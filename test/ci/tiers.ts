@@ -108,6 +108,6 @@ export const ciTiers: readonly CiTier[] = [
   {
     name: "bench",
     commands: [["run", "bench", "--", "--quick", "--guards"]],
-    needs: { packages: ["postgresql", "nats-server", "procps"] },
+    needs: { packages: ["postgresql", "nats-server", "procps", "prometheus"] },
   },
 ];

@@ -24,7 +24,7 @@ await testEnv.startBot();
 
 const answers: readonly (readonly [string, RegExp])[] = [
   ["metrics up", /3 series now: up[\s\S]*up, job=shop\nSERVICE\nVALUE\ncheckout\n1\n/],
-  ['metrics process_resident_memory_bytes{service="search"}', /^\d+ MiB: process_resident_memory_bytes/],
+  ['metrics process_resident_memory_bytes{service="search"}', /^[\d.]+ MiB: process_resident_memory_bytes/],
   [
     "metrics sum(rate(http_requests_total{code=~“5..”}[5m])) by (service) --since 6h",
     /3 series over 6h[\s\S]*SERVICE\nLAST\nHIGH\nLOW\nCOURSE\ncheckout\n[\d.]+\n[\d.]+\n[\d.]+\n[▁▂▃▄▅▆▇█]{12}\n/,

@@ -17,6 +17,7 @@ import { logs } from "./logs.ts";
 import { pause } from "./pause.ts";
 import { restart } from "./restart.ts";
 import { resume } from "./resume.ts";
+import { rightsize } from "./rightsize.ts";
 import { rollback } from "./rollback.ts";
 import { run } from "./run.ts";
 import { scale } from "./scale.ts";
@@ -44,6 +45,7 @@ export const cluster = {
     events,
     changes,
     top,
+    rightsize,
     history,
     diff,
     whoCan,

@@ -37,6 +37,16 @@ export const monitoringPhrases: PhraseTable = {
     { args: "throttled", context: plot, synonyms: "throttled throttling", samples: ["cpu throttled"] },
     { args: "restarts", context: plot, samples: ["graph|plot|chart|metrics|how_often|SINCE restarts !who|PERSON"] },
   ],
+  rightsize: {
+    synonyms: "rightsizing krr overprovisioned underprovisioned oversized undersized",
+    context: "cpu memory requests limits resources workloads pods containers",
+    samples: [
+      "right_size|right_sizing|right_sized|over_provisioned|under_provisioned",
+      "recommend|suggest limits|resources",
+      "waste|wasted|wasting cpu|memory|resources",
+      "limits too_high|too_low|too_big|too_small",
+    ],
+  },
   targets: {
     context: "prometheus",
     samples: ["scrape|scraped|scraping", "prometheus targets", "targets down|up", "exporters"],

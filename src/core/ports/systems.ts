@@ -83,6 +83,7 @@ export interface Systems {
   /** The log servers of all systems, in the same order. */
   logs(): readonly LogServer[];
   traces(): readonly TraceServer[];
+  /** For a verb, filtered like `signals`. */
   gauges(): readonly GaugeServer[];
   /** Only the servers that a policy rule lets the requester read. */
   signals(): readonly SignalServer[];

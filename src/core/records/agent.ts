@@ -22,6 +22,7 @@ export const agentReads = [
   "changes",
   "diff",
   "metrics",
+  "rightsize",
   "alerts",
   "diagnose",
 ] as const;

@@ -3,7 +3,7 @@ import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { toQuestion } from "../../approvals/policy/question.ts";
 import type { Person } from "../../core/person.ts";
 import { toPolicyRequester } from "../../core/policy/question.ts";
-import type { PageServer, SignalServer, Systems } from "../../core/ports/systems.ts";
+import type { GaugeServer, PageServer, SignalServer, Systems } from "../../core/ports/systems.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Deps } from "../deps.ts";
 import { systemPlace } from "../plan/read-question.ts";
@@ -15,7 +15,7 @@ export function readableSystems(
   { name, kind }: Pick<AnyAction, "name" | "kind">,
 ): Systems {
   const { systems, clusters } = deps;
-  const mayRead = (server: SignalServer | PageServer): boolean => {
+  const mayRead = (server: SignalServer | PageServer | GaugeServer): boolean => {
     const infos =
       server.clusters.length === 0 ? clusters.all() : server.clusters.map((cluster) => clusters.get(cluster)?.info);
     const places = infos.map((info) =>
@@ -43,7 +43,7 @@ export function readableSystems(
     pages: () => systems.pages().filter(mayRead),
     marks: () => [],
     tracker: () => null,
-    gauges: () => [],
+    gauges: () => systems.gauges().filter(mayRead),
     repositories: () => [],
   };
 }

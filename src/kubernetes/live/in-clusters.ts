@@ -11,7 +11,7 @@ import { type Target, targetCluster } from "../../core/verbs/params.ts";
 import { rolloutResource } from "../argo-rollout.ts";
 import { scopeIn } from "./cluster-scope.ts";
 import { hasRollouts } from "./find-rollouts.ts";
-import { createLister, type ListFilter } from "./list.ts";
+import { createLister, type Listed, type ListFilter } from "./list.ts";
 import { type Live, requireCluster } from "./live.ts";
 
 export interface ClusterCheckContext extends CheckContext {
@@ -99,7 +99,7 @@ export async function listReadable(
   here: ListingContext,
   resource: string,
   only: ListFilter = {},
-): Promise<{ items: Live[]; gaps: string[] }> {
+): Promise<{ items: Live[]; gaps: string[]; whole?: Listed["whole"] }> {
   const { checks } = here.ports;
   const [kind = "", group] = resource.split(".");
   // A rule that denies Rollouts leaves no gap in a cluster that has none.
@@ -108,11 +108,12 @@ export async function listReadable(
   if (denied !== null) return { items: [], gaps: [`${kind}: ${denied}`] };
   const list = await createLister(here.cluster, here.namespace, { maxPages, keep: kind === "pods" ? slimPod : slim });
   if (isRefusal(list)) return { items: [], gaps: [list.message] };
-  const { items, gaps } = await list(group === undefined ? `${kind}.` : resource, only);
+  const { items, gaps, whole } = await list(group === undefined ? `${kind}.` : resource, only);
   const denials = await mapWithYield(items, ({ ref }) => checks.denies("describe", [{ kind: "object", object: ref }]));
   return {
     items: items.filter((_, index) => denials[index] === null),
     gaps: [...gaps, ...[...new Set(denials)].flatMap((why) => (why === null ? [] : [`${kind}: ${why}`]))],
+    ...(denials.every((why) => why === null) && { whole }),
   };
 }
 

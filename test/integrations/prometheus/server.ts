@@ -1,6 +1,7 @@
 // Starts Debian's Prometheus on loopback for one test. It scrapes itself.
 import { execFile } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -28,13 +29,15 @@ export interface Watching {
   /** `host:port` of the Alertmanager that gets its alerts. */
   readonly alertmanager?: string;
   /** Samples of the past, in the OpenMetrics format. They need `promtool` beside the program. */
-  readonly history?: string;
+  readonly history?: string | Iterable<string>;
+  /** Further flags of the program. */
+  readonly flags?: readonly string[];
 }
 
 /** Resolves with its address once it has looked at itself. */
 export async function startPrometheus(
   t: { after(work: () => Promise<void>): void },
-  { shop = [], rules = "groups: []", alertmanager, history }: Watching = {},
+  { shop = [], rules = "groups: []", alertmanager, history, flags = [] }: Watching = {},
 ): Promise<string> {
   const program = findPrometheus(process.env);
   const directory = mkdtempSync(join(tmpdir(), "countersign-prometheus-"));
@@ -52,9 +55,19 @@ export async function startPrometheus(
     `global: { scrape_interval: 1s, evaluation_interval: 1s }\nrule_files: [rules.yml]\n${alerting}scrape_configs:\n${job("itself", [`127.0.0.1:${port}`])}${job("shop", shop)}`,
   );
   if (history !== undefined) {
-    writeFileSync(join(directory, "history.txt"), history);
-    const args = ["tsdb", "create-blocks-from", "openmetrics", "--quiet", "history.txt", "data"];
+    await writeFile(join(directory, "history.txt"), history);
+    // It reads the whole file once for each block, which by default is two hours long.
+    const args = [
+      "tsdb",
+      "create-blocks-from",
+      "openmetrics",
+      "--quiet",
+      "--max-block-duration=1458h",
+      "history.txt",
+      "data",
+    ];
     await promisify(execFile)(join(dirname(program), "promtool"), args, { cwd: directory });
+    rmSync(join(directory, "history.txt"));
   }
   const started = await startProcess({
     name: "prometheus",
@@ -65,6 +78,7 @@ export async function startPrometheus(
       `--config.file=${file}`,
       `--storage.tsdb.path=${join(directory, "data")}`,
       `--web.listen-address=127.0.0.1:${port}`,
+      ...flags,
     ],
   });
   t.after(async () => {

@@ -1,4 +1,5 @@
 // The fake Prometheus's metrics of the sample shop, where a third of checkout's requests fail since its release.
+import { containerSeries, otherContainers, ownerSeries } from "./containers.ts";
 import type { Labels, SampleSeries } from "./promql.ts";
 
 /** When checkout was broken; `untilMs` null: it still is. */
@@ -23,7 +24,7 @@ const services: readonly Service[] = [
     pods: ["checkout-6d5f9c7b8d-x2x4q", "checkout-6d5f9c7b8d-kvt7m", "checkout-7c9d5f6b8b-h5z9w"],
   },
   { name: "payments", perSecond: 22, memory: 1.7e8, pods: ["payments-5f7d8c6b9c-tz6vn", "payments-5f7d8c6b9c-b2mjw"] },
-  { name: "search", perSecond: 13, memory: 1.5e8, pods: ["search-849d7c5f6b-4xk2p"] },
+  { name: "search", perSecond: 13, memory: 0.9e8, pods: ["search-849d7c5f6b-4xk2p"] },
 ];
 
 const minute = 60;
@@ -51,7 +52,8 @@ export function metricsOf(trouble: SampleOutage): readonly SampleSeries[] {
     ...requests(service, index, trouble),
     ...service.pods.flatMap((pod) => ofContainer(service, pod, { index, trouble })),
   ]);
-  return [...shop, ...volumes(trouble), ...gallery(trouble.galleryPercent ?? 0)];
+  const others = otherContainers.flatMap(containerSeries);
+  return [...shop, ...others, ...volumes(trouble), ...gallery(trouble.galleryPercent ?? 0)];
 }
 
 /** The cart's volumes have 10Gi. Each has this share in use when the outage begins, and gains 2 % a day. */
@@ -112,6 +114,7 @@ function ofContainer(
   const running = { ...labels, image: `registry.acme.example/shop/${name}` };
   const isCrashing = pod.startsWith("checkout-7c9d5f6b8b");
   return [
+    ownerSeries({ ...labels, owner: `ReplicaSet/${pod.slice(0, pod.lastIndexOf("-"))}` }),
     named("container_memory_working_set_bytes", running, wave(memory, index, 0.1)),
     named("container_cpu_usage_seconds_total", running, wave(0.18, index, 0.4)),
     named("container_cpu_cfs_throttled_periods_total", labels, wave(0.4, index)),

@@ -89,6 +89,7 @@ const advice: Readonly<Record<string, string>> = {
   get: "As kubectl get. Values of Secrets are never shown.",
   diff: "A dry run: it changes nothing and asks nobody.",
   metrics: "It needs a Prometheus, and says so if none is configured.",
+  rightsize: "It needs a Prometheus. Each correction comes as a command for propose_change.",
   alerts: "It needs an Alertmanager, and says so if none is configured.",
 };
 
