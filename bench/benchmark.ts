@@ -59,7 +59,7 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "rightsize",
-    guards: ["rightsize.queries.against"],
+    guards: ["rightsize.calls.against"],
     summary: "rightsize for 500 workloads against 50 in the same namespaces, on Prometheus: queries and time",
     load: async () => (await import("./rightsize.ts")).measure,
   },

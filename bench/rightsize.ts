@@ -22,10 +22,10 @@ export async function measure({ quick, guards }: BenchOptions): Promise<readonly
     const [few, many] = [await prepare(50, historySeconds, stops), await prepare(500, historySeconds, stops)];
     const [fewQueries, manyQueries] = [(await few()).queries, (await many()).queries];
     const counts: readonly Figure[] = [
-      { name: "rightsize.queries.50", value: fewQueries, unit: "queries" },
-      { name: "rightsize.queries.500", value: manyQueries, unit: "queries" },
+      { name: "rightsize.calls.50", value: fewQueries, unit: "count" },
+      { name: "rightsize.calls.500", value: manyQueries, unit: "count" },
       {
-        name: "rightsize.queries.against",
+        name: "rightsize.calls.against",
         value: manyQueries / fewQueries,
         unit: "ratio",
         bound: atMost(1),
