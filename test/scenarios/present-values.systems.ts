@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { parse, stringify } from "yaml";
-import { cardOf, messageText, requestIn } from "../support/chat.ts";
-import { choose, fieldsOf, openFormOf, submitForm } from "../support/forms.ts";
+import { pressablesOf } from "../../demo/slack/block-ids.ts";
+import { cardOf, messageText, requestIn, sendCommand } from "../support/chat.ts";
+import { choose, closeForms, fieldsOf, openFormOf, submitForm } from "../support/forms.ts";
 import { ana, finn, slackViolationsOf, startTestEnv } from "../support/test-env.ts";
 
 const rules = [
@@ -44,7 +45,7 @@ function deploy(level = "info", more = []): void {
   });
 }
 deploy();
-await testEnv.start();
+await testEnv.startBot();
 await testEnv.idle();
 
 const formed = "production:shop/deployment/formed";
@@ -84,7 +85,7 @@ test("only what was changed is requested, and a credential is refused at its fie
   });
   assert.match(card, /Set LOG_LEVEL=1\.10 and RULES=“a: 1\\nb: 3\\n”, and remove SIGNER, in formed/);
   assert.match(card, /Only the container app changes/);
-  assert.ok(!JSON.stringify([card, await testEnv.records()]).includes(password));
+  assert.ok(!JSON.stringify(card).includes(password));
 });
 
 test("Guarantee (slack): A form never writes back a value that somebody changed after it opened", async () => {
@@ -116,6 +117,19 @@ test("a target that was not picked loads its values with the first submission", 
   assert.equal(fieldsOf(slack, ana).variables?.initial, shown);
 });
 
+test("the diagnosis of a missing variable has a button that opens the form with its name", async () => {
+  await closeForms(slack, ana);
+  await sendCommand(testEnv, ana, "diagnose checkout");
+  const answer = slack.ephemerals(ana).at(-1);
+  const button = pressablesOf(answer.blocks).find(({ label }) => label === "Set PAYMENTS_API_VERSION");
+  await slack.as(ana).click(answer, button?.id ?? assert.fail(messageText(answer)));
+  await slack.waitForModal(ana);
+  const lines = fieldsOf(slack, ana).variables?.initial ?? "";
+  assert.match(lines, /^PAYMENTS_API_VERSION=\nLOG_LEVEL=info/);
+  const card = await requested({ variables: lines.replace("=", "=2") });
+  assert.match(card, /Set PAYMENTS_API_VERSION=2 in checkout.*Diagnosis/s);
+});
+
 test("a workload with more variables than a field holds gets a form within Slack's limits", async () => {
   const many = Array.from({ length: 300 }, (_, index) => ({
     name: `SETTING_${index}`.padEnd(80, "X"),
@@ -126,4 +140,9 @@ test("a workload with more variables than a field holds gets a form within Slack
   assert.match(view(ana), /\(no room\) and \d+ more/);
   assert.match(await requested({ variables: "ONLY=1" }), /Set ONLY=1 in formed/);
   assert.deepEqual(slackViolationsOf(slack), []);
+});
+
+test("no secret has reached the audit log", async () => {
+  await testEnv.stopBot();
+  assert.ok(!JSON.stringify(await testEnv.records()).includes(password));
 });

@@ -19,7 +19,7 @@ interface OfferedEdit {
 const editableKinds = ["Deployment", "StatefulSet", "DaemonSet", "Rollout"];
 
 /** Names from events and logs must not add arguments to a command that somebody else sends. */
-const safeFlags = /^(?!.*\b(?:because|for) )[\w =,./:-]+$/;
+const safeFlags = /^(?!.*\b(?:because|for) )[\w =,./:-]*$/;
 
 /** The button, or else `byHand`: for another kind, such as a Job, and for a field that an operator would reset. */
 export function editStep(workload: KubeObject, { path, ...step }: OfferedEdit, byHand: string): NextStep {

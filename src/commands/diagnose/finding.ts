@@ -23,6 +23,8 @@ export type NextStep =
       /** Typed in place of the object, for a verb of an outside system. */
       readonly words?: string;
       readonly flags?: string;
+      /** The command lacks a value that only a person knows. Its button opens the form with these words filled in. */
+      readonly inForm?: string;
     }
   /** A manual change: the instruction, and optional text to paste. */
   | { readonly kind: "edit"; readonly message: string; readonly paste?: string };

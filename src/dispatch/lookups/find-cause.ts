@@ -56,7 +56,8 @@ function isOffered(
   if (key === "" ? offered.cluster !== parsed.cluster : keyOfObject(offer.on) !== key) return false;
   return Object.entries(parsed.action.params).every(([name, { target, optional }]) => {
     const value = offered.typed[name];
-    return (target !== undefined && key !== "") || value === parsed.typed[name] || (value === undefined && !optional);
+    const isOpen = value === undefined && (!optional || parsed.action.present?.params.includes(name) === true);
+    return (target !== undefined && key !== "") || value === parsed.typed[name] || isOpen;
   });
 }
 

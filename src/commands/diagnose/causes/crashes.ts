@@ -12,6 +12,7 @@ import { findBlamedRelease, rollbackSteps } from "../release.ts";
 import { containerFailingSince, oneNodeEvidence, readyNowEvidence } from "../restarts.ts";
 import { rerunSteps } from "../run-again.ts";
 import type { Snapshot } from "../snapshot.ts";
+import { missingVariableSteps } from "../variable-steps.ts";
 
 export const crashes: Cause = {
   slug: "container-crashes",
@@ -37,6 +38,7 @@ export const crashes: Cause = {
         ],
         next: [
           ...rollbackSteps(release, group.workload),
+          ...missingVariableSteps(snapshot, group.workload, container.name, why),
           logStep(pod, container),
           ...rerunSteps(snapshot, group.workload, pod),
         ],

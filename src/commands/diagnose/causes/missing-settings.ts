@@ -17,6 +17,7 @@ import {
 import { recentChangeEvidence } from "../recent-change.ts";
 import { findBlamedRelease, rollbackSteps, type TemplateFieldPicker } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
+import { brokenReferenceSteps } from "../variable-steps.ts";
 
 /** The kubelet's messages, from k8s.io/kubernetes pkg/kubelet/kubelet_pods.go and pkg/volume. */
 const missingObjectPattern = /(configmap|secret)s? "([^"/]+(?:\/[^"]+)?)" not found/i;
@@ -134,6 +135,7 @@ const settingsCause = (
       const object = nameInSameNamespace(group.workload, lacking.kind, lacking.name);
       const existing = snapshot.get(object);
       const release = findBlamedRelease(snapshot, group, usesSetting(lacking));
+      const fix = fixStep(lacking, existing);
       const title = `${lacking.kind} ${lacking.name}`;
       return {
         ...workloadFindingFields(group),
@@ -158,7 +160,13 @@ const settingsCause = (
           ...(existing === undefined ? [] : recentChangeEvidence(existing, group.since)),
           ...(release?.evidence ?? []),
         ],
-        next: [...rollbackSteps(release, group.workload), fixStep(lacking, existing)],
+        next: [
+          ...rollbackSteps(release, group.workload),
+          fix,
+          ...(fix.kind === "edit" && lacking.kind === "ConfigMap"
+            ? brokenReferenceSteps(group.workload, lacking.name, lacking.entry)
+            : []),
+        ],
       };
     }),
 });

@@ -10,5 +10,5 @@ export function formatTarget({ kind, namespace, name }: ObjectName, cluster: str
 
 export function formatCommand({ verb, on, words, flags }: Extract<NextStep, { kind: "run" }>, cluster: string): string {
   const target = words === undefined ? formatTarget(on, cluster) : `${words} --cluster ${cluster}`;
-  return `${verb} ${target}${flags === undefined ? "" : ` ${flags}`}`;
+  return `${verb} ${target}${flags ? ` ${flags}` : ""}`;
 }

@@ -164,7 +164,10 @@ export function nextStepParts({ next }: RankedFinding, cluster: string): readonl
 
 function renderButton(next: NextStep, cluster: string): readonly Button[] {
   if (next.kind !== "run") return [];
-  return [{ action: "run-command", label: next.label, value: formatCommand(next, cluster) }];
+  const command = formatCommand(next, cluster);
+  if (next.inForm !== undefined)
+    return [{ action: "open-form", label: next.label, value: `${command} ${next.inForm}` }];
+  return [{ action: "run-command", label: next.label, value: command }];
 }
 
 function renderFooter(diagnosis: Diagnosis, { isWhole, cluster }: RenderOptions): readonly Part[] {

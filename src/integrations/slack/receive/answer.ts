@@ -76,7 +76,7 @@ async function openForm(
       ? { summary: `${form.title}: open the form`, parts: [{ kind: "text", text: [form.intro || form.title] }] }
       : refusalMessage(form.lacks);
   // By the time of the click the command may be complete, as when the channel has got a service. It must not run then.
-  const action = form.lacks === undefined ? "run-command" : "open-form";
+  const action = form.lacks === undefined && form.reopen === undefined ? "run-command" : "open-form";
   const button = { action, label: "Open the form", style: "primary", value: command } as const;
   const message: Message = {
     ...content,
