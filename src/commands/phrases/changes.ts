@@ -3,6 +3,8 @@
 import type { PhraseTable } from "../../core/verbs/phrases.ts";
 
 const deploy = "deploy|deployment|release|version|revision|build|image|change|rollout|update";
+/** A phrase with one of these is about an autoscaler, and not about the replicas now. */
+const bounds = "min|max|minimum|maximum|autoscaler|hpa";
 
 export const changePhrases: PhraseTable = {
   rollback: {
@@ -44,15 +46,15 @@ export const changePhrases: PhraseTable = {
       synonyms: "scale rescale upscale downscale downsize upsize",
       context: "count number size total set bump spin running",
       samples: [
-        "set|make|give|bump|increase|raise|decrease|reduce|lower|drop|take|bring|run|put|cut|change|go|spin|get|need|want|dial|crank|ramp NUMBER POD",
+        `set|make|give|bump|increase|raise|decrease|reduce|lower|drop|take|bring|run|put|cut|change|go|spin|get|need|want|dial|crank|ramp NUMBER POD !${bounds}`,
         "more|fewer|less|extra|another|additional|second POD|capacity",
-        "add|increase|reduce|decrease|double|halve|bump|raise|lower POD|capacity",
+        `add|increase|reduce|decrease|double|halve|bump|raise|lower POD|capacity !${bounds}`,
         "double|halve WORKLOAD",
-        "bump|increase|reduce|decrease|shrink|grow|resize|take|bring|drop|set|crank|dial|ramp|raise|lower|cut WORKLOAD to_NUMBER !workers|back",
-        "replicas_NUMBER WORKLOAD",
-        "replicas WORKLOAD to_NUMBER",
+        `bump|increase|reduce|decrease|shrink|grow|resize|take|bring|drop|set|crank|dial|ramp|raise|lower|cut WORKLOAD to_NUMBER !workers|back|${bounds}`,
+        `replicas_NUMBER WORKLOAD !${bounds}`,
+        `replicas WORKLOAD to_NUMBER !${bounds}`,
         "NUMBER_POD WORKLOAD please",
-        "WORKLOAD to_NUMBER POD",
+        `WORKLOAD to_NUMBER POD !${bounds}`,
         "scale up|down|out|in",
       ],
     },
@@ -67,8 +69,21 @@ export const changePhrases: PhraseTable = {
     ],
   },
   expand: {
-    context: "size space",
+    context: "size space WORKLOAD SIZE",
     samples: ["expand|grow|enlarge|extend|increase|resize volume|disk|pvc|claim"],
+  },
+  "set env": {
+    on: "workload rollout cronjob",
+    context: "env environment var variable value container flag debug info warn warning trace verbose level",
+    samples: [
+      "set|change|update|add|edit|remove|unset|delete|drop env_var|env_vars|envvar|variable|environment_variable",
+      "set|change|update|edit env_of",
+      "set|change|update|add|put|export|override|switch|flip|raise|lower|increase|bump|remove|unset|delete|drop VARIABLE",
+      "set|add|put|export|override PAIR !image|tag|label|annotation|limit|request|config|configmap",
+      "set|change|raise|lower|increase|reduce|switch log_level|loglevel",
+      "set|change|switch VARIABLE info",
+      "enable|turn_on|disable|turn_off debug_logging|debug_logs|verbose_logging",
+    ],
   },
   "set image": {
     context: "version tag container roll out new",

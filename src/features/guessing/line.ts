@@ -11,7 +11,13 @@ import { maxPhraseLength, type PhraseContext } from "./phrases/understand.ts";
 
 /** Returns the text without a leading prompt or slash command. */
 export const typedPhrase = ({ input }: FailedCommand): string =>
-  plainText(input.text).replace(/^(?:(?:\$|\/[\w-]+) +)+/, "");
+  withNamedBounds(plainText(input.text).replace(/^(?:(?:\$|\/[\w-]+) +)+/, ""));
+
+/** In a phrase about an autoscaler, “between 2 and 10” is neither a time nor two commands. */
+export const withNamedBounds = (text: string): string =>
+  /autoscal|\bhpa\b/i.test(text.split(/\bbecause\b/i)[0] ?? "")
+    ? text.replace(/(?<!because.*)\bbetween (\d+) and (\d+)(?![\d:]| ?[ap]m\b)/i, "min $1 max $2")
+    : text;
 
 /** The data that is looked up once for a line, however it is read. */
 export interface Line {

@@ -6,6 +6,7 @@ import type { ChosenName } from "./choose-name.ts";
 import { type Intent, isListable } from "./samples.ts";
 import { isAlertName, type Word } from "./sentence.ts";
 import type { ValueKind } from "./values.ts";
+import { readVariables } from "./variables.ts";
 import { fillers } from "./vocabulary.ts";
 
 interface PhraseInput {
@@ -112,9 +113,19 @@ const memoryReader =
   (input) => {
     const word = wordsOfKind(input, "SIZE").findLast((size) => wordBefore(input, size) !== "from");
     if (word === undefined || hasWord(input, /^requests?$/) !== isRequest) return undefined;
-    const [, digits, unit = ""] = /^(\d+)(.)/.exec(word.text) ?? [];
+    const [, digits, unit = ""] = /^(\d+)(.)/.exec(word.typed) ?? [];
     const isTotal = !hasWord(input, /^(?:by|cpu|more|less|extra|another)$/);
     return [isTotal ? `memory=${digits}${unit.toUpperCase()}i` : "", ...wordsOfKind(input, "SIZE")];
+  };
+
+/** “min 2 max 10”, or the only total of a phrase that names one bound. */
+const boundReader =
+  (bound: "min" | "max"): Reader =>
+  (input) => {
+    const named = (["min", "max"] as const).filter((name) => hasWord(input, new RegExp(`^${name}(?:imum|replicas)?$`)));
+    if (!named.includes(bound)) return undefined;
+    if (named.length === 1) return readTotal(input);
+    return toArgument(wordsOfKind(input, "NUMBER").find((number) => wordBefore(input, number).startsWith(bound)));
   };
 
 const readScope: Reader = (input) => {
@@ -144,6 +155,8 @@ const readDestination: Reader = (input) => {
 const readers: Readonly<Record<string, Reader>> = {
   N: () => undefined,
   "replicas N": readTotal,
+  "min N": boundReader("min"),
+  "max N": boundReader("max"),
   "item N": firstOfKind("NUMBER"),
   "tail N": (input) => (hasWord(input, /^(?:lines?|last|tail)$/) ? firstOfKind("NUMBER")(input) : undefined),
   "executors N": (input) =>
@@ -166,6 +179,8 @@ const readers: Readonly<Record<string, Reader>> = {
       ),
     ),
   CONTAINER: readContainer,
+  "container NAME": readContainer,
+  "variables KEY=VALUE KEY-": ({ words }) => readVariables(words),
   "over DURATION": firstOfKind("DURATION"),
   "for DURATION": readDuration,
   "to DURATION": readDuration,

@@ -9,7 +9,7 @@ import { isBuiltInKind } from "../../../dispatch/parse/kind-names.ts";
 import { parse } from "../../../dispatch/parse/parse.ts";
 import type { Parsed, Verbs } from "../../../dispatch/parse/parsed.ts";
 import type { Mention } from "./mentions.ts";
-import { isAlertName, type Word } from "./sentence.ts";
+import { isAlertName, isVariableName, type Word } from "./sentence.ts";
 import { fillers, wordClasses } from "./vocabulary.ts";
 
 export interface Intent extends Phrases {
@@ -74,7 +74,9 @@ export function indexSamples(verbs: Verbs): SampleIndex {
         const isUnknown =
           !isKnownWord(word) && !mentions.some((mention) => mention.words.includes(word) && mention.names.length);
         const meant =
-          isUnknown && word.text.length > 3 ? [...spellings].filter((spelling) => isTypo(word.text, spelling)) : [];
+          isUnknown && word.text.length > 3 && !isVariableName(word)
+            ? [...spellings].filter((spelling) => isTypo(word.text, spelling))
+            : [];
         return {
           word,
           sure: wordTerms(word, mentions),
@@ -131,6 +133,7 @@ function wordTerms(word: Word, mentions: readonly Mention[]): readonly string[] 
   if (word.value !== null)
     return mention === undefined || word.value.kind === "QUOTED" ? [word.value.kind, word.value.text, ...named] : named;
   if (isAlertName(word)) return ["ALERT", ...withClasses(word.stem)];
+  if (isVariableName(word) && mention === undefined) return ["VARIABLE", word.stem];
   const isKind = isListable(word);
   return [word.text, ...withClasses(word.stem), ...(isKind ? ["KIND"] : []), ...named];
 }

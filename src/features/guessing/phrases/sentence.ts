@@ -35,6 +35,10 @@ export const isAlertName = ({ typed }: Word): boolean =>
   /[a-z][A-Z]/.test(typed) &&
   !/^(?:CrashLoop|ImagePull|CronJob|ConfigMap|StatefulSet|GitHub|ArgoCD|GitOps|DataOS|PagerDuty)/.test(typed);
 
+/** Environment variables are named in this style: `LOG_LEVEL`. */
+export const isVariableName = ({ typed, value }: Word): boolean =>
+  value === null && /^[A-Z][A-Z\d]*(?:_[A-Z\d]+)+$/.test(typed);
+
 const tokenPattern = /(?<!\S)(["'`])(.+?)\1(?![\p{L}\p{N}])|\S+/gu;
 const punctuatedWord = /^(?:(?![+\-−×]\d)[^\p{L}\p{N}@#])*(.*?)([^\p{L}\p{N}%/]*)$/su;
 
@@ -134,8 +138,10 @@ function numberClauses(words: readonly Word[]): readonly Word[] {
   return words.flatMap((word, at) => {
     const ahead = words.slice(at, at + 3).map(({ text }) => text);
     const isRelative = /^(?:it|that|there|i|we|they)$/.test(word.text) && isAuxiliary(words[at - 1]);
-    if (at > 0 && (/[,.;:!?–—-]/.test(words[at - 1]?.mark ?? "") || (!isRelative && clauseStart.test(ahead.join(" ")))))
-      clause += 1;
+    // In “set LOG_LEVEL to debug”, a value follows, and no purpose.
+    const isValue = word.text === "to" && words.slice(0, at).some(isVariableName);
+    const isNewClause = !isRelative && !isValue && clauseStart.test(ahead.join(" "));
+    if (at > 0 && (/[,.;:!?–—-]/.test(words[at - 1]?.mark ?? "") || isNewClause)) clause += 1;
     return word.typed === "" ? [] : [{ ...word, clause }];
   });
 }

@@ -1,0 +1,36 @@
+// Reads the variables that a phrase sets or removes: “LOG_LEVEL=debug”, “LOG_LEVEL to debug”, “remove OLD_FLAG”.
+
+import { formatKeyValues, type KeyValue } from "../../../core/verbs/key-values.ts";
+import { isVariableName, type Word } from "./sentence.ts";
+
+/** Returns the parameter's text and the words that it explains. The text is "" where the form must ask for a value. */
+export function readVariables(words: readonly Word[]): readonly [text: string, ...words: Word[]] | undefined {
+  const speaksOfVariables = words.some(({ text }) => /^(?:env|envvars?|vars?|variables?)$/.test(text));
+  // “set cart app=cart:2” is about an image.
+  const pairs = words.filter(
+    ({ value, typed }) => value?.kind === "PAIR" && (speaksOfVariables || /^[A-Z]/.test(typed)),
+  );
+  const names = words.filter(isVariableName);
+  if (pairs.length + names.length === 0) return undefined;
+  const isRemoval = words.some(({ text }) => /^(?:remove|unset|delete|drop)$/.test(text));
+  const isSetting = words.some(({ text }) => /^(?:set|add|change|update|put|export|to)$/.test(text));
+  if (isRemoval && !isSetting && pairs.length === 0)
+    return [formatKeyValues(names.map(({ typed }) => ({ key: typed, value: null }))), ...names];
+  const values = words.filter((_, index) => words[index - 1]?.text === "to" && names.length === 1);
+  const [value] = values;
+  const settings: readonly KeyValue[] = [
+    ...pairs.map(({ typed }) => ({
+      key: typed.slice(0, typed.indexOf("=")),
+      value: typed.slice(typed.indexOf("=") + 1),
+    })),
+    ...names.map(({ typed }) => ({ key: typed, value: value?.typed ?? "" })),
+  ];
+  const isClear = !isRemoval && values.length === names.length && [...pairs, ...values].every(isExact);
+  return [isClear ? formatKeyValues(settings) : "", ...pairs, ...names, ...values];
+}
+
+/** Splitting a sentence drops the signs around a word and joins “10 minutes”, and a value must stay what was typed. */
+function isExact({ typed, from, to, mark, value }: Word): boolean {
+  if (value?.kind === "QUOTED") return true;
+  return /^[.,?!]?$/.test(mark) && to - from === typed.length + mark.length && !/["'`“”‘’]|^(?:an?|the)$/.test(typed);
+}
