@@ -17,9 +17,11 @@ export function valueAt(object: Json | undefined, path: FieldPath): Json | undef
   );
 }
 
-/** The cluster writes `0.5` CPUs as `500m`. */
+/** The cluster writes `0.5` CPUs as `500m`, and an empty variable without its `value`. */
 export function isSameValue(path: FieldPath, a: Json | undefined, b: Json | undefined): boolean {
   if (canonicalJson(a ?? null) === canonicalJson(b ?? null)) return true;
+  if (path.at(-2) === "env" && isJsonObject(a) && isJsonObject(b))
+    return canonicalJson({ value: "", ...a }) === canonicalJson({ value: "", ...b });
   const amount = path.includes("resources") && isScalar(a) && isScalar(b) ? parseQuantity(String(a)) : null;
   return amount !== null && amount === parseQuantity(String(b));
 }

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import fc from "fast-check";
+import { rolloutDefinition } from "../../demo/cluster/seed/rollouts.ts";
 import { loadsNewCode } from "../../src/commands/cluster/env/loaders.ts";
 import { restoreEnv, updateEnv } from "../../src/commands/cluster/env/variables.ts";
 import { verbs } from "../../src/commands/index.ts";
@@ -40,6 +41,7 @@ const webEnv = [
   text("JAVA_OPTS", "-Xmx$(HEAP)"),
 ];
 const objects = [
+  rolloutDefinition,
   {
     apiVersion: "v1",
     kind: "ConfigMap",
@@ -112,7 +114,7 @@ const risksOf = async (words: string) =>
 test("a variable is replaced in its place, a new one goes last, and values stay text", async () => {
   const plan = await planned("envweb V=1.10 LOG_LEVEL=no EMPTY= JAVA_OPTS-");
   assert.deepEqual(envsOf(plan), [
-    [...webEnv.slice(0, 2), text("LOG_LEVEL", "no"), ...webEnv.slice(3, 5), text("V", "1.10"), { name: "EMPTY" }],
+    [...webEnv.slice(0, 2), text("LOG_LEVEL", "no"), ...webEnv.slice(3, 5), text("V", "1.10"), text("EMPTY", "")],
   ]);
   assert.equal(
     plan.title,
@@ -247,6 +249,38 @@ test("Guarantee (approvals): A variable that takes a secret or loads code is a r
   ])
     assert.deepEqual(await risksOf(words), [risk], words);
   assert.deepEqual(await risksOf("envweb LOG_LEVEL=debug X=$(HOST) SIGNER- NODE_OPTIONS=--max-old-space-size=512"), []);
+});
+
+test("a Rollout's variables are changed where its template is, and an operator's workload is refused", async () => {
+  const { objects: store } = bench.sample;
+  const rollout = (name, spec) => ({
+    apiVersion: "argoproj.io/v1alpha1",
+    kind: "Rollout",
+    metadata: { name, namespace },
+    spec: { selector: { matchLabels: { app: name } }, strategy: { canary: {} }, ...spec },
+  });
+  const containers = [{ name: "app", env: [text("A", "1")] }];
+  store.put(rollout("envown", { template: template("envown", containers) }));
+  store.put(workload("envref", containers, { replicas: 0 }));
+  store.put(rollout("envref", { workloadRef: { apiVersion: "apps/v1", kind: "Deployment", name: "envref" } }));
+  for (const [name, kind] of [
+    ["envown", "Rollout"],
+    ["envref", "Deployment"],
+  ]) {
+    const plan = await planned(`shop/rollout/${name} A=2`);
+    assert.deepEqual([plan.changes[0].object.kind.kind, envsOf(plan)], [kind, [[text("A", "2")]]]);
+    assert.deepEqual(
+      plan.goals.map(({ object }) => object.kind.kind),
+      ["Rollout"],
+    );
+    assert.equal(plan.alsoDecidedAs?.args.target.endsWith("/envref") ?? false, kind === "Deployment");
+  }
+  const owner = { apiVersion: "db.example/v1", kind: "Pooler", name: "main", uid: "u-1", controller: true };
+  store.put({
+    ...workload("envowned", containers),
+    metadata: { name: "envowned", namespace, ownerReferences: [owner] },
+  });
+  assert.match(await refused("shop/deployment/envowned A=2"), /^operator-owns: Pooler main controls/);
 });
 
 test("options count as code only where they load some, and are new", () => {

@@ -29,7 +29,7 @@ export interface PresentText {
 }
 
 /** For a parameter of KEY=VALUE pairs. The form hides secret values by itself. */
-export interface PresentEntries {
+interface PresentEntries {
   readonly entries: readonly PresentEntry[];
 }
 

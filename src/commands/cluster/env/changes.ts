@@ -90,12 +90,15 @@ export function toEdits(change: EnvChange, names: readonly string[]): readonly W
     // Git and Helm find a text by its present value, also where a chart has it under another name.
     if ([old, next, running].every((variable) => variable !== undefined && variableText(variable)))
       return { path: [...path, "value"], after: variableText(next) };
-    return { path, after: change.changed.includes(name) ? next : old };
+    if (!change.changed.includes(name)) return { path, after: old };
+    // A chart that has its variables as a map would remove one without a value.
+    return { path, after: next !== undefined && variableText(next) === "" ? { name, value: "" } : next };
   });
 }
 
-const wholeListEdit = ({ path, after }: EnvChange): WantedEdit => ({
+const wholeListEdit = ({ path, before, after }: EnvChange): Edit => ({
   path: [...path, "env"],
+  before: before.length === 0 ? undefined : before,
   after: after.length === 0 ? undefined : after,
 });
 
@@ -103,7 +106,7 @@ const wholeListEdit = ({ path, after }: EnvChange): WantedEdit => ({
  * Returns the edits that write whole lists, or null if edits by name give the same. Those add a restored variable at
  * the end, and the server merges a list by name, which is not defined where a name occurs twice.
  */
-export function toListEdits(changes: readonly EnvChange[], result: JsonObject): readonly WantedEdit[] | null {
+export function toListEdits(changes: readonly EnvChange[], result: JsonObject): readonly Edit[] | null {
   const edited = changes.filter(({ changed }) => changed.length > 0);
   const isExact = ({ path, before, after }: EnvChange): boolean =>
     new Set(before.map(variableName)).size === before.length && isSameEnv(listEnv(valueAt(result, path)), after);

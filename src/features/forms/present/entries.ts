@@ -15,7 +15,7 @@ const maxLineValueChars = 200;
 const maxOwnFields = 8;
 const maxOwnFieldKeyChars = 80;
 
-export interface Entry {
+interface Entry {
   readonly key: string;
   readonly value: string;
 }

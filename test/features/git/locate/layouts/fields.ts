@@ -198,6 +198,25 @@ export const helmFieldRows: readonly Row[] = [
     ...newVariable,
     gives: { [values]: ['+  MODE: "no"'] },
   },
+  ...["1.10", "007", "1e3", "~", ""].map((value) => ({
+    name: `the text “${value}” in a map of variables`,
+    ...withChart("env:\n  Z: b\n", "env: {}\n", asMap),
+    set: [{ ...noVariable("MODE"), value: { name: "MODE", value } }],
+    undo: [noVariable("MODE")],
+    gives: { [values]: [`+  MODE: "${value}"`] },
+  })),
+  ...["1.10", "no", "007"].map((value) => ({
+    name: `the text “${value}” in place of a number in a map of variables`,
+    ...withChart("env:\n  MODE: 5\n", "env: {}\n", asMap),
+    set: [variable("MODE", value)],
+    gives: { [values]: ["-  MODE: 5", `+  MODE: "${value}"`] },
+  })),
+  {
+    name: "a text that a map of variables would render as a number",
+    ...withChart("env:\n  Z: b\n", "env: {}\n", asMap.replace("quote ", "")),
+    set: [variable("Z", "1.10")],
+    gives: /does not give the wanted value/,
+  },
   {
     name: "a variable of the defaults' map is removed",
     ...withChart("a: 1\n", "env:\n  MODE: x\n", asMap),
