@@ -3,13 +3,12 @@
 import type { Person } from "../core/person.ts";
 import type { CommandInput } from "../core/ports/surface.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
-import { formatDuration, parseDuration } from "../core/time/duration.ts";
 import { parseReason } from "../core/verbs/reason.ts";
 import type { Deps } from "./deps.ts";
 import { firstResult } from "./hooks.ts";
 import { commandText } from "./parse/command-text.ts";
 import type { Parsed } from "./parse/parsed.ts";
-import { timeInReason } from "./parse/reason-time.ts";
+import { readLengthPhrase, timeInReason } from "./parse/reason-time.ts";
 import { findTimes } from "./parse/times.ts";
 
 interface CommandSource {
@@ -58,9 +57,8 @@ function checkLengthInReason(parsed: Parsed): Refusal | null {
       .split(/[,;.] /)
       .at(-1) ?? "";
   if (found === undefined || looksBack.test(clause)) return null;
-  const ms = parseDuration(found.text.replace(/^for /i, "").toLowerCase());
   const cause = `${reason.slice(0, found.from)}${reason.slice(found.to)}`.replace(/[\s,;]+$/, "").replaceAll("`", "'");
-  const length = ms === null ? "DURATION" : formatDuration(ms);
+  const length = readLengthPhrase(found.text) ?? "DURATION";
   const command = commandText(
     action,
     { ...typed, for: length },

@@ -26,6 +26,8 @@ export interface PlannedReturn {
   readonly fields: readonly Edit[];
   /** The command that is run again for the return. It gets the values from `fields`. */
   readonly invocation: { readonly verb: string; readonly args: Readonly<Record<string, string>> };
+  /** The arguments of the change. They take the place of an `invocation` that refers to something which is gone. */
+  readonly typedArgs: Readonly<Record<string, string>>;
   /** The keys that were typed. Rules see these for the return too. */
   readonly sets?: readonly Assignment[];
   readonly title: string;
@@ -87,7 +89,7 @@ export interface TimedEdit extends Omit<PlannedReturn, "risks" | "keep"> {
   readonly returnedBy?: RequestId | undefined;
   /** A return did not start, and was repeated without calling anybody. */
   readonly isRetried?: boolean;
-  /** The halt or the freeze that people were told of. */
+  /** The halt or the freeze that its return waits for. */
   readonly waitsFor?: string | undefined;
   /** The last call about a failing return, and how many there were. No return is requested before `retryAt`. */
   readonly trouble?: { readonly at: number; readonly calls: number; readonly says: string };

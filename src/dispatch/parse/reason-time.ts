@@ -1,5 +1,6 @@
 // Distinguishes a reason that gives a time from one that gives a cause.
 
+import { readSpokenDuration } from "../../core/time/spoken.ts";
 import { findTimes, maxLength, type TimePhrase, withoutTimes } from "./times.ts";
 
 const fillerWords =
@@ -10,6 +11,13 @@ export function isOnlyTimeOrCondition(reason: string): boolean {
   const times = findTimes(reason);
   const rest = withoutTimes(reason, times).replaceAll(fillerWords, "");
   return times.length > 0 && !/[\p{L}\p{N}]/u.test(rest) && !times.some(hasMainClause);
+}
+
+/** Gives `2h` for “for two hours”, and null for any other end. */
+export function readLengthPhrase(text: string): string | null {
+  const words = /^for (?:the next )?(.+)$/i.exec(text)?.[1]?.split(" ") ?? [];
+  const spoken = readSpokenDuration(words);
+  return spoken?.length === words.length ? spoken.value : null;
 }
 
 export interface TimedReason {

@@ -4,6 +4,7 @@ import { dayMs } from "../../core/time/duration.ts";
 import { wallTimeAt } from "../../core/time/zone.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { hasValidArgs } from "../../dispatch/parse/positional-args.ts";
+import { readLengthPhrase } from "../../dispatch/parse/reason-time.ts";
 import { type TimePhrase, zonePattern } from "../../dispatch/parse/times.ts";
 import { formatPlaceholder } from "../../dispatch/parse/usage.ts";
 import { formatParsed } from "./names/resolution.ts";
@@ -29,6 +30,9 @@ const ignoredEndNote = (end: string | null): readonly string[] =>
   end === null ? [] : [`Left out: ${quote([end])}. The bot can't wait for that, and undoes nothing then.`];
 
 export function answerDelayedCommand({ parsed, waitsFor, end }: DelayedCommand, timeContext: TimeContext): Answer {
+  const length = end !== null && parsed.action.edits && "for" in parsed.action.params ? readLengthPhrase(end) : null;
+  if (waitsFor.length === 0 && length !== null)
+    return { commands: [formatParsed({ ...parsed, typed: { ...parsed.typed, for: length } })], notes: [] };
   if (waitsFor.length === 0) return { commands: [formatParsed(parsed)], notes: ignoredEndNote(end) };
   const texts = waitsFor.map(({ text }) => text);
   const flags = texts.flatMap((text) => limitFlag(text) ?? []);

@@ -12,11 +12,14 @@ import { isSameValue, valueAt } from "../../kubernetes/edits.ts";
 export const overlaps = (a: FieldPath, b: FieldPath): boolean => startsWith(a, b) || startsWith(b, a);
 
 /** The server stores a variable with an empty value without that value. */
-const asStored = (value: Json | undefined): Json | undefined =>
-  isJsonObject(value) ? Object.fromEntries(Object.entries(value).filter(([, field]) => field !== "")) : value;
+function asStored(path: FieldPath, value: Json | undefined): Json | undefined {
+  if (!path.slice(0, -1).includes("env")) return value;
+  if (value === "") return undefined;
+  return isJsonObject(value) ? Object.fromEntries(Object.entries(value).filter(([, field]) => field !== "")) : value;
+}
 
 export const isSame = (path: FieldPath, a: Json | undefined, b: Json | undefined): boolean =>
-  isSameValue(path, asStored(a), asStored(b));
+  isSameValue(path, asStored(path, a), asStored(path, b));
 
 export const hasTemporaryValue = (object: Json, { path, after }: Edit): boolean =>
   isSame(path, valueAt(object, path), after);
@@ -36,7 +39,7 @@ export function formatField({ path }: Pick<Edit, "path">): string {
   const index = path.findIndex((step) => typeof step === "object");
   const steps = path.map((step) => (typeof step === "object" ? step.name : String(step)));
   if (index === -1 || index === path.length - 1) return visible(steps.at(-1) ?? "");
-  const inner = steps.slice(index + 1);
+  const inner = steps.slice(index + 1, path.at(-1) === "value" ? -1 : undefined);
   return visible(`${(inner.length > 1 ? inner.slice(1) : inner).join(".")} of ${steps[index]}`);
 }
 

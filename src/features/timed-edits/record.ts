@@ -1,5 +1,6 @@
 // Stores what happens to a timed edit, with its audit record, its line on the card and its messages.
 
+import { applyEvents } from "../../approvals/lifecycle/step-through.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { person } from "../../core/messages/message.ts";
@@ -10,12 +11,14 @@ import type { Edit } from "../../core/records/edit.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import { approvingUsers } from "../../core/records/request.ts";
 import type { TimedEdit } from "../../core/records/timed-edit.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { requestEvent } from "../../dispatch/audit-events.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { commandText } from "../../dispatch/parse/command-text.ts";
 import { recordAudit } from "../../dispatch/record-audit.ts";
 import { cardKey } from "../../dispatch/request/card-key.ts";
+import { storeStep } from "../../dispatch/request/transition.ts";
 import { formatFields } from "./fields.ts";
 
 /** A job that is stored while it runs is lost. That costs one poll, because the job repeats until the record is gone. */
@@ -93,12 +96,22 @@ export async function dropFields(deps: Deps, tx: Tx, edit: TimedEdit, dropped: D
   // The verb's command would also set the fields that are gone.
   if (left.length > 0) return tx.timedEdits.put({ ...edit, fields: left, isSpelled: false });
   await tx.timedEdits.remove(edit.id);
+  await callOffReturn(deps, tx, edit, message);
   const change = await tx.requests.get(edit.id);
   if (change === null) return;
   const next = { ...change, timedEnd: message, revision: change.revision + 1 };
   if (!(await tx.requests.replace(next, change.revision)))
     throw new Error(`request ${edit.id} changed within its own transaction`);
   await tx.outbox.put(deps.messages.cardOf(deps, next, { halted: null }));
+}
+
+/** A return that has not started would go on asking for votes, and then find nothing to do. */
+async function callOffReturn(deps: Deps, tx: Tx, { returnedBy }: TimedEdit, message: string): Promise<void> {
+  const before = returnedBy === undefined ? null : await tx.requests.get(returnedBy);
+  if (before === null || before.execution !== null) return;
+  const now = deps.clock.now();
+  const next = applyEvents(before, [{ kind: "called-off", message }], { now, eligibilities: new Map(), halted: false });
+  if (!isRefusal(next)) await storeStep(deps, tx, { before, next, now });
 }
 
 const maxValueLength = 200;

@@ -35,14 +35,22 @@ export async function requestReturn(
   if (isRefusal(found)) return found;
   const person = withLastGroups(found);
   const ports = commandDeps.portsFor(person, action);
-  const invoked = await invokeAgain(ports.clusters, action, edit.invocation);
-  if (isRefusal(invoked)) return invoked;
   const [now, requestId] = [deps.clock.now(), newRequestId(deps.random)];
   const commandContext = { ...commandContextOfRequest(change, person), requestedAt: now, requestId, returns: edit.id };
   const { digestKey, reason, authors, askedIn, incident } = change;
-  const { args, invocation } = invoked;
-  const plan = await preparePlan(deps, ports, { action, args, invocation, commandContext, digestKey });
-  if (isRefusal(plan)) return plan;
+  const planWith = async (args: TimedEdit["typedArgs"]) => {
+    const invoked = await invokeAgain(ports.clusters, action, { verb, args });
+    if (isRefusal(invoked)) return invoked;
+    const plan = await preparePlan(deps, ports, { ...invoked, commandContext, digestKey });
+    return isRefusal(plan) ? plan : { invoked, plan };
+  };
+  const { target = "" } = edit.invocation.args;
+  const first = await planWith(edit.invocation.args);
+  // The undo's command may name a revision that the cluster has dropped since.
+  const isOutdated = isRefusal(first) && first.code === "no-such-revision";
+  const planned = isOutdated ? await planWith({ ...edit.typedArgs, target }) : first;
+  if (isRefusal(planned)) return planned;
+  const { invoked, plan } = planned;
   if (plan.returns === undefined) throw new Error(`the plan for ${edit.id} is no return`);
   const base = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason });
   const question = await withIncidents(deps, base, originOfRequest(change));

@@ -13,13 +13,13 @@ const planAgainMs = 2 * minuteMs;
 
 const asSentence = (text: string): string => (/[.!?`]$/.test(text) ? text : `${text}.`);
 
-/** Says once for each halt or freeze that the return waits. */
+/** Says once that the return waits. Lists show what it waits for now. */
 export function recordWait(deps: Deps, edit: TimedEdit, why: string): Promise<void> {
   const waitsFor = asSentence(why);
   if (edit.waitsFor === waitsFor) return Promise.resolve();
   return update(deps, edit, async (tx, stored) => {
-    if (stored.waitsFor === waitsFor) return;
     await tx.timedEdits.put({ ...stored, waitsFor });
+    if (stored.waitsFor !== undefined) return;
     const message = `The time is over, and the return waits. ${waitsFor} It runs when that ends.`;
     await report(deps, tx, stored, { code: "undo.delayed", message, to: "requester" });
   });

@@ -96,8 +96,10 @@ const distinct = (steps: readonly StepQuestion[]): readonly StepQuestion[] => [
 function withTiming(plan: Plan & { readonly edits: Edits }, timed: PlannedTiming, takeOver: TakeOver): Plan {
   const { offer: _, ...withoutOffer } = plan;
   const { wayBack } = timed;
-  const lines = takeOver.holders.map(({ id, fields }) => {
+  const lines = takeOver.holders.map(({ id, fields, owner }) => {
     const names = formatFields(fields.filter(({ path }) => takeOver.fields.some((own) => overlaps(own.path, path))));
+    if (owner !== "cluster" && owner !== plan.takes?.owner)
+      return `${id} has set ${names} for a time in ${ownerTitles[owner]}, which this change does not reach.`;
     const effect = wayBack === undefined ? "This change lasts, and ends that." : "This change takes over its return.";
     return `${id} has set ${names} for a time. ${effect}`;
   });

@@ -54,11 +54,10 @@ export async function inheritedTiming(
   };
   const questions: StepQuestion[] = [];
   let repository: string | undefined;
-  for (const { id, invocation } of holders.filter(({ owner }) => owner !== "cluster")) {
+  for (const { id, invocation, typedArgs } of holders.filter(({ owner }) => owner !== "cluster")) {
     const request = await planning.deps.store.requests.get(id);
     if (request === null) throw new Error(`the timed edit ${id} has no request`);
-    // The arguments of a sensitive plan are erased at its end.
-    const typed = request.invocation.args.target === undefined ? invocation : request.invocation;
+    const typed = { verb: invocation.verb, args: typedArgs };
     const steps = await toSteps(planning, `as ${id}`, { invocation: typed, plan: request.plan });
     if (isRefusal(steps)) return steps;
     for (const step of steps.map(withLength))

@@ -71,6 +71,7 @@ export async function planWayBack(
     owner,
     fields,
     invocation,
+    typedArgs: { ...typed, for: length },
     ...typedSets,
     title: back.title,
     risks: back.risks.filter((risk) => risk.isKnown !== true && !plan.risks.some(({ says }) => says === risk.says)),
@@ -81,9 +82,9 @@ export async function planWayBack(
   return { wayBack, questions };
 }
 
-/** The server or a webhook may complete a value, which must not look like somebody's change later. */
+/** The server or a webhook may complete a value or fill in a default, which must not look like somebody's change later. */
 function withStoredValue({ changes }: Plan, field: Edit): Edit {
-  const stored = field.after === undefined ? undefined : valueAt(objectChanges(changes)[0]?.after, field.path);
+  const stored = valueAt(objectChanges(changes)[0]?.after, field.path);
   return stored === undefined ? field : { ...field, after: stored };
 }
 

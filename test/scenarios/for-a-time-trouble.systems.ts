@@ -1,0 +1,158 @@
+// Tests what may happen while an edit lasts for a time: freezes, failures, another policy, a restore and a rename.
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { type TestContext, test } from "node:test";
+import { hourMs, minuteMs } from "../../src/core/time/duration.ts";
+import { breakGlass, breakGlassSection } from "../support/break-glass.ts";
+import { approve, messageText, oneApproval, requestChange } from "../support/chat.ts";
+import { waitFor } from "../support/commit-runs.ts";
+import { ownId, timedSteps } from "../support/for-a-time.ts";
+import { JumpClock } from "../support/jump-clock.ts";
+import { takeSnapshot } from "../support/restore.ts";
+import { noRateLimit, replicasOf } from "../support/runbooks.ts";
+import { faultOnce, isWriteTo, shop, withFastTime } from "../support/scenario-steps.ts";
+import { ana, ben, eve, startTestEnv } from "../support/test-env.ts";
+import { startTwoClusters } from "../support/two-clusters.ts";
+import { crashOnePod, seedHealthy, withRules, writtenTo } from "../support/undo-if-worse.ts";
+
+const limits = "limits: { commandsPerMinute: 1000, votesPerMinute: 1000 }\n";
+
+async function startWith(t: TestContext, names: readonly string[], more = "") {
+  const testEnv = await startTestEnv(t, { config: (text) => oneApproval(text) + limits + more });
+  await Promise.all(names.map((name) => seedHealthy(testEnv, name)));
+  const clock = new JumpClock();
+  const startBot = () => testEnv.startBot({ clock, pace: noRateLimit });
+  return { testEnv, clock, startBot, bot: await startBot(), ...timedSteps(testEnv, clock) };
+}
+
+test("a return on one bot", async (t) => {
+  const names = ["frozen", "refused", "denied", "worse", "glass", "ruled", "other", "left"];
+  const { testEnv, clock, bot, say, start, run, soon, pass, heard, told } = await startWith(
+    t,
+    names,
+    breakGlassSection(),
+  );
+  const forbidden = { status: 403 };
+
+  await t.test("it waits for a freeze, says so once, and runs after it", async () => {
+    const card = await run("scale shop/frozen 3 for 5m");
+    await run("freeze production/shop for 1h because of the sale");
+    await pass(5 * minuteMs);
+    await heard(/the return waits.*frozen/);
+    await pass(30 * minuteMs);
+    assert.equal(replicasOf(testEnv, "frozen"), 3);
+    await pass(30 * minuteMs);
+    await soon(card, /Returned and verified/);
+    assert.deepEqual(writtenTo(testEnv, "frozen"), ["3", "2"]);
+    assert.equal(told(card, /return waits/).length, 1, told(card, /./).join("\n"));
+  });
+
+  await t.test(
+    "Guarantee (execution): A return that fails calls people with the command, and is tried again",
+    async () => {
+      const card = await run("scale shop/refused 3 for 1h");
+      faultOnce(testEnv.cluster, isWriteTo("refused"), forbidden);
+      await say(`cancel ${ownId(card)}`);
+      const call = /refused in shop.*NOT returned yet.*scale \S+refused 2/s;
+      await waitFor("the call", () => told(card, new RegExp(`${ana}.*${ben}.*${call.source}`, "s")).length === 1);
+      const inChannel = () => testEnv.slack.messages("#platform-approvals").filter(({ threadTs }) => !threadTs);
+      await waitFor("the post", () => inChannel().some((one) => call.test(messageText(one))));
+      assert.match(await say("temporary"), /NOT returned yet/);
+      await pass(15 * minuteMs);
+      await soon(card, /Returned and verified/);
+      assert.equal(replicasOf(testEnv, "refused"), 2);
+    },
+  );
+
+  await t.test("a second change that is not written takes nothing over", async () => {
+    const first = await run("scale shop/denied 3 for 1h");
+    faultOnce(testEnv.cluster, isWriteTo("denied"), forbidden);
+    await soon(await start("scale shop/denied 4 for 2h"), /nothing to return/);
+    await say(`cancel ${ownId(first)}`);
+    await soon(first, /Returned and verified/);
+    assert.equal(replicasOf(testEnv, "denied"), 2);
+  });
+
+  await t.test("the automatic undo ends the time", async () => {
+    const card = await run("scale shop/worse 3 for 1h --undo-if-worse");
+    assert.match(await say("scale shop/worse 4 --undo-if-worse"), /would restore the temporary value/);
+    crashOnePod(testEnv, "worse");
+    assert.match(await soon(card, /Undone and verified/), /has set replicas for good/);
+    assert.doesNotMatch(await say("temporary"), /worse/);
+  });
+
+  await t.test("break-glass covers the return", async () => {
+    const card = await requestChange(testEnv, ana, "scale shop/glass 3 for 1h");
+    await breakGlass(testEnv, ana, { id: ownId(card), target: "glass" });
+    await soon(card, /Done and verified/);
+    await say(`cancel ${ownId(card)}`);
+    await soon(card, /Returned and verified/);
+  });
+
+  await t.test(
+    "Guarantee (policy): A changed policy decides a return again, and counts the votes of its change",
+    async () => {
+      const [ruled, other] = [await run("scale shop/ruled 3 for 1h"), await run("scale shop/other 3 for 1h")];
+      const rule = {
+        name: "ruled",
+        when: { verbs: "scale", names: "ruled" },
+        approvals: { count: 1, from: "security" },
+      };
+      writeFileSync(testEnv.configFile, withRules(readFileSync(testEnv.configFile, "utf8"), rule));
+      await bot.reload();
+      await run("policy apply because of a new rule");
+      for (const card of [ruled, other]) await say(`cancel ${ownId(card)}`);
+      await soon(other, /Returned and verified/);
+      await heard(/NOT returned yet.*needs.*security/s);
+      assert.equal(replicasOf(testEnv, "ruled"), 3);
+      const asking = await testEnv.card(({ text }) => text.includes(`Return of ${ownId(ruled)}`));
+      for (const user of [ben, eve]) await approve(testEnv, user, asking);
+      await soon(ruled, /Returned and verified/);
+    },
+  );
+
+  await t.test(
+    "Guarantee (identity): Nothing is returned in the name of somebody who has left, and people are called until it is done",
+    async () => {
+      const card = await run("scale shop/left 3 for 20m");
+      testEnv.slack.setUser(ana, { deleted: true });
+      await pass(20 * minuteMs);
+      await heard(/left in shop.*NOT returned yet.*can't act as/s);
+      await pass(15 * minuteMs);
+      await withFastTime(
+        clock,
+        waitFor("the reminder", () => told(card, /NOT returned/).length === 2),
+      );
+      assert.equal(replicasOf(testEnv, "left"), 3);
+      const object = testEnv.cluster.objects.get(shop("left")) ?? assert.fail();
+      testEnv.cluster.objects.put({ ...object, spec: { ...(object.spec as object), replicas: 2 } });
+      await pass(minuteMs);
+      await soon(card, /is back already/);
+    },
+  );
+});
+
+test("Guarantee (audit): After a restore nothing is returned, and people are told what to do by hand", async (t) => {
+  const { testEnv, startBot, run, pass, heard, say } = await startWith(t, ["restored"]);
+  await run("scale shop/restored 3 for 1h");
+  await testEnv.stopBot();
+  await takeSnapshot(testEnv).restore();
+  await startBot();
+  await heard(/will NOT return this.*restored.*scale \S+restored 2/s);
+  await pass(hourMs);
+  assert.doesNotMatch(await say("temporary"), /restored/);
+  assert.equal(replicasOf(testEnv, "restored"), 3);
+});
+
+test("a return follows its renamed cluster", async (t) => {
+  const here = await startTwoClusters(t);
+  const { run, say, soon } = timedSteps(here.testEnv, here.clock);
+  const before = replicasOf(here.testEnv, "search");
+  const card = await run("scale east:shop/search 5 for 1h");
+  here.configure(["paris", "east"], ["west", "west"]);
+  assert.match(messageText(await run("policy apply because of the new name")), /the return of r-/);
+  await here.restart();
+  await say(`cancel ${ownId(card)}`);
+  await soon(card, /Returned and verified/);
+  assert.equal(replicasOf(here.testEnv, "search"), before);
+});
