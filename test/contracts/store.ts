@@ -11,6 +11,7 @@ import type { Delegation } from "../../src/core/records/delegation.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import type { Run, Schedule, StepResult } from "../../src/core/records/run.ts";
 import type { AccountLink, SignIn, SignInProgress } from "../../src/core/records/sign-in.ts";
+import type { TimedEdit } from "../../src/core/records/timed-edit.ts";
 import {
   isCard,
   isLine,
@@ -53,6 +54,19 @@ export function storeContract(name: string, open: OpenForTest): void {
     await store.transact(({ checks }) => checks.put({ ...memory, id: "later", at: now + 101 * 86_400_000 }));
     assert.equal(await store.checks.get("report"), null);
   });
+
+  rule(
+    "a timed edit keeps values that are absent or empty, is replaced by its id, and can be removed",
+    async (store) => {
+      const fields = [{ path: ["data", "a"], after: "" }];
+      const edit = { id: requestId("1"), fields, endsAt: null } as unknown as TimedEdit;
+      await store.transact((tx) => tx.timedEdits.put(edit));
+      await store.transact((tx) => tx.timedEdits.put({ ...edit, endsAt: now }));
+      assert.deepEqual(await store.timedEdits.all(), [{ ...edit, endsAt: now }]);
+      await store.transact((tx) => tx.timedEdits.remove(edit.id));
+      assert.equal(await store.timedEdits.get(edit.id), null);
+    },
+  );
 
   rule("work that throws leaves nothing, and its error is passed on", async (store) => {
     const fault = new Error("no");

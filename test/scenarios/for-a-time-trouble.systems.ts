@@ -1,17 +1,22 @@
 // Tests what may happen while an edit lasts for a time: freezes, failures, another policy, a restore and a rename.
+
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { type TestContext, test } from "node:test";
+import { textAt } from "../../src/core/json/json.ts";
 import { hourMs, minuteMs } from "../../src/core/time/duration.ts";
+import { startAgentTestEnv } from "../support/agents.ts";
 import { breakGlass, breakGlassSection } from "../support/break-glass.ts";
-import { approve, messageText, oneApproval, requestChange } from "../support/chat.ts";
+import { approve, cardOf, messageText, oneApproval, requestChange } from "../support/chat.ts";
 import { waitFor } from "../support/commit-runs.ts";
 import { ownId, timedSteps } from "../support/for-a-time.ts";
+import { declareIncident, startIncidentTestEnv, waitForPost } from "../support/incidents.ts";
 import { JumpClock } from "../support/jump-clock.ts";
+import { callTool } from "../support/mcp.ts";
 import { takeSnapshot } from "../support/restore.ts";
 import { noRateLimit, replicasOf } from "../support/runbooks.ts";
 import { faultOnce, isWriteTo, shop, withFastTime } from "../support/scenario-steps.ts";
-import { ana, ben, eve, startTestEnv } from "../support/test-env.ts";
+import { ana, ben, dev, eve, finn, startTestEnv } from "../support/test-env.ts";
 import { startTwoClusters } from "../support/two-clusters.ts";
 import { crashOnePod, seedHealthy, withRules, writtenTo } from "../support/undo-if-worse.ts";
 
@@ -26,7 +31,7 @@ async function startWith(t: TestContext, names: readonly string[], more = "") {
 }
 
 test("a return on one bot", async (t) => {
-  const names = ["frozen", "refused", "denied", "worse", "glass", "ruled", "other", "left"];
+  const names = ["frozen", "refused", "denied", "lost", "raced", "worse", "glass", "ruled", "other", "left"];
   const { testEnv, clock, bot, say, start, run, soon, pass, heard, told } = await startWith(
     t,
     names,
@@ -71,6 +76,32 @@ test("a return on one bot", async (t) => {
     await say(`cancel ${ownId(first)}`);
     await soon(first, /Returned and verified/);
     assert.equal(replicasOf(testEnv, "denied"), 2);
+  });
+
+  await t.test("a change whose answer was lost is returned", async () => {
+    faultOnce(testEnv.cluster, isWriteTo("lost"), { dropReplyAfterEffect: true });
+    const card = await start("scale shop/lost 3 for 5m");
+    await soon(card, /To do it now/);
+    await pass(5 * minuteMs);
+    await soon(card, /Returned and verified/);
+    assert.equal(replicasOf(testEnv, "lost"), 2);
+  });
+
+  await t.test("a change that comes while the return asks for its turn takes its place", async () => {
+    const first = await run("scale shop/raced 3 for 1h");
+    const held = Promise.withResolvers<void>();
+    const arrived = Promise.withResolvers<void>();
+    faultOnce(testEnv.cluster, isWriteTo("raced"), { heldUntil: held.promise }, arrived.resolve);
+    const second = await start("scale shop/raced 4 for 1h");
+    await arrived.promise;
+    await say(`cancel ${ownId(first)}`);
+    const isRequested = () => JSON.stringify(testEnv.slack.messages("#general")).includes(`Return of ${ownId(first)}`);
+    await waitFor("the first return", isRequested).finally(held.resolve);
+    await soon(first, /has taken over/);
+    await soon(second, /Done and verified/);
+    await say(`cancel ${ownId(second)}`);
+    await soon(second, /Returned and verified/);
+    assert.deepEqual([writtenTo(testEnv, "raced"), told(first, /NOT/)], [["3", "4", "2"], []]);
   });
 
   await t.test("the automatic undo ends the time", async () => {
@@ -155,4 +186,47 @@ test("a return follows its renamed cluster", async (t) => {
   await say(`cancel ${ownId(card)}`);
   await soon(card, /Returned and verified/);
   assert.equal(replicasOf(here.testEnv, "search"), before);
+});
+
+test("the return of a private change stays in its incident, and others don't see it in lists", async (t) => {
+  const testEnv = await startIncidentTestEnv(t);
+  const { slack, clock } = testEnv;
+  const { say, pass } = timedSteps(testEnv, clock);
+  const { room } = await declareIncident(testEnv, "a leak --private");
+  await slack.as(ana).command(room, "/ops", "scale shop/search 5 for 5m");
+  const card = await waitForPost(testEnv, room, /waits to be approved/);
+  for (const user of [ben, finn]) {
+    const copy = await slack.waitUntil(
+      () => slack.directMessages(user).find(({ text }) => text.includes("waits to be approved")),
+      "a copy of the card",
+      60_000,
+    );
+    await approve(testEnv, user, copy);
+  }
+  await waitForPost(testEnv, room, /for 5m.*To do it now/);
+  for (const read of ["temporary", "status shop/search"]) assert.doesNotMatch(await say(read, dev), /for 5m/);
+  const later = await say("scale shop/search 6 --dry-run", dev);
+  assert.match(later, /An earlier request has set replicas/);
+  assert.doesNotMatch(later, new RegExp(ownId(card)));
+  await pass(5 * minuteMs);
+  await withFastTime(clock, waitForPost(testEnv, room, /Returned and verified/));
+  const outside = ["#general", "#platform-approvals"].flatMap((name) => slack.messages(name).map(messageText));
+  assert.doesNotMatch(outside.join(), /Scale search/);
+});
+
+test("an agent's change is returned on the votes that it got, as its person, after their sign-in has expired", async (t) => {
+  const clock = new JumpClock();
+  const testEnv = await startAgentTestEnv(t, { config: oneApproval, bot: { clock } });
+  const caller = { url: testEnv.mcpUrl, token: testEnv.tokenFor(ana) };
+  const before = replicasOf(testEnv, "search");
+  const proposed = await callTool(caller, "propose_change", { command: "scale shop/search 5 for 2d", reason: "load" });
+  const card = await cardOf(testEnv, textAt(proposed, "structuredContent", "plan_id"));
+  const { pass, soon } = timedSteps(testEnv, clock);
+  await approve(testEnv, ben, card);
+  await soon(card, /Done and verified/);
+  await pass(48 * hourMs);
+  await soon(card, /Returned and verified/);
+  assert.equal(replicasOf(testEnv, "search"), before);
+  const [change, back] = testEnv.cluster.requests().filter(isWriteTo("search"));
+  assert.equal(back?.user, change?.user);
 });

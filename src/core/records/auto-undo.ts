@@ -2,8 +2,7 @@
 
 import type { RequestId } from "../ids.ts";
 import type { Digest } from "../json/digest.ts";
-import type { Requirement } from "../policy/policy.ts";
-import type { StepQuestion } from "../policy/question.ts";
+import type { Requirement, StepQuestion } from "../policy/policy.ts";
 import type { RiskFact } from "../policy/risk.ts";
 
 /** The message for an undo whose window ended without a sign of harm. */

@@ -1,12 +1,15 @@
 // Adds to the answer of `status` the timed edits that reach its object or its namespace.
 
 import { expiringEditParts } from "../../changes/render/timed-edit.ts";
+import { withTimeout } from "../../core/async/timeout.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Message } from "../../core/messages/message.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { ResolvedCommand } from "../../dispatch/handling.ts";
 import { Visibility } from "../../dispatch/privacy/visibility.ts";
 import { mayRead } from "../../dispatch/request/home-broken.ts";
+
+const storeTimeoutMs = 1_000;
 
 export async function withTimedEdits(deps: Deps, read: ResolvedCommand, answer: Message): Promise<Message> {
   const { target } = read.invoked.targets;
@@ -16,7 +19,7 @@ export async function withTimedEdits(deps: Deps, read: ResolvedCommand, answer: 
       ? fullName(object) === fullName(target.object)
       : object.cluster === target.cluster && object.namespace === target.namespace;
   // `status` must answer while the store is away.
-  const all = await deps.store.timedEdits.all().catch(() => []);
+  const all = await withTimeout(deps.clock, storeTimeoutMs, deps.store.timedEdits.all(), () => []).catch(() => []);
   const found = all.filter(
     ({ scope, object }) => scope.objects.some(isMeant) && mayRead(deps, read.person, "status", object),
   );

@@ -70,10 +70,11 @@ async function takeFields(deps: Deps, tx: Tx, { id, plan, execution }: Request, 
     if (!isEarlier || !reachesOwner || fullName(edit.object) !== fullName(takes.object)) continue;
     const fields = edit.fields.filter((field) => takes.paths.some((path) => overlaps(path, field.path)));
     if (fields.length === 0) continue;
+    const by = (await tx.incidents.privateIncidentsFor([id])).size > 0 ? "A later request" : id;
     const message =
       plan.timed?.wayBack === undefined
-        ? `${id} has set ${formatFields(fields)} for good, so the bot does not return that.`
-        : `${id} has taken over the return of ${formatFields(fields)}.`;
+        ? `${by} has set ${formatFields(fields)} for good, so the bot does not return that.`
+        : `${by} has taken over the return of ${formatFields(fields)}.`;
     await dropFields(deps, tx, edit, { fields, message, notifies: edit.trouble !== undefined });
   }
 }

@@ -46,7 +46,8 @@ export async function planWithTime(
   if (isRefusal(planned) && (holder === undefined || !isInPlace)) return planned;
   const owner = isRefusal(planned) ? (holder?.owner ?? "cluster") : findOwner(planned);
   const takes: TakenFields = { object: edits.object, owner, paths };
-  const obstacle = checkTakeOver(planning, takeOver, takes);
+  const hidden = await listHidden(planning, holders);
+  const obstacle = checkTakeOver(planning, takeOver, { owner, hidden });
   if (obstacle !== null) return obstacle;
   // A change back to the original values needs no further decision, and a rollback is decided by its revision.
   const isPlain = holder === undefined || changed.length === 0 || action.intent === "rollback";
@@ -68,23 +69,39 @@ export async function planWithTime(
   if (isRefusal(back)) return back;
   const questions = distinct([...fromOriginal, ...inherited.questions, ...(back?.questions ?? [])]);
   const timed: PlannedTiming = { ...inherited, questions, ...(back && { wayBack: back.wayBack }) };
-  return withTiming({ ...plan, undo: whole.undo, takes, edits }, timed, takeOver);
+  return withTiming({ ...plan, undo: whole.undo, takes, edits }, timed, { ...takeOver, hidden });
 }
 
-function checkTakeOver({ input }: Planning, { holders, changed }: TakeOver, { owner }: TakenFields): Refusal | null {
+/** The ids that belong to another private incident than the command's. */
+type Hidden = readonly string[];
+
+async function listHidden({ deps, input }: Planning, holders: readonly TimedEdit[]): Promise<Hidden> {
+  const ids = holders.map(({ id }) => id);
+  const incidents = ids.length === 0 ? [] : [...(await deps.store.incidents.privateIncidentsFor(ids))];
+  return incidents.flatMap(([id, incident]) => (incident === input.commandContext.incident?.id ? [] : id));
+}
+
+const formatRequest = (id: string, hidden: Hidden): string => (hidden.includes(id) ? "An earlier request" : id);
+const formatCancel = (id: string, hidden: Hidden): string => `\`/ops cancel ${hidden.includes(id) ? "REQUEST" : id}\``;
+
+function checkTakeOver(
+  { input }: Planning,
+  { holders, changed }: TakeOver,
+  { owner, hidden }: Pick<TakenFields, "owner"> & { readonly hidden: Hidden },
+): Refusal | null {
   const [holder] = holders;
   if (holder !== undefined && (input.args as Readonly<Record<string, unknown>>)[undoIfWorseParam] === true)
-    return noExactUndo(`The undo would restore the temporary value of ${holder.id} for good.`);
+    return noExactUndo("The undo would restore the temporary value for good.");
   if (lengthArgument(input.args) === undefined) return null;
   const other = holders.find((earlier) => earlier.owner !== owner);
   if (other !== undefined)
     return refuse(
       "unsupported-strategy",
-      `${other.id} has set this for a time in ${ownerTitles[other.owner]}, and this change would go to ${ownerTitles[owner]}.`,
-      `Make it the same way, or end the first one: \`/ops cancel ${other.id}\``,
+      `${formatRequest(other.id, hidden)} has set this for a time in ${ownerTitles[other.owner]}, and this change would go to ${ownerTitles[owner]}.`,
+      `Make it the same way, or end the first one: ${formatCancel(other.id, hidden)}`,
     );
   if (changed.length > 0) return null;
-  const hint = holder === undefined ? "Type it without “for”." : `To go back now: \`/ops cancel ${holder.id}\``;
+  const hint = holder === undefined ? "Type it without “for”." : `To go back now: ${formatCancel(holder.id, hidden)}`;
   return refuse("bad-argument", "That is the original value, so nothing would be left to return.", hint);
 }
 
@@ -93,15 +110,20 @@ const distinct = (steps: readonly StepQuestion[]): readonly StepQuestion[] => [
 ];
 
 /** The verb's offer would repeat the command with its `for`, so a plan with a return has a button of its own. */
-function withTiming(plan: Plan & { readonly edits: Edits }, timed: PlannedTiming, takeOver: TakeOver): Plan {
+function withTiming(
+  plan: Plan & { readonly edits: Edits },
+  timed: PlannedTiming,
+  takeOver: TakeOver & { readonly hidden: Hidden },
+): Plan {
   const { offer: _, ...withoutOffer } = plan;
   const { wayBack } = timed;
   const lines = takeOver.holders.map(({ id, fields, owner }) => {
     const names = formatFields(fields.filter(({ path }) => takeOver.fields.some((own) => overlaps(own.path, path))));
+    const held = `${formatRequest(id, takeOver.hidden)} has set ${names} for a time`;
     if (owner !== "cluster" && owner !== plan.takes?.owner)
-      return `${id} has set ${names} for a time in ${ownerTitles[owner]}, which this change does not reach.`;
+      return `${held} in ${ownerTitles[owner]}, which this change does not reach.`;
     const effect = wayBack === undefined ? "This change lasts, and ends that." : "This change takes over its return.";
-    return `${id} has set ${names} for a time. ${effect}`;
+    return `${held}. ${effect}`;
   });
   const values = (wayBack?.fields ?? []).map(({ path, before, after }): Json => [path, before ?? null, after ?? null]);
   const risks = (wayBack?.risks ?? []).filter(({ level }) => level === "high").map(({ kind }) => kind);

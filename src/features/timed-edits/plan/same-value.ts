@@ -58,7 +58,7 @@ export async function inheritedTiming(
     const request = await planning.deps.store.requests.get(id);
     if (request === null) throw new Error(`the timed edit ${id} has no request`);
     const typed = { verb: invocation.verb, args: typedArgs };
-    const steps = await toSteps(planning, `as ${id}`, { invocation: typed, plan: request.plan });
+    const steps = await toSteps(planning, "as the first time", { invocation: typed, plan: request.plan });
     if (isRefusal(steps)) return steps;
     for (const step of steps.map(withLength))
       questions.push({ ...step, ...(step.implied && { implied: step.implied.map(withLength) }) });
