@@ -49,7 +49,7 @@ test("a return on one bot", async (t) => {
     await pass(30 * minuteMs);
     await soon(card, /Returned and verified/);
     assert.deepEqual(writtenTo(testEnv, "frozen"), ["3", "2"]);
-    assert.equal(told(card, /return waits/).length, 1, told(card, /./).join("\n"));
+    assert.equal(told(card, /return waits/).length, 1);
   });
 
   await t.test(
@@ -195,6 +195,7 @@ test("the return of a private change stays in its incident, and others don't see
   const { room } = await declareIncident(testEnv, "a leak --private");
   await slack.as(ana).command(room, "/ops", "scale shop/search 5 for 5m");
   const card = await waitForPost(testEnv, room, /waits to be approved/);
+  await testEnv.idle();
   for (const user of [ben, finn]) {
     const copy = await slack.waitUntil(
       () => slack.directMessages(user).find(({ text }) => text.includes("waits to be approved")),
@@ -228,5 +229,6 @@ test("an agent's change is returned on the votes that it got, as its person, aft
   await soon(card, /Returned and verified/);
   assert.equal(replicasOf(testEnv, "search"), before);
   const [change, back] = testEnv.cluster.requests().filter(isWriteTo("search"));
-  assert.equal(back?.user, change?.user);
+  assert.ok(change?.impersonated);
+  assert.equal(back?.impersonated?.user, change.impersonated.user);
 });

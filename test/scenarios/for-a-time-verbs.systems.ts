@@ -120,3 +120,12 @@ test("autoscale returns its bounds, and status of the workload shows it", async 
   await endNow(await run("autoscale shop/payments --min 5 --max 10 for 1h"));
   assert.deepEqual([at(spec(), "minReplicas"), at(spec(), "maxReplicas")], [3, 9]);
 });
+
+test("set resources returns a limit that it added, and one that the server spells differently", async () => {
+  await seed("sized", { A: "0" });
+  const original = containersIn("sized");
+  const card = await run("set resources shop/sized --limits cpu=0.5,memory=0.25Gi for 1h");
+  await pass(2 * minuteMs);
+  await endNow(card);
+  assert.deepEqual(containersIn("sized"), original);
+});

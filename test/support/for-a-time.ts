@@ -33,7 +33,11 @@ export function timedSteps(testEnv: TestEnv, clock: JumpClock) {
       await cardSaying(testEnv, card, /Done and verified/);
       return card;
     },
-    pass: (ms: number): Promise<void> => advanceTime({ testEnv, clock }, ms),
+    /** A jump during a post would end its time-out, and the message would be sent again. */
+    async pass(ms: number): Promise<void> {
+      await testEnv.idle();
+      await advanceTime({ testEnv, clock }, ms);
+    },
     /** The texts under a card that match. */
     told: (card: Message, text: RegExp): readonly string[] =>
       slack
