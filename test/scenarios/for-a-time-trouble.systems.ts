@@ -194,7 +194,7 @@ test("the return of a private change stays in its incident, and others don't see
   const { say, pass } = timedSteps(testEnv, clock);
   const { room } = await declareIncident(testEnv, "a leak --private");
   await slack.as(ana).command(room, "/ops", "scale shop/search 5 for 5m");
-  const card = await waitForPost(testEnv, room, /waits to be approved/);
+  const card = await waitForPost(testEnv, room, /^Scale search.* waits to be approved/);
   await testEnv.idle();
   for (const user of [ben, finn]) {
     const copy = await slack.waitUntil(

@@ -129,3 +129,24 @@ test("set resources returns a limit that it added, and one that the server spell
   await endNow(card);
   assert.deepEqual(containersIn("sized"), original);
 });
+
+test("the return of set config restarts its users again, and a new user needs new votes", async () => {
+  const configMap = { kind: "ConfigMap", namespace: "shop", name: "tuning" };
+  const data = { MODE: "slow", "app.yaml": `size: 1\n${"# padding\n".repeat(300)}` };
+  objects.put({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "tuning", namespace: "shop" }, data });
+  const asUser = (name: string) => (object: JsonObject) =>
+    applyEdits(object, [{ path: [...containers, { name }, "envFrom"], after: [{ configMapRef: { name: "tuning" } }] }]);
+  await seed("tuned", { A: "0" }, asUser("tuned"));
+  const revision = () =>
+    textAt(objects.get(shop("tuned")), "metadata", "annotations", "deployment.kubernetes.io/revision");
+  await endNow(await run("set config shop/tuning MODE=fast app.yaml- for 1h"));
+  assert.deepEqual([at(objects.get(configMap), "data"), revision()], [data, "3"]);
+
+  const card = await run("set config shop/tuning MODE=fast for 1h");
+  await seed("newcomer", { A: "0" }, asUser("newcomer"));
+  await say(`cancel ${ownId(card)}`);
+  const asking = await heard(new RegExp(`^Return of ${ownId(card)}.*waits to be approved`));
+  assert.match(messageText(asking), /now also reaches \S+newcomer/);
+  await run("set config shop/tuning MODE=fast");
+  await soon(asking, /Cancelled.*for good/s);
+});

@@ -144,7 +144,7 @@ for (const [typed, plan] of Object.entries(dryRuns))
   });
 
 test("a word that the chosen verb can't take is never dropped", async () => {
-  for (const typed of ["scale checkout to 5 for an hour", "pause nightly-load for 1h", "run nightly-load at 18:00"])
+  for (const typed of ["scale checkout to 5 for a while", "pause nightly-load for 1h", "run nightly-load at 18:00"])
     assert.doesNotMatch(await sendCommand(testEnv, ana, `${typed} --dry-run`), /Dry run:/, typed);
 });
 
