@@ -103,8 +103,11 @@ export const verbs: ReadonlyMap<string, AnyAction> = new Map(allActions.map((act
 export const policyVerbs: ReadonlyMap<string, AnyAction> = new Map([...verbs, [statementAction.name, statementAction]]);
 const policyActions = [...policyVerbs.values()];
 
-function likeApplyTraits({ sets, edits = [] }: AnyAction): Pick<VerbTraits, "isLikeApply" | "restartsPods"> {
-  return sets === undefined ? {} : { isLikeApply: true, ...(edits.includes("template") && { restartsPods: true }) };
+/** A verb that names a workload and may patch it changes its pod template. `autoscale` patches another object. */
+function likeApplyTraits({ sets, params, access = [] }: AnyAction): Pick<VerbTraits, "isLikeApply" | "restartsPods"> {
+  const namesWorkload = params.target?.target?.kinds.includes("deployments.apps") === true;
+  const patchesWorkload = access.some((rule) => "resource" in rule && rule.resource === "deployments");
+  return sets ? { isLikeApply: true, ...(namesWorkload && patchesWorkload && { restartsPods: true }) } : {};
 }
 
 /** The traits of each verb as plain data, so that a configuration can hold them. */

@@ -1,13 +1,14 @@
 // Checks a rule's `sets` and `for`: that its verbs have them, that the keys exist, and that the bounds let something fit.
 
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
+import { parseQuantity } from "../../core/kube/parse-quantity.ts";
 import { isOtherResourceKey, quantityKeys } from "../../core/policy/edit-keys.ts";
 import type { Bounds, ValueCondition } from "../../core/policy/edited.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Rule } from "../../core/policy/policy.ts";
 import { matchesAnyWildcard, matchesWildcard } from "../../core/text/glob.ts";
 import { parseDuration } from "../../core/time/duration.ts";
-import { isList, parseAmount } from "../policy/match-sets.ts";
+import { isList } from "../policy/match-sets.ts";
 
 type Path = readonly (string | number)[];
 
@@ -55,14 +56,14 @@ function valueProblems(key: string, values: ValueCondition, verbs: readonly stri
   if (isList(values) && !hasOnlyQuantities(verbs)) return [];
   const texts = isList(values) ? [...values.entries()].filter(([, text]) => text !== "*") : Object.entries(values);
   const problems = texts.flatMap(([step, text]): readonly PolicyProblem[] => {
-    const amount = parseAmount(text);
+    const amount = parseQuantity(text);
     if (amount === null)
       return [{ path: [step], message: `“${text}” is no number or quantity; write it like 20, 500m or 4Gi` }];
     const isBytes = hasOnlyQuantities(verbs) && /memory|storage|size/.test(key);
     if (!isBytes || amount === 0 || amount >= 2 ** 16) return [];
     return [{ path: [step], message: `“${text}” is ${amount} bytes; write it like 512Mi or 4Gi` }];
   });
-  return isList(values) || problems.length > 0 ? problems : boundsProblems(values, parseAmount, []);
+  return isList(values) || problems.length > 0 ? problems : boundsProblems(values, parseQuantity, []);
 }
 
 function boundsProblems(bounds: Bounds, parse: (text: string) => number | null, path: Path): readonly PolicyProblem[] {

@@ -1,11 +1,11 @@
 // Evaluates a rule's conditions on the keys and values that a command sets, and on how long they last.
 
+import { parseQuantity } from "../../core/kube/parse-quantity.ts";
 import type { Assignment, Bounds, ValueCondition } from "../../core/policy/edited.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Question } from "../../core/policy/policy.ts";
 import { matchesAnyWildcard, matchesWildcard } from "../../core/text/glob.ts";
 import { parseDuration } from "../../core/time/duration.ts";
-import { parseQuantity } from "../../kubernetes/quantity.ts";
 import { type Condition, type ConditionResult, makeCondition, yesOrNo } from "./condition.ts";
 
 /** If only some keys fit, the result is undecided: the rule then restricts, and neither permits nor replaces. */
@@ -40,24 +40,18 @@ export const isList = (condition: ValueCondition): condition is readonly string[
 
 function fits(assignment: Assignment, condition: ValueCondition): ConditionResult {
   const { value, isQuantity } = assignment;
-  if (!isList(condition)) return isWithin(readAmount(assignment), condition, parseAmount);
+  if (!isList(condition)) return isWithin(readAmount(assignment), condition, parseQuantity);
   if (condition.includes("*")) return "yes";
   if (value === undefined) return "open";
   if (value === null || !isQuantity) return yesOrNo(value !== null && matchesAnyWildcard(condition, value));
-  return parseAmount(value) === null ? "open" : yesOrNo(condition.map(parseAmount).includes(parseAmount(value)));
+  return parseQuantity(value) === null ? "open" : yesOrNo(condition.map(parseQuantity).includes(parseQuantity(value)));
 }
 
 /** No limit is above every bound. A program may read `1m` or `010` in its own way, so only plain numbers count there. */
 function readAmount({ key, value, isQuantity }: Assignment): number | null {
   if (!isQuantity) return /^-?(0|[1-9]\d{0,14})(\.\d+)?$/.test(value ?? "") ? Number(value) : null;
-  const amount = parseAmount(value ?? "");
+  const amount = parseQuantity(value ?? "");
   return key.startsWith("limits.") && (value === null || amount === 0) ? Infinity : amount;
-}
-
-/** Rounds away the error of floating point, so that `700m` equals `0.7`. */
-export function parseAmount(text: string): number | null {
-  const amount = parseQuantity(text);
-  return amount === null ? null : Number(amount.toPrecision(15));
 }
 
 function isWithin(amount: number | null, bounds: Bounds, parse: (text: string) => number | null): ConditionResult {

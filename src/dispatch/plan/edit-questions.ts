@@ -1,10 +1,10 @@
 // Adds to the questions of a verb that has `sets` its keys, the workloads that it reaches, and its owner's side effects.
 
 import { sameApply } from "../../approvals/policy/like-apply.ts";
-import { parseAmount } from "../../approvals/policy/match-sets.ts";
 import { objectPlace, placesOfChange } from "../../changes/object-places.ts";
 import { isJsonObject, type Json, textAt } from "../../core/json/json.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
+import { parseQuantity } from "../../core/kube/parse-quantity.ts";
 import type { AffectedWorkload, Assignment } from "../../core/policy/edited.ts";
 import type { ImpliedQuestion, Place, Question, StepQuestion } from "../../core/policy/policy.ts";
 import { findCommit } from "../../core/records/git.ts";
@@ -105,11 +105,12 @@ function changedKeys({ before, after }: PreviewedChange, typed: readonly Assignm
       const [value, asked] = [now.get(path), typed.find((one) => one.key === key)];
       if (key === undefined || asked === undefined) return key === undefined ? null : { key };
       const isSame = asked.isQuantity
-        ? parseAmount(`${value}`) === parseAmount(`${asked.value}`)
+        ? parseQuantity(`${value}`) === parseQuantity(`${asked.value}`)
         : value === asked.value;
       return isSame || value === undefined || asked.value === undefined || path.endsWith("].name") ? asked : { key };
     });
-  return found.every((one) => one !== null) && paths.length > 0 ? [...new Set(found)] : null;
+  const all = [...new Map(found.map((one) => [JSON.stringify(one), one])).values()];
+  return all.every((one) => one !== null) && paths.length > 0 ? all : null;
 }
 
 const keyPattern = /\.env\[([^\]]+)\]\.|^\.data\.(.+)|\.resources\.((?:requests|limits)\..+)|^\.spec\.(min|max)Replica/;
