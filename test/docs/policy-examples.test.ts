@@ -15,6 +15,7 @@ import { assurances } from "../../src/core/person.ts";
 import type { Decision, Place, Policy, Question } from "../../src/core/policy/policy.ts";
 import { type RiskKind, riskKinds } from "../../src/core/policy/risk.ts";
 import { severities } from "../../src/core/records/incident-status.ts";
+import { simulateEdits } from "../../src/dispatch/plan/simulate-edits.ts";
 import { runCli } from "../cli/capture.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { companyFiles } from "./company.ts";
@@ -35,6 +36,7 @@ const known = [
   "severity",
   "setBy",
   "agent",
+  "sets",
 ];
 const columns = ["groups", "verb", "place", "also", "says"] as const;
 type Row = Readonly<Record<(typeof columns)[number], string>>;
@@ -126,10 +128,12 @@ function questionOf(row: Row, { groups, agents }: Policy): Question {
   };
   const severity = severities.find((one) => one === also.get("severity"));
   const around = { ...question, people: { groups, issuer: null }, trusted: {} };
-  return {
+  const sets = Object.entries<string>(pairs("sets")).map(([key, value]) => ({ key, value }));
+  return simulateEdits(action, {
     ...question,
+    ...(sets.length > 0 && { sets }),
     incidents: simulatedIncidents(severity && { severity, setBy: { groups: names("setBy") } }, around),
-  };
+  });
 }
 
 function placeOf(text: string, labels: Readonly<Record<string, string>>): Place {
@@ -167,7 +171,7 @@ function short(decision: Decision): string {
   }
 }
 
-test("there are twenty-one recipes after the whole company", () => assert.equal(recipes.length, 21));
+test("there are twenty-three recipes after the whole company", () => assert.equal(recipes.length, 23));
 
 test("the whole company of the first one has a policy without a warning, and it means what its cases say", async (t) => {
   assert.match(company, /^1\. A whole company/);
