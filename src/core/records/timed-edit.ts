@@ -56,7 +56,7 @@ export interface TakenFields {
   readonly paths: readonly FieldPath[];
 }
 
-export interface ReturnApproval {
+interface ReturnApproval {
   /** The policy under which the change started. */
   readonly policy: Digest;
   /** The requirement that its votes met. null also after break-glass. */
