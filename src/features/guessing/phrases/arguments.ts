@@ -64,11 +64,14 @@ const readRevision: Reader = (input) => {
 const readVersion: Reader = (input) =>
   toArgument(wordsOfKind(input, "VERSION").findLast((word) => !isAfter(input, word, /^(?:from|off)$/)));
 
-/** Reads a length of time. “in 10 minutes” and “10 minutes ago” are points in time, and are skipped. */
+/** Reads a length of time. “in 10 minutes”, “next week” and “10 minutes ago” are points in time, and are skipped. */
 const readDuration: Reader = (input) =>
   toArgument(
     wordsOfKind(input, "DURATION").find(
-      (word) => !/^(?:in|after|every)$/.test(wordBefore(input, word)) && wordAfter(input, word) !== "ago",
+      (word) =>
+        !/^(?:in|after|every)$/.test(wordBefore(input, word)) &&
+        wordAfter(input, word) !== "ago" &&
+        (!/^next$/i.test(word.typed) || /^(?:for|the)$/.test(wordBefore(input, word))),
     ),
   );
 

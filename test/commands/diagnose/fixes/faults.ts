@@ -222,6 +222,7 @@ export const notCarriedOut: Readonly<Record<string, string>> = {
   "kubectl delete apiservice": "It gives up an API whose server is gone, and is not meant to bring that back.",
   "kubectl delete pod": "It takes a kubelet that fails to stop a pod on a node that stays ready.",
   expand: "It takes a CSI driver. test/commands/scaling.systems.ts carries it out on the demo's.",
+  "set config": "Its button opens a form for a value that only a person knows.",
   "set env": "No program in the test bed's pods reads a variable. test/scenarios/present-values.systems.ts presses it.",
   autoscale: "The test bed's pods use what an annotation says, however many there are.",
 };
