@@ -198,7 +198,7 @@ test("New request offers the verbs, then the verb's form, and runs nothing befor
   assert.deepEqual(await next({ verb: "halt" }), ["only", "reason"]);
   assert.deepEqual(await next({ verb: "incident" }), ["what", "severity", "on"]);
   assert.ok((await next({ verb: "apply" })).includes("manifest"));
-  assert.deepEqual(await next({ command: "scale search" }), ["target", "replicas", "reason"]);
+  assert.deepEqual(await next({ command: "scale search" }), ["target", "replicas", "for", "reason"]);
   assert.match(await requested(ben, { replicas: "4" }), /Scale search .* to 4/);
 });
 
