@@ -129,7 +129,7 @@ function changeBy({ name, params, examples }: AnyAction): string {
   assert.ok(!isRefusal(parsed), name);
   const words = Object.entries(params).flatMap(([key, { place, target }]) => {
     const thing =
-      things.find(([kind]) => [target?.kinds, name === "autoscale" && target?.otherwise].flat().includes(kind)) ??
+      things.find(([kind]) => [target?.kinds, name === "autoscale" && target?.withKind].flat().includes(kind)) ??
       anything;
     if (target !== undefined) return [thing[1]];
     // The container here is `app`.

@@ -9,6 +9,7 @@ import { namespace, selectorOf, service } from "../../demo/cluster/seed/workload
 import { verbs } from "../../src/commands/index.ts";
 import { takesRollouts } from "../../src/kubernetes/argo-rollout.ts";
 import { until } from "../cluster/until.ts";
+import { hpa } from "../commands/scaling-objects.ts";
 import { requestIn, sendCommand, sendCommandUntilSettled } from "../support/chat.ts";
 import { entryPoints } from "../support/entry-points.ts";
 import { waitForRunText } from "../support/runbooks.ts";
@@ -36,6 +37,7 @@ const table: Readonly<Record<string, readonly [command: string, says: string]>> 
   rollback: ["rollback NAME", "Roll back NAME .* from revision 2 to 1"],
   restart: ["restart NAME", "Restart NAME "],
   scale: ["scale NAME 0", "Scale NAME .* from 2 to 0.*scale-to-zero"],
+  autoscale: ["autoscale NAME --max 5", "Autoscale NAME .* maximum from 6 to 5.*scale-down"],
   resize: ["resize NAME to 1", "Resize NAME .* from 2 to 1.*scale-down"],
   "set image": ["set image NAME *=registry.example/other:v3", "other:v3 in NAME .*all-pods-restart"],
   pause: ["pause NAME", "Pause the rollout of NAME "],
@@ -113,6 +115,8 @@ async function install(sort: keyof typeof kinds, name: string): Promise<void> {
     moved: migrated(name, { deployment, namespace: "parity" }),
   };
   for (const object of all[sort]) objects.put(object);
+  const scaleTargetRef = { apiVersion: kind === "Rollout" ? "argoproj.io/v1alpha1" : "apps/v1", kind, name };
+  if (sort !== "moved") objects.put(hpa(name, { scaleTargetRef, maxReplicas: 6 }, metadata));
   await eventually(`${name} runs`, () => statusOf(kind, name, "availableReplicas") === 2);
   const first = statusOf(kind, name, "currentPodHash");
   const holder = sort === "moved" ? where("Deployment", deployment) : where(kind, name);

@@ -20,7 +20,7 @@ import {
   toWanted,
   type WantedBounds,
 } from "./autoscalers/bounds.ts";
-import { affectedWorkload, boundGoals, boundRisks, effectLines } from "./autoscalers/effects.ts";
+import { affectedWorkloads, boundGoals, boundRisks, effectLines } from "./autoscalers/effects.ts";
 import { presentBounds } from "./autoscalers/present.ts";
 import { quotaLines } from "./autoscalers/quota.ts";
 import { type Autoscaled, readAutoscaled } from "./autoscalers/read.ts";
@@ -55,9 +55,9 @@ export const autoscale = defineChange({
   params: {
     target: target({
       kinds: scalable,
-      otherwise: [hpaResource, scaledObjectResource],
+      withKind: [hpaResource, scaledObjectResource],
       scope: "object",
-      summary: "the workload, its HorizontalPodAutoscaler or its ScaledObject",
+      summary: "the workload or Rollout, or its autoscaler as hpa/NAME or scaledobject/NAME",
     }),
     min: boundFlag("--min", 0, "the fewest replicas"),
     max: boundFlag("--max", 1, "the most replicas"),
@@ -93,7 +93,7 @@ export const autoscale = defineChange({
     const next = readBounds(present, toWanted(edits));
     return {
       ...planned,
-      affected: [affectedWorkload(found, present, next)],
+      affected: affectedWorkloads(found, present, next),
       goals: boundGoals(found, next),
       risks: [...boundRisks(found, present, next), ...planned.risks],
       highlights: [...effectLines(found, next), ...quotaLines(found, found.quotas, next)],

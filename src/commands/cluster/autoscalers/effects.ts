@@ -42,14 +42,16 @@ function formatEffect({ autoscaler: { object }, hpa, workload, replicas }: Autos
   return "That is within the new bounds, so nothing happens at once.";
 }
 
-/** The policy decides each bound that changes as a `scale` of the workload. */
-export function affectedWorkload(found: Autoscaled, present: JsonObject, next: Bounds): AffectedWorkload {
-  const { autoscaler, workload, replicas } = found;
+/** The policy decides each bound that changes as a `scale` of the workload, and of the one whose pods it has taken over. */
+export function affectedWorkloads(found: Autoscaled, present: JsonObject, next: Bounds): readonly AffectedWorkload[] {
+  const { autoscaler, workload, referred, replicas } = found;
   const olds = [readBounds(autoscaler.object), readBounds(present)];
   const changed = (["min", "max"] as const).filter((bound) => olds.some((old) => old[bound] !== next[bound]));
   // A bound that is only written out, or left to its default, is still decided as a `scale`.
   const scalesTo = changed.length === 0 ? [next.min] : changed.map((bound) => next[bound]);
-  return { object: workload.ref, labels: labelsOf(workload.object), replicas, scalesTo };
+  return [workload, referred ?? []]
+    .flat()
+    .map(({ object, ref }) => ({ object: ref, labels: labelsOf(object), replicas, scalesTo }));
 }
 
 /** The kinds follow from the bounds alone. The replicas change by themselves, and must not void an approval. */

@@ -2,14 +2,19 @@
 
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { podTemplateOf } from "../../../kubernetes/live/rollouts.ts";
 import { podRequestTotal } from "../../../kubernetes/pod-requests.ts";
 import { parseQuantity } from "../../../kubernetes/quantity.ts";
 import type { Bounds } from "./bounds.ts";
 import type { Autoscaled } from "./read.ts";
 
 /** A quota with scopes counts only some pods, and is left out. So are the defaults of a LimitRange. */
-export function quotaLines({ workload, replicas }: Autoscaled, quotas: readonly Live[], next: Bounds): string[] {
-  const pod = mapAt(workload.object, "spec", "template");
+export function quotaLines(
+  { workload, referred, replicas }: Autoscaled,
+  quotas: readonly Live[],
+  next: Bounds,
+): string[] {
+  const pod = podTemplateOf({ ...workload, workload: referred });
   const [tightest] = quotas
     .filter(({ object }) => (at(object, "spec", "scopes") ?? at(object, "spec", "scopeSelector")) === undefined)
     .flatMap(({ object, ref }) =>

@@ -5,6 +5,7 @@ import { fullName, type ObjectRef, resourceName, typedName } from "../../../core
 import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
 import { type Live, readLive, requireCluster } from "../../../kubernetes/live/live.ts";
+import { readReferred } from "../../../kubernetes/live/rollouts.ts";
 import { rolloutsRunning } from "../../../kubernetes/live/with-rollouts.ts";
 import { listBeside } from "../edits/list-beside.ts";
 import { findScaledObjectName, hpaResource, scaledObjectResource, scales, scaleTargetRef } from "./bounds.ts";
@@ -15,6 +16,8 @@ export interface Autoscaled {
   /** The HPA that does the scaling. null for a ScaledObject that has none, as while it is paused. */
   readonly hpa: Live | null;
   readonly workload: Live;
+  /** For a Rollout: the workload in its `workloadRef`, which has its pod template. */
+  readonly referred: Live | null;
   readonly replicas: number;
   /** Further autoscalers of the same workload. */
   readonly others: readonly Live[];
@@ -48,7 +51,9 @@ export async function readAutoscaled(clusters: Clusters, target: ObjectRef): Pro
     : autoscaler;
   // A custom workload may keep its replicas in any field.
   const replicas = numberAt(workload.object, numberAt(hpa?.object, 0, "status", "currentReplicas"), "spec", "replicas");
-  return { autoscaler, hpa, workload, replicas, others: all.filter((one) => one !== autoscaler) };
+  const referred = await readReferred(clusters, workload);
+  if (isRefusal(referred)) return referred;
+  return { autoscaler, hpa, workload, referred, replicas, others: all.filter((one) => one !== autoscaler) };
 }
 
 const isAutoscalerOfKeda = ({ object, ref }: Live): boolean =>
