@@ -173,7 +173,7 @@ test("Guarantee (kubernetes): The cluster's audit log names the person behind ea
       ]);
     else await requestAndComplete(place, ana, changeBy(verb));
   const everywhere = await sendCommand(place, ana, "get pods -A");
-  assert.match(everywhere, new RegExp(`web-[\\s\\S]*You may list them only in ${namespace}\\.`));
+  assert.match(everywhere, new RegExp(`api-[\\s\\S]*You may list them only in ${namespace}\\.`));
   const refused = await sendCommand(place, ana, "restart kube-system/nothing");
   assert.match(refused, /There is no namespace|no permission to list/);
   await place.stopBot();
