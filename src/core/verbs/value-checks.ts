@@ -1,5 +1,6 @@
 // Refuses a typed value that may not be what the person meant, and says how to spell each meaning.
 
+import { tryJson } from "../json/read-json.ts";
 import { type Refusal, refuse } from "../refusal.ts";
 import { visibleLines } from "../text/visible.ts";
 import { emojiName } from "./value-quoting.ts";
@@ -63,7 +64,9 @@ export function checkQuoted(key: string, value: string, quote: string): Refusal 
   const hint = `Put the value in ${isDouble ? "single" : "double"} quotes or in backticks, without escapes.`;
   if (isDouble && /\\(?:["\\$`]|$)/.test(value))
     return valueRefusal(key, "a backslash that a shell would remove between double quotes", hint);
-  const hasOwnQuote = isDouble ? value.includes('"') && !isJson(value) : /(?<!\w)'|'(?!\w)/.test(value);
+  const hasOwnQuote = isDouble
+    ? value.includes('"') && typeof tryJson(value) !== "object"
+    : /(?<!\w)'|'(?!\w)/.test(value);
   return hasOwnQuote ? valueRefusal(key, "the same quote inside as around it", hint) : checkEmoji(key, value);
 }
 
@@ -71,12 +74,4 @@ function checkEmoji(key: string, value: string): Refusal | null {
   if (!emojiName.test(value)) return null;
   const hint = "For the text with its colons, put the value in backticks. For the emoji, use the form.";
   return valueRefusal(key, "a name between colons, which is how Slack sends an emoji", hint);
-}
-
-function isJson(text: string): boolean {
-  try {
-    return typeof JSON.parse(text) === "object";
-  } catch {
-    return false;
-  }
 }

@@ -26,7 +26,8 @@ export function cleanValues({ action }: Parsed, values: FormValues): FormValues 
   return Object.fromEntries(
     allQuestions(action).flatMap(({ key, param }) => {
       const text = Object.hasOwn(values, key) ? (values[key] ?? "") : "";
-      const value = param.isKeyValues ? text.trim() : plainText(escapedText(text));
+      const hasPairs = param.isKeyValues || (param.usage === "COMMAND" && /^\s*set +(?:env|config) /i.test(text));
+      const value = hasPairs ? text.trim() : plainText(escapedText(text));
       return value === "" ? [] : [[key, value]];
     }),
   );

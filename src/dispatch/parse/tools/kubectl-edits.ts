@@ -1,6 +1,7 @@
 // Translates kubectl's lines for variables, resources, ConfigMaps, autoscalers and volumes.
 
 import { at, type Json, mapAt, textAt } from "../../../core/json/json.ts";
+import { tryJson } from "../../../core/json/read-json.ts";
 import { checkKeyValues } from "../../../core/verbs/key-values.ts";
 import { sealValue } from "../../../core/verbs/value-quoting.ts";
 import { editFlagHints } from "../kubectl-habits.ts";
@@ -18,8 +19,8 @@ const hasFlag = ({ flags }: Line, name: string): boolean =>
 export function editTranslations(singleTarget: SingleTarget): readonly Translation[] {
   const flags = { c: "--container {}", containers: "--container {}", ...ignored("overwrite field-manager") };
   return [
-    ...["set env", "set resources"].flatMap((verb) =>
-      [...(editFlagHints.get(verb) ?? [])].map(([name, instead]) => ({
+    ...[...editFlagHints].flatMap(([verb, hints]) =>
+      [...hints].map(([name, instead]) => ({
         typed: verb,
         command: (line: Line) => (hasFlag(line, name) ? `help ${verb}` : null),
         instead,
@@ -47,7 +48,7 @@ export function editTranslations(singleTarget: SingleTarget): readonly Translati
 
 /** Returns null unless one verb does all that the merge patch does. */
 function patchCommand(target: string, text: string): string | null {
-  const patch = parsePatch(text);
+  const patch = tryJson(text) ?? null;
   const [kind = "", name] = target.toLowerCase().split("/");
   const hasOnly = (path: readonly string[], ...keys: readonly string[]): boolean => {
     const found = Object.keys(mapAt(patch, ...path));
@@ -75,12 +76,4 @@ function configCommand(target: string, patch: Json): string | null {
   if (pairs.length === 0 || pairs.length < keys.length || checkKeyValues(pairs) !== null) return null;
   const words = pairs.map(({ key, value }) => (value === null ? `${key}-` : `${key}=${sealValue(value)}`));
   return `set config ${target} ${words.join(" ")}`;
-}
-
-function parsePatch(text: string): Json {
-  try {
-    return JSON.parse(text) as Json;
-  } catch {
-    return null;
-  }
 }
