@@ -7,7 +7,8 @@ import { addWatchedSystems, addWatches } from "./watches.ts";
 
 const rulesPath = ["policy", "rules"];
 const allGroups = ["engineers", "approvers"];
-const basicVerbs = ["restart", "rollback", "scale", "set image", "pause", "resume", "run"];
+const editVerbs = ["set env", "set resources", "set config", "autoscale", "expand"];
+const basicVerbs = ["restart", "rollback", "scale", "set image", ...editVerbs, "pause", "resume", "run"];
 const helmReads = ["helm list", "helm status", "helm history"];
 
 /** The number of approvals in production; null allows no change. */
@@ -90,6 +91,7 @@ export function addClusterRules(draft: Draft, cluster: NewCluster, approvals: Ap
       const when = { clusters: name, verbs: "apply", if: 'typed == "apply"' };
       const comment = "apply is allowed only as a part of sync and suspend";
       config.addNamed(rulesPath, { name: `${name}-manifests`, when, deny: "Manifests come from Git." }, comment);
+      addEditsRule(draft, cluster);
     }
     const silences = { system: "alertmanager", actions: "change", ...environmentScope };
     if (hasTool("alertmanager"))
@@ -114,6 +116,21 @@ export function addClusterRules(draft: Draft, cluster: NewCluster, approvals: Ap
   addWatchedSystems(draft, name);
   if (at(config.json, "identity") !== undefined) requireSignedInApprovers(draft);
   addCases(draft, cluster, approvals);
+}
+
+/** The denial of manifests also holds for the verbs that set keys. They are exempt if the environment's rule has them. */
+function addEditsRule(draft: Draft, { name, environment }: NewCluster): void {
+  const verbs = allowedEditVerbs(draft, environment);
+  if (verbs.length === 0) return;
+  const when = { clusters: name, groups: allGroups, verbs };
+  const rule = { name: `${name}-edits`, when, allow: true, replaces: `${name}-manifests` };
+  draft.config.addNamed(rulesPath, rule, `these are no manifests; the rule ${environment} still holds for them`);
+}
+
+/** A rule that an earlier version wrote has none of them. */
+function allowedEditVerbs({ config }: Draft, environment: string): readonly string[] {
+  const allowed = listAt(config.json, ...(config.find(rulesPath, environment) ?? []), "when", "verbs");
+  return editVerbs.filter((verb) => allowed.includes(verb));
 }
 
 /** Requires approvers to sign in. Otherwise, whoever can edit the Slack user group could still approve. */
