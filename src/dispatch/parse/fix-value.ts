@@ -10,13 +10,13 @@ export const maxSuggestionLength = 400;
 
 export const isPlaceholder = (text: string): boolean => /\b[A-Z]{2,}\b|^N$/.test(text);
 
-/** Replaces other values that would be refused next with placeholders. */
+/** Replaces other values that would be refused next with their one fix, or else with placeholders. */
 export function withInvalidAsPlaceholders(parsed: Parsed): Parsed {
   const entries = Object.entries(parsed.typed).map(([key, text]) => {
     const param = parsed.action.params[key];
-    const isWrong =
-      param !== undefined && param.place !== "target" && !isPlaceholder(text) && isRefusal(param.read(text));
-    return [key, isWrong ? formatPlaceholder(key, param) : text];
+    const read = param === undefined || param.place === "target" || isPlaceholder(text) ? null : param.read(text);
+    if (!isRefusal(read)) return [key, text];
+    return [key, (read.instead?.length === 1 ? read.instead[0]?.[key] : null) ?? formatPlaceholder(key, param)];
   });
   return { ...parsed, typed: Object.fromEntries(entries) };
 }

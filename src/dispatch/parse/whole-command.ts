@@ -50,7 +50,7 @@ export function exampleText(incomplete: Incomplete): string {
   return `Example: ${isBare && example !== undefined ? `\`/ops ${shownExample(example)}\`` : wholeCommand(incomplete)}`;
 }
 
-/** Adds the command as typed to the refusal, with each wrong value's own fix or else a placeholder, so that no guess is pasted. */
+/** Adds the command as typed to the refusal, with a placeholder for the wrong value, so that no guess is pasted. */
 export function withWholeCommand(incomplete: Incomplete, refusal: Refusal): Refusal {
   const { action, typed } = incomplete;
   const wrong = Object.entries(action.params).filter(
@@ -63,17 +63,11 @@ export function withWholeCommand(incomplete: Incomplete, refusal: Refusal): Refu
   if (wrong.length === 0 || refusal.instead !== undefined || findCommands(hint).length > 0) return refusal;
   const whole = wholeCommand(
     incomplete,
-    Object.fromEntries(wrong.map(([key, param]) => [key, fixOrPlaceholder(key, param, typed[key])])),
+    Object.fromEntries(wrong.map(([key, param]) => [key, formatPlaceholder(key, param)])),
   );
   const [command = ""] = findCommands(whole);
   if (whole !== `\`/ops ${command}\`` || isRefusal(parse(command, new Map([[action.name, action]])))) return refusal;
   return refuse(refusal.code, refusal.message, `${hint} Type ${whole}`.trim());
-}
-
-function fixOrPlaceholder(key: string, param: Param<unknown>, text: string | undefined): string {
-  const refusal = param.read(text);
-  const [fix, other] = isRefusal(refusal) ? (refusal.instead ?? []) : [];
-  return (other === undefined ? fix?.[key] : null) ?? formatPlaceholder(key, param);
 }
 
 function wholeCommand(incomplete: Incomplete, overrides: Readonly<Record<string, string>> = {}): string {

@@ -25,8 +25,8 @@ export function checkOtherOwner({ object, ref }: Live, paths: readonly FieldPath
       `Change it in that operator's settings. Who else owns it: \`/ops owner ${typedName(ref)}\``,
     );
   const { kind, group, name } = operator;
-  // An owner is in the namespace of its object or in none, and `describe` finds both by name.
-  const command = `describe ${kind.toLowerCase()}.${group}/${name} --cluster ${ref.cluster}`;
+  // An owner is in the namespace of its object or in none, and `describe` ignores -n for the latter.
+  const command = `describe ${kind.toLowerCase()}.${group}/${name} --cluster ${ref.cluster}${ref.namespace ? ` -n ${ref.namespace}` : ""}`;
   const isTypable = [kind.toLowerCase(), group, name].every(isName);
   return refuse(
     "operator-owns",

@@ -89,7 +89,6 @@ export const fixed: readonly Fixed[] = [
       deployment({ fate, container: limited }),
       kindOf("v1", "LimitRange")("most", { spec: { limits: [{ type: "Container", max: { memory: "128Mi" } }] } }),
     ],
-    steps: (hands) => whenReady(hands).then(() => patch(hands, "deployment/app", { replicas: 2 })),
   },
   {
     cause: "not-enough-memory",
