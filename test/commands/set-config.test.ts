@@ -210,6 +210,7 @@ test("an attachment needs one key, and is checked like a typed value", () => {
   assert.deepEqual(attachedFile.insert({ data: "app.yaml" }, "x"), { data: "app.yaml=x", fromFile: "app.yaml" });
   const refused = (typed: Record<string, string>, text: string) => String(attachedFile.insert(typed, text).message);
   assert.match(refused({ data: "A=1" }, "x"), /which key/);
+  assert.match(refused({ fromFile: "A" }, "\uFEFF\r\n"), /is empty/);
   assert.match(refused({ data: "A=1", fromFile: "A" }, "x"), /given twice/);
   assert.match(refused({ fromFile: "A" }, "a\u202eb"), /invisible character/);
   assert.match(refused({ fromFile: "A" }, "x".repeat(100_001)), /at most 100000/);

@@ -39,6 +39,8 @@ export const attachedFile: AttachedValue = {
     if (key === undefined)
       return refuse("bad-argument", "The command does not say which key gets the attachment.", "Add --from-file KEY.");
     const value = withLineEnds(text, undefined);
+    if (value.trim() === "")
+      return refuse("bad-argument", "The attachment is empty.", `For an empty value, type ${key}= without a file.`);
     const all = [...pairs.filter((pair) => pair.key !== key || pair.value !== ""), { key, value }];
     const mistake = checkKey(key) ?? checkKeyValues(all) ?? checkVisible(key, value);
     return mistake ?? { ...typed, fromFile: key, data: formatKeyValues(all) };
