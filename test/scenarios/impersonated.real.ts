@@ -204,7 +204,12 @@ test("Guarantee (kubernetes): The cluster's audit log names the person behind ea
     assert.equal(approved?.length, 1);
   }
   const asHer = events.filter((event) => event.impersonatedUser !== undefined);
-  assert.ok(asHer.every((event) => event.impersonatedUser?.username === anaThere));
+  assert.deepEqual(
+    asHer
+      .filter((event) => event.impersonatedUser?.username !== anaThere)
+      .map((event) => `${event.impersonatedUser?.username} ${event.verb} ${event.requestURI}`),
+    [],
+  );
   const readAs = new Set(asHer.filter((event) => !isChange(event)).map((event) => event.objectRef?.resource));
   for (const resource of ["pods", "deployments", "replicasets", "configmaps", "events"])
     assert.ok(readAs.has(resource), resource);
