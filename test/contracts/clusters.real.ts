@@ -6,7 +6,7 @@ import { Agent, request } from "undici";
 import { asClusterName } from "../../src/core/ids.ts";
 import { isJsonObject, type Json, type JsonObject } from "../../src/core/json/json.ts";
 import type { ObjectRef } from "../../src/core/kube/kube.ts";
-import type { WriteOutcome } from "../../src/core/ports/clusters.ts";
+import type { WriteOutcome } from "../../src/core/ports/cluster-writes.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { type OpenClusters, openClusters } from "../../src/integrations/kubernetes/clusters.ts";

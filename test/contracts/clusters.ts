@@ -10,7 +10,8 @@ import {
   type ObjectRef,
   pathOf,
 } from "../../src/core/kube/kube.ts";
-import type { Cluster, WriteOptions } from "../../src/core/ports/clusters.ts";
+import type { WriteOptions } from "../../src/core/ports/cluster-writes.ts";
+import type { Cluster } from "../../src/core/ports/clusters.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { eventually } from "../support/hand-clock.ts";
 

@@ -1,7 +1,8 @@
 // A cluster with one object and scripted answers, for tests that call one job without a whole bot.
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { Call, KubeObject } from "../../src/core/kube/kube.ts";
-import type { Cluster, Clusters, WriteOutcome } from "../../src/core/ports/clusters.ts";
+import type { WriteOutcome } from "../../src/core/ports/cluster-writes.ts";
+import type { Cluster, Clusters } from "../../src/core/ports/clusters.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import type { Refusal } from "../../src/core/refusal.ts";

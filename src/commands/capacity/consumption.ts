@@ -21,7 +21,7 @@ export interface Consumption {
   readonly expandTo?: string;
 }
 
-export const soonMs = 30 * dayMs;
+const soonMs = 30 * dayMs;
 const nearlyFull = 0.9;
 const gibibyte = 2 ** 30;
 

@@ -11,6 +11,7 @@ import type { PublicCertificate } from "../kube/public-certificate.ts";
 import type { Person } from "../person.ts";
 import type { WatchedGoal } from "../records/plan.ts";
 import type { Refusal } from "../refusal.ts";
+import type { WriteOptions, WriteOutcome } from "./cluster-writes.ts";
 import type { OpenHelm } from "./helm.ts";
 import type { ObjectListener, SubscribeOptions } from "./object-events.ts";
 import type { ChangesQuery, SeenChanges } from "./recent-changes.ts";
@@ -354,28 +355,6 @@ export interface UnhealthyPod {
   /** The pod has failed permanently, like an evicted pod. */
   readonly hasEnded?: true;
 }
-
-export interface WriteOptions {
-  /** The object as just read, whose uid and resourceVersion guard the call; null for a creation. */
-  readonly fresh: KubeObject | null;
-  readonly requestId: string;
-  /** The call is abandoned after this. */
-  readonly deadlineMs: number;
-  /** Checked again right before the call goes out, if something else had to be sent first. */
-  readonly checkBeforeSend?: () => Promise<Refusal | "late" | null>;
-}
-
-export type WriteOutcome =
-  /** `stored` is the object that the server returned, or null for a finished deletion. */
-  | { readonly kind: "written"; readonly stored: KubeObject | null; readonly auditId: string | null }
-  /** The guard failed: somebody wrote in between. Nothing was written. */
-  | { readonly kind: "stale"; readonly says: string }
-  | { readonly kind: "refused"; readonly refusal: Refusal }
-  /** The server is overloaded, the credential is being renewed, or a disruption budget blocks the eviction (`says` names it). Nothing was done. */
-  | { readonly kind: "turned-away"; readonly afterMs: number; readonly says?: string }
-  /** `checkBeforeSend` refused. Nothing was written. */
-  | { readonly kind: "not-sent"; readonly why: Refusal | "late" }
-  | { readonly kind: "unknown"; readonly says: string };
 
 export interface Progress {
   readonly done: number;

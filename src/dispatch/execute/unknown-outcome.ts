@@ -3,7 +3,8 @@
 import { listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { fullName, isEviction, pathOf, requestAnnotation } from "../../core/kube/kube.ts";
-import type { Cluster, WriteOutcome } from "../../core/ports/clusters.ts";
+import type { WriteOutcome } from "../../core/ports/cluster-writes.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";

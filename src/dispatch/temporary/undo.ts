@@ -3,7 +3,8 @@
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import type { Cluster, WriteOutcome } from "../../core/ports/clusters.ts";
+import type { WriteOutcome } from "../../core/ports/cluster-writes.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
 import type { TemporaryChange, TemporaryChangeOutcome } from "../../core/records/temporary-change.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";

@@ -4,7 +4,8 @@
 import { mapAt, textAt } from "../../core/json/json.ts";
 import { readGrantId } from "../../core/kube/installation.ts";
 import { type Call, fullName, type KubeObject, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
-import type { Cluster, WriteOutcome } from "../../core/ports/clusters.ts";
+import type { WriteOutcome } from "../../core/ports/cluster-writes.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
 import type { Grant, HeldMembership } from "../../core/records/access.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";

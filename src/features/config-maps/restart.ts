@@ -3,7 +3,8 @@
 import { formatRestartTime, lastRestartTime, restartChange } from "../../changes/drafts/restart.ts";
 import { textAt } from "../../core/json/json.ts";
 import { fullName, type ObjectRef, requestAnnotation } from "../../core/kube/kube.ts";
-import type { Cluster, WriteOutcome } from "../../core/ports/clusters.ts";
+import type { WriteOutcome } from "../../core/ports/cluster-writes.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { refreshIdentities } from "../../dispatch/decide/refresh-identities.ts";

@@ -7,7 +7,7 @@ import { canonicalJson } from "../../core/json/digest.ts";
 import { isJsonObject, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { jsonLimits } from "../../core/json/read-json.ts";
 import { type Call, fieldManager, type KubeObject, requestAnnotation } from "../../core/kube/kube.ts";
-import type { WriteOptions, WriteOutcome } from "../../core/ports/clusters.ts";
+import type { WriteOptions, WriteOutcome } from "../../core/ports/cluster-writes.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { applyManager, managedFieldsAfterTakeover, withoutEarlier } from "../../kubernetes/field-managers.ts";
 import { buildMergePatch } from "../../kubernetes/merge-patch.ts";

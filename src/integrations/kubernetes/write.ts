@@ -2,7 +2,7 @@
 import { canonicalJson } from "../../core/json/digest.ts";
 import { isJsonObject, type Json, textAt } from "../../core/json/json.ts";
 import { type Call, isEviction, type KubeObject } from "../../core/kube/kube.ts";
-import type { WriteOptions, WriteOutcome } from "../../core/ports/clusters.ts";
+import type { WriteOptions, WriteOutcome } from "../../core/ports/cluster-writes.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Answer } from "./answer.ts";
 import type { Api } from "./api.ts";

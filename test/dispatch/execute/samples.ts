@@ -2,7 +2,7 @@
 import { asClusterName } from "../../../src/core/ids.ts";
 import { type JsonObject, mapAt } from "../../../src/core/json/json.ts";
 import { type Call, type KubeObject, type ObjectRef, pathOf } from "../../../src/core/kube/kube.ts";
-import type { WriteOutcome } from "../../../src/core/ports/clusters.ts";
+import type { WriteOutcome } from "../../../src/core/ports/cluster-writes.ts";
 import type { PreviewedChange } from "../../../src/core/records/object-change.ts";
 import { refuse } from "../../../src/core/refusal.ts";
 import { requestId } from "../../approvals/make.ts";

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type KubeObject, pathOf, requestAnnotation } from "../../../src/core/kube/kube.ts";
-import type { Cluster, WriteOutcome } from "../../../src/core/ports/clusters.ts";
+import type { WriteOutcome } from "../../../src/core/ports/cluster-writes.ts";
+import type { Cluster } from "../../../src/core/ports/clusters.ts";
 import type { PreviewedChange } from "../../../src/core/records/object-change.ts";
 import type { Refusal } from "../../../src/core/refusal.ts";
 import {

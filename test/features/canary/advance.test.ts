@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";
-import type { WriteOutcome } from "../../../src/core/ports/clusters.ts";
+import type { WriteOutcome } from "../../../src/core/ports/cluster-writes.ts";
 import type { CanaryProgress } from "../../../src/core/records/canary.ts";
 import type { TemporaryChange } from "../../../src/core/records/temporary-change.ts";
 import { type Refusal, refuse } from "../../../src/core/refusal.ts";

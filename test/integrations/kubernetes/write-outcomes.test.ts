@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Json } from "../../../src/core/json/json.ts";
 import type { Call } from "../../../src/core/kube/kube.ts";
-import type { WriteOptions } from "../../../src/core/ports/clusters.ts";
+import type { WriteOptions } from "../../../src/core/ports/cluster-writes.ts";
 import { isRefusal, refuse } from "../../../src/core/refusal.ts";
 import type { Answer } from "../../../src/integrations/kubernetes/answer.ts";
 import { Api, defaultTiming } from "../../../src/integrations/kubernetes/api.ts";

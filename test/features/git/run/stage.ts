@@ -9,7 +9,7 @@ import { openRequest } from "../../../../src/approvals/lifecycle/open-request.ts
 import type { Json, JsonObject } from "../../../../src/core/json/json.ts";
 import type { Call } from "../../../../src/core/kube/kube.ts";
 import type { Clock } from "../../../../src/core/ports/clock.ts";
-import type { WriteOutcome } from "../../../../src/core/ports/clusters.ts";
+import type { WriteOutcome } from "../../../../src/core/ports/cluster-writes.ts";
 import type { SettingName, Store } from "../../../../src/core/ports/store.ts";
 import type { CommitProgress } from "../../../../src/core/records/commit-progress.ts";
 import type { CommitChange, Delivery } from "../../../../src/core/records/git.ts";
