@@ -180,6 +180,7 @@ function openingEffects(request: Request, { requester: by, question }: OpenReque
     demands: request.requirement === null ? [] : describeDemands(request.requirement),
     question: recordedQuestion(question),
     ...(request.plan.undoIfWorse && { undoIfWorse: request.plan.undoIfWorse.title }),
+    ...(request.plan.returns?.approval && { returns: request.plan.returns.request }),
     risks: [...new Set(request.plan.risks.map((risk) => risk.kind))].sort(),
   };
   const created = auditEffect("request.created", request, { by, details });

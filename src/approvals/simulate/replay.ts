@@ -81,7 +81,8 @@ interface Outcome {
 
 /** The recorded outcome; null for records that are not policy decisions, such as refusals by other components. */
 function recordedOutcome({ code, details }: AuditRecord): Outcome | null {
-  if (code === "request.created") {
+  // The return of a timed change was decided with that change.
+  if (code === "request.created" && details.returns === undefined) {
     const needs = textAt(details, "needs");
     const demands = details.demands === undefined ? null : listAt(details, "demands").map(String);
     return { description: needs === "" ? "allowed" : `needs ${needs}`, demands };

@@ -63,6 +63,7 @@ export const requestEvents = {
       needs: text("The approvals that the policy asked for, in words; empty for none."),
       demands: texts("What the approvals had to be besides, such as by a fresh sign-in."),
       undoIfWorse: text("The undo that is approved with it, in one sentence."),
+      returns: text("The timed change whose approvals cover this return."),
       question,
       says,
     },
