@@ -122,7 +122,7 @@ test("a return does not fall back to a patch when the owner is gone", async () =
   assert.deepEqual(both("orphan"), [3, 3]);
 });
 
-test("Guarantee (helm): A timed upgrade is returned by another upgrade, and no patch takes it over", async () => {
+test("Guarantee (delivery): A timed upgrade is returned by another upgrade, and no patch takes it over", async () => {
   installRelease(env, webChart("charted"));
   await waitFor("its pods", () => numberAt(objects.get(shop("charted")), 0, "status", "availableReplicas") === 2);
   const inRelease = () => /replicas"?: (\d+)/.exec(storedRelease(env, "shop", "charted").manifest)?.[1];

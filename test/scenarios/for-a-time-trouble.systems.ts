@@ -143,7 +143,7 @@ test("a return on one bot", async (t) => {
   );
 
   await t.test(
-    "Guarantee (identity): Nothing is returned in the name of somebody who has left, and people are called until it is done",
+    "Guarantee (sign-in): Nothing is returned in the name of somebody who has left, and people are called until it is done",
     async () => {
       const card = await run("scale shop/left 3 for 20m");
       testEnv.slack.setUser(ana, { deleted: true });
