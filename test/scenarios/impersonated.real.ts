@@ -203,11 +203,14 @@ test("Guarantee (kubernetes): The cluster's audit log names the person behind ea
     const approved = event.impersonatedUser?.groups?.filter((group) => group.startsWith("countersign:approved:"));
     assert.equal(approved?.length, 1);
   }
-  const asHer = events.filter((event) => event.impersonatedUser !== undefined);
+  const asHer = events.filter((event) => event.impersonatedUser?.username === anaThere);
+  // The vote form of `set resources` shows the pods' use. It reads that as the voter, and which Rollout runs the pods.
+  const ofVoter = /^oidc:ben@acme\.example list \/apis\/(metrics\.k8s\.io\/\S+\/pods|argoproj\.io\/\S+\/rollouts)\b/;
   assert.deepEqual(
-    asHer
-      .filter((event) => event.impersonatedUser?.username !== anaThere)
-      .map((event) => `${event.impersonatedUser?.username} ${event.verb} ${event.requestURI}`),
+    events
+      .filter((event) => event.impersonatedUser !== undefined && !asHer.includes(event))
+      .map((event) => `${event.impersonatedUser?.username} ${event.verb} ${event.requestURI}`)
+      .filter((call) => !ofVoter.test(call)),
     [],
   );
   const readAs = new Set(asHer.filter((event) => !isChange(event)).map((event) => event.objectRef?.resource));
