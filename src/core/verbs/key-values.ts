@@ -3,7 +3,7 @@
 import { isRefusal, type Refusal, refuse } from "../refusal.ts";
 import { checkNoSecretValues } from "../secrets/secret-values.ts";
 import { redact } from "../secrets/secrets.ts";
-import { optionalRest, type Param, rest } from "./params.ts";
+import { optionalRest, type Param } from "./params.ts";
 import { type KeyValue, readTypedPair, type TypedPair } from "./typed-pair.ts";
 import { valueRefusal } from "./value-checks.ts";
 import { quoteValue } from "./value-quoting.ts";
@@ -11,15 +11,6 @@ import { quoteValue } from "./value-quoting.ts";
 export type { KeyValue };
 
 type Help = Pick<Param<unknown>, "usage" | "summary">;
-
-export function keyValues(help: Help): Param<readonly KeyValue[]> {
-  const text = rest(help);
-  const read = (typed: string | undefined) => {
-    const given = text.read(typed?.trim());
-    return isRefusal(given) ? given : readKeyValues(given);
-  };
-  return { ...text, isKeyValues: true, read, hide };
-}
 
 export function optionalKeyValues(help: Help): Param<readonly KeyValue[] | undefined> {
   const read = (typed = "") => (typed.trim() === "" ? undefined : readKeyValues(typed));
@@ -84,7 +75,7 @@ const maxKeys = 100;
 /** Kubernetes' limit for the key of a ConfigMap. */
 const maxKeyLength = 253;
 /** Of all values together. */
-export const maxValuesLength = 100_000;
+const maxValuesLength = 100_000;
 
 const tooManyKeys = (): Refusal =>
   refuse("bad-value", `A command takes at most ${maxKeys} keys.`, "For more, use a manifest: `/ops help apply`");

@@ -1,11 +1,11 @@
 // Finds the ConfigMap that a name means which no ConfigMap has: a generated one without its hash, or a workload's.
 
+import { withoutHash } from "../../core/kube/generated-name.ts";
 import { type ObjectRef, typedName } from "../../core/kube/kube.ts";
 import type { Cluster, ClusterInfo, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { rolloutResource } from "../../kubernetes/argo-rollout.ts";
-import { withoutHash } from "../../kubernetes/locate/pairs.ts";
 import { ambiguous } from "./not-found.ts";
 import type { TargetParts } from "./target.ts";
 import { shownObjects, type TargetQuery } from "./target-query.ts";

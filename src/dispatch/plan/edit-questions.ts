@@ -12,12 +12,12 @@ import { releaseIn } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
-import type { Verb } from "./question.ts";
 import { riskFields } from "./risk-kinds.ts";
 
 export interface EditContext {
-  readonly action: Verb["action"];
+  readonly action: Pick<AnyAction, "name" | "params" | "sets">;
   /** The typed arguments, without documents. */
   readonly args: Question["args"];
   readonly plan: Pick<Plan, "changes" | "risks" | "sets" | "affected" | "typedAs">;

@@ -39,9 +39,6 @@ export function countCommonWords(a: string, b: string): number {
   return index === -1 ? words.length : index;
 }
 
-/** Kustomize's hash is hexadecimal, with other letters for 0, 1, 3, a and e. Source: its api/hasher/hasher.go. */
-export const withoutHash = (name: string): string => name.replace(/-[2456789bcdfghkmt]{10}$/, "");
-
 export const hasHookAnnotation = (object: KubeObject): boolean =>
   ["argocd.argoproj.io/hook", "helm.sh/hook"].some((key) => textAt(object, "metadata", "annotations", key) !== "");
 

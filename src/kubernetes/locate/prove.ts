@@ -1,10 +1,11 @@
 // Checks that a render has the wanted fields, and finds what else differs from the render before.
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
+import { withoutHash } from "../../core/kube/generated-name.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { type Comparison, isNamed } from "./compare.ts";
 import { type Difference, isInherent, unwantedDifferences } from "./consequences.ts";
 import { hasValue, type Identity, type Target, valueIn, type WantedField } from "./fields.ts";
-import { isConfigMap, renderedName, withoutHash } from "./pairs.ts";
+import { isConfigMap, renderedName } from "./pairs.ts";
 
 export interface Failed {
   readonly kind: "failed";

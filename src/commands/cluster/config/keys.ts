@@ -1,6 +1,7 @@
 // Checks the keys and values of `set config` against their ConfigMap, and names them for people.
 
 import { at, mapAt } from "../../../core/json/json.ts";
+import { withoutHash } from "../../../core/kube/generated-name.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { Edit } from "../../../core/records/edit.ts";
@@ -12,7 +13,6 @@ import { visible } from "../../../core/text/visible.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { KeyValue } from "../../../core/verbs/key-values.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { withoutHash } from "../../../kubernetes/locate/pairs.ts";
 
 /** Source: k8s.io/apimachinery pkg/util/validation (IsConfigMapKey). */
 export function checkKey(key: string): Refusal | null {

@@ -1,6 +1,7 @@
 // The undo of `set config`: a command that spells the old values, or one that takes them from the stored request.
 
 import { at, type Json, textAt } from "../../../core/json/json.ts";
+import { withoutHash } from "../../../core/kube/generated-name.ts";
 import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { PastChanges } from "../../../core/ports/past-changes.ts";
 import type { Edit } from "../../../core/records/edit.ts";
@@ -9,7 +10,6 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { canSpell, formatKeyValues, type KeyValue } from "../../../core/verbs/key-values.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { withoutHash } from "../../../kubernetes/locate/pairs.ts";
 import { editedKey } from "./keys.ts";
 
 /** Leaves room in a button for the target, the flags and Slack's escapes. */

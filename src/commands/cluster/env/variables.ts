@@ -1,7 +1,7 @@
 // Reads, compares and updates the list of a container's variables.
 
 import { canonicalJson } from "../../../core/json/digest.ts";
-import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
+import { at, isJsonObject, type Json, listAt, textAt } from "../../../core/json/json.ts";
 
 /** The items of `env`, in order. A name may occur more than once, and then the last one counts. */
 export type Env = readonly Json[];
@@ -19,14 +19,16 @@ export function variableText(variable: Json | undefined): string | null {
 }
 
 /** What the server adds or drops makes no difference. */
-const withoutDefaults = (env: Env): string =>
-  JSON.stringify(JSON.parse(canonicalJson(env)), (key, value) =>
-    value === null || value === "" || `${key} ${value}` === "apiVersion v1" || `${key} ${value}` === "divisor 0"
-      ? undefined
-      : value,
-  );
+function withoutDefaults(value: Json): Json {
+  if (!isJsonObject(value)) return value;
+  const isDefault = (key: string, field: Json): boolean =>
+    field === null || field === "" || ["apiVersion v1", "divisor 0"].includes(`${key} ${field}`);
+  const kept = Object.entries(value).filter(([key, field]) => !isDefault(key, field));
+  return Object.fromEntries(kept.map(([key, field]) => [key, withoutDefaults(field)]));
+}
 
-export const isSameEnv = (a: Env, b: Env): boolean => withoutDefaults(a) === withoutDefaults(b);
+export const isSameEnv = (a: Env, b: Env): boolean =>
+  canonicalJson(a.map(withoutDefaults)) === canonicalJson(b.map(withoutDefaults));
 
 /** Names where a `valueFrom` points to: "Secret db, key password". */
 export function formatValueFrom(variable: Json | undefined): string {

@@ -1,12 +1,13 @@
 // Reads an app's definition, which is its Application, Kustomization or HelmRelease, from what its parent renders.
 import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { withoutHash } from "../../../core/kube/generated-name.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { withLiveVariables } from "../../../kubernetes/gitops/live-variables.ts";
 import { differences, isNamed, objectIdentity } from "../../../kubernetes/locate/compare.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
-import { identityKey, isConfigMap, renderedName, withoutHash } from "../../../kubernetes/locate/pairs.ts";
+import { identityKey, isConfigMap, renderedName } from "../../../kubernetes/locate/pairs.ts";
 import { soughtText } from "./candidate.ts";
 import type { RenderResult, Renders } from "./renders.ts";
 import type { AppInCluster } from "./wanted.ts";

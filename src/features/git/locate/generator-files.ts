@@ -1,12 +1,13 @@
 // Reads the files from which Kustomize generates a ConfigMap: the edited one, or one with an app's values or variables.
 import { basename, dirname, join } from "node:path/posix";
 import { listAt, textAt } from "../../../core/json/json.ts";
+import { withoutHash } from "../../../core/kube/generated-name.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Path } from "../../../kubernetes/locate/assignments.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
-import { isConfigMap, renderedName, withoutHash } from "../../../kubernetes/locate/pairs.ts";
+import { isConfigMap, renderedName } from "../../../kubernetes/locate/pairs.ts";
 import type { Input } from "./candidate.ts";
 import { findAppInGit, findReleasesUsing } from "./definitions.ts";
 import { nodeItems, nodeText } from "./nodes.ts";

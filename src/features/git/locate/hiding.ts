@@ -1,5 +1,6 @@
 // Refuses an edit that would render rightly today, and make later edits of the value's real place useless.
 import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { withoutHash } from "../../../core/kube/generated-name.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { isScalar } from "../../../kubernetes/edits.ts";
 import { argoSources } from "../../../kubernetes/gitops/argo-history.ts";
@@ -7,7 +8,7 @@ import type { Rejected } from "../../../kubernetes/locate/choose.ts";
 import { isNamed, objectIdentity } from "../../../kubernetes/locate/compare.ts";
 import { stepName } from "../../../kubernetes/locate/fields.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
-import { isConfigMap, renderedName, withoutHash } from "../../../kubernetes/locate/pairs.ts";
+import { isConfigMap, renderedName } from "../../../kubernetes/locate/pairs.ts";
 import type { Failed } from "../../../kubernetes/locate/prove.ts";
 import { type Candidate, soughtText } from "./candidate.ts";
 import { findReleasesUsing } from "./definitions.ts";

@@ -1,10 +1,11 @@
 // Finds candidates in the `images` and `replicas` of a kustomization, or of a Flux Kustomization.
 import { dirname } from "node:path/posix";
+import { withoutHash } from "../../../core/kube/generated-name.ts";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
 import { type Assignment, withPrefix } from "../../../kubernetes/locate/assignments.ts";
 import { type Goal, matchScore } from "../../../kubernetes/locate/goal.ts";
 import { parseImage } from "../../../kubernetes/locate/image.ts";
-import { isConfigMap, withoutHash } from "../../../kubernetes/locate/pairs.ts";
+import { isConfigMap } from "../../../kubernetes/locate/pairs.ts";
 import type { Candidate } from "./candidate.ts";
 import type { WrittenObject } from "./in-place.ts";
 import { nodeItems, nodeText } from "./nodes.ts";

@@ -1,9 +1,10 @@
 // Holds `locate` to a row that also says which objects the edit changes.
 import assert from "node:assert/strict";
+import { withoutHash } from "../../../../src/core/kube/generated-name.ts";
 import { isRefusal } from "../../../../src/core/refusal.ts";
 import { locate } from "../../../../src/features/git/locate/locate.ts";
 import type { Search } from "../../../../src/features/git/locate/wanted.ts";
-import { renderedName, withoutHash } from "../../../../src/kubernetes/locate/pairs.ts";
+import { renderedName } from "../../../../src/kubernetes/locate/pairs.ts";
 import { type Row, withSearch } from "./layout.ts";
 
 export interface TargetRow extends Omit<Row, "changes" | "renders" | "undo"> {
