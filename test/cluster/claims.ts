@@ -1,4 +1,5 @@
 // Plays a CSI driver on a real API server: it gives a claim a volume, and reports a new capacity.
+import type { JsonObject } from "../../src/core/json/json.ts";
 import { output, type TestCluster } from "./test-cluster.ts";
 import { until } from "./until.ts";
 
@@ -13,12 +14,19 @@ const driver = "csi.example.test";
 const read = (cluster: TestCluster, { namespace, name }: Claim, path: string) =>
   output(cluster.kubectl("admin", "-n", namespace, "get", "pvc", name, "-o", `jsonpath={${path}}`));
 
-/** Each claim gets a class of its own. The real controller binds it. */
-export async function createBoundClaim(cluster: TestCluster, claim: Claim, allowVolumeExpansion = true): Promise<void> {
+const create = (cluster: TestCluster, object: JsonObject) =>
+  output(cluster.kubectlWithInput("admin", JSON.stringify(object), "create", "-f", "-"));
+
+/** Creates a class and a volume for this claim alone, and returns the claim's manifest. */
+export async function createVolumeFor(
+  cluster: TestCluster,
+  claim: Claim,
+  allowVolumeExpansion = true,
+): Promise<JsonObject> {
   const { namespace, name, size: storage } = claim;
   const own = `${namespace}-${name}`;
   const shared = { accessModes: ["ReadWriteOnce"], storageClassName: own };
-  const items = [
+  const items: JsonObject[] = [
     {
       apiVersion: "storage.k8s.io/v1",
       kind: "StorageClass",
@@ -32,16 +40,20 @@ export async function createBoundClaim(cluster: TestCluster, claim: Claim, allow
       metadata: { name: own },
       spec: { ...shared, capacity: { storage }, csi: { driver, volumeHandle: own } },
     },
-    {
-      apiVersion: "v1",
-      kind: "PersistentVolumeClaim",
-      metadata: { name, namespace },
-      spec: { ...shared, volumeName: own, resources: { requests: { storage } } },
-    },
   ];
-  const list = JSON.stringify({ apiVersion: "v1", kind: "List", items });
-  await output(cluster.kubectlWithInput("admin", list, "create", "-f", "-"));
-  await until({ what: `${name} to be bound`, withinMs: 40_000 }, async () =>
+  await create(cluster, { apiVersion: "v1", kind: "List", items });
+  return {
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: { name, namespace },
+    spec: { ...shared, volumeName: own, resources: { requests: { storage } } },
+  };
+}
+
+/** The real controller binds it. */
+export async function createBoundClaim(cluster: TestCluster, claim: Claim, allowVolumeExpansion = true): Promise<void> {
+  await create(cluster, await createVolumeFor(cluster, claim, allowVolumeExpansion));
+  await until({ what: `${claim.name} to be bound`, withinMs: 40_000 }, async () =>
     (await read(cluster, claim, ".status.phase")) === "Bound" ? true : undefined,
   );
 }
