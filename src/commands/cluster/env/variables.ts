@@ -22,7 +22,7 @@ export function variableText(variable: Json | undefined): string | null {
 function withoutDefaults(value: Json): Json {
   if (!isJsonObject(value)) return value;
   const isDefault = (key: string, field: Json): boolean =>
-    field === null || field === "" || ["apiVersion v1", "divisor 0"].includes(`${key} ${field}`);
+    field === null || field === "" || (key === "apiVersion" && field === "v1") || (key === "divisor" && field === "0");
   const kept = Object.entries(value).filter(([key, field]) => !isDefault(key, field));
   return Object.fromEntries(kept.map(([key, field]) => [key, withoutDefaults(field)]));
 }
