@@ -33,7 +33,9 @@ function checkNoSecretSetting(slackText: string, parsed: Parsed | Refusal): Refu
   if (isRefusal(parsed)) {
     if (parsed.code === "contains-credential") return parsed;
     const line = withoutMarks(decodeWithMarks(slackText));
-    return parsed.code === "no-such-verb" || mentionsSetting(line.replaceAll("`", "")) ? checkLine(line) : null;
+    // A token that somebody pasted by itself is no value of a setting, and gets the general answer.
+    const mayBeSetting = parsed.code === "no-such-verb" && credentialKinds(slackText).length === 0;
+    return mayBeSetting || mentionsSetting(line.replaceAll("`", "")) ? checkLine(line) : null;
   }
   const { action, typed, reason, cluster, namespace } = parsed;
   const key = keyValuesParam(action);
