@@ -1,7 +1,7 @@
 // Sums up what people write in a workload, to tell later whether somebody has changed it.
 
-import { digestOf } from "../core/json/digest.ts";
-import { mapAt, numberAt, textAt } from "../core/json/json.ts";
+import { canonicalJson, digestOf } from "../core/json/digest.ts";
+import { isJsonObject, type Json, listAt, mapAt, mapValues, numberAt, textAt } from "../core/json/json.ts";
 import type { KubeObject } from "../core/kube/kube.ts";
 import type { WorkloadState } from "../core/records/auto-undo.ts";
 import { normalizeObject } from "./normalise.ts";
@@ -9,7 +9,7 @@ import { normalizeObject } from "./normalise.ts";
 const revisionAnnotation = "deployment.kubernetes.io/revision";
 
 /** Controllers write these during a rollout. */
-const controllerAnnotations: ReadonlySet<string> = new Set([
+const byControllers: ReadonlySet<string> = new Set([
   revisionAnnotation,
   "deprecated.daemonset.template.generation",
   "field.cattle.io/publicEndpoints",
@@ -18,16 +18,17 @@ const controllerAnnotations: ReadonlySet<string> = new Set([
 export function workloadStateOf(workload: KubeObject): WorkloadState {
   const object = normalizeObject(workload);
   const { replicas: _, ...spec } = mapAt(object, "spec");
-  const annotations = Object.entries(mapAt(object, "metadata", "annotations")).filter(
-    ([key]) => !controllerAnnotations.has(key),
-  );
+  const own = Object.entries(mapAt(object, "metadata", "annotations")).filter(([key]) => !byControllers.has(key));
   return {
-    digest: digestOf({
-      spec,
-      labels: mapAt(object, "metadata", "labels"),
-      annotations: Object.fromEntries(annotations),
-    }),
+    digest: digestOf({ spec, labels: mapAt(object, "metadata", "labels"), annotations: Object.fromEntries(own) }),
     replicas: numberAt(object, 0, "spec", "replicas"),
     revision: Number(textAt(object, "metadata", "annotations", revisionAnnotation)) || 0,
   };
+}
+
+/** Makes variables comparable with a prediction: an owner puts them where it likes, and the server drops an empty value. */
+export function sortEnv(value: Json, key: string): Json {
+  if (!Array.isArray(value)) return isJsonObject(value) ? mapValues(value, sortEnv) : value;
+  if (key !== "env") return listAt(value).map((item) => sortEnv(item, ""));
+  return Array.from(listAt(value), (variable) => canonicalJson({ value: "", ...mapAt(variable) })).sort();
 }

@@ -1,6 +1,6 @@
 // Works out how a change will leave its workload, so that its undo can be planned before the change is made.
 
-import { at, mapAt, numberAt } from "../../core/json/json.ts";
+import { at, mapAt, mapValues, numberAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { WorkloadState } from "../../core/records/auto-undo.ts";
@@ -9,7 +9,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { mergeValue } from "../../kubernetes/three-way-merge.ts";
-import { workloadStateOf } from "../../kubernetes/workload-state.ts";
+import { sortEnv, workloadStateOf } from "../../kubernetes/workload-state.ts";
 import { withStoredAmounts } from "./stored-amounts.ts";
 
 type Read = KubeObject | null | Refusal;
@@ -56,8 +56,7 @@ export async function stateAfter(
   const live = await readLive(clusters, object);
   if (isRefusal(live)) return live;
   if (by === "direct") return workloadStateOf({ ...live.object, spec: specAfter(live.object, change) });
-  return {
-    ...bumped(workloadStateOf(withStoredAmounts(mapAt(mergeValue(live.object, before, after))))),
-    object: fullName(object),
-  };
+  const next = withStoredAmounts(mapAt(mergeValue(live.object, before, after)));
+  const setsEnv = fieldDifferences(before, after).some(({ path }) => path.includes(".env"));
+  return { ...bumped(workloadStateOf(setsEnv ? mapValues(next, sortEnv) : next)), object: fullName(object) };
 }

@@ -1,6 +1,7 @@
 // Checks that an automatic undo still fits: the harm lasts, nobody has changed the workload, and what it restores works.
 
 import { isDeepStrictEqual } from "node:util";
+import { mapValues } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { StateAfterChange } from "../../core/records/auto-undo.ts";
@@ -16,7 +17,7 @@ import { type Live, readLive, requireCluster } from "../../kubernetes/live/live.
 import { readScalerSince } from "../../kubernetes/live/scaler.ts";
 import { podState } from "../../kubernetes/pod-state.ts";
 import { mergeValue } from "../../kubernetes/three-way-merge.ts";
-import { workloadStateOf } from "../../kubernetes/workload-state.ts";
+import { sortEnv, workloadStateOf } from "../../kubernetes/workload-state.ts";
 
 const changedSince = (name: string): Refusal =>
   refuse("stale-object", `Somebody has changed ${name} since.`, `See what changed: \`/ops changes ${name}\``);
@@ -36,7 +37,7 @@ export async function checkUnchanged(clusters: Clusters, plan: Plan, left: State
   const now = workloadStateOf(live.object);
   const isSame =
     live.ref.uid === change.object.uid &&
-    now.digest === left.digest &&
+    [now, workloadStateOf(mapValues(live.object, sortEnv))].some(({ digest }) => digest === left.digest) &&
     // A higher revision shows a template that was changed and changed back.
     now.revision <= left.revision;
   if (!isSame) return changedSince(name);

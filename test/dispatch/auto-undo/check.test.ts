@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { Plan } from "../../../src/core/records/plan.ts";
+import { stateAfter } from "../../../src/dispatch/auto-undo/after.ts";
 import { checkStillWorse, checkUnchanged, checkUndoFits } from "../../../src/dispatch/auto-undo/check.ts";
 import { workloadStateOf } from "../../../src/kubernetes/workload-state.ts";
 import { codeOf, makePlan } from "../../approvals/make.ts";
@@ -58,6 +59,21 @@ for (const [how, live] of [
   ["with another image", workload({ image: "web:v3" })],
 ] as const)
   test(`a workload ${how} counts as changed`, async () => assert.equal(await unchanged(live), "stale-object"));
+
+test("a workload is unchanged wherever its owner has put a new variable", async () => {
+  const withEnv = (...env: JsonObject[]) => ({
+    ...workload(),
+    spec: { template: { spec: { containers: [{ name: "web", env }] } } },
+  });
+  const reading = (live: Read) => scriptedObject({ reads: [live], more: { kinds: async () => [] } as never }).clusters;
+  const [plan, old] = [makePlan("change"), { name: "OLD", value: "1" }];
+  const change = { ...plan.changes[0], before: withEnv(old), after: withEnv(old, { name: "NEW", value: "" }) };
+  const predicted = await stateAfter(reading(withEnv(old)), change as never, "owner");
+  const check = async (live: Read) =>
+    codeOf(await checkUnchanged(reading(live), plan, { ...left, digest: Object(predicted).digest, replicas: 0 }));
+  assert.equal(await check(withEnv({ name: "NEW" }, old)), "not refused");
+  assert.equal(await check(withEnv({ name: "NEW", value: "x" }, old)), "stale-object");
+});
 
 test("a workload that is gone or can't be read does not count as unchanged", async () => {
   assert.equal(await unchanged(null), "no-such-target");
