@@ -1,9 +1,9 @@
 // Sorts the rendered differences of an edit into the wanted fields, their inherent consequences, and everything else.
-import { at, textAt } from "../../core/json/json.ts";
+import { at, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import type { Path } from "./assignments.ts";
+import { type Path, withValue } from "./assignments.ts";
 import { type Comparison, differences, isNamed } from "./compare.ts";
-import { hasValue, pathIn, type Target, valueIn, withoutFields } from "./fields.ts";
+import { hasValue, pathIn, type Target, valueIn, type WantedField, withoutFields } from "./fields.ts";
 import { fieldKind } from "./goal.ts";
 import { parseImage } from "./image.ts";
 import { renderedName } from "./pairs.ts";
@@ -17,12 +17,25 @@ export interface Difference {
 const startsWith = (path: Path, beginning: Path): boolean => beginning.every((step, index) => path[index] === step);
 
 /** What still differs once the fields that have their wanted values are left out on both sides. */
-export function unwantedDifferences({ changed }: Comparison, { workload, fields }: Target): readonly Difference[] {
+export function unwantedDifferences({ changed }: Comparison, target: Target): readonly Difference[] {
+  const { workload, fields, tidiesPatches } = target;
   return changed.flatMap((pair) => {
     const met = isNamed(pair.before, workload) ? fields.filter((field) => hasValue(pair.after, field)) : [];
-    const [before, after] = [withoutFields(pair.before, met), withoutFields(pair.after, met)];
+    const rest = (object: KubeObject) =>
+      withoutFields(tidiesPatches ? met.reduce(withSortedVariables, object) : object, met);
+    const [before, after] = [rest(pair.before), rest(pair.after)];
     return differences(before, after).map((path) => ({ before, after, path }));
   });
+}
+
+/** Kustomize moves a patched variable to the front. Only `$(NAME)` depends on the order of different names. */
+function withSortedVariables(object: KubeObject, field: WantedField): KubeObject {
+  const end = field.path.findIndex((step, index) => step === "env" && typeof field.path[index + 1] === "object") + 1;
+  const path = pathIn(object, field.path.slice(0, end));
+  const variables = listAt(object, ...path);
+  if (variables.length === 0 || variables.some((variable) => textAt(variable, "value").includes("$("))) return object;
+  const value = variables.toSorted((a, b) => textAt(a, "name").localeCompare(textAt(b, "name")));
+  return mapAt(withValue(object, { path, value }));
 }
 
 /** A label, an annotation or a variable of the same container that repeats the new version, or a checksum annotation. */

@@ -24,6 +24,11 @@ export interface Target {
   /** Any object, also a ConfigMap. */
   readonly workload: Identity;
   readonly fields: readonly WantedField[];
+  /**
+   * An entry of a patch that would repeat its base is removed, and variables may change places where that means nothing.
+   * The older verbs go without it, because their waiting requests must find the same edit again.
+   */
+  readonly tidiesPatches?: boolean;
 }
 
 export const stepName = (step: FieldStep): string => (typeof step === "object" ? step.name : String(step));

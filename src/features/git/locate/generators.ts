@@ -33,11 +33,17 @@ function listEdit({ input, path: generator }: Generator, item: readonly [string,
   return { input, document: input.documents[0], path, assignments: [{ path, value }] };
 }
 
+/** A value that has quotes of its own needs a second pair. */
+function formatLiteral(key: string, value: Json, oldQuote = ""): string {
+  const quote = oldQuote || (/^(["']).*\1$/s.test(String(value)) ? "'" : "");
+  return `${key}=${quote}${value}${quote}`;
+}
+
 function listEntries(generator: Generator, inputs: readonly Input[]): readonly Entry[] {
   const literals = nodeItems(generator.node, "literals").map((literal, index): Entry => {
     // Kustomize drops the quotes around a literal's value, and keeps those in a file.
     const [, key = "", quote = "", value = ""] = /^([^=]*)=(["']?)(.*)\2$/s.exec(nodeText(literal)) ?? [];
-    const written = (next: Json | undefined) => (next === undefined ? undefined : `${key}=${quote}${next}${quote}`);
+    const written = (next: Json | undefined) => (next === undefined ? undefined : formatLiteral(key, next, quote));
     return { key, value, edit: (next) => listEdit(generator, ["literals", index], written(next)) };
   });
   const lines = findEnvInputs(generator, inputs).flatMap((input) =>
@@ -73,6 +79,17 @@ export function generatorCandidates(inputs: readonly Input[], goal: Goal): reado
   });
 }
 
+/** The edits that take the key out of a generator that merges into its base's. A file's key stays. */
+export function mergedKeyRemovals(inputs: readonly Input[], { object, path: [map, key] }: Goal): readonly Edit[] {
+  if (!isConfigMap(object) || map !== "data") return [];
+  const own = inputs.filter(({ isParents, isBase }) => !isParents && !isBase);
+  return findGenerators(own, renderedName(object))
+    .filter(({ node }) => nodeText(node, "behavior") === "merge")
+    .filter((generator) => !listKeyFiles(generator).some((file) => file.key === key))
+    .flatMap((generator) => listEntries(generator, own).filter((entry) => entry.key === key))
+    .map((entry) => entry.edit(undefined));
+}
+
 function addKey(
   generator: Generator,
   inputs: readonly Input[],
@@ -82,7 +99,7 @@ function addKey(
   const count = nodeItems(generator.node, "literals").length;
   const file = findEnvInputs(generator, inputs).findLast(({ isBase }) => !isBase);
   return file === undefined || count > 0 || /[\r\n]/.test(String(value))
-    ? listEdit(generator, ["literals", count], `${key}=${value}`)
+    ? listEdit(generator, ["literals", count], formatLiteral(key, value))
     : textEdit(file, key, appendLine(file.text, `${key}=${value}`));
 }
 

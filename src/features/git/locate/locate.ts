@@ -28,7 +28,18 @@ export function openSearch(search: Omit<Search, "fields">): OpenSearch {
   const locateFields: OpenSearch["locate"] = async (fields) => {
     const original = await workloadInGit(renders, fields);
     if (isRefusal(original)) return original;
-    return changeFields({ ...renders, search: { ...search, fields: fieldsFor(original, fields) } }, original);
+    const inOrder = (ordered: readonly WantedField[]) =>
+      changeFields({ ...renders, search: { ...search, fields: ordered } }, original);
+    const own = fieldsFor(original, fields);
+    const forwards = await inOrder(own);
+    // Kustomize moves the containers that a patch names to the front, so they can leave the patch only from its end.
+    const containers = [
+      ...Map.groupBy(own, ({ path }) => path.find((step) => typeof step === "object")?.name).values(),
+    ];
+    if (isRefusal(forwards) || !search.tidiesPatches || containers.length < 2 || !(await isKustomized(renders)))
+      return forwards;
+    const backwards = await inOrder(containers.toReversed().flat());
+    return !isRefusal(backwards) && addedLines(backwards) < addedLines(forwards) ? backwards : forwards;
   };
   return {
     present: (fields) => workloadInGit(renders, fields),
@@ -37,6 +48,14 @@ export function openSearch(search: Omit<Search, "fields">): OpenSearch {
 }
 
 export const locate = (search: Search): Promise<Located | Refusal> => openSearch(search).locate(search.fields);
+
+async function isKustomized({ inputs, search }: Renders): Promise<boolean> {
+  const listed = await inputs(search.app);
+  return !isRefusal(listed) && listed.some(({ role }) => role === "kustomization");
+}
+
+const addedLines = ({ files }: Located): number =>
+  files.flatMap(({ diff }) => diff).filter((line) => line.startsWith("+")).length;
 
 async function changeFields(renders: Renders, original: KubeObject): Promise<Located | Refusal> {
   const { search } = renders;

@@ -2,6 +2,7 @@
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { FieldStep } from "../../../core/records/edit.ts";
 import { type Assignment, type Path, withPrefix } from "../../../kubernetes/locate/assignments.ts";
+import type { Rank } from "../../../kubernetes/locate/choose.ts";
 import { pathIn, stepName, valueIn } from "../../../kubernetes/locate/fields.ts";
 import { changesScalar, type Goal } from "../../../kubernetes/locate/goal.ts";
 import { listLeaves } from "../../../kubernetes/locate/leaves.ts";
@@ -18,10 +19,8 @@ export function patchCandidates(
   goal: Goal,
 ): readonly Candidate[] {
   if (goal.kind !== "other" || !goal.isReachable) return [];
-  const files = inputs.filter(({ role, isBase, isParents }) => role === "patch" && !isBase && !isParents);
-  const inline = kustomizations.filter(({ input }) => !input.isBase).flatMap(inlinePatches);
   const attempts = [
-    ...[...inline.toReversed(), ...files.flatMap(findObjects)].flatMap((patch) =>
+    ...ownPatches(inputs, kustomizations).flatMap((patch) =>
       changesOfPatch(patch, goal).map((assignment) => ({ ...patch, assignment })),
     ),
     ...ownKustomizations(kustomizations, goal).flatMap((overlay) =>
@@ -35,35 +34,76 @@ export function patchCandidates(
   });
 }
 
+/** The edits that take the present scalar out of a patch. A file is not left empty. */
+export function patchRemovals(
+  inputs: readonly Input[],
+  kustomizations: readonly WrittenObject[],
+  goal: Goal,
+): readonly Omit<Candidate, keyof Rank>[] {
+  return ownPatches(inputs, kustomizations).flatMap(({ input, document, node, prefix }) => {
+    const patch = toJson(node);
+    const removal = Array.isArray(patch) ? findOnlyReplacement(patch, goal) : findEntry(patch, goal);
+    if (removal === null || removal.value !== goal.current || (removal.isLast && prefix[0] !== "patches")) return [];
+    const assignment = removeFromPatch(prefix, removal);
+    return [{ input, document, path: assignment.path, assignments: [assignment] }];
+  });
+}
+
+function ownPatches(inputs: readonly Input[], kustomizations: readonly WrittenObject[]): readonly WrittenObject[] {
+  const files = inputs.filter(({ role, isBase, isParents }) => role === "patch" && !isBase && !isParents);
+  const inline = kustomizations.filter(({ input }) => !input.isBase).flatMap(inlinePatches);
+  return [...inline.toReversed(), ...files.flatMap(findObjects)];
+}
+
 const inlinePatches = (kustomization: WrittenObject): readonly WrittenObject[] =>
   nodeItems(kustomization.node, "patches").flatMap((entry, index) => {
     const node = nodeAt(entry, "patch");
     return node === undefined ? [] : [{ ...kustomization, node, prefix: ["patches", index, "patch"] }];
   });
 
+/** What a patch has for the field. */
+interface Entry {
+  /** What goes with its removal. */
+  readonly path: Path;
+  readonly value?: Json | undefined;
+  /** The patch holds nothing else. */
+  readonly isLast: boolean;
+}
+
+/** An inline patch that would be left empty is removed together with its target. */
+const removeFromPatch = (prefix: Path, { path, isLast }: Entry): Assignment => ({
+  path: isLast && prefix[0] === "patches" ? prefix.slice(0, -1) : [...prefix, ...path],
+  value: undefined,
+});
+
 function changesOfPatch({ node, prefix }: WrittenObject, goal: Goal): readonly Assignment[] {
   const patch = toJson(node);
-  // An inline patch that would be left empty is removed together with its target.
-  const remove = (path: Path, isLast: boolean): Assignment => ({
-    path: isLast && prefix[0] === "patches" ? prefix.slice(0, -1) : [...prefix, ...path],
-    value: undefined,
-  });
-  if (Array.isArray(patch)) return findFieldOperations(patch, goal).map(({ index, isLast }) => remove([index], isLast));
-  const name = textAt(patch, "metadata", "name");
-  if (textAt(patch, "kind") !== textAt(goal.object, "kind") || !goal.names[0]?.includes(name)) return [];
-  const patchValue = valueIn(patch, goal);
-  const isDeletion = patchValue === null || textAt(patchValue, "$patch") === "delete";
-  const removalPath = withEmptiedParents(patch, pathIn(patch, goal.path));
-  const isLast =
-    removalPath.length === 1 &&
-    Object.keys(mapAt(patch)).length <= 4 &&
-    Object.keys(mapAt(patch, "metadata")).length <= 2;
+  if (Array.isArray(patch)) return findFieldOperations(patch, goal).map((entry) => removeFromPatch(prefix, entry));
+  const entry = findEntry(patch, goal);
+  if (entry === null) return [];
+  const isDeletion = entry.value === null || textAt(entry.value, "$patch") === "delete";
   // Without its entry in the patch, the field is as in the base.
-  const mayMatchBase = patchValue !== undefined && (isDeletion || goal.value === undefined);
+  const mayMatchBase = entry.value !== undefined && (isDeletion || goal.value === undefined);
   return [
-    ...(mayMatchBase ? [remove(removalPath, isLast)] : []),
+    ...(mayMatchBase ? [removeFromPatch(prefix, entry)] : []),
     ...withPrefix(prefix, mergePatchAssignments(patch, goal)),
   ];
+}
+
+/** Returns null if the merge patch is for another object. */
+function findEntry(patch: Json, goal: Goal): Entry | null {
+  const name = textAt(patch, "metadata", "name");
+  if (textAt(patch, "kind") !== textAt(goal.object, "kind") || !goal.names[0]?.includes(name)) return null;
+  const path = withEmptiedParents(patch, pathIn(patch, goal.path));
+  const isLast =
+    path.length === 1 && Object.keys(mapAt(patch)).length <= 4 && Object.keys(mapAt(patch, "metadata")).length <= 2;
+  return { path, value: valueIn(patch, goal), isLast };
+}
+
+function findOnlyReplacement(patch: readonly Json[], { object, path }: Goal): Entry | null {
+  const [only, second] = patch.filter((operation) => textAt(operation, "op") !== "test");
+  const isForField = second === undefined && textAt(only, "path") === toJsonPointer(pathIn(object, path));
+  return isForField ? { path: [], value: at(only, "value"), isLast: true } : null;
 }
 
 /** Extends a removal to the parents that it would leave empty. An item with only its name left counts as empty. */
@@ -109,7 +149,7 @@ function assignMissingPath(
 }
 
 /** Finds the operations of a JSON patch that name the field, either directly or in the test before them. */
-function findFieldOperations(patch: readonly Json[], goal: Goal): readonly { index: number; isLast: boolean }[] {
+function findFieldOperations(patch: readonly Json[], goal: Goal): readonly Entry[] {
   const name = stepName(goal.path.at(-1) ?? "");
   const namesField = (operation: Json | undefined) =>
     listLeaves(operation).some(
@@ -122,7 +162,7 @@ function findFieldOperations(patch: readonly Json[], goal: Goal): readonly { ind
         !changesScalar(goal) &&
         (namesField(patch[index]) || (!changing.includes(index - 1) && namesField(patch[index - 1]))),
     )
-    .map((index) => ({ index, isLast: changing.length === 1 }));
+    .map((index) => ({ path: [index], isLast: changing.length === 1 }));
 }
 
 /** Kustomize moves the items that a merge patch names to the front of their lists. A JSON patch keeps the order. */

@@ -1,9 +1,11 @@
 // Builds the refusal for a field without a certain place: why, which files hold its value, and the entry that would help.
-import { listAt, textAt } from "../../../core/json/json.ts";
+import { at, listAt, textAt } from "../../../core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
+import { argoSources } from "../../../kubernetes/gitops/argo-history.ts";
 import { describeRejected } from "../../../kubernetes/locate/choose.ts";
 import { fieldName } from "../../../kubernetes/locate/goal.ts";
+import { soughtText } from "./candidate.ts";
 import { isInDefinition } from "./definitions.ts";
 import { findHolders, type Holder, type Holders, valuePattern } from "./holders.ts";
 import { checkChartIsRead, isReadByApps } from "./inputs.ts";
@@ -57,15 +59,23 @@ async function findReasons(field: FieldSearch, failed: Unsuccessful & { readonly
 
 function isOnlyInDefinition({ renders, goal }: FieldSearch): boolean {
   const { app, parent } = renders.search;
-  const text = JSON.stringify([app.object.spec, app.related.map(({ data }) => data)]).replaceAll("\\n", " ");
-  // A short tag is a part of many texts.
-  const hasWholeTag = goal.kind !== "image" || valuePattern(goal)?.test(text) === true;
-  return parent === null && isInDefinition(app, goal) && hasWholeTag;
+  const { kind, spec } = app.object;
+  // A value such as `true` or `prod` is also in an Application's sync policy and in its path.
+  const settings =
+    kind === "Application" && goal.kind === "other"
+      ? argoSources(spec).map((source) => ["helm", "kustomize", "plugin", "directory"].map((tool) => at(source, tool)))
+      : spec;
+  const text = JSON.stringify([settings, app.related.map(({ data }) => data)]).replaceAll("\\n", " ");
+  // A short tag, value or name is a part of many texts.
+  const sought = goal.kind === "other" ? { ...goal, current: soughtText(goal) } : goal;
+  const isWhole = goal.kind === "replicas" || valuePattern(sought)?.test(text) === true;
+  return parent === null && isInDefinition(app, goal) && isWhole;
 }
 
 function formatNoCandidate({ rejected, places }: Unsuccessful & { readonly kind: "none" }, search: Search): string {
   const visible = rejected.filter(
-    ({ candidate }) => (candidate.input.isParents ? search.parent : search.app)?.title !== null,
+    ({ candidate: { input } }) =>
+      (input.isParents || input.role !== "manifest") && (input.isParents ? search.parent : search.app)?.title !== null,
   );
   const keys = [
     ...new Set(visible.map(({ candidate }) => oneLine(dottedPath(candidate.document, candidate.path), 80))),

@@ -63,8 +63,10 @@ export async function withCheckout<T>(
   const isEarlierRequest = isBoundInFull(input.commandContext);
   const renderer = isEarlierRequest ? withoutSecretVariables(deps.renderer) : deps.renderer;
   const repositories = deps.systems.repositories();
+  const tidiesPatches = input.invocation !== undefined && deps.verbs.get(input.invocation.verb)?.sets !== undefined;
+  const options = { isEarlierRequest, tidiesPatches, ...configured };
   const openSearchIn = (trees: RenderJob["trees"]) =>
-    openSearch({ renderer, manifests, trees, app, parent, others, isEarlierRequest, workload, ...configured });
+    openSearch({ renderer, manifests, trees, app, parent, others, workload, ...options });
   const declaredAt = (commit: string) =>
     withTrees({ branch: { ...branch, commit }, app, repositories }, (trees) =>
       openSearchIn(trees).present(fieldsToRead(input)),

@@ -18,6 +18,7 @@ export interface Layout {
   readonly workload?: string;
   readonly kind?: "ConfigMap";
   readonly set: readonly WantedField[];
+  readonly tidiesPatches?: true;
   readonly place?: Pick<ConfiguredPlace, "file" | "path">;
 }
 
@@ -136,6 +137,7 @@ export async function withSearch<T>(
     others: layout.others ?? [],
     workload: { group: layout.kind ? "" : "apps", kind: layout.kind ?? "Deployment", namespace: "shop", name },
     fields: layout.set,
+    tidiesPatches: layout.tidiesPatches ?? false,
     places:
       layout.place === undefined ? [] : [{ workload: `prod:shop/${name}`, value, container: null, ...layout.place }],
   };

@@ -77,6 +77,12 @@ export const plainFieldRows: readonly Row[] = [
     gives: /also changes containers.proxy.env of Deployment web/,
   },
   {
+    name: "the requests are an alias of the limits",
+    ...plain(web("          resources: {limits: &same {cpu: 1}, requests: *same}\n")),
+    set: [inContainer("resources.requests.cpu", "500m")],
+    gives: /No YAML or JSON file of the app sets it in a way that the bot can edit/,
+  },
+  {
     name: "another app has the same file",
     ...plain(web()),
     others: [argo("canary", "web")],
@@ -91,6 +97,12 @@ const prod = (more = "", files = {}) => ({
   app: argo("prod", "overlays/prod"),
   others: [argo("staging", "overlays/staging")],
 });
+const overWeb = (text: string) =>
+  ({
+    ...prod("", { "base/kustomization.yaml": "resources: [web.yaml]\n", "base/web.yaml": text }),
+    tidiesPatches: true,
+  }) as const;
+const second = "/spec/template/spec/containers/0/env/1";
 const header = "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: web\nspec:\n";
 const inApp = "  template:\n    spec:\n      containers:\n      - name: app\n";
 const inline = (text: string, kind = "Deployment") =>
@@ -153,6 +165,56 @@ export const kustomizeFieldRows: readonly Row[] = [
     ...prod(`${generator}  options: {disableNameSuffixHash: true}\n`),
     ...newKey,
     gives: { [overlay]: ["+  - image=1.10"] },
+  },
+  {
+    name: "a literal whose value has quotes",
+    ...prod(`${generator}  options: {disableNameSuffixHash: true}\n`),
+    kind: "ConfigMap",
+    set: [key("a", '"b"')],
+    gives: { [overlay]: ["-  - a=1", String.raw`+  - "a='\"b\"'"`] },
+  },
+  {
+    name: "the base's second variable gets a merge patch, which the undo removes",
+    ...overWeb(web(`${env}${mode}\n`)),
+    set: [variable("MODE", "fast")],
+    undo: [variable("MODE", "no")],
+    gives: { [overlay]: merging("env:\n- name: MODE\n  value: fast") },
+  },
+  {
+    name: "a variable that refers to another keeps its place, and the undo removes its patch",
+    ...overWeb(web(`${env}${mode.replace("no", "$(A)")}\n`)),
+    set: [variable("MODE", "$(A)/b")],
+    undo: [variable("MODE", "$(A)")],
+    gives: {
+      [overlay]: inline(
+        `${testsApp}- op: test\n  path: ${second}/name\n  value: MODE\n- op: replace\n  path: ${second}/value\n  value: "$(A)/b"`,
+      ),
+    },
+    renders: 4,
+  },
+  {
+    name: "two containers share a patch, which the undo removes",
+    ...overWeb(web(`${env}        - name: proxy\n          image: proxy\n`)),
+    set: [variable("A", "b"), inContainer("resources.limits.cpu", "1m", "proxy")],
+    undo: [variable("A", "007"), inContainer("resources.limits.cpu", undefined, "proxy")],
+    gives: {
+      [overlay]: [
+        ...merging("env:\n- name: A\n  value: b"),
+        ...added("          - name: proxy\n            resources:\n              limits:\n                cpu: 1m"),
+      ],
+    },
+    renders: 7,
+  },
+  {
+    name: "a key of the base's generator is merged, and the undo removes it",
+    ...prod("configMapGenerator:\n- name: web\n  behavior: merge\n  literals:\n  - b=2\n", {
+      "base/kustomization.yaml": `${generator}  options: {disableNameSuffixHash: true}\n`,
+    }),
+    kind: "ConfigMap",
+    tidiesPatches: true,
+    set: [key("a", "3")],
+    undo: [key("a", "1")],
+    gives: { [overlay]: ["+  - a=3"] },
   },
 ];
 
@@ -241,6 +303,12 @@ export const helmFieldRows: readonly Row[] = [
     }),
     ...newKey,
     gives: { [values]: ['+  image: "1.10"'] },
+  },
+  {
+    name: "a template has the value, and the app's definition has the same word",
+    ...withChart("", "", ownEnv.replace("80", "main")),
+    set: [variable("PORT", "81")],
+    gives: /^no-place-in-git(?!.*own definition)/,
   },
   {
     name: "a worker gets the same variables",
