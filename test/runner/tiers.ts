@@ -29,6 +29,7 @@ export const tiers: Readonly<Record<string, Tier>> = {
       "test/deploy/init-chart.real.ts",
       "test/scenarios/argo-hub.real.ts",
       "test/scenarios/day-two.real.ts",
+      "test/scenarios/everyday-git.real.ts",
       "test/scenarios/git.real.ts",
       "test/scenarios/init.real.ts",
       "test/scenarios/ordinary-company.real.ts",

@@ -59,7 +59,7 @@ export async function startStage(t: Teardown, cluster: TestCluster, { namespaces
   return { env, ...chatSteps(env) };
 }
 
-function chatSteps(env: BotEnv) {
+export function chatSteps(env: BotEnv) {
   const current = (card: Message): Message => env.slack.messages(card.channel).find(({ ts }) => ts === card.ts) ?? card;
 
   /** One person types one command at a time. */
