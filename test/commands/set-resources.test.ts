@@ -24,8 +24,11 @@ after(() => bench.close());
 
 // A shared list may be a second old, and these tests are faster.
 const cluster = bench.ports.clusters.get("production") ?? assert.fail();
-const list = async (query) =>
-  forbidden.has(query.kind.resource) ? refuse("cluster-forbids", "No.", "") : cluster.list(query);
+const sharedLists: string[] = [];
+const list = async (query) => {
+  sharedLists.push(query.kind.resource);
+  return forbidden.has(query.kind.resource) ? refuse("cluster-forbids", "No.", "") : cluster.list(query);
+};
 mock.method(bench.ports.clusters, "get", () => ({ ...cluster, shared: { ...cluster.shared, list } }));
 
 const sized = (cpu: string, memory: string, limits: JsonObject = { memory }) => ({
@@ -313,4 +316,28 @@ test("a bare tag gets a risk and the likely image as an offer, and the digest of
   assert.equal((await planned("app=nginx", "set image")).offer, undefined);
   const colon = await plan("app=:v1.5.0", "set image");
   assert.deepEqual(isRefusal(colon) && colon.instead, [{ images: "app=registry.example/web:v1.5.0" }]);
+});
+
+test("a CronJob gets the change in its Job's template, and its card counts the pods of one run", async () => {
+  const containers = [{ name: "app", image: "registry.example/web:1", ...sized("10m", "256Mi") }];
+  const template = { spec: { containers, restartPolicy: "Never", activeDeadlineSeconds: 60 } };
+  const spec = { schedule: "0 3 1 1 *", jobTemplate: { spec: { parallelism: 3, template } } };
+  const { place } = stage({ app: {} }, [named("batch/v1", "CronJob", spec), quota("2Gi", { scopes: ["Terminating"] })]);
+  const plan = await bench.plan(`set resources ${place}/cronjob/web --limits memory=1Gi`);
+  assert.ok(!isRefusal(plan), JSON.stringify(plan));
+  const changed = at(plan.changes[0].after, "spec", "jobTemplate", "spec", "template", "spec", "containers", 0);
+  assert.equal(at(changed, "resources", "limits", "memory"), "1Gi");
+  assert.equal(undoText(plan), "--limits memory=256Mi --container app");
+  assert.match(plan.highlights.join(), /no room: 3 pods would need 3Gi more/);
+  assert.match(plan.notes.join(), /The next Job gets the change/);
+});
+
+test("the plan that is made again for execution lists neither nodes nor pods", async () => {
+  const { place, planned } = stage({ app: sized("10m", "256Mi") });
+  sharedLists.length = 0;
+  const { changes, digest } = await planned("--requests cpu=20m");
+  assert.ok(sharedLists.splice(0).includes("pods"));
+  const again = await bench.plan(`set resources ${place}/deployment/web --requests cpu=20m`, undefined, changes);
+  assert.equal(again.digest, digest);
+  assert.doesNotMatch(sharedLists.join(), /pods|nodes/);
 });

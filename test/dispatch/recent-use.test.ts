@@ -65,3 +65,8 @@ test("Guarantee (approvals): A card shows a workload's use only from a source th
   assert.match(await line({ mayRead: ["top"] }), /^Use now/);
   assert.equal(await line({ mayRead: [] }), "Its use is not shown, because a reader lacks the right.");
 });
+
+test("a CronJob's containers are those of its Job's template", () => {
+  const [before, after] = ["256Mi", "1Gi"].map((memory) => ({ spec: { jobTemplate: workload(memory) } }));
+  assert.equal(findResized({ object, before, after })?.containers[0].memory, 1_024 * mebibytes);
+});

@@ -3,11 +3,11 @@
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
-import { podSpecPath } from "../../core/records/edit.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { forFlag, undoIfWorseFlag, viaFlag } from "../../core/verbs/edit-flags.ts";
 import { target } from "../../core/verbs/params.ts";
+import { patchCronJobs } from "../../features/quality/model/holds.ts";
 import { isApplied } from "../../kubernetes/edits.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
 import { readWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
@@ -26,6 +26,7 @@ import { checkWithinLimits, wantedEdits } from "./resources/wanted.ts";
 import { describeEdits, undoCommand } from "./resources/wording.ts";
 import { patchWorkloads } from "./rights/access.ts";
 import { checkRevisionNotBad, listMarkedRevisions } from "./workloads/bad-revisions.ts";
+import { isCronJob } from "./workloads/cron-job.ts";
 import { workloads } from "./workloads/workloads.ts";
 
 export const setResources = defineChange({
@@ -35,15 +36,21 @@ export const setResources = defineChange({
   stops: false,
   defaultVia: "cluster",
   schema: 1,
-  access: [...patchWorkloads, patchRollouts],
-  edits: podSpecPath,
+  access: [...patchWorkloads, patchRollouts, ...patchCronJobs],
+  edits: ["spec"],
   summary: "Change the CPU and memory of containers",
   examples: [
     "set resources checkout --limits memory=1Gi",
     "set resources shop/checkout --container checkout --requests cpu=200m,memory=192Mi --limits cpu=0",
   ],
   params: {
-    target: target({ kinds: workloads, scope: "object", summary: "the workload or Rollout" }),
+    target: target({
+      kinds: workloads,
+      otherwise: ["cronjobs.batch"],
+      withKind: ["cronjobs.batch"],
+      scope: "object",
+      summary: "the workload, Rollout or CronJob",
+    }),
     requests: amountsFlag("requests", "what the scheduler reserves; 0 removes one"),
     limits: amountsFlag("limits", "the most that a container may use; 0 removes one"),
     container: containerFlag,
@@ -63,7 +70,7 @@ export const setResources = defineChange({
         ),
   present: presentResources,
   needs: ["clusters", "clock", "checks", "manifests", "pastChanges"],
-  observe: async (ports, args) => {
+  observe: async (ports, args, { approved }) => {
     if (args.requests === undefined && args.limits === undefined)
       return refuse(
         "missing-argument",
@@ -78,13 +85,14 @@ export const setResources = defineChange({
     if (isRefusal(holder)) return holder;
     const wanted = wantedEdits(holder.object, args, fullName(live.ref));
     if (isRefusal(wanted)) return wanted;
-    if (args.undoIfWorse) {
+    if (args.undoIfWorse && !isCronJob(live)) {
       const revisions = await listMarkedRevisions(ports, live);
       if (isRefusal(revisions)) return revisions;
       const bad = checkRevisionNotBad(live, await markFailedInHelm(ports, live, revisions));
       if (bad) return bad;
     }
-    const nodes = grownRequests(podChange(holder, wanted, [])).length > 0;
+    // The nodes and all their pods are read only for a line on the card.
+    const nodes = approved === undefined && grownRequests(podChange(holder, wanted, [])).length > 0;
     return { live, holder, wanted, around: await readSurroundings({ ...ports, cluster }, holder.ref, { nodes }) };
   },
   decide: (facts, args, context) => {
@@ -113,6 +121,10 @@ export const setResources = defineChange({
     if (refusal !== null) return refusal;
     const highlights = [...(planned.highlights ?? []), ...cardLines(facts, changed)];
     const asHolder = { alsoDecidedAs: { verb: "set resources", args: { target: exactName(holder.ref) } } };
-    return { ...planned, highlights, ...(holder !== live && asHolder) };
+    const notes = [
+      ...planned.notes,
+      ...(isCronJob(live) ? ["The next Job gets the change. Jobs that exist keep their resources."] : []),
+    ];
+    return { ...planned, highlights, notes, ...(holder !== live && asHolder) };
   },
 });

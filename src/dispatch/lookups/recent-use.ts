@@ -1,7 +1,7 @@
 // Looks up how much the containers have used whose requests or limits a plan changes: the peak, or else the use now.
 
 import { withTimeout } from "../../core/async/timeout.ts";
-import { at, textAt } from "../../core/json/json.ts";
+import { at, mapAt, textAt } from "../../core/json/json.ts";
 import { listContainers } from "../../core/kube/containers.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
@@ -25,10 +25,13 @@ export interface Resized {
 }
 
 const maxContainers = 3;
+const podOwners: Readonly<Record<string, string>> = { Deployment: "ReplicaSet", Rollout: "ReplicaSet", CronJob: "Job" };
 
 /** null unless the change of the pods is about nothing but requests and limits. */
 export function findResized({ object, before, after }: PreviewedChange): Resized | null {
-  const [old, next] = [valueAt(before ?? {}, podSpecPath), valueAt(after ?? {}, podSpecPath)];
+  const [old, next] = [before, after].map((state) =>
+    valueAt(mapAt(at(state, "spec", "jobTemplate") ?? state), podSpecPath),
+  );
   const paths = editsBetween(old, next).map(({ path }) => path);
   if (paths.length === 0 || !paths.every((path) => path[2] === "resources")) return null;
   const changed = listContainers(next, "app-first").filter((one) => paths.map(itemName).includes(textAt(one, "name")));
@@ -76,7 +79,7 @@ async function readPeaks(deps: Deps, object: ObjectRef, { audience }: UseLookup)
   const all = await server.gauge.containerUse(query);
   const found = isRefusal(all) ? all : all.get(namespace);
   if (found === undefined || isRefusal(found)) return null;
-  const owner = ["Deployment", "Rollout"].includes(object.kind.kind) ? "ReplicaSet" : object.kind.kind;
+  const owner = podOwners[object.kind.kind] ?? object.kind.kind;
   return found.filter(({ ownerKind, workload }) => ownerKind === owner && names.includes(workload));
 }
 

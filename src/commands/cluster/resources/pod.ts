@@ -36,7 +36,7 @@ export function podFromTemplate(workload: JsonObject, limitRanges: readonly Json
     };
     return { ...mapAt(container), resources };
   };
-  const spec = mapAt(workload, "spec", "template", "spec");
+  const spec = mapAt(at(workload, "spec", "jobTemplate") ?? workload, "spec", "template", "spec");
   const lists = ["containers", "initContainers"].map((list) => [list, listAt(spec, list).map(withDefaults)]);
   return { spec: { ...spec, ...Object.fromEntries(lists) } };
 }

@@ -54,8 +54,8 @@ function countsPod(quota: JsonObject, pod: JsonObject): boolean {
 function isInScope(scope: Json, pod: JsonObject): boolean {
   const name = textAt(scope, "scopeName");
   if (name.endsWith("BestEffort")) return (qosClass(pod) === "BestEffort") === (name === "BestEffort");
-  // A workload's pods can't have activeDeadlineSeconds.
-  if (name !== "PriorityClass") return name === "NotTerminating";
+  const hasDeadline = at(pod, "spec", "activeDeadlineSeconds") !== undefined;
+  if (name !== "PriorityClass") return name === (hasDeadline ? "Terminating" : "NotTerminating");
   const priority = textAt(pod, "spec", "priorityClassName");
   return selectorMatches({ matchExpressions: [{ ...mapAt(scope), key: name }] }, priority ? { [name]: priority } : {});
 }

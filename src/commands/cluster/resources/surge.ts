@@ -1,6 +1,6 @@
 // Counts the pods of a workload, and those that its rollout runs in addition.
 
-import { at, type Json, type JsonObject, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
+import { at, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 
 export interface RolloutSize {
   readonly replicas: number;
@@ -13,6 +13,10 @@ export interface RolloutSize {
 }
 
 export function rolloutSize(workload: JsonObject): RolloutSize {
+  if (workload.kind === "CronJob") {
+    const replicas = numberAt(workload, 1, "spec", "jobTemplate", "spec", "parallelism");
+    return { replicas, existing: replicas * listAt(workload, "status", "active").length, surge: 0, needsSurge: false };
+  }
   const isDaemonSet = workload.kind === "DaemonSet";
   const replicas = isDaemonSet
     ? numberAt(workload, 0, "status", "desiredNumberScheduled")

@@ -17,7 +17,7 @@ export interface Surroundings {
   readonly verticalAutoscalers: Listing;
   readonly quotas: Listing;
   readonly limitRanges: Listing;
-  /** These two are empty unless a pod requests more than before. */
+  /** These two are empty unless a pod requests more than before, and the plan is for a card. */
   readonly nodes: Listing;
   readonly pods: Listing;
 }

@@ -44,8 +44,7 @@ interface Subject {
 
 /** An init container that ends is left out: few of its seconds are ever scraped. */
 export function judgeWorkload(workload: SizedWorkload, historyFor: (container: string) => History): readonly Finding[] {
-  const holder = workload.ownerKind === "Job" ? mapAt(workload.object, "spec", "jobTemplate") : workload.object;
-  const podSpec = mapAt(podFromTemplate(holder, workload.limitRanges), "spec");
+  const podSpec = mapAt(podFromTemplate(workload.object, workload.limitRanges), "spec");
   return listTemplateContainers(workload.object)
     .filter(({ list, container }) => list === "containers" || at(container, "restartPolicy") === "Always")
     .map((container) => {

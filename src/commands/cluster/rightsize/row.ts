@@ -1,13 +1,12 @@
 // Renders one container's finding: its use, what should change and why, and the button that asks for it.
 
-import { resourceName, typedName } from "../../../core/kube/kube.ts";
+import { typedName } from "../../../core/kube/kube.ts";
 import { bold, type Piece } from "../../../core/messages/message.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { valueText } from "../../../core/text/value-text.ts";
 import { listTemplateContainers } from "../edits/containers.ts";
 import { type Bound, bounds } from "../resources/amounts.ts";
 import { formatAmount } from "../resources/wording.ts";
-import { setResources } from "../set-resources.ts";
 import type { Finding, ResourceFinding } from "./findings.ts";
 import { findVerdict, hasCorrection } from "./rank.ts";
 import { isThrottled } from "./recommend.ts";
@@ -33,7 +32,6 @@ export function renderRow(finding: Finding, name: string): readonly Piece[] {
     ...describeCpuUse(finding),
     ...describeValues(cpu),
     ...(history.mayLower ? [] : [`Nothing is lowered: its history has only ${history.coverage}.`]),
-    ...(hasCorrection(finding) && command === null ? ["Change it in its manifest."] : []),
   ];
   const icon = verdict === "killed" ? "stop" : ["throttled", "too low"].includes(verdict) ? "warn" : "info";
   const label = `Correct ${name}`;
@@ -77,12 +75,10 @@ function describeValues({ resource, present, next, held }: ResourceFinding): rea
   );
 }
 
-/** null if there is nothing to correct, or `set resources` does not take this kind. */
+/** null if there is nothing to correct. */
 function correctionCommand(finding: Finding): string | null {
   const { workload, container, cpu, memory } = finding;
-  const kinds = setResources.params.target.target?.kinds ?? [];
-  if (!hasCorrection(finding) || (workload.ownerKind === "Job" && !kinds.includes(resourceName(workload.ref))))
-    return null;
+  if (!hasCorrection(finding)) return null;
   const flag = (bound: Bound): readonly string[] => {
     const amounts = [cpu, memory]
       .filter(({ written }) => written.includes(bound))
