@@ -91,6 +91,7 @@ test("it sets and removes in every container, and the undo gives each its own va
   assert.equal(undoText(one), "--limits cpu=1,memory=0 --container proxy");
   assert.match(refusedAs(await plan("-c app --requests cpu=0.7 --limits memory=1024Mi,cpu=0")), /^already-so/);
   assert.match(refusedAs(await plan("--limits envoy:cpu=1")), /has no container “envoy”/);
+  assert.match(refusedAs(await plan("-c app --limits proxy:cpu=2")), /container proxy, and --container leaves it out/);
   assert.match(refusedAs(await plan("")), /^missing-argument/);
   assert.match(refusedAs(await plan("memory=1Gi")), /needs a flag .*--requests memory=1Gi` or .*--limits memory=1Gi`/);
 });

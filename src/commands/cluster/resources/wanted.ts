@@ -3,6 +3,7 @@
 import { type Json, type JsonObject, mapAt } from "../../../core/json/json.ts";
 import { type Edit, type FieldPath, itemName } from "../../../core/records/edit.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
+import { matchesWildcard } from "../../../core/text/glob.ts";
 import { applyEdits, valueAt } from "../../../kubernetes/edits.ts";
 import { parseQuantity } from "../../../kubernetes/quantity.ts";
 import { chooseContainers, listTemplateContainers } from "../edits/containers.ts";
@@ -30,6 +31,13 @@ export function wantedEdits(object: JsonObject, args: ResourceArgs, name: string
       const chosen = chooseContainers(object, container === null ? args.container : [container], name);
       // Its fix is one of `--container`.
       if (isRefusal(chosen)) return container === null ? chosen : refuse(chosen.code, chosen.message, chosen.hint);
+      // A rule may permit the command by its `--container`.
+      if (container !== null && args.container?.some((pattern) => matchesWildcard(pattern, container)) === false)
+        return refuse(
+          "bad-argument",
+          `--${bound} names the container ${container}, and --container leaves it out.`,
+          "Add it there, or leave out --container.",
+        );
       for (const { path } of chosen) {
         const edit = { path: [...path, "resources", bound, resource], after: value ?? undefined };
         edits.set(JSON.stringify(edit.path), edit);
