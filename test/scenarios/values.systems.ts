@@ -148,6 +148,8 @@ test("Guarantee (secrets): a credential in a value is recorded nowhere, whatever
     `set evn search ${secret}`,
     `setenv search ${secret}`,
     `set env nowhere ${secret}`,
+    `set env nowhere KEY=${marked} --prefix ENCRYPTION_`,
+    `schedule "set env search KEY=${marked} --prefix ENCRYPTION_" whenever`,
     `set env search A=two words ${secret}`,
     `set env search --bogus ${secret}`,
     `set env search ENCRYPTION_KEY="${marked}`,

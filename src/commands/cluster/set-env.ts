@@ -8,6 +8,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { forFlag, undoIfWorseFlag, viaFlag } from "../../core/verbs/edit-flags.ts";
+import { withPrefix } from "../../core/verbs/key-values.ts";
 import { target } from "../../core/verbs/params.ts";
 import { patchCronJobs } from "../../features/quality/model/holds.ts";
 import { applyEdits } from "../../kubernetes/edits.ts";
@@ -15,7 +16,7 @@ import { changeForEdits } from "./edits/call.ts";
 import { containerFlag } from "./edits/containers.ts";
 import { type EditParts, editDraft } from "./edits/draft.ts";
 import { checkOtherOwner } from "./edits/other-owner.ts";
-import { type EnvArgs, toAssignments, variablesParam, withPrefix } from "./env/args.ts";
+import { type EnvArgs, toAssignments, variablesParam } from "./env/args.ts";
 import {
   checkRevisionExists,
   type EnvChange,

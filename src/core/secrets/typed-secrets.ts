@@ -17,10 +17,12 @@ const spoken =
 
 /** Describes each finding without its value. */
 export function findTypedSecrets(text: string): readonly string[] {
+  const prefixes = ["", ...(/prefix[\s=]{1,3}["'`“‘]?([\w.-]{1,253})/.exec(text)?.slice(1) ?? [])];
   const assigned = [...text.matchAll(assignment)].flatMap(([, key = "", quoted, bare = ""]) => {
     // `--secret=db` names a Secret, and `--password=pear` holds one.
     const isOption = key.startsWith("-") && secretCertainty(key) !== "always";
-    return findSecretValues({ key: isOption ? "an option" : key, value: quoted ?? bare });
+    const names = isOption ? ["an option"] : prefixes.map((prefix) => prefix + key);
+    return names.flatMap((name) => findSecretValues({ key: name, value: quoted ?? bare }));
   });
   if (assigned.length > 0) return assigned;
   const names = [

@@ -24,6 +24,10 @@ const hide = (text: string): string => (isRefusal(readKeyValues(text)) ? "[redac
 export const formatKeyValues = (pairs: readonly KeyValue[]): string =>
   pairs.map(({ key, value }) => (value === null ? `${key}-` : `${key}=${quoteValue(value)}`)).join(" ");
 
+/** As in kubectl, the prefix also goes before typed names, but not before those that are removed. */
+export const withPrefix = (pairs: readonly KeyValue[], prefix = ""): readonly KeyValue[] =>
+  pairs.map(({ key, value }) => ({ key: value === null ? key : `${prefix}${key}`, value }));
+
 /** Whether a command can carry the pairs: they would be accepted, and redaction leaves their text alone. */
 export function canSpell(pairs: readonly KeyValue[]): boolean {
   if (checkKeyValues(pairs) !== null) return false;

@@ -1,9 +1,16 @@
 // Takes the KEY=VALUE words out of a command before its flags are read, so that no value becomes a flag or a target.
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { checkNoSecretValues } from "../../core/secrets/secret-values.ts";
 import { readSpokenDuration } from "../../core/time/spoken.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import { checkKeyValues, formatKeyValues, type KeyValue, refuseStrayWord } from "../../core/verbs/key-values.ts";
+import {
+  checkKeyValues,
+  formatKeyValues,
+  type KeyValue,
+  refuseStrayWord,
+  withPrefix,
+} from "../../core/verbs/key-values.ts";
 import { unescapeValue } from "../../core/verbs/value-quoting.ts";
 import { flagTakesValue } from "./as-typed.ts";
 import type { Parsed } from "./parsed.ts";
@@ -76,7 +83,8 @@ export function withPairs(
 ): Parsed["typed"] | Refusal {
   const key = keyValuesParam(action);
   if (key === null) return typed;
-  const problem = checkKeyValues(pairs);
+  // With `--prefix`, a key may become the name of a secret.
+  const problem = checkKeyValues(pairs) ?? (typed.prefix ? checkNoSecretValues(withPrefix(pairs, typed.prefix)) : null);
   if (problem !== null) return problem;
   const stray = typed[key];
   // A key alone says where an attached file goes.

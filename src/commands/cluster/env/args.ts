@@ -5,7 +5,7 @@ import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { Assignment } from "../../../core/policy/edited.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { checkNoSecretValues } from "../../../core/secrets/secret-values.ts";
-import { type KeyValue, optionalKeyValues } from "../../../core/verbs/key-values.ts";
+import { type KeyValue, optionalKeyValues, withPrefix } from "../../../core/verbs/key-values.ts";
 import { type From, type Source, variableNamePattern } from "./sources.ts";
 import { type Env, textVariable, variableName, variableText } from "./variables.ts";
 
@@ -57,10 +57,6 @@ export function checkArgs({ target, variables, from, keys, prefix }: EnvArgs): R
   // With its prefix, a name may be that of a secret.
   return checkNoSecretValues(withPrefix(variables ?? [], prefix));
 }
-
-/** As in kubectl, the prefix also goes before typed names, but not before those that are removed. */
-export const withPrefix = (pairs: readonly KeyValue[], prefix = ""): readonly KeyValue[] =>
-  pairs.map(({ key, value }) => ({ key: value === null ? key : `${prefix}${key}`, value }));
 
 /** `keys` are those of `--from`. kubectl adds them in a random order, so they are sorted here. */
 export function toWanted({ variables = [], from, prefix = "" }: EnvArgs, keys: readonly string[]): Wanted | Refusal {
