@@ -100,3 +100,24 @@ test("Guarantee (policy): A value in Git or Helm that reaches another key or wor
     restarted: [typed],
   });
 });
+
+test("a key that a commit removes elsewhere does not count as the typed value", () => {
+  const limited = (memory: string) => deployment({ resources: { limits: { memory } } });
+  const objects = [
+    { ...sample, object: workload("web"), before: limited("512Mi"), after: limited("1Gi") },
+    { ...sample, object: workload("worker"), before: limited("512Mi"), after: deployment({}) },
+  ];
+  const plan = { changes: [{ kind: "commit", objects }] } as unknown as Plan;
+  const steps = editSideEffects(contextFor("set resources", { limits: "memory=1Gi" }, plan));
+  assert.deepEqual(
+    steps.map(({ sets }) => sets),
+    [[{ key: "limits.memory" }]],
+  );
+});
+
+test("a rule on restart also restricts a new variable or limit of a CronJob", () => {
+  const { policy } = loadRules([twoApprovals, `{ name: it, ${denying("verbs: restart")} }`]);
+  const places = [makePlace({ kind: "cronjob.batch", name: "nightly", operation: "update" })];
+  for (const verb of ["set env", "set resources"])
+    assert.equal(outcome(decidePolicy(policy, makeQuestion({ verb, places }))), "it");
+});

@@ -17,15 +17,16 @@ export function sameApply({ args: { runbook }, places }: Pick<Question, "args" |
   return { verb: "apply", args, places };
 }
 
-/** A new pod template restarts each workload that the question is about. A scope may hold one. */
+/** A new pod template restarts each workload that the question is about. A scope may hold one; a CronJob is one. */
 export function restartQuestions({ args: { runbook }, places, implied = [] }: Question): readonly ImpliedQuestion[] {
-  const all = new Set([...places, ...implied.flatMap((part) => part.places)]);
-  return [...all].filter(mayBeWorkload).map((place) => {
+  const all = [...new Set([...places, ...implied.flatMap((part) => part.places)])];
+  return all.filter(hasPods).map((place) => {
     const target = `${place.cluster}:${place.namespace}/${place.kind.replace(".", "s.")}/${place.name}`;
     const args = { ...(place.name !== "" && { target }), ...(runbook !== undefined && { runbook }) };
     return { verb: "restart", args, places: [place] };
   });
 }
 
+const hasPods = (place: Place): boolean => mayBeWorkload(place) || place.kind === "cronjob.batch";
 export const mayBeWorkload = ({ kind }: Place): boolean =>
   kind === "" || kind.endsWith(".apps") || kind === "rollout.argoproj.io";

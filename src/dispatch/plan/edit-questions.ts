@@ -104,10 +104,11 @@ function changedKeys({ before, after }: PreviewedChange, typed: readonly Assignm
       const key = groups.find(Boolean)?.replace(/^requests\.storage$/, "size");
       const [value, asked] = [now.get(path), typed.find((one) => one.key === key)];
       if (key === undefined || asked === undefined) return key === undefined ? null : { key };
+      if (value === undefined) return !asked.value || path.includes("].valueFrom.") ? asked : { key };
       const isSame = asked.isQuantity
-        ? parseQuantity(`${value}`) === parseQuantity(`${asked.value}`)
+        ? parseQuantity(value) === parseQuantity(`${asked.value}`)
         : value === asked.value;
-      return isSame || value === undefined || asked.value === undefined || path.endsWith("].name") ? asked : { key };
+      return isSame || asked.value === undefined || path.endsWith("].name") ? asked : { key };
     });
   const all = [...new Map(found.map((one) => [JSON.stringify(one), one])).values()];
   return all.every((one) => one !== null) && paths.length > 0 ? all : null;

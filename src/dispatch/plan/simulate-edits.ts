@@ -1,6 +1,6 @@
 // Simulates what the plan of a verb that has `sets` would tell the policy, from its arguments and the given places.
 
-import { restartQuestions } from "../../approvals/policy/like-apply.ts";
+import { mayBeWorkload, restartQuestions } from "../../approvals/policy/like-apply.ts";
 import { quantityKeys } from "../../core/policy/edit-keys.ts";
 import type { ImpliedQuestion, Question } from "../../core/policy/policy.ts";
 import { type EditContext, withEdits } from "./edit-questions.ts";
@@ -30,7 +30,7 @@ function scaleQuestions({ verb, args: { target }, sets = [], places }: Question)
 /** Each workload among the places of `set config` is a user that restarts. Without any, the ConfigMap stands for them. */
 function userRestarts(question: Question): readonly ImpliedQuestion[] {
   if (question.verb !== "set config") return [];
-  const named = restartQuestions({ ...question, implied: [] });
+  const named = restartQuestions({ ...question, places: question.places.filter(mayBeWorkload), implied: [] });
   const restarts = named.length > 0 ? named : [{ verb: "restart", args: {}, places: question.places }];
   return restarts.map((restart) => ({ ...restart, needsRule: true }));
 }
