@@ -19,6 +19,8 @@ export function findVerdict(finding: Finding): Verdict {
   return history.mayLower && history.use.cpu !== undefined ? "fits" : "little data";
 }
 
+export const isShort = (finding: Finding): boolean => ["killed", "throttled", "too low"].includes(findVerdict(finding));
+
 /** Whether it gets a row of its own. */
 export const isNotable = (finding: Finding): boolean =>
   !["little data", "no data", "fits"].includes(findVerdict(finding));

@@ -3,11 +3,12 @@
 import { foldParts } from "../../../core/messages/folded.ts";
 import { type Attachment, type Message, message, type Piece } from "../../../core/messages/message.ts";
 import { phoneTable } from "../../../core/messages/phone-table.ts";
+import { formatList } from "../../../core/text/format-list.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 import { formatAmount } from "../resources/wording.ts";
 import type { Finding, ResourceFinding } from "./findings.ts";
-import { findVerdict, hasCorrection, isNotable, type Verdict } from "./rank.ts";
+import { findVerdict, hasCorrection, isNotable, isShort, type Verdict } from "./rank.ts";
 import { amountText, findingName, renderRow } from "./row.ts";
 
 export interface Report {
@@ -53,6 +54,7 @@ export function renderReport(report: Report, plots: readonly Attachment[]): Mess
     summary,
     [
       { kind: "heading", icon: isAllFine ? "ok" : "info", text: summary },
+      ...renderShortage(report),
       ...rows,
       ...(remaining > 0 ? [{ kind: "buttons", buttons: [more] } as const] : []),
       ...renderOthers(report),
@@ -62,6 +64,14 @@ export function renderReport(report: Report, plots: readonly Attachment[]): Mess
     ],
     plots,
   );
+}
+
+/** The order is by size, so a container that lacks something may come late, or on another page. */
+function renderShortage(report: Report): readonly Piece[] {
+  const short = report.findings.filter(isShort);
+  if (report.findings.slice(0, short.length).every(isShort)) return [];
+  const names = short.map((one) => findingName(one, report));
+  return [{ kind: "text", icon: "warn", text: [`Too little for ${formatList(names, 4)}.`] }];
 }
 
 const otherVerdicts: readonly (readonly [Verdict, string])[] = [

@@ -8,7 +8,7 @@ import { listTemplateContainers } from "../edits/containers.ts";
 import { type Bound, bounds } from "../resources/amounts.ts";
 import { formatAmount } from "../resources/wording.ts";
 import type { Finding, ResourceFinding } from "./findings.ts";
-import { findVerdict, hasCorrection } from "./rank.ts";
+import { findVerdict, hasCorrection, isShort } from "./rank.ts";
 import { isThrottled } from "./recommend.ts";
 
 /** The container is named only where there are several. */
@@ -33,7 +33,7 @@ export function renderRow(finding: Finding, name: string): readonly Piece[] {
     ...describeValues(cpu),
     ...(history.mayLower ? [] : [`Nothing is lowered: its history has only ${history.coverage}.`]),
   ];
-  const icon = verdict === "killed" ? "stop" : ["throttled", "too low"].includes(verdict) ? "warn" : "info";
+  const icon = verdict === "killed" ? "stop" : isShort(finding) ? "warn" : "info";
   const label = `Correct ${name}`;
   return [
     { kind: "text", icon, text: [bold(name), `, ${pods}: ${verdict}\n${lines.join("\n")}`] },
