@@ -308,3 +308,11 @@ test("options count as code only where they load some, and are new", () => {
   ])
     assert.equal(loadsNewCode(name, before, value), loads, `${name}=${value}`);
 });
+
+test("a risk names each copied secret once", async () => {
+  const { risks } = await planned(`envweb COPY=${"$(SIGNER)".repeat(50)}`);
+  assert.equal(
+    risks.find(({ kind }) => kind === "secret-reference")?.says,
+    "A secret goes into COPY (a copy of SIGNER).",
+  );
+});

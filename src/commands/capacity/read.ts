@@ -1,12 +1,12 @@
 // Reads what `capacity` shows, with the person's rights and under the policy, and notes what it could not read.
 
-import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import type { KubeObject } from "../../core/kube/kube.ts";
+import { listAt, textAt } from "../../core/json/json.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { type ListingContext, listReadable, mapWithYield } from "../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
+import { slimPodWithPlacement } from "../../kubernetes/live/slim-pod.ts";
 import { type Consumption, measureQuotas, measureVolumes, timeLeft } from "./consumption.ts";
 import { historyMs, stepMs } from "./forecast.ts";
 import { type NodeLoss, simulateLoss, type VolumeFinder } from "./node-loss.ts";
@@ -82,7 +82,7 @@ async function readHistory({ systems, clock }: CapacityPorts, { cluster, namespa
 async function readNodes(here: ListingContext, claims: readonly Live[]) {
   const [nodes, pods, volumes] = await Promise.all([
     listReadable(here, "nodes"),
-    listReadable(here, "pods", { keep: slimPod }),
+    listReadable(here, "pods", { keep: slimPodWithPlacement }),
     claims.length === 0 ? { items: [], gaps: [] } : listReadable(here, "persistentvolumes"),
   ]);
   const [missing] = [...nodes.gaps, ...pods.gaps];
@@ -105,24 +105,4 @@ function volumeFinder(volumes: readonly Live[]): VolumeFinder {
     listAt(object, "spec", "volumes")
       .map((volume) => byClaim.get(`${ref.namespace}/${textAt(volume, "persistentVolumeClaim", "claimName")}`))
       .filter((volume) => volume !== undefined);
-}
-
-/** Keeps only what decides where a pod may run. */
-function slimPod(pod: KubeObject): KubeObject {
-  const pick = (from: Json | undefined, ...keys: string[]) =>
-    Object.fromEntries(Object.entries(mapAt(from)).filter(([key]) => keys.includes(key)));
-  const each = (list: string, ...keys: string[]) => listAt(pod, "spec", list).map((item) => pick(item, ...keys));
-  return {
-    metadata: {
-      ...pick(pod.metadata, "namespace", "labels", "ownerReferences", "deletionTimestamp"),
-      annotations: pick(mapAt(pod, "metadata", "annotations"), "kubernetes.io/config.mirror"),
-    },
-    spec: {
-      ...pick(pod.spec, "nodeName", "overhead", "resources", "nodeSelector", "affinity", "tolerations"),
-      containers: each("containers", "resources"),
-      initContainers: each("initContainers", "resources", "restartPolicy"),
-      volumes: each("volumes", "persistentVolumeClaim"),
-    },
-    status: pick(pod.status, "phase"),
-  };
 }

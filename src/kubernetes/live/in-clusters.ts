@@ -2,7 +2,7 @@
 
 import { yieldToEventLoop } from "../../core/async/event-loop.ts";
 import { trackWait } from "../../core/async/waiting.ts";
-import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { listAt, mapAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -13,6 +13,7 @@ import { scopeIn } from "./cluster-scope.ts";
 import { hasRollouts } from "./find-rollouts.ts";
 import { createLister, type Listed, type ListFilter } from "./list.ts";
 import { type Live, requireCluster } from "./live.ts";
+import { slimPod } from "./slim-pod.ts";
 
 export interface ClusterCheckContext extends CheckContext {
   readonly cluster: Cluster;
@@ -121,21 +122,4 @@ export async function listReadable(
 function slim(object: KubeObject): KubeObject {
   const managedFields = listAt(object, "metadata", "managedFields").map((item) => ({ ...mapAt(item), fieldsV1: {} }));
   return { ...object, metadata: { ...mapAt(object, "metadata"), managedFields } };
-}
-
-/** Pods are the most numerous objects. Only their owners and resources are kept. */
-function slimPod(pod: KubeObject): KubeObject {
-  const pick = (from: Json | undefined, ...keys: string[]) =>
-    Object.fromEntries(Object.entries(mapAt(from)).filter(([key]) => keys.includes(key)));
-  const containers = (key: string) =>
-    listAt(pod, "spec", key).map((item) => pick(item, "name", "resources", "restartPolicy"));
-  return {
-    metadata: pick(pod.metadata, "labels", "ownerReferences"),
-    spec: {
-      ...pick(pod.spec, "nodeName", "overhead", "resources"),
-      containers: containers("containers"),
-      initContainers: containers("initContainers"),
-    },
-    status: { phase: textAt(pod, "status", "phase") },
-  };
 }

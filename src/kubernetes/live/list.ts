@@ -67,13 +67,14 @@ async function listEach(
   };
 }
 
-async function listPages(cluster: Cluster, query: Query): Promise<Listed> {
+/** Unlike a lister, it returns the cluster's refusal, and tries no single namespaces after one. */
+export async function readPages(cluster: Cluster, query: Query): Promise<Listed | Refusal> {
   const items: Live[] = [];
   const { maxPages, keep, ...first } = query;
   let next = first;
   for (let count = 0; count < maxPages; count++) {
     const page = await cluster.list(next);
-    if (isRefusal(page)) return listAfterRefusal(cluster, query, page);
+    if (isRefusal(page)) return page;
     for (const object of page.items) {
       const field = (name: string) => textAt(object, "metadata", name);
       const names = { namespace: field("namespace") || null, name: field("name"), uid: field("uid") };
@@ -85,7 +86,10 @@ async function listPages(cluster: Cluster, query: Query): Promise<Listed> {
   return { items, gaps: [`${describeListing(cluster, query)}: only the first ${items.length} were read.`], whole: [] };
 }
 
-async function listAfterRefusal(cluster: Cluster, query: Query, { code, message, hint }: Refusal): Promise<Listed> {
+async function listPages(cluster: Cluster, query: Query): Promise<Listed> {
+  const listed = await readPages(cluster, query);
+  if (!isRefusal(listed)) return listed;
+  const { code, message, hint } = listed;
   const listing = describeListing(cluster, query);
   const emptyResult = {
     items: [],

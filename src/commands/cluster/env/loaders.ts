@@ -41,6 +41,6 @@ export function loadsNewCode(name: string, before: string | null, after: string 
   // A start script may pass the value through a shell.
   if (option === undefined || after === null || /[$`;|&]/.test(after)) return true;
   const optionsIn = (text: string): readonly string[] => text.replaceAll(/["'\\]/g, "").match(option) ?? [];
-  const known = /["']/.test(after) ? [] : optionsIn(before ?? "");
-  return optionsIn(after).some((found) => !known.includes(found));
+  const known = new Set(/["']/.test(after) ? [] : optionsIn(before ?? ""));
+  return optionsIn(after).some((found) => !known.has(found));
 }

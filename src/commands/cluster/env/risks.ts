@@ -40,7 +40,7 @@ function describeSecretUses(change: EnvChange, known: KeysBySource): readonly st
     if (isReference || copied.length > 0 || isHiddenValue(name, text)) secret.add(name);
     if (!changed.includes(name)) return [];
     if (isReference) return [`${name} (from ${formatValueFrom(variable)})`];
-    return copied.length === 0 ? [] : [`${name} (a copy of ${copied.join(", ")})`];
+    return copied.length === 0 ? [] : [`${name} (a copy of ${formatNames([...new Set(copied)])})`];
   });
 }
 

@@ -1,6 +1,7 @@
 // Words the title of `set env`, and lists of names.
 
 import { formatObjectInProse } from "../../../changes/drafts/change.ts";
+import { formatList } from "../../../core/text/format-list.ts";
 import { plural } from "../../../core/text/plural.ts";
 import { visible } from "../../../core/text/visible.ts";
 import type { EnvChange } from "./changes.ts";
@@ -10,11 +11,7 @@ import { variableText, withName } from "./variables.ts";
 const maxNames = 5;
 const maxValueChars = 40;
 
-export function formatNames(names: readonly string[]): string {
-  const shown =
-    names.length > maxNames ? [...names.slice(0, maxNames - 1), `${names.length - maxNames + 1} more`] : names;
-  return shown.length < 2 ? shown.join("") : `${shown.slice(0, -1).join(", ")} and ${shown.at(-1)}`;
-}
+export const formatNames = (names: readonly string[]): string => formatList(names, maxNames);
 
 /** The diff has the values that are too long for a sentence. */
 export function formatAssignment(name: string, value: string): string {

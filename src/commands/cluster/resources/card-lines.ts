@@ -2,6 +2,7 @@
 
 import type { JsonObject } from "../../../core/json/json.ts";
 import type { Edit } from "../../../core/records/edit.ts";
+import { formatList } from "../../../core/text/format-list.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { applyEdits } from "../../../kubernetes/edits.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
@@ -15,7 +16,6 @@ import { rolloutSize } from "./surge.ts";
 import type { Listing, Surroundings } from "./surroundings.ts";
 import { isTargetOf } from "./vertical-autoscaler.ts";
 import { splitPath, type WantedEdit } from "./wanted.ts";
-import { formatList } from "./wording.ts";
 
 const objectsIn = (listing: Listing): readonly JsonObject[] =>
   typeof listing === "string" ? [] : listing.map(({ object }) => object);

@@ -1,7 +1,7 @@
 // Reads what may refuse or replace a workload's new requests and limits. What can't be read in time stays unchecked.
 
 import { withTimeout } from "../../../core/async/timeout.ts";
-import { at, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { textAt } from "../../../core/json/json.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Ports } from "../../../core/ports/index.ts";
@@ -9,6 +9,7 @@ import { isRefusal } from "../../../core/refusal.ts";
 import { scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
 import { createLister } from "../../../kubernetes/live/list.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { slimPod } from "../../../kubernetes/live/slim-pod.ts";
 
 /** The objects, or why they are not known. */
 export type Listing = readonly Live[] | string;
@@ -60,28 +61,9 @@ async function listToShow({ cluster, checks }: Readers, resource: string, namesp
 
 async function listAll(cluster: Cluster, resource: string, namespace: string | null): Promise<Listing> {
   const isPods = resource === "pods.";
-  const list = await createLister(cluster, namespace, { maxPages, keep: isPods ? requestsOnly : (object) => object });
+  const list = await createLister(cluster, namespace, { maxPages, keep: isPods ? slimPod : (object) => object });
   if (isRefusal(list)) return "the cluster did not answer";
   const { items, gaps } = await list(resource);
   if (gaps.length > 0) return items.length > 0 ? "there is too much to read" : "the cluster refused the read";
   return items.filter(({ object }) => !isPods || !["Succeeded", "Failed"].includes(textAt(object, "status", "phase")));
-}
-
-function requestsOnly({ metadata, spec, status }: JsonObject): JsonObject {
-  const containers = (list: string) =>
-    listAt(spec, list).map((one) => ({
-      resources: mapAt(one, "resources"),
-      restartPolicy: textAt(one, "restartPolicy"),
-    }));
-  return {
-    metadata: { namespace: textAt(metadata, "namespace"), labels: mapAt(metadata, "labels") },
-    spec: {
-      nodeName: textAt(spec, "nodeName"),
-      overhead: mapAt(spec, "overhead"),
-      resources: mapAt(spec, "resources"),
-      containers: containers("containers"),
-      initContainers: containers("initContainers"),
-    },
-    status: { phase: at(status, "phase") ?? "" },
-  };
 }

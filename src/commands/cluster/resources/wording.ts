@@ -3,6 +3,7 @@
 import type { JsonObject } from "../../../core/json/json.ts";
 import type { Edit } from "../../../core/records/edit.ts";
 import type { Undo } from "../../../core/records/plan.ts";
+import { formatList } from "../../../core/text/format-list.ts";
 import { listTemplateContainers } from "../edits/containers.ts";
 import { type Amount, bounds, formatAmounts } from "./amounts.ts";
 import { spellStored } from "./slips.ts";
@@ -21,10 +22,7 @@ export function formatAmount(resource: string, amount: number): string {
   return mebibytes >= 1_024 && mebibytes % 256 === 0 ? `${mebibytes / 1_024}Gi` : `${mebibytes}Mi`;
 }
 
-export const formatList = (items: readonly string[]): string =>
-  items.length < 2 ? items.join() : `${items.slice(0, -1).join(", ")} and ${items.at(-1)}`;
-
-const maxInTitle = 4;
+const maxInTitle = 5;
 
 /** “the memory limit of app to 1Gi”. The container is left out where there is only one. */
 export function describeEdits(object: JsonObject, edits: readonly Edit[]): string {
@@ -37,8 +35,7 @@ export function describeEdits(object: JsonObject, edits: readonly Edit[]): strin
       return `the ${resourceTitle(resource)} ${bound.slice(0, -1)}${containers} to ${after ?? "none"}`;
     }),
   );
-  const more = phrases.length > maxInTitle ? [`${phrases.length - maxInTitle} more`] : [];
-  return formatList([...phrases.slice(0, maxInTitle), ...more]);
+  return formatList(phrases, maxInTitle);
 }
 
 /** With its verb and target, the command must fit the 2,000 characters of a Slack button. */

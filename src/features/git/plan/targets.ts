@@ -5,6 +5,7 @@ import { fullName } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import { itemName } from "../../../core/records/edit.ts";
 import type { Draft } from "../../../core/records/plan.ts";
+import { formatList } from "../../../core/text/format-list.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { asNewlyKnown } from "../../../dispatch/plan/rollout-goals.ts";
 import { findImages } from "../../../kubernetes/find-images.ts";
@@ -14,10 +15,7 @@ import type { CommittedObject } from "./runs.ts";
 /** A phone shows this many. The attached diff has all objects. */
 const maxNamed = 6;
 
-const formatList = (items: readonly string[]): string =>
-  new Intl.ListFormat("en-GB").format(
-    items.length > maxNamed ? [...items.slice(0, maxNamed - 1), `${items.length - maxNamed + 1} more`] : items,
-  );
+const formatNames = (names: readonly string[]): string => formatList(names, maxNamed);
 
 export const formatTarget = ({ object }: CommittedObject): string => `${object.kind.kind} ${object.name}`;
 
@@ -33,7 +31,7 @@ function listNewImages({ before, after }: CommittedObject): readonly { container
 }
 
 const formatImages = (images: readonly { readonly image: string }[]): string =>
-  formatList([...new Set(images.map(({ image }) => shortImage(image)))]);
+  formatNames([...new Set(images.map(({ image }) => shortImage(image)))]);
 
 /** `objects` begin with the typed workload. */
 export function withTargets(objects: readonly CommittedObject[], draft: Draft): Draft {
@@ -41,7 +39,7 @@ export function withTargets(objects: readonly CommittedObject[], draft: Draft): 
   const isRollback = draft.restores !== undefined;
   const lines = [
     ...running.slice(0, maxNamed).map((object) => formatRun(object, isRollback)),
-    ...(running.length > maxNamed ? [`${formatList(running.slice(maxNamed).map(formatTarget))} will run too.`] : []),
+    ...(running.length > maxNamed ? [`${formatNames(running.slice(maxNamed).map(formatTarget))} will run too.`] : []),
     ...(isRollback && running.length > 0
       ? ["The rollback does not take back what a Job has done, such as a migration."]
       : []),
@@ -58,7 +56,7 @@ export function withTargets(objects: readonly CommittedObject[], draft: Draft): 
     highlights: [...lines.map(visible), ...(draft.highlights ?? [])],
     risks: [...draft.risks, ...running.map(runRisk)],
     ...(undo.kind === "command" &&
-      again.length > 0 && { undo: { ...undo, says: visible(`${undo.says}. That runs ${formatList(again)} again`) } }),
+      again.length > 0 && { undo: { ...undo, says: visible(`${undo.says}. That runs ${formatNames(again)} again`) } }),
   };
 }
 
@@ -96,7 +94,7 @@ function formatOthers({ edits }: Draft, [typed, ...others]: readonly CommittedOb
       .filter(({ container }) => asked.length > 0 && !asked.includes(container))
       .map((item) => withOtherImages(`container ${item.container} of ${typed.object.name}`, [item])),
   ];
-  return names.length === 0 ? [] : [`The commit also changes the image of ${formatList(names)}.`];
+  return names.length === 0 ? [] : [`The commit also changes the image of ${formatNames(names)}.`];
 }
 
 /** It names no image, because the automatic undo has the same risk. */
