@@ -88,6 +88,7 @@ export async function openVerbHarness(
     datasets: { checkReadable: async () => null, validations: async () => ({ ended: [], running: null }) },
     health: { parts: () => [] },
     systems: noSystems,
+    checks: { denies: () => null },
     pastChanges: noPastChanges,
     ...ports,
   } as Ports;

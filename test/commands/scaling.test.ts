@@ -10,7 +10,9 @@ import { openVerbHarness } from "./harness.ts";
 import { refusedAs } from "./make.ts";
 import { claim, hpa, ownedByOperator, quota, scaledObject, web } from "./scaling-objects.ts";
 
-const harness = await openVerbHarness({}, [scaledObjectDefinition]);
+const denied = new Set<string>();
+const checks = { denies: (_verb, _places, { kind }) => (denied.has(kind) ? "A rule denies it." : null) };
+const harness = await openVerbHarness({ checks }, [scaledObjectDefinition]);
 after(() => harness.close());
 const { objects } = harness.sample;
 const paused = { annotations: { "autoscaling.keda.sh/paused": "true" } };
@@ -197,4 +199,18 @@ test("slips are refused with their cause, and with the likely command", async ()
     assert.match(refusedAs(refusal), says);
     assert.deepEqual(refusal.instead ?? [], fixes, text);
   }
+});
+
+test("neither verb shows a quota that the policy hides from the requester", async (t) => {
+  denied.add("resourcequotas");
+  t.after(() => denied.clear());
+  assert.doesNotMatch((await plan("autoscale payments --max 20")).highlights.join(), /quota/);
+  assert.doesNotMatch(JSON.stringify(await harness.plan("expand failed 101Gi")), /80Gi of 100Gi/);
+});
+
+test("for a quota, a container that has only a limit requests as much", async () => {
+  const limited = web("limited");
+  limited.spec.template.spec.containers[0].resources = { limits: { cpu: "1" } };
+  for (const object of [limited, hpa("limited", { minReplicas: 2, maxReplicas: 3 })]) objects.put(object);
+  assert.match((await plan("autoscale shop/hpa/limited --max 9")).highlights.join(), /compute .* room for \d replicas/);
 });

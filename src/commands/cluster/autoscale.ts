@@ -26,8 +26,8 @@ import { quotaLines } from "./autoscalers/quota.ts";
 import { type Autoscaled, readAutoscaled } from "./autoscalers/read.ts";
 import { checkBounds } from "./autoscalers/slips.ts";
 import { type EditParts, editDraft } from "./edits/draft.ts";
-import { listBeside } from "./edits/list-beside.ts";
 import { checkOtherOwner } from "./edits/other-owner.ts";
+import { listQuotas } from "./edits/quotas.ts";
 import { scalable } from "./workloads/workloads.ts";
 
 function boundFlag(name: string, min: number, summary: string) {
@@ -65,8 +65,11 @@ export const autoscale = defineChange({
     via: viaFlag,
   },
   present: presentBounds,
-  needs: ["clusters"],
-  observe: async ({ clusters }, args): Promise<(Autoscaled & { readonly quotas: readonly Live[] }) | Refusal> => {
+  needs: ["clusters", "checks"],
+  observe: async (
+    { clusters, checks },
+    args,
+  ): Promise<(Autoscaled & { readonly quotas: readonly Live[] }) | Refusal> => {
     const found = await readAutoscaled(clusters, args.target);
     if (isRefusal(found)) return found;
     if (boundsIn(args).length === 0) {
@@ -75,8 +78,7 @@ export const autoscale = defineChange({
       return refuse("missing-argument", "autoscale needs --min, --max or both.", hint);
     }
     const cluster = clusters.get(args.target.cluster);
-    const quotas = cluster === null ? [] : await listBeside(cluster, args.target, "resourcequotas");
-    return { ...found, quotas: isRefusal(quotas) ? [] : quotas };
+    return { ...found, quotas: cluster === null ? [] : await listQuotas({ cluster, checks }, args.target) };
   },
   decide: (found, args, context) => {
     const { autoscaler: live } = found;

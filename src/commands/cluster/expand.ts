@@ -36,9 +36,9 @@ export const expand = defineChange({
     via: viaFlag,
   },
   present: presentSize,
-  needs: ["clusters", "systems", "clock"],
+  needs: ["clusters", "checks", "systems", "clock"],
   observe: async (ports, args, { approved }): Promise<(Claim & { readonly use: string }) | Refusal> => {
-    const claim = await readClaim(ports.clusters, args.target);
+    const claim = await readClaim(ports, args.target);
     if (isRefusal(claim)) return claim;
     return { ...claim, use: approved === undefined ? await readUse(ports, claim.ref) : "" };
   },

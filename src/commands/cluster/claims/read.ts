@@ -2,11 +2,13 @@
 
 import { listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
-import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { requestedSize } from "../../../kubernetes/judges/expanded.ts";
 import { type Live, readLive, requireCluster } from "../../../kubernetes/live/live.ts";
 import { listBeside } from "../edits/list-beside.ts";
+import { listQuotas } from "../edits/quotas.ts";
 
 export const claimResource = "persistentvolumeclaims";
 
@@ -28,18 +30,21 @@ export const className = (claim: KubeObject): string =>
   textAt(claim, "metadata", "annotations", "volume.beta.kubernetes.io/storage-class") ||
   textAt(claim, "spec", "storageClassName");
 
-export async function readClaim(clusters: Clusters, target: ObjectRef): Promise<Claim | Refusal> {
+export async function readClaim(
+  { clusters, checks }: Pick<Ports, "clusters" | "checks">,
+  target: ObjectRef,
+): Promise<Claim | Refusal> {
   const cluster = requireCluster(clusters, target.cluster);
   if (isRefusal(cluster)) return cluster;
   const live = await readLive(clusters, target);
   if (isRefusal(live)) return live;
   const [storageClass, quotas, sets] = await Promise.all([
     readClass(cluster, live),
-    listBeside(cluster, target, "resourcequotas"),
+    listQuotas({ cluster, checks }, target),
     listBeside(cluster, target, "statefulsets.apps"),
   ]);
   if (isRefusal(sets)) return sets;
-  const claim = { ...live, storageClass, quotas: isRefusal(quotas) ? [] : quotas };
+  const claim = { ...live, storageClass, quotas };
   const made = sets.flatMap(claimTemplates).find(({ makes }) => makes(target.name));
   if (made === undefined) return claim;
   const all = await listBeside(cluster, target, claimResource);

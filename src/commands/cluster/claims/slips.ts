@@ -5,6 +5,7 @@ import { fullName, typedName } from "../../../core/kube/kube.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { claimCapacity, readResize, requestedSize } from "../../../kubernetes/judges/expanded.ts";
 import { parseBytes } from "../../../kubernetes/quantity.ts";
+import { freeInQuota } from "../edits/quotas.ts";
 import { type Claim, className } from "./read.ts";
 import { refuseSize, suggestSize } from "./size.ts";
 
@@ -73,8 +74,11 @@ function checkQuota({ object, ref, quotas }: Claim, size: string): Refusal | nul
   const more = parseBytes(size) - Math.max(...counted);
   for (const quota of more > 0 ? quotas : [])
     for (const resource of ["requests.storage", `${className(object)}.storageclass.storage.k8s.io/requests.storage`]) {
-      const [hard = "", used = ""] = ["hard", "used"].map((part) => textAt(quota.object, "status", part, resource));
-      const free = parseBytes(hard) - parseBytes(used);
+      const [hard, used] = [
+        textAt(quota.object, "spec", "hard", resource),
+        textAt(quota.object, "status", "used", resource) || "0",
+      ];
+      const free = freeInQuota(quota.object, resource);
       const isScoped = (at(quota.object, "spec", "scopes") ?? at(quota.object, "spec", "scopeSelector")) !== undefined;
       if (hard === "" || isScoped || more <= free) continue;
       const most = Math.floor((Math.max(...counted) + free) / 2 ** 30);

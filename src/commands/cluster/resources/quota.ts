@@ -5,16 +5,22 @@ import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../
 import { listContainers } from "../../../core/kube/containers.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { selectorMatches } from "../../../kubernetes/selectors/matches.ts";
-import { amountAt, type PodChange, podTotal, qosClass } from "./pod.ts";
+import { freeInQuota } from "../edits/quotas.ts";
+import { type PodChange, podTotal, qosClass } from "./pod.ts";
 import type { RolloutSize } from "./surge.ts";
 import { formatAmount } from "./wording.ts";
+
+/** A bare `memory` is the request. */
+export const splitQuotaKey = (key: string) => ({
+  bound: key.startsWith("limits.") ? ("limits" as const) : ("requests" as const),
+  resource: key.replace(/^(?:requests|limits)\./, ""),
+});
 
 export function quotaWarnings(quota: JsonObject, pods: PodChange, size: RolloutSize): readonly string[] {
   if (!countsPod(quota, pods.after)) return [];
   const subject = `Quota ${textAt(quota, "metadata", "name")}`;
   return Object.keys(mapAt(quota, "spec", "hard")).flatMap((key) => {
-    const bound = key.startsWith("limits.") ? "limits" : "requests";
-    const resource = key.replace(/^(?:requests|limits)\./, "");
+    const { bound, resource } = splitQuotaKey(key);
     if (!pods.resources.includes(resource)) return [];
     const lacking = listContainers(pods.after.spec, "app-first").find(
       (container) => at(container, "resources", bound, resource) === undefined,
@@ -23,7 +29,7 @@ export function quotaWarnings(quota: JsonObject, pods: PodChange, size: RolloutS
     if (lacking !== undefined && !isPodLevel && ["cpu", "memory"].includes(resource))
       return [`${subject} refuses the new pods: container ${textAt(lacking, "name")} must have ${bound}.${resource}.`];
     const old = countsPod(quota, pods.before) ? podTotal(pods.before, bound, resource) : 0;
-    const free = amountAt(quota, "spec", "hard", key) - amountAt(quota, "status", "used", key);
+    const free = freeInQuota(quota, key);
     const needs = neededRoom({ old, next: podTotal(pods.after, bound, resource) }, size);
     const isShort = (amount: number): boolean => amount > 0 && amount - free > 1e-6;
     const lacks = (amount: number): string =>
@@ -46,7 +52,7 @@ function neededRoom({ old, next }: { readonly old: number; readonly next: number
   return { afterwards, withOneMore: withExtra(1), withSurge: withExtra(surge) };
 }
 
-function countsPod(quota: JsonObject, pod: JsonObject): boolean {
+export function countsPod(quota: JsonObject, pod: JsonObject): boolean {
   const scopes = listAt(quota, "spec", "scopes").map((scopeName) => ({ scopeName, operator: "Exists" }));
   return [...scopes, ...listAt(quota, "spec", "scopeSelector", "matchExpressions")].every((one) => isInScope(one, pod));
 }

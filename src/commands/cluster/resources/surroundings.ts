@@ -6,10 +6,10 @@ import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
 import { createLister } from "../../../kubernetes/live/list.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { slimPod } from "../../../kubernetes/live/slim-pod.ts";
+import { mayGet, type Readers } from "../edits/quotas.ts";
 
 /** The objects, or why they are not known. */
 export type Listing = readonly Live[] | string;
@@ -23,16 +23,13 @@ export interface Surroundings {
   readonly pods: Listing;
 }
 
-/** `countersign plan` has no policy, and so no `checks`. */
-type Readers = Pick<Ports, "clock"> & Partial<Pick<Ports, "checks">> & { readonly cluster: Cluster };
-
 const timeoutMs = 3_000;
 /** Each page holds 500 objects. */
 const maxPages = 10;
 const notAllowed = "the requester lacks the right";
 
 export async function readSurroundings(
-  readers: Readers,
+  readers: Readers & Pick<Ports, "clock">,
   { namespace }: ObjectRef,
   needs: { readonly nodes: boolean },
 ): Promise<Surroundings> {
@@ -50,10 +47,9 @@ export async function readSurroundings(
 }
 
 /** Their figures go on the card, so the policy must allow `get`. No write depends on them, so a recent list will do. */
-async function listToShow({ cluster, checks }: Readers, resource: string, namespace: string | null): Promise<Listing> {
-  const place = namespace === null ? { allNamespaces: "" } : { namespace };
-  const args = { kind: resource, cluster: cluster.info.name, ...place };
-  if (checks?.denies("get", [scopeIn(cluster, namespace)], args)) return notAllowed;
+async function listToShow(readers: Readers, resource: string, namespace: string | null): Promise<Listing> {
+  const { cluster } = readers;
+  if (!mayGet(readers, resource, namespace)) return notAllowed;
   // Otherwise the lister would try each namespace, and a part of the pods says nothing about a node.
   if ((await cluster.mayRead({ verb: "list", group: "", resource, namespace })) === false) return notAllowed;
   return listAll({ ...cluster, list: cluster.shared.list }, `${resource}.`, namespace);
