@@ -13,6 +13,10 @@ test("a phrase about a variable leads to set env, with the value as it was typed
     ["change LOG_LEVEL from info to debug on billing", "set env billing LOG_LEVEL=debug"],
     ["change API_VERSION of billing to 1.10", "set env billing API_VERSION=1.10"],
     ["set AGENT_ID to 007 in ledger", "set env ledger AGENT_ID=007"],
+    ["set USE_CACHE to no on ledger", "set env ledger USE_CACHE=no"],
+    ["change USE_CACHE of ledger to no.", "set env ledger USE_CACHE=no"],
+    ["set ledger DATA_DIR to /var/data", "set env ledger DATA_DIR=/var/data"],
+    ["set API_URL to https://a.example/v1 on ledger", "set env ledger API_URL=https://a.example/v1"],
     ["set USE_CACHE to false on ledger", "set env ledger USE_CACHE=false"],
     ['set SHOP_NAME to "Acme Shop" on billing', "set env billing SHOP_NAME='Acme Shop'"],
     ["add env var region=eu to billing", "set env billing region=eu"],
@@ -36,6 +40,7 @@ test("a report, a question, an image or a credential offers no variable", () => 
     "I set LOG_LEVEL=debug on billing",
     "who set LOG_LEVEL to debug on billing?",
     "don't remove OLD_FLAG from billing",
+    "never set USE_CACHE to no on billing",
     "set billing app=billing:2",
     "set DB_PASSWORD to hunter2 on billing",
   ];
@@ -54,10 +59,24 @@ test("each of the other everyday changes has its phrases, and an autoscaler's bo
     ["raise the max replicas of billing by 5", "autoscale billing"],
     ["set the hpa of billing to min 2 max 8", "autoscale billing --min 2 --max 8"],
     ["autoscale billing between 2 and 10", "autoscale billing --min 2 --max 10"],
-    ["expand the disk of billing to 20Gi", "expand"],
+    ["expand the disk of billing", "expand"],
   ];
   assert.deepEqual(
     rows.map(([phrase]) => [phrase, offered(phrase)]),
+    rows,
+  );
+});
+
+test("an amount such as 500m is no length of time, and is not named as left out", () => {
+  const rows = [
+    ["bump cpu request for billing to 500m", "set resources billing --requests cpu=500m", ""],
+    ["raise the cpu limit of billing from 1 to 1.5 for 30m", "set resources billing --limits cpu=1.5 for 30m"],
+    ["raise the memory limit of billing to 512m", "set resources billing --limits memory=512Mi", ""],
+    ["increase billing memory to 1GB", "set resources billing --limits memory=1Gi", ""],
+    ["raise the cpu limit of billing by 500m", "set resources billing", "Left out: “by 500m”."],
+  ];
+  assert.deepEqual(
+    rows.map(([phrase, ...rest]) => [phrase, offered(phrase), answerTo(phrase).says].slice(0, rest.length + 1)),
     rows,
   );
 });

@@ -78,6 +78,7 @@ export const readPhrases: PhraseTable = {
         "info|information|about NAME",
         "memory|cpu|resource limits|requests",
         "env|environment vars|variables",
+        "env_of WORKLOAD",
         "restart_policy",
         "what|which probes|labels|annotations|ports",
         "when next run CRONJOB",
@@ -189,6 +190,8 @@ export const readPhrases: PhraseTable = {
     samples: [
       "capacity review|report|planning|forecast",
       "volume|disk|quota|storage run_out|runs_out|running_out|fill_up|filling_up",
+      "how_much room|headroom",
+      "disk|volume full !NAME",
       "can|could lose|survive|spare|afford node",
       "enough capacity|headroom !NAME",
     ],

@@ -110,15 +110,25 @@ const sizeReader =
   (input) =>
     patterns.every((pattern) => hasWord(input, pattern)) ? firstOfKind("SIZE")(input) : undefined;
 
-/** A size is a memory limit, unless the phrase speaks of requests. “By 1Gi” is no total, so the form asks for it. */
-const memoryReader =
+/** An amount is a limit, unless the phrase speaks of requests. “By 1Gi” is no total, so the form asks for it. */
+const resourcesReader =
   (isRequest: boolean): Reader =>
   (input) => {
-    const word = wordsOfKind(input, "SIZE").findLast((size) => wordBefore(input, size) !== "from");
+    const isCpu = hasWord(input, /^cpu$/);
+    // Elsewhere, `500m` is minutes.
+    const isAmount = (word: Word): boolean =>
+      word.value?.kind === "SIZE" ||
+      (word.value !== null &&
+        /^(?:to|by|from)$/.test(wordBefore(input, word)) &&
+        (isCpu ? /^\d[\d.]*m?$/ : /^\d+m$/i).test(word.typed));
+    const amounts = input.words.filter(isAmount);
+    const word = amounts.findLast((amount) => wordBefore(input, amount) !== "from");
     if (word === undefined || hasWord(input, /^requests?$/) !== isRequest) return undefined;
+    const isWhole = word.to - word.from === word.typed.length + word.mark.length;
+    const isMixed = isCpu && (word.value?.kind === "SIZE" || hasWord(input, /^memory$/));
+    if (!isWhole || isMixed || hasWord(input, /^(?:by|more|less|extra|another)$/)) return ["", ...amounts];
     const [, digits, unit = ""] = /^(\d+)(.)/.exec(word.typed) ?? [];
-    const isTotal = !hasWord(input, /^(?:by|cpu|more|less|extra|another)$/);
-    return [isTotal ? `memory=${digits}${unit.toUpperCase()}i` : "", ...wordsOfKind(input, "SIZE")];
+    return [isCpu ? `cpu=${word.typed}` : `memory=${digits}${unit.toUpperCase()}i`, ...amounts];
   };
 
 /** “min 2 max 10”, or the only total of a phrase that names one bound. */
@@ -170,8 +180,8 @@ const readers: Readonly<Record<string, Reader>> = {
   "executorOverhead MEMORY": (input) => (hasWord(input, /^driver$/) ? undefined : sizeReader(/^overhead$/)(input)),
   "driverMemory MEMORY": (input) => (hasWord(input, /^overhead$/) ? undefined : sizeReader(/^driver$/)(input)),
   "driverOverhead MEMORY": sizeReader(/^driver$/, /^overhead$/),
-  "requests cpu=N,memory=SIZE": memoryReader(true),
-  "limits cpu=N,memory=SIZE": memoryReader(false),
+  "requests cpu=N,memory=SIZE": resourcesReader(true),
+  "limits cpu=N,memory=SIZE": resourcesReader(false),
   REVISION: readRevision,
   FROM: (input) => (wordsOfKind(input, "NUMBER").length > 1 ? firstOfKind("NUMBER")(input) : undefined),
   TO: (input) => (hasWord(input, /^(?:last|previous)$/) ? undefined : firstOfKind("NUMBER")(input)),

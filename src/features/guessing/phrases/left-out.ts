@@ -68,7 +68,8 @@ function isDropped(
   )
     return true;
   if (match.cues.includes(word) || (mention !== undefined && commandNames(command, mention))) return false;
-  if (word.value !== null) return !(values.includes(word) && hasValue(command, word.value.text));
+  if (word.value !== null)
+    return !(values.includes(word) && (hasValue(command, word.value.text) || hasAmount(command, word)));
   if (values.includes(word)) return false;
   if (asked === "permission") return mention?.isAlsoWord === false;
   if (mention?.isAlsoWord === false || left.includes(word)) return !/^(?:95th|percentile)$/.test(word.text);
@@ -91,6 +92,10 @@ const isAfterNot = (word: Word, words: readonly Word[]): boolean =>
 
 const hasValue = (command: string, value: string): boolean =>
   /^\d+$/.test(value) ? command.split(/[ =]/).includes(value) : command.includes(value);
+
+/** A command spells “1GB” as `memory=1Gi`, and “500m” is no time in `cpu=500m`. */
+const hasAmount = (command: string, { typed }: Word): boolean =>
+  /^\d+[mg]/i.test(typed) && command.toLowerCase().includes(`=${typed.toLowerCase().replace(/i?b?$/, "")}`);
 
 function commandNames(command: string, { names, literal }: Mention): boolean {
   const parts = command.split(/[\s/:=",]+/);

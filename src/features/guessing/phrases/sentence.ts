@@ -42,6 +42,10 @@ export const isVariableName = ({ typed, value }: Word): boolean =>
 const tokenPattern = /(?<!\S)(["'`])(.+?)\1(?![\p{L}\p{N}])|\S+/gu;
 const punctuatedWord = /^(?:(?![+\-−×]\d)[^\p{L}\p{N}@#])*(.*?)([^\p{L}\p{N}%/]*)$/su;
 
+/** In “set USE_CACHE to no” and “set DATA_DIR to /data”, the value is no negation and no name. */
+const beforeValue = /\b[A-Z][A-Z\d]*_[A-Z\d_]+ (?:(?!to )[^\s,;]+ ){0,4}to $/;
+const literalValue = /^(no|none|never|(?:\.{0,2}\/|[a-z]+:\/\/)\S*?)([.,!]?)$/i;
+
 /** A new clause begins at these words, also without a comma. */
 const clauseStart = new RegExp(
   [
@@ -93,6 +97,8 @@ function splitWords({ 0: token, 2: quoted, index: from, input }: RegExpExecArray
   const word = { text: "", stem: "", value: null, clause: 0, from, to: from + token.length, mark: "" };
   if (quoted !== undefined && !token.startsWith("`"))
     return [{ ...word, typed: quoted, value: { kind: "QUOTED", text: quoted } }];
+  const [, literal, end = ""] = (beforeValue.test(input.slice(0, from)) && literalValue.exec(token)) || [];
+  if (literal !== undefined) return [{ ...word, typed: literal, mark: end, value: { kind: "QUOTED", text: literal } }];
   const [, typed = "", mark = ""] = punctuatedWord.exec(/^:[\w+-]+:$/.test(token) ? "" : token) ?? [];
   const lower = typed.toLowerCase();
   // People leave out the apostrophe of “it's”.
