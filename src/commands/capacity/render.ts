@@ -38,7 +38,7 @@ export function renderCapacity({ place, nodes, consumption, unchecked }: Capacit
     ...(nodes === null ? [] : foldParts(counted(nodes.rooms.length, "node"), nodeTable(nodes.rooms))),
     ...(consumption.length === 0 ? [] : foldParts("Volumes and quotas", consumptionTable(consumption))),
     ...unchecked.map((gap) => small(`Not checked: ${gap}`)),
-    small("Room is what no pod requests. Times follow the growth of the last 7 days."),
+    small(`${nodes === null ? "" : "Room is what no pod requests. "}Times follow the growth of the last 7 days.`),
   ]);
 }
 

@@ -10,7 +10,7 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { canSpell, formatKeyValues, type KeyValue } from "../../../core/verbs/key-values.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { editedKey } from "./keys.ts";
+import { editedKey, formatSetting } from "./keys.ts";
 
 /** Leaves room in a button for the target, the flags and Slack's escapes. */
 const maxSpelledLength = 300;
@@ -33,7 +33,9 @@ export function undoByCommand(
   const isSpelled =
     data.length <= maxSpelledLength && pairs.every(({ value }) => !value?.includes("\n")) && canSpell(pairs);
   const args = { target: fullName(ref), ...(isSpelled ? { data } : { undo: request }), ...(restart && { restart }) };
-  const says = isSpelled ? `Set ${data}` : `Restore the old text of ${pairs.map(({ key }) => key).join(", ")}`;
+  const says = isSpelled
+    ? `${formatSetting(inverse)} again`
+    : `Restore the old text of ${pairs.map(({ key }) => key).join(", ")}`;
   return { invocation: { verb: "set config", args }, says };
 }
 

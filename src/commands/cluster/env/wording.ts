@@ -16,7 +16,7 @@ export const formatNames = (names: readonly string[]): string => formatList(name
 /** The diff has the values that are too long for a sentence. */
 export function formatAssignment(name: string, value: string): string {
   if (value.length > maxValueChars) return name;
-  return `${name}=${/^\S+$/.test(value) ? visible(value) : `“${visible(value)}”`}`;
+  return `${name}=${/^[^\s,]+$/.test(value) ? visible(value) : `“${visible(value)}”`}`;
 }
 
 export function formatTitle({ live, wanted, isSecret }: EnvFacts, changes: readonly EnvChange[]): string {
