@@ -26,7 +26,7 @@ export interface GuessContext {
   readonly run: (input: CommandInput, parsed: Parsed) => Promise<Reply>;
 }
 
-const maxOffers = 3;
+export const maxOffers = 3;
 
 export async function replyToGuess({ verbs, input, code, run }: GuessContext, guess: Guess): Promise<Reply> {
   const [command] = guess.commands;

@@ -19,6 +19,15 @@ export async function reread(commandDeps: CommandDeps, failed: FailedCommand): P
   if (code === "missing-argument" && !isRefusal(parsed) && parsed.action.present && parsed.typed.target) return null;
   // A verb alone is not a phrase. It opens its form, for which Slack allows three seconds.
   const isVerbAlone = !isRefusal(parsed) && input.text.trim().toLowerCase() === parsed.action.name;
+  // A wrong value in the right place has a refusal of its own, with the likely value.
+  const isWrongValue = code === "bad-argument" && !isRefusal(parsed);
+  // `--limits cpu=500, memory=1gi` is one list, and not two parts of a sentence.
+  if (isWrongValue && !isRefusal(parsed) && parsed.action.present && /=\S+, /.test(input.text)) return null;
+  if (code !== null && !isVerbAlone && !isWrongValue && (code === "bad-value" || wordingCodes.test(code))) {
+    const { offerEdit } = await import("./offer-edit.ts");
+    const offer = await offerEdit(commandDeps, { ...failed, code });
+    if (offer !== null) return offer;
+  }
   if (code !== null && (isVerbAlone || !wordingCodes.test(code))) return replyByNames(commandDeps, { ...failed, code });
   // These modules are loaded on first use, so that startup does not wait for the index of phrases.
   const [

@@ -38,12 +38,20 @@ export function editTranslations(singleTarget: SingleTarget): readonly Translati
     },
     { typed: "set resources", command: singleTarget("set resources"), flags },
     { typed: "autoscale", command: singleTarget("autoscale") },
+    { typed: "edit", command: (line) => formCommand(singleTarget("")(line)?.trim() ?? "") },
     {
       typed: "patch",
       command: (line) => patchCommand(singleTarget("")(line)?.trim() ?? "", flagValue(line, "p", "patch") ?? ""),
       flags: ignored("p patch type"),
     },
   ];
+}
+
+/** Without values, these verbs open a form that shows the present ones. */
+function formCommand(target: string): string | null {
+  if (/^(?:cm|configmaps?)\/./i.test(target)) return `set config ${target}`;
+  if (/^(?:hpa|horizontalpodautoscalers?)\/./i.test(target)) return `autoscale ${target}`;
+  return /^(?:pvc|persistentvolumeclaims?)\/./i.test(target) ? `expand ${target}` : null;
 }
 
 /** Returns null unless one verb does all that the merge patch does. */

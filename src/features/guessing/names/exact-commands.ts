@@ -170,7 +170,7 @@ function hasNeededNamespace(parsed: Parsed, { context }: Asker): boolean {
  * Returns the command with full target names if the verb accepts it as it is, else null. A button is pressed outside the
  * thread that may have given the target.
  */
-async function resolvedAsIs({ handling, person, context }: Asker, parsed: Parsed): Promise<Parsed | null> {
+export async function resolvedAsIs({ handling, person, context }: Asker, parsed: Parsed): Promise<Parsed | null> {
   const { action, typed } = parsed;
   const slot = findSlot(action, typed);
   if (slot === null) return parsed;
