@@ -1,11 +1,12 @@
 // Answers a cluster's admission webhook: checks that a write belongs to an approved plan that is running.
 
 import { isDeepStrictEqual } from "node:util";
+import { lastRestartTime, restartChange } from "../changes/drafts/restart.ts";
 import { parseRequestId } from "../core/ids.ts";
 import type { Json, JsonObject } from "../core/json/json.ts";
 import { at, mapAt, textAt } from "../core/json/json.ts";
 import type { ObjectRef } from "../core/kube/kube.ts";
-import { pathOf } from "../core/kube/kube.ts";
+import { fullName, pathOf } from "../core/kube/kube.ts";
 import type { Store } from "../core/ports/store.ts";
 import type { ReleaseChange } from "../core/records/helm.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
@@ -15,6 +16,7 @@ import type { TemporaryChange } from "../core/records/temporary-change.ts";
 import { withoutAllocated } from "../kubernetes/allocated.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { carriesToken } from "../kubernetes/gitops/stop-operation.ts";
+import { mergedValues } from "../kubernetes/merge-patch.ts";
 import { normalizeForChange } from "../kubernetes/normalise.ts";
 import { splitPatch } from "../kubernetes/routes.ts";
 import { clusterConfig } from "./cluster-config.ts";
@@ -45,7 +47,11 @@ export async function isAdmitted(deps: Pick<Deps, "store" | "config">, write: Ad
   const request = id === null ? null : await deps.store.requests.get(id);
   if (request === null || !(await isApprovedDigest(deps.store, request))) return false;
   if (request.state === "verifying")
-    return isSyncOfCommit(request, write) || isNextStep(await deps.store.temporaryChanges.get(request.id), write);
+    return (
+      isSyncOfCommit(request, write) ||
+      isRestartOfUser(request, write) ||
+      isNextStep(await deps.store.temporaryChanges.get(request.id), write)
+    );
   if (request.state !== "executing") return false;
   if (request.plan.changes.some((change) => change.kind === "release" && isReleaseWrite(change, write))) return true;
   const unstable = clusterConfig(deps, write.cluster)?.unstablePaths ?? [];
@@ -132,6 +138,19 @@ function isSyncOfCommit({ execution }: Request, write: Admission): boolean {
     before.operation === undefined &&
     changedFields({ before: { ...before, operation: sync.operation }, after }).length === 0
   );
+}
+
+/** The users of a ConfigMap restart while its request is being verified. The bot stores each restart before it sends it. */
+function isRestartOfUser({ plan, execution }: Request, write: Admission): boolean {
+  const { before, after } = write;
+  const ref = plan.goals
+    .flatMap((goal) => (goal.kind === "commit" ? goal.afterwards : [goal]))
+    .flatMap((goal) => (goal.kind === "config" ? goal.users : []))
+    .find(({ object, effect }) => effect === "restart" && isForObject(object, write))?.object;
+  if (ref === undefined || before === null || after === null || write.subresource !== "") return false;
+  if (!execution?.restarts?.some(({ object, isDone }) => object === fullName(ref) && !isDone)) return false;
+  const { call } = restartChange({ ref, object: before }, lastRestartTime({ ref, object: after }));
+  return changedFields({ before: mergedValues(before, mapAt(call.body)), after }).length === 0;
 }
 
 /** A canary takes its later steps while its request is being verified. It stores each before it sends it. */

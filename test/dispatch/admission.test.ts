@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { galleryRoute } from "../../demo/cluster/seed/storefront.ts";
 import { statusPatchChange } from "../../src/changes/drafts/change.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
-import { type ObjectRef, requestAnnotation } from "../../src/core/kube/kube.ts";
+import { fullName, type ObjectRef, requestAnnotation } from "../../src/core/kube/kube.ts";
 import { type Admission, isAdmitted } from "../../src/dispatch/admission.ts";
 import { routeSplit } from "../../src/kubernetes/routes.ts";
 
@@ -118,4 +118,29 @@ test("Guarantee (git): The admission webhook admits the stored sync of a commit,
     { name: "other" },
   ])
     assert.equal(await admits({ execution, temporary }, { ...write, ...wrong }), false);
+});
+
+test("Guarantee (execution): The admission webhook admits the recorded restart of a ConfigMap's user, and no other change to it", async () => {
+  const workload = (restartedAt?: string, more = {}) => {
+    const metadata = restartedAt && { metadata: { annotations: { "kubectl.kubernetes.io/restartedAt": restartedAt } } };
+    return { kind: "Deployment", spec: { template: { ...metadata, spec: { hostPID: false, ...more } } } };
+  };
+  const planned = (effect: string, restart: object) => ({
+    goals: [{ kind: "commit", afterwards: [{ kind: "config", users: [{ object: named, effect }] }] }],
+    execution: { restarts: [{ object: fullName(named), isDone: false, ...restart }] },
+    temporary: { ending: {} },
+  });
+  const named = { ...object, kind: { ...object.kind, kind: "Thing" } };
+  const write = { before: workload(), after: workload("2026-01-01T00:00:00Z") };
+  assert.equal(await admits(planned("restart", {}), write), true);
+  for (const other of [planned("files", {}), planned("restart", { isDone: true }), planned("restart", { object: "" })])
+    assert.equal(await admits(other, write), false);
+  for (const wrong of [
+    { after: workload("2026-01-01T00:00:00Z", { hostPID: true }) },
+    { after: null },
+    { before: null },
+    { subresource: "status" },
+    { name: "other" },
+  ])
+    assert.equal(await admits(planned("restart", {}), { ...write, ...wrong }), false);
 });
