@@ -20,18 +20,14 @@ export const followUsers: GoalWatcher<FeatureGoals["config"]> = async (execution
   const { runner, fence } = request.execution;
   const task = { execution, deps: execution.deps, id: request.id, holder: { runner, fence }, signal };
   const configMap = await withRetries(task, () => readChanged(task, goal));
-  if (isRefusal(configMap)) return stopped(configMap, withEffect(goal, "restart"));
+  if (isRefusal(configMap)) return stopped(task, goal, configMap);
   const times = new Map<ConfigUser, string>();
   for (const user of withEffect(goal, "restart")) {
     const time = await withRetries(task, async () => {
       const now = await readChanged(task, goal);
       return isRefusal(now) ? now : restartOnce(task, user.object);
     });
-    if (isRefusal(time))
-      return stopped(
-        time,
-        withEffect(goal, "restart").filter((other) => !times.has(other)),
-      );
+    if (isRefusal(time)) return stopped(task, goal, time);
     times.set(user, time);
   }
   const context = { execution, request, signal, watch: goal.watch, configMap };
@@ -59,7 +55,10 @@ async function readChanged({ execution }: RestartTask, goal: ConfigGoal): Promis
   return refuse("plan-drifted", `Somebody has changed ${fullName(ref)} again.`, "");
 }
 
-/** Waits for a halt, a freeze or an outage to end, for as long as the request is watched. */
+const mayPass = (refusal: Refusal): boolean =>
+  isTransient(refusal) || refusal.code === "audit-unavailable" || refusal.code === "target-locked";
+
+/** Waits for a halt, a freeze, an outage or another request's write to end, for as long as the request is watched. */
 async function withRetries<T>(
   task: RestartTask & { readonly signal: AbortSignal },
   attempt: () => Promise<T | Refusal>,
@@ -67,7 +66,7 @@ async function withRetries<T>(
   let last = refuse("busy", "The watch ended.", "");
   for (let waitMs = firstRetryMs; !task.signal.aborted; waitMs = Math.min(2 * waitMs, maxRetryMs)) {
     const result = await attempt();
-    if (!isRefusal(result) || !(isTransient(result) || result.code === "audit-unavailable")) return result;
+    if (!isRefusal(result) || !mayPass(result)) return result;
     if (result.code !== "busy" && result.message !== last.message)
       await record(task, { says: `The ConfigMap is changed. The restarts wait: ${result.message}` });
     last = result;
@@ -76,9 +75,13 @@ async function withRetries<T>(
   return last;
 }
 
-function stopped(why: Refusal, left: readonly ConfigUser[]): GoalOutcome {
+/** An earlier process may have made some of the restarts. */
+async function stopped({ deps, id }: RestartTask, goal: ConfigGoal, why: Refusal): Promise<GoalOutcome> {
+  const sent = (await deps.store.requests.get(id))?.execution?.restarts ?? [];
+  const done = sent.filter(({ isDone }) => isDone).map(({ object }) => object);
+  const left = withEffect(goal, "restart").filter(({ object }) => !done.includes(fullName(object)));
   const [first] = left;
-  const kind = isTransient(why) || why.code === "request-over" ? "aborted" : "failed";
+  const kind = mayPass(why) || why.code === "request-over" ? "aborted" : "failed";
   const rest = first && ` Not restarted: ${formatNames(left)}. Type \`/ops restart ${typedName(first.object)}\``;
   return { kind, message: `The ConfigMap was written. ${why.message}${rest ?? ""}` };
 }

@@ -29,7 +29,10 @@ interface Entry {
   readonly says?: string;
 }
 
-/** Only the replica that watches the request may record. An intent also needs a valid lease and no halt. */
+/**
+ * Only the replica that watches the request may record. An intent also needs a valid lease, no halt, and the workload's
+ * lock, which the next entry frees.
+ */
 export async function record({ deps, id, holder }: HeldRequest, entry: Entry): Promise<Request | Refusal> {
   const { restart, event, says = "" } = entry;
   const recorded = await deps.store.transact(async (tx): Promise<Request | Refusal> => {
@@ -41,6 +44,9 @@ export async function record({ deps, id, holder }: HeldRequest, entry: Entry): P
       return refuse("request-over", `This replica no longer runs ${id}.`, requestDetailsHint({ id }));
     const halt = isIntent ? await haltFor(tx, request.requester) : null;
     if (halt !== null) return haltedRefusal(haltSetting(halt));
+    if (!isIntent) await tx.locks.free(id);
+    else if ((await tx.locks.take([event.object], id)) !== null)
+      return refuse("target-locked", `Another request is changing ${event.object}.`, "");
     const others = (execution.restarts ?? []).filter(({ object }) => object !== restart?.object);
     const restarts = restart === undefined ? others : [...others, restart];
     const next = { ...request, execution: { ...execution, restarts }, says, revision: request.revision + 1 };
