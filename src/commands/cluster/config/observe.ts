@@ -37,7 +37,7 @@ export async function observeConfigMap(
   // The return of a timed edit brings its own values.
   if (context.returning !== undefined) return { live, pairs: [], warnings: [] };
   if (undo !== undefined) {
-    const pairs = await readReplacedValues(pastChanges, { request: undo, target }, context);
+    const pairs = await readReplacedValues(pastChanges, { request: undo, target: live.ref }, context);
     return isRefusal(pairs) ? pairs : { live, pairs, warnings: [] };
   }
   const oldValue = (key: string) => at(live.object, "data", key)?.toString();

@@ -4,6 +4,7 @@ import { at, type Json, textAt } from "../../../core/json/json.ts";
 import { withoutHash } from "../../../core/kube/generated-name.ts";
 import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { PastChanges } from "../../../core/ports/past-changes.ts";
+import type { ConfigGoal } from "../../../core/records/config-users.ts";
 import type { Edit } from "../../../core/records/edit.ts";
 import { allObjectChanges, type Goal, type Invocation, type Undo } from "../../../core/records/plan.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
@@ -65,10 +66,18 @@ export function withKeptValues(undo: Undo, { target, edits, before, isDirect }: 
   };
 }
 
-const findKeys = (goals: readonly Goal[]): readonly string[] =>
-  goals.flatMap((goal) =>
-    goal.kind === "commit" ? findKeys(goal.afterwards) : goal.kind === "config" ? goal.keys : [],
-  );
+const findConfigGoal = (goals: readonly Goal[]): ConfigGoal | undefined =>
+  goals.flatMap((goal) => (goal.kind === "commit" ? goal.afterwards : [goal])).find((goal) => goal.kind === "config");
+
+const plainName = (object: ObjectRef): string => fullName({ ...object, name: withoutHash(object.name) });
+
+/** Old values may be secrets, so they go to no other ConfigMap, which other people might read. */
+function isSameConfigMap(changed: ObjectRef, goal: ConfigGoal, target: ObjectRef): boolean {
+  if (plainName(goal.object) !== plainName(changed)) return false;
+  const isGenerated = goal.object.name !== changed.name;
+  if (isGenerated) return plainName(target) === plainName(changed) && plainName(target) !== fullName(target);
+  return fullName(target) === fullName(changed) && target.uid === goal.object.uid;
+}
 
 /** The values that a request replaced in this ConfigMap, or in an earlier generation of it. */
 export async function readReplacedValues(
@@ -78,13 +87,13 @@ export async function readReplacedValues(
 ): Promise<readonly KeyValue[] | Refusal> {
   const past = await pastChanges.get(request);
   const isShown = [undefined, incident?.id].includes(past?.privateTo) || approved !== undefined;
-  const plain = (object: ObjectRef) => fullName({ ...object, name: withoutHash(object.name) });
   const plan = isShown ? past?.plan : undefined;
-  const change = allObjectChanges(plan?.changes ?? []).find(({ object }) => plain(object) === plain(target));
-  const keys = findKeys(plan?.goals ?? []);
+  const goal = findConfigGoal(plan?.goals ?? []);
+  const change =
+    goal && allObjectChanges(plan?.changes ?? []).find(({ object }) => isSameConfigMap(object, goal, target));
   const hint = `Its recent changes: \`/ops changes ${target.cluster}:${target.namespace}/\``;
-  if (plan === undefined || !change?.before || keys.length === 0)
+  if (plan === undefined || !change?.before || !goal?.keys.length)
     return refuse("no-such-request", `The bot has no such request that set keys of ${fullName(target)}.`, hint);
   if (plan.undo.kind === "none") return refuse("no-history", `It has no undo: ${plan.undo.because}`, hint);
-  return keys.map((key) => toPair(key, at(change.before, "data", key)));
+  return goal.keys.map((key) => toPair(key, at(change.before, "data", key)));
 }
