@@ -9,6 +9,7 @@ import { asApprovedReturn } from "../../src/dispatch/decide/approved-return.ts";
 import { planSchema } from "../../src/dispatch/known-version.ts";
 import { parseStepCommand } from "../../src/dispatch/parse/step-command.ts";
 import { findExcess } from "../../src/features/timed-edits/plan/scope.ts";
+import { findWrite } from "../../src/features/timed-edits/sync.ts";
 
 const [approved, changed] = ["sha256:a", "sha256:b"] as unknown as [Digest, Digest];
 const returns = {
@@ -47,4 +48,16 @@ test("a return that runs another hook is not what was approved", () => {
 
 test("a step of a runbook can't be made for a time", () => {
   assert.match(JSON.stringify(parseStepCommand("scale shop/cart 3 for 1h", verbs)), /only its run undoes it/);
+});
+
+test("a pull request counts as not merged only once it is closed", () => {
+  const write = (delivery: string, commit: object) =>
+    findWrite({ plan: { changes: [{ kind: "commit", delivery }] }, execution: { commit } } as never);
+  assert.equal(write("pullRequest", { parent: "a", cleanUp: "begun" }), "proposed");
+  const others = [
+    write("pullRequest", { parent: "a", cleanUp: "done" }),
+    write("pullRequest", {}),
+    write("commit", { parent: "a" }),
+  ];
+  assert.deepEqual(others, ["none", "none", "none"]);
 });

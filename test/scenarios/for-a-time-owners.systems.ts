@@ -12,7 +12,7 @@ import { ana, ben } from "../support/test-env.ts";
 import { withRules } from "../support/undo-if-worse.ts";
 import { makeBotAdmin } from "./ways/stage.ts";
 
-const names = ["plain", "reviewed", "waits", "changed", "kept", "orphan"];
+const names = ["plain", "reviewed", "late", "waits", "changed", "kept", "orphan"];
 const lastingOnly = {
   name: "no-lasting-commits",
   when: { verbs: "scale", names: "kept", repositories: "acme/deploy", for: { min: "3h" } },
@@ -75,6 +75,26 @@ test("the time of a pull request starts at its merge", async () => {
   await pass(minuteMs);
   await soon(card, /Returned and verified/);
   assert.deepEqual(both("reviewed"), [2, 2]);
+});
+
+test("Guarantee (git): A timed pull request that is merged after its request was cancelled is still returned", async () => {
+  await deploy("late");
+  repository.protections.set("main", { checks: ["ci"] });
+  const card = await start("scale marketing/late 3 for 1m");
+  const find = () => repository.pullRequests.find(({ branch }) => branch.endsWith(ownId(card)));
+  await waitFor("the pull request", find);
+  await soon(card, /Pull request/i);
+  env.host.beforeNext("close", () => {
+    repository.protections.delete("main");
+    repository.merge(find() ?? assert.fail());
+  });
+  await say(`cancel ${ownId(card)}`);
+  await soon(card, /too late to close it/);
+  assert.equal(inGit("late"), 3);
+  await env.settled("late");
+  await pass(minuteMs);
+  await soon(card, /Returned and verified/);
+  assert.deepEqual(both("late"), [2, 2]);
 });
 
 test("Guarantee (git): A return never syncs somebody else's commit, and calls people instead", async () => {

@@ -1,15 +1,19 @@
 // Tests edits that last for a time in the cluster: what is approved, when the return runs, and what takes its place.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import type { RequestEntry } from "../../demo/cluster/request-log.ts";
+import { deployment } from "../../demo/cluster/seed/workload.ts";
 import { at, mapAt } from "../../src/core/json/json.ts";
+import { podSpecPath } from "../../src/core/records/edit.ts";
 import { hourMs, minuteMs } from "../../src/core/time/duration.ts";
+import { applyEdits } from "../../src/kubernetes/edits.ts";
 import { messageText, oneApproval, requestChange } from "../support/chat.ts";
 import { ownId, timedSteps } from "../support/for-a-time.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { noRateLimit } from "../support/runbooks.ts";
-import { errorsOf, shop } from "../support/scenario-steps.ts";
-import { ana, ben, eve, startTestEnv } from "../support/test-env.ts";
-import { seedHealthy, withRules, writtenTo } from "../support/undo-if-worse.ts";
+import { errorsOf, faultOnce, shop } from "../support/scenario-steps.ts";
+import { ana, ben, eve, startTestEnv, withStore } from "../support/test-env.ts";
+import { imageOf, seedHealthy, withRules, writtenTo } from "../support/undo-if-worse.ts";
 
 const rules = [
   {
@@ -25,7 +29,7 @@ const testEnv = await startTestEnv({ after }, { config: (text) => withRules(oneA
 const clock = new JumpClock();
 const { say, run, soon, pass, told, heard } = timedSteps(testEnv, clock);
 before(async () => {
-  const names = ["plain", "denied", "free", "free-kept", "changed", "second", "halted"];
+  const names = ["plain", "denied", "free", "free-kept", "changed", "second", "halted", "replaced", "listed", "older"];
   await Promise.all(names.map((name) => seedHealthy(testEnv, name)));
   await testEnv.startBot({ clock, pace: noRateLimit });
 });
@@ -126,4 +130,43 @@ test("Guarantee (emergencies): A return waits for a halt, says so once, and then
   await run("unhalt because it is over");
   await soon(card, /Returned and verified/);
   assert.equal(replicas("halted"), 2);
+});
+
+test("Guarantee (execution): A return writes no object that has taken the place of the changed one", async () => {
+  const card = await run("scale shop/replaced 3 for 1h");
+  const isPreview = ({ path, query }: RequestEntry) => path.includes("/replaced") && query.has("dryRun");
+  faultOnce(testEnv.cluster, isPreview, { slowMs: 1 }, () => {
+    testEnv.cluster.objects.delete(shop("replaced"));
+    testEnv.cluster.objects.put(deployment({ namespace: "shop", name: "replaced", image: imageOf("v1"), replicas: 3 }));
+  });
+  await say(`cancel ${ownId(card)}`);
+  await soon(card, /was deleted|Returned and verified/);
+  assert.deepEqual(writtenTo(testEnv, "replaced"), ["3"]);
+});
+
+test("Guarantee (policy): A change that writes a whole list neither is made for a time, nor makes another variable last", async () => {
+  const { objects } = testEnv.cluster;
+  const path = [...podSpecPath, "containers", { name: "listed" }, "env"];
+  const twice = [1, 2].map((value) => ({ name: "TWICE", value: String(value) }));
+  objects.put(applyEdits(objects.get(shop("listed")) ?? {}, [{ path, after: twice }]));
+  assert.match(await say("set env shop/listed TWICE=3 for 1h"), /A name occurs twice/);
+  await run("set env shop/listed LOG_LEVEL=debug for 1h");
+  await run("set env shop/listed TWICE=3");
+  assert.match(await say("temporary"), /LOG_LEVEL/);
+});
+
+test("a time that an older replica has not begun still ends, and an error in the bot calls people", async () => {
+  const card = await run("scale shop/older 3 for 5m");
+  await testEnv.idle();
+  await testEnv.stopBot();
+  await withStore(testEnv.directory, (store) =>
+    store.transact(async (tx) => {
+      const edit = (await tx.timedEdits.get(ownId(card))) ?? assert.fail();
+      // Without its scope, the plan of the return throws.
+      await tx.timedEdits.put({ ...edit, endsAt: null, scope: undefined as never });
+    }),
+  );
+  clock.jump(8 * minuteMs);
+  await testEnv.startBot({ clock, pace: noRateLimit });
+  await heard(/older in shop.*NOT returned yet\. The bot has an error/s);
 });

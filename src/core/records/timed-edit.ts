@@ -89,6 +89,8 @@ export interface TimedEdit extends Omit<PlannedReturn, "risks" | "keep"> {
   readonly returnedBy?: RequestId | undefined;
   /** A return did not start, and was repeated without calling anybody. */
   readonly isRetried?: boolean;
+  /** A return that was written, and did not end as done. */
+  readonly unconfirmed?: RequestId;
   /** The halt or the freeze that its return waits for. */
   readonly waitsFor?: string | undefined;
   /** The last call about a failing return, and how many there were. No return is requested before `retryAt`. */

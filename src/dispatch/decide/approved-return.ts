@@ -7,7 +7,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 
 /**
  * The policy that approved the return is not asked again, or the end of a shift or of an incident would keep the
- * temporary value. Another policy decides anew, and counts the change's votes. A freeze always holds.
+ * temporary value. Another policy decides anew, and counts the change's votes. `checkMayWrite` finds a freeze behind a denial.
  */
 export function asApprovedReturn(
   { digest }: Pick<Policy, "digest">,

@@ -11,12 +11,12 @@ import { checkMayWrite } from "../../dispatch/execute/may-write.ts";
 import { stopWatching } from "../../dispatch/execute/verify.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { transition } from "../../dispatch/request/transition.ts";
-import { formatLeftAlone } from "./fields.ts";
+import { formatLeftAlone, formatUnconfirmed } from "./fields.ts";
 import { dropChangedFields } from "./look.ts";
 import { nothingLeft } from "./plan/return.ts";
 import { dropFields, update } from "./record.ts";
 import { requestReturn } from "./request-return.ts";
-import { findWrite } from "./sync.ts";
+import { findWrite, syncTimedEdits } from "./sync.ts";
 import { callPeople, recordWait } from "./trouble.ts";
 
 const pollMs = minuteMs;
@@ -33,15 +33,14 @@ export async function advanceTimedEdit(
   const { store, clock } = commandDeps.deps;
   const [edit, change] = [await store.timedEdits.get(id), await store.requests.get(id)];
   if (edit === null || change === null) return undefined;
-  const waitMs = await advance(commandDeps, edit, change);
+  const waitMs = await advance(commandDeps, edit, change).catch((error) => callAndThrow(commandDeps.deps, edit, error));
   return (await store.timedEdits.get(id)) === null ? undefined : { againAt: clock.now() + waitMs };
 }
 
 /** Returns the time until the next step. */
 async function advance(commandDeps: CommandDeps, edit: TimedEdit, change: Request): Promise<number> {
   const { deps } = commandDeps;
-  if (edit.endsAt === null && isOver(change) && findWrite(change) === "none")
-    await end(deps, edit, "It was not made, so there is nothing to return.", false);
+  if (edit.endsAt === null && isOver(change)) await beginOrEnd(deps, edit, change);
   if (edit.endsAt === null || change.state === "executing") return shortPollMs;
   if (edit.returnedBy !== undefined)
     return followReturn(commandDeps, edit, await deps.store.requests.get(edit.returnedBy));
@@ -54,13 +53,28 @@ async function advance(commandDeps: CommandDeps, edit: TimedEdit, change: Reques
   return dueInMs > 0 ? Math.min(dueInMs, pollMs) : startReturn(commandDeps, { ...edit, endsAt: edit.endsAt }, change);
 }
 
+/** An older replica may have recorded a late merge, and has then not begun the time. */
+async function beginOrEnd(deps: Deps, edit: TimedEdit, change: Request): Promise<void> {
+  const write = findWrite(change);
+  if (write === "none") await end(deps, edit, "It was not made, so there is nothing to return.", false);
+  else if (write !== "proposed") await update(deps, edit, (tx) => syncTimedEdits(deps, tx, change));
+}
+
+/** The job's runner logs the error and tries again, but tells nobody. */
+async function callAndThrow(deps: Deps, edit: TimedEdit, error: unknown): Promise<never> {
+  if (deps.clock.now() >= (edit.endsAt ?? Infinity) + graceMs)
+    await callPeople(deps, edit, { why: "The bot has an error, which is in its log." });
+  throw error;
+}
+
 async function startReturn(commandDeps: CommandDeps, edit: TimedEdit & { endsAt: number }, change: Request) {
   const { deps } = commandDeps;
   // This needs no plan, so a long freeze costs no reads of the cluster or of Git.
   const hold = await checkMayWrite(deps, { ...change, invocation: edit.invocation });
   const refusal = hold ?? (await requestReturn(commandDeps, edit, change));
   if (refusal === null || refusal.code === "request-over") return 0;
-  if (refusal.code === nothingLeft) await end(deps, edit, `The time is over. ${refusal.message}`, true);
+  if (refusal.code === nothingLeft)
+    await end(deps, edit, `The time is over. ${refusal.message}${formatUnconfirmed(edit)}`, true);
   else if (refusal.code === "halted" || refusal.code === "frozen") {
     await recordWait(deps, edit, refusal.message);
     return hold === null ? pollMs : shortPollMs;
@@ -91,7 +105,7 @@ async function followReturn({ deps, watchers }: CommandDeps, edit: TimedEdit, ba
       await update(deps, edit, (tx, stored) =>
         tx.timedEdits.put({ ...stored, returnedBy: undefined, isRetried: true }),
       );
-    else await callPeople(deps, edit, { why: `Its return ${back.id} did not succeed: ${back.says}`, failed: back.id });
+    else await callPeople(deps, edit, { why: `Its return ${back.id} did not succeed: ${back.says}`, failed: back });
     return 0;
   }
   // A rollout that never ends would keep the object's lock.

@@ -8,7 +8,14 @@ import { isRefusal } from "../../core/refusal.ts";
 import { checkSamePerson, lookUpRequester, withLastGroups } from "../../dispatch/decide/requester.ts";
 import { clustersAs } from "../../dispatch/execute/context.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { formatField, formatFields, formatLeftAlone, hasOriginalValue, hasTemporaryValue } from "./fields.ts";
+import {
+  formatField,
+  formatFields,
+  formatLeftAlone,
+  formatUnconfirmed,
+  hasOriginalValue,
+  hasTemporaryValue,
+} from "./fields.ts";
 import { dropFields, update } from "./record.ts";
 
 /** Returns whether it gave up any. Without the requester the bot reads as itself, so that the calls end once it is done by hand. */
@@ -38,7 +45,7 @@ export async function dropChangedFields({ deps }: CommandDeps, edit: TimedEdit, 
     const fields = stored.fields.filter((field) => !hasTemporaryValue(live, field));
     if (fields.length === 0 || stored.returnedBy !== undefined) return;
     const message = fields.every((field) => hasOriginalValue(live, field))
-      ? `The original value of ${formatFields(fields)} is back already.`
+      ? `The original value of ${formatFields(fields)} is back already.${formatUnconfirmed(stored)}`
       : formatLeftAlone(fields.map(formatField), owner);
     await dropFields(deps, tx, stored, { fields, message, notifies: true });
   });

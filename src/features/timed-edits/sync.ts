@@ -21,11 +21,13 @@ export async function syncTimedEdits(deps: Deps, tx: Tx, request: Request): Prom
   if (findWrite(request) === "made") await takeFields(deps, tx, request, takes);
 }
 
-/** How far the write of the edited object has come. */
-export function findWrite({ plan, execution }: Request): "none" | "unsure" | "made" {
-  if (findCommit(plan.changes) !== undefined) {
-    const { landed, sentAt, queue } = execution?.commit ?? {};
+/** How far the write of the edited object has come. `proposed`: it can still be merged, also if its request has ended. */
+export function findWrite({ plan, execution }: Request): "none" | "proposed" | "unsure" | "made" {
+  const commit = findCommit(plan.changes);
+  if (commit !== undefined) {
+    const { landed, sentAt, queue, parent, cleanUp } = execution?.commit ?? {};
     if (landed !== undefined) return "made";
+    if (commit.delivery === "pullRequest" && parent !== undefined && cleanUp !== "done") return "proposed";
     return typeof sentAt === "number" || queue !== undefined ? "unsure" : "none";
   }
   const name = plan.takes && fullName(plan.takes.object);

@@ -1,10 +1,11 @@
 // Tells people that a return waits, and calls them again and again while it fails.
 
-import type { RequestId } from "../../core/ids.ts";
+import type { Request } from "../../core/records/request.ts";
 import type { TimedEdit } from "../../core/records/timed-edit.ts";
 import { hourMs, minuteMs } from "../../core/time/duration.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { formatByHand, report, update } from "./record.ts";
+import { findWrite } from "./sync.ts";
 
 /** The pause after each call doubles, from a quarter of an hour to four hours. */
 const pauseMs = (calls: number): number => Math.min(15 * minuteMs * 2 ** (calls - 1), 4 * hourMs);
@@ -29,20 +30,21 @@ export function recordWait(deps: Deps, edit: TimedEdit, why: string): Promise<vo
 export function callPeople(
   deps: Deps,
   edit: TimedEdit,
-  { why, failed }: { readonly why: string; readonly failed?: RequestId },
+  { why, failed }: { readonly why: string; readonly failed?: Request },
 ): Promise<void> {
   const now = deps.clock.now();
   const isDue = ({ trouble }: TimedEdit): boolean =>
     trouble === undefined || now >= trouble.at + pauseMs(trouble.calls);
   if (!isDue(edit) && failed === undefined && edit.returnedBy !== undefined) return Promise.resolve();
   return update(deps, edit, async (tx, stored) => {
-    if (failed !== undefined && stored.returnedBy !== failed) return;
+    if (failed !== undefined && stored.returnedBy !== failed.id) return;
     const says = asSentence(why);
     const earlier = isDue(stored) ? undefined : stored.trouble;
     const trouble = earlier ? { ...earlier, says } : { at: now, calls: (stored.trouble?.calls ?? 0) + 1, says };
     const retryAt = failed === undefined ? now + planAgainMs : trouble.at + pauseMs(trouble.calls);
     const returnedBy = failed === undefined ? stored.returnedBy : undefined;
-    await tx.timedEdits.put({ ...stored, trouble, retryAt, returnedBy, waitsFor: undefined });
+    const written = failed !== undefined && findWrite(failed) === "made" && { unconfirmed: failed.id };
+    await tx.timedEdits.put({ ...stored, ...written, trouble, retryAt, returnedBy, waitsFor: undefined });
     if (earlier !== undefined) return;
     const message = `NOT returned yet. ${says} The bot keeps trying. ${formatByHand(deps, stored)}`;
     await report(deps, tx, stored, { code: "undo.delayed", message, to: "everybody", isFailure: true });

@@ -3,8 +3,8 @@
 import { digestOf } from "../../../core/json/digest.ts";
 import type { Json } from "../../../core/json/json.ts";
 import type { StepQuestion } from "../../../core/policy/policy.ts";
-import type { Edits } from "../../../core/records/edit.ts";
-import type { Plan } from "../../../core/records/plan.ts";
+import type { Edit, Edits } from "../../../core/records/edit.ts";
+import type { Plan, Undo } from "../../../core/records/plan.ts";
 import type { PlannedTiming, TakenFields, TimedEdit } from "../../../core/records/timed-edit.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
@@ -32,14 +32,17 @@ export async function planWithTime(
       ? noReturn("It is no plain edit of fields.")
       : { ...noReturn(owner.says), hint: "Raise the autoscaler's minimum for that time: `/ops help autoscale`" };
   }
-  const paths = edits.fields.map(({ path }) => path);
-  const isTouched = others.some(({ fields }) =>
-    fields.some((field) => paths.some((path) => overlaps(path, field.path))),
+  const fields = edits.fields.filter((field) => !isWholeList(field));
+  if (lengthMs !== undefined && fields.length < edits.fields.length)
+    return isRefusal(planned) ? planned : noReturn("A name occurs twice in its list. Remove one of the two first.");
+  const paths = fields.map(({ path }) => path);
+  const isTouched = others.some((other) =>
+    other.fields.some((field) => paths.some((path) => overlaps(path, field.path))),
   );
   if (!isTouched && (lengthMs === undefined || isRefusal(planned))) return planned;
   const live = await readLive(planning.ports.clusters, edits.object);
   if (isRefusal(live)) return live;
-  const takeOver = findTakeOver(live.object, edits.fields, others);
+  const takeOver = findTakeOver(live.object, fields, others);
   const { holders, changed } = takeOver;
   const [holder] = holders;
   const isInPlace = edits.fields.every((field) => hasTemporaryValue(live.object, field));
@@ -62,14 +65,28 @@ export async function planWithTime(
   if (isRefusal(fromOriginal)) return fromOriginal;
   const inherited = await inheritedTiming(planning, isRefusal(planned) ? holders : []);
   if (isRefusal(inherited)) return inherited;
+  const undo = isPlain ? whole.undo : undoToOriginal(planning, whole.undo);
   const back =
     lengthMs === undefined
       ? null
-      : await planWayBack(planning, { plan, undo: whole.undo, invocation, live, owner, lengthMs, ...takeOver });
+      : await planWayBack(planning, { plan, undo, invocation, live, owner, lengthMs, ...takeOver });
   if (isRefusal(back)) return back;
   const questions = distinct([...fromOriginal, ...inherited.questions, ...(back?.questions ?? [])]);
   const timed: PlannedTiming = { ...inherited, questions, ...(back && { wayBack: back.wayBack }) };
-  return withTiming({ ...plan, undo: whole.undo, takes, edits }, timed, { ...takeOver, hidden });
+  return withTiming({ ...plan, undo, takes, edits }, timed, { ...takeOver, hidden });
+}
+
+/** Such an edit also writes items that nobody named, so it must neither end their time nor be ended by their change. */
+const isWholeList = ({ before, after }: Edit): boolean => Array.isArray(before) || Array.isArray(after);
+
+/** An undo that takes its values from this request would set the temporary ones for good. */
+function undoToOriginal({ input }: Planning, undo: Undo): Undo {
+  if (undo.kind === "none" || undo.invocation.args.undo === undefined) return undo;
+  const earlier = `${input.action.name} NAME --undo REQUEST`;
+  return {
+    kind: "none",
+    because: `it replaces a temporary text. For the original, name the first request: ${earlier}`,
+  };
 }
 
 /** The ids that belong to another private incident than the command's. */
@@ -99,6 +116,15 @@ function checkTakeOver(
       "unsupported-strategy",
       `${formatRequest(other.id, hidden)} has set this for a time in ${ownerTitles[other.owner]}, and this change would go to ${ownerTitles[owner]}.`,
       `Make it the same way, or end the first one: ${formatCancel(other.id, hidden)}`,
+    );
+  // The return would leave out pods that the first change has restarted.
+  const { restart = "all" } = input.invocation?.args ?? {};
+  const wider = holders.find(({ typedArgs }) => restart !== "all" && typedArgs.restart !== restart);
+  if (wider !== undefined)
+    return refuse(
+      "unsupported-strategy",
+      `${formatRequest(wider.id, hidden)} has set this for a time, and its return restarts more than this one would.`,
+      "Leave out --restart.",
     );
   if (changed.length > 0) return null;
   const hint = holder === undefined ? "Type it without “for”." : `To go back now: ${formatCancel(holder.id, hidden)}`;

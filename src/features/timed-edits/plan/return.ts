@@ -32,6 +32,8 @@ export async function planReturn(deps: Deps, planning: EditPlanning, id: Request
   if (edit === null) return refuse(nothingLeft, `${id} has nothing left to return.`, "");
   const live = await readLive(planning.ports.clusters, edit.object);
   if (isRefusal(live)) return live;
+  if (edit.owner === "cluster" && live.ref.uid !== edit.object.uid)
+    return refuse(nothingLeft, `${fullName(edit.object)} was deleted, so there is nothing to return.`, "");
   // An owner may have the temporary value although the cluster never got it, or has lost it.
   const mayReturn = (field: Edit): boolean =>
     hasTemporaryValue(live.object, field) || (edit.owner !== "cluster" && hasOriginalValue(live.object, field));

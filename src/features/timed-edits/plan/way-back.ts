@@ -95,6 +95,11 @@ async function checkReturnable(
 ): Promise<Refusal | null> {
   if (input.commandContext.isStep === true || input.commandContext.isAhead === true)
     return noReturn("Only its run undoes a step.");
+  if (input.invocation?.args.restart === "none")
+    return {
+      ...noReturn("With --restart none, a pod that starts meanwhile would keep the temporary value."),
+      hint: "Use --restart needed, or leave out “for”.",
+    };
   for (const edits of [fields, invertEdits(fields)]) {
     const object = applyEdits(live.object, edits);
     const shown = maskFields(ports.clusters.get(live.ref.cluster)?.hide(object) ?? object, redactedMask);
