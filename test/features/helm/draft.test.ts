@@ -20,8 +20,8 @@ function draftFor(objects: readonly object[], risks: readonly object[] = []) {
   };
   const parts = {
     found: { current: { objects: [] } },
-    own: { draft: { title: "Set the image", risks, undo: { kind: "none" } }, changes: [] },
-    upgrade: { title: "Upgrade shop", risks: [] },
+    own: { draft: { title: "Set the image", risks, goals: [], undo: { kind: "none" } }, changes: [] },
+    upgrade: { title: "Upgrade shop", risks: [], goals: [] },
     change: { kind: "release", action: "upgrade", namespace: "shop", objects, hooks: [] },
   };
   return upgradeDraft({ deps: {} } as never, edit as never, parts as never).draft;
