@@ -171,8 +171,8 @@ export const corrections = [
   "deployment/queue --container app --requests memory=256Mi --limits memory=320Mi",
   "deployment/api --container app --requests cpu=200m,memory=480Mi --limits memory=480Mi",
   "deployment/advised --container app --requests cpu=100m,memory=128Mi --limits memory=128Mi",
-  "cronjob/nightly --container app --requests cpu=900m,memory=352Mi",
   "deployment/template --container app --requests cpu=600m",
+  "cronjob/nightly --container app --requests cpu=900m,memory=352Mi",
   "deployment/api-worker --container app --requests cpu=500m,memory=1152Mi",
   "rollout/canary --container app --requests cpu=400m",
   "deployment/java --container app --requests memory=1Gi --limits memory=1Gi",
@@ -194,6 +194,7 @@ export const statements = [
   /nightly, CronJob: too low .*? 1Gi → 352Mi .*? 100m → 900m/,
   /About right: api-db, meshed \(app\), raised and 1 more\./,
   /Too short a history, or too many gaps: gappy with 8[45] of 336 hours, young with 48 of 336 hours\./,
+  /Too little for killed, queue, template and \d more\./,
   /No samples: idle\./,
   /From the last 14d in Prometheus \(production\)/,
 ];

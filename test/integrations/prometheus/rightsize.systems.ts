@@ -59,7 +59,7 @@ for (const [name, open] of [
 
     await t.test("each case gets its correction, the largest first", () => {
       const more = "rightsize production:lab/ --since 336h --page 2";
-      const expected = [...corrections.slice(0, 7), more, ...corrections.slice(7)];
+      const expected = [...corrections.slice(0, 8), more, ...corrections.slice(8)];
       assert.deepEqual([...commandsIn(first), ...commandsIn(second)], expected, oneLine(first) + oneLine(second));
     });
 
