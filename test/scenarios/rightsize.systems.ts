@@ -35,7 +35,7 @@ const cartCommand =
 
 test("`rightsize shop` offers corrections, and its plot follows", async () => {
   const answer = oneLine(await sendCommand(demo, ana, "rightsize shop"));
-  assert.match(answer, /cart ?, 3 pods: too high Memory peaked at 1\d\dMi\. • Memory request and limit: 512Mi → 208Mi/);
+  assert.match(answer, /cart ?, 3 pods: too high • Memory peak: 1\d\dMi • Memory request and limit: 512Mi → 208Mi/);
   assert.match(answer, /stays, as HorizontalPodAutoscaler payments scales by a share of it/);
   assert.match(answer, /How this was computed.*KRR/);
   assert.ok(JSON.stringify(demo.slack.ephemerals(ana).at(-1)?.blocks).includes(cartCommand), answer);

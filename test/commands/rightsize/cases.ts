@@ -190,7 +190,7 @@ export const statements = [
   /managed, 1 pod: stays .*? stays, as VerticalPodAutoscaler managed sets it/,
   /broker, 1 pod: stays .*? stays, as Kafka events would reset it/,
   /That leaves room for the heap of -Xmx768m\./,
-  /It uses 300m of CPU \(95th percentile\), and is throttled 40 % of the time\./,
+  /• CPU use: 300m \(95th percentile\), throttled 40 % of the time/,
   /nightly, CronJob: too low .*? 1Gi → 352Mi .*? 100m → 900m/,
   /About right: api-db, meshed \(app\), raised and 1 more\./,
   /Too short a history, or too many gaps: gappy with 8[45] of 336 hours, young with 48 of 336 hours\./,

@@ -48,7 +48,7 @@ const isMentioned = ({ written, held }: ResourceFinding): boolean => written.len
 function describeMemoryUse(finding: Finding): readonly string[] {
   const { killedAt, memoryPeak } = finding.history.use;
   if (findVerdict(finding) !== "killed" && !isMentioned(finding.memory)) return [];
-  const peak = memoryPeak === undefined ? [] : [`Memory peaked at ${formatAmount("memory", memoryPeak)}.`];
+  const peak = memoryPeak === undefined ? [] : [`• Memory peak: ${formatAmount("memory", memoryPeak)}`];
   if (killedAt === undefined) return peak;
   if (killedAt === 0) return [...peak, "It was killed for memory, without a limit of its own."];
   return [`It was killed for memory at ${formatAmount("memory", killedAt)}, so its real peak is unknown.`];
@@ -57,8 +57,8 @@ function describeMemoryUse(finding: Finding): readonly string[] {
 function describeCpuUse({ cpu, history: { use } }: Finding): readonly string[] {
   if (use.cpu === undefined || !isMentioned(cpu)) return [];
   const share = use.throttled ? `throttled ${valueText(use.throttled, "share")} of the time` : "at its limit";
-  const limited = isThrottled(cpu.present, use) ? `, and is ${share}` : "";
-  return [`It uses ${formatAmount("cpu", use.cpu)} of CPU (95th percentile)${limited}.`];
+  const limited = isThrottled(cpu.present, use) ? `, ${share}` : "";
+  return [`• CPU use: ${formatAmount("cpu", use.cpu)} (95th percentile)${limited}`];
 }
 
 function describeValues({ resource, present, next, held }: ResourceFinding): readonly string[] {
