@@ -1,0 +1,5 @@
+// Tries every verb that edits through Helm.
+
+import { testEveryVerb } from "./run.ts";
+
+await testEveryVerb("Helm");

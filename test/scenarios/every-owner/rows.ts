@@ -1,0 +1,70 @@
+// Has a command for each verb that edits. The tests beside this file try each on one owner.
+
+import type { Json, JsonObject } from "../../../src/core/json/json.ts";
+import { blockClaim, hpa } from "../../commands/scaling-objects.ts";
+import { configMap } from "../../support/config-maps.ts";
+
+export interface Beside {
+  readonly make: (name: string, value: Json) => JsonObject;
+  readonly value: Json;
+  /** `gives` is the value of this field. */
+  readonly path: readonly string[];
+}
+
+export interface Row {
+  /** NAME stands for the workload. */
+  readonly command: string;
+  /** What the workload has afterwards, as `stateIn` writes it. */
+  readonly gives: string;
+  /** A command that gives the verb something to change. */
+  readonly first?: string;
+  readonly kind?: "Rollout";
+  /** Helm's release keeps its values. */
+  readonly isNeverByHelm?: true;
+  /** The object that the verb edits, if it is not the workload. The owner has only this one. */
+  readonly beside?: Beside;
+  readonly hasNoUndo?: true;
+}
+
+export const release = "set image NAME app=registry.example/web:v2";
+export const rows: Readonly<Record<string, readonly Row[]>> = {
+  "set image": [{ command: release, gives: "v2 x2" }],
+  "set resources": [
+    {
+      first: "set resources NAME --limits cpu=0.7,memory=1Gi",
+      command: "set resources NAME --requests cpu=0.3 --limits cpu=0,memory=1.5Gi",
+      gives: "v1 x2 requests.cpu=0.3 limits.memory=1610612736",
+    },
+  ],
+  scale: [{ command: "scale NAME 3", gives: "v1 x3" }],
+  autoscale: [
+    {
+      command: "autoscale NAME --max 9",
+      gives: "9",
+      beside: { make: (name, maxReplicas) => hpa(name, { maxReplicas }), value: 4, path: ["spec", "maxReplicas"] },
+    },
+  ],
+  "set config": [
+    {
+      command: "set config NAME LEVEL=1.10",
+      gives: "1.10",
+      beside: { make: (name, LEVEL) => configMap(name, { LEVEL }), value: "info", path: ["data", "LEVEL"] },
+    },
+  ],
+  expand: [
+    {
+      command: "expand NAME 2Gi",
+      gives: "2Gi",
+      beside: { make: blockClaim, value: "1Gi", path: ["spec", "resources", "requests", "storage"] },
+      hasNoUndo: true,
+    },
+  ],
+  resize: [{ command: "resize NAME to 1", gives: "v1 x1" }],
+  promotion: [{ command: "promote NAME to production", gives: "v2 x2" }],
+  rollback: [{ first: release, command: "rollback NAME", gives: "v1 x2" }],
+  undo: [{ first: release, command: "undo NAME", gives: "v1 x2", kind: "Rollout", isNeverByHelm: true }],
+  "set env": [
+    { command: "set env NAME LOG_LEVEL=1.10", gives: "v1 x2 1.10" },
+    { first: "set env NAME LOG_LEVEL=no", command: "set env NAME LOG_LEVEL-", gives: "v1 x2" },
+  ],
+};

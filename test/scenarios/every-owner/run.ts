@@ -1,0 +1,192 @@
+// Tries every verb that edits on one owner, with its undo and with its automatic undo.
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { parse, stringify } from "yaml";
+import { rolloutDefinition } from "../../../demo/cluster/seed/rollouts.ts";
+import { applicationOf, manifestPath } from "../../../demo/git/seed.ts";
+import { appsNamespace } from "../../../demo/gitops/seed.ts";
+import { pressablesOf } from "../../../demo/slack/block-ids.ts";
+import type { Message } from "../../../demo/slack/records.ts";
+import { verbs } from "../../../src/commands/index.ts";
+import { at, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../../src/core/json/json.ts";
+import { undoIfWorseParam } from "../../../src/core/verbs/undo-if-worse.ts";
+import { viaParam } from "../../../src/core/verbs/via.ts";
+import { parseQuantity } from "../../../src/kubernetes/quantity.ts";
+import { approve, requestChange } from "../../support/chat.ts";
+import { startCommitRuns, waitFor } from "../../support/commit-runs.ts";
+import { installRelease, storedRelease, useFakeHelm } from "../../support/helm-release.ts";
+import { startStaging } from "../../support/promotion.ts";
+import { withFastTime } from "../../support/scenario-steps.ts";
+import { ana, ben } from "../../support/test-env.ts";
+import { cardSaying, crashOnePod } from "../../support/undo-if-worse.ts";
+import { makeBotAdmin } from "../ways/stage.ts";
+import { type Beside, type Row, release, rows } from "./rows.ts";
+
+interface Case extends Row {
+  readonly verb: string;
+  readonly owner: "cluster" | "Helm" | "Git";
+  readonly name: string;
+}
+
+function workload({ name, kind }: Case, { tag = "v1", replicas = 2 as Json, more = {} } = {}): JsonObject {
+  const containers = [{ name: "app", image: `registry.example/web:${tag}`, ...more }];
+  const template = { metadata: { labels: { app: name } }, spec: { containers } };
+  return {
+    apiVersion: kind === undefined ? "apps/v1" : "argoproj.io/v1alpha1",
+    kind: kind ?? "Deployment",
+    metadata: { name, namespace: "shop" },
+    spec: { replicas, selector: { matchLabels: { app: name } }, template, ...(kind && { strategy: { canary: {} } }) },
+  };
+}
+
+function stateIn(object: Json | undefined): string {
+  const container = at(object, "spec", "template", "spec", "containers", 0);
+  const variables = listAt(container, "env").flatMap((one) =>
+    at(one, "name") === "LOG_LEVEL" ? textAt(one, "value") : [],
+  );
+  const amounts = ["requests", "limits"].flatMap((bound) =>
+    Object.entries(mapAt(container, "resources", bound))
+      .map(([name, amount]) => `${bound}.${name}=${parseQuantity(String(amount))}`)
+      .toSorted(),
+  );
+  return [
+    /:(v\d)/.exec(textAt(container, "image"))?.[1],
+    `x${at(object, "spec", "replicas")}`,
+    ...variables,
+    ...amounts,
+  ].join(" ");
+}
+
+function typed({ name, kind, owner }: Case, command: string): string {
+  const action = [...verbs.values()].find((one) => command.startsWith(`${one.name} `));
+  const via = owner === "Helm" && viaParam in (action?.params ?? {}) ? " --via helm" : "";
+  return `${command.replace("NAME", `${command.startsWith("promote") ? "" : "production:"}shop/${kind ? "rollout/" : ""}${name}`)}${via}`;
+}
+
+export async function testEveryVerb(owner: Case["owner"]): Promise<void> {
+  const cases = Object.entries(rows)
+    .flatMap(([verb, all]) => all.map((row) => ({ ...row, verb, owner })))
+    .map((one, index) => ({ ...one, name: `web${index + 10}` }));
+  useFakeHelm({ after });
+  const staging = await startStaging({ after });
+  for (const one of cases.filter(({ verb }) => verb === "promotion"))
+    staging.cluster.objects.put(workload(one, { tag: "v2" }));
+  staging.cluster.advance(5_000);
+  const env = await startCommitRuns({ delivery: "commit", config: staging.config });
+  makeBotAdmin(env);
+  env.cluster.objects.put(rolloutDefinition);
+  await env.start();
+
+  /** Hands the workload to its owner, and resolves when it runs. */
+  async function install(one: Case): Promise<void> {
+    const { name } = one;
+    if (one.beside !== undefined) return installBeside(one, one.beside);
+    if (owner === "cluster") env.cluster.objects.put(workload(one));
+    if (owner === "Helm") {
+      const resources = one.verb === "set resources" && { resources: "{{ toJson .Values.resources }}" };
+      const more = { env: "{{ toJson .Values.env }}", ...resources };
+      const objects = [workload(one, { tag: "{{ .Values.tag }}", replicas: "{{ toJson .Values.replicas }}", more })];
+      // One row adds the first variable, and the other removes one of two.
+      const defaults = { tag: "v1", replicas: 2, env: one.first === undefined ? [] : [{ name: "MODE", value: "web" }] };
+      installRelease(env, {
+        name,
+        namespace: "shop",
+        objects,
+        defaults: { ...defaults, ...(resources && { resources: {} }) },
+      });
+    }
+    if (owner === "Git") {
+      env.repository.push("main", { [manifestPath(name)]: stringify(workload(one)) });
+      env.cluster.objects.put(applicationOf(name, "automated"));
+      await env.settled(name);
+    }
+    await waitFor("its pods", () => numberAt(liveOf(one), 0, "status", "availableReplicas") === 2);
+    await env.idle();
+  }
+
+  async function installBeside(one: Case, { make, value }: Beside): Promise<void> {
+    const { name } = one;
+    env.cluster.objects.put(workload(one));
+    if (owner === "cluster") env.cluster.objects.put(make(name, value));
+    const objects = [make(name, "{{ toJson .Values.value }}")];
+    if (owner === "Helm") installRelease(env, { name, namespace: "shop", objects, defaults: { value } });
+    if (owner === "Git") {
+      env.repository.push("main", { [manifestPath(name)]: stringify(make(name, value)) });
+      env.cluster.objects.put(applicationOf(name, "automated"));
+      await env.settled(name);
+    }
+    await waitFor("its pods", () => numberAt(liveOf(one), 0, "status", "availableReplicas") === 2);
+    await env.idle();
+  }
+
+  const liveOf = ({ name, kind }: Case) =>
+    env.cluster.objects.get({ kind: kind ?? "Deployment", namespace: "shop", name });
+
+  function statesOf(one: Case) {
+    const declared = {
+      cluster: () => liveOf(one),
+      Helm: () => parse(storedRelease(env, "shop", one.name).manifest),
+      Git: () => parse(env.repository.read("main", manifestPath(one.name)) ?? ""),
+    };
+    if (one.beside !== undefined) {
+      const { make, value, path } = one.beside;
+      const live = env.cluster.objects.get({
+        kind: String(make(one.name, value).kind),
+        namespace: "shop",
+        name: one.name,
+      });
+      const source = owner === "cluster" ? live : declared[owner]();
+      return { cluster: String(at(live, ...path)), owner: String(at(source, ...path)) };
+    }
+    return { cluster: stateIn(liveOf(one)), owner: stateIn(declared[owner]()) };
+  }
+
+  async function run(command: string): Promise<Message> {
+    const card = await requestChange(env, ana, command);
+    await approve(env, ben, card);
+    assert.match(await cardSaying(env, card, /done and verified|failed|not confirmed/i), /done and verified/i);
+    return env.slack.messages(card.channel).find(({ ts }) => ts === card.ts) ?? card;
+  }
+
+  for (const one of cases)
+    test(`${one.command}, and its undo, where the owner is ${owner}`, async (t) => {
+      await install(one);
+      // Each app that stays costs the fake Argo CD time in every round.
+      if (owner === "Git")
+        t.after(() => env.cluster.objects.delete({ kind: "Application", namespace: appsNamespace, name: one.name }));
+      if (one.first !== undefined) await run(typed(one, one.first));
+      const before = statesOf(one);
+      const card = await run(typed(one, one.command));
+      const isKept = owner === "Helm" && one.isNeverByHelm;
+      assert.deepEqual(statesOf(one), { cluster: one.gives, owner: isKept ? before.owner : one.gives });
+      const undo = pressablesOf(card.blocks).find(({ label }) => label === "Plan the undo");
+      if (one.hasNoUndo) return assert.equal(undo, undefined);
+      await run(undo?.value.replace(" --dry-run", "") ?? assert.fail("the card offers no undo"));
+      assert.deepEqual(statesOf(one), before);
+      if (!(undoIfWorseParam in (verbs.get(one.verb)?.params ?? {}))) return;
+
+      await t.test("and with --undo-if-worse", async () => {
+        const watched = await run(`${typed(one, one.command)} --undo-if-worse`);
+        assert.deepEqual(statesOf(one), { cluster: one.gives, owner: one.gives });
+        crashOnePod(env, one.name);
+        await withFastTime(env.clock, cardSaying(env, watched, /Undone and verified by r-/));
+        assert.deepEqual(statesOf(one), before);
+      });
+    });
+
+  if (owner !== "Git") return;
+  test("while Git is ahead, the undo of a Rollout returns to the revision that runs", async () => {
+    const row = cases.find(({ verb }) => verb === "undo") ?? assert.fail();
+    const one = { ...row, name: "ahead" };
+    await install(one);
+    await run(typed(one, release));
+    const letArgoGo = await env.holdArgo();
+    env.repository.push("main", { [manifestPath(one.name)]: stringify(workload(one, { tag: "v3" })) });
+    const done = run(typed(one, one.command));
+    await waitFor("the commit", () => statesOf(one).owner !== "v3 x2");
+    letArgoGo();
+    await done;
+    assert.deepEqual(statesOf(one), { cluster: "v2 x2", owner: "v2 x2" });
+  });
+}
