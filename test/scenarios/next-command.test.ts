@@ -102,6 +102,7 @@ for (const [text, ...commands] of [
   ["silence service=cart for 2moons because noise", "silence service=cart for DURATION because noise"],
   ["logs cart --snce 5m --grep boom", "logs cart --since 5m --grep boom"],
   ["logs cart --colour red", "logs cart"],
+  ["set env checkout A=b --contaner app", "set env checkout A=b --container app"],
   ["get pods -n shpo --wide", "get pods --namespace shop --wide"],
   ["restart cart --cluster prodction because it hangs", "restart cart --cluster production because it hangs"],
   ["set image checkout web=acme/web:2", "set image checkout CONTAINER=acme/web:2"],

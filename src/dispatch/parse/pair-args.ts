@@ -14,6 +14,7 @@ import {
 import { unescapeValue } from "../../core/verbs/value-quoting.ts";
 import { flagTakesValue } from "./as-typed.ts";
 import type { Parsed } from "./parsed.ts";
+import { readFlags } from "./read-flags.ts";
 
 /** The parameter that takes the pairs, or null. */
 export const keyValuesParam = ({ params }: AnyAction): string | null =>
@@ -51,10 +52,17 @@ export function takePairs(action: AnyAction, words: readonly string[]): Split | 
     } else if (takesNextWord(action, word) && at + 1 < words.length) {
       others.push(word, words[at + 1] ?? "");
       at += 1;
-    } else if (last === undefined || word.startsWith("-")) others.push(word);
+    } else if (last === undefined || word.startsWith("-") || isUnknownFlag(action, words[at - 1] ?? ""))
+      others.push(word);
     else return refuseSpokenDuration(last, words, at) ?? refuseStrayWord(last, word);
   }
   return { pairs, others };
+}
+
+/** The word after a mistyped flag is its value, and the flag's refusal offers the right spelling. */
+function isUnknownFlag(action: AnyAction, word: string): boolean {
+  const alone = word.startsWith("--") ? readFlags(action, [word], "strict") : null;
+  return alone !== null && isRefusal(alone) && alone.code === "unknown-flag";
 }
 
 /** `NOTE=closed for an hour` may be a time or a sentence. `at` is the second word after `for`. */
@@ -79,7 +87,7 @@ function toPair(word: string): KeyValue | null {
 export function withPairs(
   action: AnyAction,
   typed: Parsed["typed"],
-  pairs: readonly KeyValue[],
+  { pairs, others }: Split,
 ): Parsed["typed"] | Refusal {
   const key = keyValuesParam(action);
   if (key === null) return typed;
@@ -95,14 +103,15 @@ export function withPairs(
   }
   return pairs.length === 0
     ? typed
-    : (checkKeywords(action, typed, pairs) ?? { ...typed, [key]: formatKeyValues(pairs) });
+    : (checkKeywords(action, typed, { pairs, others }) ?? { ...typed, [key]: formatKeyValues(pairs) });
 }
 
 /** In `NOTE=closed for lunch`, the word after `for` is no duration. */
-function checkKeywords({ params }: AnyAction, typed: Parsed["typed"], pairs: readonly KeyValue[]): Refusal | null {
+function checkKeywords({ params }: AnyAction, typed: Parsed["typed"], { pairs, others }: Split): Refusal | null {
   for (const [key, { after, read }] of Object.entries(params)) {
     const text = typed[key] ?? "";
-    if (after === undefined || !/^[a-z]+$/.test(text) || !isRefusal(read(text))) continue;
+    if (!others.some((word) => word.toLowerCase() === after) || !/^[a-z]+$/.test(text) || !isRefusal(read(text)))
+      continue;
     return refuse(
       "bad-argument",
       `The word after “${after}” is not a valid ${params[key]?.usage}.`,

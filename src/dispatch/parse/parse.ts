@@ -137,7 +137,7 @@ export function parseArguments(action: AnyAction, words: readonly string[]): Par
   const place = { cluster: common.get("cluster") ?? null, namespace: common.get("namespace") ?? null };
   const placed = assignPositionalArgs(action, after.typed, { words: flags.words, place });
   if (isRefusal(placed)) return placed;
-  const typed = withPairs(action, placed, pairs.pairs);
+  const typed = withPairs(action, placed, pairs);
   if (isRefusal(typed)) return typed;
   const reasons = [common.get("reason") ?? "", reasonAfter(after.words.join(" "))].filter((text) => text !== "");
   const parsed = {

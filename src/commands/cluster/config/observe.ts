@@ -3,7 +3,7 @@
 import { at } from "../../../core/json/json.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Ports } from "../../../core/ports/index.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { KeyValue } from "../../../core/verbs/key-values.ts";
 import { type Live, readLive } from "../../../kubernetes/live/live.ts";
@@ -58,7 +58,10 @@ export async function observeConfigMap(
 
 function checkArguments({ data = [], fromFile, undo }: Omit<Args, "target">): Refusal | null {
   if (undo !== undefined && (data.length > 0 || fromFile !== undefined))
-    return refuse("bad-argument", "--undo takes its keys and values from the request.", "Leave out the others.");
+    return withFixes(
+      [{ data: null, fromFile: null }, { undo: null }],
+      refuse("bad-argument", "--undo takes its keys and values from the request.", "Leave out the others."),
+    );
   if (fromFile !== undefined && !data.some(({ key }) => key === fromFile))
     return (
       checkKey(fromFile) ??
