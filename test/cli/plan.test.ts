@@ -100,6 +100,12 @@ test("what the policy allows exits with 0, and the other cluster is its own plac
   assert.deepEqual([code, json.decision.kind, json.decision.rules], [0, "allow", ["staging-free"]]);
 });
 
+test("the verbs that set keys are planned too", async () => {
+  const place = ["--cluster", "staging", "-n", "shop", "--groups", "engineers"];
+  const { json } = await planned("set", "env", "cart", "NOTE=two words", ...place);
+  assert.match(JSON.stringify(json.changes ?? json), /NOTE.*two words/);
+});
+
 test("what the policy denies exits with 1 and says which rule", async () => {
   const ran = await plan("scale", "production:shop/payments", "1", "--as", "U0ANA0001");
   assert.equal(ran.code, 1);

@@ -31,6 +31,9 @@ const table: Readonly<Record<string, readonly [command: string, says: string]>> 
   "can-i": ["can-i restart NAME", "Yes"],
   freezes: ["freezes NAME", "Nothing is frozen for \\S+/NAME"],
   metrics: ["metrics cpu NAME", "parity/NAME"],
+  // These workloads have no history. test/commands/rightsize/cases.ts has Rollouts with one.
+  rightsize: ["rightsize NAME", "Prometheus has no .* for parity"],
+  capacity: ["capacity NAME", "takes a cluster or a namespace, not \\S+/NAME"],
   dashboards: ["dashboards NAME", "NAME"],
   "query clusters": ["query clusters NAME", "/NAME is not configured as the workers.*/ops query clusters"],
   watch: ["watch NAME until healthy", "/NAME is healthy"],
@@ -40,6 +43,8 @@ const table: Readonly<Record<string, readonly [command: string, says: string]>> 
   autoscale: ["autoscale NAME --max 5", "Autoscale NAME .* maximum from 6 to 5.*scale-down"],
   resize: ["resize NAME to 1", "Resize NAME .* from 2 to 1.*scale-down"],
   "set image": ["set image NAME *=registry.example/other:v3", "other:v3 in NAME .*all-pods-restart"],
+  "set env": ["set env NAME LOG_LEVEL=debug", "LOG_LEVEL.* NAME .*all-pods-restart"],
+  "set resources": ["set resources NAME --limits memory=2Gi", "NAME .*all-pods-restart"],
   pause: ["pause NAME", "Pause the rollout of NAME "],
   resume: ["resume NAME-paused", "Resume the rollout of NAME-paused "],
   delete: ["delete NAME", "Delete KIND NAME .*deletion"],
