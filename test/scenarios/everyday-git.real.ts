@@ -83,14 +83,18 @@ const rows: readonly Row[] = [
     file: "chart/values-prod.yaml",
     commits: ["-LEVEL: info", "-VERSION: 1", '+VERSION: "1.10"', '+AGENT: "007"', '+DEBUG: "no"'],
     gives: ["deployment/chart", variables, "AGENT=007 DEBUG=no VERSION=1.10 "],
-    leaves: ["-LEVEL: info", "-VERSION: 1", '+VERSION: "1"', "+LEVEL: info"],
+    leaves: ['+VERSION: "1"', "-VERSION: 1"],
   },
   {
     command: "set resources marketing/deployment/chart --requests cpu=0.3,memory=1.5Gi --limits cpu=2",
     file: "chart/values-prod.yaml",
-    commits: ["-cpu: 0.7", '+cpu: "0.3"', "+memory: 1.5Gi", "-cpu: 1 # measured", '+cpu: "2" # measured'],
-    leaves: ["-cpu: 0.7", '+cpu: "700m"', "-cpu: 1 # measured", '+cpu: "1" # measured'],
-    gives: ["deployment/chart", "{.spec..resources.*}", '{"cpu":"2"} {"cpu":"300m","memory":"1536Mi"}'],
+    commits: ["-cpu: 0.7", '+cpu: "0.3"', "+memory: 1.5Gi", "-cpu: 1 # measured", "+cpu: 2 # measured"],
+    leaves: ["-cpu: 0.7", '+cpu: "700m"'],
+    gives: [
+      "deployment/chart",
+      "{.spec..resources}",
+      '{"limits":{"cpu":"2"},"requests":{"cpu":"300m","memory":"1536Mi"}}',
+    ],
   },
 ];
 

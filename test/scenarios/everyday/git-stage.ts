@@ -29,7 +29,9 @@ interface Repository {
 }
 
 export async function startGitStage(t: Teardown, cluster: TestCluster, { directory: home, files, apps }: Repository) {
-  const [gitea, argo] = await Promise.all([startRealGitea(t), installArgoCd(t, cluster, { directory: home })]);
+  // One after the other: the server needs the processor for Argo CD's large CRDs.
+  const argo = await installArgoCd(t, cluster, { directory: home });
+  const gitea = await startRealGitea(t);
   const repoURL = await gitea.createRepository("deploy", files);
   const git = (path: string) => gitea.api("GET", `/repos/acme/deploy${path}`);
   const first = textAt(await git("/branches/main"), "commit", "id");
