@@ -78,10 +78,7 @@ export function chatSteps(env: BotEnv) {
 
   async function run(command: Parameters<typeof start>[0]): Promise<Message> {
     const card = await start(command);
-    assert.match(
-      await cardSaying(env, card, /Done and verified|(failed|not confirmed) \(r-/),
-      /Done and verified/,
-    );
+    assert.match(await cardSaying(env, card, /Done and verified|(failed|not confirmed) \(r-/), /Done and verified/);
     return card;
   }
 
