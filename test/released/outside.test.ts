@@ -41,11 +41,14 @@ const isInSource = (variable: string): boolean =>
 let allRoutes: Promise<Bot> | undefined;
 let variables: Promise<ReadonlySet<string>> | undefined;
 
+/** A server closes an idle connection by real time, and a busy test may send on it just then. */
+const headers = { connection: "close" };
+
 /** Whether a port has a handler for it: a stranger may be refused, but not told that there is no such path. */
 async function isAnswered({ port, operationsPort }: Bot, route: string): Promise<boolean> {
   const path = route.replace(":id", "r-fs5920s");
   const tried = [port, operationsPort].flatMap((one) =>
-    ["GET", "POST"].map((method) => fetch(`http://127.0.0.1:${one}${path}`, { method, redirect: "manual" })),
+    ["GET", "POST"].map((method) => fetch(`http://127.0.0.1:${one}${path}`, { method, headers, redirect: "manual" })),
   );
   return (await Promise.all(tried)).some(({ status }) => ![404, 405, 500].includes(status));
 }
@@ -62,7 +65,7 @@ for (const { name, names, json, text } of releases) {
     allRoutes ??= startWithAllRoutes(ending);
     const bot = await allRoutes;
     for (const route of names.routes) assert.ok(await isAnswered(bot, route), route);
-    const told = await (await fetch(`http://127.0.0.1:${bot.operationsPort}/metrics`)).text();
+    const told = await (await fetch(`http://127.0.0.1:${bot.operationsPort}/metrics`, { headers })).text();
     for (const [metric, { kind }] of Object.entries(names.metrics))
       assert.ok(told.includes(`# TYPE ${metric} ${kind}\n`), metric);
   });
