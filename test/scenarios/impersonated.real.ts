@@ -173,7 +173,8 @@ test("Guarantee (kubernetes): The cluster's audit log names the person behind ea
       ]);
     else await requestAndComplete(place, ana, changeBy(verb));
   const everywhere = await sendCommand(place, ana, "get pods -A");
-  assert.match(everywhere, new RegExp(`api-[\\s\\S]*You may list them only in ${namespace}\\.`));
+  // Other files on the shared cluster give the same person their namespaces.
+  assert.match(everywhere, new RegExp(`api-[\\s\\S]*You may list them only in [\\w, -]*${namespace}[,.]`));
   const refused = await sendCommand(place, ana, "restart kube-system/nothing");
   assert.match(refused, /There is no namespace|no permission to list/);
   await place.stopBot();
