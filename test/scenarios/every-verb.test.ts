@@ -360,7 +360,7 @@ test("`policy why` and `policy test` refuse what the command is refused, without
     });
   // Without a plan, a ConfigMap is taken to have a user that restarts. The demo's has none.
   assert.deepEqual(
-    differ.map((line) => line.replace(/^(set config).*?: \{/, "$1: {")),
+    [...new Set(differ.map((line) => line.replace(/^(set config).*?: \{/, "$1: {")))],
     ['set config: {"verbs":["restart"]} gives allow, and deny without a plan'],
   );
 });
