@@ -12,7 +12,7 @@ import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Effects } from "../../core/ports/effects.ts";
 import type { People } from "../../core/ports/people.ts";
 import { findCommit } from "../../core/records/git.ts";
-import { helmUpgradeVerb, releaseIn } from "../../core/records/helm.ts";
+import { helmUpgradeVerb, isEditViaHelm, releaseIn } from "../../core/records/helm.ts";
 import { findRunbookChange, type Invocation, objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -82,7 +82,7 @@ export async function buildQuestion(
     args: { ...step.args, ...runbookArg },
   }));
   const own = { ...command, ...scope, step: command.verb, verbKind: "change", implied: planImplied } as const;
-  const typedSteps = [plan.typedAs ?? [], asTypedUpgrade(plan, [own, ...otherSteps])]
+  const typedSteps = [plan.typedAs ?? [], withUpgradeRisks(plan), asTypedUpgrade(plan, [own, ...otherSteps])]
     .flat()
     .map((step) => withEdits(edit, withName(step)));
   const steps = [...extraSteps, ...typedSteps, ...runbookSteps, ...undoSteps, ...timedSteps];
@@ -156,6 +156,13 @@ export function planScope(
   const where = { ...snapshot, ...(grantedIn === undefined ? {} : { namespace: grantedIn }) };
   const places = plan.changes.flatMap((change) => changeView(change).places(where));
   return { places, ...riskFields(plan.risks) };
+}
+
+/** If the cluster has the value already, no other step asks about the typed verb with the risks of the whole upgrade. */
+function withUpgradeRisks(plan: Plan): readonly StepQuestion[] {
+  const { typedAs, risks } = plan;
+  if (typedAs === undefined || !isEditViaHelm(plan)) return [];
+  return risks.every(({ kind }) => typedAs.risks.includes(kind)) ? [] : [{ ...typedAs, ...riskFields(risks) }];
 }
 
 export async function lookUpPolicyRequester(

@@ -137,6 +137,21 @@ test("Guarantee (policy): No rule for other verbs lets a promotion past what res
   fc.assert(property, { numRuns: runs(250) });
 });
 
+test("a rule for a verb and a risk of the upgrade also holds when only the release changes", () => {
+  const [generated = assert.fail()] = fc.sample(policies, 1);
+  const rules = [
+    makeRule("all", {}, { kind: "allow" }),
+    makeRule(
+      "no-hooks",
+      { verbs: ["scale"], names: ["front"], risks: ["runs-code"], args: { target: ["*/front"] } },
+      { kind: "deny", reason: "No." },
+    ),
+  ];
+  const hotFix = ways.find(({ command }) => command === "scale web/front 0 --via helm") ?? assert.fail();
+  const decision = decide({ ...generated, rules, freezes: [] }, hotFix.question, hotFix);
+  assert.equal(decision.kind === "deny" && decision.rule, "no-hooks");
+});
+
 test("each way has the risks of its direct commands, apart from those of their owner", () => {
   for (const way of ways)
     for (const { command, question } of [...way.asked, ...way.besides]) {
