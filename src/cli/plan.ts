@@ -7,8 +7,8 @@ import { planRemarks } from "../core/records/plan.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { redact, redactJson } from "../core/secrets/secrets.ts";
 import { visible } from "../core/text/visible.ts";
+import { escapeShellArguments } from "../dispatch/parse/escape-values.ts";
 import { parse } from "../dispatch/parse/parse.ts";
-import { sealShellArguments } from "../dispatch/parse/seal-values.ts";
 import { quoteArgument, takeOption, takeSwitch } from "./args.ts";
 import type { CliRun } from "./commands.ts";
 import { readInput } from "./input.ts";
@@ -25,7 +25,7 @@ export const plan: CliRun = async (argv, env) => {
   const asOption = takeOption(file.rest, "--as");
   const groups = takeOption(asOption.rest, "--groups");
   const agent = takeOption(groups.rest, "--agent");
-  const parsed = parse(sealShellArguments(agent.rest, verbs).map(quoteArgument).join(" "), verbs);
+  const parsed = parse(escapeShellArguments(agent.rest, verbs).map(quoteArgument).join(" "), verbs);
   if (isRefusal(parsed)) return printRefusal(parsed, json.on, 2);
   const config = withPins(readConfig(configFile(configOption.value, env)), env);
   const manifest = file.value === undefined ? null : await readInput(file.value);

@@ -21,6 +21,7 @@ import type { CommandDeps, FailedCommand, ResolvedCommand } from "./handling.ts"
 import { firstResult } from "./hooks.ts";
 import { withCommandShown, withoutGuessedChange } from "./inexact-text.ts";
 import { findDefaultScope, withThreadRequest } from "./parse/default-scope.ts";
+import { findPairsVerb } from "./parse/escape-values.ts";
 import { manifestForm } from "./parse/forms.ts";
 import { invoke } from "./parse/invoke.ts";
 import { withNextCommand } from "./parse/next-command.ts";
@@ -28,7 +29,6 @@ import { checkNoAttachment } from "./parse/pair-args.ts";
 import { parse } from "./parse/parse.ts";
 import type { Parsed } from "./parse/parsed.ts";
 import { respell } from "./parse/respell.ts";
-import { findPairsVerb } from "./parse/seal-values.ts";
 import type { DefaultScope } from "./parse/target-query.ts";
 import { invokeCanI } from "./planned-question.ts";
 import { findHidden, withoutDetails } from "./privacy/commands.ts";

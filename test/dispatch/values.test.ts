@@ -8,9 +8,9 @@ import { isRefusal } from "../../src/core/refusal.ts";
 import { escapedText } from "../../src/core/verbs/command-text.ts";
 import { formatKeyValues, type KeyValue, readKeyValues, splitKeyValues } from "../../src/core/verbs/key-values.ts";
 import { commandText } from "../../src/dispatch/parse/command-text.ts";
+import { escapeShellArguments, withEscapedValues } from "../../src/dispatch/parse/escape-values.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import type { Parsed } from "../../src/dispatch/parse/parsed.ts";
-import { sealShellArguments, withSealedValues } from "../../src/dispatch/parse/seal-values.ts";
 import { parseStepCommand } from "../../src/dispatch/parse/step-command.ts";
 import { tokenize } from "../../src/dispatch/parse/tokens.ts";
 import { translate } from "../../src/dispatch/parse/tools/translate.ts";
@@ -170,7 +170,7 @@ test("kubectl's lines for resources and autoscalers are commands, and its other 
 });
 
 function translated(line: string) {
-  const words = tokenize(withSealedValues(line, verbs));
+  const words = tokenize(withEscapedValues(line, verbs));
   assert.ok(!isRefusal(words));
   return translate(words, verbs);
 }
@@ -189,7 +189,7 @@ test("kubectl's lines with flags first, and its patches, are translated", () => 
 });
 
 test("a shell's arguments are exact", () => {
-  const words = sealShellArguments(
+  const words = escapeShellArguments(
     ["set", "env", "cart", `A="it's" <a:b> &amp;`, "B=*x*", "--from", "secret/a"],
     verbs,
   );

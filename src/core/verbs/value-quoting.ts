@@ -19,7 +19,7 @@ export function quoteValue(value: string): string {
 }
 
 /** Spells the value as one word that has no space, quote or markup inside, so that any step of the parser passes it on. */
-export const sealValue = (value: string): string =>
+export const escapeValue = (value: string): string =>
   /^[A-Za-z0-9./:-]*$/.test(value) && !emojiName.test(value)
     ? value
     : `$'${value.replace(/[^\w./:{}-]/gu, escapeSequence)}'`;

@@ -2,9 +2,9 @@
 
 import { isRefusal, type WrongFlag } from "../../core/refusal.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
+import { withEscapedValues } from "./escape-values.ts";
 import { parse } from "./parse.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
-import { withSealedValues } from "./seal-values.ts";
 import { plainText } from "./tokens.ts";
 
 interface FlagFix {
@@ -18,7 +18,7 @@ interface FlagFix {
 export function withFlagFixed(text: string, wrong: WrongFlag | undefined, verbs: Verbs): FlagFix {
   if (wrong === undefined) return { fixed: [], lead: "", verb: null };
   const { verb, typed, meant } = wrong;
-  const words = withJoined(plainText(withSealedValues(text, verbs)).split(/ +/), typed);
+  const words = withJoined(plainText(withEscapedValues(text, verbs)).split(/ +/), typed);
   const at = words.lastIndexOf(typed);
   const parseReplaced = (count: number): readonly Parsed[] => {
     const corrected = words.toSpliced(at, count, ...(meant === null ? [] : [meant])).join(" ");

@@ -76,8 +76,8 @@ function refuseSpokenDuration({ key }: KeyValue, words: readonly string[], at: n
 function toPair(word: string): KeyValue | null {
   const [, key, value] = /^([\w.][\w.-]*)(?:=(.*)|-)$/s.exec(word) ?? [];
   if (key === undefined) return null;
-  const [, sealed] = /^\$'(.*)'$/s.exec(value ?? "") ?? [];
-  return { key, value: (sealed === undefined ? null : unescapeValue(sealed)) ?? value ?? null };
+  const [, escaped] = /^\$'(.*)'$/s.exec(value ?? "") ?? [];
+  return { key, value: (escaped === undefined ? null : unescapeValue(escaped)) ?? value ?? null };
 }
 
 /**

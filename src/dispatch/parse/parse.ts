@@ -10,6 +10,7 @@ import { asTypedParam, splitFlagsFromText } from "./as-typed.ts";
 import { withoutCodeFormat } from "./code-format.ts";
 import { commandText } from "./command-text.ts";
 import { fromDataosCtl } from "./dataos-ctl.ts";
+import { escapeValues, withEscapedValues } from "./escape-values.ts";
 import { splitLastWord } from "./last-word.ts";
 import { takePairs, withPairs } from "./pair-args.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
@@ -20,14 +21,13 @@ import { questionAsCommand } from "./question.ts";
 import { readFlags } from "./read-flags.ts";
 import { checkRepeatedFlags } from "./repeated-flag.ts";
 import { withRunbook } from "./run-shorthand.ts";
-import { sealValues, withSealedValues } from "./seal-values.ts";
 import { plainText, tokenize } from "./tokens.ts";
 import { unknownVerb } from "./unknown-verb.ts";
 
 export function parse(slackText: string, verbs: Verbs): Parsed | Refusal {
-  const sealed = sealValues(slackText, verbs);
-  if (isRefusal(sealed)) return sealed;
-  const text = withoutMarkup(sealed, verbs);
+  const escaped = escapeValues(slackText, verbs);
+  if (isRefusal(escaped)) return escaped;
+  const text = withoutMarkup(escaped, verbs);
   const asTyped = parseAsTyped(text, verbs);
   if (asTyped !== null) return asTyped;
   const words = tokenize(text);
@@ -47,7 +47,7 @@ export function parse(slackText: string, verbs: Verbs): Parsed | Refusal {
 
 /** The command as it would be typed in a terminal: without Slack's entities and code format. */
 export const commandLine = (slackText: string, verbs: Verbs): string =>
-  withoutMarkup(withSealedValues(slackText, verbs), verbs);
+  withoutMarkup(withEscapedValues(slackText, verbs), verbs);
 
 function withoutMarkup(slackText: string, verbs: Verbs): string {
   const text = plainText(slackText);

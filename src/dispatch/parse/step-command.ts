@@ -7,11 +7,11 @@ import { escapedText } from "../../core/verbs/command-text.ts";
 import { splitKeyValues } from "../../core/verbs/key-values.ts";
 import { undoIfWorseParam } from "../../core/verbs/undo-if-worse.ts";
 import type { Automation } from "../../core/verbs/verb-traits.ts";
+import { findPairsVerb } from "./escape-values.ts";
 import { isBuiltInKind } from "./kind-names.ts";
 import { keyValuesParam } from "./pair-args.ts";
 import { parse } from "./parse.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
-import { findPairsVerb } from "./seal-values.ts";
 import { readTarget } from "./target.ts";
 
 /** Parses a complete command. A word that still holds a `{{placeholder}}` counts as valid. */

@@ -6,9 +6,9 @@ import { escapedText } from "../../core/verbs/command-text.ts";
 import type { CommandDeps, FailedCommand } from "../../dispatch/handling.ts";
 import { isQuestion } from "../../dispatch/inexact-text.ts";
 import { withoutCodeFormat } from "../../dispatch/parse/code-format.ts";
+import { withEscapedValues } from "../../dispatch/parse/escape-values.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
 import type { Verbs } from "../../dispatch/parse/parsed.ts";
-import { withSealedValues } from "../../dispatch/parse/seal-values.ts";
 import { tokenize } from "../../dispatch/parse/tokens.ts";
 import { translate } from "../../dispatch/parse/tools/translate.ts";
 import { refusal } from "../../dispatch/refused.ts";
@@ -21,7 +21,7 @@ import { type Guess, leftOutNote, quote, replyToGuess } from "./reply.ts";
 
 export async function replyToToolLine(commandDeps: CommandDeps, failed: FailedCommand): Promise<Reply | null> {
   const { verbs } = commandDeps.deps;
-  const input = { ...failed.input, text: withSealedValues(failed.input.text, verbs) };
+  const input = { ...failed.input, text: withEscapedValues(failed.input.text, verbs) };
   const words = tokenize(withoutCodeFormat(typedPhrase({ ...failed, input }), null));
   const [, topic] = /^([a-z][a-z -]*?) (?:--help|-h)$/.exec(typedPhrase(failed)) ?? [];
   if (topic !== undefined && verbs.has(topic))

@@ -3,7 +3,7 @@
 import { at, type Json, mapAt, textAt } from "../../../core/json/json.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
 import { checkKeyValues } from "../../../core/verbs/key-values.ts";
-import { sealValue } from "../../../core/verbs/value-quoting.ts";
+import { escapeValue } from "../../../core/verbs/value-quoting.ts";
 import { editFlagHints } from "../kubectl-habits.ts";
 import { flagValue, ignored, type Line, type Translation } from "./line.ts";
 
@@ -82,6 +82,6 @@ function configCommand(target: string, patch: Json): string | null {
     return typeof value === "string" || value === null ? [{ key, value }] : [];
   });
   if (pairs.length === 0 || pairs.length < keys.length || checkKeyValues(pairs) !== null) return null;
-  const words = pairs.map(({ key, value }) => (value === null ? `${key}-` : `${key}=${sealValue(value)}`));
+  const words = pairs.map(({ key, value }) => (value === null ? `${key}-` : `${key}=${escapeValue(value)}`));
   return `set config ${target} ${words.join(" ")}`;
 }

@@ -7,25 +7,25 @@ import { escapedText } from "../../core/verbs/command-text.ts";
 import { refuseStrayWord } from "../../core/verbs/key-values.ts";
 import { readTypedPair, type TypedPair } from "../../core/verbs/typed-pair.ts";
 import { valueRefusal } from "../../core/verbs/value-checks.ts";
-import { sealValue } from "../../core/verbs/value-quoting.ts";
+import { escapeValue } from "../../core/verbs/value-quoting.ts";
 import { envFlag, keyValuesParam, takesNextWord } from "./pair-args.ts";
 import type { Verbs } from "./parsed.ts";
 import { checkNoMarks, decodeWithMarks, withoutMarks } from "./slack-markup.ts";
 import { plainText } from "./tokens.ts";
 
 /** Returns the text as Slack would send it. That of other verbs stays as it is. */
-export function sealValues(slackText: string, verbs: Verbs): string | Refusal {
+export function escapeValues(slackText: string, verbs: Verbs): string | Refusal {
   if (!slackText.includes("=")) return slackText;
   const text = decodeWithMarks(slackText).trim();
   const line = /^(`{1,3})([^`]+)\1$/.exec(text)?.[2]?.trim() ?? text;
-  const sealed = sealLine(line, verbs) ?? sealScheduled(line, verbs);
-  return sealed === null ? slackText : isRefusal(sealed) ? sealed : escapedText(withoutMarks(sealed));
+  const escaped = escapeLine(line, verbs) ?? escapeScheduled(line, verbs);
+  return escaped === null ? slackText : isRefusal(escaped) ? escaped : escapedText(withoutMarks(escaped));
 }
 
 /** For code that reads a line again after the parser has answered. */
-export function withSealedValues(slackText: string, verbs: Verbs): string {
-  const sealed = sealValues(slackText, verbs);
-  return isRefusal(sealed) ? slackText : sealed;
+export function withEscapedValues(slackText: string, verbs: Verbs): string {
+  const escaped = escapeValues(slackText, verbs);
+  return isRefusal(escaped) ? slackText : escaped;
 }
 
 /** A prompt, the slash command, and kubectl with the flags that it takes before its verb. */
@@ -40,15 +40,15 @@ export function findPairsVerb(line: string, verbs: Verbs): AnyAction | undefined
   return action !== undefined && keyValuesParam(action) !== null ? action : undefined;
 }
 
-function sealLine(line: string, verbs: Verbs): string | Refusal | null {
+function escapeLine(line: string, verbs: Verbs): string | Refusal | null {
   const action = findPairsVerb(line, verbs);
-  return action === undefined ? null : sealWords(action, line);
+  return action === undefined ? null : escapeWords(action, line);
 }
 
 /** A word with its quoted or code-formatted part. */
 const otherWord = /(?:[^\s=]*=)?(?:["“”„][^"“”„]*["“”]|['‘’‚][^'‘’‚]*['‘’]|```[^`]+```|`[^`]+`)\S*|\S+/y;
 
-function sealWords(action: AnyAction, text: string): string | Refusal {
+function escapeWords(action: AnyAction, text: string): string | Refusal {
   const words: string[] = [];
   const starts = /\S/g;
   let previous: TypedPair | null = null;
@@ -62,18 +62,20 @@ function sealWords(action: AnyAction, text: string): string | Refusal {
     const at = found.index + flag.length - (flag !== "" && word.startsWith("—") ? 1 : 0);
     const pair: TypedPair | Refusal | null = isFlagValue ? null : readPair(text, at);
     const code = pair === null && !isFlagValue ? /^(`{1,3})([^`]*=[^`]*)\1$/.exec(word)?.[2] : undefined;
-    const sealed = isRefusal(pair) ? pair : (checkNotCut(previous, pair, plain) ?? (code && sealWords(action, code)));
-    if (isRefusal(sealed)) return sealed;
+    const escaped = isRefusal(pair)
+      ? pair
+      : (checkNotCut(previous, pair, plain) ?? (code && escapeWords(action, code)));
+    if (isRefusal(escaped)) return escaped;
     previous = isRefusal(pair) ? null : pair;
     // A backslash before a line break continues a shell's line.
-    if (word !== "\\") words.push(previous === null ? (sealed ?? word) : flag + sealPair(previous));
+    if (word !== "\\") words.push(previous === null ? (escaped ?? word) : flag + escapePair(previous));
     isFlagValue = !isFlagValue && previous === null && takesNextWord(action, plain);
     starts.lastIndex = previous?.end ?? found.index + word.length;
   }
   return words.join(" ");
 }
 
-const sealPair = ({ key, value }: TypedPair): string => (value === null ? `${key}-` : `${key}=${sealValue(value)}`);
+const escapePair = ({ key, value }: TypedPair): string => (value === null ? `${key}-` : `${key}=${escapeValue(value)}`);
 
 function readPair(text: string, at: number): TypedPair | Refusal | null {
   const pair = readTypedPair(text, at);
@@ -100,7 +102,7 @@ const scheduleStart = /^((?:\/[\w-]+\s+)?schedule\s+)(["“”„]|['‘’‚]|
 const maxClosingQuotes = 30;
 
 /** The command of a schedule ends at the first quote that leaves none of its values open. */
-function sealScheduled(line: string, verbs: Verbs): string | Refusal | null {
+function escapeScheduled(line: string, verbs: Verbs): string | Refusal | null {
   const [start, verb = "", quote = ""] = scheduleStart.exec(line) ?? [];
   const rest = line.slice(start?.length);
   const action = start === undefined ? undefined : findPairsVerb(rest, verbs);
@@ -108,21 +110,21 @@ function sealScheduled(line: string, verbs: Verbs): string | Refusal | null {
   const closing = quote === "`" ? /`(?!\S)/g : /["“”„]/.test(quote) ? /["“”](?!\S)/g : /['‘’](?!\S)/g;
   let first: Refusal | null = null;
   for (const { index } of [...rest.matchAll(closing)].slice(0, maxClosingQuotes)) {
-    const sealed = sealWords(action, rest.slice(0, index));
-    if (!isRefusal(sealed)) return `${verb}"${sealed}"${rest.slice(index + 1)}`;
-    first ??= sealed;
+    const escaped = escapeWords(action, rest.slice(0, index));
+    if (!isRefusal(escaped)) return `${verb}"${escaped}"${rest.slice(index + 1)}`;
+    first ??= escaped;
   }
   return first;
 }
 
 /** A shell has removed its quotes already, so each value of these arguments is exact. */
-export function sealShellArguments(words: readonly string[], verbs: Verbs): readonly string[] {
+export function escapeShellArguments(words: readonly string[], verbs: Verbs): readonly string[] {
   const action = findPairsVerb(words.join(" "), verbs);
   if (action === undefined) return words;
   const because = words.findIndex((word) => word.toLowerCase() === "because");
   return words.map((word, at) => {
     const isOther = (because !== -1 && at > because) || takesNextWord(action, words[at - 1] ?? "");
     const [, start, value = ""] = /^((?:--env=|-e=?)?[\w.][\w.-]*=)(.*)$/s.exec(word) ?? [];
-    return isOther || start === undefined ? word : start + sealValue(value);
+    return isOther || start === undefined ? word : start + escapeValue(value);
   });
 }
