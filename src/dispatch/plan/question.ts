@@ -159,7 +159,7 @@ export function planScope(
 }
 
 /** If the cluster has the value already, no other step asks about the typed verb with the risks of the whole upgrade. */
-function withUpgradeRisks(plan: Plan): readonly StepQuestion[] {
+export function withUpgradeRisks(plan: Pick<Plan, "risks" | "typedAs">): readonly StepQuestion[] {
   const { typedAs, risks } = plan;
   if (typedAs === undefined || !isEditViaHelm(plan)) return [];
   return risks.every(({ kind }) => typedAs.risks.includes(kind)) ? [] : [{ ...typedAs, ...riskFields(risks) }];

@@ -21,7 +21,13 @@ import type { CommandContext } from "../../core/verbs/context.ts";
 import { asAccount } from "../../dispatch/decide/requester.ts";
 import { findVerb } from "../../dispatch/hooks.ts";
 import { withEdits } from "../../dispatch/plan/edit-questions.ts";
-import { otherVerbQuestions, placeContext, planScope, withoutDocuments } from "../../dispatch/plan/question.ts";
+import {
+  otherVerbQuestions,
+  placeContext,
+  planScope,
+  withoutDocuments,
+  withUpgradeRisks,
+} from "../../dispatch/plan/question.ts";
 import { questionOfRead } from "../../dispatch/plan/read-question.ts";
 import { ReadsOnce } from "../../dispatch/plan/reads-once.ts";
 import { asTypedUpgrade } from "../../dispatch/plan/side-effects.ts";
@@ -329,7 +335,9 @@ function dryRunChangingStep(
   const others = otherVerbQuestions({ action, invocation: { verb, args } }, plan, planFacts);
   const typed = plan.typedAs?.verb ?? verb;
   const alsoAsks = [
-    ...[others, plan.typedAs ?? []].flat().map((question) => ({ ...question, typed })),
+    ...[others, plan.typedAs ?? [], withUpgradeRisks({ ...plan, risks })]
+      .flat()
+      .map((question) => ({ ...question, typed })),
     ...asTypedUpgrade(plan, [asks, ...others]),
   ].map((question) => withEdits(edit, { ...question, step: asks.step }));
   return {

@@ -165,7 +165,11 @@ async function ofHelm(
   await rollOut(testEnv, [{ ...front, spec: { ...front.spec, replicas: 0 } }]);
   const hotFix = await plan(testEnv, "scale web/front 0 --via helm", /by helm upgrade/);
   const upgrade = await direct(testEnv, "helm upgrade pair --set replicas=0 -n web");
-  return [...ways, { ...hotFix, asked: [...stop.slice(0, 1), ...upgrade], besides }];
+  return [
+    ...ways,
+    { ...hotFix, asked: [...stop.slice(0, 1), ...upgrade], besides },
+    { ...(await plan(testEnv, "run runbook stop")), asked: [], besides: stop.slice(0, 1) },
+  ];
 }
 
 async function ofPlainWorkload(testEnv: GitTestEnv): Promise<readonly Way<Requested>[]> {

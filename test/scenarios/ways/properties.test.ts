@@ -147,9 +147,11 @@ test("a rule for a verb and a risk of the upgrade also holds when only the relea
       { kind: "deny", reason: "No." },
     ),
   ];
-  const hotFix = ways.find(({ command }) => command === "scale web/front 0 --via helm") ?? assert.fail();
-  const decision = decide({ ...generated, rules, freezes: [] }, hotFix.question, hotFix);
-  assert.equal(decision.kind === "deny" && decision.rule, "no-hooks");
+  for (const typed of ["scale web/front 0 --via helm", "run runbook stop"]) {
+    const hotFix = ways.findLast(({ command }) => command === typed) ?? assert.fail();
+    const decision = decide({ ...generated, rules, freezes: [] }, hotFix.question, hotFix);
+    assert.equal(decision.kind === "deny" && decision.rule, "no-hooks", typed);
+  }
 });
 
 test("each way has the risks of its direct commands, apart from those of their owner", () => {
