@@ -72,7 +72,7 @@ test("Guarantee (policy): A commit, a Helm upgrade, an edit through Helm, a prom
   const property = fc.property(policies, (policy) => {
     for (const way of ways) {
       const decision = decide(policy, way.question, way);
-      seen.add(`${way.command} ${decision.kind}`);
+      seen.add(`${ways.indexOf(way)} ${decision.kind}`);
       if (decision.kind === "deny") continue;
       const starts = runsWith(decision);
       for (const direct of [...way.asked, ...way.besides]) {
