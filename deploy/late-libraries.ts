@@ -9,9 +9,11 @@ import type { Plugin } from "esbuild-wasm";
  * members only: `export *` of it would be empty, and it can't be called itself.
  */
 const libraries = [
-  ...["@bufbuild/cel", "@zip.js/zip.js", "openid-client", "pg"],
+  ...["@bufbuild/cel", "@zip.js/zip.js", "croner", "openid-client", "pg"],
   // Of @kubernetes/client-node.
-  ...["jsonpath-plus", "socks", "socks-proxy-agent", "tar-fs"],
+  ...["isomorphic-ws", "jsonpath-plus", "socks", "socks-proxy-agent", "tar-fs"],
+  // Of undici: an HTTP parser that is off by default.
+  ...["../milo/simd.js", "../milo/no-simd.js"],
   // Of @slack/bolt: a receiver and an installer that the bot does not use, and character sets that Slack does not send.
   ...["express", "@slack/oauth", "iconv-lite"],
 ];

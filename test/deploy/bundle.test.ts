@@ -56,6 +56,7 @@ test("threads and what is loaded late work in a folder without packages", async 
     shifts: 1,
     credentials: ["github"],
     expression: true,
+    firstRun: Date.UTC(2026, 0, 1, 1, 30),
     limited: [null, "busy"],
     health: 200,
     metrics: true,

@@ -7,6 +7,7 @@ import { readVersion } from "../../src/app/version.ts";
 import { readExpression } from "../../src/approvals/cel/expression.ts";
 import { hashRecord } from "../../src/audit/chain.ts";
 import { checkShape } from "../../src/config/validate.ts";
+import { compileCron } from "../../src/core/cron/wall-clock.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { personRate } from "../../src/dispatch/rate.ts";
@@ -60,6 +61,7 @@ process.stdout.write(
     shifts: shifts.kind === "read" ? shifts.occurrences.length : shifts.why,
     credentials: found.map(({ kind }) => kind),
     expression: expression.kind === "expression" ? expression.expression.evaluate({}) : expression.message,
+    firstRun: compileCron("30 1 * * *")(from),
     limited: limited.map((refusal) => refusal?.code ?? null),
     health: health.status,
     metrics: (await metrics.text()).includes("process_cpu_seconds_total"),
