@@ -18,7 +18,7 @@ const answers: Readonly<Record<string, RegExp>> = {
   "status shop": /checkout stuck/,
   "status checkout": /3 of 4 pods ready.*CrashLoopBackOff.*Why\?/s,
   "diagnose checkout": /PAYMENTS_API_VERSION.*Roll back to 41/s,
-  "diagnose production:": /data\/nightly-load/,
+  "diagnose production:": /shop\/checkout.*Roll back to 41.*billing\/invoices.*more\. All:/s,
   alerts: /HighErrorRate.*Why\?.*Silence.*Declare an incident/s,
   changes: /v2\.41\.3 → v2\.42\.0/,
   "changes checkout": /v2\.41\.3 → v2\.42\.0/,
