@@ -23,6 +23,7 @@ interface RenderOptions {
 
 /** How many causes are shown without --why. */
 const maxCausesShown = 3;
+const maxEvidenceShown = 3;
 const maxCausesWithWhy = 10;
 
 export function render(diagnosis: Diagnosis, options: RenderOptions): Message {
@@ -45,11 +46,14 @@ export function render(diagnosis: Diagnosis, options: RenderOptions): Message {
       ],
     },
     ...(state === "unsure" && causes.length > 1 ? [{ kind: "text" as const, text: ["Possible causes:"] }] : []),
-    ...causes
-      .slice(0, options.isWhole ? maxCausesWithWhy : maxCausesShown)
-      .flatMap((cause, index) =>
-        causeParts(cause, index, { ...options, isTold: isObjectAlreadyNamed(diagnosis, cause) }),
-      ),
+    ...causes.slice(0, options.isWhole ? maxCausesWithWhy : maxCausesShown).flatMap((cause, index) =>
+      causeParts(cause, index, {
+        ...options,
+        isTold: isObjectAlreadyNamed(diagnosis, cause),
+        // In a long list only the first cause shows evidence, so that the answer fits a phone's screen.
+        maxEvidence: index > 0 && causes.length > maxCausesShown ? 0 : maxEvidenceShown,
+      }),
+    ),
     ...renderFollowUpChecks(diagnosis, options),
     ...(options.isWhole ? [] : [{ kind: "buttons" as const, buttons: [evidenceButton(diagnosis, options)] }]),
   ];
@@ -124,7 +128,7 @@ function renderHealthy(diagnosis: Diagnosis, options: RenderOptions, title: stri
 function causeParts(
   cause: RankedFinding,
   index: number,
-  { isTold, ...options }: RenderOptions & { readonly isTold: boolean },
+  { isTold, maxEvidence, ...options }: RenderOptions & { readonly isTold: boolean; readonly maxEvidence: number },
 ): readonly Part[] {
   const on = isTold ? [] : [bold(shortName(cause.on)), ": "];
   const message: Text = [`${index + 1}. `, ...on, on.length === 0 ? capitalize(cause.message) : cause.message];
@@ -135,7 +139,7 @@ function causeParts(
     : cause.evidence
         .filter((entry) => entry.isInSummary !== true)
         .map((entry) => entry.message)
-        .slice(0, 3);
+        .slice(0, maxEvidence);
   const harmed = cause.explains.map((effect) => effect.message);
   return [
     { kind: "text", text: message },
