@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pressablesOf } from "../../../demo/slack/block-ids.ts";
 import type { Message } from "../../../demo/slack/records.ts";
+import { installRolloutCrds } from "../../cluster/company/rollouts.ts";
 import { createNamespace, output, type TestCluster } from "../../cluster/test-cluster.ts";
 import { until } from "../../cluster/until.ts";
 import { kubeconfigText } from "../../cluster/users.ts";
@@ -25,14 +26,26 @@ interface Rights {
   readonly kinds: string;
 }
 
+/** Argo Rollouts adds this to `view`. The tests install only its CRDs. */
+const readsRollouts = JSON.stringify({
+  apiVersion: "rbac.authorization.k8s.io/v1",
+  kind: "Role",
+  metadata: { name: "rollouts" },
+  rules: [{ apiGroups: ["argoproj.io"], resources: ["rollouts"], verbs: ["get", "list"] }],
+});
+
 export async function startStage(t: Teardown, cluster: TestCluster, { namespaces, reads, kinds }: Rights) {
   const [home] = namespaces;
   const admin = (words: string) => output(cluster.kubectl("admin", ...words.split(" ")));
+  // Another file may have done so on the shared cluster, and the order of files must not matter.
+  await installRolloutCrds(cluster);
   for (const namespace of namespaces) {
     await createNamespace(cluster, namespace);
     await admin(`-n ${namespace} create role more --verb=get,list --resource=${reads}`);
     await admin(`-n ${namespace} create rolebinding more --role=more --group=oidc:readers`);
     await admin(`-n ${namespace} create rolebinding view --clusterrole=view --group=oidc:readers`);
+    await output(cluster.kubectlWithInput("admin", readsRollouts, "-n", namespace, "apply", "-f", "-"));
+    await admin(`-n ${namespace} create rolebinding rollouts --role=rollouts --group=oidc:readers`);
   }
   await admin(`-n ${home} create serviceaccount bot`);
   const token = (await admin(`-n ${home} create token bot`)).trim();
