@@ -61,6 +61,11 @@ export interface EffectChange {
   readonly identity?: string;
   /** A name by which the store finds the request, as it does by the full name of an object. */
   readonly foundBy?: string;
+  /**
+   * For an effect inside a cluster: the policy decides on these objects, and not on `system`. The first is the one that
+   * the effect is about, and the only one in the digest. `identity` is then the uid of its cluster.
+   */
+  readonly objects?: readonly { readonly object: ObjectRef; readonly labels: Readonly<Record<string, string>> }[];
 }
 
 export type Change = ObjectChange | SettingChange | EffectChange | ReleaseChange | CommitChange | RunbookChange;
