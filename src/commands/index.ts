@@ -114,7 +114,8 @@ function likeApplyTraits({ sets, params, access = [] }: AnyAction): Pick<VerbTra
 export const verbTraits: TraitsByVerb = Object.fromEntries(
   policyActions.map((action) => {
     const { name, intent = "other", alsoDecidedAs = [], usableBy, stops, shows = [], showsKinds = [] } = action;
-    return [name, { intent, alsoDecidedAs, usableBy, stops, shows, showsKinds, ...likeApplyTraits(action) }];
+    const rare = { ...likeApplyTraits(action), ...(action.runsText && { runsText: action.runsText }) };
+    return [name, { intent, alsoDecidedAs, usableBy, stops, shows, showsKinds, ...rare }];
   }),
 );
 

@@ -112,6 +112,23 @@ const exec = s.object(
   },
 );
 
+const checkImage = checkThatText(
+  (written) => /^[a-z0-9][\w./:@-]*$/i.test(written),
+  "is not one image. Write its whole name, without * or spaces.",
+);
+
+const podCommands = s.object(
+  "Lets `exec` run commands in this cluster's pods, where a rule names it. Write `{}` for named commands only. Default: none runs.",
+  [],
+  {
+    free: s.flag("People may also write a command themselves.", { default: false }),
+    images: s.names("The images that `--image` may add to a pod, each by its whole name.", {
+      default: [],
+      check: (written) => [written].flat().flatMap(checkImage),
+    }),
+  },
+);
+
 const cluster = s.object(
   "A cluster: its environment, and how the bot reaches it.",
   ["name", "environment"],
@@ -142,6 +159,7 @@ const cluster = s.object(
     ),
     impersonation,
     argoCd,
+    podCommands,
   },
   {
     check: checkThat(
@@ -184,6 +202,7 @@ export function clusterConfig(
     unstablePaths: parsed.ignoreDifferences,
     ...(parsed.watchTlsSecrets && { watchTlsSecrets: true }),
     ...(parsed.argoCd && { argoCd: parsed.argoCd }),
+    ...(parsed.podCommands && { podCommands: parsed.podCommands }),
     ...(mapping && { impersonation: { ...impersonationConfig(mapping), ...(installation && { installation }) } }),
   };
 }

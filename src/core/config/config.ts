@@ -3,6 +3,7 @@
 import type { ClusterName } from "../ids.ts";
 import type { JsonObject } from "../json/json.ts";
 import type { ArgoDestination } from "../kube/argo-destination.ts";
+import type { PodCommandsConfig } from "../policy/pod-commands.ts";
 import type { Policy } from "../policy/policy.ts";
 import type { JobLimits } from "../ports/jobs.ts";
 import type { AccessConfig } from "../records/access.ts";
@@ -196,6 +197,7 @@ export interface ClusterConfig {
   readonly unstablePaths: readonly string[];
   readonly watchTlsSecrets?: true;
   readonly argoCd?: readonly ArgoDestination[];
+  readonly podCommands?: PodCommandsConfig;
   /** Maps people to users of this cluster. Without it, every call is made as the bot. */
   readonly impersonation?: ImpersonationConfig;
 }

@@ -21,6 +21,7 @@ export const riskKinds = {
   "secret-change": "The contents of a Secret change, or what writes Secrets does.",
   "secret-reference": "`set env` makes a variable take its value from a Secret, or copy a secret variable.",
   "loads-code": "`set env` changes a variable that makes a program load or run other code, such as LD_PRELOAD.",
+  "free-command": "A command that somebody wrote runs in a pod. It can read and change all that the container can.",
   // Data and availability
   deletion: "Something is deleted.",
   "data-loss": "Deleting it deletes data (volumes, claims, namespaces, custom resource definitions).",

@@ -9,6 +9,7 @@ import type { Call, Kind, KubeObject, Locator, ObjectRef } from "../kube/kube.ts
 import type { PodHistory } from "../kube/pod-past.ts";
 import type { PublicCertificate } from "../kube/public-certificate.ts";
 import type { Person } from "../person.ts";
+import type { PodCommandsConfig } from "../policy/pod-commands.ts";
 import type { WatchedGoal } from "../records/plan.ts";
 import type { Refusal } from "../refusal.ts";
 import type { WriteOptions, WriteOutcome } from "./cluster-writes.ts";
@@ -30,6 +31,8 @@ export interface ClusterInfo {
   readonly environment: string;
   readonly isDefault: boolean;
   readonly argoCd?: readonly ArgoDestination[];
+  /** From the accepted configuration. Absent: no command runs in its pods. */
+  readonly podCommands?: PodCommandsConfig;
 }
 
 export interface Clusters {

@@ -1,5 +1,6 @@
 // The traits that each verb declares because no plan shows them. The policy reads them through `Policy.verbs`.
 
+import type { RiskKind } from "../policy/risk.ts";
 import type { Via } from "./via.ts";
 
 /** The senders of a command other than a person. A verb is refused to those that it does not list. */
@@ -26,6 +27,21 @@ type Intent =
 /** The basic reads of a cluster. */
 type BasicRead = "status" | "get" | "describe" | "logs" | "events" | "top" | "history";
 
+/**
+ * Describes a verb that runs text whose effect no plan shows. Only a rule that lists the verb by its name permits it.
+ * The text is either named in the approved configuration, or free. Only people may run free text.
+ */
+export interface RunsText {
+  /** The parameter that chooses a named text. Without it, the text is free. */
+  readonly namedBy: string;
+  /** The parameters that hold free text. No rule sees them, since no pattern can tell what a text does. */
+  readonly freeIn: readonly string[];
+  /** The parameters that fill in a named text. No rule sees them either. */
+  readonly valuesIn: readonly string[];
+  /** The risk of free text. A rule must list it too, to permit that. */
+  readonly risk: RiskKind;
+}
+
 export interface ChangeTraits {
   /** Rules and freezes that restrict this verb restrict it too. Rules that allow it do not. */
   readonly intent: Intent;
@@ -36,6 +52,7 @@ export interface ChangeTraits {
   readonly stops: boolean;
   /** How its edits are applied to objects that Helm owns. Absent: by an upgrade if it has `--via`, or else by a patch. */
   readonly defaultVia?: Via;
+  readonly runsText?: RunsText;
 }
 
 export interface ReadTraits {
@@ -68,6 +85,7 @@ export interface VerbTraits {
   readonly usableBy: readonly Automation[];
   readonly stops: boolean;
   readonly defaultVia?: Via;
+  readonly runsText?: RunsText;
   readonly shows?: readonly BasicRead[];
   readonly showsKinds?: readonly string[];
 }

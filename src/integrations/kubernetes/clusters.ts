@@ -124,8 +124,8 @@ async function open(config: ClusterConfig, options: ClustersOptions): Promise<Op
   const http = new ClusterHttp(connection, options.clock, options.version);
   const timing = { ...defaultTiming, ...options.timing };
   const api = new Api(config.name, http, timing);
-  const { name, environment, isDefault, argoCd } = config;
-  const info = { name, environment, isDefault, ...(argoCd && { argoCd }) };
+  const { name, environment, isDefault, argoCd, podCommands } = config;
+  const info = { name, environment, isDefault, ...(argoCd && { argoCd }), ...(podCommands && { podCommands }) };
   const { clock, random, log, secretTagKey } = options;
   const impersonation = config.impersonation ?? null;
   const parts = { info, api, clock, random, log, secretTagKey, impersonation, endpoint: connection.endpoint };
