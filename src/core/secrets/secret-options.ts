@@ -32,8 +32,8 @@ export function optionReader(): (word: string) => number {
     const isNext = isValue && program?.options.includes(previous) === true;
     const offset = isNext ? 0 : (program?.prefixes.find((prefix) => word.startsWith(prefix))?.length ?? -1);
     previous = word;
-    // `sshpass -p X ssh -p 22` has one password.
-    if (offset !== -1 || /^(?:\n|&&|\|\|?)$|;$/.test(word.slice(-3))) program = undefined;
+    // `sshpass -p X ssh -p 22` has one password. In `exec mysql -- ps -p1`, another program follows the dashes.
+    if (offset !== -1 || word === "--" || /^(?:\n|&&|\|\|?)$|;$/.test(word.slice(-3))) program = undefined;
     else if (word.length < 100) program = findProgram(word) ?? program;
     return offset;
   };

@@ -6,10 +6,10 @@ import { isRefusal, refuse } from "../refusal.ts";
 /**
  * A verb's parameter. `place` is `word` (positional), `rest` (all remaining words), `flag` (--name VALUE), `switch`
  * (--name), `document` (a manifest from a file, snippet or form), `target` (a word that dispatch resolves to one
- * object) or `field` (only in the verb's own form).
+ * object), `field` (only in the verb's own form) or `verbatim` (the text after `--`, see `verbatim.ts`).
  */
 export interface Param<T> {
-  readonly place: "word" | "rest" | "flag" | "switch" | "document" | "target" | "field";
+  readonly place: "word" | "rest" | "flag" | "switch" | "document" | "target" | "field" | "verbatim";
   readonly optional: boolean;
   /** In capitals as in kubectl's help, e.g. `TARGET`, `N`, `DURATION`. */
   readonly usage: string;
@@ -39,6 +39,10 @@ export interface Param<T> {
   readonly takesLeftOver?: true;
   /** Hides what may be a credential, for the record of a command that was refused before its plan could tell. */
   readonly hide?: (text: string) => string;
+  /** For `verbatim`: the text is a program and its arguments, in a shell's quoting. */
+  readonly isShell?: true;
+  /** For `verbatim`: spells the text on one line that Slack and the parser read back unchanged. */
+  readonly spell?: (text: string) => string;
   /** For `--cluster` and `--namespace`: the channel does not fill it in. */
   readonly isTypedOnly?: true;
   /** For targets: which kinds the verb works on. */

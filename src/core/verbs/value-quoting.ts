@@ -13,10 +13,14 @@ const plain = /^(?:[\p{L}\p{N}.:/@%+=-](?:[\p{L}\p{N}_.,:/@%+=-]*[\p{L}\p{N}.:/@
 
 /** Returns `plain`, `'in quotes'` or `$'with\nescapes'`. */
 export function quoteValue(value: string): string {
-  if (fragileCharacter.test(value) || markup.test(value) || emojiName.test(value))
-    return `$'${value.replace(needsEscape, escapeSequence)}'`;
+  if (isFragile(value)) return withEscapes(value);
   return plain.test(value) ? value : `'${value}'`;
 }
+
+export const isFragile = (text: string): boolean =>
+  fragileCharacter.test(text) || markup.test(text) || emojiName.test(text);
+
+export const withEscapes = (text: string): string => `$'${text.replace(needsEscape, escapeSequence)}'`;
 
 /** Spells the value as one word that has no space, quote or markup inside, so that any step of the parser passes it on. */
 export const escapeValue = (value: string): string =>

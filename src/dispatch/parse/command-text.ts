@@ -16,12 +16,14 @@ interface Extras {
 export function commandText(action: AnyAction, typed: Readonly<Record<string, string>>, more: Extras = {}): string {
   const words = [verbWord(action.name)];
   const shown = action.attachment?.withoutText(typed) ?? typed;
+  const last: string[] = [];
   for (const [key, param] of Object.entries(action.params)) {
     const value = shown[key];
     // A field of a form may hold a right, such as the token of its own submission.
     if (value === undefined || param.place === "document" || param.place === "field") continue;
     if (param.after !== undefined) words.push(param.after);
     if (param.place === "switch") words.push(`--${flagName(key)}`);
+    else if (param.place === "verbatim") last.push("--", param.spell?.(value) ?? value);
     else if (param.place === "flag" && param.after === undefined) words.push(`--${flagName(key)}`, quoted(value));
     else if (param.place === "rest") words.push(trailingParam(action, key) === null ? value : inQuotes(value));
     else words.push(quoted(value));
@@ -32,7 +34,7 @@ export function commandText(action: AnyAction, typed: Readonly<Record<string, st
   if (more.dryRun === true) words.push("--dry-run");
   if (more.share === true) words.push("--share");
   if (more.reason !== undefined && more.reason !== null) words.push("because", more.reason);
-  return words.join(" ").trim();
+  return [...words, ...last].join(" ").trim();
 }
 
 /** Returns the hint that says how to request the same again. */

@@ -23,7 +23,9 @@ export function formatPlaceholder(key: string, param: Param<unknown> | undefined
 }
 
 export function formatUsage(action: AnyAction): string {
-  const words = Object.entries(action.params).map(([key, param]) => usageWord(key, param));
+  const words = Object.entries(action.params)
+    .toSorted(([, a], [, b]) => Number(a.place === "verbatim") - Number(b.place === "verbatim"))
+    .map(([key, param]) => usageWord(key, param));
   return [verbWord(action.name), ...words.filter((word) => word !== "")].join(" ");
 }
 
@@ -40,6 +42,8 @@ function usageWord(key: string, param: Param<unknown>): string {
       return `[--${flagName(key)} ${param.usage}]`;
     case "switch":
       return `[--${flagName(key)}]`;
+    case "verbatim":
+      return param.optional ? `[-- ${param.usage}]` : `-- ${param.usage}`;
     case "document":
     case "field":
       return "";

@@ -1,0 +1,43 @@
+// Defines the parameter `script`: a file or a form's text, which the command after `--` gets on standard input.
+
+import { isRefusal, type Refusal, refuse } from "../refusal.ts";
+import type { AttachedValue } from "./action.ts";
+import { checkCommandText, checkLength, maxScriptLength } from "./command-checks.ts";
+import type { Param } from "./params.ts";
+
+/**
+ * `--script` alone is "", and opens the form. The attachment then puts its text there. So a button or a hint spells only
+ * the flag, and that command asks for the script again.
+ */
+export const scriptParam: Param<string | undefined> = {
+  place: "switch",
+  optional: true,
+  usage: "",
+  summary: "open a form for a script, which the command gets on standard input; an attached file does the same",
+  read: (text) => (text === undefined ? undefined : readScript(text)),
+};
+
+function readScript(text: string): string | Refusal {
+  if (text.trim() === "") return refuse("bad-value", "The script is empty.", "Paste it, or attach it as a file.");
+  return checkLength(text, maxScriptLength, "script") ?? checkCommandText(text, "script") ?? text;
+}
+
+/** For a verb with the parameters `command` and `script`. */
+export const attachedScript: AttachedValue = {
+  form({ command, script }) {
+    if (script !== "" || command === undefined) return null;
+    const hint = `Paste it, or upload a file below. At most ${maxScriptLength} characters`;
+    const field = { name: "script", label: "Script", hint, optional: true, choices: [], initial: "" };
+    const intro = "The command gets the script on standard input. Approvers see both.";
+    return { title: "Run a script", intro, fields: [{ ...field, kind: "manifest" }] };
+  },
+  insert(typed, text) {
+    if (typed.command === undefined)
+      return refuse("bad-value", "No command says what reads the script.", "End the line with one, such as -- sh");
+    // Editors and Slack's forms add and drop these unasked. A shell would take a carriage return for part of a word.
+    const lines = text.replace(/^\uFEFF/, "").replaceAll(/\r\n?/g, "\n");
+    const script = readScript(lines.endsWith("\n") ? lines : `${lines}\n`);
+    return isRefusal(script) ? script : { ...typed, script };
+  },
+  withoutText: (typed) => typed,
+};

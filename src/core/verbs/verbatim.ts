@@ -1,0 +1,92 @@
+// Defines the parameters that take the text after `--`: exact text, or a program with its arguments.
+
+import { isRefusal, type Refusal, refuse } from "../refusal.ts";
+import {
+  checkCharacters,
+  checkLength,
+  checkNothingHidden,
+  maxCommandLength,
+  maxScriptLength,
+} from "./command-checks.ts";
+import type { Param } from "./params.ts";
+import { formatShellWord, formatShellWords, scanShellLine } from "./shell-words.ts";
+import { emojiName, isFragile, withEscapes } from "./value-quoting.ts";
+
+type Help = Pick<Param<unknown>, "usage" | "summary">;
+
+/** The exact text, such as a statement of SQL. */
+export const verbatim = (help: Help): Param<string | undefined> => verbatimParam(help, readText, spellText);
+
+/** A program and its arguments. It is stored as `formatShellWords` spells it. */
+export const shellCommand = (help: Help): Param<readonly string[] | undefined> => ({
+  ...verbatimParam(help, readCommand, spellCommand),
+  isShell: true,
+});
+
+function verbatimParam<T>(
+  help: Help,
+  read: (text: string) => T | Refusal,
+  spell: (text: string) => string,
+): Param<T | undefined> {
+  return {
+    place: "verbatim",
+    optional: true,
+    ...help,
+    read: (text) => (text === undefined ? undefined : read(text)),
+    spell,
+    hide: (text) => (isRefusal(read(text)) ? help.usage : text),
+  };
+}
+
+const readText = (text: string): string | Refusal =>
+  checkLength(text, maxScriptLength, "text") ??
+  checkNothingHidden([text, spellText(text)], "text") ??
+  checkCharacters(text, "text") ??
+  text;
+
+function readCommand(text: string): readonly string[] | Refusal {
+  const mistake = checkLength(text, maxCommandLength) ?? checkNothingHidden([text]) ?? checkCharacters(text);
+  const line = mistake ?? scanShellLine(text);
+  if (isRefusal(line)) return line;
+  const words = line.words.map(({ value }) => value);
+  if (line.shellSyntax === null) return checkCommandWords(words) ?? words;
+  return refuse(
+    "bad-value",
+    `The command has ${line.shellSyntax}, but no shell runs it.`,
+    "For a shell, write sh -c '…' around it. To pass it to the program as it is, put it in single quotes.",
+  );
+}
+
+/** Checks the words in each spelling that a card, a button or a record shows. */
+export function checkCommandWords(words: readonly string[]): Refusal | null {
+  if ((words[0] ?? "") === "") return refuse("bad-value", "The command names no program.", "Begin it with one.");
+  const shown = formatShellWords(words);
+  return (
+    checkLength(shown, maxCommandLength) ??
+    checkNothingHidden([shown, spellShellWords(words), words.join(" "), JSON.stringify(words), ...words]) ??
+    checkCharacters(shown)
+  );
+}
+
+/** With the colons escaped, nothing in it can be taken for an emoji. */
+const escaped = (text: string): string =>
+  withEscapes(text).replace(new RegExp(`${emojiName.source}|(?<=\\\\[nt]|\\\\x27):`, "g"), (name) =>
+    name.replaceAll(":", "\\x3a"),
+  );
+
+/** For a button or a hint: one line without backticks, which Slack and the parser leave as it is. */
+export const spellShellWords = (words: readonly string[]): string =>
+  words
+    .map((word, at) => (isFragile(word.replaceAll("'", '"')) ? escaped(word) : formatShellWord(word, at)))
+    .join(" ");
+
+function spellCommand(text: string): string {
+  const line = scanShellLine(text);
+  return isRefusal(line) || line.shellSyntax !== null ? text : spellShellWords(line.words.map(({ value }) => value));
+}
+
+/** Exact text may be typed as one `$'…'`. */
+function spellText(text: string): string {
+  const isSafe = !isFragile(text.replaceAll("'", '"')) && !/because|--dry-run|^\$'|^\s|\s$/i.test(text);
+  return isSafe ? text : escaped(text);
+}
