@@ -59,6 +59,7 @@ import { advanceTemporaryChange } from "../dispatch/temporary/job.ts";
 import { outboxListener } from "../dispatch/undelivered/listener.ts";
 import { recordAnswer, withButtonTokens } from "../dispatch/vote/own-buttons.ts";
 import { openVote, vote } from "../dispatch/vote/vote.ts";
+import { eraseOutput } from "../dispatch/output/save.ts";
 import { handOverKubeconfig } from "../features/access/hand-over.ts";
 import { makeForms } from "../features/forms/port.ts";
 import { handleForm } from "../features/forms/submit.ts";
@@ -274,6 +275,7 @@ function jobHandlers(commandDeps: CommandDeps): Dispatch["jobs"] {
     timed: (job) => advanceTemporaryChange(deps, job),
     "auto-undo": (job) => advanceAutoUndo(commandDeps, job),
     "stop-sync": (job) => stopSync(deps, job),
+    "erase-output": (job) => eraseOutput(deps, job),
     "freeze-over": async (job) => {
       await recordFreezeEnd(deps, job);
       return undefined;

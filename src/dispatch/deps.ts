@@ -104,6 +104,8 @@ export interface Deps {
   readonly settingChanged: (setting: PlannedSetting) => Promise<void>;
   /** Wakes the workers after a job or an outbox row was written. */
   readonly nudge: () => void;
+  /** Returns the values of the bot's own secrets, to hide them in output. Absent where it has none. */
+  readonly ownSecretValues?: () => readonly string[];
   /** Absent where nobody collects traces. */
   readonly spans?: Spans;
   /** Absent where no sign-in is configured. Then nobody can approve what needs a fresh sign-in. */

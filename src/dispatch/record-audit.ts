@@ -14,6 +14,7 @@ interface AuditDeps {
 const routineCodes: ReadonlySet<AuditCode> = new Set([
   ...(["request.posted", "approvers.asked", "look.started", "look.ended", "vote.cast", "request.approved"] as const),
   ...(["execution.claimed", "write.intended", "write.done", "execution.verified", "run.step"] as const),
+  "output.saved",
 ]);
 
 /**

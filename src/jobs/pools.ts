@@ -39,6 +39,7 @@ const poolOfKind: Readonly<Record<JobKind, JobPool>> = {
   incident: "people",
   "check-alerts": "people",
   prune: "people",
+  "erase-output": "people",
 };
 
 export function jobPoolOf(kind: JobKind): JobPool {

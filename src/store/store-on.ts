@@ -26,6 +26,7 @@ import { leftoverReads, pruneLeftovers } from "./leftovers.ts";
 import { insertLink, linkReads, readLink, replaceLink } from "./links.ts";
 import { freeLocks, takeLocks } from "./locks.ts";
 import { createOutboxStore, dropEdits, putMessages, sentReader } from "./outbox.ts";
+import { outputOperations, outputReads } from "./outputs.ts";
 import { pruneRequest } from "./pruned-requests.ts";
 import { beginPruning, endPruning, pruningReads } from "./prunings.ts";
 import { refreshTokenOperations } from "./refresh-tokens.ts";
@@ -122,6 +123,7 @@ export function createStore(backend: Backend, options: StoreOptions): Store {
     settings: { get: settingReader(database, byKey) },
     grants: grantReads(database),
     grantTokens: grantTokenReads(database),
+    outputs: outputReads(database, sealer.key),
     reviews: reviewReads(database),
     checks: { get: (id) => readCheckMemory(database, id) },
     quality: { get: (id) => readQualityHistory(database, id) },
@@ -204,6 +206,7 @@ function createTx(transaction: Transaction, { clock, seal }: StoreOptions, conte
       replace: (next, expectedRevision) => replaceGrant(transaction, { next, expectedRevision }),
     },
     grantTokens: grantTokenOperations(transaction, context),
+    outputs: outputOperations(transaction, context),
     checks: { put: (memory) => putCheckMemory(transaction, memory) },
     quality: {
       get: (id) => readQualityHistory(transaction.database, id),

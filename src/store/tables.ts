@@ -29,6 +29,8 @@ export interface Tables {
   };
   /** `sealed` is AES-256-GCM, in hexadecimal. */
   readonly refresh_tokens: { link: string; sealed: string; claimed_until: number };
+  /** `encrypted` is AES-256-GCM, in hexadecimal. */
+  readonly outputs: { request: string; encrypted: string };
   readonly locks: { key: string; owner: string };
   readonly settings: { name: string; value: string };
   readonly reviews: ReviewRow;

@@ -11,6 +11,7 @@ import { executionEvents } from "./of-executions.ts";
 import { grantEvents } from "./of-grants.ts";
 import { identityEvents } from "./of-identity.ts";
 import { incidentEvents } from "./of-incidents.ts";
+import { outputEvents } from "./of-outputs.ts";
 import { outsideChangeEvents } from "./of-outside-changes.ts";
 import { pullRequestEvents } from "./of-pull-requests.ts";
 import { requestEvents } from "./of-requests.ts";
@@ -35,6 +36,7 @@ export const eventKinds: Readonly<Record<AuditCode, EventKind>> = {
   ...voteEvents,
   ...approverEvents,
   ...executionEvents,
+  ...outputEvents,
   ...grantEvents,
   ...accessReviewEvents,
   ...windowEvents,

@@ -8,6 +8,7 @@ import { botSentences } from "./of-bot.ts";
 import { canarySentences } from "./of-canaries.ts";
 import { executionSentences } from "./of-executions.ts";
 import { incidentSentences } from "./of-incidents.ts";
+import { outputSentences } from "./of-outputs.ts";
 import { peopleSentences } from "./of-people.ts";
 import { requestSentences } from "./of-requests.ts";
 import { runSentences } from "./of-runs.ts";
@@ -28,6 +29,7 @@ const templates: Readonly<Record<AuditCode, SentenceTemplate>> = {
   ...terminationSentences,
   ...requestSentences,
   ...executionSentences,
+  ...outputSentences,
   ...peopleSentences,
   ...accessReviewSentences,
 };

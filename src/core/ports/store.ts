@@ -15,6 +15,7 @@ import type { Schedule } from "../records/run.ts";
 import type { AccountLink, SignIn } from "../records/sign-in.ts";
 import type { IssuedToken } from "./clusters.ts";
 import type { IncidentReads, IncidentWrites } from "./incidents.ts";
+import type { OutputReads, OutputWrites } from "./outputs.ts";
 import type { LeftoverReads, PrunedRequest, PrunedRequestReads, PruningReads } from "./pruning.ts";
 import type { TableReads, TableWrites } from "./rows.ts";
 import type { RunReads, RunWrites, ScheduleReads } from "./runbooks.ts";
@@ -42,6 +43,7 @@ export interface Store extends TableReads {
   readonly settings: { get(name: SettingName): Promise<Json | null> };
   readonly grants: GrantReads;
   readonly grantTokens: GrantTokenReads;
+  readonly outputs: OutputReads;
   readonly reviews: ReviewReads;
   readonly runs: RunReads;
   readonly incidents: IncidentReads;
@@ -123,6 +125,7 @@ export interface Tx extends TableWrites {
     replace(next: Grant, expectedRevision: number): Promise<boolean>;
   };
   readonly grantTokens: GrantTokenReads & GrantTokenWrites;
+  readonly outputs: OutputWrites;
   readonly reviews: ReviewReads & {
     insert(review: Review): Promise<void>;
     /** Compare-and-set on `revision`. Stores `next`, whose revision is one higher, and returns true. Otherwise changes nothing and returns false. */

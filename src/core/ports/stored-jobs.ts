@@ -33,6 +33,7 @@ export const allJobKinds = [
   "incident",
   "check-alerts",
   "prune",
+  "erase-output",
 ] as const;
 
 export type JobKind = (typeof allJobKinds)[number];

@@ -82,6 +82,8 @@ export const auditCodes = {
   "execution.verified": "The result was read back.",
   "execution.ended": "The request's execution ended, with its outcome.",
   "execution.recovered": "An interrupted execution was looked up after a restart.",
+  "output.saved": "The output of a request was saved for its requester: its size and digest, not its text.",
+  "output.shown": "The requester asked for that output again, and it is about to be shown.",
   "grant.activated": "Access for a time is active, read back in the cluster.",
   "grant.extended": "Access for a time lasts longer, by an approved request.",
   "grant.handed-over": "Credentials of a grant are handed to its holder; they themselves are recorded nowhere.",

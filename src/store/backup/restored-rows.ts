@@ -3,8 +3,11 @@ import type { Row } from "../worker-messages.ts";
 import type { Backup } from "./format.ts";
 import type { Schema, TableShape } from "./schema.ts";
 
-/** Leases belong to a process. A sign-in link and a grant's token work once, and may have been used since. */
-const transientTables: readonly string[] = ["leases", "sign_ins", "grant_tokens"];
+/**
+ * Leases belong to a process. A sign-in link and a grant's token work once, and may have been used since. Output must
+ * not outlive its day in a backup.
+ */
+const transientTables: readonly string[] = ["leases", "sign_ins", "grant_tokens", "outputs"];
 
 export const isBackedUp = ({ name }: TableShape): boolean => !transientTables.includes(name);
 

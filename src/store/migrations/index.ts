@@ -22,6 +22,7 @@ import { alertChecks } from "./0018-alert-checks.ts";
 import { refreshTokens } from "./0019-refresh-tokens.ts";
 import { watches } from "./0020-watches.ts";
 import { timedEdits } from "./0021-timed-edits.ts";
+import { outputs } from "./0022-outputs.ts";
 
 export const migrations: readonly Migration[] = [
   firstTables,
@@ -45,4 +46,5 @@ export const migrations: readonly Migration[] = [
   refreshTokens,
   watches,
   timedEdits,
+  outputs,
 ];

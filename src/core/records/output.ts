@@ -1,0 +1,56 @@
+// Types and limits for the output of an approved request: what was collected, and what is stored and shown.
+import type { RequestId } from "../ids.ts";
+import type { JsonObject } from "../json/json.ts";
+import type { PersonRef } from "../person.ts";
+
+export const streamNames = ["stdout", "stderr"] as const;
+export type StreamName = (typeof streamNames)[number];
+
+/** How much of each stream's end is shown. */
+export const keptBytes = 256 * 1024;
+/** Collected before that and never shown, so that redaction sees the start of a secret that the cut splits. */
+export const marginBytes = 64 * 1024;
+export const outputLifetimeMs = 24 * 3_600_000;
+
+/** Both cover all that the stream carried, before redaction. */
+export interface StreamTotals {
+  readonly bytes: number;
+  /** In hexadecimal, as `sha256sum` prints it. */
+  readonly sha256: string;
+}
+
+/** Not redacted, so it must never be stored, logged or shown. */
+export interface CollectedStream extends StreamTotals {
+  /** The first two bytes, which may be a byte-order mark. */
+  readonly start: Uint8Array;
+  readonly end: Uint8Array;
+}
+
+/** The streams stay apart: Kubernetes does not keep their order, and a mix would split secrets. */
+export type CollectedOutput = Readonly<Record<StreamName, CollectedStream>>;
+
+/** How the text differs from what was written, apart from redaction and colours. */
+export type OutputNote = "cut" | "binary" | "binary-lines" | "utf-16" | "windows-1252" | "overwritten";
+
+/** The end of a stream, redacted. */
+export interface OutputText {
+  readonly text: string;
+  readonly notes: readonly OutputNote[];
+}
+
+export type Output = Readonly<Record<StreamName, StreamTotals & OutputText>>;
+
+/** Stored encrypted, once for a request. */
+export interface SavedOutput {
+  readonly request: RequestId;
+  /** The only person who may see it. */
+  readonly owner: PersonRef;
+  readonly expiresAt: number;
+  readonly output: Output;
+  /** The outcome for the code that ran the request, such as an exit code. */
+  readonly result: JsonObject;
+  /** One sentence above the output. */
+  readonly summary?: string;
+  /** The name of the file that holds a long stdout. */
+  readonly fileName?: string;
+}

@@ -1,0 +1,77 @@
+// Turns the end of a stream into text that may be shown: decoded, without terminal codes, and redacted.
+import { keptBytes, marginBytes, type OutputNote, type OutputText } from "../../core/records/output.ts";
+import { redact } from "../../core/secrets/secrets.ts";
+import { withoutColours } from "../../core/text/without-colours.ts";
+import { decodeStream, type StreamEnd } from "./decode.ts";
+
+/** `ownSecrets` are values that are hidden wherever they appear. */
+export function cleanStream(stream: StreamEnd, ownSecrets: readonly string[]): OutputText {
+  const decoded = decodeStream(stream);
+  if (decoded.notes.includes("binary")) return decoded;
+  const plain = withoutTerminalCodes(decoded.text);
+  const hide = (text: string): string => hideKeyEnds(redact(hideValues(text, ownSecrets)));
+  const isCut = stream.bytes > stream.end.length;
+  const redacted = isCut ? afterMargin(plain, hide) : hide(plain);
+  // These two drop text, so they come last: what they drop may be the name that marks a secret.
+  const lines = redacted.split("\n").map((line) => (line.includes("\0") ? "[binary data]" : line));
+  const text = lines.map(lastState).join("\n");
+  const notes: readonly (OutputNote | false)[] = [
+    isCut && "cut",
+    ...decoded.notes,
+    redacted.includes("\0") && "binary-lines",
+    lines.some((line) => /[^\r]\r+[^\r]/.test(line)) && "overwritten",
+  ];
+  return { text, notes: notes.filter((note) => note !== false) };
+}
+
+/** Runs before redaction, because a colour inside a secret would hide it from the patterns. */
+function withoutTerminalCodes(text: string): string {
+  return withoutColours(text)
+    .replace(/(?![\0\t\n\r])\p{Cc}/gu, "")
+    .replace(/\r+/g, "\r")
+    .replaceAll("\r\n", "\n");
+}
+
+function hideValues(text: string, values: readonly string[]): string {
+  return values
+    .toSorted((a, b) => b.length - a.length)
+    .reduce((rest, value) => rest.replaceAll(value, "[redacted: the bot's own secret]"), text);
+}
+
+const keyEnd = /-----END [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)?-----/;
+
+/** An end marker that redaction left has lost its header, as in the output of `tail`. The key stands before it. */
+function hideKeyEnds(text: string): string {
+  const parts = text.split(keyEnd);
+  return parts.map((part, index) => (index === parts.length - 1 ? part : hideKeyLines(part))).join("");
+}
+
+/** A log may put a prefix before each line of the key, so only the ends of the lines are tested. */
+function hideKeyLines(before: string): string {
+  const lines = before.split("\n");
+  const isKeyLine = (line: string, index: number): boolean =>
+    index === 0 || index >= lines.length - 3 || /[A-Za-z0-9+/=]{40}/.test(line.slice(-80));
+  const last = lines.findLastIndex((line, index) => !isKeyLine(line, index));
+  return [...lines.slice(0, last + 1), "[redacted: private key]"].join("\n");
+}
+
+/**
+ * The text may begin inside a secret, so its start only serves as context. That start is redacted alone too. Where the
+ * two results part, the rest begins.
+ */
+function afterMargin(text: string, hide: (text: string) => string): string {
+  const margin = hide(text.slice(0, Math.ceil((text.length * marginBytes) / (marginBytes + keptBytes))));
+  const whole = hide(text);
+  let from = 0;
+  while (from < margin.length && margin[from] === whole[from]) from += 1;
+  const rest = whole.slice(from);
+  const lineEnd = rest.indexOf("\n");
+  // A line that is longer than all the others together is kept in part.
+  const isShort = lineEnd !== -1 && lineEnd < rest.length / 2;
+  return isShort ? rest.slice(lineEnd + 1) : rest.replace(/^\p{Cs}/u, "");
+}
+
+/** A progress bar returns to the start of its line and writes it again. */
+function lastState(line: string): string {
+  return line.split("\r").findLast((state) => state !== "") ?? "";
+}

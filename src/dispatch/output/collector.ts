@@ -1,0 +1,45 @@
+// Collects output of any size in constant memory: it counts and hashes every byte, and keeps each stream's end.
+import { createHash } from "node:crypto";
+import type { CollectedOutput, CollectedStream, StreamName } from "../../core/records/output.ts";
+import { keptBytes, marginBytes } from "../../core/records/output.ts";
+
+export interface OutputCollector {
+  /** Copies what it keeps, so the caller may reuse the chunk. The default stream is stdout. */
+  write(chunk: Uint8Array, stream?: StreamName): void;
+  /** Returns what was written so far. Later writes don't change the result. */
+  finish(): CollectedOutput;
+}
+
+export function createOutputCollector(): OutputCollector {
+  const streams = { stdout: collectStream(), stderr: collectStream() };
+  return {
+    write: (chunk, stream = "stdout") => streams[stream].write(chunk),
+    finish: () => ({ stdout: streams.stdout.finish(), stderr: streams.stderr.finish() }),
+  };
+}
+
+const capacity = marginBytes + keptBytes;
+
+function collectStream(): { write(chunk: Uint8Array): void; finish(): CollectedStream } {
+  const hash = createHash("sha256");
+  const start = new Uint8Array(2);
+  // Byte number n of the stream is at n % capacity.
+  const ring = new Uint8Array(capacity);
+  let bytes = 0;
+  return {
+    write(chunk) {
+      hash.update(chunk);
+      if (bytes < start.length) start.set(chunk.subarray(0, start.length - bytes), bytes);
+      const kept = chunk.subarray(Math.max(0, chunk.length - capacity));
+      const at = (bytes + chunk.length - kept.length) % capacity;
+      ring.set(kept.subarray(0, capacity - at), at);
+      ring.set(kept.subarray(capacity - at), 0);
+      bytes += chunk.length;
+    },
+    finish() {
+      const at = bytes % capacity;
+      const end = Buffer.concat([ring.subarray(bytes < capacity ? capacity : at), ring.subarray(0, at)]);
+      return { bytes, sha256: hash.copy().digest("hex"), start: start.slice(0, bytes), end };
+    },
+  };
+}

@@ -1,0 +1,83 @@
+// Saves a request's output encrypted, with its audit event, its delivery and the job that erases it.
+import type { RequestId } from "../../core/ids.ts";
+import { code, message } from "../../core/messages/message.ts";
+import type { Job } from "../../core/ports/store.ts";
+import type { AuditEvent } from "../../core/records/audit.ts";
+import type { OutboxMessage } from "../../core/records/outbox.ts";
+import type { CollectedOutput, Output, SavedOutput, StreamName } from "../../core/records/output.ts";
+import { outputLifetimeMs } from "../../core/records/output.ts";
+import type { Request } from "../../core/records/request.ts";
+import type { Deps } from "../deps.ts";
+import { recordAudit } from "../record-audit.ts";
+import { cleanStream } from "./clean.ts";
+
+export interface OutputToSave extends Pick<SavedOutput, "result" | "summary" | "fileName"> {
+  readonly output: CollectedOutput;
+}
+
+/** Does all of it in one transaction. A second call for the same request changes nothing. */
+export async function saveOutput(deps: Deps, request: Request, { output, ...rest }: OutputToSave): Promise<void> {
+  const { id, requester } = request;
+  const ownSecrets = deps.ownSecretValues?.() ?? [];
+  const clean = (name: StreamName) => {
+    const { bytes, sha256 } = output[name];
+    return { bytes, sha256, ...cleanStream(output[name], ownSecrets) };
+  };
+  const saved: SavedOutput = {
+    ...rest,
+    request: id,
+    owner: requester,
+    expiresAt: deps.clock.now() + outputLifetimeMs,
+    output: { stdout: clean("stdout"), stderr: clean("stderr") },
+  };
+  await deps.store.transact(async (tx) => {
+    if (!(await tx.outputs.insert(saved))) return;
+    await recordAudit(deps, tx, outputEvent(request, "output.saved", saved.output));
+    await tx.jobs.put({ id: `erase-output:${id}`, kind: "erase-output", request: id, dueAt: saved.expiresAt });
+    // An account has no direct messages.
+    if (/^[UW]/.test(requester.userId)) await tx.outbox.put(deliveryRow(id, requester.userId));
+  });
+  deps.nudge();
+}
+
+/** Returns null if nothing was saved, or if it has been erased since. */
+export async function readSavedResult(deps: Pick<Deps, "store">, id: RequestId): Promise<SavedOutput["result"] | null> {
+  return (await deps.store.outputs.get(id))?.result ?? null;
+}
+
+export async function eraseOutput({ store }: Pick<Deps, "store">, { request }: Job): Promise<void> {
+  await store.transact((tx) => tx.outputs.erase(request));
+}
+
+export function outputEvent(request: Request, code: "output.saved" | "output.shown", output: Output): AuditEvent {
+  const { stdout, stderr } = output;
+  return {
+    code,
+    outcome: "ok",
+    actor: null,
+    request: request.id,
+    version: request.version,
+    digest: request.plan.digest,
+    channel: null,
+    details: {
+      stdoutBytes: stdout.bytes,
+      stdoutSha256: stdout.sha256,
+      stderrBytes: stderr.bytes,
+      stderrSha256: stderr.sha256,
+    },
+  };
+}
+
+/** The row holds no output. The sender adds it in memory, and otherwise sends this text. */
+function deliveryRow(id: RequestId, userId: string): OutboxMessage {
+  return {
+    key: `output:${id}`,
+    living: false,
+    to: { channelId: userId, thread: null },
+    message: message(`Output of ${id}`, [
+      { kind: "text", text: [`The output of ${id} is ready for its requester: `, code(`/ops output ${id}`)] },
+    ]),
+    request: id,
+    lane: "answer",
+  };
+}
