@@ -120,7 +120,7 @@ describe("the record of a write", () => {
       { kind: "step-recorded", ...held, step: written },
       { kind: "heartbeat", ...held, leaseMs: 30_000 },
     ] as const;
-    const { request, effects } = ok(applyEvents(executing(), events, context()));
+    const { request, effects } = ok(applyEvents(step, executing(), events, context()));
     assert.equal(request.execution?.leaseUntil, context().now + 30_000);
     assert.deepEqual(
       effects.filter(({ kind }) => kind === "schedule"),

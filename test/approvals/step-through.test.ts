@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { LifecycleEvent } from "../../src/approvals/lifecycle/events.ts";
+import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { applyEvents } from "../../src/approvals/lifecycle/step-through.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { codes, context, executing, held, written } from "./fixtures.ts";
@@ -13,7 +14,7 @@ const lastWrite: readonly [LifecycleEvent, ...LifecycleEvent[]] = [
 ];
 
 function through(now: number) {
-  const stepped = applyEvents(executing(), lastWrite, { ...context(), now });
+  const stepped = applyEvents(step, executing(), lastWrite, { ...context(), now });
   assert.ok(!isRefusal(stepped));
   return stepped;
 }
@@ -37,5 +38,5 @@ test("a write is recorded although its lease has expired, and that lease is not 
 
 test("a refusal of the first event refuses all", () => {
   const stale = { kind: "step-recorded", ...held, fence: 0, step: written } as const;
-  assert.ok(isRefusal(applyEvents(executing(), [stale, ...lastWrite], context())));
+  assert.ok(isRefusal(applyEvents(step, executing(), [stale, ...lastWrite], context())));
 });

@@ -140,11 +140,11 @@ describe("counting again", () => {
 
 test("votes that are applied as one step update the direct messages once, and keep their other jobs", () => {
   const request: Request = { ...pending(), asked: { rung: 1, userIds: ["ann", "ben"] } };
-  assert.deepEqual(jobsOf(applyEvents(request, [ballot(request, ann), ballot(request, ben)], context())), [
+  assert.deepEqual(jobsOf(applyEvents(step, request, [ballot(request, ann), ballot(request, ben)], context())), [
     "execute",
     "expire",
     "digest",
   ]);
   const events = [ballot(request, ann), ballot(request, ben), claim(request)] as const;
-  assert.deepEqual(jobsOf(applyEvents(request, events, context())), ["execute", "expire", "digest", "recover"]);
+  assert.deepEqual(jobsOf(applyEvents(step, request, events, context())), ["execute", "expire", "digest", "recover"]);
 });

@@ -35,7 +35,7 @@ test("the executor loads nothing by a computed name, which the count would miss"
   );
 });
 
-test("the executor loads no card, audit sentence, parser, lint or simulation", () => {
+test("the executor loads no card, audit sentence, parser, lint, simulation, or step that gives an approval", () => {
   const unwanted = [
     "src/dispatch/render",
     "src/changes/display",
@@ -44,6 +44,8 @@ test("the executor loads no card, audit sentence, parser, lint or simulation", (
     "src/dispatch/parse/parse.ts",
     "src/approvals/lint",
     "src/approvals/simulate",
+    "src/approvals/lifecycle/votes.ts",
+    "src/approvals/lifecycle/break-glass.ts",
   ];
   assert.deepEqual(
     paths.filter((file) => isIn(file, unwanted)),
@@ -56,6 +58,7 @@ test("the executor imports what decides whether a write happens, so that no port
     "src/approvals/freezes/freeze.ts",
     "src/approvals/lifecycle/claim.ts",
     "src/approvals/lifecycle/execution.ts",
+    "src/approvals/lifecycle/executor-step.ts",
     "src/approvals/policy/policy.ts",
     "src/approvals/quorum/counting-votes.ts",
     "src/approvals/quorum/quorum.ts",
@@ -67,7 +70,8 @@ test("the executor imports what decides whether a write happens, so that no port
     "src/dispatch/plan/plan-digest.ts",
     "src/dispatch/plan/prepare.ts",
     "src/dispatch/record-audit.ts",
-    "src/dispatch/request/transition.ts",
+    "src/dispatch/request/run-transition.ts",
+    "src/dispatch/request/store-step.ts",
   ];
   const imported = new Set(
     loaded.flatMap(({ imports }) => imports.filter(({ kind }) => kind === "static").map(({ target }) => target)),

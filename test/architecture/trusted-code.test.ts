@@ -54,7 +54,7 @@ test("only these files replace a stored request", () => {
     "src/dispatch/lookups/for-card.ts",
     "src/dispatch/request/direct-cards.ts",
     "src/dispatch/request/proposals.ts",
-    "src/dispatch/request/transition.ts",
+    "src/dispatch/request/store-step.ts",
     "src/dispatch/restore/requests.ts",
     "src/features/approval-service/issue.ts",
     "src/features/config-maps/record.ts",

@@ -24,7 +24,7 @@ import { changedPowers, requireBothPolicies } from "./incident-powers.ts";
 import { autoUndoJob, expireJob, recoverJob } from "./jobs.ts";
 import { haltedRefusal, requestDetailsHint } from "./messages.ts";
 import { voidedEffects, voidVotes } from "./progress.ts";
-import { tallyVotes } from "./votes.ts";
+import { tallyVotes } from "./tally.ts";
 
 /** The only transition from approved to executing. It checks everything again against the current state. */
 export function claim(request: Request, event: EventOfKind<"claim">, context: LifecycleContext): Applied | Refusal {

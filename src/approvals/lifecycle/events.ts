@@ -34,6 +34,7 @@ export interface Holder {
 }
 
 export type LifecycleEvent =
+  | ExecutorEvent
   /** Its runbook run was stopped, or its time ran out. */
   | { readonly kind: "called-off"; readonly message: string }
   /** The complete card is posted where people vote. */
@@ -46,8 +47,6 @@ export type LifecycleEvent =
   | { readonly kind: "decided-again"; readonly decision: Decision }
   /** The expired groups of a voter may be fresh again. */
   | { readonly kind: "recount" }
-  /** Time has passed: the request, its start deadline or its lease may have expired. */
-  | { readonly kind: "tick" }
   /** The groups whose approval it waits for are gone from the policy. */
   | { readonly kind: "groups-lost"; readonly message: string }
   /** It is time to notify these people, who can approve now. */
@@ -67,6 +66,22 @@ export type LifecycleEvent =
   | { readonly kind: "look-away"; readonly by: Person }
   /** An "I'm looking" mark timed out. */
   | { readonly kind: "look-over" }
+  /** A permitted person lets exactly this version and digest run without its missing approvals. */
+  | {
+      readonly kind: "break-glass";
+      readonly by: Person;
+      readonly reason: string;
+      readonly version: number;
+      readonly digest: Digest;
+      readonly startWithinMs: number;
+      readonly throughFreezes: boolean;
+    }
+  | { readonly kind: "cancel"; readonly by: Person; readonly reason: string | null };
+
+/** The events that the executor may send. */
+export type ExecutorEvent =
+  /** Time has passed: the request, its start deadline or its lease may have expired. */
+  | { readonly kind: "tick" }
   /** Planned and decided again, with a different digest. The new version gets a new nonce. */
   | {
       readonly kind: "replanned";
@@ -79,16 +94,6 @@ export type LifecycleEvent =
       readonly changed: readonly string[];
       /** Set if somebody reduced the request: the new invocation, and who did it. */
       readonly narrowed?: { readonly invocation: Invocation; readonly by: Person };
-    }
-  /** A permitted person lets exactly this version and digest run without its missing approvals. */
-  | {
-      readonly kind: "break-glass";
-      readonly by: Person;
-      readonly reason: string;
-      readonly version: number;
-      readonly digest: Digest;
-      readonly startWithinMs: number;
-      readonly throughFreezes: boolean;
     }
   /** A runner claims it, with the freshly computed digest and the policy's current decision. */
   | {
@@ -124,7 +129,6 @@ export type LifecycleEvent =
       readonly outcome: "done" | "failed" | "unconfirmed" | "unknown";
       readonly message: string;
     } & Holder)
-  | { readonly kind: "cancel"; readonly by: Person; readonly reason: string | null }
   /** A later request ends the watching of this one's result. */
   | { readonly kind: "supersede"; readonly verb: string; readonly request: RequestId }
   /** The holder is known to be dead and this runner replaces it, without waiting for the lease to expire. */

@@ -1,11 +1,12 @@
 // Lifecycle steps for the card's "I'm looking" mark, which tells other approvers to wait. It grants no rights.
-import { type Person, toPersonRef } from "../../core/person.ts";
-import { activeVotes, isOver, type Request, type ReviewClaim } from "../../core/records/request.ts";
+import { toPersonRef } from "../../core/person.ts";
+import { activeVotes, type Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { checkVote } from "../quorum/may-vote.ts";
 import { auditEffect } from "./audit-events.ts";
-import type { Applied, Effect, EventOfKind, LifecycleContext } from "./events.ts";
+import type { Applied, EventOfKind, LifecycleContext } from "./events.ts";
+import { auditEnd, withoutMarks } from "./looking-marks.ts";
 import { requestDetailsHint } from "./messages.ts";
 
 /** The mark expires if the person has not voted within this time. */
@@ -75,33 +76,4 @@ export function expireLooking(request: Request, { now }: LifecycleContext): Appl
     request: withoutMarks(request, expired),
     effects: [...expired.map((mark) => auditEnd(request, mark, "time is over")), { kind: "card" }],
   };
-}
-
-/** Runs after every step. Removes the marks of people who voted, and all marks if the request ended or changed. */
-export function pruneLooking(before: Request, stepped: Applied): Applied {
-  const { request } = stepped;
-  const looking = request.looking ?? [];
-  if (looking.length === 0) return stepped;
-  const endsAllMarks = isOver(request) || request.version !== before.version || request.state !== "pending";
-  const voted = new Set(activeVotes(request).map((vote) => vote.human));
-  const endedMarks = looking.filter((mark) => endsAllMarks || voted.has(mark.by.human));
-  if (endedMarks.length === 0) return stepped;
-  const why = (claim: ReviewClaim): string => (voted.has(claim.by.human) ? "voted" : "the request goes on");
-  return {
-    request: withoutMarks(request, endedMarks),
-    effects: [...stepped.effects, ...endedMarks.map((mark) => auditEnd(request, mark, why(mark)))],
-  };
-}
-
-function withoutMarks(request: Request, removed: readonly ReviewClaim[]): Request {
-  const { looking = [], ...rest } = request;
-  const remaining = looking.filter((mark) => !removed.includes(mark));
-  return remaining.length === 0 ? rest : { ...rest, looking: remaining };
-}
-
-function auditEnd(request: Request, { by }: ReviewClaim, why: string, actor?: Person): Effect {
-  return auditEffect("look.ended", request, {
-    ...(actor === undefined ? {} : { by: actor }),
-    details: { userId: by.userId, why },
-  });
 }

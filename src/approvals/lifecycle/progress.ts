@@ -1,53 +1,14 @@
-// Lifecycle steps of a request other than votes and execution: posted, replanned, expired, cancelled.
+// Lifecycle steps for a request that is replanned, expires or is superseded.
 
-import { isHuman } from "../../core/person.ts";
-import { formatAgentSuffix } from "../../core/records/agent-names.ts";
-import {
-  activeVotes,
-  awaitsMerge,
-  isUnmerged,
-  type Request,
-  type Vote,
-  voidBreakGlassUse,
-} from "../../core/records/request.ts";
+import { activeVotes, type Request, type Vote, voidBreakGlassUse } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { requireEach } from "../policy/strictest.ts";
-import { mayDeny } from "../quorum/counting-votes.ts";
 import { formatRemainingNeed } from "../quorum/format-need.ts";
 import { auditEffect } from "./audit-events.ts";
-import { escalationJobs } from "./escalation.ts";
 import type { Applied, Effect, EventOfKind, LifecycleContext } from "./events.ts";
 import { expireJob, recoverJob } from "./jobs.ts";
 import { requestDetailsHint } from "./messages.ts";
 import { expiresAt } from "./planned-start.ts";
-import { tallyVotes } from "./votes.ts";
-
-/** Records that the card is posted. Votes count from then on. */
-export function onPosted(
-  request: Request,
-  { cardTs }: EventOfKind<"posted">,
-  context: LifecycleContext,
-): Applied | Refusal {
-  if (request.postedAt !== null)
-    return refuse("already-so", `${request.id} is already posted.`, requestDetailsHint(request));
-  const next: Request = { ...request, postedAt: context.now, card: { ...request.card, ts: cardTs } };
-  const called = request.asked === undefined ? {} : { called: request.asked.userIds };
-  const effect = auditEffect("request.posted", next, { details: { ts: cardTs, ...called } });
-  if (request.state !== "planned") return { request: next, effects: [effect] };
-  const stepped = tallyVotes({ ...next, state: "pending" }, [effect], context);
-  if (stepped.request.state !== "pending") return stepped;
-  return { ...stepped, effects: [...stepped.effects, ...escalationJobs(stepped.request, context.now)] };
-}
-
-/** Votes stay valid: another message shows the same version in full. */
-export function onReposted(request: Request, { cardTs }: EventOfKind<"reposted">): Applied | Refusal {
-  if (request.postedAt === null)
-    return refuse("request-not-posted", `The card of ${request.id} is not posted yet.`, requestDetailsHint(request));
-  if (request.card.ts === cardTs)
-    return refuse("already-so", `${request.id} is already posted there.`, requestDetailsHint(request));
-  const next: Request = { ...request, card: { ...request.card, ts: cardTs } };
-  return { request: next, effects: [auditEffect("request.posted", next, { details: { ts: cardTs, reposted: true } })] };
-}
 
 /** A changed plan voids every vote, needs at least the same approvals, and takes votes only once it is posted. */
 export function onReplanned(
@@ -186,85 +147,6 @@ function expire(request: Request, now: number, why: string): Applied {
       { kind: "card" },
     ],
   };
-}
-
-/** Whether the cluster may have changed. A merge that was already sent may still succeed. */
-const mayHaveChanged = (request: Request): boolean =>
-  request.state === "verifying" && (!isUnmerged(request) || typeof request.execution?.commit?.sentAt === "number");
-
-/** Before the start or the merge, cancels the request. While its result is being watched, ends the watch. */
-export function cancel(
-  request: Request,
-  { by, reason }: EventOfKind<"cancel">,
-  { now }: LifecycleContext,
-): Applied | Refusal {
-  const requirement = request.undoes?.met ?? request.requirement;
-  const isApprover = requirement !== null && mayDeny(requirement, by.groups);
-  if (!isHuman(by, request.requester.human) && !isApprover)
-    return refuse(
-      "not-yours",
-      `You can't cancel ${request.id}: only ${request.requester.name} (who requested it) or its approvers can.`,
-      `Ask ${request.requester.name} to type \`/ops cancel ${request.id}\``,
-    );
-  if (request.state === "executing")
-    return refuse(
-      "execution-started",
-      `${request.id} can't be cancelled any more: its changes are being written.`,
-      "When it is done, press “Plan the undo” on its card.",
-    );
-  // Its run would treat that as a failure, and undo while a Job is still running.
-  if (request.under?.run !== undefined && request.state === "verifying")
-    return refuse(
-      "execution-started",
-      `${request.id} is a step of run ${request.under.run}.`,
-      `To stop that: \`/ops stop run ${request.under.run}\``,
-    );
-  const details = { reason };
-  if (mayHaveChanged(request)) {
-    const message =
-      awaitsMerge(request) && request.plan.end !== undefined
-        ? `${by.name} closed the pull request. Fix Git before the suspension ends, or the app undoes the rollback.`
-        : `watching ended by ${by.name}`;
-    const next: Request = { ...request, state: "superseded", endedAt: now, says: message };
-    return {
-      request: next,
-      effects: [
-        auditEffect("execution.ended", next, { by, details: { ...details, state: "superseded" } }),
-        { kind: "free-locks" },
-        { kind: "card" },
-      ],
-    };
-  }
-  const { proposed } = request;
-  const next: Request = {
-    ...request,
-    ...(proposed !== undefined && by.agent === undefined && { proposed: { ...proposed, isTurnedDown: true } }),
-    state: "cancelled",
-    endedAt: now,
-    startBy: null,
-    says: `cancelled by ${by.name}${formatAgentSuffix(by)}${reason === null ? "" : `: ${reason}`}`,
-  };
-  return {
-    request: next,
-    effects: [auditEffect("request.cancelled", next, { by, details }), { kind: "free-locks" }, { kind: "card" }],
-  };
-}
-
-/** Cancels a step on behalf of its runbook run. A write in progress finishes first. */
-export function onCalledOff(
-  request: Request,
-  { message }: EventOfKind<"called-off">,
-  { now }: LifecycleContext,
-): Applied | Refusal {
-  if (request.state === "executing")
-    return refuse("execution-started", `${request.id} is already running.`, requestDetailsHint(request));
-  const state = mayHaveChanged(request) ? "unconfirmed" : "cancelled";
-  const next: Request = { ...request, state, endedAt: now, startBy: null, says: message };
-  const event =
-    state === "cancelled"
-      ? auditEffect("request.cancelled", next, { details: { reason: message } })
-      : auditEffect("execution.ended", next, { outcome: "failed", details: { state, says: message } });
-  return { request: next, effects: [event, { kind: "free-locks" }, { kind: "card" }] };
 }
 
 const interruptingVerbs = new Set(["rollback", "helm rollback", "pause", "abort", "undo", "cancel"]);

@@ -3,12 +3,13 @@
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Applied, Effect, LifecycleContext, LifecycleEvent } from "./events.ts";
-import { step } from "./lifecycle.ts";
+import type { Step } from "./run-step.ts";
 
 /** Only the first event can refuse. A later one that is refused is left out, with all that follow it. */
-export function applyEvents(
+export function applyEvents<E extends LifecycleEvent>(
+  step: Step<E>,
   request: Request,
-  [first, ...later]: readonly [LifecycleEvent, ...LifecycleEvent[]],
+  [first, ...later]: NoInfer<readonly [E, ...E[]]>,
   context: LifecycleContext,
 ): Applied | Refusal {
   let result = step(request, first, context);

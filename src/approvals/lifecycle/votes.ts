@@ -1,26 +1,19 @@
-// Lifecycle steps that cast, withdraw and count the votes on a request.
+// Lifecycle steps that cast, withdraw and recount the votes on a request.
 
 import type { JsonObject } from "../../core/json/json.ts";
 import { isHuman, toPersonRef } from "../../core/person.ts";
-import {
-  activeBreakGlassUse,
-  activeVotes,
-  type Request,
-  type Vote,
-  voidBreakGlassUse,
-} from "../../core/records/request.ts";
+import { activeVotes, type Request, type Vote } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { checkReason } from "../policy/reason.ts";
-import { approvingVoters, countingVotes, formatStillNeeded, isDenied, solveQuorum } from "../quorum/counting-votes.ts";
+import { approvingVoters, solveQuorum } from "../quorum/counting-votes.ts";
 import { checkVote } from "../quorum/may-vote.ts";
 import { countOpenStages } from "../quorum/quorum.ts";
 import { checkFreshSignIn } from "../quorum/step-up.ts";
-import { auditEffect, relaxedAuditDetails } from "./audit-events.ts";
+import { auditEffect } from "./audit-events.ts";
 import { nextStageJob } from "./escalation.ts";
 import type { Applied, Effect, EventOfKind, LifecycleContext, VoteCast } from "./events.ts";
-import { executeJob, expireJob } from "./jobs.ts";
 import { requestAgainHint, requestDetailsHint } from "./messages.ts";
-import { startAt, startDeadline } from "./planned-start.ts";
+import { tallyVotes } from "./tally.ts";
 
 /** A later vote of the same human takes the earlier one's place; the same vote again is refused. */
 export function vote(request: Request, cast: VoteCast, context: LifecycleContext): Applied | Refusal {
@@ -100,57 +93,6 @@ export function recount(request: Request, context: LifecycleContext): Applied | 
   if (request.state !== "pending" || !solveQuorum(request, context.eligibilities).met)
     return refuse("already-so", `${request.id} is ${request.state}: ${request.says}.`, requestDetailsHint(request));
   return checkVotable(request, context.now) ?? tallyVotes(request, [], context);
-}
-
-/** Counts the votes and moves the request to denied, approved or pending. */
-export function tallyVotes(request: Request, priorEffects: readonly Effect[], context: LifecycleContext): Applied {
-  const { now, eligibilities } = context;
-  if (isDenied(request, eligibilities)) {
-    const denials = countingVotes(request, "deny", eligibilities);
-    const denierNames = denials.map((denial) => denial.voter.name).join(", ");
-    const denied: Request = {
-      ...request,
-      state: "denied",
-      endedAt: now,
-      startBy: null,
-      says: `denied by ${denierNames}`,
-    };
-    const deniers = denials.map((denial) => denial.voter.userId);
-    const details = { deniers, reason: denials.at(-1)?.reason ?? null, says: denied.says };
-    const event = auditEffect("request.denied", denied, { outcome: "refused", details });
-    return { request: denied, effects: [...priorEffects, event, { kind: "free-locks" }, { kind: "card" }] };
-  }
-  if (!solveQuorum(request, eligibilities).met) {
-    // Under break-glass it needs no approval, but any valid denial revokes that.
-    const usesBreakGlass = request.state === "approved" && activeBreakGlassUse(request) !== null;
-    if (usesBreakGlass && countingVotes(request, "deny", eligibilities).length === 0)
-      return { request, effects: [...priorEffects, { kind: "card" }] };
-    const waiting: Request = {
-      ...voidBreakGlassUse(request, now),
-      state: "pending",
-      quorumAt: null,
-      startBy: null,
-      says: formatStillNeeded(request, eligibilities),
-    };
-    return { request: waiting, effects: [...priorEffects, { kind: "free-locks" }, { kind: "card" }] };
-  }
-  if (request.state === "approved") return { request, effects: [...priorEffects, { kind: "card" }] };
-  return approve(request, priorEffects, context);
-}
-
-/** The time in which it must start begins when the approvals are complete, or at the planned start if that is later. */
-function approve(request: Request, priorEffects: readonly Effect[], { now, eligibilities }: LifecycleContext): Applied {
-  const [startsAt, startBy] = [startAt(request.plan, now), startDeadline(request, now)];
-  const message = startsAt > now ? "approved; waiting for its planned start" : "approved; waiting to start";
-  const approved: Request = { ...request, state: "approved", quorumAt: now, startBy, onHold: false, says: message };
-  const votes = countingVotes(request, "approve", eligibilities).map(({ voter }) => voter.userId);
-  const event = auditEffect("request.approved", approved, {
-    details: { approvers: votes, rules: request.rules, ...relaxedAuditDetails(request) },
-  });
-  return {
-    request: approved,
-    effects: [...priorEffects, event, executeJob(approved, startsAt), expireJob(approved, startBy), { kind: "card" }],
-  };
 }
 
 function checkVotable(request: Request, now: number): Refusal | null {

@@ -16,8 +16,8 @@ import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { findPrivateIncident } from "../privacy/request-incident.ts";
 import { isChangeApplied, isRepeatable, isSameChange, reachesSameGoal } from "../request/same-change.ts";
 import { listSimilarRequests, waitingStates } from "../request/similar-requests.ts";
-import { transition } from "../request/transition.ts";
 import { contextAsRequester, planAgain } from "./context.ts";
+import { transition } from "./transition.ts";
 
 /** Grants and later stages are recorded under their own request, so no other request can replace it. */
 const canBeDoneByAnother = (request: Request): boolean =>

@@ -11,12 +11,12 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
 import type { ChangeStep, EarlyOutcome, ExecutionDeps } from "../handling.ts";
-import { transition } from "../request/transition.ts";
 import type { MaySend } from "./context.ts";
 import { leaseMs, writeDeadlineMs } from "./context.ts";
 import { openEffect } from "./effects.ts";
 import { checkMayWrite } from "./may-write.ts";
 import { lostOrHalted, recordChangeStep } from "./step.ts";
+import { transition } from "./transition.ts";
 
 type StepDone = { readonly kind: "stepped"; readonly request: Request } | EarlyOutcome;
 type EffectStep = ChangeStep<EffectChange> & { readonly maySend: MaySend };

@@ -10,9 +10,9 @@ import { formatDuration, minuteMs } from "../../core/time/duration.ts";
 import type { JobStatus } from "../../kubernetes/job-status.ts";
 import { fluxFetch } from "../../kubernetes/judges/flux.ts";
 import type { ApplyOutcome, ExecutionContext } from "../handling.ts";
-import { transition } from "../request/transition.ts";
 import { leaseMs } from "./context.ts";
 import type { MustLeave } from "./shutdown.ts";
+import { transition } from "./transition.ts";
 
 /** Twice the default timeout of a Flux source, for each change. The request keeps its locks meanwhile. */
 const timeoutMs = 2 * minuteMs;

@@ -26,7 +26,6 @@ import { lockKeys } from "../plan/lock-keys.ts";
 import { ReadsOnce } from "../plan/reads-once.ts";
 import { recordAudit } from "../record-audit.ts";
 import { currentHaltText } from "../request/on-hold.ts";
-import { transition } from "../request/transition.ts";
 import { plannedSync } from "../syncs/started.ts";
 import { storeTemporaryChange } from "../temporary/record.ts";
 import { endIfAlreadyDone } from "./already-done.ts";
@@ -35,6 +34,7 @@ import { contextAsRequester, type JobOutcome, leaseMs, planAgain } from "./conte
 import { isStillPlanned, type JustPlanned, takeJustPlanned } from "./just-planned.ts";
 import { checkMayWrite } from "./may-write.ts";
 import type { MustLeave } from "./shutdown.ts";
+import { transition } from "./transition.ts";
 import { eventsAfterLastWrite, handOver, startVerification, supersedeWatchers } from "./verify.ts";
 
 /** How long a request that can't start now waits before it is tried again. */

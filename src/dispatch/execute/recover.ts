@@ -24,12 +24,12 @@ import { checkStart } from "../hooks.ts";
 import { versionMismatch } from "../known-version.ts";
 import { formatRequestAgainHint } from "../parse/command-text.ts";
 import { haltFor } from "../request/on-hold.ts";
-import { transition } from "../request/transition.ts";
 import { applyChanges } from "./apply-changes.ts";
 import { contextAsRequester, type JobOutcome, leaseMs } from "./context.ts";
 import { finishExecution, stopEarlierWatches } from "./execute.ts";
 import { checkMayWrite } from "./may-write.ts";
 import type { MustLeave } from "./shutdown.ts";
+import { transition } from "./transition.ts";
 import { startVerification } from "./verify.ts";
 
 const haltRetryMs = 3_000;

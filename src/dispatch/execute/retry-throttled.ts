@@ -7,10 +7,10 @@ import { isRefusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { evictionWithinMs } from "../../kubernetes/drain.ts";
 import type { ChangeStep, ExecutionContext } from "../handling.ts";
-import { transition } from "../request/transition.ts";
 import type { MaySend } from "./context.ts";
 import { leaseMs } from "./context.ts";
 import type { MustLeave } from "./shutdown.ts";
+import { transition } from "./transition.ts";
 
 /** If a server asks for longer or more waits, it has a problem that a person should know of. */
 const maxRetryAfterMs = 60_000;

@@ -13,10 +13,10 @@ import { plainEvent, requestEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
 import type { ChangeStep, EarlyOutcome, ExecutionDeps } from "../handling.ts";
 import { recordAudit } from "../record-audit.ts";
-import { transition } from "../request/transition.ts";
 import { acceptCluster } from "./accept-cluster.ts";
 import { findEntry, withEntry } from "./setting-entry.ts";
 import { lostOrHalted } from "./step.ts";
+import { transition } from "./transition.ts";
 
 type StepDone = { readonly kind: "stepped"; readonly request: Request } | EarlyOutcome;
 

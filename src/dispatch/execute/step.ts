@@ -1,17 +1,17 @@
 // Records what happened to one change of a request, guarded by the fencing token of its runner.
-import type { LifecycleEvent } from "../../approvals/lifecycle/events.ts";
+import type { ExecutorEvent } from "../../approvals/lifecycle/events.ts";
 import { changeView } from "../../changes/view.ts";
 import type { PlannedChange } from "../../core/records/plan.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import type { ChangeStep, EarlyOutcome, ExecutionDeps } from "../handling.ts";
-import { transition } from "../request/transition.ts";
+import { transition } from "./transition.ts";
 
 export async function recordChangeStep(
   execution: ExecutionDeps,
   request: Request,
   task: Pick<ChangeStep<PlannedChange>, "index" | "holder" | "change"> & {
-    readonly followedBy?: readonly LifecycleEvent[];
+    readonly followedBy?: readonly ExecutorEvent[];
   },
   step: Pick<StepRecord, "state" | "says"> & Partial<StepRecord>,
 ): Promise<Request | Refusal> {

@@ -10,10 +10,10 @@ import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { clusterConfig } from "../cluster-config.ts";
 import type { ApplyOutcome, ChangeStep, EarlyOutcome, ExecutionContext } from "../handling.ts";
-import { transition } from "../request/transition.ts";
 import { leaseMs, writeDeadlineMs } from "./context.ts";
 import { finishChange } from "./finish-change.ts";
 import { lostOrHalted, recordChangeStep } from "./step.ts";
+import { transition } from "./transition.ts";
 import {
   formatChangedPaths,
   mayBeOverwritten,

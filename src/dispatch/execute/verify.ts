@@ -1,6 +1,6 @@
 // Watches the goals of a written request, and marks it done only after they are verified.
 
-import type { Holder, LifecycleEvent } from "../../approvals/lifecycle/events.ts";
+import type { ExecutorEvent, Holder } from "../../approvals/lifecycle/events.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { type Json, textAt } from "../../core/json/json.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
@@ -16,7 +16,6 @@ import type { Deps } from "../deps.ts";
 import type { ExecutionContext, ExecutionDeps, Watchers } from "../handling.ts";
 import { confirmResult, goalWatcher } from "../hooks.ts";
 import { otherHaltText } from "../request/on-hold.ts";
-import { transition } from "../request/transition.ts";
 import { endDuplicatesLater } from "./already-done.ts";
 import { watchEffect } from "./apply-effect.ts";
 import { watchForBrokenPod } from "./broken-pod.ts";
@@ -24,6 +23,7 @@ import { watchLeaseMs } from "./context.ts";
 import { withNotRestored } from "./not-restored.ts";
 import { scheduleMark } from "./schedule-mark.ts";
 import { findEntry } from "./setting-entry.ts";
+import { transition } from "./transition.ts";
 import { verifyFields } from "./verify-fields.ts";
 import { watchDrain } from "./watch-drain.ts";
 import { watchStatus } from "./watch-status.ts";
@@ -34,7 +34,7 @@ const shutdownReason = "leaving";
 const heartbeatMs = 10_000;
 
 /** The events after a request's last write. */
-export function eventsAfterLastWrite(holder: Holder): readonly [LifecycleEvent, LifecycleEvent] {
+export function eventsAfterLastWrite(holder: Holder): readonly [ExecutorEvent, ExecutorEvent] {
   return [
     { kind: "written-all", ...holder },
     { kind: "heartbeat", ...holder, leaseMs: watchLeaseMs },

@@ -2,7 +2,7 @@
 import type { JobWaitReason } from "../../core/ports/jobs.ts";
 import type { Job } from "../../core/ports/store.ts";
 import type { Deps } from "../deps.ts";
-import { transition } from "../request/transition.ts";
+import { transition } from "./transition.ts";
 
 /** Returns the text for the card. */
 function formatQueueReason(reason: JobWaitReason): string {

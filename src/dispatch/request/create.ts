@@ -32,7 +32,7 @@ import { findDuplicate, isStricter } from "./duplicates.ts";
 import { asProposed, findEarlierProposal } from "./proposals.ts";
 import { refreshCard } from "./refresh-card.ts";
 import { findRepeatedRequest, findWaitingFromDelivery } from "./repeated-command.ts";
-import { writeEffects } from "./transition.ts";
+import { writeEffects } from "./store-step.ts";
 
 export interface NewRequest {
   readonly invoked: Invoked;

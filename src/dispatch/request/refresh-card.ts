@@ -8,7 +8,7 @@ import { cardStatus } from "./card-status.ts";
 import { type DigestDeps, updateDigestsNow } from "./digest.ts";
 import { buildStepCard, type CardDeps } from "./messages.ts";
 import { haltFor } from "./on-hold.ts";
-import { refreshesDigests } from "./transition.ts";
+import { refreshesDigests } from "./run-transition.ts";
 
 export type RefreshCardDeps = Pick<Deps, "store" | "people" | "policy" | "onCall" | "clock"> & CardDeps & DigestDeps;
 

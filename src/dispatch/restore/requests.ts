@@ -7,7 +7,7 @@ import { awaitsFollowUp, openStates, type Request } from "../../core/records/req
 import { recordAutoUndo } from "../auto-undo/record.ts";
 import type { Deps } from "../deps.ts";
 import { isRepeatable } from "../request/same-change.ts";
-import { storeStep } from "../request/transition.ts";
+import { storeStep } from "../request/store-step.ts";
 
 /** A limit that no store reaches. */
 export const unlimited = 2 ** 31 - 1;

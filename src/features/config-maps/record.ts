@@ -9,7 +9,7 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { requestEvent } from "../../dispatch/audit-events.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { haltFor, haltSetting } from "../../dispatch/request/on-hold.ts";
-import { writeEffects } from "../../dispatch/request/transition.ts";
+import { writeEffects } from "../../dispatch/request/store-step.ts";
 
 export interface HeldRequest {
   readonly deps: Deps;

@@ -20,7 +20,7 @@ import { idOnly, oldMessagesStay } from "../../dispatch/privacy/messages.ts";
 import { inIncidentChannel } from "../../dispatch/privacy/private-cards.ts";
 import { cardKey } from "../../dispatch/request/card-key.ts";
 import { storeWithCard } from "../../dispatch/request/direct-cards.ts";
-import { writeEffects } from "../../dispatch/request/transition.ts";
+import { writeEffects } from "../../dispatch/request/store-step.ts";
 import { runMessage } from "../runbooks/model/run-message.ts";
 import { runKey } from "../runbooks/store-run.ts";
 import { refuseEndedIncident } from "./model/lifecycle.ts";

@@ -1,5 +1,6 @@
 // Stores what happens to a timed edit, with its audit record, its line on the card and its messages.
 
+import { step } from "../../approvals/lifecycle/lifecycle.ts";
 import { applyEvents } from "../../approvals/lifecycle/step-through.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { fullName } from "../../core/kube/kube.ts";
@@ -18,7 +19,7 @@ import type { Deps } from "../../dispatch/deps.ts";
 import { commandText } from "../../dispatch/parse/command-text.ts";
 import { recordAudit } from "../../dispatch/record-audit.ts";
 import { cardKey } from "../../dispatch/request/card-key.ts";
-import { storeStep } from "../../dispatch/request/transition.ts";
+import { storeStep } from "../../dispatch/request/store-step.ts";
 import { formatFields } from "./fields.ts";
 
 /** A job that is stored while it runs is lost. That costs one poll, because the job repeats until the record is gone. */
@@ -110,7 +111,11 @@ async function callOffReturn(deps: Deps, tx: Tx, { returnedBy }: TimedEdit, mess
   const before = returnedBy === undefined ? null : await tx.requests.get(returnedBy);
   if (before === null || before.execution !== null) return;
   const now = deps.clock.now();
-  const next = applyEvents(before, [{ kind: "called-off", message }], { now, eligibilities: new Map(), halted: false });
+  const next = applyEvents(step, before, [{ kind: "called-off", message }], {
+    now,
+    eligibilities: new Map(),
+    halted: false,
+  });
   if (!isRefusal(next)) await storeStep(deps, tx, { before, next, now });
 }
 

@@ -12,5 +12,5 @@ src/approvals/quorum/quorum.ts:
   'needLeaves: !Number.isInteger(distinctGroups)': The schema takes only whole numbers. For a fraction, `subsets` never reaches the size 0, so it yields no alternative either.
   'fewestMissing: missing.length === 0': It only ends the search early. No later assignment can be better than a full one.
   'withoutImplied: at !== index': The last condition is false for the part itself, since it does not come before itself and is always within itself.
-src/approvals/lifecycle/lifecycle.ts:
+src/approvals/lifecycle/run-step.ts:
   'digestEffects: effect.kind === "ask"': Only `notifyLevel` returns an `ask` effect, and always together with a `card` effect.

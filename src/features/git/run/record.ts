@@ -18,7 +18,7 @@ import { requestEvent } from "../../../dispatch/audit-events.ts";
 import type { InTransition } from "../../../dispatch/feature.ts";
 import { buildCard } from "../../../dispatch/request/messages.ts";
 import { haltFor, haltSetting } from "../../../dispatch/request/on-hold.ts";
-import { writeEffects } from "../../../dispatch/request/transition.ts";
+import { writeEffects } from "../../../dispatch/request/store-step.ts";
 import type { CommitSubject } from "./run.ts";
 
 export interface Entry {

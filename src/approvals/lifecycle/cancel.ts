@@ -1,0 +1,89 @@
+// Lifecycle steps that cancel a request, for a person or for the run that it belongs to.
+
+import { isHuman } from "../../core/person.ts";
+import { formatAgentSuffix } from "../../core/records/agent-names.ts";
+import { awaitsMerge, isUnmerged, type Request } from "../../core/records/request.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { mayDeny } from "../quorum/counting-votes.ts";
+import { auditEffect } from "./audit-events.ts";
+import type { Applied, EventOfKind, LifecycleContext } from "./events.ts";
+import { requestDetailsHint } from "./messages.ts";
+
+/** Whether the cluster may have changed. A merge that was already sent may still succeed. */
+const mayHaveChanged = (request: Request): boolean =>
+  request.state === "verifying" && (!isUnmerged(request) || typeof request.execution?.commit?.sentAt === "number");
+
+/** Before the start or the merge, cancels the request. While its result is being watched, ends the watch. */
+export function cancel(
+  request: Request,
+  { by, reason }: EventOfKind<"cancel">,
+  { now }: LifecycleContext,
+): Applied | Refusal {
+  const requirement = request.undoes?.met ?? request.requirement;
+  const isApprover = requirement !== null && mayDeny(requirement, by.groups);
+  if (!isHuman(by, request.requester.human) && !isApprover)
+    return refuse(
+      "not-yours",
+      `You can't cancel ${request.id}: only ${request.requester.name} (who requested it) or its approvers can.`,
+      `Ask ${request.requester.name} to type \`/ops cancel ${request.id}\``,
+    );
+  if (request.state === "executing")
+    return refuse(
+      "execution-started",
+      `${request.id} can't be cancelled any more: its changes are being written.`,
+      "When it is done, press “Plan the undo” on its card.",
+    );
+  // Its run would treat that as a failure, and undo while a Job is still running.
+  if (request.under?.run !== undefined && request.state === "verifying")
+    return refuse(
+      "execution-started",
+      `${request.id} is a step of run ${request.under.run}.`,
+      `To stop that: \`/ops stop run ${request.under.run}\``,
+    );
+  const details = { reason };
+  if (mayHaveChanged(request)) {
+    const message =
+      awaitsMerge(request) && request.plan.end !== undefined
+        ? `${by.name} closed the pull request. Fix Git before the suspension ends, or the app undoes the rollback.`
+        : `watching ended by ${by.name}`;
+    const next: Request = { ...request, state: "superseded", endedAt: now, says: message };
+    return {
+      request: next,
+      effects: [
+        auditEffect("execution.ended", next, { by, details: { ...details, state: "superseded" } }),
+        { kind: "free-locks" },
+        { kind: "card" },
+      ],
+    };
+  }
+  const { proposed } = request;
+  const next: Request = {
+    ...request,
+    ...(proposed !== undefined && by.agent === undefined && { proposed: { ...proposed, isTurnedDown: true } }),
+    state: "cancelled",
+    endedAt: now,
+    startBy: null,
+    says: `cancelled by ${by.name}${formatAgentSuffix(by)}${reason === null ? "" : `: ${reason}`}`,
+  };
+  return {
+    request: next,
+    effects: [auditEffect("request.cancelled", next, { by, details }), { kind: "free-locks" }, { kind: "card" }],
+  };
+}
+
+/** Cancels a step on behalf of its runbook run. A write in progress finishes first. */
+export function onCalledOff(
+  request: Request,
+  { message }: EventOfKind<"called-off">,
+  { now }: LifecycleContext,
+): Applied | Refusal {
+  if (request.state === "executing")
+    return refuse("execution-started", `${request.id} is already running.`, requestDetailsHint(request));
+  const state = mayHaveChanged(request) ? "unconfirmed" : "cancelled";
+  const next: Request = { ...request, state, endedAt: now, startBy: null, says: message };
+  const event =
+    state === "cancelled"
+      ? auditEffect("request.cancelled", next, { details: { reason: message } })
+      : auditEffect("execution.ended", next, { outcome: "failed", details: { state, says: message } });
+  return { request: next, effects: [event, { kind: "free-locks" }, { kind: "card" }] };
+}

@@ -1,0 +1,36 @@
+// Lifecycle steps that record where a request's card is posted.
+
+import type { Request } from "../../core/records/request.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { auditEffect } from "./audit-events.ts";
+import { escalationJobs } from "./escalation.ts";
+import type { Applied, EventOfKind, LifecycleContext } from "./events.ts";
+import { requestDetailsHint } from "./messages.ts";
+import { tallyVotes } from "./tally.ts";
+
+/** Records that the card is posted. Votes count from then on. */
+export function onPosted(
+  request: Request,
+  { cardTs }: EventOfKind<"posted">,
+  context: LifecycleContext,
+): Applied | Refusal {
+  if (request.postedAt !== null)
+    return refuse("already-so", `${request.id} is already posted.`, requestDetailsHint(request));
+  const next: Request = { ...request, postedAt: context.now, card: { ...request.card, ts: cardTs } };
+  const called = request.asked === undefined ? {} : { called: request.asked.userIds };
+  const effect = auditEffect("request.posted", next, { details: { ts: cardTs, ...called } });
+  if (request.state !== "planned") return { request: next, effects: [effect] };
+  const stepped = tallyVotes({ ...next, state: "pending" }, [effect], context);
+  if (stepped.request.state !== "pending") return stepped;
+  return { ...stepped, effects: [...stepped.effects, ...escalationJobs(stepped.request, context.now)] };
+}
+
+/** Votes stay valid: another message shows the same version in full. */
+export function onReposted(request: Request, { cardTs }: EventOfKind<"reposted">): Applied | Refusal {
+  if (request.postedAt === null)
+    return refuse("request-not-posted", `The card of ${request.id} is not posted yet.`, requestDetailsHint(request));
+  if (request.card.ts === cardTs)
+    return refuse("already-so", `${request.id} is already posted there.`, requestDetailsHint(request));
+  const next: Request = { ...request, card: { ...request.card, ts: cardTs } };
+  return { request: next, effects: [auditEffect("request.posted", next, { details: { ts: cardTs, reposted: true } })] };
+}
