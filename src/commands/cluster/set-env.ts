@@ -1,6 +1,5 @@
 // `set env`: sets and removes the variables of a workload's containers, as `kubectl set env` does.
 
-import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
 import { type Edit, invertEdits } from "../../core/records/edit.ts";
 import type { Draft } from "../../core/records/plan.ts";
@@ -9,13 +8,12 @@ import { defineChange } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { forFlag, undoIfWorseFlag, viaFlag } from "../../core/verbs/edit-flags.ts";
 import { withPrefix } from "../../core/verbs/key-values.ts";
-import { target } from "../../core/verbs/params.ts";
-import { patchCronJobs } from "../../features/quality/model/holds.ts";
 import { applyEdits } from "../../kubernetes/edits.ts";
 import { changeForEdits } from "./edits/call.ts";
 import { containerFlag } from "./edits/containers.ts";
 import { type EditParts, editDraft } from "./edits/draft.ts";
 import { checkOtherOwner } from "./edits/other-owner.ts";
+import { patchTemplates, templateTarget } from "./edits/template-target.ts";
 import { type EnvArgs, toAssignments, variablesParam } from "./env/args.ts";
 import {
   checkRevisionExists,
@@ -32,9 +30,7 @@ import { envRisks } from "./env/risks.ts";
 import { formatSource, fromFlag, keysFlag, prefixFlag } from "./env/sources.ts";
 import { spellUndo } from "./env/undo.ts";
 import { formatNames, formatTitle } from "./env/wording.ts";
-import { patchWorkloads } from "./rights/access.ts";
 import { isCronJob } from "./workloads/cron-job.ts";
-import { workloads } from "./workloads/workloads.ts";
 
 export const setEnv = defineChange({
   name: "set env",
@@ -43,7 +39,7 @@ export const setEnv = defineChange({
   stops: false,
   defaultVia: "cluster",
   schema: 1,
-  access: [...patchWorkloads, patchRollouts, ...patchCronJobs],
+  access: patchTemplates,
   edits: ["spec"],
   summary: "Set or remove environment variables",
   examples: [
@@ -52,13 +48,7 @@ export const setEnv = defineChange({
     "set env checkout --from secret/payments --keys api-key --prefix PAYMENTS_",
   ],
   params: {
-    target: target({
-      kinds: workloads,
-      otherwise: ["cronjobs.batch"],
-      withKind: ["cronjobs.batch"],
-      scope: "object",
-      summary: "the workload, Rollout or CronJob",
-    }),
+    target: templateTarget,
     variables: variablesParam,
     container: containerFlag,
     from: fromFlag,

@@ -1,13 +1,10 @@
 // `set resources`: changes the requests and limits of a workload's containers, as `kubectl set resources` does.
 
-import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { forFlag, undoIfWorseFlag, viaFlag } from "../../core/verbs/edit-flags.ts";
-import { target } from "../../core/verbs/params.ts";
-import { patchCronJobs } from "../../features/quality/model/holds.ts";
 import { isApplied } from "../../kubernetes/edits.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
 import { readWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
@@ -16,6 +13,7 @@ import { findTemplateHolder } from "../rollouts/argo/template.ts";
 import { containerFlag } from "./edits/containers.ts";
 import { editDraft } from "./edits/draft.ts";
 import { checkOtherOwner } from "./edits/other-owner.ts";
+import { patchTemplates, templateTarget } from "./edits/template-target.ts";
 import { amountsFlag, bounds } from "./resources/amounts.ts";
 import { cardLines, podChange } from "./resources/card-lines.ts";
 import { grownRequests } from "./resources/pod.ts";
@@ -24,10 +22,8 @@ import { readSurroundings } from "./resources/surroundings.ts";
 import { checkVerticalAutoscalers } from "./resources/vertical-autoscaler.ts";
 import { checkWithinLimits, wantedEdits } from "./resources/wanted.ts";
 import { describeEdits, undoCommand } from "./resources/wording.ts";
-import { patchWorkloads } from "./rights/access.ts";
 import { checkRevisionNotBad, listMarkedRevisions } from "./workloads/bad-revisions.ts";
 import { isCronJob } from "./workloads/cron-job.ts";
-import { workloads } from "./workloads/workloads.ts";
 
 export const setResources = defineChange({
   name: "set resources",
@@ -36,7 +32,7 @@ export const setResources = defineChange({
   stops: false,
   defaultVia: "cluster",
   schema: 1,
-  access: [...patchWorkloads, patchRollouts, ...patchCronJobs],
+  access: patchTemplates,
   edits: ["spec"],
   summary: "Change the CPU and memory of containers",
   examples: [
@@ -44,13 +40,7 @@ export const setResources = defineChange({
     "set resources shop/checkout --container checkout --requests cpu=200m,memory=192Mi --limits cpu=0",
   ],
   params: {
-    target: target({
-      kinds: workloads,
-      otherwise: ["cronjobs.batch"],
-      withKind: ["cronjobs.batch"],
-      scope: "object",
-      summary: "the workload, Rollout or CronJob",
-    }),
+    target: templateTarget,
     requests: amountsFlag("requests", "what the scheduler reserves; 0 removes one"),
     limits: amountsFlag("limits", "the most that a container may use; 0 removes one"),
     container: containerFlag,

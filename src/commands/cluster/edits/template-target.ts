@@ -1,0 +1,17 @@
+// The target of a verb that edits any pod template, and the rights that such a verb needs.
+
+import { patchRollouts } from "../../../changes/drafts/argo-rollout.ts";
+import { target } from "../../../core/verbs/params.ts";
+import { patchCronJobs } from "../../../features/quality/model/holds.ts";
+import { patchWorkloads } from "../rights/access.ts";
+import { workloads } from "../workloads/workloads.ts";
+
+export const templateTarget = target({
+  kinds: workloads,
+  otherwise: ["cronjobs.batch"],
+  withKind: ["cronjobs.batch"],
+  scope: "object",
+  summary: "the workload, Rollout or CronJob",
+});
+
+export const patchTemplates = [...patchWorkloads, patchRollouts, ...patchCronJobs];
