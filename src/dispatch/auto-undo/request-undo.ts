@@ -6,14 +6,11 @@ import { activeBreakGlassUse, changeStartedAt, type Request } from "../../core/r
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { decideNow } from "../decide/decide-now.ts";
 import { asApprovedUndo } from "../decide/demanded-undo.ts";
-import { refuseDenied } from "../decide/denied.ts";
-import { originOfRequest, withIncidents } from "../decide/with-incidents.ts";
 import { commandContextOfRequest, contextAsRequester } from "../execute/context.ts";
 import type { CommandDeps } from "../handling.ts";
 import { invokeAgain } from "../parse/invoke-again.ts";
 import { preparePlan } from "../plan/prepare.ts";
-import { buildQuestion } from "../plan/question.ts";
-import { createRequest } from "../request/create.ts";
+import { createDerivedRequest } from "../request/create-derived.ts";
 import { checkAsApproved, notAsApproved } from "./as-approved.ts";
 import { checkUnchanged, checkUndoFits } from "./check.ts";
 import { recordAutoUndo } from "./record.ts";
@@ -25,7 +22,7 @@ export async function requestUndo(
   { why, until }: Pick<UndoneChange, "why" | "until">,
 ): Promise<Refusal | null> {
   const { deps } = commandDeps;
-  const { autoUndo, digestKey, reason } = change;
+  const { autoUndo, digestKey } = change;
   const planned = change.plan.undoIfWorse;
   const action = planned && deps.verbs.get(planned.verb);
   if (planned === undefined || action === undefined || autoUndo?.state !== "armed") return notAsApproved;
@@ -48,27 +45,15 @@ export async function requestUndo(
   if (isRefusal(plan)) return plan;
   const unfit = (await checkAsApproved(ports, change, plan)) ?? (await checkUndoFits(clusters, plan, left));
   if (unfit !== null) return unfit;
-  const base = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason });
-  const question = await withIncidents(deps, base, originOfRequest(change));
-  if (isRefusal(question)) return question;
   const breakGlass = activeBreakGlassUse(change) === null ? {} : ({ isByBreakGlass: true } as const);
   const undoes = { request: change.id, met: change.requirement, ...breakGlass, left, why, until };
-  const decision = await asApprovedUndo(deps, undoes, await decideNow(deps, question, { throughFreezes: true }));
-  if (isRefusal(decision)) return decision;
-  if (decision.kind === "deny") return refuseDenied(decision, { verb: action.name });
-  const { authors, askedIn, incident } = change;
-  const created = await createRequest(deps, {
+  const created = await createDerivedRequest(deps, change, {
     invoked,
     plan,
-    question,
-    decision,
     commandContext,
-    reason,
-    authors,
-    askedIn,
     digestKey,
-    incident,
     undoes,
+    decide: async (question) => asApprovedUndo(deps, undoes, await decideNow(deps, question, { throughFreezes: true })),
     deliveryKey: `auto-undo:${requestId}`,
     // The change and its undo are stored together, so two replicas or a crash can't request it twice.
     admits: async (tx) => {

@@ -6,18 +6,14 @@ import { message } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { awaitsFollowUp, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { decideNow } from "../decide/decide-now.ts";
-import { refuseDenied } from "../decide/denied.ts";
 import { lookUpRequester } from "../decide/requester.ts";
-import { originOfRequest, withIncidents } from "../decide/with-incidents.ts";
 import type { CommandDeps } from "../handling.ts";
 import { invokeAgain } from "../parse/invoke-again.ts";
 import { preparePlan } from "../plan/prepare.ts";
-import { buildQuestion } from "../plan/question.ts";
 import { reasonOutside } from "../privacy/messages.ts";
 import { findPrivateIncident } from "../privacy/request-incident.ts";
 import { cardKey } from "../request/card-key.ts";
-import { createRequest } from "../request/create.ts";
+import { createDerivedRequest } from "../request/create-derived.ts";
 
 /** An API server serves the kinds of a new definition some seconds after it has established it. */
 const kindServedMs = 60_000;
@@ -82,31 +78,8 @@ async function requestNextStage(commandDeps: CommandDeps, first: Request): Promi
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
   const plan = await preparePlan(deps, ports, { action, args: invoked.args, commandContext, digestKey });
   if (isRefusal(plan)) return plan;
-  const base = await buildQuestion(deps, invoked, plan, {
-    person,
-    now: commandContext.requestedAt,
-    dryRun: false,
-    reason: first.reason,
-  });
-  const question = await withIncidents(deps, base, originOfRequest(first));
-  if (isRefusal(question)) return question;
-  const decision = await decideNow(deps, question);
-  if (isRefusal(decision)) return decision;
-  if (decision.kind === "deny") return refuseDenied(decision, { verb: action.name });
-  const { reason, authors, askedIn } = first;
-  const next = await createRequest(deps, {
-    invoked,
-    plan,
-    question,
-    decision,
-    commandContext,
-    reason,
-    authors,
-    askedIn,
-    digestKey,
-    incident: first.incident,
-    deliveryKey: `follow-up:${first.id}`,
-  });
+  const deliveryKey = `follow-up:${first.id}`;
+  const next = await createDerivedRequest(deps, first, { invoked, plan, commandContext, digestKey, deliveryKey });
   if (isRefusal(next)) return next;
   if (!("kind" in next)) return next.id;
   return next.kind === "seen" ? next.waiting : next.first.id;

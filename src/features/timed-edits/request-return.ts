@@ -6,15 +6,12 @@ import type { TimedEdit } from "../../core/records/timed-edit.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { asApprovedReturn } from "../../dispatch/decide/approved-return.ts";
 import { decideNow } from "../../dispatch/decide/decide-now.ts";
-import { refuseDenied } from "../../dispatch/decide/denied.ts";
 import { checkSamePerson, lookUpRequester, withLastGroups } from "../../dispatch/decide/requester.ts";
-import { originOfRequest, withIncidents } from "../../dispatch/decide/with-incidents.ts";
 import { commandContextOfRequest } from "../../dispatch/execute/context.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { invokeAgain } from "../../dispatch/parse/invoke-again.ts";
 import { preparePlan } from "../../dispatch/plan/prepare.ts";
-import { buildQuestion } from "../../dispatch/plan/question.ts";
-import { createRequest } from "../../dispatch/request/create.ts";
+import { createDerivedRequest } from "../../dispatch/request/create-derived.ts";
 import { formatFields } from "./fields.ts";
 import { report } from "./record.ts";
 
@@ -37,7 +34,7 @@ export async function requestReturn(
   const ports = commandDeps.portsFor(person, action);
   const [now, requestId] = [deps.clock.now(), newRequestId(deps.random)];
   const commandContext = { ...commandContextOfRequest(change, person), requestedAt: now, requestId, returns: edit.id };
-  const { digestKey, reason, authors, askedIn, incident } = change;
+  const { digestKey } = change;
   const planWith = async (args: TimedEdit["typedArgs"]) => {
     const invoked = await invokeAgain(ports.clusters, action, { verb, args });
     if (isRefusal(invoked)) return invoked;
@@ -51,24 +48,14 @@ export async function requestReturn(
   const planned = isOutdated ? await planWith({ ...edit.typedArgs, target }) : first;
   if (isRefusal(planned)) return planned;
   const { invoked, plan } = planned;
-  if (plan.returns === undefined) throw new Error(`the plan for ${edit.id} is no return`);
-  const base = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason });
-  const question = await withIncidents(deps, base, originOfRequest(change));
-  if (isRefusal(question)) return question;
-  const decision = asApprovedReturn(deps.policy(), plan.returns, await decideNow(deps, question));
-  if (isRefusal(decision)) return decision;
-  if (decision.kind === "deny") return refuseDenied(decision, { verb });
-  const created = await createRequest(deps, {
+  const { returns } = plan;
+  if (returns === undefined) throw new Error(`the plan for ${edit.id} is no return`);
+  const created = await createDerivedRequest(deps, change, {
     invoked,
     plan,
-    question,
-    decision,
     commandContext,
-    reason,
-    authors,
-    askedIn,
     digestKey,
-    incident,
+    decide: async (question) => asApprovedReturn(deps.policy(), returns, await decideNow(deps, question)),
     deliveryKey: `return:${requestId}`,
     // The record and the request are stored together, so two replicas or a crash can't request it twice.
     admits: async (tx) => {
