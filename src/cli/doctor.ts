@@ -48,6 +48,7 @@ import { doctorPodCommand } from "./doctor/in-pod.ts";
 import { checkKeys } from "./doctor/keys.ts";
 import { checkListings } from "./doctor/listings.ts";
 import { checkPins } from "./doctor/pins.ts";
+import { checkPodCommands } from "./doctor/pod-commands.ts";
 import { checkProxy } from "./doctor/proxy.ts";
 import { checkPublicServers } from "./doctor/public-servers.ts";
 import { checkQueue } from "./doctor/queue.ts";
@@ -207,6 +208,7 @@ const checks: readonly (readonly [what: string, check: Check, ...parts: DoctorPa
   ["the workspace's plan", checkWorkspacePlan],
   ["groups", checkGroups],
   ["who can act", checkDeadEnds],
+  ["commands in pods", checkPodCommands],
   ["sign-in", checkIdentity, "systems"],
   ["agents' tokens", checkAgentTokens, "systems"],
   ["outside systems", checkSystems, "systems"],
@@ -250,6 +252,7 @@ const fileChecks: ReadonlySet<Check> = new Set([
   checkWorkspacePlan,
   checkGroups,
   checkDeadEnds,
+  checkPodCommands,
   checkSystemRules,
   checkWebhook,
   checkCallers,

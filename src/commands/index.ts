@@ -3,6 +3,7 @@
 import { approvalService } from "../core/records/statement.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { TraitsByVerb, VerbTraits } from "../core/verbs/verb-traits.ts";
+import { isTextParam } from "../core/verbs/verb-traits.ts";
 import { statementAction } from "../features/approval-service/model/verb.ts";
 import { sections, systems } from "../integrations/index.ts";
 import { access } from "./access/index.ts";
@@ -127,9 +128,11 @@ export const verbNames = {
   traits: verbTraits,
   changing: policyActions.filter(({ kind }) => kind === "change").map(({ name }) => name),
   params: Object.fromEntries(
-    policyActions.map(({ name, params }) => [
+    policyActions.map(({ name, params, runsText }) => [
       name,
-      Object.entries(params).flatMap(([key, { place }]) => (place === "document" || place === "field" ? [] : [key])),
+      Object.entries(params).flatMap(([key, { place }]) =>
+        place === "document" || place === "field" || isTextParam(runsText, key) ? [] : [key],
+      ),
     ]),
   ),
 } as const;

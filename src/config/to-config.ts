@@ -44,6 +44,7 @@ export function toConfig(file: JsonObject, extraSections: readonly Section[] = [
     clusters.map((cluster) => cluster.impersonation),
     [...access.targets, ...listAt(file, "dataos").map((server) => ({ claim: textAt(server, "claim") || "sub" }))],
   );
+  const podCommands = clusters.flatMap(({ name, podCommands: open }) => (open ? [[name, open] as const] : []));
   return {
     file,
     policySource,
@@ -60,6 +61,7 @@ export function toConfig(file: JsonObject, extraSections: readonly Section[] = [
     access,
     policy: {
       ...policy,
+      ...(podCommands.length > 0 && { podCommands: Object.fromEntries(podCommands) }),
       digest: digestOfAll(policy.digest, withOldNames(configSchemaWith(extraSections), policySource)),
     },
     agents: parsed.agents ?? null,

@@ -2,6 +2,7 @@
 
 import { newRequestId } from "../core/ids.ts";
 import { exactName } from "../core/kube/kube.ts";
+import { execVerb } from "../core/policy/pod-commands.ts";
 import type { Question } from "../core/policy/policy.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
 import type { SimulatedCommand } from "../core/ports/requests.ts";
@@ -27,10 +28,13 @@ export async function plannedQuestion(
   const { deps, portsFor } = planner;
   const { person, requestedAt: now } = commandContext;
   if (target.kind !== "object" || (kind ?? waiting ?? sets) !== undefined) return null;
-  if (verb !== promotionVerb && Object.keys(args).length > 0) return null;
+  if (verb !== promotionVerb && verb !== execVerb && Object.keys(args).length > 0) return null;
+  if (!/^\w[\w.-]*$/.test(args.name ?? "free")) return null;
   const environment = args.to ?? deps.clusters.get(target.object.cluster)?.info.environment;
   const to = verb === promotionVerb ? ` to ${environment}` : "";
-  const parsed = parse(`${verb} ${exactName(target.object)}${to}`, deps.verbs);
+  // No rule sees a free command's text, so any text gets the same answer.
+  const text = verb === execVerb ? ` ${args.name ?? "-- true"}` : "";
+  const parsed = parse(`${verb} ${exactName(target.object)}${to}${text}`, deps.verbs);
   if (isRefusal(parsed) || parsed.action.kind !== "change" || parsed.typed.target === undefined) return null;
   if (checkEverAllowed(deps, parsed.action, person) !== null) return null;
   const context = { objects: [], cluster: null, namespace: null };

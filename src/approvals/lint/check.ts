@@ -16,6 +16,7 @@ import { needProblems } from "./need.ts";
 import { pairProblems } from "./pairs.ts";
 import { assuranceProblems, notifyGroupProblems, slackGroupProblems, verifiedApproverProblems } from "./people.ts";
 import { reasonProblems, ticketProblems } from "./reason.ts";
+import { freeCommandsProblems, runsTextProblems } from "./runs-text.ts";
 import { setsProblems } from "./sets.ts";
 import { signInProblems } from "./sign-in.ts";
 import { calendarProblems, windowProblems } from "./time.ts";
@@ -43,6 +44,7 @@ export function checkPolicy(facts: PolicyFacts): readonly PolicyProblem[] {
     ...unreachableRuleProblems(policy.rules),
     ...(facts.setsOnePersonMeets === true ? [] : pairProblems(policy.rules)),
     ...breakGlassProblems(facts),
+    ...freeCommandsProblems(facts),
     ...agentProblems(facts),
     ...signInProblems(facts),
   ];
@@ -60,6 +62,7 @@ function ruleProblems(rule: Rule, index: number, facts: PolicyFacts): readonly P
     ...gateProblems(rule, index, facts),
     ...healthProblems(rule, index, facts),
     ...setsProblems(rule, [...path, "when"], facts),
+    ...runsTextProblems(rule, path, facts),
     ...waitingProblems(rule, index, facts),
     ...(rule.effect.kind === "deny" ? denialProblems(rule.match, [...path, "when"]) : []),
   ];

@@ -1,4 +1,5 @@
 // Checks that a policy rule's `when` names only verbs, groups, clusters and other things that exist.
+
 import { accountPrefix } from "../../core/account.ts";
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import { parseSubject } from "../../core/person.ts";
@@ -9,6 +10,7 @@ import { argNameProblems, argValueProblems } from "./args.ts";
 import { ifProblems } from "./if.ts";
 import { kindProblems } from "./kinds.ts";
 import { domainNames, knownValues } from "./known-values.ts";
+import { hiddenTextProblems } from "./runs-text.ts";
 import { timeProblems } from "./time.ts";
 
 type Path = readonly (string | number)[];
@@ -16,6 +18,8 @@ type Path = readonly (string | number)[];
 export function matchProblems(match: Match, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
   const checkNames = (domain: Domain, names: readonly string[], key: string, stars: "stars" | "exact" = "stars") =>
     unknownNameProblems(domain, names, { path: [...path, key], stars, facts });
+  const hidden = hiddenTextProblems(match, path, facts);
+  if (hidden.length > 0) return hidden;
   return [
     ...checkNames("verb", match.verbs, "verbs"),
     ...checkNames("action", match.verbKinds, "actions"),

@@ -3,6 +3,7 @@
 import { objectPlace } from "../../changes/object-places.ts";
 import { assurances, type Person } from "../../core/person.ts";
 import type { Match } from "../../core/policy/match.ts";
+import { execTraits, execVerb } from "../../core/policy/pod-commands.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
 import type { BreakGlass } from "../../core/records/break-glass.ts";
 import { helmUpgradeVerb, isEditViaHelm } from "../../core/records/helm.ts";
@@ -14,6 +15,7 @@ import { formatDuration } from "../../core/time/duration.ts";
 import { mayBeWorkload, sameApply, spellsOut } from "./like-apply.ts";
 import { matchQuestion } from "./match.ts";
 import { checkReason } from "./reason.ts";
+import { isFreeText, withPodsOfWorkload } from "./runs-text.ts";
 import { stepQuestions } from "./steps.ts";
 
 export interface BreakGlassAttempt {
@@ -123,7 +125,9 @@ const matchAll: Match = {
 };
 
 function matchesAllPlaces(match: Match, question: Question): boolean {
-  return matchQuestion("breakglass", match, "permits", question).places.size === Math.max(question.places.length, 1);
+  const matched = matchQuestion("breakglass", match, "permits", question);
+  const { places } = question.verb === execVerb ? withPodsOfWorkload(matched, question) : matched;
+  return places.size === Math.max(question.places.length, 1);
 }
 
 export function breakGlassNotSetUp(): Refusal {
@@ -181,6 +185,10 @@ export function checkBreakGlassScope(rule: BreakGlass, question: Question, title
   const risk = question.risks.find((kind) => rule.exceptRisks.includes(kind));
   if (risk !== undefined)
     return forbidden(`Break-glass can't be used for changes with the risk ${risk}.`, "Wait for its approvals.");
+  if (question.verb === execVerb && !rule.match.verbs.includes(execVerb))
+    return forbidden("Break-glass can't run a command unless its “when.verbs” lists exec.", "Wait for its approvals.");
+  if (question.verb === execVerb && isFreeText(execTraits.runsText, question) && rule.freeCommands !== true)
+    return forbidden("Break-glass can't run a free command unless it has “freeCommands”.", "Wait for its approvals.");
   const isLikeApply = question.sets !== undefined && !spellsOut(rule.match, question.verb);
   const others = isLikeApply ? [sameApply(question), ...(question.implied ?? []).filter((q) => q.needsRule)] : [];
   const all = [question, ...others.map((other) => ({ ...question, ...other, typed: other.verb }))];

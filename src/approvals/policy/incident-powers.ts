@@ -5,6 +5,7 @@ import type { IncidentPowers } from "../../core/records/incident-powers.ts";
 import { expandQuestion, ruleAppliesTo } from "./implied.ts";
 import { matchQuestion } from "./match.ts";
 import { checkIncidentPowers, relaxesReplacedRule } from "./match-incident.ts";
+import { findUnnamed } from "./runs-text.ts";
 
 export function withIncidentPowers(
   policy: Policy,
@@ -51,6 +52,7 @@ function candidateIncidentRules(policy: Policy, question: Question, outsideDecis
         .filter(
           (change) =>
             ruleAppliesTo(rule.match, change) &&
+            findUnnamed(policy, rule.match, change) === null &&
             matchQuestion(rule.name, rule.match, "permits", change).surely.size > 0,
         )
         .map((change) => ({ rule: rule.name, ...checkIncidentPowers(rule, change) })),

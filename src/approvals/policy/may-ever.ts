@@ -3,6 +3,7 @@
 import { getOwn } from "../../core/get-own.ts";
 import { assurances, type Person } from "../../core/person.ts";
 import type { Match } from "../../core/policy/match.ts";
+import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { Policy, Question, Rule } from "../../core/policy/policy.ts";
 import { replacesRule } from "../../core/policy/replaces.ts";
 import { namesSystemVerbs } from "../../core/policy/rule-verbs.ts";
@@ -12,6 +13,7 @@ import { typedVerbWord } from "../../core/verbs/verb-aliases.ts";
 import { spellsOut } from "./like-apply.ts";
 import { matchesAgent } from "./match-agent.ts";
 import { isSelfServiceVerb, onlyExplainsRules, rulesFor } from "./policy.ts";
+import { findRunsText } from "./runs-text.ts";
 
 /** True if some rule could allow it, unless a rule denies the verb to the person everywhere and always. */
 export function mayEverUse(
@@ -59,7 +61,7 @@ export function allowingRules(
       isForEverybody(match) &&
       hasNoOtherConditions({ ...match, clusters: [], environments: [] }),
   );
-  if (isDenied) return [];
+  if (isDenied || (name === execVerb && getOwn(policy.podCommands ?? {}, cluster.name) === undefined)) return [];
   const mayApply = () => allowingRules(policy, { name: "apply", kind: "change" }, cluster).length > 0;
   return rulesMatchingVerb(policy, name, kind)
     .filter((rule) => allows(rule, name, kind) && matchesCluster(rule.match) && mayMatchSystem(rule, name, system))
@@ -100,8 +102,11 @@ export function mayNeedApprovals(
 }
 
 function rulesMatchingVerb(policy: Policy, verb: string, verbKind: Question["verbKind"]): readonly Rule[] {
+  if (verb === execVerb && policy.podCommands === undefined) return [];
+  const mustName = findRunsText(policy, verb) !== undefined;
   return rulesFor(policy, verb).filter(
-    ({ match }) =>
+    ({ match, effect }) =>
+      (!mustName || effect.kind === "deny" || match.verbs.includes(verb)) &&
       (match.verbs.length === 0 || matchesAnyWildcard(match.verbs, verb)) &&
       (match.verbKinds.length === 0 || match.verbKinds.includes(verbKind)),
   );

@@ -5,8 +5,10 @@ import type { PersonMatch } from "../../core/policy/match.ts";
 import type { Decision, Place, PolicyRequester, Question, Rule } from "../../core/policy/policy.ts";
 import { formatAllowingConditions } from "../../core/policy/rule-verbs.ts";
 import { plural } from "../../core/text/plural.ts";
+import type { RunsText } from "../../core/verbs/verb-traits.ts";
 import { describePlace, type MatchResult } from "./match.ts";
 import { mayBeNamedSubject, requiresSignIn, unknownMemberships } from "./match-who.ts";
+import { isFreeText } from "./runs-text.ts";
 
 type Denial = Pick<Extract<Decision, { kind: "deny" }>, "kind" | "code" | "rule" | "reason">;
 
@@ -16,14 +18,21 @@ export interface MatchedRule {
 }
 
 /** If only a sign-in is missing, the refusal says whose, and names the rule that would allow it. */
-export function noRuleDenial(rules: readonly MatchedRule[], question: Question, place: number): Denial {
+export function noRuleDenial(
+  rules: readonly MatchedRule[],
+  question: Question,
+  place: number,
+  text?: RunsText,
+): Denial {
   const command = `“${question.verb}”${formatPlace(question.places[place])}`;
   const ruleAfterSignIn = rules.find(({ rule, matched }) => rule.effect.kind !== "deny" && matched.ifLinked.has(place));
   if (ruleAfterSignIn === undefined) {
     const system = question.places[place]?.system;
     const needed = `${formatAllowingConditions(system ?? "", question.verb)}${question.verbKind === "change" ? ", actions: change" : ""}`;
     const why = system === undefined ? formatNotAllowed(question.who) : `only a rule with “${needed}” can allow it`;
-    return { kind: "deny", code: "no-rule", rule: "", reason: `You may not use ${command}: ${why}.` };
+    const risk = text && isFreeText(text, question) ? `, risks: ${text.risk}` : "";
+    const naming = text ? ` Only a rule with “verbs: ${question.verb}${risk}” permits this.` : "";
+    return { kind: "deny", code: "no-rule", rule: "", reason: `You may not use ${command}: ${why}.${naming}` };
   }
   const { name, match } = ruleAfterSignIn.rule;
   const { who, beneficiary = who } = question;

@@ -13,13 +13,13 @@ import { impliedQuestions, ruleAppliesTo, withIntent } from "./implied.ts";
 import { withIncidentPowers } from "./incident-powers.ts";
 import { spellsOut } from "./like-apply.ts";
 import { checkLimits, type LimitCheck } from "./limits.ts";
-import { type MatchResult, matchQuestion, withRollouts } from "./match.ts";
+import { type MatchResult, matchQuestion } from "./match.ts";
 import { asAgentAndPerson } from "./match-agent.ts";
-import { ciConditions } from "./match-ci.ts";
-import { formatGateReason, gateConditions, isGateRule } from "./match-gate.ts";
-import { formatHealthDenial, healthConditions } from "./match-health.ts";
-import { incidentConditions } from "./match-incident.ts";
+import { formatGateReason, isGateRule } from "./match-gate.ts";
+import { formatHealthDenial } from "./match-health.ts";
+import { matchRule } from "./match-rule.ts";
 import { formatUncertainDenial, type MatchedRule, noRuleDenial } from "./no-rule.ts";
+import { findRunsText, findTextBar, readsOfFreeText, withAnyName } from "./runs-text.ts";
 import { mergeDecisionPart, mergeStepDecision, stepQuestions } from "./steps.ts";
 import { stricterDecision } from "./stricter-decision.ts";
 import { stricterRequirement } from "./strictest.ts";
@@ -96,12 +96,29 @@ function decideWithBreakGlass(policy: Policy, question: Question): Decision {
 }
 
 function decideWithImplied(policy: Policy, question: Question): Decision {
-  const combined = decideByRules(policy, withIntent(policy, question));
+  const reason = findTextBar(policy, question);
+  if (reason !== null)
+    return { kind: "deny", code: "denied-by-policy", rule: "", reason, because: [], policy: policy.digest };
+  const combined = withDeniedReads(policy, question, decideByRules(policy, withIntent(policy, question)));
   return impliedQuestions(policy, question).reduce((combined, part) => {
     if (combined.kind === "deny" || !(part.needsRule || isRestricted(policy, part))) return combined;
     const prefix = formatCountsAs(question, part);
     return mergeDecisionPart(combined, decideByRules(policy, part, question), prefix);
   }, combined);
+}
+
+/** A person who is denied a read must not get it through free text, unless a rule for that text replaces the denial. */
+function withDeniedReads(policy: Policy, question: Question, decision: Decision): Decision {
+  const reads = decision.kind === "deny" ? [] : readsOfFreeText(policy, question);
+  if (reads.length === 0) return decision;
+  const permitting = policy.rules
+    .filter(({ name }) => decision.because.some(({ rule, holds }) => holds && rule === name))
+    .filter((rule) => matchRule(rule, policy, question).surely.size === question.places.length);
+  const rules = policy.rules.filter(({ name }) => !permitting.some((rule) => replacesRule(rule, name)));
+  const denial = reads
+    .map((read) => decideByRules({ ...policy, rules }, read, read))
+    .find((part) => part.kind === "deny" && part.code === "denied-by-policy");
+  return denial === undefined ? decision : mergeDecisionPart(decision, denial, "It could read logs and Secrets. ");
 }
 
 function formatCountsAs({ verb }: Question, part: Question): string {
@@ -116,7 +133,9 @@ function isRestricted(policy: Policy, part: Question): boolean {
 /** If `origin` is given, it implies the question. Then the origin's replacements apply, and only `needsRule` needs a rule. */
 function decideByRules(policy: Policy, question: Question, origin?: Question): Decision {
   if (isSelfServiceVerb(question.verb)) return { kind: "allow", rules: [], because: [], policy: policy.digest };
-  const freeze = policy.freezes.find((candidate) => freezeBlocks(candidate, question));
+  const freeze = policy.freezes.find((one) =>
+    freezeBlocks({ ...one, match: withAnyName(policy, one.match, question) }, question),
+  );
   const all = rulesFor(policy, question.verb)
     .filter((rule) => rule.replaces !== null || ruleAppliesTo(rule.match, question))
     .map((rule) => ({ rule, matched: matchRule(rule, policy, question) }));
@@ -168,7 +187,7 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
       ({ rule, matched }) => rule.effect.kind !== "deny" && matched.possibly.has(uncovered),
     );
     return {
-      ...noRuleDenial(matchedRules, question, uncovered),
+      ...noRuleDenial(matchedRules, question, uncovered, findRunsText(policy, question.verb)),
       ...sharedFieldsFor(...allowing.map(({ rule }) => rule)),
     };
   }
@@ -246,19 +265,6 @@ export function freezeBlocks(freeze: Freeze, question: Question): boolean {
 }
 
 type Denial = Pick<Extract<Decision, { kind: "deny" }>, "kind" | "code" | "rule" | "reason">;
-
-const stances = { allow: "permits", deny: "denies", approvals: "restricts" } as const;
-
-function matchRule(rule: Rule, { rules }: Policy, question: Question): MatchResult {
-  const incidentsAt = incidentConditions(rule, rules, question);
-  const matched = matchQuestion(rule.name, rule.match, stances[rule.effect.kind], question, (place) => [
-    ...incidentsAt(place),
-    ...ciConditions(rule.match, question),
-    ...gateConditions(rule.match, question),
-    ...healthConditions(rule.match, question),
-  ]);
-  return rule.limits === undefined ? matched : withRollouts(rule.name, matched);
-}
 
 /**
  * For each place, the rules that match and are not replaced by a rule that certainly matches and counts there. In a cycle
@@ -345,6 +351,8 @@ function formatRuleStatus(
   if (measured !== undefined && measured.exceeded !== null) return `matches, but denies: ${measured.exceeded}`;
   if (rule.effect.kind === "approvals" && matched.surely.size === 0)
     return "may match: asks for approvals, lets nothing";
+  if (rule.effect.kind === "allow" && matched.surely.size === 0)
+    return "may match: its limits hold, but it allows nothing";
   return effectLabels[rule.effect.kind];
 }
 

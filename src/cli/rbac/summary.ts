@@ -3,6 +3,7 @@
 import type { ClusterConfig, Config } from "../../core/config/config.ts";
 import { approvedGroup } from "../../core/kube/approved-group.ts";
 import { alertsUserName, watchesUserName } from "../../core/kube/installation.ts";
+import { execVerb } from "../../core/policy/pod-commands.ts";
 import { counted } from "../../core/text/plural.ts";
 import { catalogueRules, endRules, mergeRules, writeRules } from "../../kubernetes/rbac.ts";
 import type { Rule } from "../../kubernetes/rbac-objects.ts";
@@ -29,6 +30,7 @@ export function rbacSummary(config: Config, cluster: ClusterConfig, rights: Righ
     `Other kinds: ${listed.length === 0 ? "none. List what apply and delete may work on with --kinds" : `apply, delete and Helm, where the policy allows them, work on ${listed.map(kindText).join(", ")}`}.`,
     `Secrets: ${secretsText(cluster, rights)}`,
     `Impersonation: ${impersonationText(config, rights, actsAsItself)}${accountRightsText(config, rights)}${reviewsText}`,
+    ...commandLines(rights, actsAsItself),
     ...grantLines(cluster, rights),
     "Print it again after an upgrade, and when the policy allows more verbs or roles, accounts or groups change. countersign doctor says when.",
   ];
@@ -138,6 +140,12 @@ function accountRightsText({ accounts, installation }: Config, { isOfInit }: Rig
     has(watches) ? ` ${watches} may read what diagnose reads, logs included, and no Secrets.` : "",
     has(alerts) && isOfInit ? ` ${alerts} has the ClusterRole view, which reads logs and no Secrets.` : "",
   ].join("");
+}
+
+function commandLines({ verbs, standing }: Rights, actsAsItself: boolean): readonly string[] {
+  if (!verbs.some(({ name }) => name === execVerb) || (standing && !actsAsItself)) return [];
+  const who = actsAsItself ? "the bot's token" : "an approved exec";
+  return [`Commands: to the cluster, ${who} may run any command in any of these pods, and so read their Secrets.`];
 }
 
 function grantLines(cluster: ClusterConfig, rights: Rights): readonly string[] {

@@ -13,6 +13,7 @@ import {
 import type { ClusterConfig, Config } from "../../core/config/config.ts";
 import { listAt } from "../../core/json/json.ts";
 import { roleForVerb } from "../../core/kube/role.ts";
+import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { Rule as PolicyRule } from "../../core/policy/policy.ts";
 import { matchesWildcard } from "../../core/text/glob.ts";
 import type { AccessRule, AnyAction } from "../../core/verbs/action.ts";
@@ -29,17 +30,23 @@ export interface VerbRights {
 
 export interface VerbChoice {
   readonly listed: readonly ListedKind[];
-  /** Every verb, whatever the policy and the configuration say. */
+  /** Every verb, whatever the policy and the configuration say. Only `exec` still needs its cluster's key. */
   readonly allVerbs: boolean;
 }
 
 /** A verb is in the list unless it is certain that it can't run. */
 export function clusterVerbRights(config: Config, cluster: ClusterConfig, choice: VerbChoice): readonly VerbRights[] {
   return [...verbs.values()].flatMap((verb) => {
+    if (verb.name === execVerb && cluster.podCommands === undefined) return [];
     const rules = isConfigured(config, verb) ? rulesAllowingVerb(config, cluster, verb) : [];
     const isNeeded = rules.length > 0 || choice.allVerbs || isNeededByQualityGate(config, verb);
-    return isNeeded ? [verbRights(verb, choice.listed, isNamedInRule(verb, rules))] : [];
+    return isNeeded ? [verbRights(withOpenedAccess(verb, cluster), choice.listed, isNamedInRule(verb, rules))] : [];
   });
+}
+
+function withOpenedAccess(verb: AnyAction, { podCommands }: ClusterConfig): AnyAction {
+  const isOpened = (rule: AccessRule) => !("onlyWith" in rule) || (podCommands?.[rule.onlyWith].length ?? 0) > 0;
+  return { ...verb, access: (verb.access ?? []).filter(isOpened) };
 }
 
 function rulesAllowingVerb({ policy }: Config, cluster: ClusterConfig, verb: AnyAction): readonly PolicyRule[] {

@@ -4,6 +4,7 @@
 import { eligibleParts } from "../../changes/render/request.ts";
 import { foldParts } from "../../core/messages/folded.ts";
 import { bold, message, type Part, type Text } from "../../core/messages/message.ts";
+import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { Decision, Question } from "../../core/policy/policy.ts";
 import { asDiff } from "../../core/policy/question.ts";
 import type { ApprovalStatus, Catalogue, PolicyView, SimulatedCommand, VerbEntry } from "../../core/ports/requests.ts";
@@ -54,6 +55,7 @@ export const canI = defineRead({
     as: flag({ usage: "CREDENTIAL", summary: "for grant: binding or token" }),
     to: withKeyword("to", flag({ usage: "ENVIRONMENT", summary: "for promote: the environment that gets the images" })),
     kind: flag({ usage: "KIND", summary: "ask about any object of this kind in the target" }),
+    name: flag({ usage: "NAME", summary: "for exec: a named command; a free one if left out" }),
     waiting: flag({ usage: "VERB", summary: "for breakglass: the command of the waiting request" }),
     agent: flag({ usage: "CLIENT", summary: "ask as your agent with this client id" }),
   },
@@ -72,7 +74,10 @@ export const canI = defineRead({
     if (isRefusal(extraArgs)) return extraArgs;
     const waitingArg = waiting === null ? {} : { waiting: waiting.name };
     const kind = args.kind === undefined ? {} : { kind: args.kind };
-    const command = { verb: verb.name, target: args.target, ...extraArgs, ...waitingArg, ...kind };
+    if (args.name !== undefined && (waiting ?? verb).name !== execVerb)
+      return refuse("bad-argument", "Only exec has named commands.", "Leave --name out.");
+    const named = args.name === undefined ? {} : { args: { name: args.name } };
+    const command = { verb: verb.name, target: args.target, ...extraArgs, ...named, ...waitingArg, ...kind };
     const agent = args.agent === undefined ? {} : { agent: { client: args.agent, title: args.agent } };
     const simulate = (simulated: SimulatedCommand) =>
       policy.simulate(simulated, { ...commandContext.person, ...agent }, commandContext);

@@ -36,6 +36,7 @@ export const breakGlass = s.object(
     }),
     assurance: assurance("How surely the bot must know the person, at least.", { default: "directory" }),
     throughFreezes: s.flag("Also run changes that a freeze blocks.", { default: false }),
+    freeCommands: s.flag("Also run free commands in pods. `when.verbs` must list `exec`.", { default: false }),
     maxUnreviewed: s.whole("How many unreviewed uses one person can have. The next one is refused.", {
       ...countRange,
       was: "openUses",
@@ -48,10 +49,12 @@ export const breakGlass = s.object(
 export type BreakGlassSection = s.ValueOf<typeof breakGlass>;
 
 export function toBreakGlass(parsed: BreakGlassSection, context: ConditionContext): BreakGlass {
-  const { when, notifyChannels: tell, maxUnreviewed: openUses, review: reviewSettings, ...rest } = parsed;
+  const { when, notifyChannels: tell, maxUnreviewed: openUses, review: reviewSettings, freeCommands, ...rest } = parsed;
   return {
     maxForMs: null,
     ...rest,
+    // Left out where it is false, which keeps the digests of older policies.
+    ...(freeCommands && { freeCommands }),
     tell,
     openUses,
     match: toMatch(when, context),

@@ -9,6 +9,7 @@ import type { IncidentPowers } from "../records/incident-powers.ts";
 import type { TraitsByVerb } from "../verbs/verb-traits.ts";
 import type { Match, ReasonRule } from "./match.ts";
 import type { Ping } from "./pings.ts";
+import type { PodCommandsConfig } from "./pod-commands.ts";
 import type { Calendar, WeeklyWindow } from "./policy-times.ts";
 
 export type { ImpliedQuestion, Place, Question, StepQuestion } from "./question-types.ts";
@@ -173,6 +174,8 @@ export interface Policy {
   readonly digest: Digest;
   /** The traits that the bot's verbs declare. They are outside the digest. */
   readonly verbs: TraitsByVerb;
+  /** The clusters that are open for commands in pods, by name. Absent: none. */
+  readonly podCommands?: Readonly<Record<string, PodCommandsConfig>>;
   readonly rules: readonly Rule[];
   readonly freezes: readonly Freeze[];
   /** Group membership is part of the policy, because changing it changes who may do what. */

@@ -23,6 +23,8 @@ export interface BreakGlass {
   /** The minimum assurance. From `linked` on, weakly known groups do not count. */
   readonly assurance: Assurance;
   readonly throughFreezes: boolean;
+  /** Free commands in pods can run this way too. */
+  readonly freeCommands?: true;
   /** How many unreviewed uses one person may have. The next is refused. */
   readonly openUses: number;
   readonly review: ReviewRule;

@@ -29,6 +29,8 @@ export type AccessRule =
        * cluster-wide role.
        */
       readonly in?: "cluster" | "accounts" | "grants";
+      /** Only in clusters whose `podCommands` has this. */
+      readonly onlyWith?: "images";
     }
   | { readonly listed: true; readonly verbs: readonly string[] }
   /** The catalogue's roles, by name. To bind a role, the caller must hold it or have the right to `bind` it. */

@@ -19,10 +19,16 @@ export function parseStepCommand(text: string, verbs: Verbs, by: Automation = "r
   // A step is no text from Slack, so `&amp;` or `<a:b>` in its values mean themselves.
   const parsed = parse(findPairsVerb(text, verbs) === undefined ? text : escapedText(text), verbs);
   if (isRefusal(parsed)) return parsed;
-  const { usableBy, name } = parsed.action;
+  const { usableBy, name, runsText } = parsed.action;
   const usage = `Usage: \`/ops help ${name}\``;
   if (!usableBy.includes(by))
     return refuse("bad-argument", `“${name}” can't run in a runbook or a schedule.`, `A person must type it. ${usage}`);
+  if (runsText && (!parsed.typed[runsText.namedBy] || runsText.freeIn.some((param) => param in parsed.typed)))
+    return refuse(
+      "bad-argument",
+      `In a runbook or a schedule, “${name}” takes only a name from the configuration.`,
+      `Name the command there, or type it yourself. ${usage}`,
+    );
   if (parsed.dryRun)
     return refuse("bad-argument", `With --dry-run, “${name}” would change nothing.`, `Leave it out. ${usage}`);
   if (undoIfWorseParam in parsed.typed)

@@ -5,6 +5,7 @@ import { toQuestion } from "../../approvals/policy/question.ts";
 import type { ChangePlaceContext } from "../../changes/change-view.ts";
 import { addTypedObjectQuestions, impliedByPlan } from "../../changes/implied-verbs.ts";
 import { changeView } from "../../changes/view.ts";
+import { exactName } from "../../core/kube/kube.ts";
 import { isHuman, type Person } from "../../core/person.ts";
 import type { PolicyRequester, Question, StepQuestion } from "../../core/policy/policy.ts";
 import { toPolicyRequester } from "../../core/policy/question.ts";
@@ -14,9 +15,11 @@ import type { People } from "../../core/ports/people.ts";
 import { findCommit } from "../../core/records/git.ts";
 import { helmUpgradeVerb, isEditViaHelm, releaseIn } from "../../core/records/helm.ts";
 import { findRunbookChange, type Invocation, objectChanges, type Plan } from "../../core/records/plan.ts";
+import { findPodCommand } from "../../core/records/pod-command.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { undoIfWorseParam } from "../../core/verbs/undo-if-worse.ts";
+import { isTextParam } from "../../core/verbs/verb-traits.ts";
 import { editSideEffects, withEdits } from "./edit-questions.ts";
 import { type RiskFields, riskFields } from "./risk-kinds.ts";
 import { asTypedUpgrade, sideEffectQuestions } from "./side-effects.ts";
@@ -24,7 +27,7 @@ import { stepQuestions, typedPlaces } from "./step-questions.ts";
 
 /** The part of an invocation that the policy needs. A stored invocation has only this part once its verb is removed. */
 export interface Verb {
-  readonly action: Pick<AnyAction, "name" | "kind" | "params" | "intent" | "alsoDecidedAs" | "sets">;
+  readonly action: Pick<AnyAction, "name" | "kind" | "params" | "intent" | "alsoDecidedAs" | "sets" | "runsText">;
   readonly invocation: Invocation;
 }
 
@@ -59,7 +62,7 @@ export async function buildQuestion(
   const where = placeContext({ clusters, effects });
   const scope = planScope(plan, where);
   const runbookArg = context.runbook === undefined ? {} : { runbook: context.runbook };
-  const decided = plan.decidedAs === undefined ? invoked : { ...invoked, invocation: plan.decidedAs };
+  const decided = { ...invoked, invocation: withPlannedCommand(plan.decidedAs ?? invoked.invocation, plan) };
   const command = { verb: decided.invocation.verb, args: baseQuestion(decided, context).args };
   const typed = plan.typedAs?.verb ?? command.verb;
   const withName = (step: StepQuestion): StepQuestion => ({ ...step, args: { ...step.args, ...runbookArg } });
@@ -106,6 +109,21 @@ export async function buildQuestion(
     ...(plan.commit === undefined ? {} : { commit: plan.commit }),
   });
   return withEdits(edit, question);
+}
+
+/** Rules see what runs. Otherwise people would escape them by typing a pod, or by leaving out the default container. */
+function withPlannedCommand(invocation: Invocation, plan: Plan): Invocation {
+  const command = findPodCommand(plan.changes);
+  if (command === null) return invocation;
+  const { name: _, job: __, ...typed } = invocation.args;
+  const { workload, container, name, mode } = command;
+  const planned = {
+    target: exactName(workload),
+    container,
+    ...(name && { name }),
+    ...(mode === "job" && { job: "true" }),
+  };
+  return { ...invocation, args: { ...typed, ...planned } };
 }
 
 /** Returns the questions that a typed undo would get, as steps of the question about its change. */
@@ -198,10 +216,12 @@ export function baseQuestion(
 
 /**
  * Leaves out a manifest's text, since the places and risk facts say what it would do, and a form's fields,
- * which may hold a right. A change is decided the same with `--undo-if-worse`; its undo is a step.
+ * which may hold a right, and text that the verb runs. A change is decided the same with `--undo-if-worse`; its undo is a step.
  */
 export function withoutDocuments({ action, invocation }: Verb): Question["args"] {
   const isKept = (name: string) =>
-    name !== undoIfWorseParam && !["document", "field"].includes(action.params[name]?.place ?? "");
+    name !== undoIfWorseParam &&
+    !isTextParam(action.runsText, name) &&
+    !["document", "field"].includes(action.params[name]?.place ?? "");
   return Object.fromEntries(Object.entries(invocation.args).filter(([name]) => isKept(name)));
 }

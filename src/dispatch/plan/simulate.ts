@@ -1,6 +1,8 @@
 // Simulates the policy question of a command that nobody ran, for `can-i`, `freezes`, `policy why` and policy tests.
+
 import { typedWordQuestions } from "../../approvals/policy/implied.ts";
 import { type QuestionInput, toQuestion } from "../../approvals/policy/question.ts";
+import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
 import type { AccessConfig } from "../../core/records/access.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -9,6 +11,7 @@ import { systemPlace } from "./read-question.ts";
 import { simulateChange } from "./simulate-change.ts";
 import { simulateEdits } from "./simulate-edits.ts";
 import { simulateGrant } from "./simulate-grant.ts";
+import { simulatePodCommand } from "./simulate-pod-command.ts";
 
 type SimulatedVerb = Pick<
   AnyAction,
@@ -62,6 +65,7 @@ function simulateVerb(
       risks: [...input.risks, ...scope.risks],
     });
   }
+  if (verb === execVerb) return simulatePodCommand(toQuestion(input));
   if (verb === "reschedule")
     return toQuestion({ ...input, ...placesFor(action, input), verb: "schedule", typed: "schedule" });
   const scope = { ...placesFor(action, input), risks: input.risks };

@@ -1,0 +1,71 @@
+// Adapts the rules to a verb that runs text, such as `exec`: only a rule that names it permits it, and all others restrict.
+
+import { getOwn } from "../../core/get-own.ts";
+import type { Match } from "../../core/policy/match.ts";
+import { checkPodCommandsOpen, execVerb } from "../../core/policy/pod-commands.ts";
+import type { Policy, Question } from "../../core/policy/policy.ts";
+import type { RunsText } from "../../core/verbs/verb-traits.ts";
+import { getQuestions } from "./implied.ts";
+import type { MatchResult } from "./match.ts";
+
+export const findRunsText = ({ verbs }: Pick<Policy, "verbs">, verb: string): RunsText | undefined =>
+  getOwn(verbs, verb)?.runsText;
+
+/** Either sign is enough. A question without places only asks whether the person may ever use the verb. */
+export const isFreeText = ({ namedBy, risk }: RunsText, { args, risks, places }: Question): boolean =>
+  risks.includes(risk) || (places.length > 0 && !args[namedBy]);
+
+/** The word that a rule lacks to permit the question, or null. No wildcard or expression stands in for it. */
+export function findUnnamed(policy: Policy, match: Match, question: Question): string | null {
+  const text = findRunsText(policy, question.verb);
+  if (text === undefined) return null;
+  if (!match.verbs.includes(question.verb)) return `verbs: ${question.verb}`;
+  const namesRisk = [...match.risks, ...(match.newRisks ?? [])].includes(text.risk);
+  return isFreeText(text, question) && !namesRisk ? `risks: ${text.risk}` : null;
+}
+
+/** Free text may be the same as any named one, so what denies a name denies free text too. */
+export function withAnyName(policy: Policy, match: Match, question: Question): Match {
+  const text = findRunsText(policy, question.verb);
+  if (text === undefined || !isFreeText(text, question) || !match.verbs.includes(question.verb)) return match;
+  const { [text.namedBy]: _, ...args } = match.args;
+  return { ...match, args };
+}
+
+/** The bot chooses the pod and names the Job. So a rule that matches the workload matches them too. */
+export function withPodsOfWorkload(matched: MatchResult, { places }: Question): MatchResult {
+  const workloads = places.flatMap(({ kind, operation }, at) => (kind === "pod" || operation === "create" ? [] : [at]));
+  if (workloads.length === 0 || !workloads.every((at) => matched.surely.has(at))) return matched;
+  const all = new Set(places.keys());
+  return { ...matched, places: all, surely: all, possibly: all };
+}
+
+/** Returns why no rule can permit it, or null. A question with `step` is a step of a runbook or a schedule. */
+export function findTextBar(policy: Policy, question: Question): string | null {
+  const text = findRunsText(policy, question.verb);
+  if (text === undefined) return null;
+  const { verb, args, places, who } = question;
+  const isFree = isFreeText(text, question);
+  if (isFree && (who.agent !== undefined || args.runbook !== undefined || "step" in question))
+    return `Agents, runbooks and schedules can use “${verb}” only with a name from the configuration.`;
+  if (verb !== execVerb) return null;
+  const { podCommands = {} } = policy;
+  const clusters = places.map(({ cluster }) => cluster).filter((name) => name !== "");
+  const names = clusters.length > 0 || Object.keys(podCommands).length > 0 ? clusters : ["every cluster"];
+  const [closed] = names.flatMap(
+    (name) =>
+      checkPodCommandsOpen({ name, podCommands: getOwn(podCommands, name) }, { isFree, image: args.image }) ?? [],
+  );
+  return closed === undefined ? null : `${closed.message} ${closed.hint}`;
+}
+
+/** Free text in a container can print its logs and its Secrets. The name `*` is matched only by rules on all Secrets. */
+export function readsOfFreeText(policy: Policy, question: Question): readonly Question[] {
+  const text = findRunsText(policy, question.verb);
+  const [first] = question.places;
+  if (text === undefined || !isFreeText(text, question) || first === undefined || first.system !== undefined) return [];
+  const { target = "" } = question.args;
+  const logs = { verb: "logs", args: { target }, places: question.places };
+  const secrets = getQuestions({ ...first, kind: "secret", name: "*" }, ["secrets"]);
+  return [logs, ...secrets].map((read) => ({ ...question, ...read, verbKind: "read" }));
+}

@@ -1,0 +1,31 @@
+// Simulates the policy question of a command in a pod without a plan.
+
+import { execTraits } from "../../core/policy/pod-commands.ts";
+import type { Place, Question, StepQuestion } from "../../core/policy/policy.ts";
+
+const { namedBy, risk } = execTraits.runsText;
+
+/** Without a name it is a free command. Unless the places include a pod, the pod has its workload's labels. */
+export function simulatePodCommand(question: Question): Question {
+  const { args, verb } = question;
+  const given = question.places.map(({ operation: _, replicas: __, ...place }) => place);
+  const risks = args[namedBy] ? question.risks : [...new Set([...question.risks, risk])];
+  const workloads = given.filter(({ name, kind }) => name !== "" && kind !== "pod");
+  const isJob = args.job !== undefined;
+  const jobs = workloads.map((place): Place => ({ ...childPlace(place, "job.batch"), operation: "create" }));
+  const hasPod = given.some(({ kind }) => kind === "pod");
+  const pods = hasPod ? [] : workloads.map((place) => childPlace(place, "pod"));
+  const places = [...given, ...(isJob ? jobs : pods)];
+  if (isJob) {
+    const steps = ["run", "apply"].map(
+      (other): StepQuestion => ({ step: other, verb: other, typed: verb, verbKind: "change", args: {}, places, risks }),
+    );
+    return { ...question, args: { ...args, job: "true" }, places, risks, steps };
+  }
+  // An ephemeral container changes the pod.
+  const changed = places.filter((place) => !workloads.includes(place));
+  const implied = args.image === undefined ? {} : { implied: [{ verb: "apply", args: {}, places: changed }] };
+  return { ...question, places, risks, ...implied };
+}
+
+const childPlace = (workload: Place, kind: string): Place => ({ ...workload, kind, name: `${workload.name}-00000` });
