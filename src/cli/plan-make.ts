@@ -129,6 +129,9 @@ function withManifest({ parsed, manifest }: PlanInput): Parsed | Refusal {
         .join(", ")}.`,
     );
   const key = Object.entries(action.params).find(([, param]) => param.place === "document")?.[0];
+  const attached =
+    manifest !== null && "script" in action.params ? action.attachment?.insert(typed, manifest) : undefined;
+  if (attached !== undefined) return isRefusal(attached) ? attached : { ...parsed, typed: attached };
   if (key === undefined && manifest !== null)
     return refuse("bad-argument", `${action.name} takes no manifest.`, "Leave out -f, or plan an apply.");
   if (key === undefined || manifest === null) {

@@ -9,6 +9,7 @@ import { redact, redactJson } from "../core/secrets/secrets.ts";
 import { visible } from "../core/text/visible.ts";
 import { escapeShellArguments } from "../dispatch/parse/escape-values.ts";
 import { parse } from "../dispatch/parse/parse.ts";
+import { splitVerbatim, withExactWords } from "../dispatch/parse/verbatim/split.ts";
 import { quoteArgument, takeOption, takeSwitch } from "./args.ts";
 import type { CliRun } from "./commands.ts";
 import { readInput } from "./input.ts";
@@ -19,13 +20,17 @@ import { configFile, readConfig } from "./settings.ts";
 import { withPins } from "./store-pins.ts";
 
 export const plan: CliRun = async (argv, env) => {
-  const json = takeSwitch(argv, "--json");
+  // What follows the dashes belongs to the command, also `--json` and `-f`.
+  const dashes = argv.includes("--") ? argv.indexOf("--") : argv.length;
+  const isVerbatim = argv.slice(0, dashes).some((word) => splitVerbatim(word, verbs) !== null);
+  const json = takeSwitch(isVerbatim ? argv.slice(0, dashes) : argv, "--json");
   const configOption = takeOption(json.rest, "--config");
   const file = takeOption(configOption.rest, "-f", "--file");
   const asOption = takeOption(file.rest, "--as");
   const groups = takeOption(asOption.rest, "--groups");
   const agent = takeOption(groups.rest, "--agent");
-  const parsed = parse(escapeShellArguments(agent.rest, verbs).map(quoteArgument).join(" "), verbs);
+  const head = escapeShellArguments(agent.rest, verbs).map(quoteArgument).join(" ");
+  const parsed = parse(isVerbatim ? withExactWords(head, argv.slice(dashes + 1), verbs) : head, verbs);
   if (isRefusal(parsed)) return printRefusal(parsed, json.on, 2);
   const config = withPins(readConfig(configFile(configOption.value, env)), env);
   const manifest = file.value === undefined ? null : await readInput(file.value);

@@ -2,25 +2,37 @@
 
 import type { Person } from "../core/person.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
-import { isRefusal } from "../core/refusal.ts";
+import { isRefusal, refuse } from "../core/refusal.ts";
 import { credentialRefusal } from "../core/secrets/credentials.ts";
 import type { AttachedValue } from "../core/verbs/action.ts";
+import { escapedText } from "../core/verbs/command-text.ts";
 import { reportCredential } from "./credentials.ts";
 import type { CommandDeps } from "./handling.ts";
+import { commandText, hasVerbatimText } from "./parse/command-text.ts";
 import type { Parsed } from "./parse/parsed.ts";
 
 type WithValue = { readonly kind: "parsed"; readonly parsed: Parsed } | Extract<Reply, { kind: "form" | "refusal" }>;
+
+/** The state of a form holds 3,000 characters, with its fields and its channel. */
+const maxCarriedLength = 2_500;
 
 export async function readAttachedValue(
   { deps, credentialsIn }: CommandDeps,
   { parsed, attachment }: { readonly parsed: Parsed; readonly attachment: AttachedValue },
   { input, person }: { readonly input: CommandInput; readonly person: Person },
 ): Promise<WithValue> {
-  const { document, text, origin } = input;
+  const { document, origin } = input;
   const verb = parsed.action.name;
   if (document === null) {
     const form = attachment.form(parsed.typed);
-    return form === null ? { kind: "parsed", parsed } : { kind: "form", form: { ...form, verb, text } };
+    if (form === null) return { kind: "parsed", parsed };
+    // The command may come from a form's fields, or begin with kubectl.
+    const spelled = escapedText(commandText(parsed.action, parsed.typed, { ...parsed, place: parsed }));
+    const text = hasVerbatimText(parsed) ? spelled : input.text;
+    if (text !== spelled || JSON.stringify(text).length <= maxCarriedLength)
+      return { kind: "form", form: { ...form, verb, text } };
+    const hint = "Shorten it, or mention the bot in a message with the command and the file.";
+    return { kind: "refusal", refusal: refuse("too-long", "The command is too long for a form to carry.", hint) };
   }
   const typed =
     credentialRefusal("attachment", await credentialsIn(document.text)) ??

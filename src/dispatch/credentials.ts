@@ -7,6 +7,7 @@ import { credentialKinds, credentialRefusal } from "../core/secrets/credentials.
 import { referToSecret, secretValueRefusal } from "../core/secrets/secret-values.ts";
 import { redact } from "../core/secrets/secrets.ts";
 import { findTypedSecrets, mentionsSetting } from "../core/secrets/typed-secrets.ts";
+import { checkNothingHidden } from "../core/verbs/command-checks.ts";
 import { escapedText } from "../core/verbs/command-text.ts";
 import { appendAudit } from "./append-audit.ts";
 import { plainEvent } from "./audit-events.ts";
@@ -43,6 +44,7 @@ function checkNoSecretSetting(slackText: string, parsed: Parsed | Refusal): Refu
     if (!quotingVerbs.includes(action.name)) return null;
     // A form's values are not in its text.
     const line = `${withoutMarks(decodeWithMarks(slackText))}\n${Object.values(typed).join(" ")}`;
+    if (quotesFreeCommand.test(line)) return checkNothingHidden([line]);
     return mentionsSetting(line) ? checkLine(line) : null;
   }
   const { [key]: _, ...others } = typed;
@@ -54,6 +56,7 @@ const checkLine = (line: string): Refusal | null => secretValueRefusal(findTyped
 
 /** Their arguments are another command. */
 const quotingVerbs = ["can-i", "help", "schedule"];
+const quotesFreeCommand = /\bexec\s.{0,400}(?:\s--\s|[—–―])/is;
 
 /** Says what to do about a value that was refused as a credential, which depends on who has seen it. */
 export function withRotationHint(refusal: Refusal, { surface }: Origin): Refusal {

@@ -30,6 +30,8 @@ import { parse } from "./parse/parse.ts";
 import type { Parsed } from "./parse/parsed.ts";
 import { respell } from "./parse/respell.ts";
 import type { DefaultScope } from "./parse/target-query.ts";
+import { withWholeChoices } from "./parse/verbatim/choices.ts";
+import { splitVerbatim } from "./parse/verbatim/split.ts";
 import { invokeCanI } from "./planned-question.ts";
 import { findHidden, withoutDetails } from "./privacy/commands.ts";
 import { privateRefusal } from "./privacy/messages.ts";
@@ -61,7 +63,8 @@ async function replyTo(commandDeps: CommandDeps, typed: CommandInput, asTyped: P
   const { input, parsed } = await respell(deps, typed, asTyped);
   const leak = checkNoCredential(input, parsed);
   if (leak !== null) {
-    const command = (isRefusal(parsed) ? findPairsVerb(input.text, deps.verbs) : parsed.action)?.name ?? "a command";
+    const meant = findPairsVerb(input.text, deps.verbs) ?? splitVerbatim(input.text, deps.verbs)?.action;
+    const command = (isRefusal(parsed) ? meant : parsed.action)?.name ?? "a command";
     const refused = await reportCredential(deps, origin, { command, refusal: leak });
     const clean = redactIfStopping(command, input);
     return clean === null ? refused : replyTo(commandDeps, clean, parse(clean.text, deps.verbs));
@@ -69,7 +72,8 @@ async function replyTo(commandDeps: CommandDeps, typed: CommandInput, asTyped: P
   // From here on the text holds no credential and may be repeated. A form keeps its input and is corrected there.
   const reply = await replyToParsed(commandDeps, input, parsed);
   if (reply.kind !== "refusal") return reply;
-  return withHints(commandDeps, { input, parsed }, refusal(withRotationHint(reply.refusal, origin)));
+  const hinted = await withHints(commandDeps, { input, parsed }, refusal(withRotationHint(reply.refusal, origin)));
+  return hinted.kind === "refusal" ? refusal(withWholeChoices(hinted.refusal, input, deps.verbs)) : hinted;
 }
 
 type ParsedInput = { readonly input: CommandInput; readonly parsed: Parsed | Refusal };

@@ -6,7 +6,7 @@ import { isRefusal } from "../core/refusal.ts";
 import { redact } from "../core/secrets/secrets.ts";
 import { escapedText } from "../core/verbs/command-text.ts";
 import type { ResolvedCommand } from "./handling.ts";
-import { commandText } from "./parse/command-text.ts";
+import { commandText, verbatimParam } from "./parse/command-text.ts";
 import { keyValuesParam } from "./parse/pair-args.ts";
 import { parse } from "./parse/parse.ts";
 import type { Parsed, Verbs } from "./parse/parsed.ts";
@@ -35,7 +35,7 @@ export function offeredCommand(
   const sent = escapedText(command);
   if (sent.length > maxLength || /[`\n]/.test(command)) return null;
   // A button's value is redacted on its way to Slack.
-  if (keyValuesParam(action) !== null && redact(sent) !== sent) return null;
+  if ((keyValuesParam(action) !== null || verbatimParam(action) !== undefined) && redact(sent) !== sent) return null;
   const reparsed = parse(sent, verbs);
   if (isRefusal(reparsed) || reparsed.action.name !== action.name || reparsed.reason !== reason) return null;
   return reparsed.dryRun === typed.dryRun && isDeepStrictEqual({ ...reparsed.typed }, { ...args }) ? command : null;

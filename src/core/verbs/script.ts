@@ -14,8 +14,12 @@ export const scriptParam: Param<string | undefined> = {
   optional: true,
   usage: "",
   summary: "open a form for a script, which the command gets on standard input; an attached file does the same",
-  read: (text) => (text === undefined ? undefined : readScript(text)),
+  read: (text) => (text === undefined || text === "" ? undefined : readScript(text)),
 };
+
+/** Without a terminal, such a command does nothing unless it gets a script. */
+export const isShellAlone = (command: string): boolean =>
+  /^(?:\S*\/)?(?:ba|a|da|z|k)?sh(?: -[il]{1,2})?$/.test(command);
 
 function readScript(text: string): string | Refusal {
   if (text.trim() === "") return refuse("bad-value", "The script is empty.", "Paste it, or attach it as a file.");
@@ -25,10 +29,10 @@ function readScript(text: string): string | Refusal {
 /** For a verb with the parameters `command` and `script`. */
 export const attachedScript: AttachedValue = {
   form({ command, script }) {
-    if (script !== "" || command === undefined) return null;
+    if (command === undefined || (script === undefined ? !isShellAlone(command) : script !== "")) return null;
     const hint = `Paste it, or upload a file below. At most ${maxScriptLength} characters`;
     const field = { name: "script", label: "Script", hint, optional: true, choices: [], initial: "" };
-    const intro = "The command gets the script on standard input. Approvers see both.";
+    const intro = "There is no terminal. The command gets this script on standard input. Approvers see both.";
     return { title: "Run a script", intro, fields: [{ ...field, kind: "manifest" }] };
   },
   insert(typed, text) {

@@ -4,16 +4,14 @@
 import { isRefusal, type Refusal, refuse } from "../refusal.ts";
 import { unescapeValue } from "./value-quoting.ts";
 
-export interface ShellWord {
+interface ShellWord {
   readonly value: string;
   /** The word as typed, with `"` in place of each quoted or escaped part. */
   readonly bare: string;
-  readonly start: number;
-  readonly end: number;
 }
 
 export interface ShellLine {
-  readonly words: readonly ShellWord[];
+  readonly words: readonly string[];
   /** Names the first thing that only a shell would act on, such as “|”. null if a shell would run just these words. */
   readonly shellSyntax: string | null;
 }
@@ -28,7 +26,6 @@ export function scanShellLine(text: string): ShellLine | Refusal {
     piece.lastIndex = at;
     const [typed] = piece.exec(text) ?? [];
     if (typed === undefined) return refuseOpenQuote(text, at);
-    const start = at;
     at += typed.length;
     if (typed === "\\\n") continue;
     if (/^[ \t\n]/.test(typed)) {
@@ -40,17 +37,20 @@ export function scanShellLine(text: string): ShellLine | Refusal {
     if (isRefusal(value)) return value;
     if (hasLineEnded) found ??= "a line break between two commands";
     if (typed.startsWith('"')) found ??= quoteFound(expansion.exec(typed.replaceAll(/\\[^\n]/g, " ").slice(0, -1)));
-    const before = (isInWord ? words.pop() : undefined) ?? { value: "", bare: "", start };
+    const before = (isInWord ? words.pop() : undefined) ?? { value: "", bare: "" };
     const bare = /^(?:\$?'|["\\])/.test(typed) ? '"' : typed;
-    words.push({ value: before.value + value, bare: before.bare + bare, start: before.start, end: at });
+    words.push({ value: before.value + value, bare: before.bare + bare });
     isInWord = true;
   }
-  return { words, shellSyntax: words.map(findSyntax).find((name) => name !== null) ?? found };
+  return {
+    words: words.map(({ value }) => value),
+    shellSyntax: words.map(findSyntax).find((name) => name !== null) ?? found,
+  };
 }
 
 const expansion = /`|\$(?:\w{1,40}|[{([@*#?$!\\-])/;
-const operator = new RegExp(String.raw`&&|\|\||[|&;<>()]|${expansion.source}|\$"|^#|(?<=^|^\w+\+?=(?:.*:)?)~`);
-const braces = /\{(?=.*(?:,|\.\.).*\})/;
+const operator = new RegExp(String.raw`&&|\|\||[|&;<>()]|${expansion.source}|\$"|^#|~(?<=^~|[=:]~)`);
+const braces = /\{(?<=^[^{]*\{)(?=(?:(?!,|\.\.).)*(?:,|\.\.).*\})/;
 const glob = /[*?]|\[(?=.+\])/;
 
 function findSyntax({ bare }: ShellWord, index: number): string | null {
@@ -94,7 +94,7 @@ function refuseOpenQuote(text: string, at: number): Refusal {
 }
 
 /** Unquoted after `--`, these may be meant for the bot. */
-export const isBotWord = (word: string): boolean => /^(?:because|--dry-run(?:=.*)?)$/is.test(word);
+const isBotWord = (word: string): boolean => /^(?:because|--dry-run(?:=.*)?)$/is.test(word);
 
 /** For people to read: line breaks and all characters stay. Any POSIX shell splits the text into the same words. */
 export const formatShellWords = (words: readonly string[]): string => words.map(formatShellWord).join(" ");

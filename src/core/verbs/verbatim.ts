@@ -15,15 +15,15 @@ import { emojiName, isFragile, withEscapes } from "./value-quoting.ts";
 type Help = Pick<Param<unknown>, "usage" | "summary">;
 
 /** The exact text, such as a statement of SQL. */
-export const verbatim = (help: Help): Param<string | undefined> => verbatimParam(help, readText, spellText);
+export const verbatim = (help: Help): Param<string | undefined> => textParam(help, readText, spellText);
 
 /** A program and its arguments. It is stored as `formatShellWords` spells it. */
 export const shellCommand = (help: Help): Param<readonly string[] | undefined> => ({
-  ...verbatimParam(help, readCommand, spellCommand),
+  ...textParam(help, readCommand, spellCommand),
   isShell: true,
 });
 
-function verbatimParam<T>(
+function textParam<T>(
   help: Help,
   read: (text: string) => T | Refusal,
   spell: (text: string) => string,
@@ -48,8 +48,7 @@ function readCommand(text: string): readonly string[] | Refusal {
   const mistake = checkLength(text, maxCommandLength) ?? checkNothingHidden([text]) ?? checkCharacters(text);
   const line = mistake ?? scanShellLine(text);
   if (isRefusal(line)) return line;
-  const words = line.words.map(({ value }) => value);
-  if (line.shellSyntax === null) return checkCommandWords(words) ?? words;
+  if (line.shellSyntax === null) return checkCommandWords(line.words) ?? line.words;
   return refuse(
     "bad-value",
     `The command has ${line.shellSyntax}, but no shell runs it.`,
@@ -68,25 +67,24 @@ export function checkCommandWords(words: readonly string[]): Refusal | null {
   );
 }
 
+const needsEscapes = (text: string): boolean => isFragile(text.replaceAll("'", '"')) || text.includes("…");
+
 /** With the colons escaped, nothing in it can be taken for an emoji. */
 const escaped = (text: string): string =>
-  withEscapes(text).replace(new RegExp(`${emojiName.source}|(?<=\\\\[nt]|\\\\x27):`, "g"), (name) =>
-    name.replaceAll(":", "\\x3a"),
-  );
+  withEscapes(text)
+    .replace(new RegExp(emojiName, "g"), (name) => name.replaceAll(":", "\\x3a"))
+    .replaceAll("…", "\\u2026");
 
 /** For a button or a hint: one line without backticks, which Slack and the parser leave as it is. */
 export const spellShellWords = (words: readonly string[]): string =>
-  words
-    .map((word, at) => (isFragile(word.replaceAll("'", '"')) ? escaped(word) : formatShellWord(word, at)))
-    .join(" ");
+  words.map((word, at) => (needsEscapes(word) ? escaped(word) : formatShellWord(word, at))).join(" ");
 
 function spellCommand(text: string): string {
   const line = scanShellLine(text);
-  return isRefusal(line) || line.shellSyntax !== null ? text : spellShellWords(line.words.map(({ value }) => value));
+  return isRefusal(line) || line.shellSyntax !== null ? text : spellShellWords(line.words);
 }
 
-/** Exact text may be typed as one `$'…'`. */
 function spellText(text: string): string {
-  const isSafe = !isFragile(text.replaceAll("'", '"')) && !/because|--dry-run|^\$'|^\s|\s$/i.test(text);
+  const isSafe = !needsEscapes(text) && !/because|--dry-run|^\$'|^\s|\s$/i.test(text);
   return isSafe ? text : escaped(text);
 }

@@ -3,6 +3,7 @@
 import type { Request } from "../../core/records/request.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { verbWord } from "../../core/verbs/verb-aliases.ts";
+import type { Parsed } from "./parsed.ts";
 
 interface Extras {
   readonly reason?: string | null;
@@ -33,9 +34,21 @@ export function commandText(action: AnyAction, typed: Readonly<Record<string, st
   if (namespace !== null) words.push("-n", quoted(namespace));
   if (more.dryRun === true) words.push("--dry-run");
   if (more.share === true) words.push("--share");
-  if (more.reason !== undefined && more.reason !== null) words.push("because", more.reason);
+  if (more.reason !== undefined && more.reason !== null)
+    words.push("because", verbatimParam(action) === undefined ? more.reason : withoutDashes(more.reason));
   return [...words, ...last].join(" ").trim();
 }
+
+/** The parameter that takes the text after `--`, if the verb has one. */
+export const verbatimParam = ({ params }: AnyAction): string | undefined =>
+  Object.keys(params).find((key) => params[key]?.place === "verbatim");
+
+export const hasVerbatimText = ({ action, typed }: Pick<Parsed, "action" | "typed">): boolean =>
+  typed[verbatimParam(action) ?? ""] !== undefined;
+
+/** Dashes in a reason would begin the text after it, and a backtick would begin code. */
+const withoutDashes = (reason: string): string =>
+  reason.replaceAll("`", "").replaceAll(/(?<!\S)(?:--|[—–―])(?!\S)/g, "-");
 
 /** Returns the hint that says how to request the same again. */
 export function formatRequestAgainHint(

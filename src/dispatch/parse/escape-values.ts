@@ -34,10 +34,14 @@ const beforeVerb =
 
 /** Returns the verb that the line begins with, if that takes KEY=VALUE. */
 export function findPairsVerb(line: string, verbs: Verbs): AnyAction | undefined {
+  const action = findLeadingVerb(line, verbs);
+  return action !== undefined && keyValuesParam(action) !== null ? action : undefined;
+}
+
+export function findLeadingVerb(line: string, verbs: Verbs): AnyAction | undefined {
   const start = line.slice(0, 400).replaceAll("`", "").trim().replaceAll(/\s+/g, " ");
   const words = start.replace(beforeVerb, "").toLowerCase().split(" ", 2);
-  const action = verbs.get(words.join(" ")) ?? verbs.get(words[0] ?? "");
-  return action !== undefined && keyValuesParam(action) !== null ? action : undefined;
+  return verbs.get(words.join(" ")) ?? verbs.get(words[0] ?? "");
 }
 
 function escapeLine(line: string, verbs: Verbs): string | Refusal | null {

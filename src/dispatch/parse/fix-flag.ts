@@ -6,6 +6,7 @@ import { withEscapedValues } from "./escape-values.ts";
 import { parse } from "./parse.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
 import { plainText } from "./tokens.ts";
+import { splitVerbatim } from "./verbatim/split.ts";
 
 interface FlagFix {
   /** At most one. */
@@ -18,11 +19,12 @@ interface FlagFix {
 export function withFlagFixed(text: string, wrong: WrongFlag | undefined, verbs: Verbs): FlagFix {
   if (wrong === undefined) return { fixed: [], lead: "", verb: null };
   const { verb, typed, meant } = wrong;
-  const words = withJoined(plainText(withEscapedValues(text, verbs)).split(/ +/), typed);
+  const { head = text, tail = null } = splitVerbatim(text, verbs) ?? {};
+  const words = withJoined(plainText(withEscapedValues(head, verbs)).split(/ +/), typed);
   const at = words.lastIndexOf(typed);
   const parseReplaced = (count: number): readonly Parsed[] => {
     const corrected = words.toSpliced(at, count, ...(meant === null ? [] : [meant])).join(" ");
-    const parsed = at === -1 ? null : parse(escapedText(corrected), verbs);
+    const parsed = at === -1 ? null : parse(escapedText(corrected) + (tail === null ? "" : ` -- ${tail}`), verbs);
     return parsed === null || isRefusal(parsed) ? [] : [parsed];
   };
   if (meant !== null) return { fixed: parseReplaced(1), lead: "Type", verb };

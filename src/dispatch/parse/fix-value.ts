@@ -41,7 +41,10 @@ export function withValueFixed(parsed: Parsed, { message, hint }: Refusal): read
   if (value === undefined || message.startsWith("Step “")) return [];
   const { action, typed, cluster, namespace } = parsed;
   const places = Object.entries({ cluster, namespace, ...typed }).flatMap(([key, text]) =>
-    splitAround(text ?? "", value).map((part) => ({ key, ...part })),
+    // No guess changes what runs.
+    action.params[key]?.place === "verbatim" || action.params[key]?.place === "switch"
+      ? []
+      : splitAround(text ?? "", value).map((part) => ({ key, ...part })),
   );
   const whole = places.filter(({ before, after }) => before === "" && after === "");
   const [part, ...others] = whole.length > 0 ? whole : places;

@@ -4,7 +4,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { findCommands, orCommands } from "../../core/verbs/command-text.ts";
 import { verbWord } from "../../core/verbs/verb-aliases.ts";
-import { commandText } from "./command-text.ts";
+import { commandText, hasVerbatimText } from "./command-text.ts";
 import { withoutFalseReason } from "./extra-words.ts";
 import { withFlagFixed } from "./fix-flag.ts";
 import {
@@ -18,6 +18,7 @@ import { parse } from "./parse.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
 import { hasValidArgs } from "./positional-args.ts";
 import { plainText } from "./tokens.ts";
+import { splitVerbatim } from "./verbatim/split.ts";
 
 export interface TypedCommand {
   /** The text as Slack sent it. */
@@ -36,7 +37,8 @@ const syntaxCodes: ReadonlySet<RefusalCode> = new Set([
 export function withNextCommand(typed: TypedCommand, given: Refusal): Refusal {
   const refusal = withoutFalseReason(given);
   const hint = joinSentences(refusal.hint, formatNextStep(typed, refusal));
-  const isDry = isRefusal(typed.parsed) ? / --dry-run\b/i.test(plainText(typed.text)) : typed.parsed.dryRun;
+  const ownWords = splitVerbatim(typed.text, typed.verbs)?.head ?? typed.text;
+  const isDry = isRefusal(typed.parsed) ? / --dry-run\b/i.test(plainText(ownWords)) : typed.parsed.dryRun;
   const keepDry = (command: string): string => (isDry ? asDryRun(command, typed) : command);
   const rewritten = hint.replace(/`\/ops ([^`\n]+)`/gu, (_, command: string) => `\`/ops ${keepDry(command)}\``);
   const choices = refusal.choices?.map(({ label, command }) => ({ label, command: keepDry(command) }));
@@ -87,6 +89,7 @@ function asDryRun(command: string, { parsed: original, verbs }: TypedCommand): s
   if (isRefusal(parsed) || parsed.action.kind !== "change" || parsed.dryRun) return command;
   // Another verb is advice, such as `unhalt`, and no guess at what was meant.
   if (!isRefusal(original) && original.action.name !== parsed.action.name) return command;
+  if (hasVerbatimText(parsed)) return wholeText({ ...parsed, dryRun: true });
   const reason = parsed.reason === null ? -1 : command.lastIndexOf(` because ${parsed.reason}`);
   return reason === -1 ? `${command} --dry-run` : `${command.slice(0, reason)} --dry-run${command.slice(reason)}`;
 }

@@ -1,6 +1,6 @@
 // Caches the parse results of short commands that many people repeat, such as `status`.
 import { BoundedMap } from "../../core/bounded-map.ts";
-import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { parse } from "./parse.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
 
@@ -14,7 +14,8 @@ export function cachingParser(verbs: Verbs): (text: string) => Parsed | Refusal 
     const cached = cache.get(text);
     if (cached !== undefined) return cached;
     const parsed = parse(text, verbs);
-    if (text.length <= maxCachedLength) cache.set(text, parsed);
+    // A text that was refused may hold a credential, which is kept nowhere.
+    if (text.length <= maxCachedLength && !isRefusal(parsed)) cache.set(text, parsed);
     return parsed;
   };
 }

@@ -8,7 +8,7 @@ import { resolveVerbName } from "../../core/verbs/verb-aliases.ts";
 import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import { asTypedParam, splitFlagsFromText } from "./as-typed.ts";
 import { withoutCodeFormat } from "./code-format.ts";
-import { commandText } from "./command-text.ts";
+import { commandText, verbatimParam } from "./command-text.ts";
 import { fromDataosCtl } from "./dataos-ctl.ts";
 import { escapeValues, withEscapedValues } from "./escape-values.ts";
 import { splitLastWord } from "./last-word.ts";
@@ -23,8 +23,17 @@ import { checkRepeatedFlags } from "./repeated-flag.ts";
 import { withRunbook } from "./run-shorthand.ts";
 import { plainText, tokenize } from "./tokens.ts";
 import { unknownVerb } from "./unknown-verb.ts";
+import { parseVerbatim } from "./verbatim/parse.ts";
+import { splitVerbatim } from "./verbatim/split.ts";
 
 export function parse(slackText: string, verbs: Verbs): Parsed | Refusal {
+  const line = splitVerbatim(slackText, verbs);
+  if (line === null) return parseWords(slackText, verbs, {});
+  return parseVerbatim(line, verbs, (head, given) => parseWords(head, verbs, given));
+}
+
+/** `given` holds the arguments that are not among the words. */
+function parseWords(slackText: string, verbs: Verbs, given: Parsed["typed"]): Parsed | Refusal {
   const escaped = escapeValues(slackText, verbs);
   if (isRefusal(escaped)) return escaped;
   const text = withoutMarkup(escaped, verbs);
@@ -38,7 +47,7 @@ export function parse(slackText: string, verbs: Verbs): Parsed | Refusal {
   const spelledOut = withRunbook(command);
   const found = findVerb(spelledOut, verbs);
   if (isRefusal(found)) return found;
-  const parsed = parseArguments(found.action, found.rest);
+  const parsed = parseArguments(found.action, found.rest, given);
   if (spelledOut !== command && !isRefusal(parsed)) return { ...parsed, typedWord: "run" };
   const isPromotion = found.action.name === "promote" && isRefusal(parsed) && namesEnvironment(found.rest);
   const promotion = isPromotion ? verbs.get(promotionVerb) : undefined;
@@ -103,7 +112,7 @@ function findVerb(words: readonly string[], verbs: Verbs): { action: AnyAction; 
 }
 
 function wholeCommand(action: AnyAction | undefined, words: readonly string[]): string | null {
-  const parsed = action === undefined ? null : parseArguments(action, words);
+  const parsed = action === undefined || verbatimParam(action) !== undefined ? null : parseArguments(action, words);
   if (parsed === null || isRefusal(parsed) || !hasValidArgs(parsed.action, parsed.typed)) return null;
   const text = commandText(parsed.action, parsed.typed, { ...parsed, place: parsed });
   // A value that contains a quote can't be typed again unchanged.
@@ -125,7 +134,11 @@ function lookUpVerb(text: string, verbs: Verbs): AnyAction | undefined {
 }
 
 /** The text after `because` is the reason, but the verb's flags count anywhere, so that a --dry-run is never lost. */
-export function parseArguments(action: AnyAction, words: readonly string[]): Parsed | Refusal {
+export function parseArguments(
+  action: AnyAction,
+  words: readonly string[],
+  given: Parsed["typed"] = {},
+): Parsed | Refusal {
   const because = action.kind === "change" ? words.findIndex((word) => word.toLowerCase() === "because") : -1;
   const pairs = takePairs(action, because === -1 ? words : words.slice(0, because));
   if (isRefusal(pairs)) return pairs;
@@ -135,7 +148,7 @@ export function parseArguments(action: AnyAction, words: readonly string[]): Par
   if (isRefusal(after)) return after;
   const { common } = after;
   const place = { cluster: common.get("cluster") ?? null, namespace: common.get("namespace") ?? null };
-  const placed = assignPositionalArgs(action, after.typed, { words: flags.words, place });
+  const placed = assignPositionalArgs(action, { ...after.typed, ...given }, { words: flags.words, place });
   if (isRefusal(placed)) return placed;
   const typed = withPairs(action, placed, pairs);
   if (isRefusal(typed)) return typed;

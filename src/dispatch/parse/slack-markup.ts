@@ -43,15 +43,22 @@ function percentDecoded(text: string): string {
   }
 }
 
+const mention = "a mention, which may stand for a name or an id";
+const otherLink = "a link whose text is not its address";
+
+/** Names the first kind of markup that does not tell what was typed, or returns null. */
+export const findMarked = (marked: string): string | null =>
+  marked.includes(mentionMark) ? mention : marked.includes(linkMark) ? otherLink : null;
+
 /** `typed` is the pair's text with its marks. */
 export function checkNoMarks(key: string, typed: string): Refusal | null {
   if (typed.includes(mentionMark))
     return valueRefusal(
       key,
-      "a mention, which may stand for a name or an id",
+      mention,
       String.raw`Type the id, or put the name in backticks. Inside ${key}=$'…', \x40 is @ and \x23 is #.`,
     );
   return typed.includes(linkMark)
-    ? valueRefusal(key, "a link whose text is not its address", "Paste the address as plain text, or in backticks.")
+    ? valueRefusal(key, otherLink, "Paste the address as plain text, or in backticks.")
     : null;
 }

@@ -13,11 +13,19 @@ import { keyValuesParam } from "./pair-args.ts";
 import { parse } from "./parse.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
 import { readTarget } from "./target.ts";
+import { splitVerbatim } from "./verbatim/split.ts";
 
 /** Parses a complete command. A word that still holds a `{{placeholder}}` counts as valid. */
 export function parseStepCommand(text: string, verbs: Verbs, by: Automation = "runbooks"): Parsed | Refusal {
   // A step is no text from Slack, so `&amp;` or `<a:b>` in its values mean themselves.
   const parsed = parse(findPairsVerb(text, verbs) === undefined ? text : escapedText(text), verbs);
+  const isFree = typeof splitVerbatim(text, verbs)?.tail === "string";
+  if (isFree && !(isRefusal(parsed) && parsed.code === "contains-credential"))
+    return refuse(
+      "bad-argument",
+      "Text after -- can't run in a runbook or a schedule.",
+      "A person must type it. Here, use a command that the configuration names.",
+    );
   if (isRefusal(parsed)) return parsed;
   const { usableBy, name, runsText } = parsed.action;
   const usage = `Usage: \`/ops help ${name}\``;

@@ -128,7 +128,7 @@ async function buildField(commandDeps: CommandDeps, context: FieldContext, quest
   };
   switch (picker.kind) {
     case "text":
-      return field;
+      return question.param.place === "verbatim" ? { ...field, isMultiline: true } : field;
     case "name": {
       const isInCluster = ({ bound }: RoleConfig): boolean => bound.kind !== "membership";
       const needsPlace = parsed.action.name === "grant" && commandDeps.deps.inForce().access.roles.every(isInCluster);

@@ -3,6 +3,7 @@
 import type { FormValues } from "../../core/ports/surface.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { optionalWord, type Param } from "../../core/verbs/params.ts";
+import { verbatimParam } from "../../dispatch/parse/command-text.ts";
 import { findCompound } from "./compound.ts";
 import { choosePicker, type Picker } from "./picker.ts";
 
@@ -23,8 +24,9 @@ const neededOptionalParams: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /** Whether the verb itself may find that an argument is missing. */
-export const checksOwnArguments = ({ name, present }: AnyAction): boolean =>
-  present !== undefined || neededOptionalParams.has(name) || findCompound(name) !== null;
+export const checksOwnArguments = (action: AnyAction): boolean =>
+  (action.present ?? verbatimParam(action) ?? neededOptionalParams.get(action.name)) !== undefined ||
+  findCompound(action.name) !== null;
 
 export const showsPresentValue = ({ present }: AnyAction, key: string): boolean =>
   present?.params.includes(key) === true;

@@ -12,6 +12,7 @@ import { handle } from "../../dispatch/handle.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
 import type { Parsed, Verbs } from "../../dispatch/parse/parsed.ts";
+import { readFieldText } from "../../dispatch/parse/verbatim/readings.ts";
 import { runbookPrefix } from "./options.ts";
 import type { Picker } from "./picker.ts";
 import { openForm } from "./port.ts";
@@ -58,7 +59,7 @@ async function handleValues(
   const parsed = asRunbook(
     withValues(
       baseCommand,
-      replaceOwnIdWithMe(baseCommand, withSpelledPairs(baseCommand, values), origin.account.userId),
+      replaceOwnIdWithMe(baseCommand, withSpelledValues(baseCommand, values), origin.account.userId),
     ),
     deps.verbs,
   );
@@ -68,10 +69,13 @@ async function handleValues(
   return field === undefined ? reply : fieldRefusalReply(baseCommand, new Map([[field, reply.refusal]]), reply.refusal);
 }
 
-/** Spells pairs as the parser does: on one line, and safe in a message. */
-function withSpelledPairs({ action }: Parsed, values: FormValues): FormValues {
+/** Spells pairs and text that runs as the parser does, so that a form and a typed command give the same request. */
+function withSpelledValues({ action }: Parsed, values: FormValues): FormValues {
   const spelled = Object.entries(values).map(([key, text]) => {
-    const pairs = action.params[key]?.isKeyValues ? splitKeyValues(text) : null;
+    const param = action.params[key];
+    const exact = param?.place === "verbatim" ? readFieldText(text, param) : null;
+    if (typeof exact === "string") return [key, exact];
+    const pairs = param?.isKeyValues ? splitKeyValues(text) : null;
     return [key, pairs === null || isRefusal(pairs) ? text : formatKeyValues(pairs)];
   });
   return Object.fromEntries(spelled);
@@ -128,6 +132,7 @@ function findField(
   const question =
     shown.find(({ key }) => isAboutReason && key === "reason") ??
     shown.find(({ picker }) => picker.kind === pickerByCode.get(code)) ??
+    shown.find(({ param }) => code === "missing-argument" && param.place === "verbatim" && "target" in values) ??
     shown.find(
       ({ picker }) => nameRefusalCodes.includes(code) && (picker.kind === "name" || picker.kind === "place"),
     ) ??

@@ -6,6 +6,7 @@ import { escapedText } from "../../core/verbs/command-text.ts";
 import { commandText } from "../../dispatch/parse/command-text.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { plainText } from "../../dispatch/parse/tokens.ts";
+import { readFieldText } from "../../dispatch/parse/verbatim/readings.ts";
 import { joinValues, splitValues } from "./compound.ts";
 import { allQuestions, type Question, staysInText } from "./questions.ts";
 
@@ -21,13 +22,14 @@ export function formCommandText(parsed: Parsed): string {
   return escapedText(commandText(action, switches, { dryRun, share, place: parsed }));
 }
 
-/** Returns the verb's filled-in fields, with quotes and spaces normalized as in a typed command. Pairs stay exact. */
+/** Returns the verb's filled-in fields, with quotes and spaces normalized as in a typed command. Pairs and text that runs stay exact. */
 export function cleanValues({ action }: Parsed, values: FormValues): FormValues {
   return Object.fromEntries(
     allQuestions(action).flatMap(({ key, param }) => {
       const text = Object.hasOwn(values, key) ? (values[key] ?? "") : "";
       const hasPairs = param.isKeyValues || (param.usage === "COMMAND" && /^\s*set +(?:env|config) /i.test(text));
-      const value = hasPairs ? text.trim() : plainText(escapedText(text));
+      const exact = param.place === "verbatim" ? text.replaceAll("\r\n", "\n") : hasPairs ? text : null;
+      const value = exact?.trim() ?? plainText(escapedText(text));
       return value === "" ? [] : [[key, value]];
     }),
   );
@@ -38,12 +40,17 @@ export function checkValues({ action }: Parsed, values: FormValues): ReadonlyMap
   return new Map(
     allQuestions(action).flatMap((question) => {
       const { key, param } = question;
-      const read = param.place === "target" ? null : param.read(toArguments(question, values[key])[key]);
+      const read = readValue(param, toArguments(question, values[key])[key]);
       if (!isRefusal(read)) return [];
       // The error names the parameter by its placeholder, which a form does not show.
       return [[key, { ...read, message: read.message.replace(/^[A-Z]+ must /, "It must ") }] as const];
     }),
   );
+}
+
+function readValue(param: Question["param"], text: string | undefined): unknown {
+  if (param.place === "target") return null;
+  return param.place === "verbatim" && text !== undefined ? readFieldText(text, param) : param.read(text);
 }
 
 /** `parsed` is the parsed `text` of the form. */

@@ -2,6 +2,7 @@
 
 import { dayMs } from "../../core/time/duration.ts";
 import { wallTimeAt } from "../../core/time/zone.ts";
+import { hasVerbatimText } from "../../dispatch/parse/command-text.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { hasValidArgs } from "../../dispatch/parse/positional-args.ts";
 import { readLengthPhrase } from "../../dispatch/parse/reason-time.ts";
@@ -115,7 +116,7 @@ function scheduledCommand(
       ? formatParsed({ ...parsed, typed: { ...typed, from: first.slice(0, 16) } })
       : null;
   const command = formatParsed({ ...parsed, reason: null, dryRun: false, share: false });
-  if (!action.usableBy.includes("schedules") || command.includes('"')) return null;
+  if (!action.usableBy.includes("schedules") || hasVerbatimText(parsed) || command.includes('"')) return null;
   const isFar = firstAt - now >= defaultDays * dayMs && !flags.some((flag) => flag.startsWith("--ends"));
   const endArgs = isFar ? [`--ends ${first.slice(0, 10)}`] : [];
   const trailingArgs = [

@@ -10,11 +10,13 @@ import { findSkippedWords } from "../../dispatch/parse/skipped-words.ts";
 import { findTimes } from "../../dispatch/parse/times.ts";
 import { replyWithoutEmphasis } from "./emphasis.ts";
 import { looksInexact, replyByNames } from "./names/reply.ts";
+import { mayHaveVerbatimText, offerOtherTarget } from "./verbatim.ts";
 
 /** Returns null if the line has no other meaning. */
 export async function reread(commandDeps: CommandDeps, failed: FailedCommand): Promise<Reply | null> {
   const { input, parsed, code } = failed;
   if (!mayGuess(input) || input.isReread === true || input.document !== null) return null;
+  if (mayHaveVerbatimText(input.text, commandDeps.deps.verbs)) return offerOtherTarget(commandDeps, failed);
   // `set env checkout` asks for the form with the present values, and not to see them.
   if (code === "missing-argument" && !isRefusal(parsed) && parsed.action.present && parsed.typed.target) return null;
   // A verb alone is not a phrase. It opens its form, for which Slack allows three seconds.

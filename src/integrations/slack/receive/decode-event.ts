@@ -6,7 +6,14 @@ import type { Origin } from "../../../core/ports/surface.ts";
 import { isBot, isBotsMessage, type SlackWorkspace } from "../workspace.ts";
 import { chatMessage } from "./chat-message.ts";
 import { comparableText } from "./comparable-text.ts";
-import { decodeFile, fencedText, hasWordsInFence, textOutsideFence, threadTsOf } from "./decode-message.ts";
+import {
+  decodeFile,
+  fencedText,
+  hasVerbatimFence,
+  hasWordsInFence,
+  textOutsideFence,
+  threadTsOf,
+} from "./decode-message.ts";
 import type { Incoming } from "./incoming.ts";
 
 export function decodeEvent(body: Json, home: SlackWorkspace): Incoming {
@@ -62,7 +69,7 @@ function decodeMessage(event: Json, home: SlackWorkspace): Incoming {
   });
   if (command === null) return ignored("not a command");
   const isFreeText = freeTextVerb.test(command.text);
-  const usesWholeText = isFreeText || hasWordsInFence(command.text);
+  const usesWholeText = isFreeText || hasWordsInFence(command.text) || hasVerbatimFence(command.text);
   return {
     kind: "message",
     origin: {

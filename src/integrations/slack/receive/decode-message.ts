@@ -82,6 +82,18 @@ export function hasWordsInFence(text: string): boolean {
   return fenced !== null && !isAlone && isCommandText(fenced.trim()) && !takesDocument.test(before);
 }
 
+const verbatimVerb = /^[`\s]*(?:(?:\$|\/[\w-]+)\s+)?(?:(?:kubectl|kc?|oc)\s(?:.{0,200}?\s)?)?exec\s/i;
+
+/** Whether the line's verb takes the text after `--` exactly. */
+export const takesVerbatimText = (text: string): boolean => verbatimVerb.test(text);
+
+/** A code block of several lines after the whole command is its script. Any other block is part of the line. */
+export function hasVerbatimFence(text: string): boolean {
+  const { before, fenced } = splitFence(text);
+  const isScript = /(?:\s--\s|[—–―])\s*\S.*\s$/s.test(before.slice(0, 4_000)) && fenced?.trim().includes("\n") === true;
+  return takesVerbatimText(text) && !isScript;
+}
+
 /** The verbs for which even one line without keys is a document. */
 const takesDocument = /(?:^|\s)(?:apply|diff|report\s+save)(?:\s|$)/i;
 

@@ -1,9 +1,11 @@
 // Handles submitted Slack forms: shows the answer in the form within three seconds, or "In progress" until then.
+
 import type { ModalView } from "@slack/types";
 import { withTimeout } from "../../../core/async/timeout.ts";
 import { message } from "../../../core/messages/message.ts";
 import type { CommandInput, Document, Form, Origin, Reply } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { escapedText } from "../../../core/verbs/command-text.ts";
 import { fileAuthors, readFile } from "../files.ts";
 import { shorten } from "../render/controls.ts";
 import { formView } from "../render/form-view.ts";
@@ -14,6 +16,7 @@ import { sanitizeText } from "../sanitize.ts";
 import { answer } from "./answer.ts";
 import type { Ack, InboundService, SlackContext } from "./context.ts";
 import { toAccount } from "./decode.ts";
+import { takesVerbatimText } from "./decode-message.ts";
 import { type FormInput, formInput, formValues, outdatedFields } from "./form-input.ts";
 import { refreshHomeAfterVote } from "./home-tab.ts";
 import type { FileRef, Incoming } from "./incoming.ts";
@@ -232,7 +235,9 @@ function beginNewRequest(
   if (verb !== "" && forms !== undefined)
     return { reply: forms.open({ origin, text: verb, document: null }), origin, fieldOf: () => blockIds.verb };
   if (text === "") return { errors: { [blockIds.command]: "Type a command, for example: status" } };
-  return { reply: slack.surface.command({ origin, text, document: null }), origin, fieldOf: () => blockIds.command };
+  // Slack escapes typed commands, but not the values of forms.
+  const input = { origin, text: takesVerbatimText(text) ? escapedText(text) : text, document: null };
+  return { reply: slack.surface.command(input), origin, fieldOf: () => blockIds.command };
 }
 
 function formOrigin(

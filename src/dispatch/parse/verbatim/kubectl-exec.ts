@@ -1,0 +1,44 @@
+// Reads `kubectl exec` as the bot's own verb, and says when a line asks for a terminal.
+
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import type { AnyAction } from "../../../core/verbs/action.ts";
+import { isShellAlone } from "../../../core/verbs/script.ts";
+import { commandText } from "../command-text.ts";
+import type { Parsed } from "../parsed.ts";
+
+const terminalFlags = /(?<=\s)(?:[-–][itq]{1,3}|(?:--|[—–])(?:stdin|tty|quiet)(?:=true)?)(?![^\s`])/g;
+
+/** Moves the flags that kubectl takes before its verb behind it, and drops those for a terminal. */
+export function withoutKubectl(typed: string, { name }: AnyAction): { head: string; wantsTerminal: boolean } {
+  // A backslash before a line break continues a shell's line.
+  const line = typed.replaceAll(/(?<=\s)\\\r?\n/g, "").trim();
+  const reasonAt = /\sbecause\s/i.exec(line)?.index ?? line.length;
+  const own = line.slice(0, reasonAt);
+  const start =
+    new RegExp(`^[^\`]*?\\s(?=${name}(?!\\S))`, "i").exec(own.toLowerCase().startsWith(name) ? "" : own)?.[0] ?? "";
+  const flags = start.replace(/^(?:(?:\$|\/[\w-]+|kubectl|kc?|oc)\s+)+/i, "");
+  const moved = start === "" ? own : `${name} ${flags}${own.slice(start.length + name.length)}`;
+  return {
+    head: moved.replace(terminalFlags, "") + line.slice(reasonAt),
+    wantsTerminal: (own.match(terminalFlags) ?? []).some((flag) => /^.[iq]*t[iq]*$|tty/.test(flag)),
+  };
+}
+
+/** Without arguments, these wait for what somebody types. */
+const prompts = /^(?:\S*\/)?(?:psql|mysql|mariadb|mongo(?:sh)?|(?:redis|valkey)-cli|python[\d.]*|node|irb|h?top)$/;
+
+/** Any other command means the same without a terminal. */
+export function checkNoTerminal(parsed: Parsed, command = ""): Refusal | null {
+  return isShellAlone(command) || prompts.test(command) ? refuseTerminal(parsed) : null;
+}
+
+export function refuseTerminal({ action, typed: { target = "TARGET" }, ...place }: Parsed): Refusal {
+  const start = commandText(action, { target }, { place });
+  const refusal = refuse(
+    "bad-value",
+    "There is no terminal: a command runs once, and you get its output.",
+    `Type the whole command: \`/ops ${start} -- COMMAND\`. To use kubectl yourself, request temporary access with \`/ops grant\`.`,
+    [{ label: "help grant", command: "help grant" }],
+  );
+  return { ...refusal, isOffer: true };
+}

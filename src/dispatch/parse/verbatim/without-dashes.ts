@@ -1,0 +1,54 @@
+// Answers a line whose command lacks the dashes before it, such as `exec cart ls -l`. That is a guess, so it gets no button.
+
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isShellAlone } from "../../../core/verbs/script.ts";
+import { commandText } from "../command-text.ts";
+import { maxSuggestionLength } from "../fix-value.ts";
+import { isBuiltInKind } from "../kind-names.ts";
+import type { Parsed } from "../parsed.ts";
+import { refuseTerminal } from "./kubectl-exec.ts";
+import type { VerbatimLine } from "./split.ts";
+
+type LineParser = (line: VerbatimLine) => Parsed | Refusal;
+
+/** A valid line stays as it is, because the word after the target may name a command. */
+export function withDashesHint(line: VerbatimLine, parseLine: LineParser): Parsed | Refusal {
+  const asTyped = parseLine(line);
+  const found = mayLackDashes(asTyped) ? splitAfterTarget(line, parseLine) : null;
+  if (found === null) return asTyped;
+  const { start, head, tail } = found;
+  if (isShellAlone(tail)) return refuseTerminal(start);
+  // The parser knows best what is wrong with a named command's `KEY=VALUE`.
+  if (/^[\w-]+\s+[\w.-]+=/.test(tail)) return asTyped;
+  const meant = parseLine({ ...line, head, tail });
+  if (isRefusal(meant) && meant.code === "contains-credential") return meant;
+  const format = (parsed: Parsed): string => commandText(parsed.action, parsed.typed, { ...parsed, place: parsed });
+  const whole = isRefusal(meant) ? "" : format(meant);
+  const command = whole !== "" && whole.length <= maxSuggestionLength ? whole : `${format(start)} -- COMMAND`;
+  return refuse(
+    "too-many-words",
+    `${line.action.name} needs -- before the text that it runs.`,
+    `Type \`/ops ${command}\`. The bot's own flags and the reason go before the dashes.`,
+  );
+}
+
+function mayLackDashes(parsed: Parsed | Refusal): boolean {
+  if (!isRefusal(parsed))
+    return isShellAlone(parsed.typed.name ?? "") || /^[^=]+(?: |$)/.test(parsed.typed.values?.split(" ")[0] ?? "");
+  const hasTypo = typeof parsed.wrongFlag?.meant === "string";
+  return !hasTypo && ["unknown-flag", "too-many-words", "bad-value", "unclosed-quote"].includes(parsed.code);
+}
+
+/** The verb, its flags and the target are within this many words. */
+const maxWords = 12;
+
+function splitAfterTarget(line: VerbatimLine, parseLine: LineParser) {
+  const text = line.head.trim().replace(/^`([^`]+)`$/, "$1");
+  for (const { index } of [...text.slice(0, 600).matchAll(/(?<=\s)(?!because\b)[\w./$]/gi)].slice(0, maxWords)) {
+    const head = text.slice(0, index);
+    const start = parseLine({ ...line, head });
+    if (isRefusal(start) || start.typed.target === undefined || isBuiltInKind(start.typed.target)) continue;
+    return /\sbecause\s/i.test(head) ? null : { start, head, tail: text.slice(index) };
+  }
+  return null;
+}
