@@ -36,7 +36,7 @@ export function refuseTerminal({ action, typed: { target = "TARGET" }, ...place 
   const start = commandText(action, { target }, { place });
   const refusal = refuse(
     "bad-value",
-    "There is no terminal: a command runs once, and you get its output.",
+    "The bot opens no terminal: a command runs once, and you get its output.",
     `Type the whole command: \`/ops ${start} -- COMMAND\`. To use kubectl yourself, request temporary access with \`/ops grant\`.`,
     [{ label: "help grant", command: "help grant" }],
   );

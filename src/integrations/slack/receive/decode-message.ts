@@ -89,9 +89,10 @@ export const takesVerbatimText = (text: string): boolean => verbatimVerb.test(te
 
 /** A code block of several lines after the whole command is its script. Any other block is part of the line. */
 export function hasVerbatimFence(text: string): boolean {
+  if (!takesVerbatimText(text)) return false;
   const { before, fenced } = splitFence(text);
   const isScript = /(?:\s--\s|[—–―])\s*\S.*\s$/s.test(before.slice(0, 4_000)) && fenced?.trim().includes("\n") === true;
-  return takesVerbatimText(text) && !isScript;
+  return !isScript;
 }
 
 /** The verbs for which even one line without keys is a document. */
