@@ -3,6 +3,7 @@ import type { ServerResponse } from "node:http";
 import { errorMessage } from "../../src/core/text/error-message.ts";
 import type { Tokens, User } from "./authenticate.ts";
 import type { Authorizer } from "./authorize.ts";
+import type { PodExecs } from "./endpoints/exec.ts";
 import { isObject, type JsonObject } from "./json.ts";
 import type { Kind } from "./kinds.ts";
 import type { PodLogs } from "./pods/log-store.ts";
@@ -32,6 +33,7 @@ export interface Backend {
   readonly logs: PodLogs;
   readonly watchers: Watchers;
   readonly tokens: Tokens;
+  readonly execs: PodExecs;
 }
 
 /** What an endpoint answers: a body with its code, or a stream it wrote itself. */

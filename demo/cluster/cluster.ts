@@ -9,6 +9,7 @@ import { baseObjects } from "./base-objects.ts";
 import type { Backend, Call } from "./call.ts";
 import type { ImageProblem, Program } from "./controllers/context.ts";
 import { ControllerLoop } from "./controllers/loop.ts";
+import { PodExecs } from "./endpoints/exec.ts";
 import { type Fault, type FaultMatch, Faults } from "./faults.ts";
 import { Ids } from "./identity.ts";
 import type { JsonObject } from "./json.ts";
@@ -77,6 +78,8 @@ export interface SampleCluster {
   /** Breaks the connections of the watches. */
   dropWatches(): void;
   readonly openWatches: number;
+  /** The commands in pods: which were started, and how to play them. */
+  readonly execs: Pick<PodExecs, "runs" | "play" | "openStreams">;
   /** Adds a line to the log of a container's current run. */
   writeLog(pod: { readonly namespace: string; readonly name: string; readonly container: string }, text: string): void;
   /** As it stands, to start others from. */
@@ -118,6 +121,7 @@ export async function startSampleCluster(options: SampleClusterOptions): Promise
     authorizer: new Authorizer(storage),
     logs,
     watchers: new Watchers(registry),
+    execs: new PodExecs(),
     tokens: new Tokens(options.tokens, { storage, timeline }),
   };
   const log = new RequestLog();
@@ -130,6 +134,7 @@ export async function startSampleCluster(options: SampleClusterOptions): Promise
     url,
     name,
     objects,
+    execs: backend.execs,
     advance(ms) {
       if (!(timeline instanceof SteppedTimeline))
         throw new Error("this sample cluster follows the real clock; start it with a stepped one");
@@ -166,6 +171,7 @@ export async function startSampleCluster(options: SampleClusterOptions): Promise
     kept: () => savedClusterOf(storage, ids.count),
     async stop() {
       backend.watchers.closeAll();
+      backend.execs.closeAll();
       controllers.stop();
       timeline.stop();
       keeper?.write();

@@ -45,6 +45,8 @@ function subresource(of: Kind, name: string): Subresource {
       return { kind: "TokenRequest", group: "authentication.k8s.io", version: "v1", verbs: ["create"] };
     case "binding":
       return { kind: "Binding", group: "", version: "", verbs: ["create"] };
+    case "exec":
+      return { kind: "PodExecOptions", group: "", version: "", verbs: ["create", "get"] };
     case "log":
       return { ...own, verbs: ["get"] };
     case "finalize":

@@ -93,6 +93,9 @@ function onSubresource(backend: Backend, call: Call, method: string): Answer {
       return patchScale(backend, call);
     case "GET log":
       return readLogs(backend, call);
+    case "GET exec":
+    case "POST exec":
+      return backend.execs.open(backend, call);
     case "POST eviction":
       return evict(backend, call);
     case "POST token":

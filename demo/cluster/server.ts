@@ -1,6 +1,7 @@
 // The HTTP server of the sample cluster, which handles each request from arrival to response.
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { createServer, type IncomingMessage, type Server, ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
+import type { Socket } from "node:net";
 import type { User } from "./authenticate.ts";
 import type { ResourceAttributes } from "./authorize.ts";
 import type { Answer, Backend } from "./call.ts";
@@ -25,7 +26,16 @@ export function makeServer(parts: ServerParts): Server {
       response.destroy(error instanceof Error ? error : new Error(String(error)));
     });
   };
-  return parts.tls === undefined ? createServer(listener) : createTlsServer(parts.tls, listener);
+  const server = parts.tls === undefined ? createServer(listener) : createTlsServer(parts.tls, listener);
+  // An upgrade is logged, authorized and refused like any other request. Its endpoint takes the socket over.
+  return server.on("upgrade", (request: IncomingMessage, socket: Socket) => {
+    const response = new ServerResponse(request);
+    response.shouldKeepAlive = false;
+    response.assignSocket(socket);
+    response.on("finish", () => socket.end());
+    socket.on("error", () => socket.destroy()).on("end", () => socket.end());
+    listener(request, response);
+  });
 }
 
 async function bodyOf(request: IncomingMessage): Promise<string> {
@@ -41,7 +51,7 @@ const header = (request: IncomingMessage, name: string): string => {
 
 async function serve(parts: ServerParts, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const info = readRequest(request.method ?? "GET", request.url ?? "/");
-  const body = await bodyOf(request);
+  const body = request.headers.upgrade === undefined ? await bodyOf(request) : "";
   const auditId = header(request, "audit-id") || parts.auditId();
   const userAgent = header(request, "user-agent");
   response.setHeader("Audit-Id", auditId);

@@ -9,6 +9,7 @@ import { canaryFeature } from "../features/canary/index.ts";
 import { checksFeature } from "../features/checks/index.ts";
 import { configMapsFeature } from "../features/config-maps/index.ts";
 import { deploymentsFeature } from "../features/deployments/index.ts";
+import { execFeature } from "../features/exec/index.ts";
 import { formsFeature } from "../features/forms/index.ts";
 import { gitFeature } from "../features/git/index.ts";
 import { guessingFeature } from "../features/guessing/index.ts";
@@ -43,4 +44,5 @@ export const features: readonly Feature[] = [
   helmFeature,
   timedEditsFeature,
   configMapsFeature,
+  execFeature,
 ];

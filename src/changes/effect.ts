@@ -11,11 +11,17 @@ import { secretTag } from "../kubernetes/redact.ts";
 import { redactSide } from "../kubernetes/redact-diff.ts";
 import type { EffectView } from "./change-view.ts";
 import { briefValue, type valueText } from "./format.ts";
+import { objectPlace } from "./object-places.ts";
 
 /** The key of an outside system in `Identities`, next to those of the clusters. */
 export const systemKey = (system: string): string => `system/${system}`;
 
-export const effectName = ({ effect, on, system }: EffectChange): string => visible(`${effect} of ${on} on ${system}`);
+/** An effect inside a cluster has the identity of that cluster. */
+export const identityKey = ({ system, objects }: EffectChange): string =>
+  objects?.[0]?.object.cluster ?? systemKey(system);
+
+export const effectName = ({ effect, on, system, objects }: EffectChange): string =>
+  visible(objects === undefined ? `${effect} of ${on} on ${system}` : `${effect} in ${on}`);
 
 export function redactedSides(change: EffectChange) {
   const name = effectName(change);
@@ -25,7 +31,7 @@ export function redactedSides(change: EffectChange) {
 export function effectView(change: EffectChange): EffectView {
   const membership = findMembership(change);
   if (membership !== null) return membershipView(membership);
-  const { unshown, ...shown } = change;
+  const { unshown, objects, ...shown } = change;
   const { system, effect, on, input, before, turn, counts } = shown;
   const name = effectName(change);
   const title = isStatement(change) ? `statement on ${textAt(input, "action")} for ${textAt(input, "caller")}` : name;
@@ -44,6 +50,12 @@ export function effectView(change: EffectChange): EffectView {
     call: () => ({ content: { input, before }, summary: name }),
     // One place for each cluster that the server covers, or one place with an unknown cluster.
     places: ({ environmentOf, clustersOf }) => {
+      if (objects !== undefined)
+        return objects.map(({ object, labels }) => ({
+          ...objectPlace(object),
+          environment: environmentOf(object.cluster),
+          labels,
+        }));
       const place = {
         namespace: null,
         kind: effect,
@@ -58,10 +70,11 @@ export function effectView(change: EffectChange): EffectView {
       return clusters.map((cluster) => ({ ...place, cluster, environment: environmentOf(cluster) }));
     },
     content: ({ identities, key }) => {
-      const identity = identities.get(systemKey(system));
+      const identity = identities.get(identityKey(change));
       if (identity === undefined) throw new Error(`the system ${system} of a plan has no identity`);
-      if (unshown === undefined) return { ...shown, identity };
-      return { ...shown, identity, unshown: secretTag(Buffer.from(key), name, Buffer.from(canonicalJson(unshown))) };
+      const content = { ...shown, identity, ...(objects?.[0] && { uid: objects[0].object.uid }) };
+      if (unshown === undefined) return content;
+      return { ...content, unshown: secretTag(Buffer.from(key), name, Buffer.from(canonicalJson(unshown))) };
     },
     risks: () => [],
   };

@@ -115,8 +115,16 @@ export interface Feature {
     ) => Promise<StepDone | EarlyOutcome>;
     readonly commit?: (execution: ExecutionContext, request: Request, step: CommitStep) => Promise<CommitOutcome>;
   };
-  /** Returns the effect that makes this change in an outside system, or null where the change is not this feature's. */
-  readonly effect?: (deps: Deps, id: RequestId, change: EffectChange) => Effect | Refusal | null;
+  /**
+   * Returns the effect that makes this change, or null where the change is not this feature's. `execution` is absent
+   * where an effect is only ended.
+   */
+  readonly effect?: (
+    deps: Deps,
+    id: RequestId,
+    change: EffectChange,
+    execution?: ExecutionContext,
+  ) => Effect | Refusal | null;
   /** Returns an outside system that the feature itself represents. */
   readonly effectSystem?: (deps: Deps, key: string) => EffectSystem | null;
   /** Watches a kind of goal that the kernel can't. A goal without a watcher is never reached. */

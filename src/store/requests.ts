@@ -4,7 +4,7 @@ import { CompiledQuery } from "kysely";
 import { fullName } from "../core/kube/kube.ts";
 import type { RequestFilter, RequestReads } from "../core/ports/store.ts";
 import { proposalsKey } from "../core/records/agent.ts";
-import { changedObjects, effectChanges } from "../core/records/plan.ts";
+import { effectChanges, touchedObjects } from "../core/records/plan.ts";
 import { openStates, type Request, type RequestState } from "../core/records/request.ts";
 import { findStatementChange } from "../core/records/statement.ts";
 import { fromStoredPlan, type StoredPlan, toStoredPlan } from "../core/records/stored-plan.ts";
@@ -131,7 +131,7 @@ function indexObjects(transaction: Transaction, request: Request): void {
 }
 
 function objectNames(request: Request): string[] {
-  const names = changedObjects(request.plan.changes).map(fullName);
+  const names = touchedObjects(request.plan.changes).map(fullName);
   const effectKeys = effectChanges(request.plan.changes).flatMap(({ foundBy }) => foundBy ?? []);
   const { proposed, requester } = request;
   const agentKeys =

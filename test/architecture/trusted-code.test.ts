@@ -46,6 +46,10 @@ test("only these files write to a cluster, and the auditor's list has them all",
   );
 });
 
+test("only one file sends a command to a pod", () => {
+  assert.deepEqual(callersOf(/\bcluster\??\.exec\(/), ["src/app/tracing/traced.ts", "src/features/exec/effect.ts"]);
+});
+
 test("only these files replace a stored request", () => {
   assert.deepEqual(callersOf(/\brequests\.replace\(/), [
     "src/dispatch/after-change/record.ts",

@@ -60,8 +60,12 @@ const more: readonly (readonly [string, string?])[] = [
 
 /** What grants access has scenarios of its own, and so has Helm, which makes its calls itself. A promotion is a `set image`. */
 const writing = [...verbs.values()].filter(
-  ({ access = [], group }) =>
-    !["Helm", "Promotion"].includes(group ?? "") && access.length > 0 && !access.some((rule) => "granted" in rule),
+  ({ name, access = [], group }) =>
+    // It writes no object. Its plan reviews exactly the rights that it declares.
+    name !== "exec" &&
+    !["Helm", "Promotion"].includes(group ?? "") &&
+    access.length > 0 &&
+    !access.some((rule) => "granted" in rule),
 );
 
 function declared(verb: string, { group, resource, subresource, verb: wanted }: Access): boolean {

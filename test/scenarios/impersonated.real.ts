@@ -118,6 +118,8 @@ const writing = [...verbs.values()]
   .filter(({ group }) => !["Argo Rollouts", "GitOps", "Helm", "Traffic", "Certificates and secrets"].includes(group))
   // It has a real test of its own, and would change the replicas that the drill below has set.
   .filter(({ name }) => name !== "resize")
+  // It needs a kubelet that runs commands.
+  .filter(({ name }) => name !== "exec")
   // It needs a second cluster, and writes as `set image` or `helm upgrade` does.
   .filter(({ name }) => name !== "promotion")
   // These need an application or a dataset, and have real tests of their own.

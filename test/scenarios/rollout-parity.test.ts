@@ -63,6 +63,7 @@ const rules = [
   { name: "watch", when: { verbs: "watch" }, allow: true },
   { name: "drills", when: { verbs: "drill start" }, allow: true },
   { name: "approved", when: { verbs: "schedule" }, approvals: { count: 1, from: "payments-leads" } },
+  { name: "commands", when: { verbs: "exec", risks: "free-command" }, approvals: { count: 1, from: "payments-leads" } },
   { name: "kind", when: { kinds: "deployment.apps", if: 'reason == "by kind"' }, deny: "Stopped by its kind" },
   { name: "name", when: { names: "moved-template*", if: 'reason == "by name"' }, deny: "Stopped by its name" },
 ];
@@ -80,6 +81,7 @@ const runbooks = changing
   );
 const testEnv = await sharedWholeDemo((config) => ({
   ...config,
+  clusters: config.clusters.map((cluster) => ({ ...cluster, podCommands: { free: true } })),
   policy: { rules },
   runbooks: [...config.runbooks, ...runbooks],
   limits: { commandsPerMinute: 1000 },
@@ -153,7 +155,7 @@ test("the table has every verb that takes a Deployment", () => {
     ),
   );
   // A promotion needs a second environment, and plans its change as `set image` does.
-  assert.deepEqual(taking.map(({ name }) => name).toSorted(), [...Object.keys(table), "promotion"].toSorted());
+  assert.deepEqual(taking.map(({ name }) => name).toSorted(), [...Object.keys(table), "promotion", "exec"].toSorted());
 });
 
 test("Guarantee (delivery): Every verb that works on a Deployment works on a Rollout, by its name alone", async () => {
@@ -189,6 +191,13 @@ test("Guarantee (policy): A rule that denies a change of Deployments denies it f
         assert.match(answer, new RegExp(`Stopped by its ${by}`), `${way}: ${verb} ${name}`);
       }
     }
+});
+
+test("a command runs in a pod of a Rollout, under the rules about its Deployment", async () => {
+  for (const name of names)
+    assert.match(await sendCommand(testEnv, ana, `exec ${name} --dry-run -- ls`), new RegExp(`Pod: ${name}-`));
+  assert.match(await sendCommand(testEnv, ana, "exec canary because by kind -- ls"), /Stopped by its kind/);
+  assert.match(await sendCommand(testEnv, ana, "exec moved because by name -- ls"), /Stopped by its name/);
 });
 
 test("the reads of a Deployment without pods lead to those of its Rollout", async () => {

@@ -1,6 +1,5 @@
 // Wraps the surface, the jobs and the clusters in tracing spans, so that they need not know about tracing.
 import type { RequestId } from "../../core/ids.ts";
-import type { Call } from "../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import type { Spans } from "../../core/ports/spans.ts";
 import type { Surface } from "../../core/ports/surface.ts";
@@ -45,7 +44,7 @@ export function tracedClusters(clusters: Clusters, spans: Spans): Clusters {
 }
 
 function tracedCluster(cluster: Cluster, spans: Spans): Cluster {
-  const attributes = (call: Call) => ({
+  const attributes = (call: { readonly method: string }) => ({
     "countersign.cluster": cluster.info.name,
     "http.request.method": call.method,
   });
@@ -55,5 +54,7 @@ function tracedCluster(cluster: Cluster, spans: Spans): Cluster {
       spans.within({ name: "preview", request: null, about: attributes(call) }, () => cluster.preview(call)),
     write: (call, options) =>
       spans.within({ name: "write", request: null, about: attributes(call) }, () => cluster.write(call, options)),
+    exec: (call) =>
+      spans.within({ name: "write", request: null, about: attributes({ method: "GET" }) }, () => cluster.exec(call)),
   };
 }

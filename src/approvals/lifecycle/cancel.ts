@@ -1,7 +1,8 @@
 // Lifecycle steps that cancel a request, for a person or for the run that it belongs to.
 
-import { isHuman } from "../../core/person.ts";
+import { isHuman, type Person } from "../../core/person.ts";
 import { formatAgentSuffix } from "../../core/records/agent-names.ts";
+import { isPodCommand, mayStillRun } from "../../core/records/pod-command.ts";
 import { awaitsMerge, isUnmerged, type Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { mayDeny } from "../quorum/counting-votes.ts";
@@ -12,6 +13,16 @@ import { requestDetailsHint } from "./messages.ts";
 /** Whether the cluster may have changed. A merge that was already sent may still succeed. */
 const mayHaveChanged = (request: Request): boolean =>
   request.state === "verifying" && (!isUnmerged(request) || typeof request.execution?.commit?.sentAt === "number");
+
+const runsCommand = ({ state, plan }: Request): boolean => state === "verifying" && plan.changes.some(isPodCommand);
+
+/** Kubernetes has no call that ends a command in a pod. */
+function leaveRunning(request: Request, why: string, { now, by }: { now: number; by?: Person }): Applied {
+  const next: Request = { ...request, state: "unknown", endedAt: now, says: `${why} ${mayStillRun}` };
+  const details = { state: next.state, says: next.says };
+  const ended = auditEffect("execution.ended", next, { ...(by && { by }), outcome: "failed", details });
+  return { request: next, effects: [ended, { kind: "free-locks" }, { kind: "card" }] };
+}
 
 /** Before the start or the merge, cancels the request. While its result is being watched, ends the watch. */
 export function cancel(
@@ -41,6 +52,7 @@ export function cancel(
       `To stop that: \`/ops stop run ${request.under.run}\``,
     );
   const details = { reason };
+  if (runsCommand(request)) return leaveRunning(request, `${by.name} ended the wait for its result.`, { now, by });
   if (mayHaveChanged(request)) {
     const message =
       awaitsMerge(request) && request.plan.end !== undefined
@@ -79,6 +91,7 @@ export function onCalledOff(
 ): Applied | Refusal {
   if (request.state === "executing")
     return refuse("execution-started", `${request.id} is already running.`, requestDetailsHint(request));
+  if (runsCommand(request)) return leaveRunning(request, "Its run no longer waits for its result.", { now });
   const state = mayHaveChanged(request) ? "unconfirmed" : "cancelled";
   const next: Request = { ...request, state, endedAt: now, startBy: null, says: message };
   const event =

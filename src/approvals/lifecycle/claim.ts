@@ -51,6 +51,7 @@ export function claim(request: Request, event: EventOfKind<"claim">, context: Li
   const next: Request = {
     ...current,
     ...(afterChange && { afterChange }),
+    ...(event.changes && { plan: { ...current.plan, changes: event.changes } }),
     ...(left && { autoUndo: { state: "armed", left } }),
     state: "executing",
     execution,

@@ -111,6 +111,8 @@ export type ExecutorEvent =
       readonly breakGlass?: Refusal | null;
       readonly as?: Person;
       readonly afterChange?: AfterChange;
+      /** The changes that were just decided, where the same digest may stand for another pod. They replace the stored ones. */
+      readonly changes?: Plan["changes"];
       /** For a plan with an undo: the workload as the change will leave it, by the plan that was just made. */
       readonly left?: WorkloadState;
     }

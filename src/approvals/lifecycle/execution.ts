@@ -1,6 +1,7 @@
 // Lifecycle steps of an approved request: record its writes under a fence, and store the outcome.
 
 import { changesOnlySettings } from "../../core/records/plan.ts";
+import { podCommandDetails } from "../../core/records/pod-command.ts";
 import type { Execution, Request, StepRecord } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { auditEffect } from "./audit-events.ts";
@@ -102,7 +103,8 @@ export function onStepRecorded(
 function stepAudit(request: Request, step: StepRecord): Effect {
   const { index, object, state, says, resourceVersion, auditId } = step;
   const details = { index, object, state, says, resourceVersion, auditId, fence: request.execution?.fence ?? 0 };
-  if (state === "intended") return auditEffect("write.intended", request, { details });
+  const command = podCommandDetails(request.plan.changes.slice(index, index + 1));
+  if (state === "intended") return auditEffect("write.intended", request, { details: { ...details, ...command } });
   if (state === "written" || state === "changed" || state === "found-done")
     return auditEffect("write.done", request, { details });
   return auditEffect("write.failed", request, { outcome: state === "refused" ? "refused" : "failed", details });

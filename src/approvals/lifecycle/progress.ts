@@ -1,5 +1,6 @@
 // Lifecycle steps for a request that is replanned, expires or is superseded.
 
+import { isPodCommand } from "../../core/records/pod-command.ts";
 import { activeVotes, type Request, type Vote, voidBreakGlassUse } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { requireEach } from "../policy/strictest.ts";
@@ -156,7 +157,7 @@ export function supersede(
   event: EventOfKind<"supersede">,
   { now }: LifecycleContext,
 ): Applied | Refusal {
-  if (request.state !== "verifying" || !interruptingVerbs.has(event.verb))
+  if (request.state !== "verifying" || !interruptingVerbs.has(event.verb) || request.plan.changes.some(isPodCommand))
     return refuse(
       "target-locked",
       `${request.id} is still changing the same object: ${request.plan.title}.`,

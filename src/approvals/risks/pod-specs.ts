@@ -1,16 +1,8 @@
 // Finds the pod specs inside any Kubernetes object, including objects of unknown kinds.
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../../core/json/json.ts";
-import { listContainers } from "../../core/kube/containers.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
+import type { PodSpec } from "../../kubernetes/pod-security/pod-spec.ts";
 import { sameJson } from "./fact.ts";
-
-export interface PodSpec {
-  /** Its path in the object, such as `spec.template.spec`. */
-  readonly path: readonly (string | number)[];
-  readonly spec: JsonObject;
-  /** The annotations of the template or the pod. Older security settings are annotations. */
-  readonly annotations: JsonObject;
-}
 
 /** Deeper than any pod template of a known kind; CronJob's is at 5. */
 const maxDepth = 12;
@@ -35,18 +27,6 @@ export function changedPodSpecs(change: PreviewedChange): readonly PodSpec[] {
 function templateAt(object: JsonObject | null, { path }: PodSpec): Json | undefined {
   const isPod = path.length === 1;
   return at(object ?? undefined, ...(isPod ? path : path.slice(0, -1)));
-}
-
-export interface Container {
-  readonly name: string;
-  readonly container: JsonObject;
-}
-
-/** Containers, init containers and ephemeral containers. */
-export function containersOf({ spec }: PodSpec): readonly Container[] {
-  return listContainers(spec, "all")
-    .filter(isJsonObject)
-    .map((container) => ({ name: typeof container.name === "string" ? container.name : "?", container }));
 }
 
 function collect(value: Json, path: readonly (string | number)[], holder: JsonObject, found: PodSpec[]): void {

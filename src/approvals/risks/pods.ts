@@ -2,11 +2,12 @@
 
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { baselineViolations, hostPaths } from "../../kubernetes/pod-security/baseline.ts";
+import type { PodSpec } from "../../kubernetes/pod-security/pod-spec.ts";
 import { nameOf, type RiskFamily, riskFact } from "./fact.ts";
 import { accountReasons, hostNamespaces, taggedImages } from "./pod-reasons.ts";
-import { changedPodSpecs, type PodSpec, podSpecsOf } from "./pod-specs.ts";
+import { changedPodSpecs, podSpecsOf } from "./pod-specs.ts";
 import { markPreexisting } from "./preexisting.ts";
-import { baselineViolations, hostPaths } from "./pss-baseline.ts";
 import { restrictedViolations } from "./pss-restricted.ts";
 
 /** Reports a template's risks whenever anything in it changes, and none if it is unchanged. */

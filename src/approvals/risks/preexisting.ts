@@ -2,10 +2,10 @@
 // A new label on an old privileged DaemonSet, for example, adds no risk.
 import type { Json } from "../../core/json/json.ts";
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
+import { baselineViolations, hostPaths } from "../../kubernetes/pod-security/baseline.ts";
+import { containersOf, type PodSpec } from "../../kubernetes/pod-security/pod-spec.ts";
 import { sameJson } from "./fact.ts";
 import { accountReasons, hostNamespaces, taggedImages } from "./pod-reasons.ts";
-import { containersOf, type PodSpec } from "./pod-specs.ts";
-import { baselineViolations, hostPaths } from "./pss-baseline.ts";
 import { restrictedViolations } from "./pss-restricted.ts";
 
 /** For each of these risks, all reasons that make it true. Other risks are about the change, not about the pod. */

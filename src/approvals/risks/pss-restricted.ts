@@ -1,7 +1,7 @@
 // Checks a pod against what the restricted level of the Pod Security Standards adds to baseline.
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { type Container, containersOf, type PodSpec } from "../../kubernetes/pod-security/pod-spec.ts";
 import { readStrings } from "./fact.ts";
-import { type Container, containersOf, type PodSpec } from "./pod-specs.ts";
 
 const volumeTypes = new Set(
   "configMap csi downwardAPI emptyDir ephemeral image persistentVolumeClaim projected secret".split(" "),

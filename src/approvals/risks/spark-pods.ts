@@ -2,8 +2,8 @@
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
+import type { PodSpec } from "../../kubernetes/pod-security/pod-spec.ts";
 import { nameOf, riskFact, sameJson } from "./fact.ts";
-import type { PodSpec } from "./pod-specs.ts";
 import { risksOfPod } from "./pods.ts";
 
 /** Adds the Spark risks to `reported`, and drops a reported fact that one of them states at least as strictly. */

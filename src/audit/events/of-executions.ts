@@ -69,6 +69,11 @@ export const executionEvents = {
       resourceVersion,
       fence,
       says,
+      pod: textOrNull("For a command: the full name of its pod."),
+      container: text("For a command: its container."),
+      argv: texts("For a command: the program and its arguments, exactly as they are sent."),
+      script: text("For a command: its whole standard input."),
+      scriptDigest: text("The digest of the script."),
     },
     required: ["index", "object"],
     success: requestEvent({

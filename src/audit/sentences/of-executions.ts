@@ -57,7 +57,9 @@ export const executionSentences = {
   "execution.refused": { did: () => ["it was stopped before it ran"], not: "it was stopped before it ran" },
   "write.intended": {
     did: (record) =>
-      say`the bot is about to ${record.details.method === "DELETE" ? "delete" : "change"} ${object(record)}`,
+      record.details.argv === undefined
+        ? say`the bot is about to ${record.details.method === "DELETE" ? "delete" : "change"} ${object(record)}`
+        : say`the bot is about to send ${object(record)}`,
     not: (record) => say`the bot did not change ${object(record)}: ${recordedMessage(record.details)}`,
   },
   "write.done": {

@@ -10,12 +10,13 @@ import { textDiff } from "../../kubernetes/text-diff.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 import { effectLines, effectName, effectView, redactedSides } from "../effect.ts";
 import { briefValue, valueText } from "../format.ts";
+import { podCommandDisplay } from "./pod-command.ts";
 import { statementDisplay } from "./statement.ts";
 
 export function effectDisplay(change: EffectChange): ChangeDisplay {
   const membership = findMembership(change);
   if (membership !== null) return membershipDisplay(membership, effectView(change).name);
-  const { unshown: _, ...shown } = change;
+  const { unshown: _, objects: _objects, ...shown } = change;
   const { input, before } = shown;
   const name = effectName(change);
   return {
@@ -24,6 +25,7 @@ export function effectDisplay(change: EffectChange): ChangeDisplay {
     text: () => [name, ...effectLines(change, briefValue).map((line) => `  ${line}`)].join("\n"),
     json: () => ({ ...shown, ...redactedSides(change) }),
     ...(isStatement(change) && statementDisplay(change)),
+    ...podCommandDisplay(change),
   };
 }
 

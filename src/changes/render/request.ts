@@ -18,6 +18,7 @@ import type { Credential } from "../../core/records/access.ts";
 import { formatAgentSuffix } from "../../core/records/agent-names.ts";
 import { isHttpCall } from "../../core/records/http-call.ts";
 import { findRunbookChange, objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
+import { isPodCommand } from "../../core/records/pod-command.ts";
 import {
   activeVotes,
   awaitsMerge,
@@ -38,7 +39,7 @@ import { moreInDiffNote } from "../format.ts";
 import { changeView } from "../view.ts";
 import { plannedUndoParts } from "./auto-undo.ts";
 import { groupedParts, maxListedObjects } from "./grouped-changes.ts";
-import { stateLabels } from "./state-labels.ts";
+import { commandStateLabels, stateLabels } from "./state-labels.ts";
 import { plannedReturnParts } from "./timed-edit.ts";
 
 /** How many changed fields the card shows. The rest are in the attached diff, and the card says so. */
@@ -289,6 +290,8 @@ export function formatState(request: Request): string {
   const { alreadyDone } = request;
   if (alreadyDone !== undefined) return `was already done${alreadyDone.by === null ? "" : ` by ${alreadyDone.by}`}`;
   if (request.state === "done" && request.plan.changes.some(isHttpCall)) return "was answered, not read back";
+  const commandLabel = request.plan.changes.some(isPodCommand) ? commandStateLabels[request.state] : undefined;
+  if (commandLabel !== undefined) return commandLabel;
   if (request.state === "done" && request.statement !== undefined) return "is approved and signed";
   if (request.state === "verifying" && findRunbookChange(request.plan) !== undefined) return stateLabels.executing;
   if (request.state === "verifying" && awaitsMerge(request)) return "waits for its pull request";
@@ -357,6 +360,8 @@ export function stepParts(request: Request): readonly Piece[] {
   const steps = request.execution?.steps ?? [];
   const hasFailed = request.state === "failed" || request.state === "unknown";
   if (request.execution === null || (steps.length <= 1 && !hasFailed)) return [];
+  // A command is not "written", and its result says what is known.
+  if (request.plan.changes.every(isPodCommand)) return [];
   // For a canary that was reverted, "was written" would mislead.
   if (request.plan.end?.canary !== undefined && steps[0]?.state === "written") return [];
   return request.plan.changes.map((change, index): Piece => {

@@ -17,3 +17,10 @@ export const stateLabels = {
   expired: "expired",
   cancelled: "was cancelled",
 } as const satisfies Record<Request["state"], string>;
+
+/** A command in a pod has an exit code, and nothing to verify. */
+export const commandStateLabels: Partial<Record<Request["state"], string>> = {
+  verifying: "is running",
+  done: "is done",
+  unknown: "has an unknown outcome",
+};

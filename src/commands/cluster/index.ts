@@ -1,5 +1,6 @@
 // Lists the verbs that read and change Kubernetes objects.
 
+import { exec } from "../exec/exec.ts";
 import { apply } from "./apply.ts";
 import { autoscale } from "./autoscale.ts";
 import { changes } from "./changes.ts";
@@ -60,6 +61,7 @@ export const cluster = {
     setResources,
     setConfig,
     run,
+    exec,
     pause,
     resume,
     cordon,

@@ -119,6 +119,8 @@ export const changePhrases: PhraseTable = {
       "START|rerun cronjob|cron_job|cron",
     ],
   },
+  // A command in a pod is never guessed.
+  exec: {},
   pause: {
     on: "workload rollout cronjob",
     context: "rollout deploy release schedule",

@@ -35,6 +35,7 @@ export const cancel = defineOwn({
       const text = `${cancelled.id} is no longer watched: ${cancelled.plan.title}`;
       return message(text, [{ kind: "text", icon: "ok", text: [text] }, ...leftCommitParts(cancelled)]);
     }
+    if (cancelled.state === "unknown") return notice("warn", [code(cancelled.id), `: ${cancelled.says}`]);
     const state = cancelled.state === "superseded" ? "stopped" : cancelled.state;
     return message(`${cancelled.id} is ${state}.`, [
       {

@@ -15,6 +15,7 @@ import type { Refusal } from "../refusal.ts";
 import type { WriteOptions, WriteOutcome } from "./cluster-writes.ts";
 import type { OpenHelm } from "./helm.ts";
 import type { ObjectListener, SubscribeOptions } from "./object-events.ts";
+import type { ExecCall, ExecStart } from "./pod-exec.ts";
 import type { ChangesQuery, SeenChanges } from "./recent-changes.ts";
 
 /**
@@ -168,6 +169,8 @@ export interface Cluster {
    * an `unknown` outcome means the call may or may not have landed, and only reading tells.
    */
   write(call: Call, options: WriteOptions): Promise<WriteOutcome>;
+  /** Starts a command in a pod with the caller's role. The call is never sent twice, whatever the answer. */
+  exec(call: ExecCall): Promise<ExecStart>;
   /** Cleans up what sending left on the object, once the call has landed and that is recorded. Idempotent. */
   finish(call: Call, options: Pick<WriteOptions, "requestId" | "deadlineMs">): Promise<void>;
   /**
@@ -373,7 +376,8 @@ export interface Progress {
 export type GoalOutcome =
   | { readonly kind: "reached"; readonly message: string }
   | { readonly kind: "failed"; readonly message: string }
-  | { readonly kind: "aborted"; readonly message: string };
+  /** With `isUnknown`, nothing can tell the result later either, and the request ends as `unknown`. */
+  | { readonly kind: "aborted"; readonly message: string; readonly isUnknown?: true };
 
 interface ClusterHealth {
   readonly reachable: boolean;

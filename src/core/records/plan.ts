@@ -99,6 +99,12 @@ export const ownObjectChanges = (changes: readonly PlannedChange[]): readonly Pr
 export const changedObjects = (changes: readonly PlannedChange[]): readonly ObjectRef[] =>
   allObjectChanges(changes).map(({ object }) => object);
 
+/** Returns the changed objects, and those that an effect is about, such as the workload in which a command runs. */
+export const touchedObjects = (changes: readonly PlannedChange[]): readonly ObjectRef[] => [
+  ...changedObjects(changes),
+  ...effectChanges(changes).flatMap(({ objects }) => objects?.[0]?.object ?? []),
+];
+
 export function settingChanges(changes: readonly Change[]): readonly SettingChange[] {
   return changes.filter((change) => change.kind === "setting");
 }

@@ -1,7 +1,8 @@
 // Recognizes a command that runs in a pod among a plan's changes.
 
-import { listAt, textAt } from "../json/json.ts";
-import type { ObjectRef } from "../kube/kube.ts";
+import { digestOfText } from "../json/digest.ts";
+import { type JsonObject, listAt, textAt } from "../json/json.ts";
+import { fullName, type ObjectRef } from "../kube/kube.ts";
 import type { Change, EffectChange } from "./plan.ts";
 
 /** The name of both the verb and its effect. */
@@ -19,6 +20,20 @@ export type PodCommandInput = {
   readonly name?: string;
   readonly timeoutMs: number;
 };
+
+/** The effect's `before`: what approvers know of the pod. All of it is in the digest. */
+export type PodFacts = {
+  /** Name and uid, where no other pod may take its place. */
+  readonly pod?: string;
+  readonly revision: string;
+  /** A digest of the workload's pod template, which changes before any pod does. */
+  readonly template: string;
+  readonly image: string;
+  readonly serviceAccount: string;
+  readonly secrets: readonly string[];
+};
+
+export const mayStillRun = "The command may have ended in any way, or may still run. It is not sent again.";
 
 export interface PodCommand extends PodCommandInput {
   /** The pod's controller, or the pod itself if it has none. */
@@ -41,4 +56,13 @@ export function findPodCommand(changes: readonly Change[]): PodCommand | null {
   // An ended request may have had its input erased.
   const command = listAt(change.input, "command").map(String);
   return { ...input, container: textAt(change.input, "container"), command, workload, pod };
+}
+
+/** What the audit log keeps of a command, right before it is sent. */
+export function podCommandDetails(changes: readonly Change[]): JsonObject {
+  const found = findPodCommand(changes);
+  if (found === null) return {};
+  const { pod, container, command, script } = found;
+  const input = script === undefined ? {} : { script, scriptDigest: digestOfText(script) };
+  return { pod: pod && fullName(pod), container, argv: command, ...input };
 }

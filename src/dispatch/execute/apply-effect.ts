@@ -4,13 +4,12 @@ import { effectView } from "../../changes/effect.ts";
 import { poll } from "../../core/async/poll.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import type { Effect, SendOutcome } from "../../core/ports/effects.ts";
-import { isHttpCall, notReadBackNote } from "../../core/records/http-call.ts";
+import { notReadBackNote } from "../../core/records/http-call.ts";
 import type { EffectChange, Goal } from "../../core/records/plan.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
-import { isRefusal } from "../../core/refusal.ts";
-import type { Deps } from "../deps.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
 import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
-import type { ChangeStep, EarlyOutcome, ExecutionDeps } from "../handling.ts";
+import type { ChangeStep, EarlyOutcome, ExecutionContext, ExecutionDeps } from "../handling.ts";
 import type { MaySend } from "./context.ts";
 import { leaseMs, writeDeadlineMs } from "./context.ts";
 import { openEffect } from "./effects.ts";
@@ -27,11 +26,11 @@ const settleMs = 2 * writeDeadlineMs;
 
 /** Sends once per recorded intent. Resends only if the effect allows it, and only after reading the current state. */
 export async function applyEffectChange(
-  execution: ExecutionDeps,
+  execution: ExecutionContext,
   request: Request,
   step: EffectStep,
 ): Promise<StepDone> {
-  const effect = openEffect(execution.deps, request, step);
+  const effect = openEffect(execution.deps, request, step, execution);
   if (isRefusal(effect)) return handleRefusal(execution, request, step, effect.message);
   let reached = request;
   let isUnknown = step.known !== undefined;
@@ -82,7 +81,7 @@ async function inspectBeforeSend(
     return handleRefusal(execution, request, task, `${changeName(change)} changed since it was looked at.`);
   if (!isUnknown) return { kind: "to-send", request };
   const step = findStep(request, task.index);
-  if (isHttpCall(change) && step?.state === "unknown") return unknownOutcome(change, step.says);
+  if (effect.readsBack === false && step?.state === "unknown") return unknownOutcome(change, step.says);
   if (effect.retry === "never") return unknownOutcome(change, "what was sent may still come");
   const refusal = await task.maySend(request);
   if (refusal !== null) return handleRefusal(execution, request, task, `Not sent again: ${refusal.message}`);
@@ -106,11 +105,15 @@ async function send(
   });
   if (isRefusal(intended) && intended.code !== "already-so") return lostOrHalted(intended);
   const held = isRefusal(intended) ? alive : intended;
-  const blocker = await checkMayWrite(deps, held, { throughFreezes: goesThroughFreezes(deps, held) });
+  const check = () => checkMayWrite(deps, held, { throughFreezes: goesThroughFreezes(deps, held) });
+  const isLate = (): boolean => deps.clock.now() + writeDeadlineMs > (held.execution?.leaseUntil ?? 0);
+  const blocker = await check();
   if (blocker !== null) return handleRefusal(execution, held, task, `Not sent: ${blocker.message}`);
-  if (deps.clock.now() + writeDeadlineMs > (held.execution?.leaseUntil ?? 0))
-    return { kind: "lost", message: "the lease ran out before the call was sent" };
-  return { kind: "sent", request: held, outcome: await effect.send(writeDeadlineMs, deps.clock.now()) };
+  if (isLate()) return { kind: "lost", message: "the lease ran out before the call was sent" };
+  const checkAgain = async () =>
+    (await check()) ??
+    (isLate() ? refuse("expired", "The checks before it took too long.", "Request it again.") : null);
+  return { kind: "sent", request: held, outcome: await effect.send(writeDeadlineMs, deps.clock.now(), checkAgain) };
 }
 
 async function recordWritten(
@@ -161,18 +164,19 @@ function answeredOutcome(step: StepRecord | undefined): GoalOutcome {
 const intervalMs = 1_000;
 
 export async function watchEffect(
-  deps: Deps,
+  execution: ExecutionContext,
   request: Request,
   goal: Extract<Goal, { kind: "effect" }>,
   { signal, progress }: { readonly signal: AbortSignal; readonly progress: (step: Progress) => void },
 ): Promise<GoalOutcome> {
   const change = request.plan.changes[goal.change];
   if (change?.kind !== "effect") throw new Error(`change ${goal.change} of ${request.id} is in no outside system`);
-  if (isHttpCall(change)) return answeredOutcome(findStep(request, goal.change));
-  const effect = openEffect(deps, request, { change, index: goal.change });
+  const { deps } = execution;
+  const effect = openEffect(deps, request, { change, index: goal.change }, execution);
   if (isRefusal(effect)) return { kind: "aborted", message: effect.message };
   if (effect.follow !== undefined)
     return effect.follow(signal, progress, { answer: findStep(request, goal.change)?.says ?? "", clock: deps.clock });
+  if (effect.readsBack === false) return answeredOutcome(findStep(request, goal.change));
   const { reached } = effectView(change);
   let last = "nothing was asked";
   const outcome = await poll<GoalOutcome>({ clock: deps.clock, signal, intervalMs }, async () => {

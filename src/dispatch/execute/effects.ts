@@ -5,6 +5,7 @@ import type { EffectChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
+import type { ExecutionContext } from "../handling.ts";
 import { firstResult } from "../hooks.ts";
 import { noSuchSystem } from "../plan/prepare.ts";
 
@@ -13,8 +14,9 @@ export function openEffect(
   deps: Deps,
   { id }: Pick<Request, "id">,
   { change, index }: { readonly change: EffectChange; readonly index: number },
+  execution?: ExecutionContext,
 ): Effect | Refusal {
-  const featureEffect = firstResult(deps, (feature) => feature.effect?.(deps, id, change));
+  const featureEffect = firstResult(deps, (feature) => feature.effect?.(deps, id, change, execution));
   if (featureEffect !== undefined) return featureEffect;
   const system = deps.effects.get(change.system);
   if (system !== null && system.identity !== change.identity)

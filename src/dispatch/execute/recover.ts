@@ -8,6 +8,7 @@ import { solveQuorum } from "../../approvals/quorum/counting-votes.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { changesOnlySettings, objectChanges } from "../../core/records/plan.ts";
+import { isPodCommand } from "../../core/records/pod-command.ts";
 import { activeBreakGlassUse, isUnmerged, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { checkUndoFits } from "../auto-undo/check.ts";
@@ -102,7 +103,8 @@ function uncheckedEnd(
 ): { outcome: "failed" | "unknown" | "unconfirmed"; message: string } {
   const why = `It was interrupted, and can't be checked as the requester: ${refusal.message}`;
   if (isUnmerged(request)) return { outcome: "failed", message: `The bot merges nothing. ${why}` };
-  if (request.state === "verifying") return { outcome: "unconfirmed", message: `Not confirmed. ${why}` };
+  if (request.state === "verifying" && !request.plan.changes.some(isPodCommand))
+    return { outcome: "unconfirmed", message: `Not confirmed. ${why}` };
   if ((request.execution?.steps.length ?? 0) === 0) return { outcome: "failed", message: `Nothing was sent. ${why}` };
   return {
     outcome: "unknown",

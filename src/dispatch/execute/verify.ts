@@ -126,12 +126,13 @@ function finalOutcome(
   outcomes: readonly GoalOutcome[],
   tookTooLong: boolean,
   withinMs: number,
-): { outcome: "done" | "failed" | "unconfirmed"; message: string } {
+): { outcome: "done" | "failed" | "unconfirmed" | "unknown"; message: string } {
   const failed = outcomes.filter((outcome) => outcome.kind === "failed");
   if (failed.length > 0) return { outcome: "failed", message: failed.map((outcome) => outcome.message).join(" ") };
   if (outcomes.every((outcome) => outcome.kind === "reached"))
     return { outcome: "done", message: outcomes.map((outcome) => outcome.message).join(" ") };
   const last = outcomes.map((outcome) => outcome.message).join(" ");
+  if (outcomes.some((outcome) => "isUnknown" in outcome)) return { outcome: "unknown", message: last };
   const message = tookTooLong
     ? `Not confirmed within ${Math.round(withinMs / minuteMs)} minutes. Last seen: ${last}`
     : `Not confirmed: ${last}`;
@@ -202,7 +203,7 @@ async function watchGoal(execution: ExecutionContext, goal: Goal, options: GoalW
     const other = isHalt(goal.setting) && goal.value === false ? await otherHaltText(deps, goal.setting) : null;
     return other === null ? outcome : { ...outcome, message: `${outcome.message} ${other}` };
   }
-  if (goal.kind === "effect") return watchEffect(deps, request, goal, { signal, progress });
+  if (goal.kind === "effect") return watchEffect(execution, request, goal, { signal, progress });
   if (goal.kind === "procedure") return goalWatcher(deps, goal.kind)(execution, goal, { request, signal });
   const watch = (inner: Goal) => watchGoal(execution, inner, options);
   if (goal.kind === "commit")

@@ -3,6 +3,7 @@
 import { fieldManager, fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { RecentChange } from "../../core/ports/recent-changes.ts";
 import { formatRequester } from "../../core/records/agent-names.ts";
+import { isPodCommand } from "../../core/records/pod-command.ts";
 import { changeStartedAt } from "../../core/records/request.ts";
 import type { LookupLine, ReadRights } from "../../core/records/request-context.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -57,7 +58,8 @@ async function writerLookup(
   changes: readonly RecentChange[],
 ): Promise<(change: RecentChange) => string> {
   const isOurs = ({ request, by }: RecentChange): boolean => request !== null || by === fieldManager;
-  const requests = changes.some(isOurs) ? await store.requests.list({ object: fullName(object), limit: 10 }) : [];
+  const listed = changes.some(isOurs) ? await store.requests.list({ object: fullName(object), limit: 10 }) : [];
+  const requests = listed.filter(({ plan }) => !plan.changes.some(isPodCommand));
   const inIncidents = requests.filter(({ incident }) => incident !== undefined).map(({ id }) => id);
   const hidden = inIncidents.length === 0 ? null : await store.incidents.privateIncidentsFor(inIncidents);
   return (change) => {

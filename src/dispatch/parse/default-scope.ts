@@ -4,7 +4,7 @@ import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Origin } from "../../core/ports/surface.ts";
 import type { Service } from "../../core/records/incident-status.ts";
 import { serviceText } from "../../core/records/incident-status.ts";
-import { changedObjects } from "../../core/records/plan.ts";
+import { touchedObjects } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import type { Parsed } from "./parsed.ts";
@@ -77,5 +77,5 @@ async function requestOfThread(
 }
 
 function requestObjects(request: Request): readonly ObjectRef[] {
-  return changedObjects(request.plan.changes);
+  return touchedObjects(request.plan.changes);
 }

@@ -3,10 +3,12 @@ import { boundDifferences } from "../../changes/bound-fields.ts";
 import { briefValue } from "../../changes/format.ts";
 import { changeView } from "../../changes/view.ts";
 import { digestOf } from "../../core/json/digest.ts";
+import { mapAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { ruleJson } from "../../core/kube/rights.ts";
 import { findCommit } from "../../core/records/git.ts";
-import { objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
+import { type EffectChange, objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
+import { isPodCommand } from "../../core/records/pod-command.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { changeSides } from "../../kubernetes/omitted-zeros.ts";
 import { riskContent } from "./plan-digest.ts";
@@ -38,6 +40,7 @@ export function planChanges(before: Plan, after: Plan): readonly string[] {
 
 /** Describes how two changes of the same object or setting differ. */
 function changeDifferences(before: PlannedChange, after: PlannedChange): readonly string[] {
+  if (isPodCommand(before) && isPodCommand(after)) return podDifferences(before, after);
   const [was, is] = [changeView(before), changeView(after)];
   const [then, now] = [was.lines(), is.lines()];
   const fields = new Set(now.map(changedField));
@@ -50,6 +53,14 @@ function changeDifferences(before: PlannedChange, after: PlannedChange): readonl
   if (different.length > 0 || call === null || newer === null) return different;
   const isSame = digestOf(call.content) === digestOf(newer.content);
   return isSame ? [] : [`would be written by another call: ${newer.summary}`];
+}
+
+function podDifferences(was: EffectChange, is: EffectChange): readonly string[] {
+  const differences = fieldDifferences({ ...was.input, ...mapAt(was.before) }, { ...is.input, ...mapAt(is.before) });
+  return differences.map(({ path, before, after }) => {
+    const cause = path === "revision" || path === "template" ? "comes after a rollout, with" : "has";
+    return `${cause} another ${path}: ${briefValue(before)} → ${briefValue(after)}`;
+  });
 }
 
 const changedField = (line: string): string => line.split(": ")[0] ?? line;

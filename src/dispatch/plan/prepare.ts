@@ -3,7 +3,7 @@
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
 import { withApprovedBinding } from "../../changes/bound-fields.ts";
 import type { Identities } from "../../changes/change-view.ts";
-import { systemKey } from "../../changes/effect.ts";
+import { identityKey, systemKey } from "../../changes/effect.ts";
 import { changeView } from "../../changes/view.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Ports } from "../../core/ports/index.ts";
@@ -170,12 +170,13 @@ async function readIdentities(
   const identities = new Map<string, string>();
   for (const change of effectChanges(changes)) {
     // Digests of memberships name the system alone.
-    if (findMembership(change) !== null) continue;
+    if (findMembership(change) !== null || change.objects !== undefined) continue;
     const system = effects.get(change.system);
     if (system === null) return noSuchSystem(change.system);
     identities.set(systemKey(change.system), system.identity);
   }
-  const objects = [...objectChanges(changes), ...goals].flatMap((item) => ("object" in item ? [item.object] : []));
+  const named = [...objectChanges(changes), ...goals, ...effectChanges(changes).flatMap((one) => one.objects ?? [])];
+  const objects = named.flatMap((item) => ("object" in item ? [item.object] : []));
   const commit = findCommit(changes);
   const committed = commit && [...commit.apps.map(({ app }) => app), ...committedObjects(commit).map((c) => c.object)];
   const releases = changes.filter((change) => change.kind === "release");
@@ -192,7 +193,7 @@ async function readIdentities(
 /** The name of a system may lead to another server by the time that the change is made. */
 function withIdentity(change: PlannedChange, identities: Identities): PlannedChange {
   if (change.kind !== "effect") return change;
-  const identity = identities.get(systemKey(change.system));
+  const identity = identities.get(identityKey(change));
   return identity === undefined ? change : { ...change, identity };
 }
 

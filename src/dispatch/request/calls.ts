@@ -9,7 +9,7 @@ import type { Person, PersonRef } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { type Incident, isWorse } from "../../core/records/incident.ts";
 import { isOngoing, serviceText } from "../../core/records/incident-status.ts";
-import { changedObjects } from "../../core/records/plan.ts";
+import { touchedObjects } from "../../core/records/plan.ts";
 import type { NotifiedApprovers, Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { listCandidates, withCandidates } from "../decide/eligibility.ts";
@@ -37,7 +37,7 @@ interface Situation {
 /** A change that is requested elsewhere for the incident's service counts too, unless that would reveal a private incident. */
 function isAboutService({ service, isPrivate }: Incident, { plan }: Request): boolean {
   if (service === null || isPrivate) return false;
-  return changedObjects(plan.changes).some((object) => serviceText(object) === serviceText(service));
+  return touchedObjects(plan.changes).some((object) => serviceText(object) === serviceText(service));
 }
 
 async function ownIncident({ store }: Deps, request: Request): Promise<Incident | null> {
@@ -47,7 +47,7 @@ async function ownIncident({ store }: Deps, request: Request): Promise<Incident 
 
 async function findIncident(deps: Deps, request: Request): Promise<Incident | null> {
   const own = await ownIncident(deps, request);
-  if (own?.isPrivate === true || isUrgent(own) || changedObjects(request.plan.changes).length === 0) return own;
+  if (own?.isPrivate === true || isUrgent(own) || touchedObjects(request.plan.changes).length === 0) return own;
   return (await ongoingIncidents(deps.store)).find((other) => isUrgent(other) && isAboutService(other, request)) ?? own;
 }
 

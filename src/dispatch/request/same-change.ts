@@ -7,6 +7,7 @@ import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import { type ReleaseChange, releaseIn } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { findRunbookChange, objectChanges, type PlannedChange } from "../../core/records/plan.ts";
+import { isPodCommand } from "../../core/records/pod-command.ts";
 import type { Request } from "../../core/records/request.ts";
 import { findStatementChange } from "../../core/records/statement.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
@@ -26,7 +27,7 @@ export function isRepeatable(request: Request): boolean {
   const { plan, invocation } = request;
   if (findRunbookChange(plan) !== undefined || releaseIn(plan.changes)?.action === "test") return true;
   // Spark and outside systems number their runs themselves.
-  if (/\b(re)?run$/.test(plan.verb)) return true;
+  if (/\b(re)?run$/.test(plan.verb) || plan.changes.some(isPodCommand)) return true;
   // A sync carries its id only so that it can be followed.
   if (invocation.verb === "sync" && invocation.args.to !== undefined) return false;
   const written = canonicalJson(objectChanges(plan.changes).map(contentOfChange));
@@ -69,6 +70,8 @@ const isWithin = (path: string, outer: string): boolean =>
 
 /** Pointing to a request with secret values would confirm a guess. Statements and deployments have keys of their own. */
 function isComparable({ plan, isUnreadable }: Request): boolean {
+  // Only its requester gets the output of a command, so another person's request is no substitute.
+  if (plan.changes.some(isPodCommand)) return false;
   const hasSecrets = plan.changes.some((change) =>
     change.kind === "object" ? holdsSecrets(change) : change.kind === "effect" && change.unshown !== undefined,
   );

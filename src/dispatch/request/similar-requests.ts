@@ -3,7 +3,7 @@
 import { fullName } from "../../core/kube/kube.ts";
 import type { RequestReads } from "../../core/ports/store.ts";
 import { releaseIn } from "../../core/records/helm.ts";
-import { changedObjects } from "../../core/records/plan.ts";
+import { touchedObjects } from "../../core/records/plan.ts";
 import type { Request, RequestState } from "../../core/records/request.ts";
 
 export const waitingStates: readonly RequestState[] = ["planned", "pending"];
@@ -16,7 +16,7 @@ export async function listSimilarRequests(
   { id, plan }: Request,
   states: readonly RequestState[],
 ): Promise<readonly Request[]> {
-  const object = releaseIn(plan.changes) ? undefined : changedObjects(plan.changes).find(({ uid }) => uid !== "");
+  const object = releaseIn(plan.changes) ? undefined : touchedObjects(plan.changes).find(({ uid }) => uid !== "");
   const found = await requests.list({ states, limit: maxCompared, ...(object && { object: fullName(object) }) });
   return found.filter((other) => other.id !== id);
 }

@@ -15,6 +15,7 @@ export function effects(api: JsonApi): EffectMethods {
       if (effect !== httpCall) return null;
       return {
         retry: "never",
+        readsBack: false,
         readState: async () => "undone",
         send: (deadlineMs) => send(api, input, { key, deadlineMs }),
       };

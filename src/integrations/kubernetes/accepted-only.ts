@@ -28,17 +28,17 @@ export function createIdentityGuard(identity: Identity, clock: Clock): IdentityG
     const uid = await identity.uid();
     return isRefusal(uid) && uid.code !== "cluster-forbids" ? notSent(uid) : null;
   };
-  const write = async (http: Http, request: ApiRequest): ReturnType<Http["send"]> => {
+  const write = async <T>(send: (request: ApiRequest) => Promise<T>, request: ApiRequest): Promise<T | NoAnswer> => {
     const askedAt = clock.now();
     const isConfirmed = Math.abs(askedAt - confirmedAt) <= confirmedForMs;
     confirmedAt = Number.NEGATIVE_INFINITY;
     const uid = await (isConfirmed ? identity.uid() : identity.refresh({ deadlineMs: request.deadlineMs / 2 }));
     if (isRefusal(uid)) return notSent(uid);
     const waitedMs = clock.now() - askedAt;
-    if (waitedMs <= checkAgainAfterMs) return http.send(request);
+    if (waitedMs <= checkAgainAfterMs) return send(request);
     if ((await request.mayStillSend?.()) === false)
       return { kind: "no-answer", mayHaveLanded: false, message: "it was not sent" };
-    return http.send({ ...request, deadlineMs: Math.max(request.deadlineMs - waitedMs, request.deadlineMs / 2) });
+    return send({ ...request, deadlineMs: Math.max(request.deadlineMs - waitedMs, request.deadlineMs / 2) });
   };
   return {
     async confirm() {
@@ -48,8 +48,12 @@ export function createIdentityGuard(identity: Identity, clock: Clock): IdentityG
     },
     wrap: (http) => ({
       open: async (request) => (await checkLastAnswer()) ?? http.open(request),
+      // A command in a pod is a GET, and may change anything.
+      upgrade: (request) => write((checked) => http.upgrade(checked), request),
       send: async (request) =>
-        isWrite(request) ? write(http, request) : ((await checkLastAnswer()) ?? http.send(request)),
+        isWrite(request)
+          ? write((checked) => http.send(checked), request)
+          : ((await checkLastAnswer()) ?? http.send(request)),
     }),
   };
 }

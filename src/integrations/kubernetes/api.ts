@@ -5,6 +5,7 @@ import type { Answer } from "./answer.ts";
 import { type CallerIdentity, type Impersonation, impersonationHeaders } from "./impersonate.ts";
 import { toRefusal, unreachable } from "./refusals.ts";
 import type { ApiRequest, ClusterHttp, NoAnswer, Stream } from "./request.ts";
+import type { Upgraded } from "./upgrade.ts";
 
 /** Timeouts and delays, in ms. Tests pass shorter ones. */
 export interface Timing {
@@ -27,7 +28,7 @@ export const defaultTiming: Timing = {
   discoveryMs: 60_000,
 };
 
-export type Http = Pick<ClusterHttp, "send" | "open">;
+export type Http = Pick<ClusterHttp, "send" | "open" | "upgrade">;
 
 /** Makes calls as one identity. `as` returns a client for another. */
 export class Api {
@@ -80,6 +81,13 @@ export class Api {
       : orRefusal(await this.#http.open(this.#withImpersonation(this.who, request)));
   }
 
+  /** Like `send`, but asks for a WebSocket, and is never sent twice. */
+  async upgrade(request: ApiRequest): Promise<Upgraded | Answer | NoAnswer | Refusal> {
+    return isRefusal(this.who)
+      ? this.who
+      : orRefusal(await this.#http.upgrade(this.#withImpersonation(this.who, request)));
+  }
+
   #withImpersonation(who: Impersonation | null, request: ApiRequest): ApiRequest {
     return { ...request, headers: { ...request.headers, ...impersonationHeaders(who, request.requestId ?? null) } };
   }
@@ -105,6 +113,6 @@ export class Api {
   }
 }
 
-function orRefusal<T extends Answer | Stream>(answer: T | NoAnswer): T | NoAnswer | Refusal {
+function orRefusal<T extends Answer | Stream | Upgraded>(answer: T | NoAnswer): T | NoAnswer | Refusal {
   return answer.kind === "no-answer" ? (answer.refusal ?? answer) : answer;
 }

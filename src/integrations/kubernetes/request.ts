@@ -13,6 +13,7 @@ import type { Answer } from "./answer.ts";
 import type { Connection } from "./connect.ts";
 import type { Headers } from "./impersonate.ts";
 import { retryAfterMs } from "./retry-after.ts";
+import type { Upgraded } from "./upgrade.ts";
 
 export interface ApiRequest {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
@@ -163,6 +164,17 @@ export class ClusterHttp {
     });
   }
 
+  /** Asks to switch the connection to WebSocket. This is sent once, also after a 401, a 429 or a redirect. */
+  async upgrade(request: ApiRequest): Promise<Upgraded | Answer | NoAnswer> {
+    const { sendUpgrade } = await import("./upgrade.ts");
+    return await this.#withTimeout(request, async (signal, sendState) => {
+      const { authorized, options } = await this.#prepare(request, signal, sendState);
+      const answer = await sendUpgrade(authorized.dispatcher(), options, signal);
+      if (answer.kind === "answer" && answer.status === 401) authorized.reject();
+      return answer;
+    });
+  }
+
   async #withTimeout<T>(
     request: ApiRequest,
     work: (signal: AbortSignal, sendState: SendState) => Promise<T>,
@@ -208,6 +220,13 @@ export class ClusterHttp {
   }
 
   async #dispatchOnce(request: ApiRequest, signal: AbortSignal, sendState: SendState): Promise<Dispatched> {
+    const { authorized, options } = await this.#prepare(request, signal, sendState);
+    const data = await authorized.dispatcher().request({ ...options, signal });
+    return { data, isWorthRetrying: data.statusCode === 401 && authorized.reject() };
+  }
+
+  /** Gets the credential and builds the call. From its return on, the call counts as sent. */
+  async #prepare(request: ApiRequest, signal: AbortSignal, sendState: SendState) {
     sendState.waitsFor = this.#connection.signsInBy;
     const authorizing = this.#connection.authorize();
     const authorized = await (sendState.waitsFor === null ? authorizing : untilAborted(authorizing, signal));
@@ -225,18 +244,17 @@ export class ClusterHttp {
       headers[name] = typeof value === "string" ? value : [...value];
     signal.throwIfAborted();
     sendState.begun = true;
-    const data = await authorized.dispatcher().request({
+    const options = {
       origin: this.#connection.origin,
       path: `${this.#connection.prefix}${request.path}${query === "" ? "" : `?${query}`}`,
       method: request.method,
       headers,
       body: request.body ?? null,
-      signal,
       // The bot's clock enforces deadlines, because undici's own would end a quiet watch.
       headersTimeout: 0,
       bodyTimeout: 0,
-    });
-    return { data, isWorthRetrying: data.statusCode === 401 && authorized.reject() };
+    };
+    return { authorized, options };
   }
 }
 

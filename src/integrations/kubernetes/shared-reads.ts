@@ -46,6 +46,7 @@ export class SharedReads {
     return {
       through: (http) => ({
         open: (request) => http.open(request),
+        upgrade: (request) => http.upgrade(request),
         send(request) {
           const access = accessOfRead(request.path);
           if (request.method !== "GET" || request.signal !== undefined || ["", "secrets"].includes(access.resource))

@@ -4,7 +4,7 @@ import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Caller, Cluster } from "../../../core/ports/clusters.ts";
 import type { ChangesQuery } from "../../../core/ports/recent-changes.ts";
 import type { Requests } from "../../../core/ports/requests.ts";
-import { changedObjects } from "../../../core/records/plan.ts";
+import { touchedObjects } from "../../../core/records/plan.ts";
 import { changeStartedAt, type Request, type RequestState, type StepRecord } from "../../../core/records/request.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 
@@ -65,7 +65,7 @@ export async function listBotChanges(
 }
 
 const changedObjectRefs = (request: Request, cluster: string): readonly ObjectRef[] =>
-  changedObjects(request.plan.changes).filter((object) => object.cluster === cluster);
+  touchedObjects(request.plan.changes).filter((object) => object.cluster === cluster);
 
 const matchesQuery = ({ kind, namespace, name }: ObjectRef, query: ChangesQuery): boolean =>
   (query.namespace === null || query.namespace === namespace) &&

@@ -44,7 +44,7 @@ export async function pastReleases(
   if (isRefusal(revisions)) return null;
   const listed = [
     ...seen.filter((change) => workloadKinds.includes(change.kind) && templateChanges.includes(change.what)),
-    ...own.filter(({ request }) => request.plan.goals.some((goal) => goal.kind !== "replicas")),
+    ...own.filter(({ request }) => request.plan.goals.some(({ kind }) => kind !== "replicas" && kind !== "effect")),
   ];
   // The controller makes the revision right after the write.
   const isListed = (createdAt: number) =>

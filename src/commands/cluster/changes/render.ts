@@ -15,6 +15,7 @@ import {
 } from "../../../core/messages/message.ts";
 import { withGapsFirst } from "../../../core/messages/partial-period.ts";
 import { type RecentChange, recentChangesRetentionMs } from "../../../core/ports/recent-changes.ts";
+import { isPodCommand } from "../../../core/records/pod-command.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { visible } from "../../../core/text/visible.ts";
@@ -108,6 +109,8 @@ function findRequest(change: RecentChange, own: readonly BotChange[]): string | 
   if (change.by !== fieldManager && !hasNoAuthor) return null;
   const found = own.find(
     ({ request, at, objects }) =>
+      // A command that runs in the workload's pod does not explain a change of the workload.
+      !request.plan.changes.some(isPodCommand) &&
       change.at > at - toleranceMs &&
       change.at < (request.endedAt ?? Number.POSITIVE_INFINITY) + toleranceMs &&
       objects.some(

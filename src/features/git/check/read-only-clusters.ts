@@ -42,6 +42,7 @@ const withoutWrites = {
   mayWrite: async () => null,
   preview: async () => null,
   write: rejectWrite,
+  exec: rejectWrite,
   finish: rejectWrite,
   tokenFor: rejectWrite,
   helm: rejectWrite,

@@ -11,7 +11,7 @@ import { formatRequester } from "../../../core/records/agent-names.ts";
 import type { AuditCode, AuditRecord } from "../../../core/records/audit.ts";
 import type { Incident, TimelineEntry } from "../../../core/records/incident.ts";
 import { serviceText } from "../../../core/records/incident-status.ts";
-import { changedObjects } from "../../../core/records/plan.ts";
+import { touchedObjects } from "../../../core/records/plan.ts";
 import { isUnmerged, type Request } from "../../../core/records/request.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
@@ -67,7 +67,7 @@ export async function noteRequestInIncident(
 async function noteOutsideChange(deps: Deps, tx: Tx, request: Request, records: readonly AuditRecord[]): Promise<void> {
   const ended = records.find(({ code }) => code === "execution.ended");
   if (ended === undefined || isUnmerged(request)) return;
-  const changed = changedObjects(request.plan.changes).map((object) => serviceText(object));
+  const changed = touchedObjects(request.plan.changes).map((object) => serviceText(object));
   const text = redact(
     `${request.plan.title} ${formatState(request)}. ${formatRequester(request.requester)} requested it in another channel (${request.id}).`,
   );

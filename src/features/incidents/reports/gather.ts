@@ -5,7 +5,7 @@ import { formatRequester } from "../../../core/records/agent-names.ts";
 import type { Incident, TimelineEntry } from "../../../core/records/incident.ts";
 import type { Plot } from "../../../core/records/incident-report.ts";
 import { serviceText } from "../../../core/records/incident-status.ts";
-import { changedObjects, changesOnlySettings, effectChanges } from "../../../core/records/plan.ts";
+import { changesOnlySettings, effectChanges, touchedObjects } from "../../../core/records/plan.ts";
 import {
   activeBreakGlassUse,
   activeVotes,
@@ -105,7 +105,7 @@ function reportedChange(request: Request, { service, drill }: Incident): Pick<Re
   if (state !== "done" || execution === null || alreadyDone !== undefined || id === drill?.request) return {};
   const isSilence = effectChanges(plan.changes).some(({ effect }) => effect.includes("silence"));
   if (plan.access !== undefined || isSilence || changesOnlySettings(plan)) return {};
-  const changed = changedObjects(plan.changes).map((object) => serviceText(object));
+  const changed = touchedObjects(plan.changes).map((object) => serviceText(object));
   const isOfService = service !== null && changed.includes(serviceText(service));
   return {
     change: { title: plan.title, verb: plan.verb, at: changeStartedAt(request) ?? execution.startedAt, isOfService },

@@ -4,6 +4,7 @@ import { type JsonObject, mapAt } from "../../../../core/json/json.ts";
 import { fullName, type KubeObject, type Locator } from "../../../../core/kube/kube.ts";
 import type { Clusters } from "../../../../core/ports/clusters.ts";
 import type { ChangedObject, RecentChange } from "../../../../core/ports/recent-changes.ts";
+import { isPodCommand } from "../../../../core/records/pod-command.ts";
 import { changeStartedAt, type Request } from "../../../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../../../core/refusal.ts";
 import { limitedClusters } from "../../../../dispatch/decide/limited-clusters.ts";
@@ -118,7 +119,9 @@ export async function findRequests({ deps }: ChangeCheck, object: Locator, at: n
   const requests = await deps.store.requests.list({ object: fullName(object), limit: 20 });
   return requests.filter(
     (request) =>
-      at > (changeStartedAt(request) ?? Infinity) - toleranceMs && at < (request.endedAt ?? at) + toleranceMs,
+      !request.plan.changes.some(isPodCommand) &&
+      at > (changeStartedAt(request) ?? Infinity) - toleranceMs &&
+      at < (request.endedAt ?? at) + toleranceMs,
   );
 }
 

@@ -2,8 +2,7 @@
 // Source: https://kubernetes.io/docs/concepts/security/pod-security-standards/ as of 1.34. What newer servers allow
 // (pods in user namespaces, two more sysctls in 1.37) is still reported.
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { readStrings } from "./fact.ts";
-import { type Container, containersOf, type PodSpec } from "./pod-specs.ts";
+import { type Container, containersOf, type PodSpec } from "./pod-spec.ts";
 
 const allowedCapabilities = new Set(
   "AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD NET_BIND_SERVICE SETFCAP SETGID SETPCAP SETUID SYS_CHROOT".split(
@@ -56,9 +55,9 @@ function unsafeSysctls(spec: JsonObject): readonly string[] {
 
 function containerViolations({ name, container }: Container): readonly string[] {
   const context = mapAt(container, "securityContext");
-  const added = readStrings(listAt(context, "capabilities", "add")).filter(
-    (capability) => !allowedCapabilities.has(capability),
-  );
+  const added = listAt(context, "capabilities", "add")
+    .filter((name) => typeof name === "string")
+    .filter((capability) => !allowedCapabilities.has(capability));
   const ports = listAt(container, "ports")
     .map((port) => at(port, "hostPort"))
     .filter((port) => typeof port === "number" && port !== 0);

@@ -1,0 +1,103 @@
+// Serves pods/NAME/exec over WebSocket, with the channel protocols v4 and v5. The commands are only played.
+import { type WebSocket, WebSocketServer } from "ws";
+import type { Answer, Backend, Call } from "../call.ts";
+import { asObjects, asString, at, type JsonObject } from "../json.ts";
+import { type PlayCommand, type Played, type PodRun, playCommand } from "../pods/commands.ts";
+import { isYes } from "../request.ts";
+import { badRequest, forbidden } from "../status.ts";
+
+const PROTOCOLS = ["v5.channel.k8s.io", "v4.channel.k8s.io"];
+const CHUNK_BYTES = 32 * 1024;
+
+export class PodExecs {
+  /** Every command that was started, in order. */
+  readonly runs: PodRun[] = [];
+  /** Set by a test to play commands its own way. */
+  play: PlayCommand | undefined;
+  readonly #server = new WebSocketServer({
+    noServer: true,
+    handleProtocols: (offered) => PROTOCOLS.find((one) => offered.has(one)) ?? false,
+  });
+
+  get openStreams(): number {
+    return this.#server.clients.size;
+  }
+
+  open({ registry, authorizer }: Backend, call: Call): Answer {
+    const { namespace, name } = call.path;
+    // Since 1.35 a WebSocket needs `create` besides the `get` of its method.
+    const asked = { verb: "create", group: "", resource: "pods", subresource: "exec", namespace, name };
+    if (!authorizer.allows(call.user, asked))
+      throw forbidden({ group: "", plural: "pods" }, name, authorizer.refusalText(call.user, asked));
+    const pod = registry.get(call.kind, call.path);
+    const containers = ["containers", "initContainers"].flatMap((list) => asObjects(at(pod, "spec", list)));
+    const wanted = call.query.get("container") ?? asString(containers[0]?.name);
+    const container = containers.find((one) => one.name === wanted);
+    if (container === undefined) throw badRequest(`container ${wanted} is not valid for pod ${name}`);
+    const { req: request, socket } = call.response;
+    if (socket === null || request.headers.upgrade === undefined) throw badRequest("Upgrade request required");
+    const run = { namespace, pod: name, container, command: call.query.getAll("command"), stdin: undefined };
+    call.response.detachSocket(socket);
+    this.#server.handleUpgrade(request, socket, Buffer.alloc(0), (stream) => {
+      stream.on("error", () => stream.terminate());
+      void this.#serve(stream, run, call);
+    });
+    return { kind: "streamed" };
+  }
+
+  closeAll(): void {
+    for (const stream of this.#server.clients) stream.terminate();
+  }
+
+  async #serve(stream: WebSocket, started: PodRun, { query }: Call): Promise<void> {
+    const index = this.runs.push(started) - 1;
+    const run = isYes(query.get("stdin")) ? { ...started, stdin: await readInput(stream) } : started;
+    this.runs[index] = run;
+    const { stdout = "", stderr = "", end = 0, until } = this.play?.(run) ?? playCommand(run);
+    // The server begins with an empty message, to say that the stream is ready.
+    await send(stream, 1, "");
+    await send(stream, 1, stdout);
+    await send(stream, 2, stderr);
+    await until;
+    if (end === "cut") return stream.terminate();
+    await send(stream, 3, JSON.stringify(statusFor(end)));
+    stream.close(1000);
+  }
+}
+
+/** Resolves when the client closes standard input, which only v5 can, or the stream. */
+function readInput(stream: WebSocket): Promise<string> {
+  const chunks: Buffer[] = [];
+  return new Promise((resolve) => {
+    const done = (): void => resolve(Buffer.concat(chunks).toString());
+    stream.on("close", done);
+    stream.on("message", (message: Buffer) => {
+      if (message[0] === 0) chunks.push(message.subarray(1));
+      if (message[0] === 255 && message[1] === 0 && stream.protocol === PROTOCOLS[0]) done();
+    });
+  });
+}
+
+async function send(stream: WebSocket, channel: number, data: string | Uint8Array): Promise<void> {
+  const bytes = typeof data === "string" ? Buffer.from(data) : data;
+  for (let from = 0; from === 0 || from < bytes.length; from += CHUNK_BYTES) {
+    const message = Buffer.concat([Buffer.of(channel), bytes.subarray(from, from + CHUNK_BYTES)]);
+    await new Promise((resolve) => stream.send(message, resolve));
+  }
+}
+
+/** Source: k8s.io/kubelet pkg/cri/streaming/remotecommand/exec.go. */
+function statusFor(end: Exclude<Played["end"], "cut" | undefined>): JsonObject {
+  if (end === 0) return { metadata: {}, status: "Success" };
+  const failed = { metadata: {}, status: "Failure" };
+  if (typeof end !== "number") {
+    const message = `Internal error occurred: error executing command in container: ${end.failure}`;
+    return { ...failed, message, reason: "InternalError", code: 500 };
+  }
+  return {
+    ...failed,
+    message: `command terminated with non-zero exit code: ${end}`,
+    reason: "NonZeroExitCode",
+    details: { causes: [{ reason: "ExitCode", message: String(end) }] },
+  };
+}

@@ -1,0 +1,81 @@
+// Plays the commands that people try in a pod. It only computes their output: no process is ever started.
+import { asObjects, asString, type JsonObject } from "../json.ts";
+
+export interface PodRun {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly container: JsonObject;
+  readonly command: readonly string[];
+  /** Undefined for a command without standard input. */
+  readonly stdin: string | undefined;
+}
+
+export interface Played {
+  readonly stdout?: string | Uint8Array;
+  readonly stderr?: string | Uint8Array;
+  /** An exit code, 0 when left out; the message of a failure without one; or a stream that breaks without a status. */
+  readonly end?: number | { readonly failure: string } | "cut";
+  /** The end comes only after this, and the output before it. */
+  readonly until?: Promise<unknown>;
+}
+
+/** Returns undefined to leave the command to the table. */
+export type PlayCommand = (run: PodRun) => Played | undefined;
+
+type Program = (args: readonly string[], run: PodRun) => Played;
+
+const files = ({ pod, namespace }: PodRun): Readonly<Record<string, string>> => ({
+  "/etc/hostname": `${pod}\n`,
+  "/etc/resolv.conf": `search ${namespace}.svc.cluster.local svc.cluster.local cluster.local\nnameserver 10.96.0.10\n`,
+});
+
+const programs: Readonly<Record<string, Program>> = {
+  true: () => ({}),
+  false: () => ({ end: 1 }),
+  echo: (args) => ({ stdout: `${args.join(" ")}\n` }),
+  hostname: (_args, { pod }) => ({ stdout: `${pod}\n` }),
+  ls: () => ({ stdout: "app\nbin\netc\ntmp\nusr\n" }),
+  env(_args, { pod, container }) {
+    const own = asObjects(container.env).map(({ name, value }) => `${asString(name)}=${asString(value, "sample")}\n`);
+    return { stdout: `HOSTNAME=${pod}\n${own.join("")}` };
+  },
+  cat([path], run) {
+    const stdout = path === undefined ? (run.stdin ?? "") : files(run)[path];
+    return stdout === undefined ? { stderr: `cat: ${path}: No such file or directory\n`, end: 1 } : { stdout };
+  },
+  nslookup: ([name = ""], { namespace }) => ({
+    stdout: `Server:\t10.96.0.10\n\nName:\t${name.includes(".") ? name : `${name}.${namespace}.svc.cluster.local`}\nAddress: 10.96.4.21\n`,
+  }),
+  sleep: ([seconds]) => ({
+    until: new Promise((resolve) => setTimeout(resolve, Math.min(Number(seconds) || 0, 86_400) * 1000).unref()),
+  }),
+  sh: ([flag, text], run) => playScript(flag === "-c" ? (text ?? "") : (run.stdin ?? ""), run),
+};
+
+const programNamed = (path: string): Program | undefined => {
+  const name = path.replace(/^(\/usr)?\/bin\//, "");
+  return Object.hasOwn(programs, name) ? programs[name] : undefined;
+};
+
+export function playCommand(run: PodRun): Played {
+  const [name = "", ...args] = run.command;
+  // The words of runc, as containerd passes them on.
+  const failure = `OCI runtime exec failed: exec failed: unable to start container process: exec: "${name}": executable file not found in $PATH: unknown`;
+  return programNamed(name)?.(args, run) ?? { end: { failure } };
+}
+
+/** Knows only plain words, separated into commands by `;` or a line break, and `exit N`. */
+function playScript(script: string, run: PodRun): Played {
+  const all = { stdout: "", stderr: "", end: 0 };
+  const waits: unknown[] = [];
+  for (const line of script.split(/[;\n]/)) {
+    const [name = "", ...args] = line.trim().split(/\s+/);
+    if (name === "" || name.startsWith("#")) continue;
+    if (name === "exit") return { ...all, end: Number(args[0] ?? all.end) || 0, until: Promise.all(waits) };
+    const played = programNamed(name)?.(args, { ...run, stdin: undefined });
+    const { stdout = "", stderr = "", end = 0, until } = played ?? { stderr: `sh: ${name}: not found\n`, end: 127 };
+    Object.assign(all, { stdout: `${all.stdout}${stdout}`, stderr: `${all.stderr}${stderr}`, end });
+    waits.push(until);
+  }
+  return { ...all, until: Promise.all(waits) };
+}

@@ -1,0 +1,60 @@
+// Shows a command in a pod: exactly what runs, where, and what it can read there.
+
+import { digestOfText, shortDigest } from "../../core/json/digest.ts";
+import { listAt, textAt } from "../../core/json/json.ts";
+import type { Piece } from "../../core/messages/message.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
+import { findPodCommand, type PodCommand } from "../../core/records/pod-command.ts";
+import { counted } from "../../core/text/plural.ts";
+import { visible } from "../../core/text/visible.ts";
+import { formatDuration } from "../../core/time/duration.ts";
+import { formatShellWords } from "../../core/verbs/shell-words.ts";
+import type { ChangeDisplay } from "../change-view.ts";
+
+/** A longer script is only in the attached file. Its start alone could pass for all of it. */
+const maxScriptOnCard = 4_000;
+
+/** Returns the parts of the display that differ from other effects, or null for another effect. */
+export function podCommandDisplay(change: EffectChange): Pick<ChangeDisplay, "card" | "diff" | "text"> | null {
+  const found = findPodCommand([change]);
+  // An ended request may have had its input erased.
+  if (found === null || found.command.length === 0) return null;
+  const { script } = found;
+  const command = formatShellWords(found.command);
+  const facts = factLines(found, change);
+  const input = script === undefined ? [] : [`# ${scriptTitle(script)}:`, script];
+  const whole = [...facts.map((line) => `# ${line}`), command, ...input].join("\n");
+  const parts: readonly Piece[] = [
+    { kind: "code", text: command },
+    ...(script === undefined ? [] : scriptParts(script)),
+    { kind: "text", text: [facts.join("\n")] },
+  ];
+  return { card: () => ({ kind: "parts", parts }), diff: () => `${whole}\n`, text: () => whole };
+}
+
+function factLines({ pod, container, timeoutMs }: PodCommand, { before }: EffectChange): readonly string[] {
+  const others = textAt(before, "pod") === "" ? ", or another of the same revision if it is gone" : "";
+  return [
+    ...(pod === null ? [] : [`Pod: ${pod.name}${others}`]),
+    `Container: ${container}`,
+    `Image: ${textAt(before, "image")}`,
+    `Service account: ${textAt(before, "serviceAccount")}`,
+    `Secrets that it can read: ${listAt(before, "secrets").join(", ") || "none that the pod names"}`,
+    `Time limit: ${formatDuration(timeoutMs)}. The bot then stops waiting, but can't end the command.`,
+  ].map(visible);
+}
+
+function scriptTitle(script: string): string {
+  const lines = counted(script.trimEnd().split("\n").length, "line", "lines");
+  return `Its standard input (${lines}, digest ${shortDigest(digestOfText(script))})`;
+}
+
+function scriptParts(script: string): readonly Piece[] {
+  const title = scriptTitle(script);
+  if (script.length > maxScriptOnCard)
+    return [{ kind: "text", icon: "warn", text: [`${title} is in the attached diff. Read it before you approve.`] }];
+  return [
+    { kind: "text", text: [`${title}:`] },
+    { kind: "code", text: script },
+  ];
+}

@@ -1,0 +1,72 @@
+// Chooses the container of a pod in which a command runs, and lists what a process there can reach.
+
+import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { containerStatuses, listContainers } from "../../core/kube/containers.ts";
+import { fullName, type KubeObject } from "../../core/kube/kube.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
+import { type Refusal, refuse, withFixes } from "../../core/refusal.ts";
+import { nearest } from "../../core/text/nearest.ts";
+import type { Live } from "../../kubernetes/live/live.ts";
+import { baselineViolations, hostPaths } from "../../kubernetes/pod-security/baseline.ts";
+
+/** Without a name, this is the container that `kubectl exec` would take. */
+export function chooseContainer({ object, ref }: Live, typed: string | undefined): JsonObject | Refusal {
+  const all = listContainers(at(object, "spec"), "app-first").map((container) => mapAt(container));
+  const named = (name: string) => all.find((container) => container.name === name);
+  const usual = textAt(object, "metadata", "annotations", "kubectl.kubernetes.io/default-container");
+  const container = typed === undefined ? (named(usual) ?? all[0]) : named(typed);
+  if (container === undefined) {
+    const names = all.map((item) => textAt(item, "name"));
+    const hint = `Its containers: ${names.join(", ")}.`;
+    const refusal = refuse("bad-argument", `${fullName(ref)} has no container “${typed}”.`, hint);
+    const fixes = nearest(typed ?? "", names, 1).map((name) => ({ container: name }));
+    return fixes.length === 0 ? refusal : withFixes(fixes, refusal);
+  }
+  const status = containerStatuses(object, "app-first").find((item) => textAt(item, "name") === container.name);
+  if (at(status, "state", "running") !== undefined && textAt(object, "metadata", "deletionTimestamp") === "")
+    return container;
+  return refuse(
+    "no-such-target",
+    `The container ${textAt(container, "name")} of ${fullName(ref)} is not running, or is being deleted.`,
+    `To see why: \`/ops describe ${fullName(ref)}\``,
+  );
+}
+
+/** Where processes see each other, one can read the variables and files of all containers through /proc. */
+export function listReadableSecrets(spec: JsonObject, container: JsonObject): readonly string[] {
+  const seesOthers = spec.shareProcessNamespace === true || spec.hostPID === true;
+  const containers = seesOthers ? listContainers(spec, "all") : [container];
+  const all = (list: string) => containers.flatMap((item) => listAt(item, list));
+  const mounted = new Set(all("volumeMounts").map((mount) => textAt(mount, "name")));
+  const names = [
+    ...all("env").map((variable) => textAt(variable, "valueFrom", "secretKeyRef", "name")),
+    ...all("envFrom").map((source) => textAt(source, "secretRef", "name")),
+    ...listAt(spec, "volumes").flatMap((volume) => (mounted.has(textAt(volume, "name")) ? volumeSecrets(volume) : [])),
+  ];
+  return [...new Set(names)].filter((name) => name !== "").sort();
+}
+
+function volumeSecrets(volume: Json): readonly string[] {
+  const projected = listAt(volume, "projected", "sources").map((source) =>
+    at(source, "serviceAccountToken") === undefined ? textAt(source, "secret", "name") : "the service account's token",
+  );
+  const provider = textAt(volume, "csi", "volumeAttributes", "secretProviderClass");
+  const driver = textAt(volume, "csi", "driver");
+  const source = provider === "" ? driver && `the CSI driver ${driver}` : `the SecretProviderClass ${provider}`;
+  return [textAt(volume, "secret", "secretName"), ...projected, source && `what ${source} mounts`];
+}
+
+/** How a command could get from this pod to its node. `object` names the workload, since the pod may be replaced. */
+export function listHostRisks(pod: KubeObject, object: string): readonly RiskFact[] {
+  const spec = mapAt(pod, "spec");
+  const privileges = baselineViolations({ path: ["spec"], spec, annotations: mapAt(pod, "metadata", "annotations") });
+  const namespaces = ["hostNetwork", "hostPID", "hostIPC"].filter((field) => spec[field] === true);
+  const found = [
+    ["pod-privileged", "Only the privileged Pod Security level admits the pod", privileges],
+    ["host-path", "The pod mounts paths of its node", hostPaths(spec)],
+    ["host-namespace", "The pod shares its node's namespaces", namespaces],
+  ] as const;
+  return found
+    .filter(([, , reasons]) => reasons.length > 0)
+    .map(([kind, text, reasons]) => ({ kind, level: "high", says: `${text}: ${reasons.join("; ")}.`, object }));
+}

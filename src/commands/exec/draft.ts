@@ -1,0 +1,52 @@
+// Builds the plan of a command in a running pod.
+
+import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
+import { digestOf, shortDigest } from "../../core/json/digest.ts";
+import { at, mapAt, textAt } from "../../core/json/json.ts";
+import { fullName, labelsOf } from "../../core/kube/kube.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
+import type { Draft, EffectChange } from "../../core/records/plan.ts";
+import { execEffect, type PodCommandInput, type PodFacts } from "../../core/records/pod-command.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
+import { type ChosenPod, podRevision } from "./choose-pod.ts";
+import { chooseContainer, listHostRisks, listReadableSecrets } from "./container.ts";
+
+/** `container` is the typed one, if any. */
+export type WantedCommand = Omit<PodCommandInput, "mode" | "container"> & { readonly container: string | undefined };
+
+export function draftPodCommand(chosen: ChosenPod, wanted: WantedCommand): Draft | Refusal {
+  const { pod, owners, isInterchangeable } = chosen;
+  const container = chooseContainer(pod, wanted.container);
+  if (isRefusal(container)) return container;
+  const { ref: workload } = owners[0] ?? pod;
+  const spec = mapAt(pod.object, "spec");
+  const input: PodCommandInput = { ...wanted, mode: "exec", container: textAt(container, "name") };
+  const before: PodFacts = {
+    ...(!isInterchangeable && { pod: `${pod.ref.name} (${pod.ref.uid})` }),
+    revision: podRevision(pod.object),
+    template: shortDigest(digestOf(owners.map(({ object }) => at(object, "spec", "template") ?? null))),
+    image: textAt(container, "image"),
+    serviceAccount: textAt(spec, "serviceAccountName") || "default",
+    secrets: listReadableSecrets(spec, container),
+  };
+  const on = fullName(workload);
+  const objects = [...owners, pod].map(({ ref, object }) => ({ object: ref, labels: labelsOf(object) }));
+  const change: EffectChange = { kind: "effect", system: "kubernetes", effect: execEffect, on, input, before, objects };
+  return draft({
+    title: `Run a command in ${formatObjectInProse(isInterchangeable ? workload : pod.ref)}`,
+    changes: [change],
+    goals: [{ kind: "effect", change: 0 }],
+    undo: { kind: "none", because: "not possible. The bot can't know what a command changes." },
+    risks: [...(wanted.name === undefined ? [freeCommandRisk(on)] : []), ...listHostRisks(pod.object, on)],
+    // The command's own time limit must come first, so that its output is saved before the request ends.
+    verifyWithinMs: wanted.timeoutMs + minuteMs,
+  });
+}
+
+const freeCommandRisk = (object: string): RiskFact => ({
+  kind: "free-command",
+  level: "high",
+  says: "The command can read and change whatever the container can. There is no dry run.",
+  object,
+});

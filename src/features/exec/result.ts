@@ -1,0 +1,33 @@
+// Turns the end of a command into the result of its request. The channel sees this, so it never holds output.
+
+import { type JsonObject, textAt } from "../../core/json/json.ts";
+import type { GoalOutcome } from "../../core/ports/clusters.ts";
+import type { ExecEnd } from "../../core/ports/pod-exec.ts";
+import { mayStillRun } from "../../core/records/pod-command.ts";
+import { redact } from "../../core/secrets/secrets.ts";
+import { formatDuration } from "../../core/time/duration.ts";
+
+/** Saved with the output, so that the next process can end the request. */
+export function commandResult(end: ExecEnd, durationMs: number): JsonObject & { readonly message: string } {
+  const result = { kind: end.kind, durationMs };
+  if (end.kind === "exited") {
+    const duration = durationMs < 1_000 ? "less than a second" : formatDuration(durationMs);
+    return { ...result, exitCode: end.exitCode, message: `Exit code ${end.exitCode} after ${duration}.` };
+  }
+  const why = redact(end.why);
+  if (end.kind === "lost") return { ...result, message: unknownOutcome(why).message };
+  const missing = "The container has no such program. Give its whole path, or take an image that has it with --image.";
+  return { ...result, message: `The command did not start. ${end.isMissing ? missing : why}` };
+}
+
+export function savedOutcome(result: JsonObject): GoalOutcome {
+  const message = textAt(result, "message");
+  if (result.kind === "exited") return { kind: result.exitCode === 0 ? "reached" : "failed", message };
+  return result.kind === "not-started" ? { kind: "failed", message } : { kind: "aborted", message, isUnknown: true };
+}
+
+export const unknownOutcome = (why: string): GoalOutcome => ({
+  kind: "aborted",
+  message: `${why} ${mayStillRun}`,
+  isUnknown: true,
+});

@@ -1,0 +1,171 @@
+// Tests commands in pods with the whole bot: what the card shows, that each runs once, and how each can end.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Message } from "../../demo/slack/records.ts";
+import { approve, idOf, messageText, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
+import { withFreeCommands } from "../support/pod-commands.ts";
+import { errorsOf, nextCard, shop } from "../support/scenario-steps.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { ana, ben, chloe } from "../support/test-env.ts";
+
+const rules = [
+  { name: "all", when: { actions: ["read", "own", "change"] }, allow: true },
+  { name: "commands", when: { verbs: "exec", risks: "free-command" }, approvals: { count: 1, from: "payments-leads" } },
+  { name: "not-search", when: { verbs: "exec", kinds: "deployment.apps", names: "search" }, deny: "Not in search" },
+];
+const testEnv = await sharedTestEnv({ config: withFreeCommands(rules) });
+const { slack, cluster } = testEnv;
+const { execs, objects } = cluster;
+await testEnv.startBot();
+
+const ask = (text: string) => requestChange(testEnv, ana, `exec ${text}`);
+const runsOf = (word: string) => execs.runs.filter(({ command }) => command.includes(word));
+const podsOf = (name: string) => objects.list("Pod", "shop").filter(({ metadata }) => metadata.name.startsWith(name));
+const never = new Promise(() => undefined);
+const claimsAnEnd = /stopped|nothing (was )?(changed|written)/i;
+
+async function run(card: Message, end: RegExp): Promise<string> {
+  await approve(testEnv, ben, card);
+  return waitForCardText(testEnv, card, end);
+}
+
+const outputFor = (id: string, wanted: string) =>
+  slack.waitUntil(
+    () => slack.directMessages(ana).find((one) => one.text.includes(id) && messageText(one).includes(wanted)),
+    `the output of ${id}`,
+    60_000,
+  );
+
+/** Leaves a command running that has printed “so far”. */
+async function startEndless(word: string, flags = ""): Promise<Message> {
+  execs.play = ({ command }) => (command.includes(word) ? { stdout: "so far\n", until: never } : undefined);
+  const card = await ask(`checkout ${flags}-- migrate ${word}`);
+  await approve(testEnv, ben, card);
+  await slack.waitUntil(() => runsOf(word)[0], "its start", 60_000);
+  await testEnv.idle();
+  return card;
+}
+
+test("Guarantee (approvals): A command in a pod runs once, after its approval, exactly as its card shows it", async () => {
+  execs.play = ({ command }) => (command[0] === "report" ? { stdout: "for her eyes\n" } : undefined);
+  const card = await ask("checkout -- report 'a b' '' ü+%20");
+  const shown = messageText(card);
+  assert.ok(shown.includes("report 'a b' '' ü+%20"), shown);
+  assert.match(shown, /free-command.*Pod: checkout-.*Container: .*Image: .*Service account: .*Secrets.*5m.*Undo: not/s);
+  assert.deepEqual(runsOf("report"), []);
+  assert.match(await run(card, /is done/), /Exit code 0 after/);
+  assert.deepEqual(
+    runsOf("report").map(({ command, stdin }) => [command, stdin]),
+    [[["report", "a b", "", "ü+%20"], undefined]],
+  );
+  await outputFor(idOf(card), "for her eyes");
+  for (const channel of ["#platform-approvals", "#general", "#countersign-audit"])
+    assert.doesNotMatch(JSON.stringify(slack.messages(channel)), /for her eyes/);
+});
+
+test("another exit code and a missing program are failures", async () => {
+  assert.match(await run(await ask("sts/cart -- sh -c 'exit 3'"), /failed/), /Exit code 3 after/);
+  assert.match(await run(await ask("checkout -- dig cart"), /failed/), /did not start.*no such program.*--image/s);
+});
+
+test("the same command of two people runs twice", async () => {
+  const first = await ask("checkout -- echo twice");
+  const second = await requestChange(testEnv, chloe, "exec checkout --timeout 5m -- echo twice");
+  await run(first, /is done/);
+  await run(second, /is done/);
+  assert.equal(runsOf("twice").length, 2);
+});
+
+test("Guarantee (policy): A rule about a workload also holds for a command that names one of its pods", async () => {
+  for (const target of ["search", `shop/pod/${podsOf("search-")[0]?.metadata.name}`])
+    assert.match(await sendCommand(testEnv, ana, `exec ${target} -- ls`), /Not in search/);
+});
+
+test("the approval holds for another pod of the same revision, and the card then names that pod", async () => {
+  const card = await ask("checkout -- echo moved");
+  const name = /Pod: ([\w-]+)/.exec(messageText(card))?.[1] ?? "";
+  objects.delete({ kind: "Pod", namespace: "shop", name });
+  const ended = await run(card, /is done/);
+  const [ran] = runsOf("moved");
+  assert.notEqual(ran?.pod, name);
+  assert.ok(ended.includes(`Pod: ${ran?.pod}`), ended);
+});
+
+test("Guarantee (approvals): After a rollout, a command in a pod needs its approvals again", async () => {
+  const card = await ask("checkout -- echo rolled");
+  // Paused, so that the old pods go on running.
+  objects.edit(shop("checkout"), { spec: { paused: true, template: { metadata: { annotations: { new: "yes" } } } } });
+  await approve(testEnv, ben, card);
+  const again = await nextCard(testEnv, card);
+  assert.match(await waitForCardText(testEnv, card, /replaced/), /comes after a rollout, with another template/);
+  assert.deepEqual(runsOf("rolled"), []);
+  await run(again, /is done/);
+});
+
+test("Guarantee (crashes): A command whose stream is cut has an unknown outcome, and is not sent again", async () => {
+  execs.play = () => ({ stdout: "so far\n", end: "cut" });
+  const card = await ask("checkout -- migrate cut");
+  const ended = await run(card, /unknown outcome/);
+  assert.match(ended, /may still run/);
+  assert.doesNotMatch(ended, claimsAnEnd);
+  await outputFor(idOf(card), "so far");
+  assert.equal(runsOf("cut").length, 1);
+});
+
+test("the time limit ends the wait as unknown, and closes the stream", async () => {
+  const card = await startEndless("slow", "--timeout 1s ");
+  assert.match(await waitForCardText(testEnv, card, /unknown outcome/), /time limit of 1s.*may still run/s);
+  await slack.waitUntil(() => execs.openStreams === 0 || undefined, "no open stream", 60_000);
+});
+
+test("a rollback neither waits for a command nor ends it, and a cancel does not claim to have stopped it", async () => {
+  const card = await startEndless("cancelled");
+  objects.edit(shop("checkout"), { spec: { paused: false } });
+  const answer = await sendCommand(testEnv, ana, "pause checkout");
+  await slack.waitUntil(() => objects.get(shop("checkout"))?.spec?.paused || undefined, `a pause: ${answer}`, 60_000);
+  await waitForCardText(testEnv, card, /is running/);
+  const cancelled = await sendCommand(testEnv, ana, `cancel ${idOf(card)}`);
+  assert.match(cancelled, /may still run/);
+  assert.doesNotMatch(`${cancelled} ${await waitForCardText(testEnv, card, /unknown outcome/)}`, claimsAnEnd);
+  await outputFor(idOf(card), "so far");
+  assert.equal(execs.openStreams, 0);
+});
+
+test("a command that ends while the bot shuts down has its result after the next start", async () => {
+  const { promise: until, resolve: finish } = Promise.withResolvers<void>();
+  execs.play = () => ({ stdout: "late\n", until });
+  const card = await ask("checkout -- migrate late");
+  await run(card, /is running/);
+  await testEnv.idle();
+  const stopped = testEnv.stopBot();
+  await slack.waitUntil(() => slack.connections() === 0 || undefined, "the shutdown", 60_000);
+  finish();
+  await stopped;
+  await testEnv.startBot();
+  assert.match(await waitForCardText(testEnv, card, /is done/), /Exit code 0/);
+  await outputFor(idOf(card), "late");
+  assert.equal(runsOf("late").length, 1);
+});
+
+test("an approved command waits during a freeze, and during a halt", async () => {
+  const [frozen, halted] = [await ask("checkout -- echo held"), await ask("sts/cart -- echo held")];
+  for (const [command, card, why] of [
+    ["freeze production/shop for 1h because of the sale", frozen, /frozen/i],
+    ["halt because of a test", halted, /halted/i],
+  ] as const) {
+    await sendCommand(testEnv, ana, command);
+    await testEnv.idle();
+    assert.match(await run(card, /on hold/), why);
+  }
+  assert.deepEqual(runsOf("held"), []);
+});
+
+test("the audit log has the arguments and the pod before the command is sent, and no output", async () => {
+  await testEnv.stopBot();
+  const records = await testEnv.records();
+  const intent = records.find(({ code, details }) => code === "write.intended" && `${details.argv}`.includes("moved"));
+  assert.deepEqual(intent?.details.argv, ["echo", "moved"]);
+  assert.equal(intent?.details.pod, `production:shop/pod/${runsOf("moved")[0]?.pod}`);
+  assert.doesNotMatch(JSON.stringify(records), /for her eyes|so far/);
+  assert.deepEqual(errorsOf(testEnv), []);
+});
