@@ -9,7 +9,7 @@ import type { Person } from "../core/person.ts";
 import type { Policy } from "../core/policy/policy.ts";
 import { isHalt } from "../core/records/halt.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
-import { createOwnSecrets } from "../core/secrets/own-secrets.ts";
+import { createOwnSecrets, ownSecretValues } from "../core/secrets/own-secrets.ts";
 import { withExpiredGroupsHint } from "../dispatch/decide/expired-groups.ts";
 import { withDelegations } from "../dispatch/decide/with-delegations.ts";
 import { freezesInStore } from "../dispatch/emergencies/freezes.ts";
@@ -145,6 +145,7 @@ export async function openDispatch(
           ? null
           : checkpointer.refusal(),
       health: operations.health,
+      ownSecretValues: () => ownSecretValues(config, secretLookup(base.secrets)),
       spans: operations.spans,
     },
     {

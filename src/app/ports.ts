@@ -10,6 +10,7 @@ import { isJsonObject, numberAt, textAt } from "../core/json/json.ts";
 import { roleForVerb } from "../core/kube/role.ts";
 import type { Decision } from "../core/policy/policy.ts";
 import type { Ports } from "../core/ports/index.ts";
+import type { Outputs } from "../core/ports/outputs.ts";
 import type { PolicyView, Requests } from "../core/ports/requests.ts";
 import type { Tx } from "../core/ports/store.ts";
 import { isApprovedWithRun, isOver, type Request } from "../core/records/request.ts";
@@ -28,6 +29,7 @@ import { breakGlassPort } from "../dispatch/emergencies/break-glass.ts";
 import { freezesPort } from "../dispatch/emergencies/freezes.ts";
 import { stopWatching } from "../dispatch/execute/verify.ts";
 import type { CommandDeps, PortsFor, Watchers } from "../dispatch/handling.ts";
+import { showOutput } from "../dispatch/output/access.ts";
 import { toVerbEntry } from "../dispatch/parse/usage.ts";
 import { simulateLive } from "../dispatch/plan/simulate-live.ts";
 import { plannedQuestion } from "../dispatch/planned-question.ts";
@@ -56,6 +58,7 @@ export function actionPorts(commandDeps: CommandDeps): PortsFor {
     prices: (cluster: string) => deps.config.prices.find((price) => price.cluster === cluster) ?? null,
     policy: policyView(commandDeps),
     requests: requestsPort(deps, watchers),
+    outputs: { show: (id, context) => showOutput(deps, id, context) } satisfies Outputs,
     pastChanges: pastChangesPort(deps),
     freezes: freezesPort(deps),
     breakGlass: breakGlassPort(deps),

@@ -1,6 +1,7 @@
 // Starts the background workers: the outbox sender and the job runner.
 
 import type { Jobs } from "../core/ports/jobs.ts";
+import { deliveryMessage } from "../dispatch/output/deliver.ts";
 import { isOutdatedAsk } from "../dispatch/request/outdated-asks.ts";
 import { withRestoreHold } from "../dispatch/restore/jobs.ts";
 import type { Pace } from "../integrations/slack/outbox/pace.ts";
@@ -35,6 +36,7 @@ export function startWorkers(
     ...store.outbox,
     ...dispatch.outbox,
     isOutdated: (row) => isOutdatedAsk(store, row, clock.now()),
+    messageFor: (row) => deliveryMessage(dispatch.handling.deps, row),
     // A process that is alone with the store need not record its claims.
     ...(database === null ? { claim: async () => "claimed" } : {}),
     markSent: async (ids, sent, options) => {

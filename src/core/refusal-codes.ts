@@ -39,6 +39,7 @@ export const refusalCodes = {
   "no-autoscaler": "The workload has no autoscaler.",
   "not-expandable": "The volume can't grow, or not now.",
   "no-logs": "There is no log to show.",
+  "no-output": "The request has no output, or its output has expired.",
   "no-metrics": "The cluster has no metrics API.",
   "unsupported-strategy": "The workload's update strategy is not supported.",
   "no-place-in-git": "No single place in the repository gives exactly the wanted change.",

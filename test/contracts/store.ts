@@ -8,6 +8,7 @@ import type { PrunedRequest } from "../../src/core/ports/pruning.ts";
 import type { ReviewFilter, SentDigest, Store, Tx } from "../../src/core/ports/store.ts";
 import type { Review } from "../../src/core/records/break-glass.ts";
 import type { Delegation } from "../../src/core/records/delegation.ts";
+import type { SavedOutput } from "../../src/core/records/output.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import type { Run, Schedule, StepResult } from "../../src/core/records/run.ts";
 import type { AccountLink, SignIn, SignInProgress } from "../../src/core/records/sign-in.ts";
@@ -67,6 +68,15 @@ export function storeContract(name: string, open: OpenForTest): void {
       assert.equal(await store.timedEdits.get(edit.id), null);
     },
   );
+
+  rule("a request's output is stored once, and can be erased", async (store) => {
+    const saved = { request: requestId("1"), result: { text: "ü\0" } } as unknown as SavedOutput;
+    const insert = (one: SavedOutput) => store.transact((tx) => tx.outputs.insert(one));
+    assert.deepEqual([await insert(saved), await insert({ ...saved, result: {} })], [true, false]);
+    assert.deepEqual(await store.outputs.get(saved.request), saved);
+    await store.transact((tx) => tx.outputs.erase(saved.request));
+    assert.equal(await store.outputs.get(saved.request), null);
+  });
 
   rule("work that throws leaves nothing, and its error is passed on", async (store) => {
     const fault = new Error("no");

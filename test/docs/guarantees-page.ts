@@ -13,6 +13,7 @@ const topics: Readonly<Record<string, string>> = {
   kubernetes: "Kubernetes permissions and risks",
   accounts: "Automation accounts and reports",
   runbooks: "Runbooks and schedules",
+  output: "Output of commands",
   incidents: "Incidents",
   diagnosis: "Diagnosis",
   delivery: "Delivery",

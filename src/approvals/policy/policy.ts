@@ -24,8 +24,8 @@ import { mergeDecisionPart, mergeStepDecision, stepQuestions } from "./steps.ts"
 import { stricterDecision } from "./stricter-decision.ts";
 import { stricterRequirement } from "./strictest.ts";
 
-/** Every member may see help and their own identity, and sign in and out. Otherwise nobody could link an account. */
-const selfVerbs: ReadonlySet<string> = new Set(["help", "login", "logout", "whoami"]);
+/** Every member may see help, their own identity and output, and sign in and out. Otherwise nobody could link an account. */
+const selfVerbs: ReadonlySet<string> = new Set(["help", "login", "logout", "whoami", "output"]);
 
 export function isSelfServiceVerb(verb: string): boolean {
   return selfVerbs.has(verb);
@@ -44,6 +44,9 @@ export function rulesFor({ rules }: Policy, verb: string): readonly Rule[] {
   // A watch posts to a channel for months. No wildcard of an older policy was written with that in mind.
   if (verb === "watch")
     return rules.filter(({ effect, match }) => effect.kind === "deny" || match.verbs.some((v) => /^watch\*?$/.test(v)));
+  // These rules are asked only about agents.
+  if (verb === "output")
+    return rules.filter(({ effect, match }) => effect.kind === "deny" || match.verbs.includes(verb));
   if (!nameOnlyVerbs.has(verb)) return rules;
   return rules.filter(({ effect, match }) => effect.kind === "deny" || match.verbs.length > 0);
 }
@@ -132,7 +135,9 @@ function isRestricted(policy: Policy, part: Question): boolean {
 
 /** If `origin` is given, it implies the question. Then the origin's replacements apply, and only `needsRule` needs a rule. */
 function decideByRules(policy: Policy, question: Question, origin?: Question): Decision {
-  if (isSelfServiceVerb(question.verb)) return { kind: "allow", rules: [], because: [], policy: policy.digest };
+  const isForAgent = question.verb === "output" && question.who.agent !== undefined;
+  if (isSelfServiceVerb(question.verb) && !isForAgent)
+    return { kind: "allow", rules: [], because: [], policy: policy.digest };
   const freeze = policy.freezes.find((one) =>
     freezeBlocks({ ...one, match: withAnyName(policy, one.match, question) }, question),
   );

@@ -1,15 +1,13 @@
 // Audit events of a request's output. They hold its size and digest, never its text.
 import type { EventKind } from "./event-kind.ts";
-import { requestEvent, text } from "./event-kind.ts";
-
-const size = (stream: string) => ({ type: "integer", minimum: 0, description: `The size of all of ${stream}.` });
+import { count, requestEvent, text } from "./event-kind.ts";
 
 const outputEvent = (code: `output.${"saved" | "shown"}`) =>
   ({
     details: {
-      stdoutBytes: size("standard output"),
+      stdoutBytes: count("The size of all of standard output."),
       stdoutSha256: text("Its SHA-256 before redaction, in hexadecimal."),
-      stderrBytes: size("standard error"),
+      stderrBytes: count("The size of all of standard error."),
       stderrSha256: text("Its SHA-256 before redaction, in hexadecimal."),
     },
     required: ["stdoutBytes", "stdoutSha256", "stderrBytes", "stderrSha256"],

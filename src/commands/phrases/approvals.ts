@@ -73,6 +73,7 @@ export const approvalPhrases: PhraseTable = {
     synonyms: "remind nudge chase poke",
     samples: ["ping|call|page|notify approvers|approver", "page|ping PERSON"],
   },
+  output: { samples: ["output|stdout|stderr REQUEST"] },
   "policy apply": { samples: ["apply|reload|activate policy"], context: "changed" },
   "can-i": { samples: ["can-i"] },
   whoami: {

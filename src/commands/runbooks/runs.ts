@@ -2,18 +2,19 @@
 
 import { parseRequestId } from "../../core/ids.ts";
 import { code, message, type Part } from "../../core/messages/message.ts";
-import type { Run, StepResult } from "../../core/records/run.ts";
+import type { Run } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { optionalParsedWord } from "../../core/verbs/params.ts";
 import { noSuchRun, readRunId, runIdParam } from "../../features/runbooks/model/args.ts";
+import type { ShownResult } from "../../features/runbooks/model/port.ts";
 import { resultLine, runLine, runMessage } from "../../features/runbooks/model/run-message.ts";
 import { findExitReason } from "../diagnose/log-reason.ts";
 
 const limit = 15;
 
-type Facts = { readonly all: readonly Run[] } | { readonly run: Run; readonly results: readonly StepResult[] };
+type Facts = { readonly all: readonly Run[] } | { readonly run: Run; readonly results: readonly ShownResult[] };
 
 export const listRuns = defineRead({
   name: "runs",
@@ -26,7 +27,7 @@ export const listRuns = defineRead({
   observe: async ({ runbookService }, { run: id }, commandContext): Promise<Facts | Refusal> => {
     if (id === undefined) return { all: await runbookService.runs.list({ limit }) };
     const run = await runbookService.runs.get(id);
-    if (run !== null) return { run, results: await runbookService.results(id, commandContext.person) };
+    if (run !== null) return { run, results: await runbookService.results(id, commandContext) };
     const request = parseRequestId(id);
     if (request === null || (await runbookService.schedules.get(request)) === null) return noSuchRun(id);
     return { all: await runbookService.runs.list({ request, limit }) };
@@ -42,18 +43,21 @@ export const listRuns = defineRead({
     const parts = all.filter(({ kind }) => kind !== "steps");
     const text = facts.results.flatMap(resultLines).join("\n");
     const errors = errorParts(facts.results.findLast(({ outcome }) => outcome === "failed"));
-    return message(summary, text === "" ? parts : [...parts, ...errors, { kind: "code", text, focus: "end" }]);
+    return message(
+      summary,
+      text === "" ? parts : [...parts, ...errors, { kind: "code", text, focus: "end", isVerbatim: true }],
+    );
   },
 });
 
 /** Shows the error of a step's Job separately, because shutdown notices and later steps may follow it in the output. */
-function errorParts(failed: StepResult | undefined): readonly Part[] {
+function errorParts(failed: ShownResult | undefined): readonly Part[] {
   const reason = findExitReason(failed?.output?.text ?? "");
   const isLog = failed?.output?.text.trim().includes("\n") === true;
   return reason === "" || !isLog ? [] : [{ kind: "text", text: ["The log of the failed step says: ", code(reason)] }];
 }
 
-function resultLines(result: StepResult): readonly string[] {
+function resultLines(result: ShownResult): readonly string[] {
   const output = result.output?.text.trimEnd().split("\n") ?? [];
   return [
     resultLine(result) + (result.request === undefined ? "" : ` (${result.request})`),

@@ -8,11 +8,12 @@ export function mapMessage(message: Message, map: TextMap): Message {
   return {
     summary: map(message.summary),
     parts: message.parts.map((part) => mapPart(part, map)),
-    attachments: message.attachments.map(({ name, title, text, picture }) => ({
+    attachments: message.attachments.map(({ name, title, text, ...rest }) => ({
+      ...rest,
       name: map(name),
       title: map(title),
       text: map(text),
-      ...(picture === undefined ? {} : { picture: mapPicture(picture, map) }),
+      ...(rest.picture === undefined ? {} : { picture: mapPicture(rest.picture, map) }),
     })),
   };
 }

@@ -55,8 +55,8 @@ export type Piece =
   | { readonly kind: "heading"; readonly icon?: Icon; readonly text: string }
   | { readonly kind: "text"; readonly icon?: Icon; readonly text: Text }
   | { readonly kind: "fields"; readonly fields: readonly { readonly label: string; readonly value: Text }[] }
-  /** Untrusted text, shown unchanged in a fixed-width font. */
-  | { readonly kind: "code"; readonly text: string; readonly focus?: LogFocus }
+  /** Untrusted text, shown unchanged in a fixed-width font. With `isVerbatim`, even `/ops` in it stays. */
+  | { readonly kind: "code"; readonly text: string; readonly focus?: LogFocus; readonly isVerbatim?: true }
   | { readonly kind: "quote"; readonly by: string; readonly text: string }
   | {
       readonly kind: "table";
@@ -105,6 +105,8 @@ export interface Attachment {
   readonly picture?: Picture;
   /** If only a part of a log can be sent, its end is kept. */
   readonly isLog?: true;
+  /** `/ops` in its text is not replaced with the configured command. */
+  readonly isVerbatim?: true;
 }
 
 export interface PodStatus {

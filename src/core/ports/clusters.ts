@@ -241,6 +241,8 @@ export interface LogQuery {
   readonly limitBytes: number;
   /** Includes validation results, which hold table rows. Only for evaluation: never show or store them. */
   readonly withRows?: true;
+  /** Gets the whole log as it comes, unredacted. The limits don't apply then, and the result has no text. Not for `shared`. */
+  readonly whole?: (chunk: Uint8Array) => void;
 }
 
 export interface LogText {

@@ -12,6 +12,7 @@ import type { Health } from "./health.ts";
 import type { Identity } from "./identity.ts";
 import type { Manifests } from "./manifests.ts";
 import type { OnCall } from "./on-call.ts";
+import type { Outputs } from "./outputs.ts";
 import type { Owner } from "./owner.ts";
 import type { PastChanges } from "./past-changes.ts";
 import type { People } from "./people.ts";
@@ -29,6 +30,7 @@ export interface Ports {
   readonly onCall: OnCall;
   readonly delegations: Delegations;
   readonly requests: Requests;
+  readonly outputs: Outputs;
   readonly pastChanges: PastChanges;
   readonly freezes: Freezes;
   readonly breakGlass: BreakGlassPort;

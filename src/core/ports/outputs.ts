@@ -1,6 +1,19 @@
-// The store's port for the output of requests, which is encrypted under a key outside the database.
+// The ports for the output of requests: one for verbs, and the store's, which encrypts it under a key outside the database.
 import type { RequestId } from "../ids.ts";
 import type { SavedOutput } from "../records/output.ts";
+import type { Refusal } from "../refusal.ts";
+import type { CommandContext } from "../verbs/context.ts";
+
+export interface ShownOutput {
+  readonly saved: SavedOutput;
+  /** The title of the request's plan. */
+  readonly title: string;
+}
+
+export interface Outputs {
+  /** Only for the requester, and only in an answer that nobody else sees. Each call that succeeds is audited. */
+  show(request: RequestId, context: CommandContext): Promise<ShownOutput | Refusal>;
+}
 
 export interface OutputReads {
   /** null if there is none, or if the key can't decrypt it. It may have expired, and wait to be erased. */

@@ -25,6 +25,7 @@ export const agentReads = [
   "rightsize",
   "alerts",
   "diagnose",
+  "output",
 ] as const;
 
 export interface AgentsConfig {

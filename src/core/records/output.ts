@@ -3,6 +3,8 @@ import type { RequestId } from "../ids.ts";
 import type { JsonObject } from "../json/json.ts";
 import type { PersonRef } from "../person.ts";
 
+export const outputVerb = "output";
+
 export const streamNames = ["stdout", "stderr"] as const;
 export type StreamName = (typeof streamNames)[number];
 
@@ -53,4 +55,10 @@ export interface SavedOutput {
   readonly summary?: string;
   /** The name of the file that holds a long stdout. */
   readonly fileName?: string;
+}
+
+/** The end of a Job's log in a run. It lasts as long as the run, for everybody who may read logs in that namespace. */
+export interface JobLog extends Pick<OutputText, "text"> {
+  readonly cluster: string;
+  readonly namespace: string;
 }

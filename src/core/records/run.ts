@@ -1,6 +1,7 @@
 // Types for the stored progress of runbook runs and schedules.
 import type { RequestId } from "../ids.ts";
 import type { PersonRef } from "../person.ts";
+import type { JobLog } from "./output.ts";
 import type { Invocation } from "./plan.ts";
 import type { Repeat, Step } from "./planned-runbook.ts";
 
@@ -90,7 +91,9 @@ export interface StepResult extends Pick<Step, "name" | "role"> {
   /** Its Job may still be running, because its end was not seen. */
   readonly mayGoOn?: true;
   /** The end of a Job's log, redacted. */
-  readonly output?: Output;
+  readonly output?: JobLog;
+  /** Its request has saved output, which only the requester may see. */
+  readonly hasSavedOutput?: true;
 }
 
 export interface StepChanges {
@@ -98,12 +101,6 @@ export interface StepChanges {
   readonly uids: readonly string[];
   /** The replicas that a `scale` step has set. */
   readonly replicas?: number;
-}
-
-export interface Output {
-  readonly cluster: string;
-  readonly namespace: string;
-  readonly text: string;
 }
 
 export interface Schedule extends Omit<Repeat, "times" | "replaces"> {

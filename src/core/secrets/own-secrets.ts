@@ -26,6 +26,12 @@ export function createOwnSecrets(config: Config, lookup: Lookup = () => undefine
   return (outgoing) => findOwn(variables, outgoing) ?? findOwn(ownFiles(config, lookup, outgoing.to), outgoing);
 }
 
+/** Lists the values, to hide them in output. Files are read on each call. */
+export function ownSecretValues(config: Config, lookup: Lookup): readonly string[] {
+  const secrets = [...ownVariables(config, lookup), ...ownFiles(config, lookup, undefined)];
+  return secrets.flatMap(({ values }) => values).filter((value) => value.length >= minPartLength);
+}
+
 /** For a caller without a configuration: knows the usual variables by name, and the service account's token. */
 export const usualOwnSecrets: OwnSecrets = (outgoing) => {
   const unset = () => undefined;

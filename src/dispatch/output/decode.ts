@@ -45,7 +45,8 @@ function encodingByZeros(bytes: Uint8Array): Utf16 | null {
     if (at % 2 === 0) even += 1;
     else odd += 1;
   }
-  if (bytes.length < 4 || Math.max(even, odd) < bytes.length / 3 || Math.min(even, odd) > bytes.length / 50) return null;
+  if (bytes.length < 4 || Math.max(even, odd) < bytes.length / 3 || Math.min(even, odd) > bytes.length / 50)
+    return null;
   return odd > even ? "utf-16le" : "utf-16be";
 }
 

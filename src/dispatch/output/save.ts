@@ -1,12 +1,13 @@
 // Saves a request's output encrypted, with its audit event, its delivery and the job that erases it.
 import type { RequestId } from "../../core/ids.ts";
+import type { JsonObject } from "../../core/json/json.ts";
 import { code, message } from "../../core/messages/message.ts";
 import type { Job } from "../../core/ports/store.ts";
-import type { AuditEvent } from "../../core/records/audit.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
 import type { CollectedOutput, Output, SavedOutput, StreamName } from "../../core/records/output.ts";
 import { outputLifetimeMs } from "../../core/records/output.ts";
 import type { Request } from "../../core/records/request.ts";
+import { requestEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
 import { recordAudit } from "../record-audit.ts";
 import { cleanStream } from "./clean.ts";
@@ -32,10 +33,12 @@ export async function saveOutput(deps: Deps, request: Request, { output, ...rest
   };
   await deps.store.transact(async (tx) => {
     if (!(await tx.outputs.insert(saved))) return;
-    await recordAudit(deps, tx, outputEvent(request, "output.saved", saved.output));
+    const details = outputTotals(saved.output);
+    await recordAudit(deps, tx, requestEvent("output.saved", request, { actor: null, details }));
     await tx.jobs.put({ id: `erase-output:${id}`, kind: "erase-output", request: id, dueAt: saved.expiresAt });
+    const isSilentStep = request.under !== undefined && output.stdout.bytes + output.stderr.bytes === 0;
     // An account has no direct messages.
-    if (/^[UW]/.test(requester.userId)) await tx.outbox.put(deliveryRow(id, requester.userId));
+    if (!isSilentStep && /^[UW]/.test(requester.userId)) await tx.outbox.put(deliveryRow(id, requester.userId));
   });
   deps.nudge();
 }
@@ -49,26 +52,20 @@ export async function eraseOutput({ store }: Pick<Deps, "store">, { request }: J
   await store.transact((tx) => tx.outputs.erase(request));
 }
 
-export function outputEvent(request: Request, code: "output.saved" | "output.shown", output: Output): AuditEvent {
-  const { stdout, stderr } = output;
+export function outputTotals({ stdout, stderr }: Output): JsonObject {
   return {
-    code,
-    outcome: "ok",
-    actor: null,
-    request: request.id,
-    version: request.version,
-    digest: request.plan.digest,
-    channel: null,
-    details: {
-      stdoutBytes: stdout.bytes,
-      stdoutSha256: stdout.sha256,
-      stderrBytes: stderr.bytes,
-      stderrSha256: stderr.sha256,
-    },
+    stdoutBytes: stdout.bytes,
+    stdoutSha256: stdout.sha256,
+    stderrBytes: stderr.bytes,
+    stderrSha256: stderr.sha256,
   };
 }
 
-/** The row holds no output. The sender adds it in memory, and otherwise sends this text. */
+export function isOutputRow(row: OutboxMessage): row is OutboxMessage & { readonly request: RequestId } {
+  return row.request !== null && row.key === `output:${row.request}`;
+}
+
+/** The row holds no output. `deliver.ts` adds it; a replica of an older release sends this text. */
 function deliveryRow(id: RequestId, userId: string): OutboxMessage {
   return {
     key: `output:${id}`,

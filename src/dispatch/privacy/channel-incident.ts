@@ -69,6 +69,7 @@ const personalVerbs: readonly string[] = [
   "whoami",
   "can-i",
   "approvals",
+  "output",
   "grants",
   "followups",
   "delegations",

@@ -9,6 +9,8 @@ const unheldKinds: ReadonlySet<string> = new Set<JobKind>([
   ...(["grant-end", "grant-warn", "stop-sync", "close-pull-request", "expire"] as const),
   // These jobs write only to Slack and the store.
   ...(["remind", "look-over", "recount", "digest", "tell", "review", "freeze-over", "window", "report"] as const),
+  // Output must not outlive its time.
+  "erase-output",
   // A restore is likely to come with an incident.
   ...(["incident", "check-alerts"] as const),
   // An execution is refused like any change, and its card says so.

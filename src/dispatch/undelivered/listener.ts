@@ -1,6 +1,6 @@
 // Handles the messages and files that Slack permanently refuses, so that none is lost silently.
 
-import { personName, type Span } from "../../core/messages/message.ts";
+import { code, personName, type Span } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import { TryLater } from "../../core/ports/incident-channels.ts";
 import { StoreUnavailable, type Tx } from "../../core/ports/store.ts";
@@ -15,6 +15,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { hourMs } from "../../core/time/duration.ts";
 import { markDelivery } from "../dedupe.ts";
 import type { Deps } from "../deps.ts";
+import { isOutputRow } from "../output/save.ts";
 import { storeWithCard } from "../request/direct-cards.ts";
 import { forward } from "./forward.ts";
 
@@ -74,7 +75,10 @@ async function replaceFile(deps: Deps, tx: Tx, row: OutboxRow, { name, asText }:
     ephemeralTo === undefined
       ? { channelId, thread: thread ?? { key: row.key } }
       : { channelId: ephemeralTo, thread: null };
-  for (const message of asText) await tx.outbox.put({ ...postTo(channelId, filesAsTextKey(row.key), message), to });
+  // Output must not lie in the outbox. The verb's answer does not pass through it.
+  const hint = [`Slack rejected the file ${name}. To get its text: `, code(`/ops output ${row.request}`)];
+  for (const message of isOutputRow(row) ? [notice("warn", hint)] : asText)
+    await tx.outbox.put({ ...postTo(channelId, filesAsTextKey(row.key), message), to });
 }
 
 /** One notice per channel in this time. That also ends the loop if every admin channel refuses. */

@@ -33,8 +33,8 @@ export const runbooksFeature: Feature = {
           get: async (id) => one(await runs.get(id), requestIdOf),
           list: async (filter) => some(await runs.list(filter), requestIdOf),
         },
-        results: async (id, person) =>
-          (await one(await runs.get(id), requestIdOf)) === null ? [] : runbookService.results(id, person),
+        results: async (id, commandContext) =>
+          (await one(await runs.get(id), requestIdOf)) === null ? [] : runbookService.results(id, commandContext),
         schedules: {
           ...schedules,
           get: async (id) => one(await schedules.get(id), ownId),

@@ -18,7 +18,7 @@ export function runbooksPort(planner: Planner): RunbookService {
     dryRunCommands: (title, steps, commandContext) => dryRunCommands(planner, { title, steps }, commandContext),
     dryRunSchedule: (repeat, commandContext) => dryRunSchedule(planner, repeat, commandContext),
     runs: deps.store.runs,
-    results: (run, person) => visibleResults(deps, run, person),
+    results: (run, commandContext) => visibleResults(deps, run, commandContext),
     schedules: deps.store.schedules,
     confirm: (id, by, step) => controlRun(deps, (tx) => confirmRun(deps, tx, { id, by, step })),
     stop: (id, by) => controlRun(deps, (tx) => stopRun(deps, tx, { id, by })),

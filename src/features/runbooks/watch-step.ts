@@ -64,6 +64,8 @@ async function finishStepRequest(context: StepContext, request: Request): Promis
   const uids = objectChanges(plan.changes).map(({ object }) => object.uid);
   const replicaFields = setsReplicas(plan) ? { replicas: Number(request.invocation.args.replicas) } : {};
   const output = writes.length === 0 ? null : await readOutput(context, plan);
+  const hasSavedOutput =
+    effectChanges(plan.changes).length > 0 && (await context.handling.deps.store.outputs.get(id)) !== null;
   const resultLine = [...(output?.text ?? "").matchAll(/^result: *(.{1,300})/gm)].at(-1)?.[1];
   const answers = effectChanges(plan.changes).length > 0 ? writes.map(({ says }) => says) : [];
   const hasRun = state === "done" && request.alreadyDone === undefined;
@@ -80,6 +82,7 @@ async function finishStepRequest(context: StepContext, request: Request): Promis
       ? { mayGoOn: true }
       : {}),
     ...(output === null ? {} : { output }),
+    ...(hasSavedOutput ? { hasSavedOutput } : {}),
   };
   return { kind: "end", result };
 }

@@ -1,4 +1,4 @@
-// Reads the end of a container's log, limited in lines and bytes.
+// Reads the end of a container's log, limited in lines and bytes, or passes all of it on.
 
 import { isJsonObject, textAt } from "../../core/json/json.ts";
 import { listContainers } from "../../core/kube/containers.ts";
@@ -21,6 +21,7 @@ export async function logs(api: Api, query: LogQuery): Promise<LogText | Refusal
   const container = await chooseContainer(api, podPath, query);
   if (isRefusal(container)) return container;
   const path = `${podPath}/log`;
+  if (query.whole !== undefined) return readWhole(api, path, { ...query, container }, query.whole);
   // With very long lines the read may not finish in time. Retry with fewer lines, down to the newest alone.
   for (let lines = query.tailLines; ; lines = Math.ceil(lines / 10)) {
     const read = await readTail(api, path, { ...query, container, tailLines: lines });
@@ -36,6 +37,8 @@ export async function logs(api: Api, query: LogQuery): Promise<LogText | Refusal
   }
 }
 
+type ContainerQuery = LogQuery & { readonly container: string };
+
 interface Tail {
   readonly lines: LastLines;
   readonly more: boolean;
@@ -50,24 +53,58 @@ const maxReadBytes = 32_000_000;
  * Does not send `limitBytes`, and keeps the end of the response instead: the kubelet starts with the oldest requested
  * line and would cut off the newest (kubernetes pkg/kubelet/kuberuntime/logs).
  */
-async function readTail(
+async function readTail(api: Api, path: string, query: ContainerQuery): Promise<Tail | Refusal> {
+  const { tailLines, limitBytes } = query;
+  const stream = await openLog(api, path, query);
+  if (isRefusal(stream)) return stream;
+  // One huge line must not push out all others. A validation result with rows is useful only if it is complete.
+  const isResult = query.withRows === true;
+  const lines = new LastLines({
+    maxBytes: limitBytes,
+    maxLineBytes: isResult ? limitBytes : Math.ceil(limitBytes / 4),
+  });
+  const isWhole = await readInto(lines, stream);
+  if (lines.count === 0 && !isWhole) return brokeOff(api);
+  const more = lines.hasDropped || lines.count >= tailLines || (isResult && lines.shortened > 0);
+  return { lines, more, isWhole };
+}
+
+async function readWhole(
   api: Api,
   path: string,
-  query: LogQuery & { readonly container: string },
-): Promise<Tail | Refusal> {
-  const { container, pod, previous, sinceSeconds, tailLines, limitBytes } = query;
+  query: ContainerQuery,
+  write: (chunk: Uint8Array) => void,
+): Promise<LogText | Refusal> {
+  const stream = await openLog(api, path, query);
+  if (isRefusal(stream)) return stream;
+  try {
+    for await (const chunk of stream.chunks) write(chunk);
+    return { container: query.container, text: "", more: false };
+  } catch {
+    return brokeOff(api);
+  }
+}
+
+const brokeOff = (api: Api): Refusal =>
+  unreachable(api.cluster, { kind: "no-answer", mayHaveLanded: false, message: "the log broke off" });
+
+const wholeLogMs = 120_000;
+
+async function openLog(api: Api, path: string, query: ContainerQuery): Promise<Stream | Refusal> {
+  const { container, pod, previous, sinceSeconds, tailLines, whole } = query;
+  const deadlineMs = whole === undefined ? api.timing.callMs : wholeLogMs;
   const stream = await api.open({
     method: "GET",
     path,
     query: {
       container,
-      tailLines: String(tailLines),
+      ...(whole === undefined ? { tailLines: String(tailLines) } : {}),
       ...(previous ? { previous: "true" } : {}),
       ...(sinceSeconds === undefined ? {} : { sinceSeconds: String(sinceSeconds) }),
     },
     accept: "*/*",
-    deadlineMs: api.timing.callMs,
-    signal: AbortSignal.timeout(api.timing.callMs),
+    deadlineMs,
+    signal: AbortSignal.timeout(deadlineMs),
   });
   if (isRefusal(stream)) return stream;
   if (stream.kind === "no-answer") return unreachable(api.cluster, stream);
@@ -85,17 +122,7 @@ async function readTail(
     const { status, header } = stream;
     return toRefusal(api.cluster, { kind: "answer", status, header, text, body: parseClusterJson(text) }, path);
   }
-  // One huge line must not push out all others. A validation result with rows is useful only if it is complete.
-  const isResult = query.withRows === true;
-  const lines = new LastLines({
-    maxBytes: limitBytes,
-    maxLineBytes: isResult ? limitBytes : Math.ceil(limitBytes / 4),
-  });
-  const isWhole = await readInto(lines, stream);
-  if (lines.count === 0 && !isWhole)
-    return unreachable(api.cluster, { kind: "no-answer", mayHaveLanded: false, message: "the log broke off" });
-  const more = lines.hasDropped || lines.count >= tailLines || (isResult && lines.shortened > 0);
-  return { lines, more, isWhole };
+  return stream;
 }
 
 /** Returns false if the answer is too long or too slow, or breaks off. */

@@ -14,7 +14,13 @@ export function commandPrefix(command: string, threadTs: string | null): string 
 
 /** Rewrites the commands in a message. Returns the same object if the prefix is `/ops `. */
 export function messageWithPrefix(message: Message, prefix: string): Message {
-  return prefix === "/ops " ? message : mapMessage(message, (text) => commandsAs(text, prefix));
+  if (prefix === "/ops ") return message;
+  const { summary, parts, attachments } = mapMessage(message, (text) => commandsAs(text, prefix));
+  return {
+    summary,
+    parts: message.parts.map((part, at) => (part.kind === "code" && part.isVerbatim ? part : (parts[at] ?? part))),
+    attachments: message.attachments.map((file, at) => (file.isVerbatim ? file : (attachments[at] ?? file))),
+  };
 }
 
 /** Wraps a surface so that its answers name commands as the requester can type them. */

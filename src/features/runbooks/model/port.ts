@@ -11,6 +11,8 @@ import type { Refusal } from "../../../core/refusal.ts";
 import type { Runbook } from "../../../core/runbooks/runbook.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 
+export type ShownResult = Omit<StepResult, "output"> & { readonly output?: { readonly text: string } };
+
 export interface RunbookService {
   /** The currently accepted runbooks. */
   runbooks(): readonly Runbook[];
@@ -32,8 +34,8 @@ export interface RunbookService {
   ): Promise<RunbookDryRun | Refusal>;
   dryRunSchedule(repeat: Repeat, commandContext: CommandContext): Promise<RunbookDryRun | Refusal>;
   readonly runs: Pick<RunReads, "get" | "list">;
-  /** Includes the output of Jobs only if this person may read logs. */
-  results(run: string, person: Person): Promise<readonly StepResult[]>;
+  /** Includes the output of Jobs only if this person may read logs, and that of commands only for their requester. */
+  results(run: string, commandContext: CommandContext): Promise<readonly ShownResult[]>;
   readonly schedules: ScheduleReads;
   /** Only the requester and eligible approvers may call these three. `step` counts from 1. */
   confirm(run: string, by: Person, step: number | null): Promise<Run | Refusal>;

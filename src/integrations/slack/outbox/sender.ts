@@ -1,5 +1,6 @@
 // Sends outbox rows in order within Slack's rate limits. It retries during an outage, and reports dropped rows.
 
+import type { Message } from "../../../core/messages/message.ts";
 import type { OutboxReads } from "../../../core/ports/store.ts";
 import type { OutboxListener, OutboxRow, SentMessage } from "../../../core/records/outbox.ts";
 import type { SlackSession } from "../connect.ts";
@@ -31,6 +32,8 @@ export interface SenderLease {
 export interface OutboxStore extends OutboxReads, OutboxListener {
   /** Whether the row has waited for so long that it must not be sent. */
   isOutdated?(row: OutboxRow): Promise<boolean>;
+  /** Returns what to send in place of the stored message, or null. If it throws, the row is tried again. */
+  messageFor?(row: OutboxRow): Promise<Message | null>;
 }
 
 export interface SenderOptions {
@@ -97,7 +100,9 @@ export function makeSender(
       const claimAgain = async () => lease.heldSince() === since && (await claimRows()) === "claimed";
       const attempt = startAttempt(clock, slackSession.clients.lookup, claimAgain);
       const history = { threadTs, before, mayHaveArrived };
-      const { lastKey, ...sent } = await attempt.limit(send({ ...context, attempt }, outgoing, history));
+      const message = (await store.messageFor?.(row)) ?? outgoing.message;
+      const sending = send({ ...context, attempt }, { ...outgoing, message }, history);
+      const { lastKey, ...sent } = await attempt.limit(sending);
       const { alsoSent, otherKeys = [] } = upToLine(outgoing, lastKey);
       const resendAt = row.living ? Math.max(row.doubtUntil, mayStillArrive ? clock.now() + settleMs : 0) : 0;
       const resend = resendAt <= clock.now() ? {} : { again: { row: row.id, at: resendAt } };

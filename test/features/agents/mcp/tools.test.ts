@@ -13,7 +13,7 @@ import { buildReadCommand } from "../../../../src/features/agents/mcp/read-comma
 import { callTool, refusalOf, resultOf, rpc, textOf } from "../../../support/mcp.ts";
 import { plan, startMcpHarness } from "./harness.ts";
 
-test("Guarantee (agents): Agents have fifteen MCP tools, and none of them approves or executes a request", async (t) => {
+test("Guarantee (agents): Agents have sixteen MCP tools, and none of them approves or executes a request", async (t) => {
   const { ana, asked } = await startMcpHarness(t);
   for (const speaker of [ana, { ...ana, era: "2025" as const }]) {
     const tools = at(await resultOf(speaker, "tools/list"), "tools") as unknown as readonly Tool[];

@@ -1,0 +1,49 @@
+// Reads the log of a Job or a container as output: only its end, or all of it in constant memory.
+import { textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import type { Cluster, LogQuery } from "../../core/ports/clusters.ts";
+import type { CollectedOutput, OutputText } from "../../core/records/output.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { cleanStream } from "./clean.ts";
+import { createOutputCollector } from "./collector.ts";
+
+export type LogSource = Required<Pick<LogQuery, "namespace" | "pod" | "container">>;
+
+/** Returns the first container of the Job's newest pod. Refuses with `no-logs` if no pod is left. */
+export async function findJobContainer(cluster: Cluster, namespace: string, job: string): Promise<LogSource | Refusal> {
+  const kind = await cluster.kindOfManifest("v1", "Pod");
+  const pods = isRefusal(kind)
+    ? kind
+    : await cluster.list({ kind, namespace, labelSelector: `job-name=${job}`, limit: 50 });
+  if (isRefusal(pods)) return pods;
+  const created = (pod: KubeObject): string => textAt(pod, "metadata", "creationTimestamp");
+  const [pod] = pods.items.toSorted((a, b) => created(b).localeCompare(created(a)));
+  if (pod === undefined) return refuse("no-logs", "the Job has no pod left.", `See \`/ops events job/${job}\``);
+  return { namespace, pod: textAt(pod, "metadata", "name"), container: textAt(pod, "spec", "containers", 0, "name") };
+}
+
+/** For `saveOutput`. A log has both streams in one, so all of it counts as stdout. Refuses if it breaks off. */
+export async function collectLog(
+  cluster: Pick<Cluster, "logs">,
+  source: LogSource,
+): Promise<CollectedOutput | Refusal> {
+  const collector = createOutputCollector();
+  const whole = (chunk: Uint8Array): void => collector.write(chunk);
+  const read = await cluster.logs({ ...source, previous: false, tailLines: 0, limitBytes: 0, whole });
+  return isRefusal(read) ? read : collector.finish();
+}
+
+const endLimits = { tailLines: 100, limitBytes: 16_000 };
+
+/** For a record that lasts, and must stay small. */
+export async function readLogEnd(
+  cluster: Pick<Cluster, "logs">,
+  source: LogSource,
+  ownSecrets: readonly string[],
+): Promise<OutputText | Refusal> {
+  const log = await cluster.logs({ ...source, previous: false, ...endLimits });
+  if (isRefusal(log)) return log;
+  const end = Buffer.from(log.text);
+  const { text, notes } = cleanStream({ bytes: end.length, start: end.subarray(0, 2), end }, ownSecrets);
+  return { text, notes: log.more ? ["cut", ...notes] : notes };
+}
