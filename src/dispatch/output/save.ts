@@ -48,7 +48,7 @@ export async function readSavedResult(deps: Pick<Deps, "store">, id: RequestId):
   return (await deps.store.outputs.get(id))?.result ?? null;
 }
 
-export async function eraseOutput({ store }: Pick<Deps, "store">, { request }: Job): Promise<void> {
+export async function eraseOutput({ store }: Pick<Deps, "store">, { request }: Job): Promise<undefined> {
   await store.transact((tx) => tx.outputs.erase(request));
 }
 
