@@ -46,6 +46,12 @@ test("Guarantee (policy): Only a rule that spells out exec permits a command in 
   ];
   for (const [rules, ...expected] of cases)
     assert.deepEqual([decide(rules, flush), decide(rules, written)], expected, rules.join());
+  const below = (kind: string) => ({ ...checkout, kind, name: "checkout-29" });
+  for (const places of [
+    [{ ...checkout, kind: "cronjob.batch" }, below("job.batch"), below("pod")],
+    [{ ...checkout, kind: "job.batch" }, below("pod")],
+  ])
+    assert.equal(decide([allow("verbs: exec, names: checkout")], { ...flush, places }), "allowed");
   // A question that has only one of the two signs of a free command is still not taken for a named one.
   assert.equal(decide([named], { ...written, risks: [] }), "no-rule");
   assert.equal(decide([named], { ...flush, risks: ["free-command"] }), "no-rule");

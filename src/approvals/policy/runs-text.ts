@@ -32,9 +32,12 @@ export function withAnyName(policy: Policy, match: Match, question: Question): M
   return { ...match, args };
 }
 
-/** The bot chooses the pod and names the Job. So a rule that matches the workload matches them too. */
+/** Pods and Jobs have generated names. So a rule that matches the workload above them matches them too. */
 export function withPodsOfWorkload(matched: MatchResult, { places }: Question): MatchResult {
-  const workloads = places.flatMap(({ kind, operation }, at) => (kind === "pod" || operation === "create" ? [] : [at]));
+  const indexesWithout = (...kinds: readonly string[]) =>
+    places.flatMap(({ kind, operation }, at) => (kinds.includes(kind) || operation === "create" ? [] : [at]));
+  const aboveJobs = indexesWithout("pod", "job.batch");
+  const workloads = aboveJobs.length > 0 ? aboveJobs : indexesWithout("pod");
   if (workloads.length === 0 || !workloads.every((at) => matched.surely.has(at))) return matched;
   const all = new Set(places.keys());
   return { ...matched, places: all, surely: all, possibly: all };
