@@ -37,6 +37,7 @@ import { checkClusters } from "./doctor/clusters.ts";
 import { checkDatabase } from "./doctor/database.ts";
 import { checkDeadEnds } from "./doctor/dead-ends.ts";
 import { checkDestinations } from "./doctor/destinations.ts";
+import { checkEnforcement } from "./doctor/enforcement.ts";
 import { type Check, type CheckContext, type Finding, fail, ok, type Slack, warn } from "./doctor/finding.ts";
 import { formatFinding, withoutSecrets } from "./doctor/format.ts";
 import { checkGrantEnds } from "./doctor/grant-ends.ts";
@@ -222,6 +223,7 @@ const checks: readonly (readonly [what: string, check: Check, ...parts: DoctorPa
   ["ends of grants", checkGrantEnds, "clusters"],
   ["addresses for people", checkPublicServers, "clusters"],
   ["impersonation", checkImpersonation, "clusters"],
+  ["enforcement", checkEnforcement, "clusters"],
   ["accounts", checkAccounts, "clusters"],
   ["rules for watches", checkWatchRules, "clusters"],
   ["watches", checkWatches, "clusters"],

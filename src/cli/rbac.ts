@@ -7,17 +7,15 @@ import { botNamespaceName } from "../core/kube/installation.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { inspectCluster } from "../integrations/kubernetes/inspect.ts";
-import { enforcementObjects } from "../kubernetes/enforcement.ts";
 import type { BotAccount } from "../kubernetes/rbac.ts";
 import { writingAccounts } from "../kubernetes/rbac-accounts.ts";
 import { constrainsImpersonation } from "../kubernetes/server-version.ts";
-import { exactYaml } from "../kubernetes/yaml-text.ts";
 import { UsageError } from "./args.ts";
 import type { CliRun } from "./commands.ts";
 import { readText } from "./init/draft.ts";
 import { writeFiles } from "./init/files.ts";
 import { Questions } from "./init/questions.ts";
-import { buildEnforcement, enforcementHeading, enforceOptions } from "./rbac/enforce.ts";
+import { enforcementManifest, enforceOptions, formatExecNote } from "./rbac/enforce.ts";
 import { installCommand, isForChart } from "./rbac/install.ts";
 import { checkGroupsListed, parseKind, rbacManifest } from "./rbac/manifest.ts";
 import type { RbacOptions } from "./rbac/options.ts";
@@ -54,19 +52,22 @@ export const rbac: CliRun = async (argv, env) => {
   const path = configFile(values.config, env);
   const config = readConfig(path);
   const cluster = chooseCluster(config, values.cluster);
+  const bot: BotAccount = {
+    kind: "ServiceAccount",
+    namespace: botNamespaceName(config.installation),
+    name: "countersign",
+  };
+  const file = rbacFileBeside(path, cluster.name);
   const { enforce } = values;
   if (enforce.length > 0) {
     if (cluster.impersonation === undefined)
       throw new UsageError(
         `Cluster ${cluster.name} has no “impersonation” in the configuration, so it would refuse the bot's own changes too. Set clusters[].impersonation first.`,
       );
-    const enforcement = buildEnforcement(config, cluster, {
-      ...values,
-      listed: parseList(values.kinds).map(parseKind),
-    });
-    process.stdout.write(
-      enforcementHeading(enforcement) + enforcementObjects(enforcement).map(exactYaml).join("---\n"),
-    );
+    const flags = { ...values, listed: parseList(values.kinds).map(parseKind) };
+    const savedBot = () => readSavedRbac(file).options.bot ?? bot;
+    process.stdout.write(enforcementManifest(config, cluster, { flags, bot: savedBot }));
+    process.stderr.write(formatExecNote(config, cluster, flags));
     return 0;
   }
   if (values.reaper !== undefined) {
@@ -78,7 +79,6 @@ export const rbac: CliRun = async (argv, env) => {
     return 0;
   }
   warnOfUnusedFlags(cluster, values);
-  const file = rbacFileBeside(path, cluster.name);
   const { options: saved, setup } = readSavedRbac(file);
   if (Object.keys(saved).length > 0) process.stderr.write(`Flags that are not given are as ${file} has saved them.\n`);
   else if (readText(file) === "")
@@ -87,11 +87,6 @@ export const rbac: CliRun = async (argv, env) => {
     process.stderr.write(
       `No flags are saved in ${file}. If the installed RBAC was printed with flags such as --namespaces, give them again, or the rights get wider.\n`,
     );
-  const bot: BotAccount = {
-    kind: "ServiceAccount",
-    namespace: botNamespaceName(config.installation),
-    name: "countersign",
-  };
   const merged = { bot, ...saved, ...optionsFromFlags(values), isOfInit: setup !== null };
   // Mistakes in the flags are reported without waiting for the cluster.
   for (const kind of merged.kinds ?? []) parseKind(kind);

@@ -22,7 +22,7 @@ export interface Enforcement {
   readonly webhook: { readonly url: string; readonly caBundle: string | null } | null;
 }
 
-const apiVersion = "admissionregistration.k8s.io/v1";
+export const admissionApiVersion = "admissionregistration.k8s.io/v1";
 const scaled = (...resources: readonly string[]) => resources.flatMap((resource) => [resource, `${resource}/scale`]);
 
 const guardedKinds: Readonly<Record<string, readonly string[]>> = {
@@ -72,12 +72,15 @@ const controllers = [
 
 const quoted = JSON.stringify;
 
+export const hasRequestExpression = `has(request.userInfo.extra) && ${quoted(requestAnnotation)} in request.userInfo.extra`;
+
+export const notExemptExpression = (names: readonly string[]): string =>
+  `!${quoted(names)}.exists(n, n == request.userInfo.username || (has(request.userInfo.groups) && n in request.userInfo.groups))`;
+
 export function enforcementObjects(input: Enforcement): readonly JsonObject[] {
-  const { namespaces, accounts, onlyWarns, webhook } = input;
+  const { accounts, webhook } = input;
+  const apiVersion = admissionApiVersion;
   const name = botObjectName(input.installation);
-  const namespaceSelector = {
-    matchExpressions: [{ key: "kubernetes.io/metadata.name", operator: "In", values: namespaces }],
-  };
   const [rules, matchConditions] = [enforcementRules(input), enforcementConditions(input)];
   const policy = {
     failurePolicy: "Fail",
@@ -85,7 +88,7 @@ export function enforcementObjects(input: Enforcement): readonly JsonObject[] {
     matchConditions,
     // An empty field is absent, and reading it without has() refuses everybody.
     variables: Object.entries({
-      hasRequest: `has(request.userInfo.extra) && ${quoted(requestAnnotation)} in request.userInfo.extra`,
+      hasRequest: hasRequestExpression,
       isApproved: `has(request.userInfo.groups) && request.userInfo.groups.exists(g, g.startsWith(${quoted(approvedGroupPrefix(input.installation))}))`,
       part: 'has(request.subResource) ? request.subResource : ""',
       name: 'oldObject != null ? oldObject.metadata.name : has(request.name) ? request.name : "NAME"',
@@ -106,29 +109,42 @@ export function enforcementObjects(input: Enforcement): readonly JsonObject[] {
       },
     ],
   };
-  const binding = {
-    policyName: name,
-    validationActions: [onlyWarns ? "Warn" : "Deny", "Audit"],
-    matchResources: { namespaceSelector },
-  };
   const objects: JsonObject[] = [
     { apiVersion, kind: "ValidatingAdmissionPolicy", metadata: { name }, spec: policy },
-    { apiVersion, kind: "ValidatingAdmissionPolicyBinding", metadata: { name }, spec: binding },
+    { apiVersion, kind: "ValidatingAdmissionPolicyBinding", metadata: { name }, spec: policyBindingSpec(name, input) },
   ];
   if (webhook === null) return objects;
-  const clientConfig = { url: webhook.url, ...(webhook.caBundle === null ? {} : { caBundle: webhook.caBundle }) };
-  const hook = {
-    name: "plans.countersign.dev",
+  const hook = { ...webhookEntry("plans.countersign.dev", webhook, input), rules, matchConditions };
+  return [...objects, { apiVersion, kind: "ValidatingWebhookConfiguration", metadata: { name }, webhooks: [hook] }];
+}
+
+const namespaceSelector = ({ namespaces }: Enforcement): JsonObject => ({
+  matchExpressions: [{ key: "kubernetes.io/metadata.name", operator: "In", values: namespaces }],
+});
+
+export function policyBindingSpec(policyName: string, input: Enforcement): JsonObject {
+  return {
+    policyName,
+    validationActions: [input.onlyWarns ? "Warn" : "Deny", "Audit"],
+    matchResources: { namespaceSelector: namespaceSelector(input) },
+  };
+}
+
+/** Returns a webhook without its rules. */
+export function webhookEntry(
+  name: string,
+  { url, caBundle }: NonNullable<Enforcement["webhook"]>,
+  input: Enforcement,
+): JsonObject {
+  return {
+    name,
     admissionReviewVersions: ["v1"],
     sideEffects: "None",
     failurePolicy: "Fail",
     timeoutSeconds: 5,
-    clientConfig,
-    namespaceSelector,
-    rules,
-    matchConditions,
+    clientConfig: { url, ...(caBundle === null ? {} : { caBundle }) },
+    namespaceSelector: namespaceSelector(input),
   };
-  return [...objects, { apiVersion, kind: "ValidatingWebhookConfiguration", metadata: { name }, webhooks: [hook] }];
 }
 
 function enforcementRules({ listed }: Enforcement): readonly JsonObject[] {
@@ -152,9 +168,8 @@ function enforcementRules({ listed }: Enforcement): readonly JsonObject[] {
 
 function enforcementConditions({ exempt }: Enforcement): readonly JsonObject[] {
   const grantLabel = grantLabelKey(undefined);
-  const names = quoted([...controllers, ...exempt]);
   return Object.entries({
-    "no-controller": `!${names}.exists(n, n == request.userInfo.username || (has(request.userInfo.groups) && n in request.userInfo.groups))`,
+    "no-controller": notExemptExpression([...controllers, ...exempt]),
     // Plans are made by dry runs, before there is a request.
     "no-dry-run": "!(has(request.dryRun) && request.dryRun)",
     // Temporary access must end, also while the bot is down, and also if another bot gave it.

@@ -33,7 +33,7 @@ export function findHolders(access: Access, bindings: readonly JsonObject[], rol
     const [kind, name] = [textAt(binding, "roleRef", "kind"), textAt(binding, "roleRef", "name")];
     const role = roles.get(`${kind === "ClusterRole" ? "" : namespace}/${name}`);
     if (role === undefined) unknown.add(`${kind} ${name}`);
-    if (role === undefined || !rulesOf(role).some((rule) => covers(rule, access))) return [];
+    if (role === undefined || !rulesOf(role).some((rule) => ruleCovers(rule, access))) return [];
     const via = { binding: textAt(binding, "metadata", "name"), role: name, namespace: namespace || null };
     return listAt(binding, "subjects").map((subject): Holder => {
       const account = textAt(subject, "kind") === "ServiceAccount";
@@ -44,7 +44,7 @@ export function findHolders(access: Access, bindings: readonly JsonObject[], rol
   return { holders, unknownRoles: [...unknown].sort() };
 }
 
-function covers(rule: RightsRule, { verb, group, resource, subresource, name }: Access): boolean {
+export function ruleCovers(rule: RightsRule, { verb, group, resource, subresource, name }: Access): boolean {
   const whole = subresource === undefined ? [resource] : [`${resource}/${subresource}`, `*/${subresource}`];
   const has = (list: readonly string[], ...wanted: readonly string[]): boolean =>
     list.some((item) => item === "*" || wanted.includes(item));

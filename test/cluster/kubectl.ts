@@ -9,6 +9,7 @@ export type KubectlCall = {
   readonly cacheDirectory: string;
   readonly args: readonly string[];
   readonly input?: string;
+  readonly env?: Readonly<Record<string, string>>;
 };
 
 // `rollout status` and `wait` ask a cluster that is gone for ever.
@@ -29,7 +30,7 @@ export async function runKubectl(call: KubectlCall): Promise<Said> {
 function runOnce(call: KubectlCall): Promise<Said> {
   return new Promise((resolve, reject) => {
     const child = spawn(call.program, call.args, {
-      env: { PATH: process.env.PATH, KUBECONFIG: call.kubeconfig, KUBECACHEDIR: call.cacheDirectory },
+      env: { PATH: process.env.PATH, KUBECONFIG: call.kubeconfig, KUBECACHEDIR: call.cacheDirectory, ...call.env },
       stdio: ["pipe", "pipe", "pipe"],
       timeout: atMostMs,
     });

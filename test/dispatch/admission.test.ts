@@ -5,7 +5,8 @@ import { galleryRoute } from "../../demo/cluster/seed/storefront.ts";
 import { statusPatchChange } from "../../src/changes/drafts/change.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import { fullName, type ObjectRef, requestAnnotation } from "../../src/core/kube/kube.ts";
-import { type Admission, isAdmitted } from "../../src/dispatch/admission.ts";
+import type { Admission } from "../../src/dispatch/admission/write.ts";
+import { isAdmitted } from "../../src/dispatch/admission.ts";
 import { routeSplit } from "../../src/kubernetes/routes.ts";
 
 const id = "r-4k7m2qx";

@@ -1,4 +1,4 @@
-// Serves `POST /admission/CLUSTER`, the Kubernetes admission webhook that allows only approved changes.
+// Serves `POST /admission/CLUSTER`, the Kubernetes admission webhook that allows only approved changes and commands.
 // Anybody can call it, so a denial reveals nothing about any request.
 
 import type { Route } from "../../core/http/route.ts";
@@ -8,17 +8,12 @@ import { isJsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { jsonLimits } from "../../core/json/read-json.ts";
 import { readLargeJson } from "../../core/json/read-large-json.ts";
 import { requestAnnotation } from "../../core/kube/kube.ts";
-import type { Admission } from "../../dispatch/admission.ts";
+import type { StreamDeps } from "../../dispatch/admission/streams.ts";
+import type { Admission } from "../../dispatch/admission/write.ts";
 import { isAdmitted } from "../../dispatch/admission.ts";
-import type { Deps } from "../../dispatch/deps.ts";
 
-export function admissionRoutes(deps: Pick<Deps, "store" | "config">): readonly Route[] {
-  const { http, clusters, command } = deps.config;
-  const status = {
-    code: 403,
-    reason: "Forbidden",
-    message: `No approved plan makes exactly this change now. Request it in Slack: ${command} help`,
-  };
+export function admissionRoutes(deps: StreamDeps): readonly Route[] {
+  const { http, clusters } = deps.config;
   return (http.admissionWebhook ? clusters : []).map(({ name }) => ({
     method: "POST",
     path: `/admission/${name}`,
@@ -30,8 +25,9 @@ export function admissionRoutes(deps: Pick<Deps, "store" | "config">): readonly 
       const review = read.kind === "json" ? mapAt(read.value, "request") : {};
       const uid = textAt(review, "uid");
       if (uid === "") return plainResponse(400, "the body is no AdmissionReview\n");
-      const allowed = await isAdmitted(deps, clusterAdmission(name, review));
-      const response = { uid, allowed, ...(allowed ? {} : { status }) };
+      const message = await findDenial(deps, name, review);
+      const status = { code: 403, reason: "Forbidden", message };
+      const response = message === null ? { uid, allowed: true } : { uid, allowed: false, status };
       return {
         status: 200,
         headers: { "content-type": "application/json" },
@@ -39,6 +35,12 @@ export function admissionRoutes(deps: Pick<Deps, "store" | "config">): readonly 
       };
     },
   }));
+}
+
+async function findDenial(deps: StreamDeps, cluster: string, review: JsonObject): Promise<string | null> {
+  if (review.operation === "CONNECT") return (await import("./stream-review.ts")).reviewStream(deps, cluster, review);
+  if (await isAdmitted(deps, clusterAdmission(cluster, review))) return null;
+  return `No approved plan makes exactly this change now. Request it in Slack: ${deps.config.command} help`;
 }
 
 function clusterAdmission(cluster: string, review: JsonObject): Admission {

@@ -1,16 +1,20 @@
-// Parses the flags of `countersign rbac --enforce` into the input for the admission rules.
+// Turns the flags of `countersign rbac --enforce` into the manifest of the admission rules.
 
 import type { ClusterConfig, Config } from "../../core/config/config.ts";
 import { readLimited } from "../../core/files/read-limited.ts";
 import { botObjectName } from "../../core/kube/installation.ts";
-import type { Enforcement } from "../../kubernetes/enforcement.ts";
-import type { ListedKind } from "../../kubernetes/rbac.ts";
+import { type Enforcement, enforcementObjects } from "../../kubernetes/enforcement.ts";
+import type { BotAccount, ListedKind } from "../../kubernetes/rbac.ts";
 import { writingAccounts } from "../../kubernetes/rbac-accounts.ts";
+import { enforcementReaderObjects, streamEnforcementObjects, streamRulesName } from "../../kubernetes/streams/rules.ts";
+import { exactYaml } from "../../kubernetes/yaml-text.ts";
 import { UsageError } from "../args.ts";
+import { withLabels } from "./manifest.ts";
 
 export const enforceOptions = {
   enforce: { type: "string", multiple: true },
   exempt: { type: "string", multiple: true },
+  "refuse-exec": { type: "boolean" },
   warn: { type: "boolean" },
   webhook: { type: "string" },
   "webhook-ca": { type: "string" },
@@ -19,6 +23,7 @@ export const enforceOptions = {
 interface EnforceFlags {
   readonly enforce: readonly string[];
   readonly exempt?: readonly string[];
+  readonly "refuse-exec"?: boolean;
   readonly warn?: boolean;
   readonly webhook?: string;
   readonly "webhook-ca"?: string;
@@ -34,7 +39,7 @@ const splitList = (words: readonly string[] = []): readonly string[] => [
   ),
 ];
 
-export function buildEnforcement(config: Config, { name: cluster }: ClusterConfig, flags: EnforceFlags): Enforcement {
+function buildEnforcement(config: Config, { name: cluster }: ClusterConfig, flags: EnforceFlags): Enforcement {
   const namespaces = splitList(flags.enforce);
   const invalid =
     namespaces.length === 0
@@ -84,11 +89,46 @@ function webhookSettings(
   };
 }
 
-export function enforcementHeading({ cluster, namespaces, onlyWarns, installation }: Enforcement): string {
+/** Returns the YAML for `kubectl apply`. `bot` is called only where the bot needs a further right. */
+export function enforcementManifest(
+  config: Config,
+  cluster: ClusterConfig,
+  { flags, bot }: { readonly flags: EnforceFlags; readonly bot: () => BotAccount },
+): string {
+  const input = buildEnforcement(config, cluster, flags);
+  const { installation } = config;
+  const refusesExec = flags["refuse-exec"] === true;
+  const objects = [...enforcementObjects(input), ...(refusesExec ? streamEnforcementObjects(input) : [])];
+  // With podCommands, the bot's own RBAC has this right.
+  if (refusesExec && cluster.podCommands === undefined) {
+    const reader = enforcementReaderObjects(streamRulesName(installation), { installation, bot: bot() });
+    objects.push(...reader.map((object) => withLabels(object, installation)));
+  }
+  return formatHeading(input, flags) + objects.map(exactYaml).join("---\n");
+}
+
+function formatHeading({ cluster, namespaces, onlyWarns, installation }: Enforcement, flags: EnforceFlags): string {
+  const [what, names] =
+    flags["refuse-exec"] === true
+      ? ["changes, exec, attach and port-forward", `${botObjectName(installation)} ${streamRulesName(installation)}`]
+      : ["changes", botObjectName(installation)];
   return [
-    `# Cluster ${cluster} ${onlyWarns ? "warns of" : "refuses"} changes in ${namespaces.join(", ")} that did not come through Countersign.`,
+    `# Cluster ${cluster} ${onlyWarns ? "warns of" : "refuses"} ${what} in ${namespaces.join(", ")} that did not come through Countersign.`,
     "# Printed by countersign rbac --enforce; apply with kubectl apply -f -. It replaces the earlier list of namespaces.",
-    `# To turn it off: kubectl delete --ignore-not-found validatingadmissionpolicybinding,validatingwebhookconfiguration ${botObjectName(installation)}`,
+    `# To turn it off: kubectl delete --ignore-not-found validatingadmissionpolicybinding,validatingwebhookconfiguration ${names}`,
     "",
   ].join("\n");
+}
+
+/** Returns "" unless `--refuse-exec` and the cluster's `podCommands` disagree. */
+export function formatExecNote(
+  { command }: Config,
+  { name, podCommands }: ClusterConfig,
+  flags: Pick<EnforceFlags, "refuse-exec">,
+): string {
+  if (flags["refuse-exec"] === true)
+    return podCommands === undefined
+      ? `The refusal names ${command} exec, which is closed in cluster ${name}. Set clusters[].podCommands.\n`
+      : "";
+  return podCommands === undefined ? "" : "These rules leave kubectl exec open. To refuse it too, add --refuse-exec.\n";
 }

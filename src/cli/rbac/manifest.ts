@@ -16,6 +16,7 @@ import { accountObjects } from "../../kubernetes/rbac-accounts.ts";
 import { bindings } from "../../kubernetes/rbac-objects.ts";
 import { ownRbacObjects } from "../../kubernetes/rbac-own.ts";
 import { watchAccountObjects, watchTriggerObjects } from "../../kubernetes/rbac-watches.ts";
+import { enforcementReaderObjects } from "../../kubernetes/streams/rules.ts";
 import { exactYaml } from "../../kubernetes/yaml-text.ts";
 import { UsageError } from "../args.ts";
 import type { RbacOptions, Rights } from "./options.ts";
@@ -30,6 +31,9 @@ export function rbacManifest(config: Config, cluster: ClusterConfig, options: Rb
     ...catalogueManifests(config.access),
     ...(cluster.impersonation === undefined ? ownRbacObjects(rights) : rbacObjects(rights)),
     ...accountObjects(config, rights),
+    ...(cluster.podCommands !== undefined && cluster.impersonation !== undefined
+      ? enforcementReaderObjects(botObjectName(config.installation, "reads-enforcement"), rights)
+      : []),
     ...(config.accounts.some(({ user }) => user === watchesUserName(config.installation))
       ? watchAccountObjects(watchReads(), rights.namespaces, config.installation)
       : []),
@@ -53,7 +57,7 @@ function alertsObjects({ accounts, installation }: Config, namespaces: Rights["n
 }
 
 /** Each bot has its own value, so that deleting by this label leaves the rights of other bots. */
-function withLabels(object: JsonObject, installation: Installation): JsonObject {
+export function withLabels(object: JsonObject, installation: Installation): JsonObject {
   const labels = { "app.kubernetes.io/managed-by": rbacManagerName(installation) };
   return { ...object, metadata: { ...mapAt(object, "metadata"), labels } };
 }

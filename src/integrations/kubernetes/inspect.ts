@@ -1,10 +1,10 @@
 // Inspects one cluster for `doctor`: reachability, version, clock skew and the bot's permissions.
 
 import type { ClusterConfig } from "../../core/config/config.ts";
-import { textAt } from "../../core/json/json.ts";
+import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import type { Access } from "../../core/kube/access.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { OwnSecrets } from "../../core/secrets/own-secrets.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { canI } from "./access.ts";
@@ -34,6 +34,8 @@ export interface InspectedCluster {
   readonly uid?: string;
   /** Checks by SelfSubjectAccessReview. Returns null if the cluster does not answer. */
   may(access: Access): Promise<boolean | null>;
+  /** Reads an object with the bot's own rights. Returns null if there is none, or no connection. */
+  read(path: string): Promise<JsonObject | null | Refusal>;
   close(): Promise<void>;
 }
 
@@ -47,6 +49,7 @@ export async function inspectCluster(
     version: "",
     aheadMs: null,
     may: async () => null,
+    read: async () => null,
     close: async () => undefined,
   };
   try {
@@ -70,6 +73,12 @@ export async function inspectCluster(
       async may(access) {
         const allowed = await canI(api, null, access);
         return isRefusal(allowed) ? null : allowed.allowed;
+      },
+      async read(path) {
+        const found = await http.send({ method: "GET", path, deadlineMs: defaultTiming.callMs });
+        if (found.kind === "answer" && found.status === 404) return null;
+        const object = api.bodyOf(found, path);
+        return isRefusal(object) ? object : mapAt(object);
       },
       close: () => connection.close(),
     };

@@ -1,0 +1,78 @@
+// Decides for the admission webhook whether a stream into a pod is a request's approved command, or a grant's.
+
+import { isDeepStrictEqual } from "node:util";
+import { parseRequestId } from "../../core/ids.ts";
+import { approvedGroup } from "../../core/kube/approved-group.ts";
+import { execEffect, findPodCommand, isPodCommand } from "../../core/records/pod-command.ts";
+import type { Request } from "../../core/records/request.ts";
+import { hourMs } from "../../core/time/duration.ts";
+import { writingAccounts } from "../../kubernetes/rbac-accounts.ts";
+import type { PodStream } from "../../kubernetes/streams/hint.ts";
+import type { Deps } from "../deps.ts";
+import { isApprovedDigest } from "./approved-digest.ts";
+import { holdsGrant } from "./grants.ts";
+
+export interface StreamAdmission extends PodStream {
+  /** The request that the caller's `extra` user info names, or "". */
+  readonly claim: string;
+  readonly user: string;
+  readonly groups: readonly string[];
+}
+
+export type StreamDeps = Pick<Deps, "store" | "config" | "inForce" | "clock" | "checkChangesAllowed">;
+
+/** Far longer than a step stays `intended` under a lease. */
+const usedForMs = 24 * hourMs;
+
+export async function isStreamAdmitted(deps: StreamDeps, stream: StreamAdmission): Promise<boolean> {
+  // The answer rests on the store, the audit log and the clock. A restored backup, for one, may lack a revocation.
+  if (deps.checkChangesAllowed() !== null) return false;
+  // A grant of the requester must not let the bot send anything but the approved command.
+  return stream.claim === "" ? holdsGrant(deps, stream) : admitCommandOnce(deps, stream);
+}
+
+/**
+ * Admission can't see standard input. Without the limit of one use, whoever can impersonate the approved group could
+ * run an approved `sh` again with a script of their own. The API server asks once for each stream.
+ */
+async function admitCommandOnce(deps: StreamDeps, stream: StreamAdmission): Promise<boolean> {
+  const { store, clock } = deps;
+  const id = parseRequestId(stream.claim);
+  if (id === null || !isApprovedCaller(deps, stream)) return false;
+  const request = await store.requests.get(id);
+  if (request === null || !isSendingCommand(request, clock.now()) || !isPlannedCommand(request, stream)) return false;
+  if (!(await isApprovedDigest(store, request))) return false;
+  return store.transact((tx) => tx.seen.mark(`admitted-command:${id}`, clock.now() + usedForMs));
+}
+
+function isApprovedCaller({ config, inForce }: StreamDeps, { user, groups }: StreamAdmission): boolean {
+  return (
+    groups.includes(approvedGroup(execEffect, config.installation)) ||
+    writingAccounts(inForce()).some((account) => account.user === user)
+  );
+}
+
+/** The lease ends the wait for a command whose process died after it recorded the intent. */
+function isSendingCommand({ state, plan, execution }: Request, now: number): boolean {
+  const index = plan.changes.findIndex(isPodCommand);
+  return (
+    state === "executing" &&
+    execution !== null &&
+    now < execution.leaseUntil &&
+    execution.steps.some((step) => step.index === index && step.state === "intended")
+  );
+}
+
+function isPlannedCommand({ plan }: Request, stream: PodStream): boolean {
+  const planned = findPodCommand(plan.changes);
+  if (planned === null || planned.pod === null) return false;
+  const { pod, container, command, script } = planned;
+  return (
+    stream.subresource === "exec" &&
+    !stream.tty &&
+    isDeepStrictEqual(
+      [stream.cluster, stream.namespace, stream.pod, stream.container, stream.command, stream.stdin],
+      [pod.cluster, pod.namespace, pod.name, container, command, script !== undefined],
+    )
+  );
+}

@@ -1,0 +1,203 @@
+// Tests which streams into pods the admission webhook allows: a request's approved command, and those of a grant.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { admissionRoutes } from "../../src/app/server/admission-webhook.ts";
+import { scanShellLine } from "../../src/core/verbs/shell-words.ts";
+
+const id = "r-4k7m2qx";
+const now = 1_000_000;
+const approval = { code: "request.approved", outcome: "ok", digest: "d", details: {} };
+
+function webhook({
+  request = { state: "done", plan: { changes: [] } },
+  grants = [],
+  log = [approval],
+  blocker = null,
+  installation,
+}) {
+  const seen = new Set();
+  const store = {
+    requests: { get: async (wanted) => (wanted === id ? { id, ...request } : null) },
+    grants: { list: async ({ states }) => grants.filter(({ state }) => states.includes(state)) },
+    audit: { list: async ({ codes }) => log.filter(({ code }) => codes.includes(code)) },
+    transact: (work) => work({ seen: { mark: async (key) => !seen.has(key) && !!seen.add(key) } }),
+  };
+  const accounts = ["runbooks", "reports"].map((name) => ({ name, user: name }));
+  const clusters = [{ name: "production" }, { name: "staging" }];
+  const routes = admissionRoutes({
+    store,
+    config: { http: { admissionWebhook: true }, command: "/ops", clusters, installation },
+    inForce: () => ({ accounts, runbooks: [{ account: "runbooks" }] }),
+    clock: { now: () => now },
+    checkChangesAllowed: () => blocker,
+  });
+  return async ({ cluster = "production", object = {}, ...more }) => {
+    const request = {
+      uid: "1",
+      operation: "CONNECT",
+      resource: { group: "", resource: "pods" },
+      subResource: "exec",
+      namespace: "shop",
+      name: "web-1",
+      object: { container: "app", command: ["printf", "a b", ""], ...object },
+      ...more,
+    };
+    const route = routes.find(({ path }) => path === `/admission/${cluster}`);
+    return JSON.parse((await route.answer({ body: JSON.stringify({ request }) })).body).response;
+  };
+}
+
+const ref = (kind, name) => ({ cluster: "production", kind: { group: "", kind }, namespace: "shop", name });
+const execution = { leaseUntil: now + 1, steps: [{ index: 0, state: "intended" }] };
+const sending = (input = {}, objects = [ref("ReplicationController", "web"), ref("Pod", "web-1")]) => {
+  const change = {
+    kind: "effect",
+    effect: "exec",
+    input: { mode: "exec", container: "app", command: ["printf", "a b", ""], ...input },
+    objects: objects.map((object) => ({ object })),
+  };
+  return { state: "executing", execution, plan: { digest: "d", changes: [change] } };
+};
+const caller = (username, group = "", claim = id) => ({
+  userInfo: { username, groups: [group], extra: { "countersign.dev/request": [claim] } },
+});
+const bot = caller("ana", "countersign:approved:exec");
+const admitsCommand = async (stored, call = {}) =>
+  (await webhook({ request: sending(), ...stored })({ ...bot, ...call })).allowed;
+
+test("Guarantee (execution): The admission webhook admits a request's command word for word, in its pod and container, and only once", async () => {
+  const ask = webhook({ request: sending() });
+  for (const wrong of [
+    { object: { command: ["printf", "a", "b", ""] } },
+    { object: { command: ["printf", "a b"] } },
+    { object: { command: ["printf", "a b", "", "more"] } },
+    { object: { container: "sidecar" } },
+    { object: { container: undefined } },
+    { object: { stdin: true } },
+    { object: { tty: true } },
+    { name: "web-2" },
+    { namespace: "data" },
+    { cluster: "staging" },
+    { resource: { group: "", resource: "nodes" } },
+    { resource: { group: "acme.example", resource: "pods" } },
+    ...["attach", "portforward", "proxy"].map((subResource) => ({ subResource })),
+  ])
+    assert.equal((await ask({ ...bot, ...wrong })).allowed, false, JSON.stringify(wrong));
+  assert.deepEqual(await ask(bot), { uid: "1", allowed: true });
+  assert.equal((await ask(bot)).allowed, false);
+  const withScript = { request: sending({ script: "" }) };
+  assert.equal(await admitsCommand(withScript, { object: { stdin: true } }), true);
+  assert.equal(await admitsCommand(withScript), false);
+});
+
+test("a command is admitted only in the approved group of exec, or as an account that runs runbooks", async () => {
+  assert.equal(await admitsCommand({}, caller("runbooks")), true);
+  for (const other of [
+    caller("ana", "countersign:approved:scale"),
+    caller("ana", "countersign.team-b:approved:exec"),
+    caller("reports"),
+    caller("ana", "countersign:approved:exec", "r-2222222"),
+    caller("ana", "countersign:approved:exec", `undo-${id}`),
+    { userInfo: { username: "ana", groups: ["countersign:approved:exec"] } },
+  ])
+    assert.equal(await admitsCommand({}, other), false, JSON.stringify(other));
+  assert.equal(await admitsCommand({ installation: "team-b" }), false);
+});
+
+test("a command is admitted only while it is being sent, with its digest approved in the audit log", async () => {
+  assert.equal(await admitsCommand({ log: [{ ...approval, code: "breakglass.used" }] }), true);
+  const withExecution = (more) => ({ request: { ...sending(), execution: { ...execution, ...more } } });
+  for (const stored of [
+    ...["pending", "approved", "verifying", "unknown"].map((state) => ({ request: { ...sending(), state } })),
+    withExecution({ leaseUntil: now }),
+    withExecution({ steps: [{ index: 0, state: "unknown" }] }),
+    withExecution({ steps: [{ index: 1, state: "intended" }] }),
+    { request: sending({ mode: "job" }, [ref("ReplicationController", "web-1")]) },
+    { request: { ...sending(), plan: { digest: "d", changes: [] } } },
+    { log: [] },
+    { log: [{ ...approval, digest: "another" }] },
+    { log: [{ ...approval, outcome: "refused" }] },
+    { blocker: { kind: "refusal" } },
+  ])
+    assert.equal(await admitsCommand(stored), false, JSON.stringify(stored));
+});
+
+const activated = { code: "grant.activated", outcome: "ok", details: { until: now + 1 } };
+
+function granted({ rule = {}, subject = { kind: "User", name: "dev" }, namespace = "shop", grant = {} } = {}) {
+  const object = { ...ref("RoleBinding", "grant"), namespace };
+  const rules = [{ apiGroups: [""], resources: ["pods/exec"], verbs: ["create"], resourceNames: [], ...rule }];
+  const changes = [{ kind: "object", object, call: { body: { subjects: [subject] } } }];
+  return {
+    request: { state: "done", plan: { digest: "d", access: { rules }, changes } },
+    grants: [{ id, state: "active", objects: [object], probe: null, endsAt: now + 1, ...grant }],
+    log: [approval, activated],
+  };
+}
+const admitsHolder = async (stored, call = {}) =>
+  (await webhook(stored)({ userInfo: { username: "dev" }, ...call })).allowed;
+
+test("a grant admits its holder to the streams, pods and namespace of its approved rules", async () => {
+  const account = { kind: "ServiceAccount", namespace: "grants", name: "dev" };
+  for (const [stored, call, expected] of [
+    [{}, { object: { stdin: true, tty: true } }, true],
+    [{}, { userInfo: { username: "eve", groups: ["dev"] } }, false],
+    [{}, { namespace: "data" }, false],
+    [{}, { cluster: "staging" }, false],
+    [{}, { subResource: "portforward" }, false],
+    [{}, caller("dev", "countersign:approved:exec"), false],
+    [{ namespace: null }, { namespace: "data" }, true],
+    [{ subject: account }, { userInfo: { username: "system:serviceaccount:grants:dev" } }, true],
+    [{ subject: account }, {}, false],
+    [{ rule: { resources: ["pods/portforward"] } }, { subResource: "portforward" }, true],
+    [{ rule: { resources: ["pods"] } }, {}, false],
+    [{ rule: { resources: ["*"], verbs: ["*"] } }, { subResource: "attach" }, true],
+    [{ rule: { resources: ["*"], verbs: ["get"] } }, {}, false],
+    [{ rule: { resourceNames: ["web-1"] } }, {}, true],
+    [{ rule: { resourceNames: ["web-2"] } }, {}, false],
+    [{ grant: { objects: [{ cluster: "staging" }] } }, { cluster: "staging" }, true],
+  ])
+    assert.equal(await admitsHolder(granted(stored), call), expected, JSON.stringify([stored, call]));
+});
+
+test("a grant admits only while both the store and the audit log say that it is active", async () => {
+  const withLog = (...log) => ({ ...granted(), log });
+  const expired = { ...activated, details: { until: now } };
+  assert.equal(await admitsHolder(withLog(approval, expired, { ...activated, code: "grant.extended" })), true);
+  const refusedRevoke = { code: "grant.ending", outcome: "refused", details: {} };
+  assert.equal(await admitsHolder(withLog(approval, activated, refusedRevoke)), true);
+  for (const stored of [
+    ...["planned", "ending", "ended"].map((state) => granted({ grant: { state } })),
+    granted({ grant: { endsAt: now } }),
+    granted({ grant: { id: "r-2222222" } }),
+    withLog(activated),
+    withLog(approval),
+    withLog(approval, expired),
+    withLog(approval, { ...activated, outcome: "failed" }),
+    ...["grant.ending", "grant.ended"].map((code) =>
+      withLog(approval, activated, { code, outcome: "ok", details: {} }),
+    ),
+    { ...granted(), blocker: { kind: "refusal" } },
+  ])
+    assert.equal(await admitsHolder(stored), false, JSON.stringify(stored));
+});
+
+test("a refusal depends only on the call, and spells its command so that the bot reads the same words", async () => {
+  const call = (command) => ({ ...bot, object: { command } });
+  const refusal = async (stored, sent) => (await webhook(stored)(sent)).status.message;
+  const command = ["sh", "-c", 'echo "$HOME" \\; x', "", "because", "--dry-run"];
+  const message = await refusal({}, call(command));
+  assert.equal(await refusal({ request: sending() }, call(command)), message);
+  const [, typed] = /Type \/ops exec production:shop\/pod\/web-1 --container app -- (.*)\n/.exec(message);
+  assert.equal(typed, `sh -c 'echo "$HOME" \\; x' '' 'because' '--dry-run'`);
+  assert.deepEqual(
+    scanShellLine(typed).words.map(({ value }) => value),
+    command,
+  );
+  assert.match(message, /\/ops grant me ROLE on production:shop\/ for 1h/);
+  for (const sent of [["it's"], ["a\nb"], ["\u202e"], ["x".repeat(501)], []].map(call))
+    assert.match(await refusal({}, sent), / -- COMMAND\n/);
+  assert.match(await refusal({}, { object: { stdin: true } }), / -- COMMAND\n/);
+  assert.match(await refusal({}, { subResource: "attach" }), /\/ops logs production:shop\/pod\/web-1 --container app/);
+  assert.match(await refusal({}, { subResource: "portforward" }), /\/ops reach FROM TO:PORT/);
+});
