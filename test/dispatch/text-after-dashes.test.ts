@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { escapedText } from "../../src/core/verbs/command-text.ts";
 import { formatShellWords, scanShellLine } from "../../src/core/verbs/shell-words.ts";
-import { spellShellWords } from "../../src/core/verbs/verbatim.ts";
+import { checkCommandWords, spellShellWords } from "../../src/core/verbs/verbatim.ts";
 import { commandText } from "../../src/dispatch/parse/command-text.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import { cachingParser } from "../../src/dispatch/parse/parse-cache.ts";
@@ -168,6 +168,7 @@ test("Guarantee (secrets): a command of which redaction would hide a part is ref
     assert.doesNotMatch(JSON.stringify(refusal), /reboot/);
     assert.notEqual(cached(line), cached(line));
   }
+  assert.equal(checkCommandWords(["app", "--password", "pear"])?.code, "contains-credential");
   for (const text of [`sh -c 'psql "$DATABASE_URL"'`, `sh -c 'app --token="$TOKEN"'`, "ps -p1"])
     assert.equal(spelled(`exec mysql -- ${text}`), `exec mysql -- ${text}`);
 });

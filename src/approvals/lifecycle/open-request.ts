@@ -6,6 +6,7 @@ import type { Nonce, RequestId } from "../../core/ids.ts";
 import type { Digest } from "../../core/json/digest.ts";
 import type { Thread } from "../../core/messages/thread.ts";
 import { type Person, type PersonRef, toPersonRef } from "../../core/person.ts";
+import { execTraits, execVerb } from "../../core/policy/pod-commands.ts";
 import type { Question, Requirement } from "../../core/policy/policy.ts";
 import type { UndoneChange } from "../../core/records/auto-undo.ts";
 import type { IncidentPowers } from "../../core/records/incident-powers.ts";
@@ -161,10 +162,14 @@ function checkReachable(input: OpenRequestInput, requirement: Requirement): Refu
 
 /** The command as it could be typed again. A manifest appears only as its digest in the plan, never as text. */
 function formatCommand(request: Request): string {
-  const args = Object.entries(request.invocation.args).filter(([name]) => name !== "manifest");
+  const { verb, args: all } = request.invocation;
+  // Next to other words, redaction could hide a part of text that runs. So that text comes last, after dashes.
+  const texts: readonly string[] = verb === execVerb ? execTraits.runsText.freeIn : [];
+  const args = Object.entries(all).filter(([name]) => name !== "manifest" && !texts.includes(name));
   return [
-    request.invocation.verb,
+    verb,
     ...args.map(([name, value]) => (name === "target" ? value : `${name}=${value}`)),
+    ...texts.flatMap((name) => (all[name] ? [`${name === "command" ? "-- " : `\n${name}:\n`}${all[name]}`] : [])),
   ].join(" ");
 }
 

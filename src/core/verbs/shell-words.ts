@@ -10,7 +10,7 @@ interface ShellWord {
   readonly bare: string;
 }
 
-export interface ShellLine {
+interface ShellLine {
   readonly words: readonly string[];
   /** Names the first thing that only a shell would act on, such as “|”. null if a shell would run just these words. */
   readonly shellSyntax: string | null;

@@ -21,7 +21,7 @@ import { splitVerbatim, type VerbatimLine } from "./split.ts";
 import { withDashesHint } from "./without-dashes.ts";
 
 /** Parses the words before the dashes like any command. `given` holds the text after them. */
-export type HeadParser = (head: string, given: Parsed["typed"]) => Parsed | Refusal;
+type HeadParser = (head: string, given: Parsed["typed"]) => Parsed | Refusal;
 
 /** Escapes make a text longer than the command that it spells. */
 const maxTypedLength = 3 * maxScriptLength;
