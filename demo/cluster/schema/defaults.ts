@@ -163,7 +163,7 @@ const DEFAULTS: Readonly<Record<string, (object: JsonObject, spec: JsonObject) =
   },
   "networking.k8s.io/networkpolicies": (_object, spec) => {
     put(spec, "podSelector", {});
-    const egress = spec.egress !== undefined;
+    const egress = Array.isArray(spec.egress) && spec.egress.length > 0;
     put(spec, "policyTypes", egress ? ["Ingress", "Egress"] : ["Ingress"]);
   },
   "rbac.authorization.k8s.io/rolebindings": roleBinding,

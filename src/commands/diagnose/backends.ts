@@ -1,8 +1,7 @@
 // Finds the pods, endpoints and workloads behind a Service or an Ingress.
 
 import { memoizeWeak } from "../../core/async/memoize.ts";
-import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
-import { listContainers } from "../../core/kube/containers.ts";
+import { at, type Json, listAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { isActivePod } from "../../kubernetes/health/containers.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
@@ -82,28 +81,6 @@ export function ingressAndWorkloads(
   const workloads = services.flatMap((service) => serviceWorkloads(snapshot, service)).map(nameOf);
   const unique = new Map(workloads.map((workload) => [`${workload.kind} ${workload.name}`, workload]));
   return [nameOf(ingress), ...[...unique.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1))];
-}
-
-export const containerPorts = (pod: KubeObject): readonly Json[] =>
-  listContainers(pod.spec, "app-first").flatMap((container) => listAt(container, "ports"));
-
-export interface Port {
-  /** 0 if the port is given by a name that no container declares. */
-  readonly number: number;
-  readonly name: string;
-  readonly protocol: string;
-}
-
-export const portProtocol = (port: Json | undefined): string => textAt(port, "protocol") || "TCP";
-
-/** Returns the number and name of the container port that a service's port leads to. */
-export function targetPort(pod: KubeObject, port: Json): Port {
-  const target = at(port, "targetPort") ?? at(port, "port");
-  const declared = containerPorts(pod).find((candidate) =>
-    [at(candidate, "name"), at(candidate, "containerPort")].includes(target),
-  );
-  const number = typeof target === "number" ? target : numberAt(declared, 0, "containerPort");
-  return { number, name: textAt(declared, "name"), protocol: portProtocol(port) };
 }
 
 /** Returns the ingresses and routes that lead to a service. */

@@ -2,7 +2,9 @@
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isActivePod } from "../../../kubernetes/health/containers.ts";
-import { findIngressesAndRoutes, servicePods, targetPort } from "../backends.ts";
+import { allowsTraffic, type Direction, type PeerTest } from "../../../kubernetes/network/policies.ts";
+import { targetPort } from "../../../kubernetes/network/ports.ts";
+import { findIngressesAndRoutes, servicePods } from "../backends.ts";
 import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import type { NextStep } from "../finding.ts";
@@ -10,13 +12,10 @@ import { failedLookupLines } from "../log-lines.ts";
 import { type Call, callsOf, formatCall, isNewCaller } from "../network/calls.ts";
 import {
   allowsAnyPeer,
-  allowsTraffic,
-  type Direction,
   isNewPolicy,
   likeliestPolicy,
   matchesOutsidePeer,
   matchesPod,
-  type PeerTest,
   policiesSelecting,
   policyChangedAt,
 } from "../network/policies.ts";
@@ -173,7 +172,7 @@ const blocksCall: Cause = {
 };
 
 /** OpenShift's DNS listens on 5353. */
-const dnsPorts = [53, 5353].map((number) => ({ number, name: "dns", protocol: "UDP" }));
+const dnsPorts = [53, 5353].map((number) => ({ number, names: ["dns"], protocol: "UDP" }));
 
 function dnsPeerTest(snapshot: Snapshot): PeerTest {
   const [pod] = dnsPodsOf(snapshot);

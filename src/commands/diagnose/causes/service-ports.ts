@@ -3,7 +3,8 @@ import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { listContainers } from "../../../core/kube/containers.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { containerPorts, portProtocol, servicePods, targetPort } from "../backends.ts";
+import { containerPorts, portProtocol, targetPort } from "../../../kubernetes/network/ports.ts";
+import { servicePods } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { isRoute, routeBackendRefs } from "../custom/references.ts";
 import { callsOf } from "../network/calls.ts";
@@ -11,6 +12,14 @@ import { nameOf, objectKey } from "../object-names.ts";
 import { isReady } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { ingressBackends } from "./ingress.ts";
+
+/** Resolves a port's name whatever its protocol, so that a wrong protocol is reported as such. */
+function intendedPort(pod: KubeObject, servicePort: Json) {
+  const name = textAt(servicePort, "targetPort");
+  const named = containerPorts(pod).find((entry) => at(entry, "name") === name);
+  const port = targetPort(pod, servicePort);
+  return { ...port, number: port.number || numberAt(named, 0, "containerPort") };
+}
 
 /** Returns a key `SERVICE PORT` for each port, by number or name, that an ingress, a route or a caller uses. */
 const usedPorts = memoizeWeak(
@@ -109,11 +118,11 @@ const undeclaredPortFinder =
       const declared = declaredPorts(pod);
       const isWrong = (port: Json) =>
         textAt(port, "targetPort") === "" &&
-        !pods.some((backend) => mayListen(backend, targetPort(backend, port).number));
+        !pods.some((backend) => mayListen(backend, intendedPort(backend, port).number));
       const undeclaredPorts =
         declared.length === 0
           ? []
-          : unmatchedPorts(snapshot, service, isWrong).map((port) => targetPort(pod, port).number);
+          : unmatchedPorts(snapshot, service, isWrong).map((port) => intendedPort(pod, port).number);
       const [main] = listAt(pod, "spec", "containers");
       const declaresAppPort = listAt(main, "ports").some((port) => !monitoringPort.test(textAt(port, "name")));
       // Callers of a headless service choose the port themselves.
@@ -177,7 +186,7 @@ const otherProtocol: Cause = {
   fix: "Give the service's port the container's protocol.",
   find: (snapshot) =>
     servicesWithPods(snapshot).flatMap(({ service, pod, name }) => {
-      const targets = listAt(service, "spec", "ports").map((port) => targetPort(pod, port));
+      const targets = listAt(service, "spec", "ports").map((port) => intendedPort(pod, port));
       const protocolsOf = (number: number) =>
         containerPorts(pod)
           .filter((entry) => at(entry, "containerPort") === number)
@@ -215,8 +224,8 @@ const selectsTooMuch: Cause = {
       const [port] = listAt(service, "spec", "ports").filter((entry) => textAt(entry, "targetPort") === "");
       if (port === undefined || textAt(service, "spec", "clusterIP") === "None") return [];
       const serves = (pod: KubeObject) =>
-        listAt(service, "spec", "ports").some((entry) => mayListen(pod, targetPort(pod, entry).number));
-      const right = pods.find((pod) => declaredPorts(pod).includes(targetPort(pod, port).number));
+        listAt(service, "spec", "ports").some((entry) => mayListen(pod, intendedPort(pod, entry).number));
+      const right = pods.find((pod) => declaredPorts(pod).includes(intendedPort(pod, port).number));
       const wrong =
         right &&
         pods.find((pod) => isReady(pod) && snapshot.workload(pod) !== snapshot.workload(right) && !serves(pod));
@@ -225,7 +234,7 @@ const selectsTooMuch: Cause = {
       return [
         {
           ...serviceFindingFields(snapshot, service, right),
-          message: `The service ${name} also leads to the pods of ${otherName}, which don't have port ${targetPort(right, port).number}`,
+          message: `The service ${name} also leads to the pods of ${otherName}, which don't have port ${intendedPort(right, port).number}`,
           evidence: [{ message: `Its selector matches both ${intendedName} and ${otherName}.`, weight: 70 }],
           next: [
             {

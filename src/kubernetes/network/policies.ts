@@ -1,0 +1,64 @@
+// Finds the NetworkPolicies that isolate a pod, and their rules (networking.k8s.io/v1, NetworkPolicySpec).
+// Policies are additive: one rule that allows a connection is enough.
+import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { selectorMatches } from "../selectors/matches.ts";
+import { matchesPort, type Port } from "./ports.ts";
+
+export type Direction = "Ingress" | "Egress";
+
+/** Without `policyTypes`, Ingress always applies, and Egress applies if it has rules. */
+export function restricts(policy: KubeObject, direction: Direction): boolean {
+  const declared = listAt(policy, "spec", "policyTypes");
+  if (declared.length > 0) return declared.includes(direction);
+  return direction === "Ingress" || listAt(policy, "spec", "egress").length > 0;
+}
+
+/** A missing `podSelector` is an empty one, which selects every pod of the namespace. */
+export function isolatingPolicies(
+  policies: readonly KubeObject[],
+  pod: KubeObject,
+  direction: Direction,
+): readonly KubeObject[] {
+  const [namespace, labels] = [textAt(pod, "metadata", "namespace"), mapAt(pod, "metadata", "labels")];
+  return policies.filter(
+    (policy) =>
+      textAt(policy, "metadata", "namespace") === namespace &&
+      restricts(policy, direction) &&
+      selectorMatches(mapAt(policy, "spec", "podSelector"), labels),
+  );
+}
+
+export interface Rule {
+  readonly policy: KubeObject;
+  readonly direction: Direction;
+  /** Its position in the policy's list, from 1. */
+  readonly position: number;
+  /** An empty list allows every peer. */
+  readonly peers: readonly Json[];
+  /** An empty list allows every port. */
+  readonly ports: readonly Json[];
+}
+
+export const listRules = (policies: readonly KubeObject[], direction: Direction): readonly Rule[] =>
+  policies.flatMap((policy) =>
+    listAt(policy, "spec", direction.toLowerCase()).map((rule, index) => ({
+      policy,
+      direction,
+      position: index + 1,
+      peers: listAt(rule, direction === "Ingress" ? "from" : "to"),
+      ports: listAt(rule, "ports"),
+    })),
+  );
+
+export const allowsPort = ({ ports }: Rule, port: Port): boolean =>
+  ports.length === 0 || ports.some((entry) => matchesPort(entry, port));
+
+export type PeerTest = (peer: Json, policy: KubeObject) => boolean;
+
+/** Whether any rule lets such a peer use the port. */
+export const allowsTraffic = (policies: readonly KubeObject[], direction: Direction, port: Port, isPeer: PeerTest) =>
+  listRules(policies, direction).some(
+    (rule) =>
+      allowsPort(rule, port) && (rule.peers.length === 0 || rule.peers.some((peer) => isPeer(peer, rule.policy))),
+  );
