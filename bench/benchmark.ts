@@ -64,6 +64,12 @@ export const benchmarks: readonly Benchmark[] = [
     load: async () => (await import("./rightsize.ts")).measure,
   },
   {
+    name: "reach",
+    guards: ["reach.calls.against"],
+    summary: "reach with 500 NetworkPolicies at each end against 50: calls to the API server, and CPU",
+    load: async () => (await import("./reach.ts")).measure,
+  },
+  {
     name: "helm",
     summary: "list and history of a release with 3 MB of manifests and 300 revisions, against the helm program",
     load: async () => (await import("./helm.ts")).measure,

@@ -12,6 +12,7 @@ import { type SampleCluster, startSampleCluster } from "./cluster/cluster.ts";
 import { billing } from "./cluster/seed/billing.ts";
 import { botRights, DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens, seedDemo } from "./cluster/seed/demo.ts";
 import { helmSample } from "./cluster/seed/helm.ts";
+import { seedNetworkPolicy } from "./cluster/seed/network.ts";
 import { seedQueryCluster } from "./cluster/seed/query-cluster.ts";
 import { DEMO_REAPER, signInRights } from "./cluster/seed/rights.ts";
 import { seedMigratedRollout, seedRollouts } from "./cluster/seed/rollouts.ts";
@@ -210,6 +211,7 @@ async function startSample(directory: string, podReadyMs: () => number): Promise
       seedMigratedRollout(objects, clusterGroup("engineers"));
       seedSpark(objects);
       seedQuality(objects, nowMs);
+      seedNetworkPolicy(objects, nowMs);
       for (const manifest of [...helmSample(), ...billing(clusterGroup("engineers"))]) objects.put(manifest);
     },
     tokens: demoTokens((user) => `${user}-${randomBytes(16).toString("hex")}`),

@@ -91,6 +91,7 @@ export const watchReadResources: readonly Resource[] = [...diagnosisResources, .
 const extraReads: Readonly<Record<string, readonly Resource[]>> = {
   status: [...rollouts, ...jobs, ...spark],
   diagnose: diagnosisResources,
+  reach: [...backends, ...jobs, "networkpolicies.networking.k8s.io"],
   get: commonResources,
   describe: commonResources,
   diff: commonResources,

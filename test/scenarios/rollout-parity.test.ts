@@ -20,6 +20,7 @@ import { sharedWholeDemo } from "../support/whole-demo.ts";
 const table: Readonly<Record<string, readonly [command: string, says: string]>> = {
   status: ["status NAME", "2 of 2"],
   diagnose: ["diagnose NAME", "NAME"],
+  reach: ["reach NAME 192.0.2.1:443", "NAME probably reaches"],
   describe: ["describe NAME", "kind: KIND"],
   logs: ["logs NAME", "Log of NAME-"],
   search: ["search timeout NAME", "/NAME"],

@@ -16,6 +16,7 @@ import { get } from "./get.ts";
 import { history } from "./history.ts";
 import { logs } from "./logs.ts";
 import { pause } from "./pause.ts";
+import { reach } from "./reach.ts";
 import { restart } from "./restart.ts";
 import { resume } from "./resume.ts";
 import { rightsize } from "./rightsize.ts";
@@ -38,6 +39,7 @@ export const cluster = {
   verbs: [
     status,
     diagnose,
+    reach,
     get,
     describe,
     logs,

@@ -59,6 +59,12 @@ export const readPhrases: PhraseTable = {
       "needs_attention|need_attention|worry",
     ],
   },
+  // Sentences that name both ends are read in src/features/guessing/phrases/connection.ts.
+  reach: {
+    synonyms: "connectivity reachability",
+    context: "network test",
+    samples: ["network_policy|netpol block|blocking WORKLOAD"],
+  },
   get: [
     {
       context: "exist running there many",

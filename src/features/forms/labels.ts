@@ -37,6 +37,7 @@ const labelsByParam: ReadonlyMap<string, string> = new Map([
   ["set config.data", "Keys and values"],
   ["promotion.from", "From environment"],
   ["promotion.to", "To environment"],
+  ["reach.target", "From"],
   ["shorten.to", "New length"],
   ["extend.for", "How much longer"],
   ...["validate", "quarantine", "unquarantine"].map((verb) => [`${verb}.target`, "Dataset"] as const),

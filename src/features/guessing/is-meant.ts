@@ -47,8 +47,9 @@ export function prefersPhrase(
     if (!isRefused && findException(text) !== undefined) return true;
     return isExplained && (isSentence || isQuestion(text) || !Object.entries(typed.typed).some(isLost));
   }
-  // A line that was not refused keeps its verb, unless it asks what a person changed.
-  if (!isRefused && typed.action.name !== "help") return isQuestion(text) && meant.action.name === "audit";
+  // A line that was not refused keeps its verb, unless it asks what a person changed, or about a connection.
+  if (!isRefused && typed.action.name !== "help")
+    return isQuestion(text) && /^(?:audit|reach)$/.test(meant.action.name);
   if (isQuestion(text)) return cues.length > 0;
   const hasOnlyStopWords = Object.values(typed.typed).every((value) => stopWordPattern.test(value));
   return isExplained && (hasOnlyStopWords || cues.some((cue) => cue !== typed.action.name));

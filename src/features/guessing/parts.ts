@@ -13,6 +13,7 @@ import { exactCommands } from "./names/exact-commands.ts";
 import { type Asker, formatParsed } from "./names/resolution.ts";
 import { offerParts } from "./offer-parts.ts";
 import { isOneCommand } from "./one-command.ts";
+import { readConnectionQuestion } from "./phrases/connection.ts";
 import { type Parts, readParts } from "./phrases/parts.ts";
 import type { Part } from "./phrases/read-part.ts";
 import { quote } from "./reply.ts";
@@ -35,6 +36,8 @@ export const mayHaveParts = (failed: FailedCommand): boolean =>
   (typedPhrase(failed).split(/[ ,]+/).length > 2 || findTimes(typedPhrase(failed)).length > 0);
 
 export async function replyByParts({ asker, text, known }: Line, failed: FailedCommand): Promise<Reply | null> {
+  // Its two names are the ends of one connection, and not two targets.
+  if (readConnectionQuestion(text, known.names) !== null) return null;
   const parts = readParts(text, known);
   const [only, ...others] = parts?.kind === "parts" ? parts.parts : [];
   // If the verb has a parameter for this end time, its own refusal best explains the error.

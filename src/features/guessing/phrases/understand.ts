@@ -3,6 +3,7 @@
 import type { Verbs } from "../../../dispatch/parse/parsed.ts";
 import type { KnownName } from "../names/name.ts";
 import type { Phrase } from "./candidate.ts";
+import { readConnectionQuestion } from "./connection.ts";
 import { findMentions, isExcepted } from "./mentions.ts";
 import { withPeople } from "./people.ts";
 import { listReadings, minScore, type Reading } from "./reading.ts";
@@ -58,6 +59,8 @@ export interface PhraseContext {
 export function understand(text: string, context: PhraseContext): Understood {
   // A quotation is somebody else's words.
   if (text.startsWith(">")) return noMatch;
+  const reach = readConnectionQuestion(text, context.names);
+  if (reach !== null) return { ...noMatch, ...plainQuestion, commands: [reach], leftOut: [[]], cues: ["reach"] };
   const readings = rankReadings(text, context);
   const [best, next] = readings;
   if (best === undefined) return noMatch;
@@ -81,6 +84,8 @@ export function understand(text: string, context: PhraseContext): Understood {
     ifTypo: null,
   };
 }
+
+const plainQuestion = { isSure: true, isAsked: true, isExplained: true };
 
 export const noMatch: Understood = {
   commands: [],
