@@ -4,15 +4,17 @@ import { test } from "node:test";
 import type { CommandInput, Reply } from "../../src/core/ports/surface.ts";
 import { handle } from "../../src/dispatch/handle.ts";
 import { handleForm } from "../../src/features/forms/submit.ts";
-import { makeRule } from "../approvals/make.ts";
+import { makePolicy, makeRule } from "../approvals/make.ts";
 import { fakeHandling, inputOf } from "./fake-handling.ts";
 import { observed, verbs } from "./text-verb.ts";
 
-async function send(text: string, more: Partial<CommandInput> = {}) {
-  const handling = fakeHandling([
-    makeRule("all", {}, { kind: "allow" }),
-    makeRule("commands", { verbs: ["exec"] }, { kind: "allow" }),
-  ]);
+const all = makeRule("all", {}, { kind: "allow" });
+const commands = makeRule("commands", { verbs: ["exec"], risks: ["free-command"] }, { kind: "allow" });
+const open = { ...makePolicy([all, commands]), podCommands: { production: { free: true, images: [] } } };
+
+async function send(text: string, more: Partial<CommandInput> = {}, policy: object = open) {
+  const handling = fakeHandling();
+  Object.assign(handling.deps, { policy: () => policy });
   const records: unknown[] = [];
   const tx = {
     seen: { mark: async () => true },
@@ -129,4 +131,9 @@ test("without a command a form opens, whose text is taken as it is", async () =>
   assert.match((await submit("ls | wc")).refusal?.atFields?.command ?? "", /no shell runs it.*sh -c/);
   assert.match((await submit("ls —all")).refusal?.atFields?.command ?? "", /a long dash/);
   assert.match((await submit("")).refusal?.atFields?.command ?? "", /needs a command/);
+});
+
+test("where commands are off, the answer points to temporary access", async () => {
+  for (const line of ["exec checkout", "kubectl exec checkout -- ls"])
+    assert.match((await send(line, {}, makePolicy([all]))).text, /`\/ops help grant`/, line);
 });

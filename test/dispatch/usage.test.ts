@@ -34,7 +34,7 @@ test("every change can be tried with --dry-run, and help says so", () => {
     assert.equal(flags.includes("dry-run"), one.kind === "change", one.name);
     if (one.kind !== "change") continue;
     const example = one.examples[0] ?? one.name;
-    const parsed = parse(`${example} --dry-run`, verbs);
+    const parsed = parse(example.replace(/(?= -- )|$/, " --dry-run"), verbs);
     assert.ok(!isRefusal(parsed) && parsed.dryRun, example);
   }
 });

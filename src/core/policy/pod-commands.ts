@@ -28,11 +28,7 @@ export function checkPodCommandsOpen(
   { isFree, image }: { readonly isFree: boolean; readonly image?: string | undefined },
 ): Refusal | null {
   const closed = (what: string, how: string) =>
-    refuse(
-      "denied-by-policy",
-      `${what} on ${name}.`,
-      `The bot's admin can ${how}. That change needs approval. To use kubectl yourself: \`/ops help grant\``,
-    );
+    refuse("denied-by-policy", `${what} on ${name}.`, `The bot's admin can ${how}. That change needs approval.`);
   if (podCommands === undefined) return closed("Commands in pods are off", "set `clusters[].podCommands`");
   if (isFree && !podCommands.free) return closed("Only named commands run", "set `clusters[].podCommands.free`");
   if (image === undefined || podCommands.images.includes(image)) return null;

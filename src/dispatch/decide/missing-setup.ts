@@ -2,6 +2,7 @@
 
 import { allowingRules } from "../../approvals/policy/may-ever.ts";
 import type { Config } from "../../core/config/config.ts";
+import { execVerb } from "../../core/policy/pod-commands.ts";
 import { watchRule } from "../../core/records/watch.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { noSignInHint } from "../../core/text/no-sign-in.ts";
@@ -21,6 +22,8 @@ export function withSetupHint(
       ...refusal,
       hint: `Only a rule that names the verb allows it. The bot's admin can add ${watchRule}`,
     };
+  if (name === execVerb && /^(?:no-rule|denied-by-policy)$/.test(code))
+    return { ...refusal, hint: `${hint}\nTo use kubectl yourself: \`/ops help grant\`` };
   if (code === "not-linked" && config.identity === null && hint.includes("/ops login"))
     return refuse(code, message, noSignInHint);
   if (
