@@ -12,6 +12,7 @@ import { type SampleCluster, startSampleCluster } from "./cluster/cluster.ts";
 import { billing } from "./cluster/seed/billing.ts";
 import { botRights, DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens, seedDemo } from "./cluster/seed/demo.ts";
 import { helmSample } from "./cluster/seed/helm.ts";
+import { leftoverRights } from "./cluster/seed/leftover-rights.ts";
 import { seedNetworkPolicy } from "./cluster/seed/network.ts";
 import { seedQueryCluster } from "./cluster/seed/query-cluster.ts";
 import { DEMO_REAPER, signInRights } from "./cluster/seed/rights.ts";
@@ -102,7 +103,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
     const signIn = kept.signIn === null ? null : await startDemoSignIn(kept.signIn);
     if (signIn !== null) closing.push(() => signIn.stop());
     const rights = signIn === null ? botRights : signInRights(DEMO_BOT, configured.config.access);
-    for (const object of rights) sample?.objects.put(object);
+    for (const object of [...rights, ...leftoverRights]) sample?.objects.put(object);
     if (sample !== null) closing.push(startPortal(sample.objects, signIn === null ? DEMO_BOT : DEMO_ACCOUNT));
     if (sample !== null && signIn !== null) {
       const reaper = await startDemoReaper(

@@ -39,6 +39,9 @@ const usage = ["pods.metrics.k8s.io", "nodes.metrics.k8s.io"];
 const roles = ["roles", "rolebindings", "clusterroles", "clusterrolebindings"].map(
   (resource) => `${resource}.rbac.authorization.k8s.io`,
 );
+const admissionPolicies = ["validatingadmissionpolicies", "validatingadmissionpolicybindings"].map(
+  (resource) => `${resource}.admissionregistration.k8s.io`,
+);
 const backends = ["services", "endpointslices.discovery.k8s.io"];
 const mesh = [...backends, "destinationrules.networking.istio.io", "peerauthentications.security.istio.io"];
 const backups = [
@@ -128,7 +131,7 @@ const extraReads: Readonly<Record<string, readonly Resource[]>> = {
   canary: mesh,
   backups,
   backup: backups,
-  checks: [...diagnosisResources, ...backups, ...roles],
+  checks: [...diagnosisResources, ...backups, ...roles, ...admissionPolicies],
   rightsize: ["limitranges", "scaledobjects.keda.sh", "verticalpodautoscalers.autoscaling.k8s.io"],
   capacity: ["persistentvolumeclaims", "persistentvolumes", "resourcequotas"],
   versions: [...rollouts, ...jobs],
@@ -153,6 +156,8 @@ const clusterScoped: ReadonlySet<string> = new Set([
   "ingressclasses",
   "mutatingwebhookconfigurations",
   "validatingwebhookconfigurations",
+  "validatingadmissionpolicies",
+  "validatingadmissionpolicybindings",
   "apiservices",
   "clusterroles",
   "clusterrolebindings",

@@ -31,7 +31,7 @@ export function findHolders(access: Access, bindings: readonly JsonObject[], rol
   const holders = bindings.flatMap((binding) => {
     const namespace = textAt(binding, "metadata", "namespace");
     const [kind, name] = [textAt(binding, "roleRef", "kind"), textAt(binding, "roleRef", "name")];
-    const role = roles.get(`${kind === "ClusterRole" ? "" : namespace}/${name}`);
+    const role = findBoundRole(binding, roles);
     if (role === undefined) unknown.add(`${kind} ${name}`);
     if (role === undefined || !rulesOf(role).some((rule) => ruleCovers(rule, access))) return [];
     const via = { binding: textAt(binding, "metadata", "name"), role: name, namespace: namespace || null };
@@ -44,10 +44,19 @@ export function findHolders(access: Access, bindings: readonly JsonObject[], rol
   return { holders, unknownRoles: [...unknown].sort() };
 }
 
-export function ruleCovers(rule: RightsRule, { verb, group, resource, subresource, name }: Access): boolean {
+export function findBoundRole(binding: JsonObject, roles: Roles): JsonObject | undefined {
+  const isWide = textAt(binding, "roleRef", "kind") === "ClusterRole";
+  return roles.get(`${isWide ? "" : textAt(binding, "metadata", "namespace")}/${textAt(binding, "roleRef", "name")}`);
+}
+
+/** A call without a name has the name "", which a rule can list too. */
+export function ruleCovers(
+  rule: RightsRule,
+  { verb, group, resource, subresource, name = "" }: Omit<Access, "namespace">,
+): boolean {
   const whole = subresource === undefined ? [resource] : [`${resource}/${subresource}`, `*/${subresource}`];
   const has = (list: readonly string[], ...wanted: readonly string[]): boolean =>
     list.some((item) => item === "*" || wanted.includes(item));
-  const isNamed = rule.resourceNames.length === 0 || (name !== undefined && rule.resourceNames.includes(name));
+  const isNamed = rule.resourceNames.length === 0 || rule.resourceNames.includes(name);
   return has(rule.verbs, verb) && has(rule.apiGroups, group) && has(rule.resources, ...whole) && isNamed;
 }

@@ -96,6 +96,11 @@ test("outside systems answer in the demo, and its cluster over TLS, without whic
   const digest = JSON.stringify(messages.find((one) => one.text.includes("Monthly check")));
   assert.match(digest, /Deployment shop\/checkout.*Not checked \(health\): You may list only some/);
   assert.doesNotMatch(digest, /Not checked \(silences/);
+  await act(demo, "/ops checks bypass production: --share");
+  const bypass = await until(demo, (state) => state.messages.some((one) => one.text.includes("Bypass check")));
+  const found = JSON.stringify(bypass.messages.find((one) => one.text.includes("Bypass check")));
+  assert.match(found, /acme:first-admins can do anything.*acme:contractors can run commands/);
+  assert.doesNotMatch(found, /(User|Group) countersign/);
   await act(demo, "/ops rotate secret/database -n portal");
   await until(demo, (state) => /refresh database.*restart login/.test(JSON.stringify(state.messages)));
   await act(demo, "/ops drill start service-down shop/search");

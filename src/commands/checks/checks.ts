@@ -24,6 +24,7 @@ export const checks = defineRead({
     "checks weekly shop",
     "checks monthly production:",
     "checks drift shop",
+    "checks bypass production:",
     "checks daily --show known",
   ],
   params: {
@@ -73,7 +74,9 @@ const readerKey = ({ person, channelId, stepOf }: CommandContext): string =>
 
 function selectChecks(word: string): readonly Check[] {
   const sets: readonly string[] = checkSets;
-  return allChecks.filter(({ name, set }) => name === word || sets.indexOf(set) <= sets.indexOf(word));
+  return allChecks.filter(
+    ({ name, set }) => name === word || (set !== null && sets.indexOf(set) <= sets.indexOf(word)),
+  );
 }
 
 function readSet(text: string): string | Refusal {

@@ -1,5 +1,7 @@
 // The port through which routine checks query the bot itself, on behalf of one reader.
 
+import type { ClusterNames } from "../kube/access.ts";
+import type { Installation } from "../kube/installation.ts";
 import type { KubeObject, ObjectRef } from "../kube/kube.ts";
 import type { RiskFact } from "../policy/risk.ts";
 import type { CheckMemory } from "../records/check-memory.ts";
@@ -13,4 +15,17 @@ export interface Checks {
   risksOf(ref: ObjectRef, object: KubeObject): readonly RiskFact[];
   /** Returns what a digest remembers, or null if it never ran. `Message.remember` writes it. */
   memory(id: string): Promise<CheckMemory | null>;
+  /** Asks the cluster for the bot's user name, and adds what the configuration in force says. */
+  ownNames(cluster: string): Promise<OwnNames>;
+}
+
+/** The names under which the bot itself acts in a cluster. */
+export interface OwnNames {
+  readonly installation: Installation;
+  /** "" if the cluster does not say. */
+  readonly botUser: string;
+  /** The accounts of runbooks, schedules, reports and watches. */
+  readonly accounts: readonly ClusterNames[];
+  /** The namespace of the service accounts of grants. */
+  readonly grantsNamespace: string;
 }

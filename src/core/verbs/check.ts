@@ -17,6 +17,7 @@ export const checkNeeds = [
   "grants",
   "requests",
   "manifests",
+  "outsideChanges",
 ] as const;
 
 export interface CheckContext {
@@ -43,6 +44,8 @@ export interface Problem {
   readonly message: string;
   /** Something is broken now. These come first. */
   readonly isFailing?: boolean;
+  /** Orders the findings of one check across clusters, the lowest first. 0 if absent. */
+  readonly rank?: number;
   /** The kind of problem, without figures. A known finding counts as new when this changes. */
   readonly how?: string;
   /** The command that fixes it, or the most useful read if no change does. */
@@ -57,11 +60,14 @@ export type Verdict =
   /** `key` names the same thing in every run. Without a problem it is fine. */
   | { readonly key: string; readonly problem: Problem | null }
   /** A sentence about what could not be read or compared. */
-  | { readonly unchecked: string };
+  | { readonly unchecked: string }
+  /** A sentence that belongs to every answer, such as a limit of the check. It does not make a digest incomplete. */
+  | { readonly note: string };
 
 export interface Check {
   /** One word, which people type to run it alone. */
   readonly name: string;
-  readonly set: (typeof checkSets)[number];
+  /** null: it is in no set, and runs only by its name. */
+  readonly set: (typeof checkSets)[number] | null;
   readonly run: (context: CheckContext) => Promise<readonly Verdict[]>;
 }

@@ -2,7 +2,7 @@
 
 import { isRefusal } from "../../core/refusal.ts";
 import type { Feature } from "../../dispatch/feature.ts";
-import { checksPort } from "./port.ts";
+import { checksPort, readOwnNames } from "./port.ts";
 import { tryStoreFindings } from "./remember.ts";
 import { runReport } from "./reports/run.ts";
 import { scheduleReports } from "./reports/schedule.ts";
@@ -11,7 +11,7 @@ export const checksFeature: Feature = {
   name: "checks",
   ports:
     ({ deps }) =>
-    (person) => ({ checks: checksPort(deps, person) }),
+    (person) => ({ checks: { ...checksPort(deps, person), ownNames: (cluster) => readOwnNames(deps, cluster) } }),
   jobs: { report: runReport },
   onConfig: scheduleReports,
   async afterRead(deps, { person }, answer) {

@@ -4,7 +4,7 @@ import { podRisks } from "../../approvals/risks/pods.ts";
 import { rbacRisks } from "../../approvals/risks/rbac.ts";
 import { collectionPath } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
-import type { Checks } from "../../core/ports/checks.ts";
+import type { Checks, OwnNames } from "../../core/ports/checks.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { exactTarget } from "../../dispatch/parse/invoke.ts";
 import { questionOfRead } from "../../dispatch/plan/read-question.ts";
@@ -12,7 +12,7 @@ import { questionOfRead } from "../../dispatch/plan/read-question.ts";
 export function checksPort(
   deps: Pick<Deps, "verbs" | "clusters" | "policy" | "clock" | "store">,
   person: Person,
-): Checks {
+): Omit<Checks, "ownNames"> {
   return {
     denies(verb, places, typed = {}) {
       const action = deps.verbs.get(verb);
@@ -43,4 +43,10 @@ export function checksPort(
     },
     memory: (id) => deps.store.checks.get(id),
   };
+}
+
+export async function readOwnNames(deps: Deps, cluster: string): Promise<OwnNames> {
+  const { accounts, access } = deps.inForce();
+  const botUser = (await deps.clusters.get(cluster)?.botUser?.()) ?? "";
+  return { installation: deps.config.installation, botUser, accounts, grantsNamespace: access.namespace };
 }

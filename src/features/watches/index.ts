@@ -13,7 +13,12 @@ export const watchesFeature: Feature = {
   name: "watches",
   ports:
     ({ deps }) =>
-    (person) => ({ watches: watchesPort(deps, person), mutes: mutesPort(deps, person) }),
+    (person) => ({
+      watches: watchesPort(deps, person),
+      mutes: mutesPort(deps, person),
+      outsideChanges: async (query) =>
+        (await import("./topics/outside-changes/list.ts")).listOutsideChanges(deps, person, query),
+    }),
   run: leadWatches,
   clusterRecords: watchRecords,
   serve: (context) => ({ routes: [watchesRoute(context)] }),

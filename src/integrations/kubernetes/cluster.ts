@@ -207,6 +207,7 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
       );
     },
     identity: (age) => (age === "fresh" ? identity.refresh() : identity.uid()),
+    botUser: async () => (await import("./inspect.ts")).readOwnName(api),
     health: () => health(api),
     isSilent: () => parts.isSilent?.() === true,
   };

@@ -65,7 +65,9 @@ export function inClusters(check: (here: ClusterCheckContext) => Promise<readonl
               key: `${name} ${item.key}`,
               problem: item.problem && { ...hideSecrets(cluster, item.problem), message: shown(item.problem.message) },
             }
-          : { unchecked: shown(item.unchecked) },
+          : "note" in item
+            ? { note: shown(item.note) }
+            : { unchecked: shown(item.unchecked) },
       );
     });
     return (await Promise.all(results)).flat();

@@ -19,6 +19,7 @@ export interface Digest {
   readonly known: readonly Finding[];
   readonly fine: number;
   readonly unchecked: readonly { readonly name: string; readonly reasons: readonly string[] }[];
+  readonly notes: readonly string[];
   readonly remembered: CheckMemory["findings"];
   /** How many findings exceeded the limit and are not remembered. */
   readonly forgotten: number;
@@ -34,7 +35,7 @@ export function buildDigest(results: readonly CheckResult[], previous: CheckMemo
   }));
   const findings = perCheck
     .flatMap((result) => result.findings)
-    .sort((a, b) => Number(b.isFailing === true) - Number(a.isFailing === true));
+    .sort((a, b) => Number(b.isFailing === true) - Number(a.isFailing === true) || (a.rank ?? 0) - (b.rank ?? 0));
   const remembered: Record<string, readonly RememberedFinding[]> = {};
   let room = maxRememberedFindings;
   // The check with the most findings is cut first, and it keeps its oldest.
@@ -47,6 +48,9 @@ export function buildDigest(results: readonly CheckResult[], previous: CheckMemo
     known: findings.filter(({ since }) => since < at),
     fine: perCheck.reduce((sum, { fine }) => sum + fine, 0),
     unchecked: perCheck.filter(({ reasons }) => reasons.length > 0).map(({ name, reasons }) => ({ name, reasons })),
+    notes: [
+      ...new Set(results.flatMap(({ verdicts }) => verdicts.flatMap((item) => ("note" in item ? [item.note] : [])))),
+    ],
     remembered,
     forgotten: Math.max(0, -room),
   };

@@ -21,6 +21,7 @@ const pageSize = 10;
 /** The other findings of a page are folded away. */
 const maxUnfolded = 5;
 const maxLineLength = 300;
+const maxNotes = 9;
 
 export function render(digest: Digest, view: View): Message {
   const { set, place, id, show } = view;
@@ -41,6 +42,7 @@ export function render(digest: Digest, view: View): Message {
     ...rows.slice(0, maxUnfolded).flat(),
     ...foldParts(counted(rows.length - maxUnfolded, "more finding"), rows.slice(maxUnfolded).flat()),
     ...foldParts(notesTitle(digest), renderNotes(digest, view), rows.length > 0 && digest.unchecked.length > 0),
+    ...foldParts("What this covers", renderCoverage(digest), rows.length > 0),
     ...(more.length === 0 ? [] : [{ kind: "buttons", buttons: more.map(renderButton) } as const]),
   ]);
 }
@@ -63,6 +65,11 @@ function renderRow(finding: Finding, show: FindingFilter): readonly Piece[] {
     ...(byHand?.paste === undefined ? [] : [{ kind: "code", text: byHand.paste } as const]),
     { kind: "buttons", buttons: [fix, ...moreFixes].map(renderButton) },
   ];
+}
+
+function renderCoverage({ notes }: Digest): readonly Piece[] {
+  const more = notes.length > maxNotes ? [`And ${notes.length - maxNotes} more. Name a cluster to see them.`] : [];
+  return [...notes.slice(0, maxNotes), ...more].map((note) => ({ kind: "small", text: [oneLine(note)] }));
 }
 
 const notesTitle = ({ unchecked }: Digest): string => `Incomplete: ${unchecked.map(({ name }) => name).join(", ")}`;

@@ -3,6 +3,7 @@
 import type { Check } from "../../../core/verbs/check.ts";
 import { systems } from "../../../integrations/index.ts";
 import { backups } from "./backups.ts";
+import { bypass } from "./bypass.ts";
 import { capacity } from "./capacity.ts";
 import { certificates } from "./certificates.ts";
 import { drift } from "./drift.ts";
@@ -23,4 +24,5 @@ export const allChecks: readonly Check[] = [
   grants,
   ...systems.flatMap((system) => system.checks ?? []),
   security,
+  bypass,
 ];

@@ -58,7 +58,7 @@ async function grantItem(
 }
 
 /** Whether the binding belongs to a grant. Anybody can set a label, so the grant must also list the binding. */
-function belongsToGrant({ ref, object }: Live, grants: readonly Grant[]): boolean {
+export function belongsToGrant({ ref, object }: Live, grants: readonly Grant[]): boolean {
   const label = readGrantId(mapAt(object, "metadata", "labels"));
   return grants.some(
     ({ id, objects }) => id === label && objects.some((grantObject) => fullName(grantObject) === fullName(ref)),

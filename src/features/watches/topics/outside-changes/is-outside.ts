@@ -21,7 +21,7 @@ import {
   isInteractiveManager,
 } from "../../../../kubernetes/manager-names.ts";
 import { parseAppSync } from "../releases/app-syncs.ts";
-import { type ChangeCheck, findRequests, formatName, locateApp, readApp } from "../releases/change-check.ts";
+import { type ChangeReader, findRequests, formatName, locateApp, readApp } from "../releases/change-check.ts";
 import { findApp, helmHistory } from "../releases/owners.ts";
 
 export type Write = RecentChange & { readonly write: WriteDetails };
@@ -36,7 +36,7 @@ const ownerActivityMs = 30_000;
 
 /** `all` holds the other writes in the namespace. */
 export async function isOutside(
-  changeCheck: ChangeCheck,
+  changeCheck: ChangeReader,
   change: Write,
   object: Locator,
   all: readonly Write[],
@@ -76,7 +76,7 @@ const maxWatchDelayMs = 5_000;
 
 /** An autoscaler reports its own scaling at once, so well within `ownerSettleMs`. */
 async function isByAutoscaler(
-  { cluster }: ChangeCheck,
+  { cluster }: ChangeReader,
   change: Write,
   { kind, namespace, name }: Locator,
 ): Promise<boolean> {
@@ -87,7 +87,7 @@ async function isByAutoscaler(
 }
 
 async function isByOwner(
-  changeCheck: ChangeCheck,
+  changeCheck: ChangeReader,
   change: Write,
   object: Locator,
   all: readonly Write[],
@@ -125,7 +125,7 @@ async function isByOwner(
 
 /** A fallback for when the owner's record can't be read: a sync, an upgrade or an uninstall seldom touches only one object. */
 async function isPartOfOwnerBatch(
-  changeCheck: ChangeCheck,
+  changeCheck: ChangeReader,
   change: Write,
   object: Locator,
   all: readonly Write[],

@@ -19,6 +19,9 @@ export interface ChangeCheck extends TopicContext {
   readonly deps: Deps;
 }
 
+/** The part that reading objects needs. A command has it too, with the person as the account. */
+export type ChangeReader = Pick<ChangeCheck, "deps" | "account" | "cluster">;
+
 const groups: Readonly<Record<string, string>> = {
   Deployment: "apps",
   StatefulSet: "apps",
@@ -48,12 +51,12 @@ export async function locate(
 }
 
 /** Whether the policy lets the account use the read verb on this object. */
-export const mayUse = ({ deps, account }: ChangeCheck, verb: string, object: Locator): boolean =>
+export const mayUse = ({ deps, account }: ChangeReader, verb: string, object: Locator): boolean =>
   mayRead(deps, account, { verb, places: [{ kind: "object", object: { ...object, uid: "" } }] });
 
 /** Reads the object if both the policy for that verb and the cluster let the account. */
 export async function readIfAllowed(
-  changeCheck: ChangeCheck,
+  changeCheck: ChangeReader,
   verb: string,
   changedObject: ChangedObject,
 ): Promise<Live | "gone" | "hidden"> {
@@ -67,18 +70,18 @@ export async function readIfAllowed(
 }
 
 /** All clusters, with the account's rights. */
-export const accountClusters = ({ deps, account }: ChangeCheck): Clusters =>
+export const accountClusters = ({ deps, account }: ChangeReader): Clusters =>
   limitedClusters(deps, deps.clusters.as({ kind: "person", person: account, role: null }), account);
 
 /** Locates an app in the watched cluster, or in its hub. Returns null while the hub is down. */
-export async function locateApp(changeCheck: ChangeCheck, app: Subject): Promise<Locator | null> {
+export async function locateApp(changeCheck: ChangeReader, app: Subject): Promise<Locator | null> {
   if (app.hub === undefined) return locate(changeCheck, app);
   const cluster = accountClusters(changeCheck).get(app.hub);
   return cluster === null || cluster.isSilent?.() ? null : locate({ cluster }, app).catch(() => null);
 }
 
 /** An app in a hub that is down counts as hidden, so that the cluster's own changes are still posted. */
-export async function readApp(changeCheck: ChangeCheck, app: Subject): Promise<Live | "gone" | "hidden"> {
+export async function readApp(changeCheck: ChangeReader, app: Subject): Promise<Live | "gone" | "hidden"> {
   if (app.hub === undefined) return readIfAllowed(changeCheck, "apps", app);
   const cluster = accountClusters(changeCheck).get(app.hub);
   if (cluster === null || cluster.isSilent?.()) return "hidden";
@@ -115,7 +118,7 @@ export async function loggedChanges(
 const toleranceMs = 2_000;
 
 /** The bot's requests that change the object and were running at that time, the newest first. */
-export async function findRequests({ deps }: ChangeCheck, object: Locator, at: number): Promise<readonly Request[]> {
+export async function findRequests({ deps }: ChangeReader, object: Locator, at: number): Promise<readonly Request[]> {
   const requests = await deps.store.requests.list({ object: fullName(object), limit: 20 });
   return requests.filter(
     (request) =>

@@ -7,14 +7,22 @@ import { type Claim, claimedHelmRelease, ownerClaims } from "../../../../kuberne
 import { provenOwner } from "../../../../kubernetes/live/owners.ts";
 import { appKindOfManager, isHelmManager } from "../../../../kubernetes/manager-names.ts";
 import { parseAppSync } from "./app-syncs.ts";
-import { accountClusters, type ChangeCheck, locate, mayUse, readApp, unlessForbidden } from "./change-check.ts";
+import {
+  accountClusters,
+  type ChangeCheck,
+  type ChangeReader,
+  locate,
+  mayUse,
+  readApp,
+  unlessForbidden,
+} from "./change-check.ts";
 import type { NewRevision } from "./new-revisions.ts";
 import { releasedKinds, type Subject, type Sync } from "./release.ts";
 
 const appKindNames = { argo: "Application", kustomization: "Kustomization", helmRelease: "HelmRelease" } as const;
 
 /** A new object is not yet in its app's list of objects, so its own claim is accepted without proof. */
-export async function findApp(changeCheck: ChangeCheck, claim: Claim, owned: Locator): Promise<Subject> {
+export async function findApp(changeCheck: ChangeReader, claim: Claim, owned: Locator): Promise<Subject> {
   const needsProof = claim.namespace === null || (claim.kind === "argo" && changeCheck.cluster.info.argoCd);
   const proven = needsProof ? await provenOwner(accountClusters(changeCheck), claim, owned) : null;
   const app = proven === null || isRefusal(proven) ? null : proven.ref;
@@ -49,7 +57,7 @@ export async function readSync(
 }
 
 /** Lists revisions newest first. It reviews access first, since a denied read of Secrets would alarm the cluster's auditors. */
-export async function helmHistory(changeCheck: ChangeCheck, { namespace, name }: Omit<Subject, "kind">) {
+export async function helmHistory(changeCheck: ChangeReader, { namespace, name }: Omit<Subject, "kind">) {
   const secret = await locate(changeCheck, { kind: "Secret", namespace, name: releaseSecretName(name, 1) });
   if (secret === null || !["helm history", "get", "describe"].every((verb) => mayUse(changeCheck, verb, secret)))
     return null;
