@@ -335,6 +335,7 @@ test("a question names the caller and the callee in their order", () => {
     "cart cannot reach https://u:p@api.example.com": "reach cart https://api.example.com",
     "reach cart postgres 5432": "reach cart data/postgres:5432",
     "reach from cart to 10.0.0.1:80": "reach cart 10.0.0.1:80",
+    "can cart reach db": "reach cart db",
     "can I access payments": null,
     "customers can't reach cart": null,
   };

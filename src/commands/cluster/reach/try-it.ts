@@ -1,7 +1,7 @@
 // Builds the `exec` commands that try a connection from the calling pod. They are ordinary requests, for approval.
 import type { ClusterInfo } from "../../../core/ports/clusters.ts";
 import type { Choice } from "../../../core/refusal.ts";
-import { formatShellWords } from "../../../core/verbs/shell-words.ts";
+import { checkCommandWords, spellShellWords } from "../../../core/verbs/verbatim.ts";
 import type { WantedPort } from "./destination.ts";
 
 const timeoutSeconds = 5;
@@ -27,7 +27,9 @@ export function tryCommands(
 ): readonly Choice[] {
   const isTcp = (protocol ?? "TCP") === "TCP";
   if (podCommands?.free !== true || !isTcp || typeof port !== "number" || !safeHost.test(host)) return [];
-  const command = formatShellWords(["sh", "-c", connectScript(host, port)]);
+  const words = ["sh", "-c", connectScript(host, port)];
+  if (checkCommandWords(words) !== null) return [];
+  const command = spellShellWords(words);
   // An image without a shell needs an ephemeral container, which shares the pod's network.
   const images = podCommands.images.filter((image) => /^[\w][\w./:@-]*$/.test(image)).slice(0, 2);
   return [

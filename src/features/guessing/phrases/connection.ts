@@ -30,7 +30,9 @@ export function readConnectionQuestion(text: string, names: readonly KnownName[]
   const callers = workloads.filter((known) => bare === known.name || bare.startsWith(`${known.name}-`));
   if (callers.length === 0) return null;
   const nearby = workloads.filter(({ cluster }) => callers.some((known) => known.cluster === cluster));
-  const meant = findMeantCallee(callee.toLowerCase(), nearby, callers) ?? callee.replace(/(?<=:\/\/).*@/, "");
+  // Without an article, `db` may be the name of a Service.
+  const word = /\b(?:the|our|my) db\b/i.test(text) && /^db$/i.test(callee) ? "database" : callee.toLowerCase();
+  const meant = findMeantCallee(word, nearby, callers) ?? callee.replace(/(?<=:\/\/).*@/, "");
   return `reach ${caller} ${meant}${number === undefined ? "" : `:${number}`}`;
 }
 
@@ -40,7 +42,7 @@ const databases =
 /** In a sentence, a name means the thing wherever it runs, and “the database” means the only one. */
 function findMeantCallee(word: string, workloads: readonly KnownName[], callers: readonly KnownName[]): string | null {
   const named = workloads.filter((known) => known.name === word);
-  const isGeneric = named.length === 0 && /^(?:database|db)$/.test(word);
+  const isGeneric = named.length === 0 && word === "database";
   const all = isGeneric ? workloads.filter((known) => databases.test(known.name)) : named;
   const local = all.filter(({ namespace }) => callers.some((known) => known.namespace === namespace));
   if (local.length > 0 && !isGeneric) return null;
