@@ -107,6 +107,12 @@ export const benchmarks: readonly Benchmark[] = [
     load: async () => (await import("./manifest-size.ts")).measure,
   },
   {
+    name: "output",
+    guards: ["output.added-memory"],
+    summary: "the memory that a gigabyte of a command's output adds, through the real stream and the collector",
+    load: async () => (await import("./output.ts")).measure,
+  },
+  {
     name: "limits",
     guards: ["limits.peak-memory"],
     summary: "inputs at and past their limits, to the built program with a capped heap: memory and the longest hold",

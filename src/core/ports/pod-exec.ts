@@ -15,6 +15,7 @@ export interface ExecCall {
   readonly deadlineMs: number;
   /** Checked again right before the call goes out, if it had to wait. */
   readonly checkBeforeSend: () => Promise<Refusal | null>;
+  /** The bytes are freed when the call returns. Copy what you keep. */
   readonly onOutput: (bytes: Uint8Array, stream: StreamName) => void;
 }
 

@@ -15,6 +15,8 @@ const pingMs = 15_000;
 /** Servers send 32 KiB at a time. */
 const maxMessageBytes = 4 * 2 ** 20;
 const maxStatusBytes = 64 * 1024;
+/** Between two messages there may be any number of pings. Further chunks are left to the garbage collector. */
+const maxFreedChunks = 64;
 
 /** `ws` exports its framing for sockets that it did not open, but its types leave it out. */
 interface Framing {
@@ -51,10 +53,11 @@ export function readExecStream(
     if (channel === channels.stderr) onOutput(data, "stderr");
     if (channel === channels.status && status.length < maxStatusBytes) status = Buffer.concat([status, data]);
   });
-  receiver.on("ping", (data: Buffer) => sender.pong(data, true));
+  receiver.on("ping", (data: Buffer) => sender.pong(Buffer.from(data), true));
   receiver.on("conclude", cut).on("error", cut).on("finish", cut);
   socket.on("close", () => receiver.end());
   socket.pipe(receiver);
+  freeWhenRead(socket, receiver);
   if (socket.destroyed) cut();
   void keepAlive(clock, over.signal, () => sender.ping(Buffer.alloc(0), true));
   const send = (data: Buffer): void => sender.send(data, { binary: true, mask: true, fin: true });
@@ -63,6 +66,23 @@ export function readExecStream(
     send(Buffer.of(channels.close, channels.stdin));
   };
   return { kind: "started", ended, sendInput, close };
+}
+
+/**
+ * Each read and each joined message is a new buffer outside the heap, and V8 lets some 64 MB of dead ones gather before
+ * it collects. Once a message is complete, the receiver holds nothing of the earlier chunks, so they are freed at once.
+ * These listeners must be the last ones.
+ */
+function freeWhenRead(socket: Duplex, receiver: Writable): void {
+  const earlier: Buffer[] = [];
+  socket.on("data", (chunk: Buffer) => {
+    if (earlier.length < maxFreedChunks) earlier.push(chunk);
+  });
+  receiver.on("message", (message: Buffer) => {
+    // A part of a larger buffer, such as Node's pool, has other users.
+    for (const { buffer, length } of [...earlier.splice(0), message])
+      if (buffer instanceof ArrayBuffer && length > 0 && length === buffer.byteLength) buffer.transfer(0);
+  });
 }
 
 async function keepAlive(clock: Clock, signal: AbortSignal, ping: () => void): Promise<void> {

@@ -29,7 +29,7 @@ const execCalls = () => cluster.requests().filter(({ path }) => path.endsWith("/
 async function exec(command: readonly string[], { api = asBot, input = "" } = {}) {
   const output = { stdout: [] as Uint8Array[], stderr: [] as Uint8Array[] };
   const call = { pod, container: "app", command, hasInput: input !== "", requestId: "r-4k7m2qx", deadlineMs: 60_000 };
-  const onOutput = (bytes: Uint8Array, stream: "stdout" | "stderr") => output[stream].push(bytes);
+  const onOutput = (bytes: Uint8Array, stream: "stdout" | "stderr") => output[stream].push(Buffer.from(bytes));
   const deps = { api, clock: systemClock, random: randomBytes };
   const start = await startExec(deps, { ...call, onOutput, checkBeforeSend: async () => null } as never);
   if (start.kind === "started" && input !== "") start.sendInput(input);
