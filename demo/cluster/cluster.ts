@@ -99,6 +99,7 @@ export async function startSampleCluster(options: SampleClusterOptions): Promise
   const objects = new ObjectAccess(registry);
   if (kept !== undefined) storage.restore(kept.state);
   const { podReadyMs = 2000 } = options;
+  const execs = new PodExecs();
   const controllers = new ControllerLoop({
     registry,
     logs,
@@ -109,6 +110,7 @@ export async function startSampleCluster(options: SampleClusterOptions): Promise
       crashBackOffMs: options.crashBackOffMs ?? 10_000,
     },
     troubleOf: troubleIn(options),
+    play: (run) => execs.start(run),
     outputOf: (pod) => options.program?.(pod, objects),
   });
   if (kept === undefined) plant(objects, options.seed, timeline.now());
@@ -121,7 +123,7 @@ export async function startSampleCluster(options: SampleClusterOptions): Promise
     authorizer: new Authorizer(storage),
     logs,
     watchers: new Watchers(registry),
-    execs: new PodExecs(),
+    execs,
     tokens: new Tokens(options.tokens, { storage, timeline }),
   };
   const log = new RequestLog();

@@ -79,11 +79,13 @@ function onSubresource(backend: Backend, call: Call, method: string): Answer {
   if (!call.kind.subresources.includes(subresource)) throw noSuchPath();
   switch (`${method} ${subresource}`) {
     case "GET status":
+    case "GET ephemeralcontainers":
       return get(backend, call);
     case "PUT status":
     case "PUT finalize":
       return replace(backend, call);
     case "PATCH status":
+    case "PATCH ephemeralcontainers":
       return patch(backend, call);
     case "GET scale":
       return getScale(backend, call);

@@ -1,6 +1,6 @@
 // Per-kind write rules: separates status from spec, counts generations and resets protected fields.
 import type { FieldPath } from "./apply/field-set.ts";
-import { asList, asObjects, asStrings, at, clone, ensureObject, equal, type JsonObject } from "./json.ts";
+import { asList, asObject, asObjects, asStrings, at, clone, ensureObject, equal, type JsonObject } from "./json.ts";
 import type { Kind } from "./kinds.ts";
 import type { KubeObject } from "./object.ts";
 import { zeroOf } from "./schema/types.ts";
@@ -122,6 +122,8 @@ export function qosClass(pod: KubeObject): string {
 export function prepareForUpdate(kind: Kind, current: KubeObject, next: KubeObject, subresource: string): void {
   if (subresource === "status") keepAllButStatus(kind, current, next);
   else if (hasStatus(kind)) keep(current, next, "status");
+  if (kind.storedAs === "/pods" && subresource !== "ephemeralcontainers")
+    keep(asObject(current.spec), ensureObject(next, "spec"), "ephemeralContainers");
   if (!countsGenerations(kind)) return;
   next.metadata.generation = current.metadata.generation ?? 1;
   if (subresource === "status") return;
@@ -129,7 +131,7 @@ export function prepareForUpdate(kind: Kind, current: KubeObject, next: KubeObje
   if (isDeleted || !equal(counted(kind, current), counted(kind, next))) next.metadata.generation += 1;
 }
 
-function keep(current: KubeObject, next: KubeObject, name: string): void {
+function keep(current: JsonObject, next: JsonObject, name: string): void {
   const before = current[name];
   if (before === undefined) delete next[name];
   else next[name] = clone(before);

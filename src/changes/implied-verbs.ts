@@ -1,11 +1,13 @@
 // Derives the basic verbs that a plan's calls imply, so that their policy rules apply too.
 // An eviction is `delete` and a new image is `set image`, whichever verb made the plan.
+
 import { at, type Json } from "../core/json/json.ts";
 import { exactName, fullName } from "../core/kube/kube.ts";
 import type { ImpliedQuestion, Place } from "../core/policy/policy.ts";
 import { findCommit } from "../core/records/git.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
 import { allObjectChanges, type Invocation, type Plan, type TypedObject } from "../core/records/plan.ts";
+import { isPodCommand } from "../core/records/pod-command.ts";
 import type { VerbTraits } from "../core/verbs/verb-traits.ts";
 import { findImages } from "../kubernetes/find-images.ts";
 import { objectPlace, placesOfChange } from "./object-places.ts";
@@ -45,7 +47,10 @@ export function impliedByPlan(
     ...(labels === null ? { labels: {}, labelsKnown: false } : { labels }),
   });
   const callQuestions = objects.flatMap((change) => {
-    const others = equivalentCommands(change, command.intent, typed).filter((cmd) => !isCoveredByCommand(cmd, command));
+    const others = equivalentCommands(change, command.intent, typed).filter(
+      // The container of a command replaces no workload's image.
+      (cmd) => !isCoveredByCommand(cmd, command) && !(cmd.verb === "set image" && changes.some(isPodCommand)),
+    );
     const places = placesOfChange(change, environmentOf(change.object.cluster));
     return others.map(({ verb, args }) => ({
       verb,

@@ -9,7 +9,14 @@ import type { PreviewedChange } from "../core/records/object-change.ts";
 import { objectChanges } from "../core/records/plan.ts";
 import { withoutAllocated } from "../kubernetes/allocated.ts";
 import { isApprovedDigest } from "./admission/approved-digest.ts";
-import { isNextStep, isRestartOfUser, isSyncOfCommit, isUndo, isWithdrawal } from "./admission/later-writes.ts";
+import {
+  isEndOfCommand,
+  isNextStep,
+  isRestartOfUser,
+  isSyncOfCommit,
+  isUndo,
+  isWithdrawal,
+} from "./admission/later-writes.ts";
 import { type Admission, changedFields, isForObject } from "./admission/write.ts";
 import { clusterConfig } from "./cluster-config.ts";
 import type { Deps } from "./deps.ts";
@@ -20,7 +27,8 @@ export async function isAdmitted(deps: Pick<Deps, "store" | "config">, write: Ad
   if (write.operation === "UPDATE" && write.subresource === "" && changedFields(write).length === 0) return true;
   if (write.claim.startsWith("undo-"))
     return isUndo(await deps.store.temporaryChanges.get(write.claim.slice("undo-".length)), write);
-  if (write.claim.startsWith(stopPrefix)) return isWithdrawal(deps.store, write);
+  if (write.claim.startsWith(stopPrefix))
+    return (write.resource === "jobs" ? isEndOfCommand : isWithdrawal)(deps.store, write);
   const id = parseRequestId(write.claim);
   const request = id === null ? null : await deps.store.requests.get(id);
   if (request === null || !(await isApprovedDigest(deps.store, request))) return false;

@@ -15,6 +15,7 @@ const poolOfKind: Readonly<Record<JobKind, JobPool>> = {
   "auto-undo": "ends",
   return: "ends",
   "stop-sync": "ends",
+  "end-command": "ends",
   "close-pull-request": "people",
   "freeze-over": "ends",
   "grant-warn": "people",

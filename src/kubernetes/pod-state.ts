@@ -1,5 +1,7 @@
 // Reads a pod's state and its problem, with the reasons that kubectl get pods shows.
+
 import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../core/json/json.ts";
+import { isCommandPod } from "../core/kube/command-pods.ts";
 import { containerStatuses } from "../core/kube/containers.ts";
 
 export interface PodState {
@@ -56,7 +58,8 @@ function podProblem(
   const deleting = textAt(pod, "metadata", "deletionTimestamp");
   // The deletion timestamp is the end of the grace period. Only a pod that outlives it has a problem.
   if (deleting !== "") return { reason: "Terminating", since: parseTime(deleting), rank: 4, graceMs: startingGraceMs };
-  if (phase === "Succeeded") return null;
+  // A command's pod is never ready, and its request reports how it ends.
+  if (phase === "Succeeded" || isCommandPod(pod)) return null;
   const created = parseTime(textAt(pod, "metadata", "creationTimestamp"));
   const podReason = textAt(pod, "status", "reason");
   if (phase === "Failed")

@@ -38,6 +38,7 @@ test("only these files write to a cluster, and the auditor's list has them all",
     "src/features/access/remove.ts",
     "src/features/canary/advance.ts",
     "src/features/config-maps/restart.ts",
+    "src/features/exec/end-command.ts",
     "src/features/git/run/sync.ts",
   ]);
   assert.deepEqual(

@@ -38,6 +38,7 @@ const kinds: readonly JobKind[] = [
     "grant-end",
     "timed",
     "stop-sync",
+    "end-command",
     "auto-undo",
     "return",
     "freeze-over",

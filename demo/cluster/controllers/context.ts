@@ -5,6 +5,7 @@ import { asNumber, asObject, asObjects, asString, at, type Json, type JsonObject
 import type { Kind } from "../kinds.ts";
 import { apiTime, isControlledBy, type KubeObject, keyOf, type ObjectKey } from "../object.ts";
 import type { ObjectAccess } from "../objects.ts";
+import type { Played, PodRun } from "../pods/commands.ts";
 import type { PodLogs } from "../pods/log-store.ts";
 import type { Registry } from "../registry.ts";
 
@@ -30,6 +31,7 @@ export interface ControllerContext {
   readonly logs: PodLogs;
   readonly pace: PodTiming;
   readonly troubleOf: (image: string) => ImageProblem | undefined;
+  readonly play: (run: PodRun) => Played;
   readonly outputOf?: (pod: KubeObject) => Output | undefined;
   /** Reconciles the object again after the time, for deadlines and minReadySeconds. */
   readonly again: (resource: string, key: ObjectKey, delayMs: number) => void;

@@ -45,6 +45,12 @@ export class PodExecs {
     return { kind: "streamed" };
   }
 
+  /** Plays the command of a container, which needs no stream. */
+  start(run: PodRun): Played {
+    this.runs.push(run);
+    return this.play?.(run) ?? playCommand(run);
+  }
+
   closeAll(): void {
     for (const stream of this.#server.clients) stream.terminate();
   }

@@ -13,6 +13,7 @@ function containerOf(call: Call, pod: KubeObject): string {
   const { name } = pod.metadata;
   if (asked !== "") {
     if (names.includes(asked) || initial.includes(asked)) return asked;
+    if (asObjects(at(pod, "spec", "ephemeralContainers")).some((one) => one.name === asked)) return asked;
     throw badRequest(`container ${asked} is not valid for pod ${name}`);
   }
   const [only] = names;
@@ -22,7 +23,8 @@ function containerOf(call: Call, pod: KubeObject): string {
 }
 
 function runOf(call: Call, pod: KubeObject, container: string): ContainerRun {
-  const status = asObjects(at(pod, "status", "containerStatuses")).find((one) => one.name === container);
+  const lists = ["containerStatuses", "ephemeralContainerStatuses"];
+  const status = lists.flatMap((list) => asObjects(at(pod, "status", list))).find((one) => one.name === container);
   const restarts = asNumber(status?.restartCount);
   const { name, uid = "" } = pod.metadata;
   const waiting = asString(at(status, "state", "waiting", "reason"));

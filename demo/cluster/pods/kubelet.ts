@@ -1,6 +1,7 @@
 // The kubelet of every node: pulls, starts, probes, restarts and ends the containers of the pods bound to it.
 
 import { backoffMs } from "../../../src/core/async/backoff.ts";
+import { commandLabel } from "../../../src/core/kube/command-pods.ts";
 import {
   type ControllerContext,
   type ImageProblem,
@@ -13,6 +14,7 @@ import {
 import { asNumber, asObject, asObjects, asString, at, type JsonObject } from "../json.ts";
 import { type KubeObject, keyOf, type ObjectKey } from "../object.ts";
 import { quantityValue } from "../schema/quantity.ts";
+import { playContainer, startEphemeralContainers } from "./command-containers.ts";
 import { crashLines, finishedLines, type LogSource, oomLines, startLines, workLine } from "./log-lines.ts";
 import { type ContainerLifecycle, type Ending, podStatus } from "./pod-status.ts";
 
@@ -43,6 +45,7 @@ export class Kubelet {
     const known = this.#pods.get(uid);
     if (known === undefined) this.#start(pod);
     else if (pod.metadata.deletionTimestamp !== undefined && !known.isEnding) this.#end(known, pod);
+    else startEphemeralContainers(this.#context, pod);
   }
 
   forget(uid: string): void {
@@ -143,6 +146,11 @@ export class Kubelet {
     const startedAt = now(this.#context);
     known.life = { ...known.life, state: { kind: "running", startedAt, ready: false } };
     this.#write(known, pod);
+    // A command replaces the image's program, also one that would crash.
+    if (pod.metadata.labels?.[commandLabel] !== undefined) {
+      this.#runCommand(known, pod, startedAt);
+      return;
+    }
     const trouble = this.#trouble(pod);
     if (trouble === "crash" || trouble === "oom") {
       this.#say(known, pod, trouble === "oom" ? oomLines : crashLines);
@@ -163,6 +171,19 @@ export class Kubelet {
       return;
     }
     this.#later(known, this.#pace() * 0.4, (now_) => this.#ready(known, now_, startedAt));
+  }
+
+  #runCommand(known: Running, pod: KubeObject, startedAt: string): void {
+    const finish = (current: KubeObject, end: Ending): void => {
+      if (known.life.state.kind === "terminated") return;
+      known.life = { ...known.life, state: { kind: "terminated", end } };
+      this.#write(known, current, end.exitCode === 0 ? "Succeeded" : "Failed");
+    };
+    const container = asObject(asObjects(specOf(pod).containers)[0]);
+    playContainer(this.#context, { pod, container }, (end) => this.#later(known, 0, (now_) => finish(now_, end)));
+    this.#later(known, asNumber(specOf(pod).activeDeadlineSeconds) * 1000, (now_) =>
+      finish(now_, { reason: "Error", exitCode: 137, startedAt, finishedAt: now(this.#context) }),
+    );
   }
 
   #ready(known: Running, pod: KubeObject, startedAt: string): void {

@@ -10,7 +10,8 @@ type ContainerState =
   | { readonly kind: "terminated"; readonly end: Ending };
 
 export interface Ending {
-  readonly reason: "Completed" | "Error" | "OOMKilled";
+  readonly reason: "Completed" | "Error" | "OOMKilled" | "StartError";
+  readonly message?: string;
   readonly exitCode: number;
   readonly startedAt: string;
   readonly finishedAt: string;
@@ -25,6 +26,7 @@ export interface ContainerLifecycle {
 const endingJson = (end: Ending, containerId: string): JsonObject => ({
   exitCode: end.exitCode,
   reason: end.reason,
+  ...(end.message === undefined ? {} : { message: end.message }),
   startedAt: end.startedAt,
   finishedAt: end.finishedAt,
   containerID: containerId,
@@ -111,6 +113,7 @@ export function podStatus(facts: PodFacts): JsonObject {
       ? { reason }
       : { reason, message: `containers with unready status: [${names}]` };
   const ready = isReady ? { status: "True" } : { status: "False", ...unready };
+  const ephemeral = at(pod, "status", "ephemeralContainerStatuses");
   const conditions = [
     { type: "PodReadyToStartContainers", status: phase === "Succeeded" || phase === "Failed" ? "False" : "True" },
     { type: "Initialized", status: "True", ...(phase === "Succeeded" ? { reason } : {}) },
@@ -126,6 +129,7 @@ export function podStatus(facts: PodFacts): JsonObject {
     ...(isStarted ? { podIP: facts.podIp, podIPs: [{ ip: facts.podIp }] } : {}),
     startTime: facts.startTime,
     containerStatuses: containers.map((container) => containerStatus(pod, container, life)),
+    ...(ephemeral === undefined ? {} : { ephemeralContainerStatuses: ephemeral }),
     qosClass: qosClass(pod),
     observedGeneration: pod.metadata.generation ?? 1,
   };

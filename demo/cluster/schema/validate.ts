@@ -216,7 +216,13 @@ const POD_HELP =
 function podErrors(current: KubeObject, next: KubeObject): readonly FieldError[] {
   const rest = (pod: KubeObject): string => {
     const spec = clone(at(pod, "spec") ?? {}) as JsonObject;
-    for (const name of ["activeDeadlineSeconds", "tolerations", "terminationGracePeriodSeconds", "nodeName"])
+    for (const name of [
+      "activeDeadlineSeconds",
+      "tolerations",
+      "terminationGracePeriodSeconds",
+      "nodeName",
+      "ephemeralContainers",
+    ])
       delete spec[name];
     for (const container of [...asObjects(spec.containers), ...asObjects(spec.initContainers)]) delete container.image;
     return canonicalText(spec);

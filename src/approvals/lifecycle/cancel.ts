@@ -2,7 +2,7 @@
 
 import { isHuman, type Person } from "../../core/person.ts";
 import { formatAgentSuffix } from "../../core/records/agent-names.ts";
-import { isPodCommand, mayStillRun } from "../../core/records/pod-command.ts";
+import { findPodCommand, isPodCommand, jobIsBeingDeleted, mayStillRun } from "../../core/records/pod-command.ts";
 import { awaitsMerge, isUnmerged, type Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { mayDeny } from "../quorum/counting-votes.ts";
@@ -16,9 +16,10 @@ const mayHaveChanged = (request: Request): boolean =>
 
 const runsCommand = ({ state, plan }: Request): boolean => state === "verifying" && plan.changes.some(isPodCommand);
 
-/** Kubernetes has no call that ends a command in a pod. */
+/** Kubernetes has no call that ends a command in a pod. A Job is deleted once its request has ended. */
 function leaveRunning(request: Request, why: string, { now, by }: { now: number; by?: Person }): Applied {
-  const next: Request = { ...request, state: "unknown", endedAt: now, says: `${why} ${mayStillRun}` };
+  const rest = findPodCommand(request.plan.changes)?.mode === "job" ? jobIsBeingDeleted : mayStillRun;
+  const next: Request = { ...request, state: "unknown", endedAt: now, says: `${why} ${rest}` };
   const details = { state: next.state, says: next.says };
   const ended = auditEffect("execution.ended", next, { ...(by && { by }), outcome: "failed", details });
   return { request: next, effects: [ended, { kind: "free-locks" }, { kind: "card" }] };

@@ -103,7 +103,7 @@ export function onStepRecorded(
 function stepAudit(request: Request, step: StepRecord): Effect {
   const { index, object, state, says, resourceVersion, auditId } = step;
   const details = { index, object, state, says, resourceVersion, auditId, fence: request.execution?.fence ?? 0 };
-  const command = podCommandDetails(request.plan.changes.slice(index, index + 1));
+  const command = podCommandDetails(index === 0 ? request.plan.changes : []);
   if (state === "intended") return auditEffect("write.intended", request, { details: { ...details, ...command } });
   if (state === "written" || state === "changed" || state === "found-done")
     return auditEffect("write.done", request, { details });

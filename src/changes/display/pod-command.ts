@@ -32,15 +32,25 @@ export function podCommandDisplay(change: EffectChange): Pick<ChangeDisplay, "ca
   return { card: () => ({ kind: "parts", parts }), diff: () => `${whole}\n`, text: () => whole };
 }
 
-function factLines({ pod, container, timeoutMs }: PodCommand, { before }: EffectChange): readonly string[] {
+const afterTimeLimit = {
+  exec: "The bot then stops waiting, but can't end the command.",
+  ephemeral: "The bot then stops waiting. The container can't be stopped, and can't be removed from the pod.",
+  job: "The cluster then ends it. It has one try, and no Service sends it traffic.",
+} as const;
+
+function factLines(
+  { pod, container, timeoutMs, mode, image }: PodCommand,
+  { before }: EffectChange,
+): readonly string[] {
+  const through = image === undefined ? "" : ` through the processes of ${container}`;
   const others = textAt(before, "pod") === "" ? ", or another of the same revision if it is gone" : "";
   return [
     ...(pod === null ? [] : [`Pod: ${pod.name}${others}`]),
-    `Container: ${container}`,
-    `Image: ${textAt(before, "image")}`,
+    `Container: ${image === undefined ? container : `a new ephemeral one, which sees the processes of ${container}`}`,
+    `Image: ${image ?? textAt(before, "image")}`,
     `Service account: ${textAt(before, "serviceAccount")}`,
-    `Secrets that it can read: ${listAt(before, "secrets").join(", ") || "none that the pod names"}`,
-    `Time limit: ${formatDuration(timeoutMs)}. The bot then stops waiting, but can't end the command.`,
+    `Secrets that it can read${through}: ${listAt(before, "secrets").join(", ") || "none that the pod names"}`,
+    `Time limit: ${formatDuration(timeoutMs)}. ${afterTimeLimit[mode]}`,
   ].map(visible);
 }
 

@@ -361,7 +361,7 @@ export function stepParts(request: Request): readonly Piece[] {
   const hasFailed = request.state === "failed" || request.state === "unknown";
   if (request.execution === null || (steps.length <= 1 && !hasFailed)) return [];
   // A command is not "written", and its result says what is known.
-  if (request.plan.changes.every(isPodCommand)) return [];
+  if (request.plan.changes.some(isPodCommand)) return [];
   // For a canary that was reverted, "was written" would mislead.
   if (request.plan.end?.canary !== undefined && steps[0]?.state === "written") return [];
   return request.plan.changes.map((change, index): Piece => {

@@ -13,7 +13,9 @@ import { type ChosenPod, podRevision } from "./choose-pod.ts";
 import { chooseContainer, listHostRisks, listReadableSecrets } from "./container.ts";
 
 /** `container` is the typed one, if any. */
-export type WantedCommand = Omit<PodCommandInput, "mode" | "container"> & { readonly container: string | undefined };
+export type WantedCommand = Omit<PodCommandInput, "mode" | "container" | "image"> & {
+  readonly container: string | undefined;
+};
 
 export function draftPodCommand(chosen: ChosenPod, wanted: WantedCommand): Draft | Refusal {
   const { pod, owners, isInterchangeable } = chosen;
@@ -37,14 +39,16 @@ export function draftPodCommand(chosen: ChosenPod, wanted: WantedCommand): Draft
     title: `Run a command in ${formatObjectInProse(isInterchangeable ? workload : pod.ref)}`,
     changes: [change],
     goals: [{ kind: "effect", change: 0 }],
-    undo: { kind: "none", because: "not possible. The bot can't know what a command changes." },
+    undo: noUndo,
     risks: [...(wanted.name === undefined ? [freeCommandRisk(on)] : []), ...listHostRisks(pod.object, on)],
     // The command's own time limit must come first, so that its output is saved before the request ends.
     verifyWithinMs: wanted.timeoutMs + minuteMs,
   });
 }
 
-const freeCommandRisk = (object: string): RiskFact => ({
+export const noUndo = { kind: "none", because: "not possible. The bot can't know what a command changes." } as const;
+
+export const freeCommandRisk = (object: string): RiskFact => ({
   kind: "free-command",
   level: "high",
   says: "The command can read and change whatever the container can. There is no dry run.",

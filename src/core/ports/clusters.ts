@@ -205,6 +205,7 @@ export interface Expiry {
 export interface ListQuery {
   readonly kind: Kind;
   readonly namespace: string | null;
+  /** The pod of a command's Job has its workload's labels. It is left out unless this selects a Job's pods. */
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
   /** For Secrets: only `metadata` and `type`. With `certificates` also `certificate`, a `PublicCertificate` or null. */
@@ -243,7 +244,10 @@ export interface LogQuery {
   readonly limitBytes: number;
   /** Includes validation results, which hold table rows. Only for evaluation: never show or store them. */
   readonly withRows?: true;
-  /** Gets the whole log as it comes, unredacted. The limits don't apply then, and the result has no text. Not for `shared`. */
+  /**
+   * Gets the whole log as it comes, unredacted. The limits don't apply then, and the result has no text. Not for `shared`.
+   * Without it, the log of a command's container is refused.
+   */
   readonly whole?: (chunk: Uint8Array) => void;
 }
 

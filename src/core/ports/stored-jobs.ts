@@ -17,6 +17,7 @@ export const allJobKinds = [
   "auto-undo",
   "return",
   "stop-sync",
+  "end-command",
   "close-pull-request",
   "freeze-over",
   "window",

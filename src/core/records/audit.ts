@@ -36,9 +36,10 @@ export const auditCodes = {
     "The bot is about to undo a timed change, such as the fault of a drill, or one that made things worse.",
   "undo.delayed": "Such a change could not be undone yet. The bot keeps trying.",
   "undo.ended": "Such a change was undone and read back, or its undo ended without that.",
-  "termination.intended": "The bot is about to withdraw or terminate the Argo CD sync of a request that has ended.",
-  "termination.delayed": "Such a sync could not be stopped yet. The bot keeps trying.",
-  "termination.ended": "Such a sync is over, and that was read back.",
+  "termination.intended":
+    "The bot is about to stop the Argo CD sync, or delete the command's Job, of a request that has ended.",
+  "termination.delayed": "Such a sync or Job could not be stopped yet. The bot keeps trying.",
+  "termination.ended": "Such a sync or Job is over, and that was read back.",
   "incident.declared": "A person or an alert opened an incident.",
   "incident.changed": "An incident's state, severity, roles or settings changed, or an update was sent.",
   "incident.noted":

@@ -18,8 +18,12 @@ export type PodCommandInput = {
   readonly script?: string;
   /** The name that the configuration gives it. Absent for a free command. */
   readonly name?: string;
+  /** The image of the ephemeral container. `container` is then its target. */
+  readonly image?: string;
   readonly timeoutMs: number;
 };
+
+export const maxJobTimeoutMs = 24 * 3_600_000;
 
 /** The effect's `before`: what approvers know of the pod. All of it is in the digest. */
 export type PodFacts = {
@@ -34,6 +38,7 @@ export type PodFacts = {
 };
 
 export const mayStillRun = "The command may have ended in any way, or may still run. It is not sent again.";
+export const jobIsBeingDeleted = "Its Job is being deleted. The command may still run until the bot says otherwise.";
 
 export interface PodCommand extends PodCommandInput {
   /** The pod's controller, or the pod itself if it has none. */
@@ -62,7 +67,14 @@ export function findPodCommand(changes: readonly Change[]): PodCommand | null {
 export function podCommandDetails(changes: readonly Change[]): JsonObject {
   const found = findPodCommand(changes);
   if (found === null) return {};
-  const { pod, container, command, script } = found;
+  const { pod, container, command, script, mode, image } = found;
   const input = script === undefined ? {} : { script, scriptDigest: digestOfText(script) };
-  return { pod: pod && fullName(pod), container, argv: command, ...input };
+  return {
+    pod: pod && fullName(pod),
+    container,
+    argv: command,
+    ...input,
+    ...(mode !== "exec" && { mode }),
+    ...(image && { image }),
+  };
 }

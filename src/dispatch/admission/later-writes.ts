@@ -1,11 +1,14 @@
-// Recognizes for the admission webhook the writes that follow a plan's own: syncs, restarts, canary steps and undos.
+// Recognizes for the admission webhook the writes that follow a plan's own: syncs, restarts, canary steps, undos and stops.
 
 import { isDeepStrictEqual } from "node:util";
 import { lastRestartTime, restartChange } from "../../changes/drafts/restart.ts";
 import { parseRequestId } from "../../core/ids.ts";
 import { at, type Json, mapAt } from "../../core/json/json.ts";
+import { commandLabel } from "../../core/kube/command-pods.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Store } from "../../core/ports/store.ts";
+import { objectChanges } from "../../core/records/plan.ts";
+import { findPodCommand } from "../../core/records/pod-command.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { TemporaryChange } from "../../core/records/temporary-change.ts";
 import { carriesToken } from "../../kubernetes/gitops/stop-operation.ts";
@@ -61,6 +64,19 @@ export async function isWithdrawal({ requests, audit }: Store, write: Admission)
   const { operation, ...rest } = write.before ?? {};
   if (!carriesToken(operation, sync.token) || changedFields({ before: rest, after: write.after }).length > 0)
     return false;
+  return (await audit.list({ request: request.id, code: "termination.intended", limit: 1 })).length > 0;
+}
+
+/** Only the Job of the request's own command is deleted, and only after the audit log says so. */
+export async function isEndOfCommand({ requests, audit }: Store, write: Admission): Promise<boolean> {
+  const id = parseRequestId(write.claim.slice(stopPrefix.length));
+  const request = id === null ? null : await requests.get(id);
+  if (request === null || findPodCommand(request.plan.changes) === null || write.operation !== "DELETE") return false;
+  // The plan was made before the Job had a uid.
+  const isOwn = objectChanges(request.plan.changes).some(({ object }) =>
+    isForObject(object, { ...write, before: null }),
+  );
+  if (!isOwn || at(write.before, "metadata", "labels", commandLabel) !== request.id) return false;
   return (await audit.list({ request: request.id, code: "termination.intended", limit: 1 })).length > 0;
 }
 

@@ -65,7 +65,7 @@ function isSendingCommand({ state, plan, execution }: Request, now: number): boo
 
 function isPlannedCommand({ plan }: Request, stream: PodStream): boolean {
   const planned = findPodCommand(plan.changes);
-  if (planned === null || planned.pod === null) return false;
+  if (planned?.mode !== "exec" || planned.pod === null) return false;
   const { pod, container, command, script } = planned;
   return (
     stream.subresource === "exec" &&

@@ -5,6 +5,7 @@ import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { fullName, isEviction } from "../../core/kube/kube.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type PlannedChange } from "../../core/records/plan.ts";
+import { isPodCommand } from "../../core/records/pod-command.ts";
 import type { Request } from "../../core/records/request.ts";
 import { writtenAsApproved } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -56,7 +57,9 @@ export async function applyChanges(
     if (awaited !== null) return awaited;
     // The claim has just read halts and freezes, and `send` reads them again right before its call.
     const isChecked = input.isJustClaimed === true && index === 0 && change.kind === "object";
-    const refusal = known === undefined && !isChecked ? await maySend(current) : null;
+    // After the Job or the container that runs a command, its effect sends nothing and only waits for the result.
+    const isStarted = index > 0 && isPodCommand(change);
+    const refusal = known === undefined && !isChecked && !isStarted ? await maySend(current) : null;
     if (refusal !== null) return { kind: "stopped", outcome: "failed", message: formatStopped(current, refusal) };
     const unready = await beforeChange(execution, current, { index, holder, isResumed: known !== undefined });
     if (unready !== null) return unready;

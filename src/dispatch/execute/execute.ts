@@ -6,7 +6,7 @@ import { newNonce, type RequestId } from "../../core/ids.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { changedObjects, changesOnlySettings, markedAsInDrill, withTypedAs } from "../../core/records/plan.ts";
-import { isPodCommand } from "../../core/records/pod-command.ts";
+import { findPodCommand, isPodCommand } from "../../core/records/pod-command.ts";
 import { activeBreakGlassUse, isUnmerged, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { signInAgainHint } from "../../core/sign-in-again.ts";
@@ -181,7 +181,7 @@ async function replanAndClaim(
       ...(breakGlass === undefined ? {} : { breakGlass }),
       ...(afterChange && { afterChange }),
       ...(plan.changes.some(isPodCommand) && { changes: plan.changes }),
-      ...(plannedSync(plan) === null ? {} : { as: requester }),
+      ...(plannedSync(plan) === null && findPodCommand(plan.changes)?.mode !== "job" ? {} : { as: requester }),
       ...(plan.undoIfWorse === undefined ? {} : { left: plan.undoIfWorse.left }),
     },
     {

@@ -116,11 +116,12 @@ function withPlannedCommand(invocation: Invocation, plan: Plan): Invocation {
   const command = findPodCommand(plan.changes);
   if (command === null) return invocation;
   const { name: _, job: __, ...typed } = invocation.args;
-  const { workload, container, name, mode } = command;
+  const { workload, container, name, mode, image } = command;
   const planned = {
     target: exactName(workload),
     container,
     ...(name && { name }),
+    ...(image && { image }),
     ...(mode === "job" && { job: "true" }),
   };
   return { ...invocation, args: { ...typed, ...planned } };

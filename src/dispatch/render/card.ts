@@ -37,6 +37,7 @@ import { buttonRow } from "../../core/messages/notice.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { ApprovalStatus } from "../../core/ports/requests.ts";
 import { findRunbookChange } from "../../core/records/plan.ts";
+import { findPodCommand } from "../../core/records/pod-command.ts";
 import { activeVotes, awaitsMerge, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
@@ -253,7 +254,8 @@ function buttonParts({ request, progress, undoCommand }: CardFacts): readonly Pa
     return [{ kind: "buttons", buttons: [stopButton(request.id)] }];
   if (request.state === "verifying") {
     const watching = mayStillUndo(request) ? "Stop watching, no undo" : "Stop watching";
-    const label = awaitsMerge(request) ? "Close the pull request" : watching;
+    const ending = findPodCommand(request.plan.changes)?.mode === "job" ? "Stop the Job" : watching;
+    const label = awaitsMerge(request) ? "Close the pull request" : ending;
     const stop: Button = { action: "cancel-request", label: isUnmerged(request) ? "Cancel" : label, value };
     return [
       { kind: "buttons", buttons: [...undoButtons(request, undoCommand), ...deletionButtons(request, progress), stop] },

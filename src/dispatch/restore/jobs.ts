@@ -6,7 +6,7 @@ import type { JobKind } from "../../core/ports/stored-jobs.ts";
 
 const unheldKinds: ReadonlySet<string> = new Set<JobKind>([
   // These jobs only remove rights, or prevent a change.
-  ...(["grant-end", "grant-warn", "stop-sync", "close-pull-request", "expire"] as const),
+  ...(["grant-end", "grant-warn", "stop-sync", "end-command", "close-pull-request", "expire"] as const),
   // These jobs write only to Slack and the store.
   ...(["remind", "look-over", "recount", "digest", "tell", "review", "freeze-over", "window", "report"] as const),
   // Output must not outlive its time.

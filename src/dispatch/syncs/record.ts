@@ -17,14 +17,17 @@ export interface StopContext extends StartedSync {
   readonly request: Request;
 }
 
+/** A sync, or the Job of a command. */
+type Stopped = Pick<StopContext, "request" | "object">;
+
 const codes = ["termination.intended", "termination.delayed", "termination.ended"] as const;
 type Code = (typeof codes)[number];
 
 export function recordIntent(deps: Deps, context: StopContext, step: "withdraw" | "terminate"): Promise<void> {
   const message = `The request has ended, so the bot ${step}s its sync.`;
-  return withHistory(deps, context, async (tx, earlier) => {
+  return withStopHistory(deps, context, async (tx, earlier) => {
     if (!earlier.some(({ details }) => details.says === message))
-      await record(deps, tx, context, { code: "termination.intended", message });
+      await recordStop(deps, tx, context, { code: "termination.intended", message });
   });
 }
 
@@ -35,12 +38,16 @@ export function recordEnd(deps: Deps, context: StopContext, phase: string): Prom
     phase === "Succeeded"
       ? `The sync of ${name} finished before the bot could stop it.`
       : `The sync of ${name} is stopped, and will not run later. Anything that it had applied stays.`;
-  return withHistory(deps, context, async (tx, earlier) => {
+  return withStopHistory(deps, context, async (tx, earlier) => {
     // A sync that ended by itself needs no message.
     if (earlier.length === 0 || earlier.some(({ details }) => details.says === message)) return;
-    await record(deps, tx, context, { code: "termination.ended", message });
+    await recordStop(deps, tx, context, { code: "termination.ended", message });
     const update = notice("undo", [`${message} (${context.request.id})`]);
-    await notify(tx, context, { key: `ended-${phase}`, said: update, isProblem: has(earlier, "termination.delayed") });
+    await notifyOfStop(tx, context, {
+      key: `ended-${phase}`,
+      said: update,
+      isProblem: has(earlier, "termination.delayed"),
+    });
   });
 }
 
@@ -48,11 +55,11 @@ export function recordDelay(deps: Deps, context: StopContext, why: string): Prom
   const { request, object } = context;
   const byHand = `To do it by hand: argocd app terminate-op ${object.namespace}/${object.name}`;
   const message = `The sync of ${fullName(object)} may still run, although ${request.id} has ended. ${why}`;
-  return withHistory(deps, context, async (tx, earlier) => {
+  return withStopHistory(deps, context, async (tx, earlier) => {
     if (has(earlier, "termination.delayed")) return;
-    await record(deps, tx, context, { code: "termination.delayed", message });
+    await recordStop(deps, tx, context, { code: "termination.delayed", message });
     const said = notice("stop", [`${message} The bot keeps trying to stop it. ${byHand}`]);
-    await notify(tx, context, { key: "delayed", said, isProblem: true });
+    await notifyOfStop(tx, context, { key: "delayed", said, isProblem: true });
   });
 }
 
@@ -62,19 +69,19 @@ export const hasIntent = async ({ store }: Deps, { request }: StopContext): Prom
 const has = (records: readonly AuditRecord[], expected: Code): boolean => records.some(({ code }) => code === expected);
 
 /** The job is claimed by one process at a time, so nobody writes these events in between. */
-async function withHistory(
+export async function withStopHistory(
   { store }: Deps,
-  { request }: StopContext,
+  { request }: Stopped,
   work: (tx: Tx, earlier: readonly AuditRecord[]) => Promise<void>,
 ): Promise<void> {
   const earlier = await store.audit.list({ request: request.id, codes, limit: 10 });
   await store.transact((tx) => work(tx, earlier));
 }
 
-function record(
+export function recordStop(
   deps: Deps,
   tx: Tx,
-  { request, object }: StopContext,
+  { request, object }: Stopped,
   { code, message }: { code: Code; message: string },
 ) {
   const outcome = code === "termination.delayed" ? "failed" : "ok";
@@ -83,9 +90,9 @@ function record(
 }
 
 /** Notifies only where the request has already been shown, because it may belong to a private incident. */
-async function notify(
+export async function notifyOfStop(
   tx: Tx,
-  { request }: StopContext,
+  { request }: Stopped,
   { key, said, isProblem }: { readonly key: string; readonly said: Message; readonly isProblem: boolean },
 ): Promise<void> {
   const { id, askedIn, card, requester } = request;

@@ -45,7 +45,7 @@ export async function stopSync(deps: Deps, job: Job): Promise<undefined | { read
 /** Returns `over` if the sync ended without the bot. After a write, the next poll reads the result. */
 async function tryToStop(deps: Deps, context: StopContext): Promise<"over" | "stopped" | "under-way" | Refusal> {
   const { request, object, token } = context;
-  const cluster = await clusterAs(deps, request, object);
+  const cluster = await clusterAsStarter(deps, request, object);
   if (isRefusal(cluster)) return cluster;
   for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
     const fresh = await cluster.readToWrite(object);
@@ -84,8 +84,12 @@ const buildStopCall = (object: ObjectRef, body: JsonObject): Call => ({
   guard: "body-metadata",
 });
 
-/** Uses the rights that started the sync. They outlast the requester's membership and sign-in. */
-async function clusterAs(deps: Deps, request: Request, { cluster }: ObjectRef): Promise<Cluster | Refusal> {
+/** Uses the rights that started the work. They outlast the requester's membership and sign-in. */
+export async function clusterAsStarter(
+  deps: Deps,
+  request: Request,
+  { cluster }: ObjectRef,
+): Promise<Cluster | Refusal> {
   const stored = request.execution?.as;
   const person = stored ?? (await lookUpRequester(deps, request));
   if (isRefusal(person)) return person;

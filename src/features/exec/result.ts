@@ -23,7 +23,8 @@ export function commandResult(end: ExecEnd, durationMs: number): JsonObject & { 
 export function savedOutcome(result: JsonObject): GoalOutcome {
   const message = textAt(result, "message");
   if (result.kind === "exited") return { kind: result.exitCode === 0 ? "reached" : "failed", message };
-  return result.kind === "not-started" ? { kind: "failed", message } : { kind: "aborted", message, isUnknown: true };
+  const hasFailed = result.kind === "not-started" || result.kind === "interrupted";
+  return hasFailed ? { kind: "failed", message } : { kind: "aborted", message, isUnknown: true };
 }
 
 export const unknownOutcome = (why: string): GoalOutcome => ({

@@ -9,6 +9,7 @@ import { toPolicyRequester } from "../../core/policy/question.ts";
 import { type JobLog, type OutputText, streamNames } from "../../core/records/output.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { objectChanges } from "../../core/records/plan.ts";
+import { isPodCommand } from "../../core/records/pod-command.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../../dispatch/deps.ts";
@@ -27,7 +28,7 @@ export async function readOutput(context: StepContext, plan: Plan): Promise<JobL
   const job = objectChanges(plan.changes).find(
     (change) => change.operation === "create" && isJobKind(change.object.kind),
   )?.object;
-  if (job === undefined) return null;
+  if (job === undefined || plan.changes.some(isPodCommand)) return null;
   const place = { cluster: job.cluster, namespace: job.namespace ?? "" };
   const person = await personOfStep(context);
   if (isRefusal(person) || !policyAllowsLogs(deps, person, place)) return null;

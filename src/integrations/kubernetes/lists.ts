@@ -1,6 +1,7 @@
 // Lists Kubernetes objects, either whole or as the server-side table that kubectl prints.
 
 import { at, isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { commandLabel, isCommandPod } from "../../core/kube/command-pods.ts";
 import { apiVersionOf, collectionPath } from "../../core/kube/kube.ts";
 import type { KubeList, KubeTable, ListQuery } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -17,7 +18,9 @@ export async function list(api: Api, query: ListQuery, maskSecrets: MaskSecrets)
   if (isRefusal(body)) return body;
   const next = continueToken(body);
   const typeMeta = { apiVersion: apiVersionOf(query.kind), kind: query.kind.kind };
-  const items = listAt(body ?? undefined, "items").filter(isJsonObject);
+  const items = listAt(body ?? undefined, "items")
+    .filter(isJsonObject)
+    .filter((item) => !selectsWorkloadPods(query) || !isCommandPod(item));
   return {
     items: items.map((item) =>
       query.outline ? secretOutline(item, query.outline) : maskSecrets({ ...typeMeta, ...item }),
@@ -27,6 +30,11 @@ export async function list(api: Api, query: ListQuery, maskSecrets: MaskSecrets)
     ...(next === "" ? {} : { next }),
   };
 }
+
+const selectsWorkloadPods = ({ kind, labelSelector = "" }: ListQuery): boolean =>
+  kind.kind === "Pod" &&
+  labelSelector !== "" &&
+  ![commandLabel, "controller-uid", "job-name"].some((key) => labelSelector.includes(key));
 
 /** Returns the columns and cells that the server prints, including custom resources' own columns. */
 export async function table(api: Api, query: ListQuery & { readonly name?: string }): Promise<KubeTable | Refusal> {

@@ -1,6 +1,7 @@
 // Reads the end of a container's log, limited in lines and bytes, or passes all of it on.
 
 import { isJsonObject, textAt } from "../../core/json/json.ts";
+import { holdsCommandOutput } from "../../core/kube/command-pods.ts";
 import { listContainers } from "../../core/kube/containers.ts";
 import { withoutRows } from "../../core/messages/without-rows.ts";
 import type { LogQuery, LogText } from "../../core/ports/clusters.ts";
@@ -155,6 +156,12 @@ async function chooseContainer(api: Api, podPath: string, query: LogQuery): Prom
   const names = listContainers(pod.spec, "all").map((container) => textAt(container, "name"));
   const annotated = textAt(pod, "metadata", "annotations", defaultContainer);
   const name = query.container ?? (names.includes(annotated) ? annotated : names[0]);
+  if (name !== undefined && query.whole === undefined && holdsCommandOutput(pod, name))
+    return refuse(
+      "denied-by-policy",
+      `The log of container ${name} in pod ${query.pod} is the output of a command, which only its requester gets.`,
+      "The requester can show it once the command has ended: `/ops output REQUEST`",
+    );
   if (name !== undefined && names.includes(name)) return name;
   const message = `Pod ${query.pod} has no container “${name ?? ""}”.`;
   return refuse("no-such-target", message, `Its containers are ${names.join(", ")}.`);

@@ -1,6 +1,7 @@
-// Hides the data rows of validation results in log search results.
+// Hides the data rows of validation results in log search results, and the output of commands' Jobs.
 // A search finds single lines, so a bare row does not show what it is part of.
 
+import { isCommandPodName } from "../../core/kube/command-pods.ts";
 import { isJsonDocumentLine, isValidationResultLine, omissionNote } from "../../core/messages/without-rows.ts";
 import type { LogLine, LogSearch, LogSearchQuery } from "../../core/ports/log-search.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -23,7 +24,9 @@ export function searchWithoutRows(logs: LogSearch): LogSearch {
         isValidationResultLine(line.text) || (isJsonDocumentLine(line.text) && !isFromCleanPod(line));
       return {
         ...result,
-        found: result.found.map((line) => (isHidden(line) ? { ...line, text: omissionNote } : line)),
+        found: result.found
+          .filter(({ pod }) => !isCommandPodName(pod))
+          .map((line) => (isHidden(line) ? { ...line, text: omissionNote } : line)),
       };
     },
     async patterns(query, max) {

@@ -1,0 +1,78 @@
+// Builds the plan of a command in an ephemeral container, from a listed image.
+
+import { patchChange } from "../../changes/drafts/change.ts";
+import { at, type Json, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
+import { ephemeralContainerName, escapeExpansion } from "../../core/kube/command-pods.ts";
+import { containerStatuses, listContainers } from "../../core/kube/containers.ts";
+import { type KubeObject, pathOf } from "../../core/kube/kube.ts";
+import type { Draft } from "../../core/records/plan.ts";
+import { isPodCommand, type PodCommandInput } from "../../core/records/pod-command.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
+import type { ChosenPod } from "./choose-pod.ts";
+import { draftPodCommand, type WantedCommand } from "./draft.ts";
+
+/** The last part of a listed image's path stands for it, with or without its tag. Returns any other text as it is. */
+export function resolveImage(typed: string, listed: readonly string[]): string | Refusal {
+  if (listed.includes(typed)) return typed;
+  const fitting = listed.filter((image) => {
+    const tagged = image.replace(/@.*/, "").replace(/.*\//, "");
+    return typed === tagged || typed === tagged.replace(/:.*/, "");
+  });
+  if (fitting.length <= 1) return fitting[0] ?? typed;
+  return refuse("bad-argument", `--image ${typed} can mean several images.`, `Name one: ${fitting.join(", ")}`);
+}
+
+export function draftEphemeralCommand(
+  chosen: ChosenPod,
+  { image, ...wanted }: WantedCommand & { readonly image: string },
+  { requestId }: CommandContext,
+): Draft | Refusal {
+  const inPod = draftPodCommand({ ...chosen, isInterchangeable: false }, wanted);
+  if (isRefusal(inPod)) return inPod;
+  const effect = inPod.changes.find(isPodCommand);
+  if (effect === undefined) throw new Error("the plan of a command has no command");
+  const { pod } = chosen;
+  const container = textAt(effect.input, "container");
+  const ephemeral = {
+    // The cluster takes a name only once, so the command can't start twice.
+    name: ephemeralContainerName(requestId ?? "manual"),
+    image,
+    command: escapeExpansion(wanted.command),
+    targetContainerName: container,
+    terminationMessagePolicy: "File",
+    securityContext: buildSecurityContext(pod.object, container),
+  };
+  const patch = patchChange(pod, { spec: { ephemeralContainers: [ephemeral] } });
+  const addition = { ...patch, call: { ...patch.call, path: pathOf(pod.ref, "ephemeralcontainers") } };
+  const input: PodCommandInput = { ...wanted, mode: "ephemeral", container, image };
+  return {
+    ...inPod,
+    changes: [addition, { ...effect, input }],
+    goals: [{ kind: "effect", change: 1 }],
+    verifyWithinMs: wanted.timeoutMs,
+  };
+}
+
+const nobody = 65_534;
+
+/** It has the target's user and no capabilities. The restricted level admits that, unless the target runs as root. */
+export function buildSecurityContext(pod: KubeObject, target: string): JsonObject {
+  const isTarget = (item: Json) => textAt(item, "name") === target;
+  const own = mapAt(listContainers(pod.spec, "app-first").find(isTarget), "securityContext");
+  const inherited = (field: string) => own[field] ?? at(pod, "spec", "securityContext", field);
+  // Without a user of its own it would get that of its image, which is usually root.
+  const seen = mapAt(containerStatuses(pod, "app-first").find(isTarget), "user", "linux");
+  const runAsUser = inherited("runAsUser") ?? seen.uid ?? nobody;
+  const seccomp = mapAt(inherited("seccompProfile"));
+  const copied = ["seLinuxOptions", "appArmorProfile", "readOnlyRootFilesystem"];
+  return {
+    ...Object.fromEntries(Object.entries(own).filter(([field]) => copied.includes(field))),
+    runAsUser,
+    runAsGroup: inherited("runAsGroup") ?? seen.gid ?? nobody,
+    runAsNonRoot: runAsUser !== 0,
+    allowPrivilegeEscalation: false,
+    capabilities: { drop: ["ALL"] },
+    seccompProfile: seccomp.type === "Localhost" ? seccomp : { type: "RuntimeDefault" },
+  };
+}

@@ -1,0 +1,76 @@
+// Builds the plan of a command in a new Job.
+
+import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
+import { digestOf, shortDigest } from "../../core/json/digest.ts";
+import { listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { commandJobPrefix, commandLabel } from "../../core/kube/command-pods.ts";
+import { fullName, labelsOf } from "../../core/kube/kube.ts";
+import type { Draft, EffectChange } from "../../core/records/plan.ts";
+import { execEffect, type PodCommandInput, type PodFacts } from "../../core/records/pod-command.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
+import { checkNotHeld } from "../../features/quality/model/holds.ts";
+import { buildCreation } from "../../kubernetes/live/one-off-object.ts";
+import { listReadableSecrets } from "./container.ts";
+import { freeCommandRisk, noUndo, type WantedCommand } from "./draft.ts";
+import type { JobSource } from "./job-source.ts";
+import { buildJobSpec, defaultContainerName, describeJobPod, jobDeadlineMarginMs } from "./job-spec.ts";
+
+/** For a pod to end after the Job's deadline, and for its log to be read. */
+const endingMs = 10 * minuteMs;
+
+export function draftJobCommand(source: JobSource, wanted: WantedCommand, context: CommandContext): Draft | Refusal {
+  const { owners, template, jobKind } = source;
+  const [workload] = owners;
+  const on = fullName(workload.ref);
+  const container = wanted.container ?? defaultContainerName(template);
+  const names = listAt(template, "spec", "containers").map((item) => textAt(item, "name"));
+  if (!names.includes(container))
+    return refuse("bad-argument", `${on} has no container “${container}”.`, `Its containers: ${names.join(", ")}.`);
+  const origin = { ...workload, makes: jobKind };
+  const held = workload.ref.kind.kind === "CronJob" ? checkNotHeld(origin, context) : null;
+  if (held !== null) return held;
+  const requestId = context.requestId ?? "manual";
+  const job = { ...source, ...wanted, container, requestId };
+  const spec = buildJobSpec(job);
+  // With the workload's labels, a GitOps app would take the Job for its own and prune it.
+  const content = { metadata: { labels: { [commandLabel]: requestId } }, spec };
+  const named = { ...origin, ref: { ...workload.ref, name: commandJobPrefix(workload.ref.name) } };
+  const creation = { ...buildCreation(named, content, context), labels: labelsOf(workload.object) };
+  const input: PodCommandInput = { ...wanted, mode: "job", container };
+  const effect: EffectChange = {
+    kind: "effect",
+    system: "kubernetes",
+    effect: execEffect,
+    on,
+    // Other commands in the workload need not wait for this one.
+    turn: creation.object.name,
+    input,
+    before: listJobFacts(source, mapAt(spec, "template", "spec")),
+    objects: owners.map(({ ref, object }) => ({ object: ref, labels: labelsOf(object) })),
+  };
+  return draft({
+    title: `Run a command in a Job from ${formatObjectInProse(workload.ref)}`,
+    changes: [creation, effect],
+    goals: [{ kind: "effect", change: 1 }],
+    undo: noUndo,
+    risks: wanted.name === undefined ? [freeCommandRisk(on)] : [],
+    alsoDecidedAs: ["run", "apply"].map((verb) => ({ verb, args: {} })),
+    highlights: [...describeJobPod(job), ...source.sideEffects],
+    verifyWithinMs: wanted.timeoutMs + jobDeadlineMarginMs + endingMs,
+  });
+}
+
+function listJobFacts({ template }: JobSource, spec: JobSource["template"]): PodFacts {
+  const container = mapAt(spec, "containers", 0);
+  // Admission adds the token's volume, so no template shows it.
+  const token = spec.automountServiceAccountToken === false ? [] : ["the service account's token"];
+  return {
+    revision: "",
+    template: shortDigest(digestOf(template)),
+    image: textAt(container, "image"),
+    serviceAccount: textAt(spec, "serviceAccountName") || "default",
+    secrets: [...new Set([...listReadableSecrets(spec, container), ...token])],
+  };
+}

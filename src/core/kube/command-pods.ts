@@ -1,0 +1,27 @@
+// Names and recognizes the Jobs, pods and ephemeral containers that run approved commands.
+
+import { type Json, listAt, textAt } from "../json/json.ts";
+
+/** On a command's Job and on its pod. The value is the request's id. */
+export const commandLabel = "countersign.dev/command";
+
+export const isCommandPod = (pod: Json): boolean => textAt(pod, "metadata", "labels", commandLabel) !== "";
+
+/** It is short enough for the pod's name to hold all of it. The request's id follows. */
+export const commandJobPrefix = (workload: string): string => `${workload.slice(0, 40).replace(/[.-]+$/, "")}-exec`;
+
+/** For log systems, which know a pod only by its name. */
+export const isCommandPodName = (name: string): boolean => /-exec-r-[a-z0-9]+-[a-z0-9]{5}$/.test(name);
+
+export const ephemeralContainerName = (requestId: string): string => `countersign-${requestId}`;
+
+/** Whether the container's log is a command's output, which only its requester may see. */
+export function holdsCommandOutput(pod: Json, container: string): boolean {
+  const isIn = (list: string) => listAt(pod, "spec", list).some((item) => textAt(item, "name") === container);
+  if (isIn("ephemeralContainers")) return container.startsWith(ephemeralContainerName("r-"));
+  return isCommandPod(pod) && isIn("containers");
+}
+
+/** The kubelet expands `$(NAME)` in a container's command, and turns `$$` into `$`. */
+export const escapeExpansion = (words: readonly string[]): readonly string[] =>
+  words.map((word) => word.split("$").join("$$"));

@@ -1,0 +1,99 @@
+// Judges the container that runs a command in a Job or beside another one. The channel sees this, so it holds no output.
+
+import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { containerStatuses } from "../../core/kube/containers.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { redact } from "../../core/secrets/secrets.ts";
+import { formatDuration, minuteMs } from "../../core/time/duration.ts";
+import { commandResult } from "./result.ts";
+
+export type CommandResult = JsonObject & { readonly message: string };
+
+/** A text says what goes on while there is no result yet. */
+export type ContainerState = string | CommandResult;
+
+const notStarted = (why: string): CommandResult => commandResult({ kind: "not-started", why, isMissing: false }, 0);
+
+/** Nothing runs any more, as far as the cluster knows. */
+export const goneResult = (why: string): CommandResult => ({
+  kind: "lost",
+  message: `${why} The exit code is unknown. The command is not started again.`,
+});
+
+const findCondition = (object: KubeObject, type: string, status = "True"): Json | undefined =>
+  listAt(object, "status", "conditions").find((item) => at(item, "type") === type && at(item, "status") === status);
+
+export function judgeContainer(pod: KubeObject, container: string, now: number): ContainerState {
+  const status = containerStatuses(pod, "all").find((item) => textAt(item, "name") === container);
+  const end = at(status, "state", "terminated");
+  if (end !== undefined) return judgeEnd(pod, end);
+  const startedAt = Date.parse(textAt(status, "state", "running", "startedAt"));
+  if (["Failed", "Succeeded"].includes(textAt(pod, "status", "phase"))) {
+    const why = findInterruption(pod, Number.POSITIVE_INFINITY) ?? findFailedInit(pod) ?? "Its pod has ended.";
+    // The last status of a lost node may be older than the start.
+    const isStale = textAt(findCondition(pod, "DisruptionTarget"), "reason") === "DeletionByPodGC";
+    return Number.isNaN(startedAt) && !isStale ? notStarted(why) : goneResult(why);
+  }
+  const name = textAt(pod, "metadata", "name");
+  if (Number.isNaN(startedAt)) return `Pod ${name}: the command waits to start (${findWaitReason(pod, status)})`;
+  const minutes = Math.floor((now - startedAt) / minuteMs);
+  return `Pod ${name}: running for ${minutes < 1 ? "less than a minute" : formatDuration(minutes * minuteMs)}`;
+}
+
+function judgeEnd(pod: KubeObject, end: Json): CommandResult {
+  const reason = textAt(end, "reason");
+  const finishedAt = Date.parse(textAt(end, "finishedAt"));
+  if (reason === "StartError" || reason === "ContainerCannotRun") return notStarted(textAt(end, "message"));
+  // The kubelet makes up the exit code 137 for a container that it can't find.
+  if (reason === "ContainerStatusUnknown" || reason === "Unknown")
+    return goneResult(findInterruption(pod, Number.POSITIVE_INFINITY) ?? "Its node lost track of the container.");
+  const exitCode = numberAt(end, -1, "exitCode");
+  const durationMs = finishedAt - Date.parse(textAt(end, "startedAt")) || 0;
+  const result = commandResult({ kind: "exited", exitCode }, durationMs);
+  const cause = reason === "OOMKilled" ? "It ran out of memory." : findInterruption(pod, finishedAt);
+  // A program may answer SIGTERM with the exit code 0, though its work is not done.
+  return cause === null ? result : { ...result, kind: "interrupted", message: `${cause} ${result.message}` };
+}
+
+/** Returns what had begun to end the pod by that time. Where no time is known, only the status tells a deadline. */
+function findInterruption(pod: KubeObject, byMs: number): string | null {
+  const isBefore = (time: Json | undefined, plusSeconds = 0) => Date.parse(String(time)) + plusSeconds * 1_000 <= byMs;
+  const disruption = findCondition(pod, "DisruptionTarget");
+  if (isBefore(at(disruption, "lastTransitionTime"))) return `Its pod was evicted (${textAt(disruption, "reason")}).`;
+  const reason = textAt(pod, "status", "reason");
+  if (reason === "Evicted") return "Its pod was evicted by its node.";
+  const deadline = numberAt(pod, Number.NaN, "spec", "activeDeadlineSeconds");
+  if (Number.isFinite(byMs) ? isBefore(at(pod, "status", "startTime"), deadline) : reason === "DeadlineExceeded")
+    return `It reached its time limit of ${formatDuration(deadline * 1_000)}.`;
+  const grace = numberAt(pod, 0, "metadata", "deletionGracePeriodSeconds");
+  return isBefore(at(pod, "metadata", "deletionTimestamp"), -grace) ? "Its pod was deleted." : null;
+}
+
+function findFailedInit(pod: KubeObject): string | null {
+  const exitCode = (status: Json) => numberAt(status, 0, "state", "terminated", "exitCode");
+  const failed = listAt(pod, "status", "initContainerStatuses").find((status) => exitCode(status) !== 0);
+  if (failed === undefined) return null;
+  return `The init container ${textAt(failed, "name")} ended with exit code ${exitCode(failed)}.`;
+}
+
+function findWaitReason(pod: KubeObject, status: Json | undefined): string {
+  const unscheduled = textAt(findCondition(pod, "PodScheduled", "False"), "message");
+  const initializing = listAt(pod, "status", "initContainerStatuses")
+    .map((item) => textAt(item, "state", "waiting", "reason"))
+    .find((reason) => reason !== "" && reason !== "PodInitializing");
+  return redact(unscheduled || initializing || textAt(status, "state", "waiting", "reason") || "Pending").slice(0, 300);
+}
+
+/** For a Job that has no pod. */
+export function judgeJob(job: KubeObject | null): ContainerState {
+  if (job === null || at(job, "metadata", "deletionTimestamp") !== undefined) return goneResult("Its Job was deleted.");
+  if (findCondition(job, "Complete") !== undefined)
+    return { kind: "exited", exitCode: 0, message: "Exit code 0. Its pod is gone." };
+  const failed = findCondition(job, "Failed");
+  if (failed === undefined) return `Job ${textAt(job, "metadata", "name")} has no pod. Its events say why`;
+  const isLate = textAt(failed, "reason") === "DeadlineExceeded";
+  if (isLate && numberAt(job, 0, "status", "failed") === 0) return notStarted("Its Job got no pod in time.");
+  return goneResult(
+    isLate ? "Its Job reached its time limit, and deleted its pod." : "Its pod was deleted or evicted.",
+  );
+}

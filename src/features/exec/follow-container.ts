@@ -1,0 +1,101 @@
+// Waits for the exit code of a command in a Job or an ephemeral container, and saves its log.
+// The cluster holds all that it needs, so any process can take over.
+
+import { poll } from "../../core/async/poll.ts";
+import type { RequestId } from "../../core/ids.ts";
+import { at } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
+import type { Effect } from "../../core/ports/effects.ts";
+import type { CollectedOutput } from "../../core/records/output.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import type { ExecutionContext } from "../../dispatch/handling.ts";
+import { createOutputCollector } from "../../dispatch/output/collector.ts";
+import { readSavedResult, saveOutput } from "../../dispatch/output/save.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
+import { type ContainerRun, findContainerRun, readRunJob, readRunLog, readRunPods } from "./container-run.ts";
+import { type CommandResult, type ContainerState, goneResult, judgeContainer, judgeJob } from "./container-state.ts";
+import { savedOutcome, unknownOutcome } from "./result.ts";
+
+const intervalMs = { firstMs: 250, maxMs: 5_000 };
+const logAttempts = 4;
+
+/** The plan's object change starts the command, so this effect sends nothing. */
+export function containerEffect(deps: Deps, id: RequestId, execution: ExecutionContext | undefined): Effect {
+  return {
+    retry: "never",
+    readState: async () => ({ stays: "the cluster starts the command" }),
+    send: () => Promise.reject(new Error(`${id} has no command to send`)),
+    async follow(signal, progress) {
+      const saved = await readSavedResult(deps, id);
+      if (saved !== null) return savedOutcome(saved);
+      const request = await deps.store.requests.get(id);
+      const run = request && findContainerRun(request);
+      if (run === null || execution === undefined) throw new Error(`${id} has no container to follow`);
+      const cluster = requireCluster(execution.clusters, run.object.cluster);
+      if (isRefusal(cluster)) return unknownOutcome(cluster.message);
+      return follow({ deps, cluster, run }, signal, progress);
+    },
+  };
+}
+
+interface Following {
+  readonly deps: Deps;
+  readonly cluster: Cluster;
+  readonly run: ContainerRun;
+}
+
+async function follow(following: Following, signal: AbortSignal, progress: (step: Progress) => void) {
+  const { deps, cluster, run } = following;
+  let lastSeen = "";
+  let output: CollectedOutput | undefined;
+  let failedReads = 0;
+  const outcome = await poll<GoalOutcome>({ clock: deps.clock, signal, intervalMs }, async () => {
+    const { state, pod } = await look(following);
+    const hasEnded = typeof state !== "string";
+    // The log goes with its pod.
+    const isDue = hasEnded || at(pod, "metadata", "deletionTimestamp") !== undefined;
+    const log = pod !== undefined && isDue ? await readRunLog(cluster, run, pod) : undefined;
+    if (log !== undefined && !isRefusal(log)) output = log;
+    if (!hasEnded) {
+      if (state !== lastSeen) progress({ done: 0, total: 1, message: state });
+      lastSeen = state;
+      return null;
+    }
+    const isUnread = isRefusal(log) && (log.code !== "no-logs" || state.kind !== "not-started");
+    if (isUnread && ++failedReads < logAttempts) return null;
+    const notes = [
+      state.kind === "lost" && lastSeen !== "" && `Last seen: ${lastSeen}.`,
+      isUnread && `Its output could not be read: ${log.message}`,
+    ];
+    const message = [state.message, ...notes.filter(Boolean)].join(" ");
+    return signal.aborted ? null : save(following, { ...state, message, ...(isUnread && { isUnread }) }, output);
+  });
+  return outcome ?? unknownOutcome(`No result came within the time limit. Last seen: ${lastSeen || "nothing"}.`);
+}
+
+async function look({ deps, cluster, run }: Following): Promise<{ state: ContainerState; pod?: KubeObject }> {
+  const unread = ({ message }: Refusal) => ({ state: `Its state can't be read now: ${message}` });
+  // The Job is read first. If it had ended by then, no pod can appear afterwards.
+  const job = run.isJob ? await readRunJob(cluster, run) : null;
+  if (isRefusal(job)) return unread(job);
+  const pods = await readRunPods(cluster, run);
+  if (isRefusal(pods)) return unread(pods);
+  const [pod] = pods;
+  if (pod === undefined) return { state: run.isJob ? judgeJob(job) : goneResult("Its pod is gone.") };
+  if (pods.length > 1) return { state: goneResult(`Its Job has ${pods.length} pods instead of one.`), pod };
+  return { state: judgeContainer(pod, run.container, deps.clock.now()), pod };
+}
+
+/** Returns null to try again, since the cluster still has the result. */
+async function save({ deps, run }: Following, result: CommandResult, output = createOutputCollector().finish()) {
+  try {
+    await saveOutput(deps, run.request, { output, result, summary: result.message });
+    return savedOutcome(result);
+  } catch (error) {
+    const fields = { request: run.request.id, error: error instanceof Error ? error : undefined };
+    deps.log.warn("the output of a command was not saved", fields);
+    return null;
+  }
+}
