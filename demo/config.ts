@@ -6,6 +6,7 @@ import { callerSection } from "./caller.ts";
 import { drillRule } from "./drills.ts";
 import { gitSection } from "./git/section.ts";
 import { incidentSections } from "./incidents.ts";
+import { podCommandRules, podCommandsLine, podCommandsSection } from "./pod-commands.ts";
 import { runbookRule, runbookSections } from "./runbooks.ts";
 import { addressesIn, freeAddresses, movedTo, type SignInAddresses } from "./sign-in/addresses.ts";
 import { accessSection, agentsSection, identitySection, impersonationLines, stepUpRule } from "./sign-in/section.ts";
@@ -92,7 +93,7 @@ policy:
       approvals:
         count: 2
         from: [payments-leads, platform]
-${signIn === null ? "" : `${stepUpRule}${runbookRule(`groups: engineers${known}`)}${systemsRule(`groups: engineers${known}`)}`}    - name: dangerous-pods
+${signIn === null ? "" : `${stepUpRule}${runbookRule(`groups: engineers${known}`)}${systemsRule(`groups: engineers${known}`)}${podCommandRules(`groups: engineers${known}`)}`}    - name: dangerous-pods
       when:
         actions: change
         risks: [pod-privileged, host-path, host-namespace, rbac-escalation]
@@ -108,7 +109,7 @@ ${signIn === null ? "" : drillRule(`groups: engineers${known}`) + watchRules(`gr
       when: { verbs: halt, groups: engineers${known} }
       allow: true
       replaces: two-people
-${signIn === null ? "" : accessSection + runbookSections + watchesSection + incidentSections + demoPrices}audit:
+${signIn === null ? "" : accessSection + runbookSections + podCommandsSection(clusters[0]?.name ?? "") + watchesSection + incidentSections + demoPrices}audit:
   checkpoints: ${JSON.stringify(`${directory}/checkpoints`)}
 ${signIn === null ? "" : `${identitySection(signIn)}${agentsSection}${systemSections(clusters[0]?.name ?? "")}${gitSection}`}http:
   port: ${signIn?.botPort ?? "0"}
@@ -125,6 +126,6 @@ function clusterLines(
     `  - name: ${cluster.name}\n    environment: ${cluster.environment}\n    kubeconfig: ${JSON.stringify(cluster.kubeconfig)}\n`,
     cluster.context === null ? "" : `    context: ${JSON.stringify(cluster.context)}\n`,
     isFirst ? "    default: true\n" : "",
-    signIn === null ? "" : impersonationLines,
+    signIn === null ? "" : impersonationLines + podCommandsLine,
   ].join("");
 }

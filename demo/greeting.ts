@@ -70,6 +70,21 @@ export const gitGreeting: PageState["greeting"][number] = {
   why: "Argo CD deploys coupons from Git. Once Ben and Finn approve, the card follows a pull request to the pods.",
 };
 
+export const execGreeting: PageState["greeting"] = [
+  {
+    as: "U0ANA0001",
+    where: "#payments",
+    text: "/ops exec cart flush-cache key=user-42",
+    why: "A command that the configuration names takes one approval, Ben's. Its output goes to Ana alone.",
+  },
+  {
+    as: "U0ANA0001",
+    where: "#payments",
+    text: "/ops exec cart -- nslookup payments",
+    why: "A command of her own is a high risk, and takes Ben and Finn. The sample cluster only plays it.",
+  },
+];
+
 export const agentGreeting = (mcpUrl: string): PageState["greeting"][number] => ({
   as: "U0ANA0001",
   where: "#general",

@@ -24,7 +24,7 @@ import { lockDirectory } from "./directory-lock.ts";
 import { seedCoupons, startDemoGit } from "./git/start.ts";
 import { appRights } from "./gitops/seed.ts";
 import { seedApps, startControllers } from "./gitops/start.ts";
-import { agentGreeting, demoGreeting, gitGreeting, signInGreeting } from "./greeting.ts";
+import { agentGreeting, demoGreeting, execGreeting, gitGreeting, signInGreeting } from "./greeting.ts";
 import { startNightlyRuns } from "./nightly-runs.ts";
 import { scenarioOf } from "./outage.ts";
 import { dataProgram } from "./quality/programs.ts";
@@ -133,6 +133,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       ...(signIn === null ? [] : signInGreeting),
       ...(mcpUrl === null ? [] : [agentGreeting(mcpUrl)]),
       ...(hasGit ? [gitGreeting] : []),
+      ...(sample !== null && configured.config.podCommands.length > 0 ? execGreeting : []),
     ];
     const slack = await startLocalSlack({
       port: options.port,

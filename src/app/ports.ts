@@ -56,6 +56,7 @@ export function actionPorts(commandDeps: CommandDeps): PortsFor {
     policyFile,
     catalogue,
     prices: (cluster: string) => deps.config.prices.find((price) => price.cluster === cluster) ?? null,
+    namedCommands: () => deps.inForce().podCommands,
     policy: policyView(commandDeps),
     requests: requestsPort(deps, watchers),
     outputs: { show: (id, context) => showOutput(deps, id, context) } satisfies Outputs,

@@ -64,7 +64,16 @@ export async function makePlan(config: Config, input: PlanInput): Promise<PlanRe
         : noSystems;
       // Whoever has the kubeconfig can read all that a plan shows.
       const checks = { denies: () => null };
-      const ports = { clock: systemClock, checks, clusters, manifests, systems, pastChanges: noPastChanges };
+      const namedCommands = () => config.podCommands;
+      const ports = {
+        clock: systemClock,
+        checks,
+        clusters,
+        manifests,
+        systems,
+        namedCommands,
+        pastChanges: noPastChanges,
+      };
       const result = await planAndDecide(config, ports, { parsed, person });
       if (isRefusal(result)) return result;
       const hasUnstableDigest = !hasTagKey && result.plan.changes.some((change) => changeView(change).holdsSecrets);
@@ -107,7 +116,14 @@ const noPeople = {
 };
 
 /** The ports that the CLI provides. A verb that needs another one needs the running bot. */
-const cliPorts: ReadonlySet<string> = new Set(["checks", "clock", "clusters", "manifests", "pastChanges"]);
+const cliPorts: ReadonlySet<string> = new Set([
+  "checks",
+  "clock",
+  "clusters",
+  "manifests",
+  "namedCommands",
+  "pastChanges",
+]);
 
 /** A Helm upgrade needs no outside system except chart repositories, and only reads them. */
 const isHelmUpgrade = ({ name }: AnyAction): boolean => name === "helm upgrade";

@@ -1,4 +1,5 @@
 // Checks the configuration across sections: unknown names, and settings that need another section.
+
 import type { Config } from "../core/config/config.ts";
 import type { Problem } from "../core/config/settings.ts";
 import { listAt, textAt } from "../core/json/json.ts";
@@ -6,6 +7,7 @@ import { namesAt, prefixProblemPaths } from "./checks.ts";
 import { accessProblems } from "./sections/access-checks.ts";
 import { agentOAuthProblems } from "./sections/agent-oauth.ts";
 import { installationProblems } from "./sections/installation.ts";
+import { namedCommandProblems } from "./sections/named/pod-commands.ts";
 import { foreignIssuerProblems } from "./sections/on-call.ts";
 import { priceProblems } from "./sections/prices.ts";
 import { promotionProblems } from "./sections/promotion.ts";
@@ -25,6 +27,7 @@ export function crossSectionProblems(config: Config): readonly Problem[] {
     ...retentionProblems(config),
     ...priceProblems(config),
     ...promotionProblems(config),
+    ...namedCommandProblems(config),
   ];
 }
 

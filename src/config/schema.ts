@@ -21,6 +21,7 @@ import { incidents } from "./sections/incidents.ts";
 import { installation } from "./sections/installation.ts";
 import { jobs } from "./sections/jobs.ts";
 import { limits } from "./sections/limits.ts";
+import { podCommands } from "./sections/named/pod-commands.ts";
 import { onCall } from "./sections/on-call.ts";
 import { http, operations } from "./sections/operations.ts";
 import { policy } from "./sections/policy.ts";
@@ -57,6 +58,7 @@ export const configuration = s.object("The one configuration file.", ["clusters"
     "A directory, relative to this file, with one runbook in each `*.yaml` or `*.yml`. They join `runbooks`, so a changed file counts only after `policy apply`. Hidden files and subdirectories are not read.",
   ),
   schedules,
+  podCommands,
   incidents,
   afterChange,
   prices,

@@ -16,6 +16,7 @@ import { databaseConfig } from "./sections/database.ts";
 import { groupConfigs } from "./sections/groups.ts";
 import { identityConfig } from "./sections/identity.ts";
 import { jobsConfig } from "./sections/jobs.ts";
+import { toNamedCommand } from "./sections/named/pod-commands.ts";
 import { onCallConfig } from "./sections/on-call.ts";
 import { operationsConfig } from "./sections/operations.ts";
 import { toPolicy } from "./sections/policy.ts";
@@ -77,6 +78,7 @@ export function toConfig(file: JsonObject, extraSections: readonly Section[] = [
     promotion: parsed.promotion ?? noPromotion,
     helm: parsed.helm ?? { upgradeByDefault: false },
     runbooks: parsed.runbooks.map(toRunbook),
+    podCommands: (parsed.podCommands ?? []).map(toNamedCommand),
     schedules: parsed.schedules ?? null,
     database: databaseConfig(parsed.database),
     retention: retentionConfig(parsed.retention),

@@ -47,8 +47,9 @@ function checkNoSecretSetting(slackText: string, parsed: Parsed | Refusal): Refu
     if (quotesFreeCommand.test(line)) return checkNothingHidden([line]);
     return mentionsSetting(line) ? checkLine(line) : null;
   }
-  const { [key]: _, ...others } = typed;
-  const texts = [...Object.values(others), reason ?? "", cluster ?? "", namespace ?? ""];
+  // The text after `--` has checks of its own, which let a variable such as `--token="$TOKEN"` pass.
+  const others = Object.entries(typed).filter(([name]) => name !== key && action.params[name]?.place !== "verbatim");
+  const texts = [...others.map(([, text]) => text), reason ?? "", cluster ?? "", namespace ?? ""];
   return secretValueRefusal(texts.filter((text) => text.includes("=")).flatMap(findTypedSecrets));
 }
 

@@ -66,6 +66,7 @@ export interface Deps {
     | "reports"
     | "watches"
     | "runbooks"
+    | "podCommands"
     | "schedules"
     | "incidents"
     | "agents"

@@ -5,21 +5,12 @@ import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
 import type { Config } from "../../src/core/config/config.ts";
 import { asGroupName } from "../../src/core/ids.ts";
-import { execTraits } from "../../src/core/policy/pod-commands.ts";
 import type { Place, Question } from "../../src/core/policy/policy.ts";
 import { simulatePodCommand } from "../../src/dispatch/plan/simulate-pod-command.ts";
 
-const context = {
-  ...loadContext,
-  verbs: [...new Set([...loadContext.verbs, "exec"])],
-  changing: [...new Set([...(loadContext.changing ?? []), "exec"])],
-  traits: { ...loadContext.traits, exec: execTraits },
-  params: { ...loadContext.params, exec: ["target", "name", "container", "job", "image", "timeout"] },
-};
-
 const rest = 'channels: { approvals: "#a", audit: "#b" }\naudit: { checkpoints: /mnt/checkpoints }\n';
 
-export const tryLoad = (text: string) => loadConfig(rest + text, "c.yaml", context);
+export const tryLoad = (text: string) => loadConfig(rest + text, "c.yaml", loadContext);
 
 export function load(text: string): Config {
   const config = tryLoad(text);

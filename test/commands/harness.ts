@@ -85,6 +85,7 @@ export async function openVerbHarness(
     drills: { config: () => ({ defaultForMs: 1_800_000, maxForMs: 7_200_000 }), checkAllowed: async () => null },
     canaries: { checkRouteFree: async () => null, serverFor: () => "prometheus" },
     prices: () => null,
+    namedCommands: () => [],
     datasets: { checkReadable: async () => null, validations: async () => ({ ended: [], running: null }) },
     health: { parts: () => [] },
     systems: noSystems,

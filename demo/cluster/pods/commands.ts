@@ -33,6 +33,10 @@ const programs: Readonly<Record<string, Program>> = {
   true: () => ({}),
   false: () => ({ end: 1 }),
   echo: (args) => ({ stdout: `${args.join(" ")}\n` }),
+  cartctl: ([action, key]) =>
+    action === "flush" && key !== undefined
+      ? { stdout: `Removed ${key} from the cache.\n` }
+      : { stderr: "usage: cartctl flush KEY\n", end: 2 },
   hostname: (_args, { pod }) => ({ stdout: `${pod}\n` }),
   ls: () => ({ stdout: "app\nbin\netc\ntmp\nusr\n" }),
   env(_args, { pod, container }) {

@@ -64,7 +64,7 @@ function people(): readonly JsonObject[] {
   ];
 }
 
-/** Runbooks and schedules scale, restart and start Jobs. */
+/** Runbooks and schedules scale, restart, start Jobs and run named commands. */
 function account(): readonly JsonObject[] {
   const rules = [
     { apiGroups: ["apps", "batch", "autoscaling", "policy"], resources: ["*"], verbs: READ },
@@ -75,6 +75,7 @@ function account(): readonly JsonObject[] {
       verbs: ["patch"],
     },
     { apiGroups: ["batch"], resources: ["jobs"], verbs: ["create"] },
+    { apiGroups: [""], resources: ["pods/exec"], verbs: ["get", "create"] },
   ];
   return bound({
     name: DEMO_ACCOUNT,

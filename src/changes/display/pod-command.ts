@@ -23,8 +23,12 @@ export function podCommandDisplay(change: EffectChange): Pick<ChangeDisplay, "ca
   const command = formatShellWords(found.command);
   const facts = factLines(found, change);
   const input = script === undefined ? [] : [`# ${scriptTitle(script)}:`, script];
-  const whole = [...facts.map((line) => `# ${line}`), command, ...input].join("\n");
+  const named = found.name === undefined ? [] : [visible(`Named command ${found.name}: ${found.description}`)];
+  const whole = [...named.map((line) => `# ${line}`), ...facts.map((line) => `# ${line}`), command, ...input].join(
+    "\n",
+  );
   const parts: readonly Piece[] = [
+    ...named.map((line): Piece => ({ kind: "text", text: [line] })),
     { kind: "code", text: command },
     ...(script === undefined ? [] : scriptParts(script)),
     { kind: "text", text: [facts.join("\n")] },

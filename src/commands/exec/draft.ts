@@ -36,7 +36,7 @@ export function draftPodCommand(chosen: ChosenPod, wanted: WantedCommand): Draft
   const objects = [...owners, pod].map(({ ref, object }) => ({ object: ref, labels: labelsOf(object) }));
   const change: EffectChange = { kind: "effect", system: "kubernetes", effect: execEffect, on, input, before, objects };
   return draft({
-    title: `Run a command in ${formatObjectInProse(isInterchangeable ? workload : pod.ref)}`,
+    title: `Run ${wanted.name ?? "a command"} in ${formatObjectInProse(isInterchangeable ? workload : pod.ref)}`,
     changes: [change],
     goals: [{ kind: "effect", change: 0 }],
     undo: noUndo,

@@ -5,11 +5,13 @@ import { maxJobTimeoutMs } from "../../core/records/pod-command.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDuration, parseDuration } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { flag, onOff, parsedFlag, target } from "../../core/verbs/params.ts";
+import { optionalKeyValues } from "../../core/verbs/key-values.ts";
+import { flag, onOff, optionalWord, parsedFlag, target } from "../../core/verbs/params.ts";
 import { attachedScript, scriptParam } from "../../core/verbs/script.ts";
 import { shellCommand } from "../../core/verbs/verbatim.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
 import { workloads } from "../cluster/workloads/workloads.ts";
+import { buildValuesForm, checkWorkload, chooseEntry, fillEntry } from "./named.ts";
 import { commandAccess, draftCommand, observePlace } from "./place.ts";
 
 export const exec = defineChange({
@@ -20,6 +22,7 @@ export const exec = defineChange({
   summary: "Run a command once in a pod, without a terminal",
   examples: [
     "exec checkout -- nslookup cart",
+    "exec cart flush-cache key=abc",
     "exec sts/cart --timeout 10m because of the stale cache -- sh -c 'ls /tmp | wc -l'",
     "exec checkout --job --timeout 2h -- ./migrate",
   ],
@@ -30,6 +33,8 @@ export const exec = defineChange({
       scope: "object",
       summary: "the workload, Rollout or pod; with --job also a CronJob",
     }),
+    name: optionalWord({ usage: "NAME", summary: "a command that the configuration names" }),
+    values: optionalKeyValues({ usage: "KEY=VALUE", summary: "its parameters; a form asks for missing ones" }),
     container: flag({ usage: "NAME", summary: "the container; the pod's default one if left out" }),
     job: onOff("run it in a new pod from the workload's template, for long work"),
     image: flag({ usage: "IMAGE", summary: "run it in an ephemeral container with this image of the configuration" }),
@@ -41,21 +46,33 @@ export const exec = defineChange({
     command: shellCommand({ usage: "COMMAND", summary: "the program and its arguments; no shell reads them" }),
   },
   attachment: attachedScript,
-  needs: ["clusters"],
-  observe: async ({ clusters }, args, context) => {
+  needs: ["clusters", "namedCommands"],
+  observe: async ({ clusters, namedCommands }, args, context) => {
     const cluster = requireCluster(clusters, args.target.cluster);
     if (isRefusal(cluster)) return cluster;
-    const closed = checkPodCommandsOpen(cluster.info, { isFree: true });
+    const isFree = args.command !== undefined;
+    const closed = checkPodCommandsOpen(cluster.info, { isFree });
     if (closed !== null) return closed;
-    const { command } = args;
-    if (command === undefined)
-      return refuse("missing-argument", "COMMAND is missing.", `Example: \`/ops exec ${args.target.name} -- ls /tmp\``);
-    const wanted = { ...args, isFree: true, timeoutMs: args.timeout, hasScript: args.script !== undefined };
+    const entry = chooseEntry(namedCommands(), args);
+    if (isRefusal(entry)) return entry;
+    const { target, command = [], container, script, timeout: timeoutMs } = args;
+    const given =
+      entry === null
+        ? { container, command, timeoutMs, ...(script !== undefined && { script }) }
+        : fillEntry(entry, args);
+    if (isRefusal(given)) return given;
+    const { job, image } = entry ?? args;
+    const wanted = { target, job, image, isFree, timeoutMs: given.timeoutMs, hasScript: script !== undefined };
     const place = await observePlace(clusters, wanted, context);
-    return isRefusal(place) ? place : { place, command };
+    if (isRefusal(place)) return place;
+    // The target may be a pod, and an entry names its workload.
+    const workload = place.mode === "job" ? target : (place.chosen.owners[0] ?? place.chosen.pod).ref;
+    return (entry && checkWorkload(namedCommands(), entry, workload)) ?? { place, given };
   },
-  decide: ({ place, command }, { container, script, timeout }, context) =>
-    draftCommand(place, { container, command, timeoutMs: timeout, ...(script !== undefined && { script }) }, context),
+  decide: ({ place, given }, _args, context) => draftCommand(place, given, context),
+  // An agent can't fill in a form, and the refusal names what is missing.
+  form: async ({ namedCommands }, args, { person, reason }) =>
+    person.agent === undefined ? buildValuesForm(namedCommands(), args, reason) : null,
 });
 
 function readTimeout(text: string): number | Refusal {

@@ -51,7 +51,7 @@ export function draftJobCommand(source: JobSource, wanted: WantedCommand, contex
     objects: owners.map(({ ref, object }) => ({ object: ref, labels: labelsOf(object) })),
   };
   return draft({
-    title: `Run a command in a Job from ${formatObjectInProse(workload.ref)}`,
+    title: `Run ${wanted.name ?? "a command"} in a Job from ${formatObjectInProse(workload.ref)}`,
     changes: [creation, effect],
     goals: [{ kind: "effect", change: 1 }],
     undo: noUndo,

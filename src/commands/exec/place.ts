@@ -4,13 +4,14 @@ import { refuseBotPod } from "../../core/kube/bot-pods.ts";
 import { formatAccess } from "../../core/kube/call-access.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import { roleForVerb } from "../../core/kube/role.ts";
+import { defaultJobTimeoutMs, defaultTimeoutMs, maxPodTimeoutMs } from "../../core/named/time-limits.ts";
 import type { Person } from "../../core/person.ts";
 import { checkPodCommandsOpen, execVerb } from "../../core/policy/pod-commands.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { findPodCommand } from "../../core/records/pod-command.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
-import { formatDuration, hourMs, minuteMs } from "../../core/time/duration.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
 import { type ChosenPod, choosePod } from "./choose-pod.ts";
@@ -18,11 +19,6 @@ import { draftPodCommand, type WantedCommand } from "./draft.ts";
 import { draftEphemeralCommand, resolveImage } from "./ephemeral.ts";
 import { draftJobCommand } from "./job-draft.ts";
 import { type JobSource, readJobSource } from "./job-source.ts";
-
-const defaultTimeoutMs = 5 * minuteMs;
-const defaultJobTimeoutMs = hourMs;
-/** Nothing can end a command in a running pod, so that is no place for long work. */
-const maxPodTimeoutMs = 30 * minuteMs;
 
 /** A WebSocket is opened with GET, and since Kubernetes 1.35 it needs `create` too. */
 const execRights = { group: "", resource: "pods", subresource: "exec", verbs: ["get", "create"] } as const;

@@ -1,6 +1,8 @@
 // Renders the pages of help.
 
 import { code, type Message, message, type Part, type Piece } from "../../core/messages/message.ts";
+import { formatWorkloadPattern, type NamedCommand } from "../../core/named/command.ts";
+import { formatNamedUsage } from "../../core/named/values.ts";
 import type { VerbEntry } from "../../core/ports/requests.ts";
 import { essentialVerbs, groupTopic, mainGroup } from "./topics.ts";
 
@@ -89,5 +91,18 @@ export function renderVerbDetails({ word, summary, usage, examples, flags }: Ver
     { kind: "text", text: ["For example:"] },
     ...examples.map((text): Part => ({ kind: "text", text: [code(`/ops ${text}`)] })),
     ...(rows.length === 0 ? [] : [{ kind: "table", columns: ["FLAG", "WHAT IT DOES"], rows } as const]),
+  ];
+}
+
+export function renderNamedCommands(all: readonly NamedCommand[]): readonly Part[] {
+  const rows = all.map((entry) => [
+    formatNamedUsage(entry),
+    entry.workloads.map(formatWorkloadPattern).join(", "),
+    entry.description,
+  ]);
+  if (rows.length === 0) return [];
+  return [
+    { kind: "heading", text: "Named commands" },
+    { kind: "table", columns: ["NAME", "FOR", "WHAT IT DOES"], rows },
   ];
 }

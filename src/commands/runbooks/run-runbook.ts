@@ -1,18 +1,16 @@
 // `run NAME key=value`: starts a runbook, with one approval for all its steps.
 
 import { draft } from "../../changes/drafts/change.ts";
-import type { FormField } from "../../core/ports/surface.ts";
 import { runRunbookVerb } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Parameter } from "../../core/runbooks/runbook.ts";
 import { findTypedSecrets } from "../../core/secrets/typed-secrets.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { optionalRest, word } from "../../core/verbs/params.ts";
 import { checkNoScopeFlags, chosenRunbook, findRunbook, parsePairs } from "../../features/runbooks/model/args.ts";
 import type { RunbookDryRun } from "../../features/runbooks/model/port.ts";
-import { formatParameter } from "./runbooks.ts";
+import { parameterField, reasonField } from "./parameter-fields.ts";
 
 /** How long the request watches the run. The run has its own deadlines, and goes on after that. */
 const watchTimeoutMs = 7 * dayMs;
@@ -59,33 +57,10 @@ export const runRunbook = defineChange({
     if (isRefusal(runbook)) return runbook;
     const givenValues = parsePairs(args.values ?? "", runbook);
     if (isRefusal(givenValues)) return givenValues;
-    const reasonField: FormField = {
-      name: "reason",
-      label: "Reason",
-      hint: "Approvers read it",
-      kind: "text",
-      optional: true,
-      choices: [],
-      initial: reason ?? "",
-    };
     const fields = [
       ...runbook.parameters.map((parameter) => parameterField(parameter, givenValues.get(parameter.name))),
-      reasonField,
+      reasonField(reason),
     ];
     return { title: "Start a runbook", intro: runbook.title, text: `run runbook ${runbook.name}`, fields };
   },
 });
-
-function parameterField(parameter: Parameter, given: string | undefined): FormField {
-  const { name, title = name, type } = parameter;
-  const choices = (parameter.enum ?? (type === "boolean" ? [true, false] : [])).map(String);
-  return {
-    name: `${name}=`,
-    label: title,
-    hint: formatParameter(parameter),
-    choices,
-    kind: choices.length > 0 ? "choice" : "text",
-    optional: parameter.default !== undefined,
-    initial: given ?? String(parameter.default ?? ""),
-  };
-}

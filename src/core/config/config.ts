@@ -3,6 +3,7 @@
 import type { ClusterName } from "../ids.ts";
 import type { JsonObject } from "../json/json.ts";
 import type { ArgoDestination } from "../kube/argo-destination.ts";
+import type { NamedCommand } from "../named/command.ts";
 import type { PodCommandsConfig } from "../policy/pod-commands.ts";
 import type { Policy } from "../policy/policy.ts";
 import type { JobLimits } from "../ports/jobs.ts";
@@ -45,6 +46,7 @@ export interface Config {
   /** One entry per cluster. Empty if the file has no price list. */
   readonly prices: readonly (Prices & { readonly cluster: string })[];
   readonly runbooks: readonly Runbook[];
+  readonly podCommands: readonly NamedCommand[];
   /** The account that runs scheduled commands. null: nothing can be scheduled. */
   readonly schedules: { readonly account: string } | null;
   /**

@@ -1,6 +1,7 @@
 // Lists, by name, the ports that a verb can declare in `needs`.
 
 import type { PriceList } from "../config/prices.ts";
+import type { NamedCommand } from "../named/command.ts";
 import type { BreakGlassPort } from "./break-glass.ts";
 import type { Checks } from "./checks.ts";
 import type { Clock } from "./clock.ts";
@@ -42,6 +43,8 @@ export interface Ports {
   readonly health: Health;
   readonly systems: Systems;
   readonly prices: PriceList;
+  /** Those of the accepted configuration. */
+  readonly namedCommands: () => readonly NamedCommand[];
   /** The planner uses this, not verbs. If it is absent, no change is made by a commit. */
   readonly gitOwner?: Owner;
   /** The planner uses this, not verbs. If it is absent, no edit is made by a Helm upgrade. */

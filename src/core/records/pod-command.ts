@@ -20,6 +20,9 @@ export type PodCommandInput = {
   readonly name?: string;
   /** The image of the ephemeral container. `container` is then its target. */
   readonly image?: string;
+  /** With `name`: its entry's description, and the digest of what the entry runs. */
+  readonly description?: string;
+  readonly version?: string;
   readonly timeoutMs: number;
 };
 

@@ -8,6 +8,7 @@ import { releaseIn } from "../../core/records/helm.ts";
 import type { Plan, PlannedChange } from "../../core/records/plan.ts";
 import { effectChanges, objectChanges } from "../../core/records/plan.ts";
 import type { Command } from "../../core/records/planned-runbook.ts";
+import { findPodCommand } from "../../core/records/pod-command.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
@@ -99,6 +100,9 @@ export async function affectedTargets(
   );
   // `foundBy` names a workflow's commit, so a branch that has moved needs new approvals.
   reach.push(...effectChanges(changes).flatMap(({ foundBy }) => foundBy ?? []));
+  // Pods come and go, but the approval of a named command holds only for what its entry ran at that time.
+  const { name, version, workload } = findPodCommand(effectChanges(changes)) ?? {};
+  if (workload !== undefined) reach.push(`${fullName(workload)} by the command ${name} (version ${version})`);
   const release = releaseIn(changes);
   if (release !== undefined) {
     const uid = (await ports.clusters.get(release.cluster)?.identity()) ?? "";

@@ -6,10 +6,12 @@ import { fullName } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import { replicasPath, startsWith } from "../../core/records/edit.ts";
 import { type Delivery, ownerRisks } from "../../core/records/git.ts";
-import { changedObjects, objectChanges, type Plan } from "../../core/records/plan.ts";
+import { changedObjects, effectChanges, objectChanges, type Plan } from "../../core/records/plan.ts";
 import type { ApprovedStep } from "../../core/records/planned-runbook.ts";
+import { findPodCommand } from "../../core/records/pod-command.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
+import { formatShellWords } from "../../core/verbs/shell-words.ts";
 import { type InvokedStep, type Planner, planStep } from "./plan-step.ts";
 
 export interface StepRoute {
@@ -28,10 +30,13 @@ export interface RouteContext {
   readonly suspended: Set<string>;
 }
 
-type RouteDescription = Pick<Plan, "title" | "highlights" | "notRestored">;
+type RouteDescription = Pick<Plan, "changes" | "title" | "highlights" | "notRestored">;
 
-const describeToday = ({ title, notRestored = [], highlights = [] }: RouteDescription): string =>
-  [title, ...notRestored, ...highlights].reduce((all, sentence) => `${all.replace(/\.$/, "")}. ${sentence}`);
+function describeToday({ title, changes, notRestored = [], highlights = [] }: RouteDescription): string {
+  const { command } = findPodCommand(effectChanges(changes)) ?? {};
+  if (command !== undefined) return `${title}: ${formatShellWords(command)}`;
+  return [title, ...notRestored, ...highlights].reduce((all, sentence) => `${all.replace(/\.$/, "")}. ${sentence}`);
+}
 
 const reapprovalNote = "If the run needs approvals, this commit asks for them again.";
 const deliveryNames: Readonly<Record<Delivery, string>> = { commit: "commit", pullRequest: "pull request" };

@@ -2,16 +2,20 @@
 
 import type { Config } from "../../../core/config/config.ts";
 import { listAt, textAt } from "../../../core/json/json.ts";
+import { execVerb } from "../../../core/policy/pod-commands.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { findPlaceholders } from "../../../core/runbooks/fill.ts";
 import type { Runbook, RunbookStep, Task } from "../../../core/runbooks/runbook.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
+import type { TypedArgs } from "../../../core/verbs/context.ts";
 import { prefixProblemPaths } from "../../checks.ts";
 import type { Path, Problem } from "../../problem.ts";
 import { checkKnownName, unknownNameProblem } from "../../suggestion.ts";
 
 /** Parses a command into its verb and `--cluster`, or refuses it as a runbook step. */
-export type StepCommand = (text: string) => { readonly action: AnyAction; readonly cluster: string | null } | Refusal;
+export type StepCommand = (
+  text: string,
+) => { readonly action: AnyAction; readonly cluster: string | null; readonly typed?: TypedArgs } | Refusal;
 
 interface RunbookCheckContext {
   readonly config: Config;
@@ -99,7 +103,12 @@ function taskProblems(task: Task, { config, stepCommand }: RunbookCheckContext):
   const takesManifest = Object.values(params).some(({ place }) => place === "document");
   if (takesManifest && task.manifest === null) return problemAt("command", `“${name}” needs “manifest” beside it.`);
   if (!takesManifest && task.manifest !== null) return problemAt("manifest", `“${name}” takes no manifest; remove it.`);
-  return clusterProblems(["command"], parsed.cluster, config);
+  const named = name === execVerb ? (parsed.typed?.name ?? "") : "";
+  const known = config.podCommands.map((entry) => entry.name);
+  return [
+    ...clusterProblems(["command"], parsed.cluster, config),
+    ...(named === "" || named.includes("{{") ? [] : checkKnownName(["command"], "named command", named, known)),
+  ];
 }
 
 /** An HTTP step runs as the verb `call`, which validates the path. */

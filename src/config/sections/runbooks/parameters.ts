@@ -11,7 +11,7 @@ import { formatConfigValue } from "../../problem.ts";
 export const number = s.kind<number>({ type: "number" });
 const value = s.kind<ParameterValue>({ type: ["string", "number", "boolean"] });
 
-const parameter = s.object("A JSON Schema. Without `default` the parameter is required.", ["type"], {
+export const parameter = s.object("A JSON Schema. Without `default` the parameter is required.", ["type"], {
   type: s.choice(["string", "integer", "number", "boolean"])(
     "A string without `enum` or `pattern` takes only letters, digits and `._:/@+-`, and no dash at its start.",
   ),

@@ -35,6 +35,8 @@ export function withDashesHint(line: VerbatimLine, parseLine: LineParser): Parse
 function mayLackDashes(parsed: Parsed | Refusal): boolean {
   if (!isRefusal(parsed))
     return isShellAlone(parsed.typed.name ?? "") || /^[^=]+(?: |$)/.test(parsed.typed.values?.split(" ")[0] ?? "");
+  // The words after the name are no KEY=VALUE.
+  if (parsed.code === "bad-argument") return parsed.message.includes("KEY=VALUE");
   const hasTypo = typeof parsed.wrongFlag?.meant === "string";
   return !hasTypo && ["unknown-flag", "too-many-words", "bad-value", "unclosed-quote"].includes(parsed.code);
 }
