@@ -1,6 +1,6 @@
 // Finds the risks of pods that custom resources describe in their own fields (Argo, Tekton, operators).
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
-import type { PodSpec } from "../../kubernetes/pod-security/pod-spec.ts";
+import type { PodSpec } from "../../core/kube/pod-security/pod-spec.ts";
 import { isCustomKind } from "./catalogue/index.ts";
 import { type RiskFamily, sameJson } from "./fact.ts";
 import { risksOfPod } from "./pods.ts";

@@ -1,6 +1,6 @@
 // Lists a pod's risks beyond the Pod Security Standards: host namespaces, service account and image tags.
 import { at, listAt, textAt } from "../../core/json/json.ts";
-import { containersOf, type PodSpec } from "../../kubernetes/pod-security/pod-spec.ts";
+import { containersOf, type PodSpec } from "../../core/kube/pod-security/pod-spec.ts";
 
 export function hostNamespaces({ spec }: PodSpec): readonly string[] {
   return ["hostNetwork", "hostPID", "hostIPC"].filter((field) => at(spec, field) === true);

@@ -1,7 +1,7 @@
 // Finds the pod specs inside any Kubernetes object, including objects of unknown kinds.
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../../core/json/json.ts";
+import type { PodSpec } from "../../core/kube/pod-security/pod-spec.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import type { PodSpec } from "../../kubernetes/pod-security/pod-spec.ts";
 import { sameJson } from "./fact.ts";
 
 /** Deeper than any pod template of a known kind; CronJob's is at 5. */

@@ -1,9 +1,9 @@
 // Finds the risks that a changed pod template poses to its node and to the cluster.
 
+import { baselineViolations, hostPaths } from "../../core/kube/pod-security/baseline.ts";
+import type { PodSpec } from "../../core/kube/pod-security/pod-spec.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { baselineViolations, hostPaths } from "../../kubernetes/pod-security/baseline.ts";
-import type { PodSpec } from "../../kubernetes/pod-security/pod-spec.ts";
 import { nameOf, type RiskFamily, riskFact } from "./fact.ts";
 import { accountReasons, hostNamespaces, taggedImages } from "./pod-reasons.ts";
 import { changedPodSpecs, podSpecsOf } from "./pod-specs.ts";

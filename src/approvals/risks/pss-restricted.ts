@@ -1,6 +1,6 @@
 // Checks a pod against what the restricted level of the Pod Security Standards adds to baseline.
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { type Container, containersOf, type PodSpec } from "../../kubernetes/pod-security/pod-spec.ts";
+import { type Container, containersOf, type PodSpec } from "../../core/kube/pod-security/pod-spec.ts";
 import { readStrings } from "./fact.ts";
 
 const volumeTypes = new Set(

@@ -1,8 +1,8 @@
 // Finds the risks of a Spark application's pods, built from its fields, its pod templates and sparkConf.
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import type { PodSpec } from "../../core/kube/pod-security/pod-spec.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import type { PodSpec } from "../../kubernetes/pod-security/pod-spec.ts";
 import { nameOf, riskFact, sameJson } from "./fact.ts";
 import { risksOfPod } from "./pods.ts";
 

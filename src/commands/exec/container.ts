@@ -3,11 +3,11 @@
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { containerStatuses, listContainers } from "../../core/kube/containers.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
+import { baselineViolations, hostPaths } from "../../core/kube/pod-security/baseline.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import { type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
-import { baselineViolations, hostPaths } from "../../kubernetes/pod-security/baseline.ts";
 
 /** Without a name, this is the container that `kubectl exec` would take. */
 export function chooseContainer({ object, ref }: Live, typed: string | undefined): JsonObject | Refusal {

@@ -1,7 +1,7 @@
 // Checks a pod against the baseline level of the Pod Security Standards, as Pod Security Admission does.
 // Source: https://kubernetes.io/docs/concepts/security/pod-security-standards/ as of 1.34. What newer servers allow
 // (pods in user namespaces, two more sysctls in 1.37) is still reported.
-import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../json/json.ts";
 import { type Container, containersOf, type PodSpec } from "./pod-spec.ts";
 
 const allowedCapabilities = new Set(

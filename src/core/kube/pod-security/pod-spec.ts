@@ -1,6 +1,6 @@
 // Defines a pod spec as the Pod Security Standards check it, and lists its containers.
-import { isJsonObject, type JsonObject } from "../../core/json/json.ts";
-import { listContainers } from "../../core/kube/containers.ts";
+import { isJsonObject, type JsonObject } from "../../json/json.ts";
+import { listContainers } from "../containers.ts";
 
 export interface PodSpec {
   /** Its path in the object, such as `spec.template.spec`. */
