@@ -155,7 +155,11 @@ test("Guarantee (policy): Agents, runbooks and schedules never run a free comman
     (question) => ({ ...question, args: { ...question.args, runbook: "repair" } }),
     ({ verb, verbKind, args, places, risks, ...rest }) => ({
       ...rest,
-      ...{ verb: "run runbook", verbKind, args: {}, places, risks: [] },
+      verb: "run runbook",
+      verbKind,
+      args: {},
+      places,
+      risks: [],
       steps: [{ step: "one", verb, verbKind, args, places, risks }],
     }),
   ];

@@ -15,7 +15,7 @@ export const marginBytes = 64 * 1024;
 export const outputLifetimeMs = 24 * 3_600_000;
 
 /** Both cover all that the stream carried, before redaction. */
-export interface StreamTotals {
+interface StreamTotals {
   readonly bytes: number;
   /** In hexadecimal, as `sha256sum` prints it. */
   readonly sha256: string;

@@ -16,7 +16,7 @@ import type { Backend } from "./backends.ts";
 import { networkPolicies, objectName, objectNamespace, type Reader } from "./reader.ts";
 
 /** What the policies at one end say about a connection. */
-export interface Decision {
+interface Decision {
   readonly certainty: Certainty;
   /** `open`: no policy selects the pod. `outside`: that end is no pod. `unread`: its policies could not be read. */
   readonly reason: "open" | "outside" | "unread" | "itself" | "its node" | "host-network" | "rules";
