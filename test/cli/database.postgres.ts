@@ -27,6 +27,13 @@ import {
 import { runCli } from "./capture.ts";
 import { configText } from "./config.ts";
 
+const savedOutput = {
+  request: requestId("1"),
+  expiresAt: 9,
+  result: { exitCode: 3 },
+  output: { stdout: { text: "ü" } },
+};
+
 /** A stopped bot's directory with something in most tables, and a checkpoint outside. */
 async function stopped(t: TestContext, records = 1_500) {
   const directory = temporaryDirectory(t);
@@ -47,6 +54,7 @@ async function stopped(t: TestContext, records = 1_500) {
     await tx.grants.insert(sampleGrant());
     await tx.reviews.insert(sampleReview("a:1"));
     await tx.outbox.put(sampleMessage());
+    await tx.outputs.insert(savedOutput);
     await tx.jobs.put({ id: "a", kind: "execute", request: requestId("1"), dueAt: 5 });
     await tx.seen.mark("event", Number.MAX_SAFE_INTEGER);
     await tx.settings.set("halted", { by: "U1" });
@@ -127,6 +135,7 @@ test("move copies every table, proves that the record is the same, and puts the 
   const kept = await copy.requests.get(requestId("2"));
   assert.deepEqual([kept?.plan, kept?.says], [secret, "” \u0000 \u2028 ü \\ '"], "what is encrypted opens there too");
   assert.deepEqual(await copy.grants.get(requestId("1")), sampleGrant());
+  assert.deepEqual(await copy.outputs.get(requestId("1")), savedOutput);
   assert.deepEqual(await copy.settings.get("halted"), { by: "U1" });
   assert.equal((await copy.transact((tx) => tx.audit.append(sampleEvent()))).seq, 1_500, "and it goes on where it was");
   assert.equal(await copy.transact((tx) => tx.seen.mark("event", 9)), false);

@@ -20,7 +20,9 @@ export function replicaFile(place: BotEnv, name: string): string {
   const own = join(place.directory, name);
   const text = readFileSync(place.configFile, "utf8");
   const file = join(place.directory, `${name}.yaml`);
-  writeFileSync(file, text.replace(JSON.stringify(join(place.directory, "data")), JSON.stringify(own)));
+  // A configuration that a test has parsed and written again has the path without quotes.
+  const data = join(place.directory, "data");
+  writeFileSync(file, text.replace(JSON.stringify(data), JSON.stringify(own)).replace(`: ${data}\n`, `: ${own}\n`));
   if (name !== "data") {
     mkdirSync(own, { recursive: true });
     cpSync(first, join(own, "keys"), { recursive: true });
