@@ -65,7 +65,7 @@ export const ciTiers: readonly CiTier[] = [
         "unzip",
         "zstd",
       ],
-      programs: ["argo-rollouts", "kube-state-metrics"],
+      programs: ["argo-rollouts", "kube-state-metrics", "exec-runtime"],
     },
     usesPackage: true,
   },

@@ -45,6 +45,7 @@ export type ComponentName =
   | "kustomize-controller"
   | "helm-controller"
   | "kube-state-metrics"
+  | "exec-runtime"
   | "helm"
   | "nats-server"
   | "victoria-logs";
@@ -86,6 +87,13 @@ export const components: readonly Component[] = [
     package: "sigs.k8s.io/kwok/cmd/kwok",
     requires: "sigs.k8s.io/kwok",
     stamp: (version) => ["-X", `sigs.k8s.io/kwok/pkg/consts.Version=${version}`],
+  },
+  {
+    name: "exec-runtime",
+    module: "kwok",
+    package: ".",
+    requires: "k8s.io/cri-streaming",
+    stamp: () => [],
   },
   {
     name: "metrics-server",

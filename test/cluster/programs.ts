@@ -112,7 +112,9 @@ export function kwok(at: Workspace): Program {
       "tls-private-key-file": at.file("pki", "server.key"),
       "node-lease-duration-seconds": 40,
     }),
-    ...[...files, at.file("fates.yaml")].map((file) => `--config=${file}`),
+    ...[...files, at.file("fates.yaml"), ...(at.runsCommands ? [at.file("exec.yaml")] : [])].map(
+      (file) => `--config=${file}`,
+    ),
   ];
   return { name: "kwok", args, healthUrl: `https://${address}/healthz`, directory: kwokFiles };
 }

@@ -7,13 +7,15 @@ import { tailsOf } from "./component-process.ts";
 import { startEgressProxy } from "./egress.ts";
 import { joinCluster } from "./join.ts";
 import { kubectlMethods, type TestCluster } from "./test-cluster.ts";
-import { newWorkspace, type Workspace } from "./workspace.ts";
+import { type ExecSettings, newWorkspace, type Workspace } from "./workspace.ts";
 
 export type { TestCluster } from "./test-cluster.ts";
 
 export type StartSettings = {
   /** The cluster's name in kubeconfigs; `test` unless given. */
   readonly name?: string;
+  /** kwok runs `exec` for the pods of this namespace as local processes in this folder. Not for a joined cluster. */
+  readonly exec?: ExecSettings;
   readonly environment?: NodeJS.ProcessEnv;
   readonly say?: (line: string) => void;
 };
@@ -32,12 +34,17 @@ export async function startTestCluster(settings: StartSettings = {}): Promise<Te
     say(error instanceof Error ? error.message : String(error));
     throw error;
   });
-  return startOwnCluster(settings.name ?? "test", binaries, say);
+  return startOwnCluster(settings, binaries, say);
 }
 
-async function startOwnCluster(name: string, binaries: Binaries, say: (line: string) => void): Promise<TestCluster> {
+async function startOwnCluster(
+  settings: StartSettings,
+  binaries: Binaries,
+  say: (line: string) => void,
+): Promise<TestCluster> {
+  const { name = "test", exec } = settings;
   const began = performance.now();
-  const workspace = await newWorkspace(name, new Date());
+  const workspace = await newWorkspace(name, new Date(), exec);
   const parts: Parts = { running: [], proxy: await startEgressProxy(workspace) };
   try {
     await bringUp(workspace, binaries, parts);

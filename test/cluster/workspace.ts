@@ -17,15 +17,18 @@ export type Workspace = {
   readonly ports: Ports;
   /** The API server's address. */
   readonly server: string;
+  readonly runsCommands: boolean;
   file(...path: readonly string[]): string;
   kubeconfig(user: UserName | ProgramName): string;
 };
+
+export type ExecSettings = { readonly namespace: string; readonly folder: string };
 
 const portNames = ["etcd", "etcdPeer", "apiServer", "controllerManager", "scheduler", "kubelet", "metrics"] as const;
 export type Ports = Readonly<Record<(typeof portNames)[number], number>>;
 
 /** Makes the directory, readable only by us, with all its secrets new. `name` is the cluster's name in kubeconfigs. */
-export async function newWorkspace(name: string, now: Date): Promise<Workspace> {
+export async function newWorkspace(name: string, now: Date, exec?: ExecSettings): Promise<Workspace> {
   const directory = await newDirectory("countersign-cluster");
   const file = (...path: readonly string[]) => join(directory, ...path);
   for (const part of ["pki", "kubeconfig", "logs", "etcd"]) await mkdir(file(part), { mode: 0o700 });
@@ -34,6 +37,7 @@ export async function newWorkspace(name: string, now: Date): Promise<Workspace> 
   const secret = { mode: 0o600 };
   await writeFile(file("tokens.csv"), tokenFile(accounts), secret);
   await writeFile(file("fates.yaml"), fateStages());
+  if (exec !== undefined) await writeFile(file("exec.yaml"), JSON.stringify(clusterExec(exec)));
   const numbers = await freePorts(portNames.length);
   const ports = Object.fromEntries(portNames.map((port, place) => [port, numbers[place]])) as Ports;
   const server = `https://127.0.0.1:${ports.apiServer}`;
@@ -42,7 +46,16 @@ export async function newWorkspace(name: string, now: Date): Promise<Workspace> 
     const text = kubeconfigText({ name, server, caPem }, [{ context: name, user, token }], name);
     await writeFile(file("kubeconfig", `${user}.json`), text, secret);
   }
-  return { name, directory, caPem, accounts, ports, server, file, kubeconfig };
+  return { name, directory, caPem, accounts, ports, server, runsCommands: exec !== undefined, file, kubeconfig };
+}
+
+function clusterExec({ namespace, folder }: ExecSettings): object {
+  return {
+    apiVersion: "kwok.x-k8s.io/v1alpha1",
+    kind: "ClusterExec",
+    metadata: { name: namespace },
+    spec: { selector: { matchNamespaces: [namespace] }, execs: [{ local: { workDir: folder } }] },
+  };
 }
 
 async function writeCertificates(file: Workspace["file"], now: Date): Promise<string> {

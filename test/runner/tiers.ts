@@ -30,6 +30,7 @@ export const tiers: Readonly<Record<string, Tier>> = {
       "test/scenarios/argo-hub.real.ts",
       "test/scenarios/day-two.real.ts",
       "test/scenarios/everyday-git.real.ts",
+      "test/scenarios/exec.real.ts",
       "test/scenarios/git.real.ts",
       "test/scenarios/init.real.ts",
       "test/scenarios/ordinary-company.real.ts",

@@ -11,11 +11,8 @@ import type { Teardown } from "./test-env.ts";
 
 export const withWebhook = (config: string): string => config.replace("http:\n", "http:\n  admissionWebhook: true\n");
 
-export async function enforceByWebhook(
-  t: Teardown,
-  cluster: TestCluster,
-  { namespace, port }: { namespace: string; port: number },
-): Promise<void> {
+/** Ends TLS in front of the bot that listens on this port. */
+export async function startWebhookIngress(t: Teardown, port: number): Promise<{ url: string; caPem: string }> {
   const validity = validAround(new Date());
   const authority = newAuthority("test", validity);
   const leaf = issue(authority, { commonName: "ingress", use: "server", ips: ["127.0.0.1"] }, validity);
@@ -28,6 +25,15 @@ export async function enforceByWebhook(
   });
   await once(ingress.listen(0, "127.0.0.1"), "listening");
   t.after(() => ingress.close().closeAllConnections());
+  return { url: `https://127.0.0.1:${(ingress.address() as AddressInfo).port}`, caPem: authority.certificatePem };
+}
+
+export async function enforceByWebhook(
+  t: Teardown,
+  cluster: TestCluster,
+  { namespace, port }: { namespace: string; port: number },
+): Promise<void> {
+  const { url, caPem } = await startWebhookIngress(t, port);
   const hook = enforcementObjects({
     cluster: "production",
     command: "/ops",
@@ -36,10 +42,7 @@ export async function enforceByWebhook(
     onlyWarns: false,
     listed: [{ group: "", resource: "secrets" }],
     exempt: ["admin", "test-bed:kwok"],
-    webhook: {
-      url: `https://127.0.0.1:${(ingress.address() as AddressInfo).port}`,
-      caBundle: btoa(authority.certificatePem),
-    },
+    webhook: { url, caBundle: btoa(caPem) },
   }).at(-1);
   // With a name of its own: other tests share the cluster.
   await output(
