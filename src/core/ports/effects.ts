@@ -42,8 +42,6 @@ interface AfterSending {
 export interface Effect {
   /** Reads the state from the system itself: before sending, after an unknown outcome, and to read back. */
   readState(): Promise<EffectState | Refusal>;
-  /** The system keeps no trace of it. The answer to `send`, or else `follow`, gives its only result. */
-  readonly readsBack?: false;
   /**
    * Sent once for each recorded intent, at `now`; an `unknown` outcome is looked up by `readState`. An effect that waits
    * for anything before its call asks `checkAgain` afterwards, since a halt may have begun or the lease run out.

@@ -4,8 +4,9 @@ import { effectView } from "../../changes/effect.ts";
 import { poll } from "../../core/async/poll.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import type { Effect, SendOutcome } from "../../core/ports/effects.ts";
-import { notReadBackNote } from "../../core/records/http-call.ts";
+import { isHttpCall, notReadBackNote } from "../../core/records/http-call.ts";
 import type { EffectChange, Goal } from "../../core/records/plan.ts";
+import { isPodCommand } from "../../core/records/pod-command.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
@@ -81,7 +82,8 @@ async function inspectBeforeSend(
     return handleRefusal(execution, request, task, `${changeName(change)} changed since it was looked at.`);
   if (!isUnknown) return { kind: "to-send", request };
   const step = findStep(request, task.index);
-  if (effect.readsBack === false && step?.state === "unknown") return unknownOutcome(change, step.says);
+  const leavesNoTrace = isHttpCall(change) || isPodCommand(change);
+  if (leavesNoTrace && step?.state === "unknown") return unknownOutcome(change, step.says);
   if (effect.retry === "never") return unknownOutcome(change, "what was sent may still come");
   const refusal = await task.maySend(request);
   if (refusal !== null) return handleRefusal(execution, request, task, `Not sent again: ${refusal.message}`);
@@ -171,12 +173,12 @@ export async function watchEffect(
 ): Promise<GoalOutcome> {
   const change = request.plan.changes[goal.change];
   if (change?.kind !== "effect") throw new Error(`change ${goal.change} of ${request.id} is in no outside system`);
+  if (isHttpCall(change)) return answeredOutcome(findStep(request, goal.change));
   const { deps } = execution;
   const effect = openEffect(deps, request, { change, index: goal.change }, execution);
   if (isRefusal(effect)) return { kind: "aborted", message: effect.message };
   if (effect.follow !== undefined)
     return effect.follow(signal, progress, { answer: findStep(request, goal.change)?.says ?? "", clock: deps.clock });
-  if (effect.readsBack === false) return answeredOutcome(findStep(request, goal.change));
   const { reached } = effectView(change);
   let last = "nothing was asked";
   const outcome = await poll<GoalOutcome>({ clock: deps.clock, signal, intervalMs }, async () => {

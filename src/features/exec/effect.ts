@@ -31,7 +31,6 @@ export function podCommandEffect(approved: Approved): Effect {
   const { deps, id } = approved;
   return {
     retry: "never",
-    readsBack: false,
     // The cluster keeps no trace of a command. Only its stream or its saved result shows that it was started.
     readState: async () => ((findRun(deps, id) ?? (await readSavedResult(deps, id))) === null ? "undone" : "done"),
     send: async (deadlineMs, _now, checkAgain = async () => null) => {

@@ -15,7 +15,6 @@ export function effects(api: JsonApi): EffectMethods {
       if (effect !== httpCall) return null;
       return {
         retry: "never",
-        readsBack: false,
         readState: async () => "undone",
         send: (deadlineMs) => send(api, input, { key, deadlineMs }),
       };

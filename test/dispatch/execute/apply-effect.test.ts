@@ -146,7 +146,8 @@ test("a call that could outlast the lease is not sent", async () => {
 function watch(at: Stage) {
   const late = new AbortController();
   const deps = { ...at.acting.deps, clock: { now: () => at.now, wait: async () => late.abort() } };
-  return watchEffect(deps, at.stored, { kind: "effect", change: 0 }, { signal: late.signal, progress() {} });
+  const execution = { ...at.acting, deps };
+  return watchEffect(execution, at.stored, { kind: "effect", change: 0 }, { signal: late.signal, progress() {} });
 }
 
 for (const [state, kind] of [
@@ -169,6 +170,11 @@ test("a call that nothing can read back is confirmed only by its recorded answer
   assert.equal((await watch(staged({ changes: [call], known: "written" }))).kind, "reached");
   const unconfirmed = { kind: "aborted", message: "no answer was recorded" };
   assert.deepEqual(await watch(staged({ changes: [call], known: "found-done" })), unconfirmed);
+});
+
+test("a recorded answer confirms its call, also if the system has become another server since", async () => {
+  const repointed = { ...call, identity: "https://earlier.example" };
+  assert.equal((await watch(staged({ changes: [repointed], known: "written" }))).kind, "reached");
 });
 
 test("a goal that names a change of another kind is a fault", async () => {
