@@ -95,7 +95,7 @@ test("a Job that never ends has the step's deadline, and nothing is undone besid
   await testEnv.stopBot();
   clock.jump(hourMs);
   await testEnv.startBot({ clock, pace: noRateLimit });
-  await withFastTime(clock, waitForRunText(testEnv, id, /did not end within 1h\. Its Job may still be running/));
+  await withFastTime(clock, waitForRunText(testEnv, id, /not end within 1h\. Its Job or command may still be/));
   await waitForRunText(testEnv, id, /Not undone: “grow”, “work”/);
   assert.equal(replicasOf(testEnv, "search"), 5);
 });

@@ -1,6 +1,7 @@
 // The two steps of a request that was open in a restored backup: it needs its approvals again, or it ends.
 
 import type { Nonce } from "../../core/ids.ts";
+import { isPodCommand, mayStillRun } from "../../core/records/pod-command.ts";
 import { activeVotes, isUnmerged, type Request, voidBreakGlassUse } from "../../core/records/request.ts";
 import { formatRemainingNeed } from "../quorum/format-need.ts";
 import { auditEffect } from "./audit-events.ts";
@@ -50,11 +51,7 @@ export function reopen(request: Request, { nonce, now }: { readonly nonce: Nonce
 
 /** Ends the request on a new card, since the old one may show what happened after the backup. */
 export function endAfterRestore(request: Request, now: number): Applied {
-  const state = request.state === "verifying" && !isUnmerged(request) ? "unconfirmed" : "unknown";
-  const message =
-    state === "unconfirmed"
-      ? `It was written, and is no longer watched, because ${why}.`
-      : `It does not run, because ${why}. It may have run after that backup: check before you request it again.`;
+  const { state, message } = describeEnd(request);
   const next: Request = {
     ...request,
     revision: request.revision + 1,
@@ -70,6 +67,15 @@ export function endAfterRestore(request: Request, now: number): Applied {
     request: next,
     effects: [ended, { kind: "free-locks" }, { kind: "card" }, ...digestEffects(request, next, now)],
   };
+}
+
+function describeEnd(request: Request): { readonly state: "unknown" | "unconfirmed"; readonly message: string } {
+  if (request.execution !== null && request.plan.changes.some(isPodCommand))
+    return { state: "unknown", message: `It is no longer watched, because ${why}. ${mayStillRun}` };
+  if (request.state === "verifying" && !isUnmerged(request))
+    return { state: "unconfirmed", message: `It was written, and is no longer watched, because ${why}.` };
+  const check = "It may have run after that backup: check before you request it again.";
+  return { state: "unknown", message: `It does not run, because ${why}. ${check}` };
 }
 
 /** Stops the holder from recording more. The first change counts as possibly sent, so that a temporary one is undone. */

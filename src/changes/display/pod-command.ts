@@ -29,7 +29,7 @@ export function podCommandDisplay(change: EffectChange): Pick<ChangeDisplay, "ca
   );
   const parts: readonly Piece[] = [
     ...named.map((line): Piece => ({ kind: "text", text: [line] })),
-    { kind: "code", text: command },
+    { kind: "code", text: command, isVerbatim: true },
     ...(script === undefined ? [] : scriptParts(script)),
     { kind: "text", text: [facts.join("\n")] },
   ];
@@ -69,6 +69,6 @@ function scriptParts(script: string): readonly Piece[] {
     return [{ kind: "text", icon: "warn", text: [`${title} is in the attached diff. Read it before you approve.`] }];
   return [
     { kind: "text", text: [`${title}:`] },
-    { kind: "code", text: script },
+    { kind: "code", text: script, isVerbatim: true },
   ];
 }

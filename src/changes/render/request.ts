@@ -191,9 +191,9 @@ export function diffAttachment(plan: Plan, name: string): readonly Attachment[] 
       `# gained in ${plan.access.where}\n${plan.access.gains.map((line) => `# ${visible(line)}\n`).join("")}`,
     );
   const text = texts.join("\n");
-  return text.trim() === ""
-    ? []
-    : [{ name: `${name}.diff`, title: `Whole diff of ${name}, digest ${shortDigest(plan.digest)}`, text }];
+  if (text.trim() === "") return [];
+  const title = `Whole diff of ${name}, digest ${shortDigest(plan.digest)}`;
+  return [{ name: `${name}.diff`, title, text, ...(plan.changes.some(isPodCommand) && { isVerbatim: true }) }];
 }
 
 /** "@ana", or "@ana's agent (Claude Code)". */

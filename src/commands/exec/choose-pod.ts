@@ -1,6 +1,7 @@
 // Finds the pod in which a command runs, and the workload that the policy decides it on.
 
 import { at, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { isCommandPod } from "../../core/kube/command-pods.ts";
 import { fullName, type KubeObject, labelsOf, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -32,6 +33,9 @@ export async function choosePod(lookup: Lookup, target: ObjectRef): Promise<Chos
   const live = await readLive(lookup.clusters, target);
   if (isRefusal(live)) return live;
   const isPod = target.kind.group === "" && target.kind.kind === "Pod";
+  // It has its workload's Secrets, but no owner by which the rules about that workload would find it.
+  if (isPod && isCommandPod(live.object))
+    return refuse("bad-argument", `${fullName(target)} runs another request's command.`, "Name its workload instead.");
   const pod = isPod ? live : await chooseReadyPod(lookup, live);
   if (isRefusal(pod)) return pod;
   const owners = isPod ? await readOwners(lookup.cluster, live) : [live];

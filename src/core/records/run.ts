@@ -88,7 +88,7 @@ export interface StepResult extends Pick<Step, "name" | "role"> {
   readonly request?: RequestId;
   /** Set if something was, or may have been, written. */
   readonly changed?: StepChanges;
-  /** Its Job may still be running, because its end was not seen. */
+  /** Its Job or command may still be running, because its end was not seen. */
   readonly mayGoOn?: true;
   /** The end of a Job's log, redacted. */
   readonly output?: JobLog;

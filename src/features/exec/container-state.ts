@@ -32,7 +32,10 @@ export function judgeContainer(pod: KubeObject, container: string, now: number):
     const why = findInterruption(pod, Number.POSITIVE_INFINITY) ?? findFailedInit(pod) ?? "Its pod has ended.";
     // The last status of a lost node may be older than the start.
     const isStale = textAt(findCondition(pod, "DisruptionTarget"), "reason") === "DeletionByPodGC";
-    return Number.isNaN(startedAt) && !isStale ? notStarted(why) : goneResult(why);
+    // A kubelet that restarts may reject a running pod, and drops the statuses of its containers then.
+    const hasOnlyWaited =
+      at(status, "state", "waiting") !== undefined && at(status, "lastState", "terminated") === undefined;
+    return hasOnlyWaited && !isStale ? notStarted(why) : goneResult(why);
   }
   const name = textAt(pod, "metadata", "name");
   if (Number.isNaN(startedAt)) return `Pod ${name}: the command waits to start (${findWaitReason(pod, status)})`;

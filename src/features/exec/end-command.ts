@@ -56,9 +56,12 @@ export async function endCommand(deps: Deps, job: Job): Promise<undefined | { re
   return { againAt: deps.clock.now() + (sinceMs >= lateAfterMs ? minuteMs : pollMs) };
 }
 
-/** A request fails without a result if its Job was not stored as approved. */
+/**
+ * After a cancel, another replica may still save a result, such as that the Job was deleted. A request fails without a
+ * result if its Job was not stored as approved.
+ */
 const mustStop = ({ state, says }: Request, hasResult: boolean): boolean =>
-  !hasResult && (state === "failed" || says.includes(jobIsBeingDeleted));
+  says.includes(jobIsBeingDeleted) || (state === "failed" && !hasResult);
 
 async function saveOutputSoFar(deps: Deps, cluster: Cluster, run: ContainerRun): Promise<void> {
   const pods = await readRunPods(cluster, run);

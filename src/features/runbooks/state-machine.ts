@@ -36,7 +36,7 @@ export function applyStepResult(procedure: Procedure, run: Run, result: StepResu
 /** An application must not start while a restore is still writing. */
 function withoutUndo(run: Run): Run {
   if (run.trouble === null) return run;
-  const message = `${run.trouble.says} Its Job may still be running, so nothing more is undone.`;
+  const message = `${run.trouble.says} Its Job or command may still be running, so nothing more is undone.`;
   return { ...run, trouble: { ...run.trouble, says: message, undoes: false } };
 }
 

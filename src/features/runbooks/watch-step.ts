@@ -3,6 +3,7 @@
 import { changedBeforeStartMessage } from "../../approvals/lifecycle/progress.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { effectChanges, objectChanges } from "../../core/records/plan.ts";
+import { isPodCommand } from "../../core/records/pod-command.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isOver } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -31,9 +32,9 @@ export async function watchRequest(context: StepContext, request: Request): Prom
   const isWriting = request.state === "executing";
   if (isWriting && (isStepStopped(context) || now >= (run.turn.givenUpAt ?? Infinity)))
     return { kind: "wait", until: now + 1_000 };
-  // An undo must not run at the same time as the Job that it undoes.
-  const isJobRunning = request.state === "verifying" && hasJob(request);
-  if (isStepStopped(context) && !isJobRunning) return cancelStepRequest(context, id, "The run was stopped.");
+  // An undo must not run at the same time as the Job or the command that it undoes.
+  const isRunning = request.state === "verifying" && runsByItself(request);
+  if (isStepStopped(context) && !isRunning) return cancelStepRequest(context, id, "The run was stopped.");
   // A schedule starts nothing outside its hours.
   const startBy = step.role === "step" && request.execution === null ? (run.backAt ?? Infinity) : Infinity;
   if (now >= startBy) return cancelStepRequest(context, id, "It had not started when it was time to go back.");
@@ -45,7 +46,8 @@ export async function watchRequest(context: StepContext, request: Request): Prom
   return cancelStepRequest(context, id, `It did not end within ${formatDuration(step.timeoutMs)}.`);
 }
 
-const hasJob = ({ plan }: Request): boolean => plan.goals.some(({ kind }) => kind === "complete");
+const runsByItself = ({ plan }: Request): boolean =>
+  plan.goals.some(({ kind }) => kind === "complete") || plan.changes.some(isPodCommand);
 
 async function cancelStepRequest({ handling }: StepContext, id: RequestId, message: string): Promise<StepMove> {
   if (!isRefusal(await transition(handling.deps, id, { kind: "called-off", message })))
@@ -67,7 +69,9 @@ async function finishStepRequest(context: StepContext, request: Request): Promis
   const hasSavedOutput =
     effectChanges(plan.changes).length > 0 && (await context.handling.deps.store.outputs.get(id)) !== null;
   const resultLine = [...(output?.text ?? "").matchAll(/^result: *(.{1,300})/gm)].at(-1)?.[1];
-  const answers = effectChanges(plan.changes).length > 0 ? writes.map(({ says }) => says) : [];
+  // The steps of a command say only that it was started.
+  const answered = plan.changes.some(isPodCommand) ? [request] : writes;
+  const answers = effectChanges(plan.changes).length > 0 ? answered.map(({ says }) => says) : [];
   const hasRun = state === "done" && request.alreadyDone === undefined;
   const end = hasRun ? [...(resultLine === undefined ? [plan.title] : []), ...answers] : [request.says];
   const message = [...end, ...(resultLine === undefined ? [] : [resultLine])]
@@ -78,7 +82,7 @@ async function finishStepRequest(context: StepContext, request: Request): Promis
     says: message,
     request: id,
     ...(writes.length === 0 ? {} : { changed: { undo, uids, ...replicaFields } }),
-    ...(writes.length > 0 && (state === "unconfirmed" || state === "unknown") && hasJob(request)
+    ...(writes.length > 0 && (state === "unconfirmed" || state === "unknown") && runsByItself(request)
       ? { mayGoOn: true }
       : {}),
     ...(output === null ? {} : { output }),
