@@ -167,6 +167,11 @@ test("of another namespace, only a way to trusted credentials counts", () => {
   const bindings = [binding("kube-system/a", "deploy", [user("a")]), binding("kube-system/b", "settings", [user("b")])];
   const { text } = check(bindings, { roles, namespace: "shop" });
   assert.match(text, /^User a can reach the controllers' credentials, read Secrets through pods of their own [^\n]*$/);
+  const binder = role("binder", [rule(rbac, "clusterroles", "bind"), rule(rbac, "rolebindings", "create")]);
+  assert.match(
+    check([binding("countersign/c", "binder", [user("c")])], { roles: [binder], namespace: "shop" }).text,
+    /^User c can reach the bot's credentials, give themselves roles /,
+  );
 });
 
 test("odd names reach no command", () => {
@@ -246,12 +251,18 @@ test("Guarantee (kubernetes): checks bypass counts a way as closed only where th
       { policies: writes },
       /can change.*Enforcement in shop does not/,
     ],
-    ["in that namespace", binding("b", "deploy", [user("u")]), { policies: writes, namespace: "shop" }, /^$/],
+    ["in that namespace", deploy, { policies: writes, namespace: "shop" }, /^$/],
+    [
+      "through kube-system",
+      binding("b", "deploy", [user("u")]),
+      { policies: writes, namespace: "shop" },
+      /^User u can reach the controllers' credentials \|.*Enforcement does not let them change deployments/,
+    ],
     [
       "an admin",
       binding("b", "cluster-admin", [user("u")]),
       { policies: both(), namespace: "shop" },
-      /anything.*turn enforcement off/,
+      /can do anything.*turn enforcement off/,
     ],
   ];
   for (const [what, bound, options, expected] of cases) assert.match(check([bound], options).text, expected, what);

@@ -64,7 +64,7 @@ export function createHolderFinder(facts: RbacFacts): (binding: Live) => readonl
       if (isBot(subject, own) || isKubernetes(subject, object)) return [];
       const isGranted = grant !== null && isHolderOfGrant(subject, grant, object);
       const reach = findReach(role, { subject, namespace: ref.namespace, isGranted });
-      if (isReaper(subject, { rights: reach.open, namespace: ref.namespace }, own)) return [];
+      if (isReaper(subject, { rights: [...reach.open, ...reach.refused], namespace: ref.namespace }, own)) return [];
       return [{ subject, binding, index, reach, grant: isGranted ? grant : null }];
     });
   };
@@ -83,7 +83,8 @@ interface Bound {
   readonly isGranted: boolean;
 }
 
-const credentialWays: readonly string[] = ["accounts", "exec", "secrets", "pods"];
+const credentialWays: readonly string[] = ["escalate", "accounts", "exec", "secrets", "pods"];
+const leadsToCredentials = ({ way }: HeldRight): boolean => credentialWays.includes(way);
 
 function createReachFinder({
   kinds,
@@ -108,8 +109,10 @@ function createReachFinder({
         const held = namespace === null ? all : all.filter(({ isNamespaced }) => isNamespaced);
         const refused = held.filter(refusals.refuses);
         const open = (namespace ?? checked) === null ? held : held.filter((right) => !refusals.refuses(right));
-        const credentials = open.filter(({ way }) => credentialWays.includes(way));
-        const takesOver = credentials.length > 0 ? owner : null;
+        const credentials = open.filter(leadsToCredentials);
+        // What is refused in the checked namespace still works in kube-system, which can't be enforced.
+        const evades = namespace === null && checked !== null && refused.some(leadsToCredentials);
+        const takesOver = evades ? "controllers" : credentials.length > 0 ? owner : null;
         if (isElsewhere) return { open: credentials, refused: [], isAdmin: false, takesOver };
         const isAdmin = all.length === rights.length && all.every(({ isLimited }) => !isLimited);
         return { open, refused, isAdmin, takesOver };

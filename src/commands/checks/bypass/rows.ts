@@ -55,7 +55,7 @@ export function toVerdicts(holders: readonly Holder[], context: Context): readon
   return [...Map.groupBy(holders, ({ subject }) => `${subject.kind} ${subject.name}`)].flatMap(
     ([who, held]): readonly Verdict[] => {
       const rows = Map.groupBy(
-        held.filter(({ reach }) => reach.open.length > 0),
+        held.filter(({ reach }) => reach.open.length > 0 || reach.takesOver !== null),
         (holder) => JSON.stringify([sourceKey(holder), summary(holder)]),
       );
       if (rows.size === 0) return [{ key: who, problem: null }];

@@ -73,7 +73,7 @@ export function formatReach({ open, isAdmin, takesOver }: Reach): string {
   // Admins of a namespace can't turn enforcement off, so there its effect is spelled out.
   const isUnbounded = isAdmin && open.some(({ way }) => way === "admission");
   const all = [
-    ...(takesOver === null ? [] : [takeOverPhrases[takesOver]]),
+    ...(takesOver === null || isUnbounded ? [] : [takeOverPhrases[takesOver]]),
     ...(isUnbounded ? ["do anything"] : formatWays(open)),
   ];
   // A phrase may have an “and” of its own.
