@@ -49,8 +49,15 @@ function toFinding(cluster: string, changes: readonly RecentChange[]): readonly 
   return [{ key: "changes", problem }];
 }
 
-function listGaps({ gaplessSince, asOf, hidden, unjudged }: OutsideChanges, now: number): readonly string[] {
+/** `countersign rbac` always lets the bot watch these. Secrets are optional, so a note names them. */
+const alwaysWatched = ["deployments", "statefulsets", "daemonsets", "configmaps"];
+
+function listGaps(found: OutsideChanges, now: number): readonly string[] {
+  const { gaplessSince, asOf, droppedUntil, hidden, unjudged } = found;
+  const unwatched = found.unwatched.filter((resource) => alwaysWatched.includes(resource));
   return [
+    ...(unwatched.length > 0 ? [`The bot may not watch ${formatList(unwatched)}.`] : []),
+    ...(droppedUntil === null ? [] : [`There were too many to keep all up to ${plainTime(droppedUntil)}.`]),
     ...(gaplessSince === null ? ["The bot has just begun to watch this cluster."] : []),
     ...(asOf !== null && now - asOf > minuteMs ? [`The cluster has not answered since ${plainTime(asOf)}.`] : []),
     ...(hidden.length > 0 ? [`You may not list ${formatList(hidden)}.`] : []),

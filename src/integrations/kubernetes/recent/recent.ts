@@ -47,10 +47,11 @@ export class RecentChanges {
   }
 
   seen(query: ChangesQuery): Omit<SeenChanges, "asOf"> {
+    const log = query.writes ? this.#writes : this.#log;
     return {
-      changes: (query.writes ? this.#writes : this.#log).list(query),
+      changes: log.list(query),
       gaplessSince: this.#gaplessSince(),
-      droppedUntil: this.#log.droppedUntil,
+      droppedUntil: log.droppedUntil,
       unwatched: [...this.#trackers].filter(([, { isForbidden }]) => isForbidden).map(([resource]) => resource),
       hidden: [],
     };

@@ -89,6 +89,7 @@ export class WriteLog {
   /** The writes by object. The object that was written last comes last. */
   readonly #writes = new Map<string, RecentChange[]>();
   #count = 0;
+  #droppedUntil = 0;
 
   constructor(now: () => number) {
     this.#now = now;
@@ -110,7 +111,13 @@ export class WriteLog {
       if (this.#count <= maxWrites) break;
       this.#writes.delete(oldest);
       this.#count -= writes.length;
+      this.#droppedUntil = Math.max(this.#droppedUntil, ...writes.map((dropped) => dropped.at));
     }
+  }
+
+  /** The time of the newest write of the last day whose object had to make room. */
+  get droppedUntil(): number | null {
+    return this.#droppedUntil > Math.max(0, this.#now() - recentChangesRetentionMs) ? this.#droppedUntil : null;
   }
 
   /** The newest first. */
