@@ -38,6 +38,8 @@ test("--refuse-exec adds rules of their own, which exempt only the names of --ex
     );
   assert.equal(hook.webhooks[0].failurePolicy, "Fail");
   assert.deepEqual(binding.spec.paramRef, { name: hook.metadata.name, parameterNotFoundAction: "Deny" });
+  const { expression } = policy.spec.variables.find(({ name }) => name === "mayHoldGrant");
+  assert.match(expression, /w\.failurePolicy == "Fail" && .*w\.namespaceSelector.* && request\.namespace in e\.values/);
   assert.match(JSON.stringify(policy), /countersign\.team-b:approved:exec/);
 });
 

@@ -266,8 +266,15 @@ test("a namespace in which exec is refused", async (t) => {
     assert.match(await connect(exec, "velero"), passed);
   });
 
-  await t.test("a webhook that is made optional or deleted opens nothing", async () => {
+  await t.test("a webhook that lacks the namespace, is made optional or is deleted opens nothing", async () => {
     const hook = "validatingwebhookconfiguration exec.countersign";
+    const path = "/webhooks/0/namespaceSelector/matchExpressions/0/values/0";
+    const select = (value: string) =>
+      admin(`patch ${hook} --type=json -p ${JSON.stringify([{ op: "replace", path, value }])}`);
+    await select("elsewhere");
+    await waitFor(/denied request: Commands in pods/);
+    await select(namespace);
+    await waitFor(/failed calling webhook/);
     await admin(`patch ${hook} --type=json -p [{"op":"replace","path":"/webhooks/0/failurePolicy","value":"Ignore"}]`);
     await waitFor(/denied request: Commands in pods/);
     await admin(`delete ${hook}`);

@@ -32,6 +32,9 @@ const rules = [
   },
 ];
 const quoted = JSON.stringify;
+/** CEL for a webhook `w`. Without it, a namespace that somebody adds to the binding alone would be open to everybody. */
+const selectsNamespace =
+  'has(w.namespaceSelector.matchExpressions) && w.namespaceSelector.matchExpressions.all(e, e.operator == "In" && request.namespace in e.values)';
 
 /** The webhook comes first, so that the binding finds it. */
 export function streamEnforcementObjects(input: Enforcement): readonly JsonObject[] {
@@ -71,7 +74,7 @@ function policySpec({ installation, accounts, command, cluster, webhook }: Enfor
     mayHoldGrant:
       webhook === null
         ? "false"
-        : `params != null && has(params.webhooks) && params.webhooks.exists(w, w.name == ${quoted(webhookName)} && w.failurePolicy == "Fail")`,
+        : `params != null && has(params.webhooks) && params.webhooks.exists(w, w.name == ${quoted(webhookName)} && w.failurePolicy == "Fail" && ${selectsNamespace})`,
     ...streamHintVariables(command, cluster),
   };
   return {
