@@ -95,6 +95,7 @@ const extraReads: Readonly<Record<string, readonly Resource[]>> = {
   status: [...rollouts, ...jobs, ...spark],
   diagnose: diagnosisResources,
   reach: [...backends, ...jobs, "networkpolicies.networking.k8s.io"],
+  exec: [...jobs, log, "services", "persistentvolumeclaims"],
   get: commonResources,
   describe: commonResources,
   diff: commonResources,

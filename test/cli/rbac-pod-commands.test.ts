@@ -26,3 +26,17 @@ test("Guarantee (kubernetes): The RBAC gives pods/exec only where the cluster is
   ]);
   assert.deepEqual(await execRights(t, { mapping: open, verbs: "exec" }), ["countersign: create,get"]);
 });
+
+test("a bot without sign-in may read what --job and --image need, even if no rule allows logs or get", async (t) => {
+  const config = installationConfig(undefined, { mapping: ", podCommands: {}", verbs: "exec" });
+  const file = writeTemporaryFile(t, "countersign.yaml", config.replace("actions: read", "verbs: status"));
+  const readable = (await printedRights(["--config", file, "--no-constrained"]))
+    .filter((role) => textAt(role, "metadata", "name") === "countersign")
+    .flatMap((role) => listAt(role, "rules"))
+    .flatMap((rule) => (listAt(rule, "verbs").includes("get") ? listAt(rule, "resources") : []));
+  const needed = ["pods/log", "services", "persistentvolumeclaims", "cronjobs"];
+  assert.deepEqual(
+    needed.filter((resource) => !readable.includes(resource)),
+    [],
+  );
+});
