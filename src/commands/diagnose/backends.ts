@@ -1,10 +1,11 @@
 // Finds the pods, endpoints and workloads behind a Service or an Ingress.
 
 import { memoizeWeak } from "../../core/async/memoize.ts";
-import { at, type Json, listAt } from "../../core/json/json.ts";
+import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { isActivePod } from "../../kubernetes/health/containers.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
+import { containerPorts, type Port, targetPort } from "../../kubernetes/network/ports.ts";
 import { nameOf, type ObjectName } from "./object-names.ts";
 import {
   ingressServiceNames,
@@ -81,6 +82,15 @@ export function ingressAndWorkloads(
   const workloads = services.flatMap((service) => serviceWorkloads(snapshot, service)).map(nameOf);
   const unique = new Map(workloads.map((workload) => [`${workload.kind} ${workload.name}`, workload]));
   return [nameOf(ingress), ...[...unique.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1))];
+}
+
+/** Resolves a port's name whatever its protocol, so that a wrong protocol is reported as such, and blames no policy. */
+export function intendedPort(pod: KubeObject, servicePort: Json): Port {
+  const name = textAt(servicePort, "targetPort");
+  const named = containerPorts(pod).find((entry) => at(entry, "name") === name);
+  const port = targetPort(pod, servicePort);
+  if (port.number !== 0 || named === undefined) return port;
+  return { ...port, number: numberAt(named, 0, "containerPort"), names: [name] };
 }
 
 /** Returns the ingresses and routes that lead to a service. */

@@ -3,8 +3,7 @@ import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isActivePod } from "../../../kubernetes/health/containers.ts";
 import { allowsTraffic, type Direction, type PeerTest } from "../../../kubernetes/network/policies.ts";
-import { targetPort } from "../../../kubernetes/network/ports.ts";
-import { findIngressesAndRoutes, servicePods } from "../backends.ts";
+import { findIngressesAndRoutes, intendedPort, servicePods } from "../backends.ts";
 import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import type { NextStep } from "../finding.ts";
@@ -44,7 +43,7 @@ function findBlockedCallers(snapshot: Snapshot, service: KubeObject) {
   if (pod === undefined || textAt(service, "spec", "clusterIP") === "None") return null;
   const policies = policiesSelecting(snapshot, pod, "Ingress");
   const policy = likeliestPolicy(policies, "Ingress");
-  const ports = listAt(service, "spec", "ports").map((port) => targetPort(pod, port));
+  const ports = listAt(service, "spec", "ports").map((port) => intendedPort(pod, port));
   if (policy === undefined || !policies.some((candidate) => isNewPolicy(candidate, snapshot.at)) || ports.length === 0)
     return null;
   const blockage = { pod, policy, policies, ports };
@@ -103,7 +102,7 @@ function findBlockingPolicies(snapshot: Snapshot, { callee, pod, port }: Call) {
   const calledPorts = servicePorts.filter((entry) => at(entry, "port") === port);
   if (first === undefined || servicePorts.length === 0) return null;
   const portsOf = (target: KubeObject) =>
-    (calledPorts.length > 0 ? calledPorts : servicePorts).map((entry) => targetPort(target, entry));
+    (calledPorts.length > 0 ? calledPorts : servicePorts).map((entry) => intendedPort(target, entry));
   const isBlocked = (direction: Direction, target: KubeObject): boolean => {
     const [selectedPod, peer] = direction === "Egress" ? [pod, target] : [target, pod];
     const policies = policiesSelecting(snapshot, selectedPod, direction);

@@ -3,8 +3,8 @@ import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { listContainers } from "../../../core/kube/containers.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { containerPorts, portProtocol, targetPort } from "../../../kubernetes/network/ports.ts";
-import { servicePods } from "../backends.ts";
+import { containerPorts, portProtocol } from "../../../kubernetes/network/ports.ts";
+import { intendedPort, servicePods } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { isRoute, routeBackendRefs } from "../custom/references.ts";
 import { callsOf } from "../network/calls.ts";
@@ -12,14 +12,6 @@ import { nameOf, objectKey } from "../object-names.ts";
 import { isReady } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { ingressBackends } from "./ingress.ts";
-
-/** Resolves a port's name whatever its protocol, so that a wrong protocol is reported as such. */
-function intendedPort(pod: KubeObject, servicePort: Json) {
-  const name = textAt(servicePort, "targetPort");
-  const named = containerPorts(pod).find((entry) => at(entry, "name") === name);
-  const port = targetPort(pod, servicePort);
-  return { ...port, number: port.number || numberAt(named, 0, "containerPort") };
-}
 
 /** Returns a key `SERVICE PORT` for each port, by number or name, that an ingress, a route or a caller uses. */
 const usedPorts = memoizeWeak(
