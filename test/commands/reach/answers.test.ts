@@ -67,7 +67,20 @@ const cases = [
   ].map((to) => [[], `shop/web ${to}`, "yes", /80\/TCP leads to 5432\/TCP.*1 of 1 ready/s]),
   [[], "data/db-0 production:db", "yes", /can reach db:80/],
   [[], "shop/web staging:data/db", "bad-argument", /runs on production/],
-  [[], "shop/web dv.data", "no", /Did you mean db\.data/],
+  [[], "shop/web dv.data.svc", "no", /Did you mean db\.data/],
+  [[], "shop/web dv.data", "unlikely", /Did you mean db\.data/],
+  [[namespace("dev")], "shop/web api.acme.dev", "unlikely", /end it with a dot.*\/web api\.acme\.dev\.\]/s],
+  [[namespace("dev")], "shop/web api.acme.dev.", "likely", /counts as an outside name/],
+  [[], "shop/web api.svc.example.com", "likely", /counts as an outside name/],
+  [[], "shop/web api.eu.svc.example.com", "likely", /counts as an outside name/],
+  [[], "shop/web db.svc.cluster.local", "no", /not the name of a Service/],
+  [[], "data/db-0 db-0.db:80", "unlikely", /no headless Service db in data/],
+  [
+    [3, 4, 5].map((n) => ownedBy("web", pod(`shop/web-${n}`, { app: "web" }, `10.1.1.${n}`, { dnsPolicy: "Default" }))),
+    "shop/web db.data",
+    "unlikely",
+    /Some pods have other DNS settings/,
+  ],
   [[], "shop/web db.data.svc.corp.test", "likely", /only if the cluster's domain is corp\.test/],
   [
     [service("data/sql", { selector, ports: [{ port: 80, targetPort: 5432 }] })],
@@ -78,7 +91,7 @@ const cases = [
   [[], "shop/web db.data:80/udp", "no", /has no port 80\/UDP/],
   [[], "shop/web db-0.peers.data:5432", "yes", /headless/],
   [[], "shop/web db-9.peers.data:5432", "no", /None has the host name db-9/],
-  [[], "shop/web db-0.db.data:80", "no", /no headless Service db in data/],
+  [[], "shop/web db-0.db.data.svc:80", "no", /no headless Service db in data/],
   [[], "shop/web peers.data:80", "likely", /maps no ports.*declares only 5432/s],
   [[], "shop/web 10.1.2.1", "yes", /is the pod data\/db-0/],
   [[], "shop/web 10-1-2-1.data.pod.cluster.local:sql", "yes", /is the pod data\/db-0/],
@@ -116,7 +129,7 @@ const cases = [
   ],
   [
     [caller({ dnsPolicy: "None", dnsConfig: { nameservers: ["10.96.0.10"] } })],
-    "shop/one db.data",
+    "shop/one db.data.svc",
     "no",
     /search domain/,
   ],
@@ -255,6 +268,21 @@ test("Guarantee (policy): `reach` shows nothing of a namespace or a workload at 
     assert.equal(verdict, "unknown", text);
     assert.doesNotMatch(text, /db-0|5432/);
   }
+  const byAddress = await ask(objects, "shop/web 10.1.2.1:80", {
+    denies: (place) => place.object?.name === "postgres",
+  });
+  assert.doesNotMatch(byAddress.text, /db-0/);
+});
+
+test("pods that were not judged may connect, so the answer is not “can't reach”", async () => {
+  const forbids = (place) => place === "pods shop";
+  const byTrack = [...cluster, allowing(fromShop({ track: "old" }))];
+  assert.equal((await ask(byTrack, "shop/web db.data", { forbids })).verdict, "unlikely");
+  const many = Array.from({ length: 501 }, (_, n) => pod(`data/many-${n}`, { app: "many", n: `${n}` }, "10.1.3.1"));
+  const lastIsOpen = policy("data/last", { ...selecting({ n: "500" }), ingress: [{}] });
+  const front = service("data/many", { selector: { app: "many" }, ports: [{ port: 80 }] });
+  const { verdict, text } = await ask([...cluster, ...many, front, allowing(), lastIsOpen], "shop/web many.data");
+  assert.equal(verdict, "unlikely", text);
 });
 
 test("a long list of policies is read page by page, and one beyond the limit decides nothing", async () => {

@@ -7,7 +7,7 @@ import { isTrue } from "../../../kubernetes/health/conditions.ts";
 import { type End, podAddress } from "../../../kubernetes/network/peers.ts";
 import { containerPorts, formatPort, type Port, podPort, portProtocol } from "../../../kubernetes/network/ports.ts";
 import type { WantedPort } from "./destination.ts";
-import { findWorkloadPods, mayShowPods } from "./pods.ts";
+import { findUnreadPodDoubts, findWorkloadPods, mayShowPods } from "./pods.ts";
 import { objectName, type Reader } from "./reader.ts";
 import { type Doubt, formatList, type Step, step } from "./report.ts";
 
@@ -72,6 +72,7 @@ export async function workloadBackends(
     steps: [describePodPort(all, String(asked)), describePods(workload, pods, source)],
     port: backends.length === 0 ? null : { port: backends[0]?.port.number ?? asked, protocol },
     otherPorts: wanted.port === null || entry === undefined ? others : [],
+    doubts: findUnreadPodDoubts(source),
   };
 }
 

@@ -12,7 +12,7 @@ import { findPluginDoubts } from "./doubts.ts";
 import { locate } from "./locate.ts";
 import type { Callee } from "./located.ts";
 import { nextCommands } from "./next-commands.ts";
-import { findWorkloadPods } from "./pods.ts";
+import { findUnreadPodDoubts, findWorkloadPods } from "./pods.ts";
 import { judgePolicies } from "./policy-steps.ts";
 import { objectName, Reader } from "./reader.ts";
 import { type Doubt, overallVerdict, type Report } from "./report.ts";
@@ -50,7 +50,7 @@ export async function checkReach(ports: ReachPorts, from: ObjectRef, typed: Dest
     ...result,
     from: from.name,
     to: formatDestination({ ...to, ...found.port }),
-    verdict: overallVerdict(result),
+    verdict: overallVerdict(result, reader),
     next: nextCommands({ info: ports.cluster.info, from, callers: callers.ends, to, located, found }),
   };
 }
@@ -89,11 +89,11 @@ async function readCallers(reader: Reader, workload: KubeObject, { place }: Dest
       `See why: \`/ops status ${typedName(reader.from)}\``,
     );
   if (others !== undefined)
-    reader.noteUnread(
+    reader.noteSkippedPods(
       `Some pods have other DNS settings, such as ${objectName(others[0] ?? null)}. Ask about that pod too.`,
     );
   const message = `${name} has no pod now, so its template was judged. Labels that are added to its pods may matter.`;
-  const doubts: readonly Doubt[] = source === "template" ? [{ message }] : [];
+  const doubts: readonly Doubt[] = source === "template" ? [{ message }] : findUnreadPodDoubts(source);
   const callers: Side<KubeObject> = { ...facts, ends };
   return { ...callers, doubts };
 }

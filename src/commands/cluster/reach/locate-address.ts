@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isLoopback, isSameFamily } from "../../../kubernetes/network/ip.ts";
 import { podAddress, usesHostNetwork } from "../../../kubernetes/network/peers.ts";
 import { type Located, unreadable } from "./located.ts";
-import { hasEnded } from "./pods.ts";
+import { hasEnded, mayShowPods } from "./pods.ts";
 import { objectName, objectNamespace, pods, type Reader, services } from "./reader.ts";
 import { type Doubt, step } from "./report.ts";
 
@@ -31,7 +31,11 @@ export async function locateAddress(reader: Reader, caller: KubeObject, address:
   // Pods on the host network share the address of their node.
   const pod = allPods.found.find((candidate) => !hasEnded(candidate) && !usesHostNetwork(candidate));
   const owner = service ?? pod;
-  if (owner !== undefined && !reader.mayShow(service === undefined ? pods : services, owner))
+  const isShown = (object: KubeObject) =>
+    object === service
+      ? reader.mayShow(services, object)
+      : reader.mayShow(pods, object) && mayShowPods(reader, [object]);
+  if (owner !== undefined && !isShown(owner))
     return unreadable(reader, `The owner of ${address}`, { message: "A policy rule denies it." });
   const name = `${objectNamespace(owner ?? null)}/${objectName(owner ?? null)}`;
   if (service !== undefined) {

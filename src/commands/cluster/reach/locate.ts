@@ -13,7 +13,7 @@ import {
   podOwners,
   readObjectPath,
 } from "./locate-object.ts";
-import { type Located, unreadable, withFirstSentence } from "./located.ts";
+import { type Located, unlessOutside, unreadable, withFirstSentence } from "./located.ts";
 import { objectName, objectNamespace, type Reader, services } from "./reader.ts";
 import { step } from "./report.ts";
 import {
@@ -61,13 +61,17 @@ async function locateTypedHost(lookup: Lookup, host: string): Promise<Located> {
 /** `example.com` is first tried as the Service example in the namespace com. Few people may read there. */
 const publicSuffix = /\.(?:com|org|net|io|co|edu|gov|info|biz|local|example)$/;
 
+/** Only the cluster's DNS can know such a name. `api.svc.example.com` is not one. */
+const clusterSuffix = /\.svc(?:\.cluster(?:\.local)?)?\.?$/;
+
 async function locateHost(lookup: Lookup, host: string): Promise<Located> {
   const { reader, caller } = lookup;
   const podAddress = findPodRecord(host);
   if (podAddress !== null) return { ...(await locateAddress(reader, caller, podAddress)), lookup: "cluster" };
-  const isQualified = /\.svc(?:\.|$)/.test(host);
-  const isPublic = publicSuffix.test(host) && !isQualified;
+  const hasSvcLabel = /\.svc(?:\.|$)/.test(host);
+  const isPublic = publicSuffix.test(host) && !hasSvcLabel;
   const names = listServiceNames(caller, host);
+  let notHeadless: ServiceName | undefined;
   for (const name of names) {
     const service = await reader.get(services, name.namespace, name.name);
     if (isRefusal(service) && isPublic) continue;
@@ -75,18 +79,27 @@ async function locateHost(lookup: Lookup, host: string): Promise<Located> {
     // Only a headless Service has records for its endpoints.
     if (service !== null && (name.hostname === "" || isHeadless(service)))
       return withDomainDoubt(name, await followService(lookup, service, name.hostname));
+    if (service !== null) notHeadless ??= name;
   }
+  const isQualified = clusterSuffix.test(host);
+  // A resolver asks outside the cluster last, and namespaces such as dev and app are top-level domains too.
+  const missing = (located: Located): Located => (isQualified ? located : unlessOutside(host, located));
   const lacksSearchDomain = findNameServer(caller).kind === "custom" && names.length === 0 && !host.endsWith(".");
   if (lacksSearchDomain && !isPublic && (isQualified || host.split(".").length <= 2))
-    return notResolved(`The pod has dnsPolicy None and no search domain that completes ${host} to a Service's name.`);
+    return missing(
+      notResolved(`The pod has dnsPolicy None and no search domain that completes ${host} to a Service's name.`),
+    );
   if (!host.includes(".")) return locateShortName(lookup, host);
+  if (notHeadless !== undefined && !isPublic) return missing(notResolved(noHeadless(notHeadless)));
   const likeliest = names.find(({ hostname }) => hostname === "") ?? names[0];
   if (
     likeliest !== undefined &&
     !isPublic &&
     (isQualified || (await reader.getNamespace(likeliest.namespace)) !== null)
   )
-    return likeliest.hostname === "" ? explainMissing(reader, likeliest) : notResolved(noHeadless(likeliest));
+    return missing(
+      likeliest.hostname === "" ? await explainMissing(reader, likeliest) : notResolved(noHeadless(likeliest)),
+    );
   if (isQualified) return notResolved(`${host} is not the name of a Service: NAME.NAMESPACE.svc.${usualDomain}.`);
   const sentence = `${host.replace(/\.$/, "")} is no Service of this cluster, so it counts as an outside name.`;
   return { callee: { kind: "outside", address: "" }, lookup: "outside", step: step("Name", "yes", sentence) };

@@ -37,3 +37,14 @@ export const withFirstSentence = (sentence: string, located: Located): Located =
   ...located,
   step: { ...located.step, sentences: [sentence, ...located.step.sentences] },
 });
+
+/** Softens “there is no such Service” for a name with a dot, and offers to judge it as an outside name. */
+export function unlessOutside(host: string, located: Located): Located {
+  if (!host.includes(".") || host.endsWith(".")) return located;
+  const sentence = "If it is an outside name, end it with a dot.";
+  return {
+    ...located,
+    step: step("Name", "unlikely", ...located.step.sentences, sentence),
+    instead: [...(located.instead ?? []), { kind: "host", host: `${host}.` }],
+  };
+}

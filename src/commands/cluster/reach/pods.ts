@@ -4,6 +4,7 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { podWorkloadKey } from "../../../kubernetes/pod-workload.ts";
 import { selectorText } from "../../../kubernetes/selectors/text.ts";
 import { objectName, objectNamespace, pods, type Reader } from "./reader.ts";
+import type { Doubt } from "./report.ts";
 
 /** Every pod at one end is judged against every pod at the other. */
 const maxPods = 500;
@@ -14,7 +15,8 @@ export const hasEnded = (pod: KubeObject): boolean => ["Succeeded", "Failed"].in
 export async function listPods(reader: Reader, namespace: string, selector: string) {
   const all = (await reader.list(pods, namespace, selector))?.filter((pod) => !hasEnded(pod));
   if (all === undefined) return null;
-  if (all.length > maxPods) reader.noteUnread(`Only ${maxPods} of ${all.length} pods in ${namespace} were judged.`);
+  if (all.length > maxPods)
+    reader.noteSkippedPods(`Only ${maxPods} of ${all.length} pods in ${namespace} were judged.`);
   return all.slice(0, maxPods);
 }
 
@@ -42,6 +44,9 @@ export async function findWorkloadPods(reader: Reader, workload: KubeObject): Pr
   const standIns = template === undefined ? [] : [templatePod(workload, template)];
   return { pods: standIns, source: selected === null ? "unread" : "template" };
 }
+
+export const findUnreadPodDoubts = (source: WorkloadPods["source"]): readonly Doubt[] =>
+  source === "unread" ? [{ message: "The pods may have labels that their template lacks.", mayAllow: true }] : [];
 
 const templatePod = (workload: KubeObject, template: Json): KubeObject => ({
   metadata: { ...mapAt(template, "metadata"), namespace: objectNamespace(workload), name: objectName(workload) },

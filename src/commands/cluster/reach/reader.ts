@@ -21,6 +21,7 @@ export class Reader {
   readonly #checks: Pick<Checks, "denies">;
   readonly #lists = new Map<string, Promise<readonly KubeObject[] | null>>();
   readonly #unread = new Set<string>();
+  #hasSkippedPods = false;
   readonly from: ObjectRef;
   readonly kinds: readonly Kind[];
 
@@ -38,6 +39,15 @@ export class Reader {
 
   noteUnread(sentence: string): void {
     this.#unread.add(sentence);
+  }
+
+  get hasSkippedPods(): boolean {
+    return this.#hasSkippedPods;
+  }
+
+  noteSkippedPods(sentence: string): void {
+    this.#hasSkippedPods = true;
+    this.noteUnread(sentence);
   }
 
   kind(resource: string): Kind | undefined {

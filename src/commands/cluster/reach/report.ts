@@ -44,11 +44,16 @@ export interface Report {
   readonly next: readonly Choice[];
 }
 
-/** The verdict is never better than `unknown` if anything was unread. */
-export function overallVerdict({ steps, doubts, unread }: Pick<Report, "steps" | "doubts" | "unread">): Verdict {
+/** The verdict is never better than `unknown` if anything was unread, and never `no` unless every pod was judged. */
+export function overallVerdict(
+  { steps, doubts, unread }: Pick<Report, "steps" | "doubts" | "unread">,
+  { hasSkippedPods }: { readonly hasSkippedPods: boolean },
+): Verdict {
   const mayAllow = doubts.some((doubt) => doubt.mayAllow);
   return worstVerdict([
-    ...steps.map(({ verdict, isOfPolicies }) => (verdict === "no" && isOfPolicies && mayAllow ? "unlikely" : verdict)),
+    ...steps.map(({ verdict, isOfPolicies }) =>
+      verdict === "no" && (hasSkippedPods || (isOfPolicies && mayAllow)) ? "unlikely" : verdict,
+    ),
     doubts.length > 0 ? "likely" : "yes",
     unread.length > 0 ? "unknown" : "yes",
   ]);
