@@ -41,7 +41,14 @@ const workload = (name: string, kind = "StatefulSet", group = "apps") => ({
   namespace: "shop",
   name,
   uid: "1",
-  kind: { group, version: "v1", kind, resource: `${kind.toLowerCase()}s`, namespaced: true },
+  kind: {
+    group,
+    version: "v1",
+    kind,
+    singular: kind.toLowerCase(),
+    resource: `${kind.toLowerCase()}s`,
+    namespaced: true,
+  },
 });
 
 function fill(entry, values: Readonly<Record<string, string>>) {
@@ -73,7 +80,7 @@ test("the page's commands run what it says, and its refused words are refused", 
 
 test("a wrong name, workload, value or flag is refused with what would be right", () => {
   for (const [line, answer] of [
-    ["exec cart", /COMMAND is missing.*flush-cache key=KEY` Removes.*count-lines \[lines=LINES\] text=TEXT/s],
+    ["exec cart", /COMMAND is missing.*flush-cache key=KEY` Removes.*count-lines lines=\d+ text=TEXT/s],
     ["exec cart ls", /no named command “ls”.*flush-cache.*goes after --/s],
     ["exec checkout flush-cache key=a", /not for .*checkout.*It is for production:shop\/cart/],
     ["exec cart flush-cache", /needs a value for key/],

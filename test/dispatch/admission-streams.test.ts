@@ -190,10 +190,7 @@ test("a refusal depends only on the call, and spells its command so that the bot
   assert.equal(await refusal({ request: sending() }, call(command)), message);
   const [, typed] = /Type \/ops exec production:shop\/pod\/web-1 --container app -- (.*)\n/.exec(message);
   assert.equal(typed, `sh -c 'echo "$HOME" \\; x' '' 'because' '--dry-run'`);
-  assert.deepEqual(
-    scanShellLine(typed).words.map(({ value }) => value),
-    command,
-  );
+  assert.deepEqual(scanShellLine(typed).words, command);
   assert.match(message, /\/ops grant me ROLE on production:shop\/ for 1h/);
   for (const sent of [["it's"], ["a\nb"], ["\u202e"], ["x".repeat(501)], []].map(call))
     assert.match(await refusal({}, sent), / -- COMMAND\n/);

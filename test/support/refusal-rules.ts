@@ -53,8 +53,8 @@ function tooLong(text: string): readonly string[] {
     .map((one) => `more than ${maxWords} words in a sentence: ${one.trim()}`);
 }
 
-/** Verbs of systems that tests make up. */
-const madeUp = /^(?:argo|flux) /u;
+/** Verbs that tests make up. */
+const madeUp = /^(?:argo|flux|query) /u;
 
 /** As dispatch would, before it looks at any cluster: a word in capitals stands for whatever is right there. */
 function refusalReason(command: string): string | null {

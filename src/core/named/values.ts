@@ -6,6 +6,7 @@ import { canonicalValue, checkParameterValue } from "../runbooks/parameter.ts";
 import type { Parameter } from "../runbooks/runbook.ts";
 import { checkCommandText } from "../verbs/command-checks.ts";
 import type { KeyValue } from "../verbs/key-values.ts";
+import { quoteValue } from "../verbs/value-quoting.ts";
 
 export interface NamedEntry {
   readonly name: string;
@@ -55,11 +56,10 @@ export function readNamedValues(entry: NamedEntry, pairs: readonly KeyValue[], h
   return refuse("missing-argument", `${entry.name} needs a value for ${missing.join(", ")}.`, hint);
 }
 
-/** As in a usage line: `flush-cache key=KEY [ttl=TTL]`. */
+/** People paste this, so an optional parameter has its default: `flush-cache key=KEY ttl=60`. */
 export function formatNamedUsage({ name, parameters }: NamedEntry): string {
-  const pairs = parameters.map((parameter) => {
-    const pair = `${parameter.name}=${parameter.name.toUpperCase()}`;
-    return parameter.default === undefined ? pair : `[${pair}]`;
-  });
+  const pairs = parameters.map(
+    ({ name: key, default: value }) => `${key}=${value === undefined ? key.toUpperCase() : quoteValue(value)}`,
+  );
   return [name, ...pairs].join(" ");
 }
