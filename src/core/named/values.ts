@@ -59,7 +59,7 @@ export function readNamedValues(entry: NamedEntry, pairs: readonly KeyValue[], h
 /** People paste this, so an optional parameter has its default: `flush-cache key=KEY ttl=60`. */
 export function formatNamedUsage({ name, parameters }: NamedEntry): string {
   const pairs = parameters.map(
-    ({ name: key, default: value }) => `${key}=${value === undefined ? key.toUpperCase() : quoteValue(value)}`,
+    ({ name: key, default: value }) => `${key}=${value === undefined ? key.toUpperCase() : quoteValue(String(value))}`,
   );
   return [name, ...pairs].join(" ");
 }
