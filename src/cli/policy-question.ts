@@ -22,7 +22,7 @@ export function buildSimulatedQuestion(config: Config, given: SimulatedRequest):
   const beneficiary =
     givenBeneficiary === undefined ? namedPerson : { userId: "somebody-else", ...namedPerson, ...givenBeneficiary };
   const question = simulateQuestion(
-    { verbs: policyVerbs, access: config.access, environmentOf },
+    { verbs: policyVerbs, access: config.access, environmentOf, namedCommands: config.podCommands },
     {
       ...rest,
       who: { ...simulatedRequester(people, who), ...(agent === undefined ? {} : { agent }) },

@@ -175,6 +175,7 @@ export function policyFacts(config: Config, knownNames: KnownNames): PolicyFacts
     clients: config.agents?.clients.map(({ id }) => id) ?? [],
     schedules: config.onCall.schedules.map((schedule) => schedule.name),
     access: config.access,
+    namedCommands: config.podCommands.map(({ name }) => name),
     setsOnePersonMeets: at(config.policySource, "policy", "onePersonMeets") !== undefined,
   };
 }

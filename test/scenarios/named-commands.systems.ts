@@ -24,7 +24,9 @@ import { jumpWhenIdle, waitForRunText } from "../support/runbooks.ts";
 import { errorsOf, nextCard } from "../support/scenario-steps.ts";
 import { ana, ben } from "../support/test-env.ts";
 
-const rule = "    - { name: flush, when: { verbs: exec, args: { name: flush-* } }, allow: true }\n";
+const rule =
+  "    - { name: flush, when: { verbs: exec, args: { name: flush-* } }, allow: true }\n" +
+  '    - { name: no-jobs, when: { verbs: exec, args: { job: "true", runbook: "*" } }, deny: No Jobs in runbooks. }\n';
 const sections = `${podCommandsSection("production").replace("shop/cart", "shop/c*")}  - { name: flush-all, description: All, workloads: "*:shop/checkout", job: true, command: [cartctl, flush, all] }
 limits: { commandsPerMinute: 1000, votesPerMinute: 1000 }
 accounts: [{ name: runbooks, title: Runbooks, user: "${DEMO_ACCOUNT}" }]
@@ -37,6 +39,7 @@ runbooks:
     namespace: shop
     parameters: { key: { type: string, pattern: "." } }
     steps: [{ name: flush, command: "exec cart flush-cache key={{key}}" }]
+  - { name: wipe, title: Wipe, version: 1, account: runbooks, namespace: shop, steps: [{ name: all, command: exec checkout flush-all }] }
 `;
 const clock = new JumpClock();
 const testEnv = await sharedAgentTestEnv({
@@ -126,6 +129,10 @@ test("a run's approval covers its step in a new pod, and only its starter sees t
   assert.match(await sendCommand(testEnv, ana, `runs ${idOf(card)}`), /Removed stepped/);
   assert.doesNotMatch(await sendCommand(testEnv, ben, `runs ${idOf(card)}`), /Removed stepped/);
   assert.doesNotMatch(JSON.stringify(slack.messages("#general")), /Removed stepped/);
+});
+
+test("before a run is approved, rules see the Job of a step's entry", async () => {
+  assert.match(await sendCommand(testEnv, ana, "run wipe"), /No Jobs in runbooks/);
 });
 
 test("Guarantee (approvals): A changed named command runs neither for a waiting request nor for a schedule that was approved before", async () => {

@@ -7,7 +7,7 @@ import type { Freeze, Policy, Question } from "../../core/policy/policy.ts";
 import type { StoredFreeze } from "../../core/records/freezes.ts";
 import { formatWindowScope } from "../../core/records/freezes.ts";
 import { expandQuestion } from "../policy/implied.ts";
-import { freezeBlocks } from "../policy/policy.ts";
+import { findFreeze } from "../policy/policy.ts";
 
 export function asFreeze({ name, scope, from, until, reason, by, window }: StoredFreeze): Freeze {
   const match: Match = {
@@ -39,5 +39,5 @@ export function findBlockingFreeze(policy: Policy, question: Question): Freeze |
   // Scheduled steps are checked against the freezes in force when they run.
   const steps = question.steps?.filter(({ at }) => at === undefined) ?? [];
   const questions = expandQuestion(policy, { ...question, steps, dryRun: false });
-  return policy.freezes.find((freeze) => questions.some((part) => freezeBlocks(freeze, part))) ?? null;
+  return findFreeze(policy, questions) ?? null;
 }

@@ -10,7 +10,7 @@ import { argNameProblems, argValueProblems } from "./args.ts";
 import { ifProblems } from "./if.ts";
 import { kindProblems } from "./kinds.ts";
 import { domainNames, knownValues } from "./known-values.ts";
-import { hiddenTextProblems } from "./runs-text.ts";
+import { commandNameProblems, hiddenTextProblems } from "./runs-text.ts";
 import { timeProblems } from "./time.ts";
 
 type Path = readonly (string | number)[];
@@ -22,6 +22,7 @@ export function matchProblems(match: Match, path: Path, facts: PolicyFacts): rea
   if (hidden.length > 0) return hidden;
   return [
     ...checkNames("verb", match.verbs, "verbs"),
+    ...commandNameProblems(match, path, facts),
     ...checkNames("action", match.verbKinds, "actions"),
     ...personProblems(match, path, facts),
     ...checkNames("cluster", match.clusters, "clusters"),

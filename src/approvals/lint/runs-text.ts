@@ -4,6 +4,7 @@ import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Match } from "../../core/policy/match.ts";
 import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { Rule } from "../../core/policy/policy.ts";
+import { matchesWildcard } from "../../core/text/glob.ts";
 import type { RunsText } from "../../core/verbs/verb-traits.ts";
 
 type Path = readonly (string | number)[];
@@ -26,6 +27,17 @@ export function hiddenTextProblems(match: Match, path: Path, facts: PolicyFacts)
         return [{ path: [...path, ...(isInIf ? ["if"] : ["args", param])], message }];
       }),
     );
+}
+
+/** A denial or a freeze with a misspelt name would stop nothing. Other verbs have an argument `name` too. */
+export function commandNameProblems({ verbs, args }: Match, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
+  const { namedCommands: known = [] } = facts;
+  if (known.length === 0 || verbs.length !== 1 || verbs[0] !== execVerb) return [];
+  return (args.name ?? []).flatMap((actual, index): readonly PolicyProblem[] => {
+    if (known.some((name) => matchesWildcard(actual, name))) return [];
+    const message = `There is no named command “${actual}”`;
+    return [{ path: [...path, "args", "name", index], message, actual, known, isWarning: true }];
+  });
 }
 
 export function runsTextProblems(rule: Rule, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {

@@ -138,9 +138,7 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
   const isForAgent = question.verb === "output" && question.who.agent !== undefined;
   if (isSelfServiceVerb(question.verb) && !isForAgent)
     return { kind: "allow", rules: [], because: [], policy: policy.digest };
-  const freeze = policy.freezes.find((one) =>
-    freezeBlocks({ ...one, match: withAnyName(policy, one.match, question) }, question),
-  );
+  const freeze = findFreeze(policy, [question]);
   const all = rulesFor(policy, question.verb)
     .filter((rule) => rule.replaces !== null || ruleAppliesTo(rule.match, question))
     .map((rule) => ({ rule, matched: matchRule(rule, policy, question) }));
@@ -255,6 +253,13 @@ function cannotWaitDenial({ verb, verbKind }: Question, approvalRules: readonly 
 
 function formatNeedsApproval(verb: string): string {
   return `“${verb}” always needs an approval, and the matching rules ask for none. An admin must add a rule that asks for one.`;
+}
+
+/** The first freeze that blocks one of the questions. A freeze of a named text also blocks free text. */
+export function findFreeze(policy: Policy, questions: readonly Question[]): Freeze | undefined {
+  return policy.freezes.find((freeze) =>
+    questions.some((one) => freezeBlocks({ ...freeze, match: withAnyName(policy, freeze.match, one) }, one)),
+  );
 }
 
 /** Whether a freeze blocks this question now. Only cluster changes are frozen, not the bot's own settings, such as halt. */

@@ -341,6 +341,8 @@ export interface PolicyFacts {
   readonly systems?: readonly string[];
   /** The names of the on-call schedules. If absent, no schedule name is refused. */
   readonly schedules?: readonly string[];
+  /** The names of the named commands for `exec`. */
+  readonly namedCommands?: readonly string[];
   /** The catalogue's roles and other systems; absent where they are not known. */
   readonly access?: Pick<AccessConfig, "roles" | "targets">;
   /** Whether the file states explicitly if one person may count for several rules. */

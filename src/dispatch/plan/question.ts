@@ -112,7 +112,7 @@ export async function buildQuestion(
 }
 
 /** Rules see what runs. Otherwise people would escape them by typing a pod, or by leaving out the default container. */
-function withPlannedCommand(invocation: Invocation, plan: Plan): Invocation {
+export function withPlannedCommand(invocation: Invocation, plan: Pick<Plan, "changes">): Invocation {
   const command = findPodCommand(plan.changes);
   if (command === null) return invocation;
   const { name: _, job: __, ...typed } = invocation.args;

@@ -89,7 +89,7 @@ export async function simulateAtPlaces(
   const clusters = deps.clusters.as({ kind: "person", person, role: null });
   const access = await withRights(clusters, deps.inForce().access, { role: args.role, target });
   return simulateQuestion(
-    { verbs: deps.verbs, access, environmentOf },
+    { verbs: deps.verbs, access, environmentOf, namedCommands: deps.inForce().podCommands },
     {
       verb,
       args,

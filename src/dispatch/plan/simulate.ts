@@ -2,6 +2,7 @@
 
 import { typedWordQuestions } from "../../approvals/policy/implied.ts";
 import { type QuestionInput, toQuestion } from "../../approvals/policy/question.ts";
+import type { NamedCommand } from "../../core/named/command.ts";
 import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
 import type { AccessConfig } from "../../core/records/access.ts";
@@ -22,6 +23,7 @@ export interface SimulationDeps {
   readonly verbs: ReadonlyMap<string, SimulatedVerb>;
   readonly access: Pick<AccessConfig, "roles" | "namespace">;
   readonly environmentOf: (cluster: string) => string;
+  readonly namedCommands?: readonly NamedCommand[];
 }
 
 /**
@@ -47,7 +49,7 @@ export function simulateQuestion(
 }
 
 function simulateVerb(
-  { access, environmentOf }: SimulationDeps,
+  { access, environmentOf, namedCommands }: SimulationDeps,
   action: SimulatedVerb,
   input: QuestionInput,
 ): Question {
@@ -65,7 +67,7 @@ function simulateVerb(
       risks: [...input.risks, ...scope.risks],
     });
   }
-  if (verb === execVerb) return simulatePodCommand(toQuestion(input));
+  if (verb === execVerb) return simulatePodCommand(toQuestion(input), namedCommands);
   if (verb === "reschedule")
     return toQuestion({ ...input, ...placesFor(action, input), verb: "schedule", typed: "schedule" });
   const scope = { ...placesFor(action, input), risks: input.risks };

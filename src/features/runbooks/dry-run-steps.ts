@@ -26,6 +26,7 @@ import {
   placeContext,
   planScope,
   withoutDocuments,
+  withPlannedCommand,
   withUpgradeRisks,
 } from "../../dispatch/plan/question.ts";
 import { questionOfRead } from "../../dispatch/plan/read-question.ts";
@@ -178,7 +179,7 @@ async function dryRunCommand(context: DryRunContext, declared: Step, command: Co
       context,
       { ...step, reach, today: route.today },
       plan,
-      plan.decidedAs ?? invocation,
+      withPlannedCommand(plan.decidedAs ?? invocation, plan),
     );
     return { ...result, plan, route, found };
   }
