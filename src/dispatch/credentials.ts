@@ -44,8 +44,8 @@ function checkNoSecretSetting(slackText: string, parsed: Parsed | Refusal): Refu
     if (!quotingVerbs.includes(action.name)) return null;
     // A form's values are not in its text.
     const line = `${withoutMarks(decodeWithMarks(slackText))}\n${Object.values(typed).join(" ")}`;
-    if (quotesFreeCommand.test(line)) return checkNothingHidden([line]);
-    return mentionsSetting(line) ? checkLine(line) : null;
+    const hidden = quotesFreeCommand.test(line) ? checkNothingHidden([line]) : null;
+    return hidden ?? (mentionsSetting(line) ? checkLine(line) : null);
   }
   // The text after `--` has checks of its own, which let a variable such as `--token="$TOKEN"` pass.
   const others = Object.entries(typed).filter(([name]) => name !== key && action.params[name]?.place !== "verbatim");

@@ -63,7 +63,7 @@ export function openRequest(input: OpenRequestInput): Applied | Refusal {
   const reason = input.reason?.trim() === "" ? null : input.reason;
   if (requirement !== null) {
     const refusal =
-      checkReasonToAsk(requirement.reasonToAsk, reason, input.invocation.verb) ??
+      checkReasonToAsk(requirement.reasonToAsk, reason, input.invocation) ??
       checkTickets(requirement, reason) ??
       checkPossible(requirement, now) ??
       checkReachable(input, requirement);

@@ -1,6 +1,8 @@
 // Checks that a reason is given and has the form that the policy requires.
 import { RE2JS } from "re2js";
 import type { ReasonRule } from "../../core/policy/match.ts";
+import { execVerb } from "../../core/policy/pod-commands.ts";
+import type { Invocation } from "../../core/records/plan.ts";
 import { statementVerb } from "../../core/records/statement.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
@@ -46,10 +48,11 @@ export function checkReason(rule: ReasonRule, reason: string | null, action: str
 }
 
 /** Checks a requester's reason, and says where a missing one goes. A statement is asked for by HTTP, without a command. */
-export function checkReasonToAsk(rule: ReasonRule, reason: string | null, verb: string): Refusal | null {
+export function checkReasonToAsk(rule: ReasonRule, reason: string | null, { verb, args }: Invocation): Refusal | null {
   const refusal = checkReason(rule, reason, "ask for");
   if (refusal?.code !== "reason-required" || verb === statementVerb) return refusal;
-  return { ...refusal, hint: `Add one at the end of the command, for example: because ${exampleFor(rule)}` };
+  const where = verb === execVerb && "command" in args ? "before the dashes" : "at the end of the command";
+  return { ...refusal, hint: `Add one ${where}, for example: because ${exampleFor(rule)}` };
 }
 
 function exampleFor(rule: ReasonRule): string {

@@ -4,9 +4,12 @@ import { secretCertainty } from "./secret-names.ts";
 import { isSecretSetting } from "./secret-settings.ts";
 import { findNamedSecrets, findSecretValues, findShapes } from "./secret-values.ts";
 
+/** `exec` before a KEY=VALUE of a named command. The text after its dashes has checks of its own. */
+export const execWithValues = /(?<![\w-])exec\s(?=(?:(?!\s--\s)[^=]){1,400}=)/i;
+
 /** Whether the text may be meant to set a variable or a key. A container may well be called `token`. */
 export const mentionsSetting = (text: string): boolean =>
-  /(?<![\w-])(?:set(?:env|config|[\s-](?!image\b))|env\s|config\s)/i.test(text);
+  /(?<![\w-])(?:set(?:env|config|[\s-](?!image\b))|env\s|config\s)/i.test(text) || execWithValues.test(text);
 
 /** `KEY=VALUE`, also with spaces around the sign, or with a quote that is never closed. */
 const assignment =

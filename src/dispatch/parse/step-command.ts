@@ -7,6 +7,7 @@ import { escapedText } from "../../core/verbs/command-text.ts";
 import { splitKeyValues } from "../../core/verbs/key-values.ts";
 import { undoIfWorseParam } from "../../core/verbs/undo-if-worse.ts";
 import type { Automation } from "../../core/verbs/verb-traits.ts";
+import { hasVerbatimText } from "./command-text.ts";
 import { findPairsVerb } from "./escape-values.ts";
 import { isBuiltInKind } from "./kind-names.ts";
 import { keyValuesParam } from "./pair-args.ts";
@@ -19,7 +20,7 @@ import { splitVerbatim } from "./verbatim/split.ts";
 export function parseStepCommand(text: string, verbs: Verbs, by: Automation = "runbooks"): Parsed | Refusal {
   // A step is no text from Slack, so `&amp;` or `<a:b>` in its values mean themselves.
   const parsed = parse(findPairsVerb(text, verbs) === undefined ? text : escapedText(text), verbs);
-  const isFree = typeof splitVerbatim(text, verbs)?.tail === "string";
+  const isFree = isRefusal(parsed) ? typeof splitVerbatim(text, verbs)?.tail === "string" : hasVerbatimText(parsed);
   if (isFree && !(isRefusal(parsed) && parsed.code === "contains-credential"))
     return refuse(
       "bad-argument",

@@ -27,7 +27,8 @@ export function cleanValues({ action }: Parsed, values: FormValues): FormValues 
   return Object.fromEntries(
     allQuestions(action).flatMap(({ key, param }) => {
       const text = Object.hasOwn(values, key) ? (values[key] ?? "") : "";
-      const hasPairs = param.isKeyValues || (param.usage === "COMMAND" && /^\s*set +(?:env|config) /i.test(text));
+      const hasPairs =
+        param.isKeyValues || (param.usage === "COMMAND" && /^\s*(?:set +(?:env|config)|exec) /i.test(text));
       const exact = param.place === "verbatim" ? text.replaceAll("\r\n", "\n") : hasPairs ? text : null;
       const value = exact?.trim() ?? plainText(escapedText(text));
       return value === "" ? [] : [[key, value]];

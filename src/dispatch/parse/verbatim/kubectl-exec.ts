@@ -5,22 +5,31 @@ import type { AnyAction } from "../../../core/verbs/action.ts";
 import { isShellAlone } from "../../../core/verbs/script.ts";
 import { commandText } from "../command-text.ts";
 import type { Parsed } from "../parsed.ts";
+import { quotedValue } from "./split.ts";
 
-const terminalFlags = /(?<=\s)(?:[-–][itq]{1,3}|(?:--|[—–])(?:stdin|tty|quiet)(?:=true)?)(?![^\s`])/g;
+/** Also matches each quoted value, so that `wanted`, the only group, is never found inside one. */
+const outsideValues = (wanted: RegExp): RegExp => new RegExp(`${quotedValue.source}|(${wanted.source})`, "g");
+const findOutside = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].filter(([, found]) => found);
+const removeOutside = (text: string, pattern: RegExp): string =>
+  text.replace(pattern, (whole, found?: string) => (found === undefined ? whole : ""));
+
+const terminalFlags = outsideValues(/(?<=\s)(?:[-–][itq]{1,3}|(?:--|[—–])(?:stdin|tty|quiet)(?:=true)?)(?![^\s`])/);
+const continuedLine = outsideValues(/(?<=\s)\\\r?\n/);
+const reasonWord = outsideValues(/\s(?:[Bb]ecause|BECAUSE)\s/);
 
 /** Moves the flags that kubectl takes before its verb behind it, and drops those for a terminal. */
 export function withoutKubectl(typed: string, { name }: AnyAction): { head: string; wantsTerminal: boolean } {
   // A backslash before a line break continues a shell's line.
-  const line = typed.replaceAll(/(?<=\s)\\\r?\n/g, "").trim();
-  const reasonAt = /\sbecause\s/i.exec(line)?.index ?? line.length;
+  const line = removeOutside(typed, continuedLine).trim();
+  const reasonAt = findOutside(line, reasonWord)[0]?.index ?? line.length;
   const own = line.slice(0, reasonAt);
   const start =
     new RegExp(`^[^\`]*?\\s(?=${name}(?!\\S))`, "i").exec(own.toLowerCase().startsWith(name) ? "" : own)?.[0] ?? "";
   const flags = start.replace(/^(?:(?:\$|\/[\w-]+|kubectl|kc?|oc)\s+)+/i, "");
   const moved = start === "" ? own : `${name} ${flags}${own.slice(start.length + name.length)}`;
   return {
-    head: moved.replace(terminalFlags, "") + line.slice(reasonAt),
-    wantsTerminal: (own.match(terminalFlags) ?? []).some((flag) => /^.[iq]*t[iq]*$|tty/.test(flag)),
+    head: removeOutside(moved, terminalFlags) + line.slice(reasonAt),
+    wantsTerminal: findOutside(own, terminalFlags).some(([flag]) => /^.[iq]*t[iq]*$|tty/.test(flag)),
   };
 }
 

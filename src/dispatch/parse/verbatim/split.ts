@@ -49,9 +49,12 @@ export function withExactWords(head: string, words: readonly string[], verbs: Ve
   return words.length === 0 ? head : `${head} -- ${escapedText(param?.spell?.(text) ?? text)}`;
 }
 
-/** A quoted value, Slack's markup, `because`, dashes that stand alone, or a long dash that touches a word. */
-const landmark =
-  /(?<![^\s=])(?:\$?'[^']*'|"[^"]*"|“[^“”]*”|‘[^‘’]*’)|<[^<>]*>|(?<![^\s`])(?:(because)(?!\S)|(--|[—–―])(?![^\s`]))|([—–―])/gi;
+/** A value in quotes or in code format. Nothing in it is a word of the bot. */
+export const quotedValue = /(?<![^\s=])(?:\$'(?:[^'\\]|\\[\s\S])*'|'[^']*'|"[^"]*"|“[^“”]*”|‘[^‘’]*’)|(?<==)`[^`]+`/;
+
+/** Slack's markup, `because`, dashes that stand alone, or a long dash that touches a word. */
+const outsideValues = /<[^<>]*>|(?<![^\s`])(?:(because)(?!\S)|(--|[—–―])(?![^\s`]))|([—–―])/;
+const landmark = new RegExp(`${quotedValue.source}|${outsideValues.source}`, "gi");
 
 interface Dashes {
   readonly start: number;

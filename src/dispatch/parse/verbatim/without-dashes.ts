@@ -5,6 +5,7 @@ import { isShellAlone } from "../../../core/verbs/script.ts";
 import { commandText } from "../command-text.ts";
 import { maxSuggestionLength } from "../fix-value.ts";
 import { isBuiltInKind } from "../kind-names.ts";
+import { keyValuesParam } from "../pair-args.ts";
 import type { Parsed } from "../parsed.ts";
 import { refuseTerminal } from "./kubectl-exec.ts";
 import type { VerbatimLine } from "./split.ts";
@@ -25,10 +26,11 @@ export function withDashesHint(line: VerbatimLine, parseLine: LineParser): Parse
   const format = (parsed: Parsed): string => commandText(parsed.action, parsed.typed, { ...parsed, place: parsed });
   const whole = isRefusal(meant) ? "" : format(meant);
   const command = whole !== "" && whole.length <= maxSuggestionLength ? whole : `${format(start)} -- COMMAND`;
+  const named = keyValuesParam(line.action) === null ? "" : " A named command takes its values as KEY=VALUE.";
   return refuse(
     "too-many-words",
     `${line.action.name} needs -- before the text that it runs.`,
-    `Type \`/ops ${command}\`. The bot's own flags and the reason go before the dashes.`,
+    `Type \`/ops ${command}\`. The bot's own flags and the reason go before the dashes.${named}`,
   );
 }
 

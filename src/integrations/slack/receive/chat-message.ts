@@ -4,7 +4,7 @@ import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { ChatMessage } from "../../../core/ports/incident-channels.ts";
 import { credentialKinds } from "../../../core/secrets/credentials.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
-import { findTypedSecrets } from "../../../core/secrets/typed-secrets.ts";
+import { execWithValues, findTypedSecrets } from "../../../core/secrets/typed-secrets.ts";
 import { unescapeText } from "./decode-message.ts";
 
 export function chatMessage(channelId: string, message: Json): ChatMessage {
@@ -14,8 +14,8 @@ export function chatMessage(channelId: string, message: Json): ChatMessage {
   const attached = isBot || bodyText === "" ? listAt(message, "attachments").map(attachmentText) : [];
   const text =
     joinLines([bodyText, ...attached]) || joinLines(listAt(message, "files").map((file) => textAt(file, "name")));
-  // A refused `set env` stays in the channel, and redaction does not know every value that is refused.
-  const command = /\bset\s+(?:env|config)\s/i.exec(text);
+  // A refused `set env` or `exec` stays in the channel, and redaction does not know every value that is refused.
+  const command = /\bset\s+(?:env|config)\s/i.exec(text) ?? execWithValues.exec(text);
   const inValues = command === null ? [] : findTypedSecrets(text.slice(command.index));
   const credentials = [...credentialKinds(text), ...inValues];
   return {
