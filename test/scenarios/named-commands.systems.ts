@@ -26,7 +26,7 @@ import { ana, ben } from "../support/test-env.ts";
 
 const rule =
   "    - { name: flush, when: { verbs: exec, args: { name: flush-* } }, allow: true }\n" +
-  '    - { name: no-jobs, when: { verbs: exec, args: { job: "true", runbook: "*" } }, deny: No Jobs in runbooks. }\n';
+  '    - { name: nowhere, when: { verbs: [exec, run runbook], args: { container: "*", runbook: wipe } }, deny: Not here. }\n';
 const sections = `${podCommandsSection("production").replace("shop/cart", "shop/c*")}  - { name: flush-all, description: All, workloads: "*:shop/checkout", job: true, command: [cartctl, flush, all] }
 limits: { commandsPerMinute: 1000, votesPerMinute: 1000 }
 accounts: [{ name: runbooks, title: Runbooks, user: "${DEMO_ACCOUNT}" }]
@@ -39,7 +39,7 @@ runbooks:
     namespace: shop
     parameters: { key: { type: string, pattern: "." } }
     steps: [{ name: flush, command: "exec cart flush-cache key={{key}}" }]
-  - { name: wipe, title: Wipe, version: 1, account: runbooks, namespace: shop, steps: [{ name: all, command: exec checkout flush-all }] }
+  - { name: wipe, title: Wipe, version: 1, account: runbooks, namespace: shop, steps: [{ name: all, command: exec cart flush-cache key=all }] }
 `;
 const clock = new JumpClock();
 const testEnv = await sharedAgentTestEnv({
@@ -131,8 +131,8 @@ test("a run's approval covers its step in a new pod, and only its starter sees t
   assert.doesNotMatch(JSON.stringify(slack.messages("#general")), /Removed stepped/);
 });
 
-test("before a run is approved, rules see the Job of a step's entry", async () => {
-  assert.match(await sendCommand(testEnv, ana, "run wipe"), /No Jobs in runbooks/);
+test("before a run is approved, rules see the container in which its step would run", async () => {
+  assert.match(await sendCommand(testEnv, ana, "run wipe"), /Not here/);
 });
 
 test("Guarantee (approvals): A changed named command runs neither for a waiting request nor for a schedule that was approved before", async () => {
