@@ -14,6 +14,7 @@ const rules = [
   { name: "all", when: { verbs: "*", groups: "engineers" }, allow: true },
   { name: "systems", when: { verbs: "*", system: "*", groups: "engineers" }, allow: true },
   { name: "drills", when: { verbs: "drill start", groups: "engineers" }, allow: true },
+  { name: "commands", when: { verbs: "exec", risks: "free-command", groups: "engineers" }, allow: true },
   { name: "one", when: { actions: "change" }, approvals: { count: 1, from: ["platform", "payments-leads"] } },
   { name: "no-data", when: { actions: "read", namespaces: "data", subjects: finn }, deny: "Not yours." },
   { name: "no-history", when: { verbs: "history", subjects: finn }, deny: "Not yours." },
@@ -22,6 +23,7 @@ const rules = [
 ];
 const testEnv = await sharedWholeDemo((config) => ({
   ...config,
+  clusters: config.clusters.map((cluster) => ({ ...cluster, podCommands: { free: true } })),
   policy: { rules },
   limits: { commandsPerMinute: 1_000 },
 }));

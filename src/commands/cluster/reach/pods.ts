@@ -1,6 +1,7 @@
 // Finds the pods of a workload or behind a selector. A workload without pods is judged by its template.
 import { at, type Json, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { isRefusal } from "../../../core/refusal.ts";
 import { podWorkloadKey } from "../../../kubernetes/pod-workload.ts";
 import { selectorText } from "../../../kubernetes/selectors/text.ts";
 import { objectName, objectNamespace, pods, type Reader } from "./reader.ts";
@@ -30,8 +31,11 @@ interface WorkloadPods {
 export async function findWorkloadPods(reader: Reader, workload: KubeObject): Promise<WorkloadPods> {
   const kind = textAt(workload, "kind");
   if (kind === "Pod") return { pods: [workload], source: "pods" };
-  // A Rollout may take its selector from the workload that it refers to. A CronJob has none.
-  const selector = selectorText(at(workload, "spec", "selector")) || textAt(workload, "status", "selector");
+  const referred = await readReferredDeployment(reader, workload);
+  // A CronJob has no selector.
+  const selector =
+    selectorText(at(workload, "spec", "selector") ?? at(referred, "spec", "selector")) ||
+    textAt(workload, "status", "selector");
   const selected = selector === "" ? [] : await listPods(reader, objectNamespace(workload), selector);
   // A selector may also match the pods of other workloads. An unknown owner is given the benefit of the doubt.
   const own = (selected ?? []).filter((pod) => {
@@ -40,9 +44,18 @@ export async function findWorkloadPods(reader: Reader, workload: KubeObject): Pr
     return isOwn && textAt(pod, "metadata", "deletionTimestamp") === "";
   });
   if (own.length > 0) return { pods: own, source: "pods" };
-  const template = at(workload, "spec", "template") ?? at(workload, "spec", "jobTemplate", "spec", "template");
+  const template =
+    at(referred ?? workload, "spec", "template") ?? at(workload, "spec", "jobTemplate", "spec", "template");
   const standIns = template === undefined ? [] : [templatePod(workload, template)];
   return { pods: standIns, source: selected === null ? "unread" : "template" };
+}
+
+/** A Rollout may take its selector and its template from a Deployment. */
+async function readReferredDeployment(reader: Reader, workload: KubeObject): Promise<KubeObject | null> {
+  const workloadRef = at(workload, "spec", "workloadRef");
+  if (textAt(workloadRef, "kind") !== "Deployment") return null;
+  const found = await reader.get("deployments.apps", objectNamespace(workload), textAt(workloadRef, "name"));
+  return isRefusal(found) ? null : found;
 }
 
 export const findUnreadPodDoubts = (source: WorkloadPods["source"]): readonly Doubt[] =>
