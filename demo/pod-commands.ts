@@ -1,6 +1,7 @@
 // The demo's commands in pods: a named one that takes one approval, and free ones that take two.
 
-export const podCommandsLine = "    podCommands: { free: true } # the sample cluster only plays them\n";
+export const podCommandsLine =
+  "    podCommands: { free: true, images: [registry.acme.example/tools/busybox:1.37] } # the sample cluster only plays them\n";
 
 export const podCommandRules = (who: string): string =>
   `    - name: flush-cache # a command that the team has reviewed takes one approval

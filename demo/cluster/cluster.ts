@@ -99,7 +99,7 @@ export async function startSampleCluster(options: SampleClusterOptions): Promise
   const objects = new ObjectAccess(registry);
   if (kept !== undefined) storage.restore(kept.state);
   const { podReadyMs = 2000 } = options;
-  const execs = new PodExecs();
+  const execs = new PodExecs((namespace, name) => objects.get({ kind: "Service", namespace, name }) !== undefined);
   const controllers = new ControllerLoop({
     registry,
     logs,

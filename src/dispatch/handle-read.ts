@@ -3,6 +3,7 @@
 import { decidePolicy } from "../approvals/policy/policy.ts";
 import { fullName } from "../core/kube/kube.ts";
 import type { Message } from "../core/messages/message.ts";
+import { execVerb } from "../core/policy/pod-commands.ts";
 import type { Refusal } from "../core/refusal.ts";
 import { isRefusal } from "../core/refusal.ts";
 import type { SystemPlace } from "../core/verbs/context.ts";
@@ -93,5 +94,7 @@ export function refuseDeniedCommand(
   const endsText = isWide && Object.values(params).some(({ target: spec }) => spec?.endsText);
   const takesPlace = params.namespace?.isTypedOnly === true && invoked.invocation.args.namespace === undefined;
   const narrower = endsText ? examples[0] : takesPlace ? examples.find((text) => text.includes(" -n ")) : undefined;
-  return refuseDenied(decision, { verb: name, isUnlinked, on, about, narrower, agent: person.agent?.client });
+  const named = name === execVerb ? invoked.invocation.args.name : undefined;
+  const asked = on !== undefined && named !== undefined ? `${on} --name ${named.toLowerCase()}` : on;
+  return refuseDenied(decision, { verb: name, isUnlinked, on: asked, about, narrower, agent: person.agent?.client });
 }

@@ -95,6 +95,7 @@ test("a wrong name, workload, value or flag is refused with what would be right"
     ["exec cart flush-cache key=a --image busybox", /Leave out --image/],
     ["exec cart flush-cache -- ls", /can't go with a command/],
     ["exec cart cat /etc/hosts", /cart -- cat \/etc\/hosts/],
+    ["exec cart flush-cache user-42", /values as KEY=VALUE.*`\/ops exec cart flush-cache`[^`]*$/],
     ["exec cart ls -l", /cart -- ls -l/],
     ["exec cart Flush-Cache key=a because b=c is stale", /^cartctl flush a$/],
   ] as const)

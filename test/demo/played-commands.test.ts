@@ -22,3 +22,12 @@ test("the sample cluster has no way to start a process, and a command writes no 
     playCommand({ namespace: "shop", pod: "cart-0", container: {}, command, stdin: `touch ${file}` });
   assert.equal(existsSync(file), false);
 });
+
+test("what the sample cluster can't play gets no invented result", () => {
+  const hasService = (namespace: string, name: string) => `${name}.${namespace}` === "cart.shop";
+  const play = (...command: string[]) =>
+    playCommand({ namespace: "shop", pod: "cart-0", container: {}, command, stdin: undefined, hasService });
+  assert.match(`${play("nslookup", "cart").stdout}`, /cart.shop.svc/);
+  for (const played of [play("nslookup", "db"), play("ls", "/srv"), play("sh", "-c", "ls /tmp | wc -l")])
+    assert.deepEqual([played.stdout, /only plays/.test(`${played.stderr}`), played.end], [undefined, true, 2]);
+});

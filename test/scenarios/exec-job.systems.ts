@@ -48,6 +48,8 @@ async function start(flags: string, word: string) {
 test("Guarantee (crashes): A command in a Job or an ephemeral container runs once across a restart, for its requester's eyes", async () => {
   const job = await start("--job", "in-job");
   const beside = await start("--image busybox", "beside");
+  assert.match(messageText(job.card), /migrate .*Time limit.*create production:shop\/job/s);
+  assert.match(messageText(beside.card), /Time limit.*ephemeralContainers: added/s);
   assert.match(messageText(job.card), /Time limit: 1h.*one try/s);
   assert.match(messageText(beside.card), /tools\/busybox:1.37.*through the processes.*can't be removed/s);
   for (const { pod, container } of [job, beside])

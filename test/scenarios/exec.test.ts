@@ -68,6 +68,12 @@ test("another exit code and a missing program are failures", async () => {
   assert.match(await run(await ask("checkout -- dig cart"), /failed/), /did not start.*no such program.*--image/s);
 });
 
+test("a pod's bare name is taken, also in a line of kubectl", async () => {
+  const card = await requestChange(testEnv, ana, "kubectl exec -n shop cart-1 -- hostname");
+  assert.match(messageText(card), /Run a command \(hostname\) in cart-1.*Pod: cart-1.*service account's token/s);
+  await sendCommand(testEnv, ana, `cancel ${idOf(card)}`);
+});
+
 test("the same command of two people runs twice", async () => {
   const first = await ask("checkout -- echo twice");
   const second = await requestChange(testEnv, chloe, "exec checkout --timeout 5m -- echo twice");

@@ -19,6 +19,12 @@ export class PodExecs {
     handleProtocols: (offered) => PROTOCOLS.find((one) => offered.has(one)) ?? false,
   });
 
+  readonly #hasService: NonNullable<PodRun["hasService"]>;
+
+  constructor(hasService: NonNullable<PodRun["hasService"]>) {
+    this.#hasService = hasService;
+  }
+
   get openStreams(): number {
     return this.#server.clients.size;
   }
@@ -48,7 +54,11 @@ export class PodExecs {
   /** Plays the command of a container, which needs no stream. */
   start(run: PodRun): Played {
     this.runs.push(run);
-    return this.play?.(run) ?? playCommand(run);
+    return this.#play(run);
+  }
+
+  #play(run: PodRun): Played {
+    return this.play?.(run) ?? playCommand({ ...run, hasService: this.#hasService });
   }
 
   closeAll(): void {
@@ -59,7 +69,7 @@ export class PodExecs {
     const index = this.runs.push(started) - 1;
     const run = isYes(query.get("stdin")) ? { ...started, stdin: await readInput(stream) } : started;
     this.runs[index] = run;
-    const { stdout = "", stderr = "", end = 0, until } = this.play?.(run) ?? playCommand(run);
+    const { stdout = "", stderr = "", end = 0, until } = this.#play(run);
     // The server begins with an empty message, to say that the stream is ready.
     await send(stream, 1, "");
     await send(stream, 1, stdout);

@@ -8,6 +8,7 @@ export interface PodRun {
   readonly command: readonly string[];
   /** Undefined for a command without standard input. */
   readonly stdin: string | undefined;
+  readonly hasService?: (namespace: string, name: string) => boolean;
 }
 
 export interface Played {
@@ -29,6 +30,11 @@ const files = ({ pod, namespace }: PodRun): Readonly<Record<string, string>> => 
   "/etc/resolv.conf": `search ${namespace}.svc.cluster.local svc.cluster.local cluster.local\nnameserver 10.96.0.10\n`,
 });
 
+const notPlayed = (what: string) => ({
+  stderr: `The demo only plays a few commands, and can't play ${what}. A real cluster would run it.\n`,
+  end: 2,
+});
+
 const programs: Readonly<Record<string, Program>> = {
   true: () => ({}),
   false: () => ({ end: 1 }),
@@ -38,7 +44,11 @@ const programs: Readonly<Record<string, Program>> = {
       ? { stdout: `Removed ${key} from the cache.\n` }
       : { stderr: "usage: cartctl flush KEY\n", end: 2 },
   hostname: (_args, { pod }) => ({ stdout: `${pod}\n` }),
-  ls: () => ({ stdout: "app\nbin\netc\ntmp\nusr\n" }),
+  ls(args) {
+    const path = args.find((word) => !word.startsWith("-")) ?? "/";
+    if (path === "/tmp") return {};
+    return path === "/" ? { stdout: "app\nbin\netc\ntmp\nusr\n" } : notPlayed("ls of that path");
+  },
   env(_args, { pod, container }) {
     const own = asObjects(container.env).map(({ name, value }) => `${asString(name)}=${asString(value, "sample")}\n`);
     return { stdout: `HOSTNAME=${pod}\n${own.join("")}` };
@@ -47,9 +57,11 @@ const programs: Readonly<Record<string, Program>> = {
     const stdout = path === undefined ? (run.stdin ?? "") : files(run)[path];
     return stdout === undefined ? { stderr: `cat: ${path}: No such file or directory\n`, end: 1 } : { stdout };
   },
-  nslookup: ([name = ""], { namespace }) => ({
-    stdout: `Server:\t10.96.0.10\n\nName:\t${name.includes(".") ? name : `${name}.${namespace}.svc.cluster.local`}\nAddress: 10.96.4.21\n`,
-  }),
+  nslookup([host = ""], run) {
+    const [name = "", namespace = run.namespace, ...more] = host.replace(/\.svc(\.cluster\.local\.?)?$/, "").split(".");
+    if (more.length > 0 || run.hasService?.(namespace, name) !== true) return notPlayed("a name that is no Service");
+    return { stdout: `Server:\t10.96.0.10\n\nName:\t${name}.${namespace}.svc.cluster.local\nAddress: 10.96.4.21\n` };
+  },
   sleep: ([seconds]) => ({
     until: new Promise((resolve) => setTimeout(resolve, Math.min(Number(seconds) || 0, 86_400) * 1000).unref()),
   }),
@@ -70,6 +82,7 @@ export function playCommand(run: PodRun): Played {
 
 /** Knows only plain words, separated into commands by `;` or a line break, and `exit N`. */
 function playScript(script: string, run: PodRun): Played {
+  if (/[|&<>$`'"(*]/.test(script.replaceAll(/^\s*#.*/gm, ""))) return notPlayed("pipes, quotes or variables");
   const all = { stdout: "", stderr: "", end: 0 };
   const waits: unknown[] = [];
   for (const line of script.split(/[;\n]/)) {

@@ -31,7 +31,8 @@ export function noRuleDenial(
     const needed = `${formatAllowingConditions(system ?? "", question.verb)}${question.verbKind === "change" ? ", actions: change" : ""}`;
     const why = system === undefined ? formatNotAllowed(question.who) : `only a rule with “${needed}” can allow it`;
     const risk = text && isFreeText(text, question) ? `, risks: ${text.risk}` : "";
-    const naming = text ? ` Only a rule with “verbs: ${question.verb}${risk}” permits this.` : "";
+    const covers = text && question.args[text.namedBy] ? ` that covers ${question.args[text.namedBy]}` : "";
+    const naming = text ? ` Only a rule with “verbs: ${question.verb}${risk}”${covers} permits this.` : "";
     return { kind: "deny", code: "no-rule", rule: "", reason: `You may not use ${command}: ${why}.${naming}` };
   }
   const { name, match } = ruleAfterSignIn.rule;

@@ -149,7 +149,7 @@ export function accessParts({ access }: Plan): readonly Piece[] {
 
 /**
  * Renders many objects grouped by kind, then the lines of all other changes together, then changes with their own
- * parts.
+ * parts. A command in a pod comes first.
  */
 export function changeParts(
   changes: readonly PlannedChange[],
@@ -158,11 +158,12 @@ export function changeParts(
   const objects = objectChanges(changes);
   const isMany = objects.length > maxListedObjects;
   const shown = changes.filter((change) => !isMany || change.kind !== "object").map((change) => contentOf(change));
-  return [
+  const lines = [
     ...(isMany ? groupedParts(objects) : []),
     ...linesParts(shown.filter((item) => item.kind === "lines")),
-    ...shown.flatMap((item) => (item.kind === "parts" ? item.parts : [])),
   ];
+  const ownParts = shown.flatMap((item) => (item.kind === "parts" ? item.parts : []));
+  return changes.some(isPodCommand) ? [...ownParts, ...lines] : [...lines, ...ownParts];
 }
 
 export function linesParts(items: readonly Extract<ChangeCardContent, { readonly kind: "lines" }>[]): readonly Piece[] {

@@ -56,7 +56,7 @@ const hasReplicaSets = (ref: ObjectRef): boolean => isDeployment(ref) || isRollo
 const findController = (object: KubeObject) =>
   listAt(object, "metadata", "ownerReferences").find((reference) => at(reference, "controller") === true);
 
-const isReady = (pod: KubeObject): boolean =>
+export const isReady = (pod: KubeObject): boolean =>
   listAt(pod, "status", "conditions").some((item) => textAt(item, "type") === "Ready" && at(item, "status") === "True");
 
 async function chooseReadyPod(lookup: Lookup, workload: Live): Promise<Live | Refusal> {

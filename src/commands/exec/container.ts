@@ -46,9 +46,18 @@ export function listReadableSecrets(spec: JsonObject, container: JsonObject): re
   return [...new Set(names)].filter((name) => name !== "").sort();
 }
 
+const token = "the service account's token";
+
+/** Admission adds the token's volume, so no template shows it. Only the pod's own refusal rules it out here. */
+export function listSecretsAndToken(spec: JsonObject, container: JsonObject): readonly string[] {
+  const secrets = listReadableSecrets(spec, container);
+  const isKnown = secrets.includes(token) || spec.automountServiceAccountToken === false;
+  return isKnown ? secrets : [...secrets, `${token} (unless the account turns that off)`];
+}
+
 function volumeSecrets(volume: Json): readonly string[] {
   const projected = listAt(volume, "projected", "sources").map((source) =>
-    at(source, "serviceAccountToken") === undefined ? textAt(source, "secret", "name") : "the service account's token",
+    at(source, "serviceAccountToken") === undefined ? textAt(source, "secret", "name") : token,
   );
   const provider = textAt(volume, "csi", "volumeAttributes", "secretProviderClass");
   const driver = textAt(volume, "csi", "driver");

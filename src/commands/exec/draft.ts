@@ -10,7 +10,7 @@ import { execEffect, type PodCommandInput, type PodFacts } from "../../core/reco
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { type ChosenPod, podRevision } from "./choose-pod.ts";
-import { chooseContainer, listHostRisks, listReadableSecrets } from "./container.ts";
+import { chooseContainer, listHostRisks, listSecretsAndToken } from "./container.ts";
 
 /** `container` is the typed one, if any. */
 export type WantedCommand = Omit<PodCommandInput, "mode" | "container" | "image"> & {
@@ -30,13 +30,13 @@ export function draftPodCommand(chosen: ChosenPod, wanted: WantedCommand): Draft
     template: shortDigest(digestOf(owners.map(({ object }) => at(object, "spec", "template") ?? null))),
     image: textAt(container, "image"),
     serviceAccount: textAt(spec, "serviceAccountName") || "default",
-    secrets: listReadableSecrets(spec, container),
+    secrets: listSecretsAndToken(spec, container),
   };
   const on = fullName(workload);
   const objects = [...owners, pod].map(({ ref, object }) => ({ object: ref, labels: labelsOf(object) }));
   const change: EffectChange = { kind: "effect", system: "kubernetes", effect: execEffect, on, input, before, objects };
   return draft({
-    title: `Run ${wanted.name ?? "a command"} in ${formatObjectInProse(isInterchangeable ? workload : pod.ref)}`,
+    title: `Run ${formatCommandInTitle(wanted)} in ${formatObjectInProse(isInterchangeable ? workload : pod.ref)}`,
     changes: [change],
     goals: [{ kind: "effect", change: 0 }],
     undo: noUndo,
@@ -44,6 +44,15 @@ export function draftPodCommand(chosen: ChosenPod, wanted: WantedCommand): Draft
     // The command's own time limit must come first, so that its output is saved before the request ends.
     verifyWithinMs: wanted.timeoutMs + minuteMs,
   });
+}
+
+/** Tells requests apart in lists. The program is whole or absent, and the dots say that the card has more. */
+export function formatCommandInTitle({ name, command, script }: WantedCommand): string {
+  if (name !== undefined) return name;
+  const [program = "", ...args] = command;
+  // A word with only a leading slash could be taken for the bot's own command.
+  if (!/^(?!\/[^/]*$)[\w./-]{1,30}$/.test(program)) return "a command";
+  return `a command (${program}${args.length > 0 || script !== undefined ? " …" : ""})`;
 }
 
 export const noUndo = { kind: "none", because: "not possible. The bot can't know what a command changes." } as const;

@@ -29,7 +29,8 @@ export const exec = defineChange({
   params: {
     target: target({
       kinds: workloads,
-      withKind: ["pods", "cronjobs.batch"],
+      otherwise: ["pods"],
+      withKind: ["cronjobs.batch"],
       scope: "object",
       summary: "the workload, Rollout or pod; with --job also a CronJob",
     }),

@@ -2,18 +2,19 @@
 
 import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { digestOf, shortDigest } from "../../core/json/digest.ts";
-import { listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { commandJobPrefix, commandLabel } from "../../core/kube/command-pods.ts";
 import { fullName, labelsOf } from "../../core/kube/kube.ts";
 import type { Draft, EffectChange } from "../../core/records/plan.ts";
 import { execEffect, type PodCommandInput, type PodFacts } from "../../core/records/pod-command.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { visible } from "../../core/text/visible.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { checkNotHeld } from "../../features/quality/model/holds.ts";
 import { buildCreation } from "../../kubernetes/live/one-off-object.ts";
-import { listReadableSecrets } from "./container.ts";
-import { freeCommandRisk, noUndo, type WantedCommand } from "./draft.ts";
+import { listSecretsAndToken } from "./container.ts";
+import { formatCommandInTitle, freeCommandRisk, noUndo, type WantedCommand } from "./draft.ts";
 import type { JobSource } from "./job-source.ts";
 import { buildJobSpec, defaultContainerName, describeJobPod, jobDeadlineMarginMs } from "./job-spec.ts";
 
@@ -51,26 +52,41 @@ export function draftJobCommand(source: JobSource, wanted: WantedCommand, contex
     objects: owners.map(({ ref, object }) => ({ object: ref, labels: labelsOf(object) })),
   };
   return draft({
-    title: `Run ${wanted.name ?? "a command"} in a Job from ${formatObjectInProse(workload.ref)}`,
+    title: `Run ${formatCommandInTitle(wanted)} in a Job from ${formatObjectInProse(workload.ref)}`,
     changes: [creation, effect],
     goals: [{ kind: "effect", change: 1 }],
     undo: noUndo,
     risks: wanted.name === undefined ? [freeCommandRisk(on)] : [],
     alsoDecidedAs: ["run", "apply"].map((verb) => ({ verb, args: {} })),
-    highlights: [...describeJobPod(job), ...source.sideEffects],
+    highlights: [...describeOtherImages(source, container), ...describeJobPod(job), ...source.sideEffects],
     verifyWithinMs: wanted.timeoutMs + jobDeadlineMarginMs + endingMs,
   });
 }
 
+/** After a bad release, the template has the new image while the old one still serves. */
+export function describeOtherImages(
+  { template, readyPods }: Pick<JobSource, "template" | "readyPods">,
+  container: string,
+): readonly string[] {
+  const findImage = (pod: Json): string =>
+    textAt(
+      listAt(pod, "spec", "containers").find((item) => textAt(item, "name") === container),
+      "image",
+    );
+  const others = [...new Set(readyPods.map(findImage))].filter(
+    (image) => image !== "" && image !== findImage(template),
+  );
+  if (others.length === 0) return [];
+  return [visible(`The Job has the template's image, but ready pods run ${others.sort().join(", ")}.`)];
+}
+
 function listJobFacts({ template }: JobSource, spec: JobSource["template"]): PodFacts {
   const container = mapAt(spec, "containers", 0);
-  // Admission adds the token's volume, so no template shows it.
-  const token = spec.automountServiceAccountToken === false ? [] : ["the service account's token"];
   return {
     revision: "",
     template: shortDigest(digestOf(template)),
     image: textAt(container, "image"),
     serviceAccount: textAt(spec, "serviceAccountName") || "default",
-    secrets: [...new Set([...listReadableSecrets(spec, container), ...token])],
+    secrets: listSecretsAndToken(spec, container),
   };
 }

@@ -5,16 +5,19 @@ import { refuseBotPod } from "../../core/kube/bot-pods.ts";
 import { fullName, type Kind, type KubeObject, labelsOf, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { runningPods } from "../../kubernetes/live/crashing-pods.ts";
 import { createLister, isFullyListed, type Lister } from "../../kubernetes/live/list.ts";
 import { type Live, readLive } from "../../kubernetes/live/live.ts";
 import { readReferred } from "../../kubernetes/live/rollouts.ts";
 import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
+import { isReady } from "./choose-pod.ts";
 import type { JobInput } from "./job-spec.ts";
 
 export interface JobSource extends Pick<JobInput, "template" | "claimTemplates" | "singleNodeClaims" | "hasSidecars"> {
   /** The workload first, then the Deployment that holds a Rollout's template. */
   readonly owners: readonly [Live, ...Live[]];
   readonly jobKind: Kind;
+  readonly readyPods: readonly KubeObject[];
   /** Lines for the card about other objects that select the pod. */
   readonly sideEffects: readonly string[];
 }
@@ -46,12 +49,17 @@ export async function readJobSource(
   if (isRefusal(hasSidecars)) return hasSidecars;
   if (isRefusal(singleNodeClaims)) return singleNodeClaims;
   const labels = labelsOf(template);
-  const [traffic, sideEffects] = await Promise.all([
+  const [traffic, sideEffects, pods] = await Promise.all([
     checkNoTraffic(list, workload, labels),
     readSideEffects(list, workload, labels),
+    at(workload.object, "spec", "selector") === undefined ? [] : runningPods(cluster, workload),
   ]);
+  // They only add a line to the card, and the right to list pods is checked later.
+  const readyPods = isRefusal(pods) ? [] : pods.filter(isReady);
   const owners: JobSource["owners"] = referred === null ? [workload] : [workload, referred];
-  return traffic ?? { owners, template, claimTemplates, singleNodeClaims, hasSidecars, jobKind, sideEffects };
+  return (
+    traffic ?? { owners, template, claimTemplates, singleNodeClaims, hasSidecars, jobKind, readyPods, sideEffects }
+  );
 }
 
 async function readHasSidecars(cluster: Cluster): Promise<boolean | Refusal> {

@@ -15,7 +15,7 @@ const requestParam = { usage: "REQUEST", summary: "the request's id, such as r-4
 export const cancel = defineOwn({
   name: "cancel",
   stops: true,
-  summary: "Cancel a request before it starts",
+  summary: "Cancel a waiting request or a running command",
   examples: ["cancel r-4k7m2qx", "cancel r-4k7m2qx because it is the wrong cluster"],
   params: {
     request: parsedWord(requestParam, readRequestId),

@@ -10,6 +10,8 @@ export const isCommandPod = (pod: Json): boolean => textAt(pod, "metadata", "lab
 /** It is short enough for the pod's name to hold all of it. The request's id follows. */
 export const commandJobPrefix = (workload: string): string => `${workload.slice(0, 40).replace(/[.-]+$/, "")}-exec`;
 
+export const isCommandJobName = (name: string): boolean => /-exec-r-[a-z0-9]+$/.test(name);
+
 /** For log systems, which know a pod only by its name. */
 export const isCommandPodName = (name: string): boolean => /-exec-r-[a-z0-9]+-[a-z0-9]{5}$/.test(name);
 

@@ -17,6 +17,12 @@ export const commonFlags = {
   own: [],
 } as const satisfies Record<AnyAction["kind"], readonly { name: string; usage: string; summary: string }[]>;
 
+function listCommonFlags({ kind, params }: AnyAction): VerbEntry["flags"] {
+  const takesText = Object.values(params).some(({ place }) => place === "verbatim");
+  const summary = "the reason; the same as because …, and like it before the --";
+  return commonFlags[kind].map((flag) => (takesText && flag.name === "reason" ? { ...flag, summary } : flag));
+}
+
 /** Returns one word in capitals as the placeholder for a value. */
 export function formatPlaceholder(key: string, param: Param<unknown> | undefined): string {
   return /^@?(?:N|[A-Z]{2,})$/.test(param?.usage ?? "") ? (param?.usage ?? "") : flagName(key).toUpperCase();
@@ -76,7 +82,7 @@ export function toVerbEntry(action: AnyAction): VerbEntry {
       return verbKeywords(action);
     },
     usage: formatUsage(action),
-    flags: [...own, ...commonFlags[action.kind]],
+    flags: [...own, ...listCommonFlags(action)],
     examples: action.examples.map(shownExample),
   };
 }

@@ -16,6 +16,7 @@ import { canaryTerms } from "../../core/records/canary.ts";
 import { findCommit } from "../../core/records/git.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
+import { isPodCommand } from "../../core/records/pod-command.ts";
 import { counted } from "../../core/text/plural.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { type FieldDifference, fieldDifferences } from "../../kubernetes/diff.ts";
@@ -34,12 +35,16 @@ export function cardChangeParts(plan: Plan): readonly Piece[] {
   const others = plan.changes
     .filter(({ kind }) => kind !== "object")
     .map((change) => (change.kind === "commit" ? commitSummary(change) : changeDisplay(change).card()));
+  const ownParts = others.flatMap((content) => (content.kind === "parts" ? content.parts : []));
+  // The Job or the ephemeral container is only the means to run the command.
+  const isCommand = plan.changes.some(isPodCommand);
   return [
     ...accessParts(plan),
     ...canaryParts(plan),
+    ...(isCommand ? ownParts : []),
     ...(objects.length > objectsShown ? groupedParts(objects) : changeLines(objects, plan.access !== undefined)),
     ...linesParts(others.filter((content) => content.kind === "lines")),
-    ...others.flatMap((content) => (content.kind === "parts" ? content.parts : [])),
+    ...(isCommand ? [] : ownParts),
     ...highlightParts(plan),
     // For a setting, the notes say when it takes effect. Notes about objects are shown in the form.
     ...(objects.length > 0 ? [] : plan.notes.map((note) => ({ kind: "small", text: sentence(note) }) as const)),
@@ -137,6 +142,8 @@ function differenceLine({ path, before, after }: FieldDifference, object: string
   if (operation !== null) return operation;
   const name = shortPath(path, object);
   const [was, is] = [valueText(before), valueText(after)];
+  if (before === undefined && /^ephemeralContainers(?:\[[^\]]+\])?$/.test(name))
+    return `${name}: added, whole in the attached diff`;
   if (!name.endsWith("image")) return `${name}: ${was} → ${is}`;
   const [from, to] = shortImages(was, is);
   return `${name}: ${from} → ${to}`;

@@ -1,9 +1,12 @@
-// Lists the waiting requests and the active access that a person can pick in a form.
+// Lists the requests and the active access that a person can pick in a form.
 
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import type { Person } from "../../core/person.ts";
+import type { RequestFilter } from "../../core/ports/store.ts";
 import type { FieldOption } from "../../core/ports/surface.ts";
 import { formatRequester } from "../../core/records/agent-names.ts";
+import { outputVerb } from "../../core/records/output.ts";
+import { isPodCommand } from "../../core/records/pod-command.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -25,10 +28,16 @@ export async function requestOptions(
 ): Promise<readonly FieldOption[]> {
   const { deps } = commandDeps;
   const { userId } = person.account;
-  const filter = { states: ["planned", "pending", "approved"], limit } as const;
-  const ownRequests = await deps.store.requests.list({ ...filter, requesterUserId: userId });
-  const all =
-    name !== "remind" && (await mayListAll(commandDeps, person)) ? await deps.store.requests.list(filter) : [];
+  const listCommands = async (filter: Omit<RequestFilter, "limit">) =>
+    (await deps.store.requests.list({ ...filter, limit })).filter(({ plan }) => plan.changes.some(isPodCommand));
+  if (name === outputVerb)
+    return (await listCommands({ states: ["done", "failed", "unknown"], requesterUserId: userId })).map(requestOption);
+  const list = async (whose: Pick<RequestFilter, "requesterUserId">) => [
+    ...(name === "cancel" ? await listCommands({ ...whose, states: ["verifying"] }) : []),
+    ...(await deps.store.requests.list({ ...whose, states: ["planned", "pending", "approved"], limit })),
+  ];
+  const ownRequests = await list({ requesterUserId: userId });
+  const all = name !== "remind" && (await mayListAll(commandDeps, person)) ? await list({}) : [];
   const others = all.filter(({ requester }) => requester.userId !== userId);
   const incidentRequestIds = others.filter(({ incident }) => incident !== undefined).map(({ id }) => id);
   const visibility = new Visibility(deps, { person, channelId: "", isShared: false });

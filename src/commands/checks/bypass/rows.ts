@@ -74,7 +74,7 @@ function toProblem(row: Row, summary: Summary, context: Context): Problem {
   const subjectClass = classifySubject(subject, roleName(first));
   const namespaces = [...new Set(row.map((holder) => holder.binding.ref.namespace ?? ""))];
   const isWide = binding.ref.namespace === null;
-  const where = isWide ? "In the whole cluster" : `In ${formatList(namespaces, 3)}`;
+  const where = isWide ? "the whole cluster" : formatList(namespaces, 3);
   const rank =
     ranks[grant === null ? subjectClass : "grant"] +
     (first.reach.isAdmin ? 0 : 1 + summary.worst) * 2 +
@@ -82,10 +82,10 @@ function toProblem(row: Row, summary: Summary, context: Context): Problem {
   const shared = { rank, how: JSON.stringify([namespaces, summary.open, grant?.state]) };
   if (grant !== null) return { ...shared, ...describeGrant(grant, summary) };
   const leadsEverywhere = first.reach.takesOver !== null || (isWide && summary.worst <= ways.indexOf("exec"));
-  const source = `${where}, by the role ${formatUntrusted(roleName(first))}.${formatEnforcement(first, summary, context)}`;
+  const source = `In ${where}, by the role ${formatUntrusted(roleName(first))}.${formatEnforcement(first, summary, context)}`;
   return {
     ...shared,
-    message: `${formatSubject(subject)} can ${summary.can}`,
+    message: `${formatSubject(subject)} can ${summary.can} in ${where}`,
     isFailing: subjectClass === "everybody" || (subjectClass === "people" && leadsEverywhere),
     ...nextStep(row, { subjectClass, source }, context),
   };

@@ -54,4 +54,4 @@ function renderStep({ title, verdict, sentences, fix }: Step): readonly Part[] {
 }
 
 const renderNote = (icon: Icon, title: string, sentences: readonly string[]): readonly Part[] =>
-  sentences.length === 0 ? [] : [{ kind: "text", icon, text: [bold(`${title}:`), ` ${sentences.join(" ")}`] }];
+  sentences.length === 0 ? [] : [{ kind: "text", icon, text: [bold(`${title}:`), ` ${sentences.join("\n")}`] }];

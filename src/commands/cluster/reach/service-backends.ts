@@ -34,7 +34,11 @@ export async function serviceBackends(reader: Reader, callee: ServiceCallee, wan
   const port = toWanted(entry);
   const endpoints = await readEndpoints(reader, callee, entry);
   if (endpoints === null)
-    return { backends: [], steps: [step("Endpoints", "unknown", "They could not be read.")], port };
+    return {
+      backends: [],
+      steps: [...describeChosenPort(entry, wanted), step("Endpoints", "unknown", "They could not be read.")],
+      port,
+    };
   const withPort = endpoints.filter((endpoint) => endpoint.port.number !== 0);
   const ready = withPort.filter(({ isReady }) => isReady);
   const hasSelector = Object.keys(mapAt(service, "spec", "selector")).length > 0;
@@ -59,6 +63,9 @@ function choosePort(service: KubeObject, { port, protocol }: WantedPort): Json |
   const entry = fitting.find((candidate) => portProtocol(candidate) === "TCP") ?? fitting[0];
   return entry ?? (isHeadless(service) && typeof port === "number" ? { port, protocol: protocol ?? "TCP" } : undefined);
 }
+
+const describeChosenPort = (entry: Json, { port }: WantedPort): readonly Step[] =>
+  port === null ? [step("Port", "yes", `You named none, so this is about the Service's ${formatEntry(entry)}.`)] : [];
 
 function describeMissingPort(entries: readonly Json[], { port, protocol }: WantedPort): Step {
   if (entries.length === 0) return step("Port", "unknown", "The Service lists no port. Add a port's number to TO.");

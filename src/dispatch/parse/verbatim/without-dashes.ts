@@ -24,6 +24,13 @@ export function withDashesHint(line: VerbatimLine, parseLine: LineParser): Parse
   const meant = parseLine({ ...line, head, tail });
   if (isRefusal(meant) && meant.code === "contains-credential") return meant;
   const format = (parsed: Parsed): string => commandText(parsed.action, parsed.typed, { ...parsed, place: parsed });
+  const name = findPossibleName(start, tail);
+  if (name !== undefined)
+    return refuse(
+      "too-many-words",
+      `If ${name} is a named command, give its values as KEY=VALUE.`,
+      `Or let a form ask for each KEY=VALUE: \`/ops ${format({ ...start, typed: { ...start.typed, name } })}\`. A command of your own goes after --.`,
+    );
   const whole = isRefusal(meant) ? "" : format(meant);
   const command = whole !== "" && whole.length <= maxSuggestionLength ? whole : `${format(start)} -- COMMAND`;
   const named = keyValuesParam(line.action) === null ? "" : " A named command takes its values as KEY=VALUE.";
@@ -32,6 +39,12 @@ export function withDashesHint(line: VerbatimLine, parseLine: LineParser): Parse
     `${line.action.name} needs -- before the text that it runs.`,
     `Type \`/ops ${command}\`. The bot's own flags and the reason go before the dashes.${named}`,
   );
+}
+
+/** The parser does not know the configured names. A named command takes no flags, and its values rarely look like paths. */
+function findPossibleName({ action, typed }: Parsed, tail: string): string | undefined {
+  if (!("name" in action.params) || Object.keys(typed).some((key) => key !== "target")) return undefined;
+  return /^([a-z][a-z\d-]{0,62})(?:\s+\w[\w.:@+=-]*)+$/i.exec(tail.replace(/\sbecause\s.*/is, ""))?.[1];
 }
 
 function mayLackDashes(parsed: Parsed | Refusal): boolean {

@@ -1,5 +1,6 @@
 // Lists the names that a person may read, by the clusters' RBAC and by the policy.
 
+import { isCommandJobName } from "../../../core/kube/command-pods.ts";
 import { type ObjectRef, resourceName, typedName } from "../../../core/kube/kube.ts";
 import type { Person } from "../../../core/person.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
@@ -119,8 +120,10 @@ async function listNames(client: Cluster, kind: AnyKind, context: LookupContext)
     kind === "dataset"
       ? mayRead(deps, asker, { verb: objectKinds.dataset.shownBy, places: [{ kind: "object", object }] })
       : mayShow(deps, asker, { kind: "object", object });
+  // A command's Job begins with its workload's name, and must not stand in for it.
+  const isMeant = ({ name }: ObjectRef): boolean => !isCommandJobName(name) || prefix.includes("-exec");
   return found
-    .filter((object) => object.name.startsWith(prefix) && isShown(object))
+    .filter((object) => object.name.startsWith(prefix) && isMeant(object) && isShown(object))
     .map((object) => ({
       ...commonFields,
       name: object.name,

@@ -28,7 +28,8 @@ export function readConnectionQuestion(text: string, names: readonly KnownName[]
   const workloads = names.filter(({ kind }) => ["workload", "rollout", "job", "cronjob"].includes(kind));
   const bare = caller.toLowerCase().replace(/^.*[/:]/, "");
   const callers = workloads.filter((known) => bare === known.name || bare.startsWith(`${known.name}-`));
-  if (callers.length === 0) return null;
+  // With the verb and a port the meaning is plain, even if the names could not be listed in time.
+  if (callers.length === 0 && !(number !== undefined && /^reach /i.test(text))) return null;
   const nearby = workloads.filter(({ cluster }) => callers.some((known) => known.cluster === cluster));
   // Without an article, `db` may be the name of a Service.
   const word = /\b(?:the|our|my) db\b/i.test(text) && /^db$/i.test(callee) ? "database" : callee.toLowerCase();
