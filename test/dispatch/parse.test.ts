@@ -145,7 +145,7 @@ const refused: readonly (readonly [string, Refusal["code"], RegExp])[] = [
   ["approve", "no-such-verb", /`\/ops help/],
   ["edit deploy/x", "no-such-verb", /a manifest for `\/ops apply`/],
   ["troubleshoot checkout", "no-such-verb", /Did you mean `\/ops diagnose checkout`/],
-  ["kubectl exec -it checkout -- sh", "no-such-verb", /request temporary access with `\/ops grant`/],
+  ["kubectl exec -it checkout -- sh", "bad-value", /request temporary access with `\/ops grant`/],
   ["reboot checkout because of a leak", "no-such-verb", /`\/ops restart checkout because a leak`/],
   ["xyzzy", "no-such-verb", /\/ops help/],
   ["rollback checkout --ot 41", "unknown-flag", /Did you mean --to\?/],
