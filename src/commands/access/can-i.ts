@@ -8,7 +8,7 @@ import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { Decision, Question } from "../../core/policy/policy.ts";
 import { asDiff } from "../../core/policy/question.ts";
 import type { ApprovalStatus, Catalogue, PolicyView, SimulatedCommand, VerbEntry } from "../../core/ports/requests.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
@@ -75,7 +75,7 @@ export const canI = defineRead({
     const waitingArg = waiting === null ? {} : { waiting: waiting.name };
     const kind = args.kind === undefined ? {} : { kind: args.kind };
     if (args.name !== undefined && (waiting ?? verb).name !== execVerb)
-      return refuse("bad-argument", "Only exec has named commands.", "Leave --name out.");
+      return withFixes([{ name: null }], refuse("bad-argument", "Only exec has named commands.", "Leave --name out."));
     const named = args.name === undefined ? {} : { args: { name: args.name } };
     const command = { verb: verb.name, target: args.target, ...extraArgs, ...named, ...waitingArg, ...kind };
     const agent = args.agent === undefined ? {} : { agent: { client: args.agent, title: args.agent } };
