@@ -151,10 +151,10 @@ test("the worst comes first, and each row has its next step", () => {
     binding("readers", "view", [group("readers")]),
   ]);
   assert.deepEqual(rows, [
-    "Everybody who can sign in (system:authenticated) can change deployments, read Secrets through pods of their own in data | In data, by the role deploy. If they need to read, bind the role view. Then delete data/all. [delete production:data/rolebinding/all]",
+    "Everybody who can sign in (system:authenticated) can change deployments, read Secrets through pods of their own in data | In data, by the role deploy. Bind the role view if they need to read, then delete data/all. [delete production:data/rolebinding/all]",
     "User oidc:ana can do anything in the whole cluster | In the whole cluster, by the role cluster-admin. Remove them from admins: [describe production:clusterrolebinding/admins]",
-    "Group helpers can reach the bot's credentials, run commands in countersign | In countersign, by the role shell. If they need to read, bind the role view. Then delete countersign/help. [delete production:countersign/rolebinding/help]",
-    "Group devs can run commands in shop and data | In shop and data, by the role shell. If they need to read, bind the role view. Then delete shop/devs, the first of 2 bindings. [delete production:shop/rolebinding/devs]",
+    "Group helpers can reach the bot's credentials, run commands in countersign | In countersign, by the role shell. Bind the role view if they need to read, then delete countersign/help. [delete production:countersign/rolebinding/help]",
+    "Group devs can run commands in shop and data | In shop and data, by the role shell. Bind the role view if they need to read, then delete shop/devs, the first of 2 bindings. [delete production:shop/rolebinding/devs]",
     "Service account shop/ci can change deployments, read Secrets through pods of their own in shop | In shop, by the role deploy. Whoever has its token or runs pods in shop can too. Narrow the role if it needs less. [describe production:shop/rolebinding/ci]",
     "User eks:addon-manager can change deployments, read Secrets through pods of their own in the whole cluster | In the whole cluster, by the role deploy. If it is not part of your platform, remove it from the binding. [describe production:clusterrolebinding/eks]",
   ]);

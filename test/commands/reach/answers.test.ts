@@ -188,7 +188,7 @@ const cases = [
     [pod("data/db-1", selector, "10.1.2.2", sql(6432)), allowing({ ports: [{ port: 5432 }] })],
     "shop/web db.data",
     "some",
-    /5432\/TCP, 6432\/TCP.*port: 6432/s,
+    /port: 6432.*5432\/TCP, 6432\/TCP/s,
   ],
   [
     [

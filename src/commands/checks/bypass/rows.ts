@@ -136,7 +136,7 @@ function nextStep(
     return describe("An account of the bot is in this group. Bind that account's user in its place");
   const bindings = row.length === 1 ? "" : `, the first of ${counted(row.length, "binding")}`;
   if (listAt(object, "subjects").length === 1 && isSafeInCommand(ref.name)) {
-    const advice = `If they need to read, bind the role view. Then delete ${formatUntrusted(shortName(ref))}${bindings}`;
+    const advice = `Bind the role view if they need to read, then delete ${formatUntrusted(shortName(ref))}${bindings}`;
     return {
       fix: { label: "Delete the binding", command: `delete ${typedName(ref)}` },
       byHand: manualFix(`${source} ${advice}`, null),

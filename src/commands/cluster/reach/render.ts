@@ -31,8 +31,10 @@ export function renderReport(report: Report): Message {
   }));
   return message(headline(report), [
     { kind: "text", icon: icons[verdict], text: [bold(headline(report))] },
-    ...steps.flatMap(renderStep),
+    // On a phone, the step that fails must be in sight.
+    ...steps.filter((step) => step.verdict !== "yes").flatMap(renderStep),
     ...renderNote("warn", "Not read", unread),
+    ...steps.filter((step) => step.verdict === "yes").flatMap(renderStep),
     ...renderNote(
       "info",
       "Not judged",
