@@ -1,7 +1,5 @@
 // F1 for grant tokens: a bot killed between intent and binding issues one working token, never stored in clear.
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { test } from "node:test";
 import { systemClock } from "../../demo/slack/clock.ts";
 import type { RequestId } from "../../src/core/ids.ts";
@@ -10,7 +8,8 @@ import { approve, idOf, requestChange, waitForCardText } from "../support/chat.t
 import { CrashingBot } from "../support/crashing-bot.ts";
 import { bindingOf, clusterNames, clusterNamesOf, seedCatalogue, withCatalogue } from "../support/grants.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { ana, ben, chloe, startTestEnv, type TestEnv } from "../support/test-env.ts";
+import { storeFilesWithToken } from "../support/stored-tokens.ts";
+import { ana, ben, chloe, startTestEnv } from "../support/test-env.ts";
 
 /** The longest lease and a little more: the next start may take over at once. */
 const overALease = 31_000;
@@ -41,9 +40,10 @@ test("killed while a token is made, the bot goes on to a grant whose one token e
       );
       await approve(testEnv, ben, card);
       await bot.arm(point);
-      approve(testEnv, chloe, card).catch(() => undefined);
+      // `approve` would go on to close forms, also that of the next vote.
+      testEnv.vote(chloe, card, "approve").catch(() => undefined);
       await bot.gone();
-      assert.deepEqual(clearTokens(testEnv), []);
+      assert.deepEqual(storeFilesWithToken(testEnv.directory), []);
       ahead += overALease;
       await bot.start();
       await waitForCardText(testEnv, card, /is done and verified/);
@@ -62,12 +62,5 @@ test("killed while a token is made, the bot goes on to a grant whose one token e
     const pods = `${testEnv.cluster.url}/api/v1/namespaces/shop/pods`;
     assert.equal((await fetch(pods, { headers: { authorization: `Bearer ${token}` } })).status, 200);
   }
-  assert.deepEqual(clearTokens(testEnv), []);
+  assert.deepEqual(storeFilesWithToken(testEnv.directory), []);
 });
-
-function clearTokens({ directory }: TestEnv): readonly string[] {
-  const names = readdirSync(directory, { recursive: true }).map(String);
-  return names
-    .filter((name) => name.includes("store.db"))
-    .filter((name) => readFileSync(join(directory, name), "latin1").includes("eyJ"));
-}

@@ -1,6 +1,6 @@
 // Tests that a grant's token lasts as long as the grant, stays encrypted until fetched, and is fetched once.
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
@@ -15,6 +15,7 @@ import {
   startGrantsEnv,
 } from "../support/grants.ts";
 import { advanceTime, faultOnce, isWriteTo, rateLimitRefillMs, withFastTime } from "../support/scenario-steps.ts";
+import { storeFilesWithToken, tokenPattern } from "../support/stored-tokens.ts";
 import { ana, ben, chloe, dev, eve, writesOf } from "../support/test-env.ts";
 
 const hour = 3_600_000;
@@ -73,12 +74,12 @@ test("a ten-minute token is fetched as long as it lasts; until then it waits sea
   const here = await startGrantsEnv(t);
   const { testEnv, clock } = here;
   const id = await grantAndApprove(here, "grant me read-logs on shop for 10m --as token because of an alarm");
-  assert.deepEqual(storesWithTokens(testEnv), []);
+  assert.deepEqual(storeFilesWithToken(testEnv.directory), []);
   await advanceTime(here, 9 * 60_000);
   const made = await here.mint(id, ana);
   assert.ok("kubeconfig" in made, JSON.stringify(made));
   assert.match(made.kubeconfig, /"token": "eyJ/);
-  assert.deepEqual(storesWithTokens(testEnv), []);
+  assert.deepEqual(storeFilesWithToken(testEnv.directory), []);
   await sendCommand(testEnv, ana, `done ${id}`);
   await isGone(here, id);
   clock.jump(rateLimitRefillMs);
@@ -86,7 +87,7 @@ test("a ten-minute token is fetched as long as it lasts; until then it waits sea
   const ours = (await testEnv.records()).filter(({ request }) => request === id);
   const makes = ours.filter(({ details }) => String(details.object).endsWith("/token")).map(({ code }) => code);
   assert.deepEqual(makes, ["write.intended", "write.done"], "recorded before it was made, and after");
-  assert.ok(!JSON.stringify(await testEnv.records()).includes("eyJ"));
+  assert.doesNotMatch(JSON.stringify(await testEnv.records()), tokenPattern);
   assert.deepEqual(
     testEnv.faults.filter((line) => line.includes("eyJ")),
     [],
@@ -173,14 +174,6 @@ test("an extension of a token takes ten minutes at least, and makes another one 
   assert.ok("kubeconfig" in longer && longer.expiresAt > Date.now() + 80 * 60_000);
   assert.match(JSON.stringify(await here.mint(id, ana)), /already-handed-over/);
 });
-
-/** What a dump of the database would be searched for; the log in memory is the bot's, not the store's. */
-function storesWithTokens({ directory }: GrantsEnv["testEnv"]): readonly string[] {
-  const files = readdirSync(directory, { recursive: true }).map(String);
-  const stores = files.filter((name) => name.includes("store.db"));
-  assert.ok(stores.length > 0);
-  return stores.filter((name) => readFileSync(join(directory, name), "latin1").includes("eyJ"));
-}
 
 function tokensIn({ directory }: GrantsEnv["testEnv"]): number {
   const file =

@@ -1,7 +1,7 @@
 // Tests on a real API server that temporary access expires while the bot is down, and that a token ends at once.
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
@@ -12,6 +12,7 @@ import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { approve, idOf, messageText, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
+import { storeFilesWithToken } from "../support/stored-tokens.ts";
 import { ana, type BotEnv, ben, dev, finn, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "granted";
@@ -88,14 +89,6 @@ async function granted(place: BotEnv, text: string): Promise<string> {
   return idOf(card);
 }
 
-/** What a dump of the database would be searched for. */
-function filesWith(folder: string, text: string): readonly string[] {
-  const names = readdirSync(folder, { recursive: true }).map(String);
-  const stores = names.filter((name) => name.includes("store.db"));
-  assert.ok(stores.length > 0);
-  return stores.filter((name) => readFileSync(join(folder, name), "latin1").includes(text));
-}
-
 const hears = (place: BotEnv, words: RegExp) =>
   place.slack.waitForMessage(
     (message) => place.slack.channel(message.channel)?.kind === "im" && words.test(messageText(message)),
@@ -139,7 +132,7 @@ test("with the printed rights alone a grant becomes active, and ends: by revoke,
         place,
         `grant <@${dev}> read-logs on ${namespace} for 10m --as token because of an alarm`,
       );
-      assert.deepEqual(filesWith(place.directory, "eyJ"), []);
+      assert.deepEqual(storeFilesWithToken(place.directory), []);
       const binding = JSON.parse(
         await admin("-n", namespace, "get", "rolebinding", `countersign-grant-${id}`, "-o", "json"),
       );
@@ -154,7 +147,7 @@ test("with the printed rights alone a grant becomes active, and ends: by revoke,
       const { exp } = JSON.parse(Buffer.from(payload, "base64url").toString("utf8"));
       assert.equal(exp * 1_000, made.expiresAt);
       assert.ok(made.expiresAt <= bornAt + 600_000 && made.expiresAt > bornAt + 590_000, `${made.expiresAt - bornAt}`);
-      assert.deepEqual(filesWith(place.directory, "eyJ"), []);
+      assert.deepEqual(storeFilesWithToken(place.directory), []);
       assert.match(await sendCommand(place, ana, `revoke ${id}`), /is revoked:/);
     },
   );

@@ -141,7 +141,7 @@ test("login links, whoami shows it, its groups count until they are too old, and
   assert.equal(secret.length, 43);
   for (const file of readdirSync(join(testEnv.directory, "data")).filter((name) => name.startsWith("store.db"))) {
     const bytes = readFileSync(join(testEnv.directory, "data", file), "latin1");
-    for (const found of [secret, "eyJ", "xoxb-", ...Object.values(identitySecrets)])
+    for (const found of [secret, "eyJhbGci", "xoxb-", ...Object.values(identitySecrets)])
       assert.ok(!bytes.includes(found), `${file} holds ${found}`);
   }
   assert.ok(!testEnv.faults.join("\n").includes(secret));

@@ -4,6 +4,7 @@ import { taskLine } from "../../demo/say/text.ts";
 import { isObj } from "../../demo/slack/read.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import { runningMs } from "../../demo/slack/running-time.ts";
+import { stillWaitingPrefix } from "../../src/integrations/slack/receive/still-waiting.ts";
 import { longPause } from "./pause.ts";
 import { type BotEnv, ben } from "./test-env.ts";
 
@@ -35,10 +36,12 @@ function textsIn(value: unknown): readonly string[] {
 /** Types `/ops text` and gives what only this person is answered. */
 export async function sendCommand(testEnv: Pick<BotEnv, "slack">, user: string, text: string): Promise<string> {
   const { slack } = testEnv;
-  const before = slack.ephemerals(user).length;
+  // Whether the bot first says that it still waits is the machine's pace.
+  const answers = () => slack.ephemerals(user).filter(({ text }) => !text.startsWith(stillWaitingPrefix));
+  const before = answers().length;
   const sent = await slack.as(user).command("#general", "/ops", text);
   const what = `an answer to ${text}${sent.ok ? "" : `, which was not acknowledged (${sent.problem})`}`;
-  const answer = await slack.waitUntil(() => slack.ephemerals(user)[before], what, 60_000);
+  const answer = await slack.waitUntil(() => answers()[before], what, 60_000);
   return messageText(answer);
 }
 

@@ -113,7 +113,7 @@ export class CrashingBot {
     this.#next?.child.kill("SIGKILL");
     this.#next = null;
     if (this.#child === null) return;
-    this.#child.send("stop");
+    this.#child.send("stop", mayBeDead);
     await this.gone();
   }
 

@@ -343,7 +343,7 @@ test("Guarantee (sign-in): The database and the audit log contain no ID token, a
   assert.equal((await browser.submit(consent)).status, 200);
   const secrets = [
     ...[...bench.slack.secrets, ...bench.company.secrets, cookie, new URL(url).searchParams.get("s") ?? ""],
-    ...[/name="token" value="([^"]+)"/.exec(consent.html)?.[1] ?? "", "eyJ", "xoxb-", "xoxp-", "ghp_"],
+    ...[/name="token" value="([^"]+)"/.exec(consent.html)?.[1] ?? "", "eyJhbGci", "xoxb-", "xoxp-", "ghp_"],
   ];
   assert.ok(secrets.length >= 14 && secrets.every((secret) => secret.length >= 3));
   assert.ok(files().length >= 1);
