@@ -17,9 +17,13 @@ const logs = mkdtempSync(join(tmpdir(), "countersign-ci-"));
 process.on("exit", () => rmSync(logs, { recursive: true, force: true }));
 
 // The runners try a failed file once more, and name it in this log. The fault programme and the benchmarks have no retry.
-const flakyLog = join(logs, "flaky");
-writeFileSync(flakyLog, "");
-Object.assign(process.env, { TEST_RETRY: "1", TEST_FLAKY_LOG: flakyLog }, plan.isAll && { PROPERTY_RUNS: "full" });
+const [flakyLog, failureLog] = [join(logs, "flaky"), join(logs, "failures")];
+for (const log of [flakyLog, failureLog]) writeFileSync(log, "");
+Object.assign(
+  process.env,
+  { TEST_RETRY: "1", TEST_FLAKY_LOG: flakyLog, TEST_FAILURE_LOG: failureLog },
+  plan.isAll && { PROPERTY_RUNS: "full" },
+);
 
 function fail(error: unknown): false {
   print(String(error));
@@ -46,5 +50,6 @@ const machine: Machine = {
 
 const npmCi: Row = { name: "npm ci", seconds: Number(process.env.CI_INSTALL_SECONDS ?? 0), result: "passed", note: "" };
 const rows = [npmCi, ...(await executeCi(plan, machine))];
+print(readFileSync(failureLog, "utf8"));
 print(formatSummary(plan, { rows, seconds: npmCi.seconds + process.uptime(), flaky: readFileSync(flakyLog, "utf8") }));
 process.exit(hasPassed(rows) ? 0 : 1);

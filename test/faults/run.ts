@@ -7,6 +7,8 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { bundle, workers } from "../../deploy/bundle.ts";
 import { startServer } from "../postgres/server.ts";
+import { logFailures } from "../runner/failure-log.ts";
+import { readResult, reporterFlags } from "../runner/result.ts";
 import { givenSeed } from "./history/random.ts";
 import { reportsIn, tableOf } from "./history/report.ts";
 import { replay } from "./history/save.ts";
@@ -56,7 +58,7 @@ async function programme(minutes: number): Promise<number> {
     const chosen = round === 0 ? files : files.filter((file) => /\/f\d+-/.test(file));
     if (chosen.length === 0) break;
     console.log(`round ${round + 1}, seed ${first + round}`);
-    code = await tests(chosen, {
+    code = await tests(chosen, join(reports, `round-${round}`), {
       FAULT_SEED: String(first + round),
       FAULT_SIZE: minutes >= wholeFromMinutes ? "whole" : "miniature",
       FAULT_REPORT: report,
@@ -91,10 +93,17 @@ function partFile(part: string): string {
   return `${part.toLowerCase()}-`;
 }
 
-function tests(files: readonly string[], env: Readonly<Record<string, string>>): Promise<number> {
-  const run = spawn(process.execPath, ["--test", "--test-concurrency=2", ...files], {
+async function tests(
+  files: readonly string[],
+  results: string,
+  env: Readonly<Record<string, string>>,
+): Promise<number> {
+  const reporters = ["--test-reporter=spec", "--test-reporter-destination=stdout", ...reporterFlags(results)];
+  const run = spawn(process.execPath, ["--test", "--test-concurrency=2", ...reporters, ...files], {
     stdio: "inherit",
     env: { ...process.env, ...env },
   });
-  return new Promise((end) => run.on("exit", (code) => end(code ?? 1)));
+  const code = await new Promise<number>((end) => run.on("exit", (exitCode) => end(exitCode ?? 1)));
+  if (code !== 0) logFailures({ ...readResult(results, files, code), problems: [] }, process.env);
+  return code;
 }

@@ -51,5 +51,11 @@ export const formatFlaky = (files: readonly string[]): string =>
 
 /** The environment for test processes: a runner that a test starts must not take this run's settings for its own. */
 export function childEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  return { ...env, TEST_RETRY: undefined, TEST_FLAKY_LOG: undefined, NODE_TEST_CONTEXT: undefined };
+  return {
+    ...env,
+    TEST_RETRY: undefined,
+    TEST_FLAKY_LOG: undefined,
+    TEST_FAILURE_LOG: undefined,
+    NODE_TEST_CONTEXT: undefined,
+  };
 }
