@@ -46,8 +46,8 @@ export async function findWorkloadPods(reader: Reader, workload: KubeObject): Pr
   if (own.length > 0) return { pods: own, source: "pods" };
   const template =
     at(referred ?? workload, "spec", "template") ?? at(workload, "spec", "jobTemplate", "spec", "template");
-  const standIns = template === undefined ? [] : [templatePod(workload, template)];
-  return { pods: standIns, source: selected === null ? "unread" : "template" };
+  const templatePods = template === undefined ? [] : [templatePod(workload, template)];
+  return { pods: templatePods, source: selected === null ? "unread" : "template" };
 }
 
 /** A Rollout may take its selector and its template from a Deployment. */
