@@ -5,7 +5,7 @@ import { buildSecurityContext, resolveImage } from "../../src/commands/exec/ephe
 import { sendsToUnreadyPod } from "../../src/commands/exec/job-source.ts";
 import { buildJobSpec, describeJobPod, type JobInput } from "../../src/commands/exec/job-spec.ts";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../src/core/json/json.ts";
-import { commandJobPrefix, isCommandPodName } from "../../src/core/kube/command-pods.ts";
+import { commandJobPrefix, commandPodPattern } from "../../src/core/kube/command-pods.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { type ContainerState, judgeContainer, judgeJob } from "../../src/features/exec/container-state.ts";
 import { savedOutcome } from "../../src/features/exec/result.ts";
@@ -81,7 +81,7 @@ test("the card says which containers and volumes a Job keeps", () => {
   assert.deepEqual(podSpec({ claimTemplates: ["data"] }).volumes, [{ name: "data", emptyDir: {} }]);
   assert.match(JSON.stringify(podSpec({ singleNodeClaims: ["files"] }).affinity), /podAffinity.*"app":"db".*hostname/);
   assert.doesNotMatch(JSON.stringify(podSpec({ template: { spec: { ...spec, hostNetwork: true } } })), /"http"/);
-  assert.ok(isCommandPodName(`${`${commandJobPrefix("a".repeat(63))}-r-4k7m2qx-`.slice(0, 58)}x7k2p`));
+  assert.ok(commandPodPattern.test(`${`${commandJobPrefix("a".repeat(63))}-r-4k7m2qx-`.slice(0, 58)}x7k2p`));
 });
 
 test("only a Service that selects the pod and takes unready ones would send it traffic", () => {

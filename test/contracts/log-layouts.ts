@@ -6,6 +6,7 @@ import { type PodLine, shippers } from "../../demo/fakes/elasticsearch/fake-ship
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { LogSearch, LogSearchQuery } from "../../src/core/ports/log-search.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import { given } from "./log-search.ts";
 import type { OpenIndexes } from "./mixed-mappings.ts";
 
 const untilMs = Date.UTC(2026, 0, 5);
@@ -81,6 +82,23 @@ export function logLayoutsContract(name: string, open: OpenIndexes): void {
       index("plain", { "@timestamp": time, message: "its own", namespace: "billing", pod: "api-0" }),
     ]);
     assert.deepEqual((await search(logs, { text: "o" })).texts, ["its own"]);
+  });
+
+  test(`${name}: what a command printed in a Job or an ephemeral container is in no result, of any shipper`, async (t) => {
+    const lines = [
+      line("of the app"),
+      line("of a Job", { pod: "api-exec-r-4k7m2qx-x7k2p" }),
+      line("of an ephemeral container", { container: "countersign-r-4k7m2qx" }),
+    ];
+    const written = Object.entries(shippers).map(([shipper, write]) =>
+      index(shipper.toLowerCase(), ...lines.map(write)),
+    );
+    const logs = await open(t, written);
+    for (const text of ["", "of"]) {
+      const place = { namespace: "billing", cluster: null, pods: null, fromMs: untilMs - 300_000, untilMs };
+      const found = given(await logs.lines({ ...place, text, level: null }, 50)).map((one) => one.text);
+      assert.deepEqual(found, Array(written.length).fill("of the app"));
+    }
   });
 
   test(`${name}: a JSON line that the shipper took apart is searched in all its keys, and shown as JSON`, async (t) => {

@@ -6,6 +6,7 @@ export interface PodLine {
   readonly atMs: number;
   readonly namespace: string;
   readonly pod: string;
+  readonly container?: string;
   /** As the container wrote it. */
   readonly text: string;
   /** A level that the shipper's own parser found; "" or absent if none. */
@@ -20,7 +21,7 @@ const node = "worker-1";
 
 /** `Merge_Log On` and `Keep_Log Off`: the keys of a JSON line replace `log`. */
 function fluentBit(line: PodLine): JsonObject {
-  const { namespace, pod, text, level, cluster } = line;
+  const { namespace, pod, container = "app", text, level, cluster } = line;
   const parsed = tryJson(text);
   return {
     "@timestamp": timeOf(line),
@@ -28,20 +29,20 @@ function fluentBit(line: PodLine): JsonObject {
     ...(level && { level }),
     stream: "stdout",
     _p: "F",
-    kubernetes: { pod_name: pod, namespace_name: namespace, container_name: "app", host: node },
+    kubernetes: { pod_name: pod, namespace_name: namespace, container_name: container, host: node },
     cluster,
   };
 }
 
 function fluentd(line: PodLine): JsonObject {
-  const { namespace, pod, text, level, cluster } = line;
+  const { namespace, pod, container = "app", text, level, cluster } = line;
   return {
     stream: "stdout",
     logtag: "F",
     message: text,
     ...(level && { level }),
     docker: { container_id: "5f2c9c3e" },
-    kubernetes: { container_name: "app", namespace_name: namespace, pod_name: pod, host: node },
+    kubernetes: { container_name: container, namespace_name: namespace, pod_name: pod, host: node },
     "@timestamp": timeOf(line),
     tag: `kubernetes.var.log.containers.${pod}_${namespace}_app.log`,
     cluster,
@@ -49,7 +50,7 @@ function fluentd(line: PodLine): JsonObject {
 }
 
 function filebeat(line: PodLine): JsonObject {
-  const { namespace, pod, text, level, cluster } = line;
+  const { namespace, pod, container = "app", text, level, cluster } = line;
   return {
     "@timestamp": timeOf(line),
     message: text,
@@ -59,18 +60,18 @@ function filebeat(line: PodLine): JsonObject {
     agent: { type: "filebeat", name: node },
     ecs: { version: "8.0.0" },
     host: { name: node },
-    kubernetes: { namespace, pod: { name: pod }, container: { name: "app" } },
+    kubernetes: { namespace, pod: { name: pod }, container: { name: container } },
     cluster,
   };
 }
 
 /** Its sink `elasticsearch` in the mode `bulk`. */
 function vector(line: PodLine): JsonObject {
-  const { namespace, pod, text, level, cluster } = line;
+  const { namespace, pod, container = "app", text, level, cluster } = line;
   return {
     cluster,
     file: fileOf(line),
-    kubernetes: { container_name: "app", pod_name: pod, pod_namespace: namespace, pod_node_name: node },
+    kubernetes: { container_name: container, pod_name: pod, pod_namespace: namespace, pod_node_name: node },
     ...(level && { level }),
     message: text,
     source_type: "kubernetes_logs",
@@ -81,13 +82,13 @@ function vector(line: PodLine): JsonObject {
 
 /** The Collector's exporter `opensearch`, in the mode `ss4o`. */
 function openTelemetry(line: PodLine): JsonObject {
-  const { namespace, pod, text, level, cluster } = line;
+  const { namespace, pod, container = "app", text, level, cluster } = line;
   return {
     attributes: { "log.file.path": fileOf(line), "log.iostream": "stdout", data_stream: { type: "record" } },
     body: text,
     instrumentationScope: {},
     observedTimestamp: timeOf(line),
-    resource: { "k8s.container.name": "app", "k8s.namespace.name": namespace, "k8s.pod.name": pod },
+    resource: { "k8s.container.name": container, "k8s.namespace.name": namespace, "k8s.pod.name": pod },
     severity: level ? { text: level } : {},
     "@timestamp": timeOf(line),
     cluster,

@@ -12,8 +12,9 @@ export const commandJobPrefix = (workload: string): string => `${workload.slice(
 
 export const isCommandJobName = (name: string): boolean => /-exec-r-[a-z0-9]+$/.test(name);
 
-/** For log systems, which know a pod only by its name. */
-export const isCommandPodName = (name: string): boolean => /-exec-r-[a-z0-9]+-[a-z0-9]{5}$/.test(name);
+/** For log systems, which know a pod and a container only by name. RE2 and JavaScript read these alike. */
+export const commandPodPattern = /-exec-r-[a-z0-9]+-[a-z0-9]{5}$/;
+export const commandContainerPattern = /^countersign-r-[a-z0-9]+$/;
 
 export const ephemeralContainerName = (requestId: string): string => `countersign-${requestId}`;
 

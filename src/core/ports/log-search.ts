@@ -25,6 +25,8 @@ export interface LogLine {
   readonly atMs: number;
   readonly namespace: string;
   readonly pod: string;
+  /** Empty or absent if the log system does not say. */
+  readonly container?: string;
   /** The raw line, including colour codes. */
   readonly text: string;
 }

@@ -1,12 +1,14 @@
 // Turns a document back into the line that its program wrote, and checks whether that line contains a text.
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { LogLine } from "../../core/ports/log-search.ts";
+import { containerField } from "../system/log-fields.ts";
 import { type Origin, readOrigin } from "../system/log-origin.ts";
 import { literalPattern } from "../system/log-search.ts";
 import type { Layout } from "./layouts.ts";
 
 export interface StoredLine extends LogLine, Origin {
   readonly id: string;
+  readonly container: string;
   readonly levels: readonly string[];
   /** The document without what the shipper added. */
   readonly own: JsonObject;
@@ -58,9 +60,11 @@ export function listLeaves(value: Json, path = ""): readonly (readonly [string, 
   return Object.entries(value).flatMap(([key, inner]) => listLeaves(inner, path === "" ? key : `${path}.${key}`));
 }
 
-/** Returns the fields to request with each hit: its namespace, pod, cluster and level. */
-export function placeFields({ namespace, otherNamespaces, pod, cluster, levels }: Layout): readonly string[] {
-  return [namespace, ...otherNamespaces, pod, ...(cluster === null ? [] : [cluster]), ...levels].map(baseField);
+/** Returns the fields to request with each hit: its namespace, pod, container, cluster and level. */
+export function placeFields(layout: Layout): readonly string[] {
+  const { namespace, otherNamespaces, pod, cluster, levels } = layout;
+  const place = [namespace, ...otherNamespaces, pod, containerField(layout), ...(cluster === null ? [] : [cluster])];
+  return [...place, ...levels].map(baseField);
 }
 
 export const baseField = (field: string): string => field.replace(/\.keyword$/, "");
@@ -87,6 +91,7 @@ function toStoredLine(hit: Json, own: JsonObject, layout: Layout, textFields: re
     id: `${textAt(hit, "_index")}/${textAt(hit, "_id")}`,
     atMs: Math.floor(Number(at(hit, "fields", layout.time, 0))),
     pod: joinedValue(layout.pod),
+    container: joinedValue(containerField(layout)),
     levels: layout.levels.flatMap(values),
     // A shipper that merges a JSON line into the document leaves no field with all of it.
     text: field === undefined ? (isEmpty ? "" : JSON.stringify(own)) : String(text),

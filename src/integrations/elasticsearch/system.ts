@@ -82,11 +82,12 @@ function createLogSystem(api: JsonApi, { index, textFields, timeField }: Setting
       const read = all === false || forbidsPatterns(all) ? await cachedScan(query, layout) : all;
       if (isRefusal(read)) return read;
       // The rest of a document is dropped here.
-      const found = read.found.map(({ atMs, namespace, cluster, pod, text }) => ({
+      const found = read.found.map(({ atMs, namespace, cluster, pod, container, text }) => ({
         atMs,
         namespace,
         cluster,
         pod,
+        container,
         text,
       }));
       return { ...read, found: found.slice(0, max) };

@@ -9,7 +9,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { dayMs, hourMs, minuteMs } from "../../core/time/duration.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
-import { type Fields, fields, layoutsAmong, noLogsRefusal } from "../system/log-fields.ts";
+import { containerField, type Fields, fields, layoutsAmong, noLogsRefusal } from "../system/log-fields.ts";
 import { levelPattern, levelValues, lowerLevelValues } from "../system/log-levels.ts";
 import { type Origin, originFields, readOrigin } from "../system/log-origin.ts";
 import { createCheckedLogs, type Logs, literalPattern } from "../system/log-search.ts";
@@ -116,7 +116,7 @@ function streamLines(
   fields: Fields,
 ): readonly { readonly at: bigint; readonly line: LogLine & Origin }[] {
   const label = (name: string): string => textAt(stream, "stream", name);
-  const origin = { ...readOrigin(label, fields), pod: label(fields.pod) };
+  const origin = { ...readOrigin(label, fields), pod: label(fields.pod), container: label(containerField(fields)) };
   return listAt(stream, "values").map((value) => {
     const at = BigInt(textAt(value, 0));
     return { at, line: { ...origin, atMs: Number(at / 1_000_000n), text: textAt(value, 1) } };

@@ -111,3 +111,6 @@ export function noLogsRefusal(title: string): Refusal {
   const hint = "The admin of the bot checks its tenant in the configuration, and that logs are sent there.";
   return refuse("target-refuses", `${title} has no recent logs at all.`, hint);
 }
+
+/** Each usual shipper names the container's field like the pod's. */
+export const containerField = ({ pod }: Fields): string => pod.replace(/pod(?!.*pod)/, "container");

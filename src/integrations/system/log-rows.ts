@@ -1,7 +1,7 @@
-// Hides the data rows of validation results in log search results, and the output of commands' Jobs.
+// Hides the data rows of validation results in log search results, and the output of commands in pods.
 // A search finds single lines, so a bare row does not show what it is part of.
 
-import { isCommandPodName } from "../../core/kube/command-pods.ts";
+import { commandContainerPattern, commandPodPattern } from "../../core/kube/command-pods.ts";
 import { isJsonDocumentLine, isValidationResultLine, omissionNote } from "../../core/messages/without-rows.ts";
 import type { LogLine, LogSearch, LogSearchQuery } from "../../core/ports/log-search.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -25,7 +25,7 @@ export function searchWithoutRows(logs: LogSearch): LogSearch {
       return {
         ...result,
         found: result.found
-          .filter(({ pod }) => !isCommandPodName(pod))
+          .filter(({ pod, container = "" }) => !commandPodPattern.test(pod) && !commandContainerPattern.test(container))
           .map((line) => (isHidden(line) ? { ...line, text: omissionNote } : line)),
       };
     },

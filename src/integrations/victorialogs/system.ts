@@ -5,6 +5,7 @@ import { timeSlices } from "../../core/async/event-loop.ts";
 import * as s from "../../core/config/settings.ts";
 import { isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
+import { commandContainerPattern, commandPodPattern } from "../../core/kube/command-pods.ts";
 import type { LogLevel, LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
@@ -13,6 +14,7 @@ import { defineSystem } from "../system/define.ts";
 import {
   type ConfiguredFields,
   candidateFields,
+  containerField,
   type Fields,
   fields,
   layoutsAmong,
@@ -86,7 +88,14 @@ function createLogSystem(api: JsonApi, tenant = "0:0"): LogSystem<Layout> {
       return noLogsRefusal(api.system);
     },
     async lines(searchQuery, found, max) {
-      const columns = quotedFields(["_time", "_msg", found.namespace, found.pod, ...originFields(searchQuery, found)]);
+      const columns = quotedFields([
+        "_time",
+        "_msg",
+        found.namespace,
+        found.pod,
+        containerField(found),
+        ...originFields(searchQuery, found),
+      ]);
       const query = `${buildFilter(searchQuery, found)} | fields ${columns}`;
       const rows = await ask("query", query, searchQuery, found, { limit: String(max) });
       if (isRefusal(rows)) return rows;
@@ -95,6 +104,7 @@ function createLogSystem(api: JsonApi, tenant = "0:0"): LogSystem<Layout> {
         text: textAt(row, "_msg"),
         ...readOrigin((field) => textAt(row, field), found),
         pod: textAt(row, found.pod),
+        container: textAt(row, containerField(found)),
       }));
       const note = `${api.system} was searched in each line's message, and not in the other keys of a JSON line.`;
       return { ...completeResult(lines), ...(found.hasKeys && searchQuery.text.trim() !== "" && { notes: [note] }) };
@@ -115,7 +125,7 @@ function createLogSystem(api: JsonApi, tenant = "0:0"): LogSystem<Layout> {
     },
     async patterns(searchQuery, found, max) {
       const groupBy = ["_msg", ...quotedFields(originFields(searchQuery, found))];
-      const query = `${buildFilter(searchQuery, found)} | collapse_nums prettify | top ${max} by (${groupBy})`;
+      const query = `${buildFilter(searchQuery, found)} ${notOfCommands(found)} | collapse_nums prettify | top ${max} by (${groupBy})`;
       const rows = await ask("query", query, searchQuery, found);
       if (isRefusal(rows)) return rows;
       const patterns = rows.map((row) => ({
@@ -176,6 +186,11 @@ export function buildFilter({ text, level, pods }: LogSearchQuery, fields: Field
   ];
   return filters.length === 0 ? "*" : filters.join(" ");
 }
+
+/** A pattern names no pod, so the server itself must leave out what commands printed. */
+const notOfCommands = (fields: Fields): string =>
+  `not ${quoted(fields.pod)}:~${quoted(commandPodPattern.source)} ` +
+  `not ${quoted(containerField(fields))}:~${quoted(commandContainerPattern.source)}`;
 
 function levelFilter(level: LogLevel, fields: readonly string[]): string {
   const inFilters = (values: readonly string[]) => fields.map((field) => `${quoted(field)}:in(${values.map(quoted)})`);

@@ -52,6 +52,27 @@ test("whatever a line says, it is found by its own text", async () => {
   }
 });
 
+test("what a command printed in a Job or an ephemeral container is in no line and no pattern", async () => {
+  const row = (_msg: string, pod: string, container: string) => ({
+    _time: new Date(untilMs - 60_000).toISOString(),
+    _msg,
+    "kubernetes.pod_namespace": "commands",
+    "kubernetes.pod_name": pod,
+    "kubernetes.container_name": container,
+  });
+  await server.add([
+    row("of the app", "api-0", "app"),
+    row("of a Job", "api-exec-r-4k7m2qx-x7k2p", "app"),
+    row("of an ephemeral container", "api-0", "countersign-r-4k7m2qx"),
+  ]);
+  const query = inTests({ namespace: "commands" });
+  for (const result of [await open().lines(query, 5), await open().patterns(query, 5)])
+    assert.deepEqual(
+      given(result).map(({ text }) => text),
+      ["of the app"],
+    );
+});
+
 test("where no field has the level, it is looked for in the text", async () => {
   const fields = {
     namespace: "kubernetes.pod_namespace",
