@@ -3,7 +3,8 @@ import { Agent } from "undici";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { cleanStream } from "../../src/dispatch/output/clean.ts";
 import { createOutputCollector } from "../../src/dispatch/output/collector.ts";
-import { readExecStream } from "../../src/integrations/kubernetes/exec-stream.ts";
+import { readExecStream } from "../../src/integrations/kubernetes/exec/stream.ts";
+import { openWebSocket } from "../../src/integrations/kubernetes/exec/websocket.ts";
 import { sendUpgrade } from "../../src/integrations/kubernetes/upgrade.ts";
 import { peakBytesOf } from "../processes.ts";
 
@@ -18,11 +19,12 @@ await collect(2 ** 30);
 process.send?.(peakBytesOf(process.pid) - before, () => process.exit());
 
 async function collect(bytes: number): Promise<void> {
-  const call = { origin, path: `/${bytes}`, method: "GET", headers } as const;
+  const call = { origin, path: `/${bytes}`, method: "GET", upgrade: "websocket", headers } as const;
   const answer = await sendUpgrade(agent, call, new AbortController().signal);
   if (answer.kind !== "upgraded") throw new Error(`the server answered ${answer.status}`);
   const collector = createOutputCollector();
-  const end = await readExecStream(answer.socket, { clock: systemClock, onOutput: collector.write }).ended;
+  const options = { clock: systemClock, openTransport: openWebSocket, onOutput: collector.write };
+  const end = await readExecStream(answer.socket, options).ended;
   const { stdout } = collector.finish();
   if (end.kind !== "exited" || stdout.bytes !== bytes) throw new Error(`${end.kind} after ${stdout.bytes} bytes`);
   if (!cleanStream(stdout, []).text.endsWith("of 1000000\n")) throw new Error("the end was not kept");

@@ -44,6 +44,7 @@ const cases: readonly Case[] = [
   { text: "sh -c 'echo out; exit 3'", exitCode: 3, isPlayed: true },
   { text: "sh -c 'cat random.bin >&2; cat random.bin; exit 255'", exitCode: 255 },
   { text: "cat", script: `ü ${quotes}\n\nend\n`, exitCode: 0, isPlayed: true },
+  { text: "sh", script: "cat random.bin >&2; cat random.bin\n", exitCode: 0 },
   { text: "sh", script: "echo a\ncat absent\nexit 4\n", exitCode: 4, isPlayed: true },
 ];
 
@@ -168,7 +169,7 @@ test("commands in pods", async (t) => {
   for (const one of cases)
     await t.test(`the exit code of ${JSON.stringify(one.text)} is kubectl's`, async () => {
       await compare("web", one);
-      // The API server passes v4 on to the node, and translates v5.
+      // The API server passes both protocols on to the node.
       const upgrade = readFileSync(runtime.logFile, "utf8")
         .match(/^upgrade: .*/gm)
         ?.at(-1);
@@ -219,18 +220,8 @@ test("commands in pods", async (t) => {
   }
   await t.test("a command whose stream is cut at the node ran once, with an unknown outcome", async () => {
     assert.match(await interrupt("node-command", false, restartRuntime), unknown);
+    assert.match(await interrupt("node-script", true, restartRuntime), unknown);
   });
-
-  // A known limit (docs/use/exec.md). Once the API server reports the cut, the warning can go.
-  await t.test(
-    "a script whose stream is cut at the node ran once; the API server reports 0, and the card warns",
-    async () => {
-      assert.match(
-        await interrupt("node-script", true, restartRuntime),
-        /Exit code 0.*also reports 0 if it loses the node/s,
-      );
-    },
-  );
 
   await t.test("under --refuse-exec with the webhook, the approved command runs and kubectl's does not", async () => {
     const { url, caPem } = await startWebhookIngress(t, port);

@@ -1,12 +1,12 @@
-// Serves pods/NAME/exec over WebSocket, with the channel protocols v4 and v5. The commands are only played.
-import { type WebSocket, WebSocketServer } from "ws";
+// Serves pods/NAME/exec over WebSocket and SPDY. The commands are only played.
+import type { Duplex } from "node:stream";
 import type { Answer, Backend, Call } from "../call.ts";
 import { asObjects, asString, at, type JsonObject } from "../json.ts";
 import { type PlayCommand, type Played, type PodRun, playCommand } from "../pods/commands.ts";
 import { isYes } from "../request.ts";
 import { badRequest, forbidden } from "../status.ts";
+import { acceptSpdy, acceptWebSocket, type Channel, type ExecConnection } from "./exec-connections.ts";
 
-const PROTOCOLS = ["v5.channel.k8s.io", "v4.channel.k8s.io"];
 const CHUNK_BYTES = 32 * 1024;
 
 export class PodExecs {
@@ -14,11 +14,7 @@ export class PodExecs {
   readonly runs: PodRun[] = [];
   /** Set by a test to play commands its own way. */
   play: PlayCommand | undefined;
-  readonly #server = new WebSocketServer({
-    noServer: true,
-    handleProtocols: (offered) => PROTOCOLS.find((one) => offered.has(one)) ?? false,
-  });
-
+  readonly #open = new Set<Duplex>();
   readonly #hasService: NonNullable<PodRun["hasService"]>;
 
   constructor(hasService: NonNullable<PodRun["hasService"]>) {
@@ -26,7 +22,7 @@ export class PodExecs {
   }
 
   get openStreams(): number {
-    return this.#server.clients.size;
+    return this.#open.size;
   }
 
   open({ registry, authorizer }: Backend, call: Call): Answer {
@@ -44,10 +40,9 @@ export class PodExecs {
     if (socket === null || request.headers.upgrade === undefined) throw badRequest("Upgrade request required");
     const run = { namespace, pod: name, container, command: call.query.getAll("command"), stdin: undefined };
     call.response.detachSocket(socket);
-    this.#server.handleUpgrade(request, socket, Buffer.alloc(0), (stream) => {
-      stream.on("error", () => stream.terminate());
-      void this.#serve(stream, run, call);
-    });
+    this.#open.add(socket.on("close", () => this.#open.delete(socket)));
+    const accept = request.headers.upgrade === "SPDY/3.1" ? acceptSpdy : acceptWebSocket;
+    accept(request, socket, (stream) => void this.#serve(stream, run, call));
     return { kind: "streamed" };
   }
 
@@ -62,44 +57,29 @@ export class PodExecs {
   }
 
   closeAll(): void {
-    for (const stream of this.#server.clients) stream.terminate();
+    for (const socket of this.#open) socket.destroy();
   }
 
-  async #serve(stream: WebSocket, started: PodRun, { query }: Call): Promise<void> {
+  async #serve(stream: ExecConnection, started: PodRun, { query }: Call): Promise<void> {
     const index = this.runs.push(started) - 1;
-    const run = isYes(query.get("stdin")) ? { ...started, stdin: await readInput(stream) } : started;
+    const run = isYes(query.get("stdin")) ? { ...started, stdin: await stream.input } : started;
     this.runs[index] = run;
     const { stdout = "", stderr = "", end = 0, until } = this.#play(run);
     // The server begins with an empty message, to say that the stream is ready.
-    await send(stream, 1, "");
-    await send(stream, 1, stdout);
-    await send(stream, 2, stderr);
+    await send(stream, "stdout", "");
+    await send(stream, "stdout", stdout);
+    await send(stream, "stderr", stderr);
     await until;
     if (end === "cut") return stream.terminate();
-    await send(stream, 3, JSON.stringify(statusFor(end)));
-    stream.close(1000);
+    await send(stream, "error", JSON.stringify(statusFor(end)));
+    stream.close();
   }
 }
 
-/** Resolves when the client closes standard input, which only v5 can, or the stream. */
-function readInput(stream: WebSocket): Promise<string> {
-  const chunks: Buffer[] = [];
-  return new Promise((resolve) => {
-    const done = (): void => resolve(Buffer.concat(chunks).toString());
-    stream.on("close", done);
-    stream.on("message", (message: Buffer) => {
-      if (message[0] === 0) chunks.push(message.subarray(1));
-      if (message[0] === 255 && message[1] === 0 && stream.protocol === PROTOCOLS[0]) done();
-    });
-  });
-}
-
-async function send(stream: WebSocket, channel: number, data: string | Uint8Array): Promise<void> {
-  const bytes = typeof data === "string" ? Buffer.from(data) : data;
-  for (let from = 0; from === 0 || from < bytes.length; from += CHUNK_BYTES) {
-    const message = Buffer.concat([Buffer.of(channel), bytes.subarray(from, from + CHUNK_BYTES)]);
-    await new Promise((resolve) => stream.send(message, resolve));
-  }
+async function send(stream: ExecConnection, channel: Channel, data: string | Uint8Array): Promise<void> {
+  const bytes = Buffer.from(data);
+  for (let from = 0; from === 0 || from < bytes.length; from += CHUNK_BYTES)
+    await stream.send(channel, bytes.subarray(from, from + CHUNK_BYTES));
 }
 
 /** Source: k8s.io/kubelet pkg/cri/streaming/remotecommand/exec.go. */

@@ -20,13 +20,6 @@ export function commandResult(end: ExecEnd, durationMs: number): JsonObject & { 
   return { ...result, message: `The command did not start. ${end.isMissing ? missing : why}` };
 }
 
-/** A script's stream is translated in the cluster, which takes the end of its connection to the node for a success. */
-export function qualifyScriptResult<Result extends JsonObject & { readonly message: string }>(result: Result): Result {
-  if (result.exitCode !== 0) return result;
-  const doubt = "For a script, the cluster also reports 0 if it loses the node. Check that the output is complete.";
-  return { ...result, message: `${result.message} ${doubt}` };
-}
-
 export function savedOutcome(result: JsonObject): GoalOutcome {
   const message = textAt(result, "message");
   if (result.kind === "exited") return { kind: result.exitCode === 0 ? "reached" : "failed", message };

@@ -12,7 +12,7 @@ import { formatDuration } from "../../core/time/duration.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { OutputCollector } from "../../dispatch/output/collector.ts";
 import { saveOutput } from "../../dispatch/output/save.ts";
-import { commandResult, qualifyScriptResult, savedOutcome, unknownOutcome } from "./result.ts";
+import { commandResult, savedOutcome, unknownOutcome } from "./result.ts";
 
 /** The time that executions get at a shutdown. */
 const graceMs = 5_000;
@@ -66,8 +66,7 @@ async function finishRun(deps: Deps, started: Started): Promise<GoalOutcome> {
   const { request, output } = started;
   const startedAt = deps.clock.now();
   const end = await awaitEnd(deps, started);
-  const reported = commandResult(end, deps.clock.now() - startedAt);
-  const result = started.command.script === undefined ? reported : qualifyScriptResult(reported);
+  const result = commandResult(end, deps.clock.now() - startedAt);
   for (let attempt = 1; attempt <= saveAttempts; attempt += 1) {
     try {
       await saveOutput(deps, request, { output: output.finish(), result, summary: result.message });

@@ -48,7 +48,7 @@ export function createIdentityGuard(identity: Identity, clock: Clock): IdentityG
     },
     wrap: (http) => ({
       open: async (request) => (await checkLastAnswer()) ?? http.open(request),
-      // A command in a pod is a GET, and may change anything.
+      // A command in a pod may change anything, also as a GET.
       upgrade: (request) => write((checked) => http.upgrade(checked), request),
       send: async (request) =>
         isWrite(request)

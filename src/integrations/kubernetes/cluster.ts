@@ -193,7 +193,8 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
       known.learn(call.body);
       return hideSecretsInOutcome(known, await write({ api: writer, shown }, call, options));
     },
-    exec: async (call) => (await import("./exec.ts")).startExec({ api: writer, clock, random: parts.random }, call),
+    exec: async (call) =>
+      (await import("./exec/start.ts")).startExec({ api: writer, clock, random: parts.random }, call),
     finish: async (call, options) => {
       const live = isApplied(call) ? await writer.get(call.path) : null;
       if (isJsonObject(live)) await fixLastApplied(writer, call, options, live);

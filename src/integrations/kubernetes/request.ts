@@ -23,6 +23,8 @@ export interface ApiRequest {
   readonly contentType?: string;
   readonly body?: string;
   readonly headers?: Headers;
+  /** The protocol that `upgrade` asks for. */
+  readonly upgrade?: "websocket" | "SPDY/3.1";
   readonly requestId?: string;
   /** Called after a plugin or a cloud gave the credential, which can take seconds. False keeps the call from being sent. */
   readonly mayStillSend?: () => Promise<boolean>;
@@ -164,12 +166,16 @@ export class ClusterHttp {
     });
   }
 
-  /** Asks to switch the connection to WebSocket. This is sent once, also after a 401, a 429 or a redirect. */
+  /** Asks to switch the connection to another protocol. This is sent once, also after a 401, a 429 or a redirect. */
   async upgrade(request: ApiRequest): Promise<Upgraded | Answer | NoAnswer> {
     const { sendUpgrade } = await import("./upgrade.ts");
     return await this.#withTimeout(request, async (signal, sendState) => {
       const { authorized, options } = await this.#prepare(request, signal, sendState);
-      const answer = await sendUpgrade(authorized.dispatcher(), options, signal);
+      const answer = await sendUpgrade(
+        authorized.dispatcher(),
+        { ...options, upgrade: request.upgrade ?? null },
+        signal,
+      );
       if (answer.kind === "answer" && answer.status === 401) authorized.reject();
       return answer;
     });

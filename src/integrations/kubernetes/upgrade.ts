@@ -31,7 +31,7 @@ export function sendUpgrade(
     };
     signal.addEventListener("abort", abort, { once: true });
     dispatcher.dispatch(
-      { ...options, upgrade: "websocket", idempotent: false },
+      { ...options, idempotent: false },
       {
         onRequestStart(controller) {
           // undici may put a GET on a second connection when the first one closes.

@@ -8,7 +8,7 @@ import { refuse } from "../../../src/core/refusal.ts";
 import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { podCommandEffect } from "../../../src/features/exec/effect.ts";
 import { Api, defaultTiming } from "../../../src/integrations/kubernetes/api.ts";
-import { startExec } from "../../../src/integrations/kubernetes/exec.ts";
+import { startExec } from "../../../src/integrations/kubernetes/exec/start.ts";
 import { ClusterHttp } from "../../../src/integrations/kubernetes/request.ts";
 
 const containers = [{ name: "app", image: "registry.example/app:1" }];
@@ -52,7 +52,7 @@ test("a script is the command's standard input, which is then closed", async () 
 test("a cut, and a failure on the way to the node, are no result", async () => {
   for (const end of ["cut", { failure: "error reading from error stream: connection reset by peer" }] as const) {
     cluster.execs.play = () => ({ end });
-    assert.equal((await exec(["migrate"])).end.kind, "lost");
+    for (const input of ["", "a script"]) assert.equal((await exec(["migrate"], { input })).end.kind, "lost");
   }
   cluster.execs.play = undefined;
 });

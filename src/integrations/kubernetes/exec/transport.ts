@@ -1,0 +1,27 @@
+// What the stream of a command needs from the protocol that carries it.
+
+import type { Duplex } from "node:stream";
+import type { StreamName } from "../../../core/records/output.ts";
+
+export interface TransportEvents {
+  /** The bytes are freed when the call returns. */
+  onData(channel: StreamName | "status", data: Buffer): void;
+  /** No data follows. It may be called again. */
+  onEnd(): void;
+}
+
+export interface Transport {
+  ping(): void;
+  /** Sends the whole standard input, and closes it. */
+  sendInput(text: string): void;
+}
+
+export type OpenTransport = (socket: Duplex, events: TransportEvents) => Transport;
+
+/**
+ * Each read is a new buffer outside the heap, and V8 lets some 64 MB of dead ones gather before it collects.
+ * A part of a larger buffer, such as Node's pool, has other users, and stays.
+ */
+export function free({ buffer, length }: Buffer): void {
+  if (buffer instanceof ArrayBuffer && length > 0 && length === buffer.byteLength) buffer.transfer(0);
+}
