@@ -7,6 +7,7 @@ import type { FakeCheckState, FakeProtection } from "../../demo/fakes/system/git
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { GitRepository, HostAnswer, NewCommit, PullRequest } from "../../src/core/ports/git.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
+import { undecidedBlock } from "../../src/integrations/system/git/answers.ts";
 import { longPause } from "../support/pause.ts";
 import { refused } from "./systems.ts";
 
@@ -100,6 +101,13 @@ export function gitHostContract(host: string, bed: GitBed): void {
   const headOf = async (branch: string) => given(await git.head(branch)).commit;
   const blockedBy = (number: number, block: PullRequest["blockedBy"]) =>
     settled(git, number, (one) => one.blockedBy === block);
+  /** Gitea may decide anew between the read and the merge. The bot then tries again at its next poll. */
+  async function mergeWhenFree(number: number, head: string): Promise<string> {
+    await blockedBy(number, null);
+    const answer = await git.merge(number, head, deadlineMs);
+    const isUndecided = answer.kind === "refused" && answer.refusal.message.includes(undecidedBlock.statusText);
+    return isUndecided ? mergeWhenFree(number, head) : doneWith(answer);
+  }
 
   test(`${host}: a branch has a head, and a commit or an unknown name has none`, async () => {
     const main = given(await git.head("main"));
@@ -183,8 +191,7 @@ export function gitHostContract(host: string, bed: GitBed): void {
     }
     assert.equal(await headOf("guarded"), parent);
     await bed.approve(number);
-    await blockedBy(number, null);
-    assert.equal(doneWith(await git.merge(number, head, deadlineMs)), await headOf("guarded"));
+    assert.equal(await mergeWhenFree(number, head), await headOf("guarded"));
   });
 
   test(`${host}: a pull request waits for any check, is merged once, and is found after its branch is gone`, async () => {
@@ -193,8 +200,7 @@ export function gitHostContract(host: string, bed: GitBed): void {
     await bed.setCheck(head, "lint", "pending");
     assert.equal(given(await git.pullRequest(number)).blockedBy, "checks");
     await bed.setCheck(head, "lint", "passed");
-    await blockedBy(number, null);
-    const mergedAs = doneWith(await git.merge(number, head, deadlineMs));
+    const mergedAs = await mergeWhenFree(number, head);
     assert.equal(doneWith(await git.merge(number, head, deadlineMs)), mergedAs);
     assert.deepEqual([await headOf("merged"), await git.readFile(mergedAs, values)], [mergedAs, after]);
     assert.equal((await git.closePullRequest(number)).kind, "moved");
