@@ -55,6 +55,11 @@ async function prepare(): Promise<string> {
   await there("create", "cronjob", "nightly", "--image=registry.test/app:v1", "--schedule=0 3 * * *");
   await there("label", "cronjob", "nightly", "countersign.dev/backup=web");
   await there("create", "rolebinding", "view", "--clusterrole=view", "--group=oidc:readers");
+  // Other files add the kinds of Argo Rollouts, without the role by which its installation extends `view`.
+  const rules = [{ apiGroups: ["argoproj.io"], resources: ["rollouts"], verbs: ["get", "list", "watch"] }];
+  const role = { apiVersion: "rbac.authorization.k8s.io/v1", kind: "Role", metadata: { name: "rollouts" }, rules };
+  await output(cluster.kubectlWithInput("admin", JSON.stringify(role), "-n", namespace, "apply", "-f", "-"));
+  await there("create", "rolebinding", "rollouts", "--role=rollouts", "--group=oidc:readers");
   await admin("create", "clusterrolebinding", `${namespace}-nodes`, "--clusterrole=see-nodes", "--group=oidc:readers");
   const token = (await there("create", "token", "bot")).trim();
   const file = join(mkdtempSync(join(tmpdir(), "countersign-real-")), "kubeconfig");
