@@ -44,7 +44,13 @@ export function startLocalPods({ cluster, namespace, env, ...machine }: LocalPod
     const all = { ...made, env: { ...env, ...made.env } };
     const [program = "", ...args] = all.command;
     const child = spawn(program, args, { env: all.env, cwd: machine.root, stdio: ["ignore", "pipe", "pipe"] });
-    for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => (printed += text));
+    const started = Promise.withResolvers<void>();
+    const from = printed.length;
+    const onOutput = (text: Buffer): void => {
+      printed += text;
+      if (/countersign is listening|Waiting for SIGTERM/.test(printed.slice(from))) started.resolve();
+    };
+    for (const stream of [child.stdout, child.stderr]) stream.on("data", onOutput);
     const ended = once(child, "close");
     const exec = join(machine.root, "exec", textAt(pod, "metadata", "labels", "app.kubernetes.io/name"));
     running.set(uidOf(pod), () => {
@@ -52,8 +58,10 @@ export function startLocalPods({ cluster, namespace, env, ...machine }: LocalPod
       child.kill();
       return ended;
     });
-    if (isOfJob(pod)) assert.deepEqual(await ended, [0, null], printed);
-    else writeFileSync(exec, execScript(all), { mode: 0o755 });
+    if (isOfJob(pod)) return assert.deepEqual(await ended, [0, null], printed);
+    writeFileSync(exec, execScript(all), { mode: 0o755 });
+    // The cluster calls the pod ready at once, where a kubelet would wait for its probe.
+    await Promise.race([started.promise, ended]);
   }
 
   async function stopAllBut(pods: readonly Json[]): Promise<void> {
