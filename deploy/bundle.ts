@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { build, type Plugin } from "esbuild-wasm";
 import { assets, builtName, installedAt } from "../src/integrations/pictures/assets.ts";
 import { inAscii } from "./ascii.ts";
+import { compactLibraries } from "./compact.ts";
 import { compiledSchema, isSchemaSection, schemaSections } from "./compiled-schema.ts";
 import {
   builtSource,
@@ -93,7 +94,7 @@ export async function bundle(entries: readonly Entry[], outdir: string): Promise
     ({ metafile }) => metafile,
   );
   for (const file of made.flatMap(({ outputs }) => Object.keys(outputs)).map((one) => resolve(repository, one)))
-    writeFileSync(file, inAscii(readFileSync(file, "utf8")));
+    writeFileSync(file, inAscii(compactLibraries(file, readFileSync(file, "utf8"))));
   const beside = Object.values(assets);
   for (const asset of beside)
     cpSync(installedAt(asset), join(outdir, "src", "integrations", "pictures", builtName(asset)));
