@@ -3,14 +3,14 @@
 import type { Duplex } from "node:stream";
 import type { StreamName } from "../../../core/records/output.ts";
 
-export interface TransportEvents {
+interface TransportEvents {
   /** The bytes are freed when the call returns. */
   onData(channel: StreamName | "status", data: Buffer): void;
   /** No data follows. It may be called again. */
   onEnd(): void;
 }
 
-export interface Transport {
+interface Transport {
   ping(): void;
   /** Sends the whole standard input, and closes it. */
   sendInput(text: string): void;
