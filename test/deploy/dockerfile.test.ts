@@ -30,6 +30,18 @@ test("every path that is copied in is there, and is let through by .dockerignore
   assert.deepEqual(through.toSorted(), [...new Set(used)].toSorted(), "nothing is let through that nobody copies");
 });
 
+test("every file of deploy/ that a copied one imports is copied too", () => {
+  const copied = copies.flatMap(({ words }) => words).filter((path) => /^deploy\/.*\.ts$/.test(path));
+  const imports = copied.flatMap((path) => [
+    ...readFileSync(path, "utf8").matchAll(/^(?:import .*|}) from "\.\/([^"]+)";$/gm),
+  ]);
+  assert.ok(imports.length > 0);
+  assert.deepEqual(
+    imports.map(([, name]) => `deploy/${name}`).filter((path) => !copied.includes(path)),
+    [],
+  );
+});
+
 test("what is run are the commands of npm and Go, and the package's scripts", () => {
   const steps = runs.flatMap(({ text }) => text.split(/\s*&&\s*/));
   const scripts = steps.flatMap((step) => /^npm run (\S+)/.exec(step)?.[1] ?? []);
