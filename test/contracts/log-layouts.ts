@@ -86,7 +86,7 @@ export function logLayoutsContract(name: string, open: OpenIndexes): void {
 
   test(`${name}: what a command printed in a Job or an ephemeral container is in no result, of any shipper`, async (t) => {
     const lines = [
-      line("of the app"),
+      line("of the app", { atMs: untilMs - 90_000 }),
       line("of a Job", { pod: "api-exec-r-4k7m2qx-x7k2p" }),
       line("of an ephemeral container", { container: "countersign-r-4k7m2qx" }),
     ];
@@ -96,7 +96,8 @@ export function logLayoutsContract(name: string, open: OpenIndexes): void {
     const logs = await open(t, written);
     for (const text of ["", "of"]) {
       const place = { namespace: "billing", cluster: null, pods: null, fromMs: untilMs - 300_000, untilMs };
-      const found = given(await logs.lines({ ...place, text, level: null }, 50)).map((one) => one.text);
+      // The hidden lines are the newest, and must not take the place of the others.
+      const found = given(await logs.lines({ ...place, text, level: null }, written.length)).map((one) => one.text);
       assert.deepEqual(found, Array(written.length).fill("of the app"));
     }
   });

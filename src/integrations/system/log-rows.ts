@@ -11,22 +11,22 @@ const marks = ["expectation_config", "expectation_type"];
 /** A result may have been printed across the edge of the time that is searched. */
 const marginMs = 60_000;
 const maxPods = 10;
+/** If the lines of commands take the place of others, the query is repeated with this limit. */
+const retryLines = 1_000;
 const plainName = /^[a-z0-9][a-z0-9.-]{0,252}$/;
 
 export function searchWithoutRows(logs: LogSearch): LogSearch {
   return {
     perMinute: logs.perMinute,
     async lines(query, max) {
-      const result = await logs.lines(query, max);
+      const result = await linesWithoutCommands(logs, query, max);
       if (isRefusal(result)) return result;
       const isFromCleanPod = await findPodsWithoutResults(logs, query, result.found);
       const isHidden = (line: LogLine) =>
         isValidationResultLine(line.text) || (isJsonDocumentLine(line.text) && !isFromCleanPod(line));
       return {
         ...result,
-        found: result.found
-          .filter(({ pod, container = "" }) => !commandPodPattern.test(pod) && !commandContainerPattern.test(container))
-          .map((line) => (isHidden(line) ? { ...line, text: omissionNote } : line)),
+        found: result.found.map((line) => (isHidden(line) ? { ...line, text: omissionNote } : line)),
       };
     },
     async patterns(query, max) {
@@ -37,6 +37,17 @@ export function searchWithoutRows(logs: LogSearch): LogSearch {
       return { ...result, found: whole.length === shown.length || (await hasNoResult(logs, query)) ? shown : whole };
     },
   };
+}
+
+const isOfCommand = ({ pod, container = "" }: LogLine): boolean =>
+  commandPodPattern.test(pod) || commandContainerPattern.test(container);
+
+async function linesWithoutCommands(logs: LogSearch, query: LogSearchQuery, max: number) {
+  const first = await logs.lines(query, max);
+  if (isRefusal(first) || !first.found.some(isOfCommand)) return first;
+  const more = first.found.length >= max && max < retryLines ? await logs.lines(query, retryLines) : first;
+  const read = isRefusal(more) ? first : more;
+  return { ...read, found: read.found.filter((line) => !isOfCommand(line)).slice(0, max) };
 }
 
 const lineKey = ({ namespace, pod }: LogLine): string => `${namespace}/${pod}`;
