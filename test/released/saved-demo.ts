@@ -14,6 +14,7 @@ import type { Config } from "../../src/core/config/config.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { scriptedProvider } from "../support/scripted-provider.ts";
+import { slackClock } from "../support/slack-clock.ts";
 import { identitySecrets, startBotEnv, type Teardown, type TestEnv } from "../support/test-env.ts";
 import type { Release } from "./releases.ts";
 import { type SavedGit, startSavedGit } from "./saved-git.ts";
@@ -75,7 +76,7 @@ export async function openSavedDemo(t: Teardown, release: Release, options: Save
     context: "production",
     databaseUrl,
     config: () => configOf(directory),
-    slack: { dataFile: join(directory, "slack.json"), clock: { now: () => clock.now(), after: later } },
+    slack: { dataFile: join(directory, "slack.json"), clock: { ...slackClock, now: () => clock.now() } },
   });
   const over = (accepted: Config): Config => ({
     ...accepted,
@@ -173,10 +174,4 @@ function configOf(directory: string): string {
     .replace(`dataDirectory: "${stoodIn}`, `dataDirectory: "${directory}`)
     .replace(`checkpoints: "${stoodIn}`, `checkpoints: "${directory}`)
     .replace(/^http:\n {2}port: [0-9]+$/m, "http:\n  port: 0");
-}
-
-function later(delayMs: number, run: () => void): () => void {
-  const timer = setTimeout(run, delayMs);
-  timer.unref();
-  return () => clearTimeout(timer);
 }

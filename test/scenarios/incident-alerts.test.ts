@@ -1,7 +1,6 @@
 // Tests that Alertmanager's webhook opens incidents, and that an alert storm opens only a few.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { systemClock } from "../../demo/slack/clock.ts";
 import { sendCommand } from "../support/chat.ts";
 import {
   alertOn,
@@ -13,6 +12,7 @@ import {
   webhookToken,
 } from "../support/incidents.ts";
 import { accountUser } from "../support/runbooks.ts";
+import { slackClock } from "../support/slack-clock.ts";
 import { ana, ben, writesOf } from "../support/test-env.ts";
 
 test("alerts by the webhook", async (t) => {
@@ -147,7 +147,7 @@ test("alerts by the webhook", async (t) => {
 test("Guarantee (incidents): Forty simultaneous incidents stay within Slack's rate limit, and each gets its channel", async (t) => {
   let now = () => Date.now();
   const testEnv = await startIncidentTestEnv(t, {
-    slack: { limits: "on", clock: { ...systemClock, now: () => now() } },
+    slack: { limits: "on", clock: { ...slackClock, now: () => now() } },
   });
   const { slack, clock } = testEnv;
   now = () => clock.now();

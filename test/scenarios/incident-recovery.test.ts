@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { answerWith } from "../../demo/fakes/prometheus/fake.ts";
-import { systemClock } from "../../demo/slack/clock.ts";
 import { dayMs, minuteMs } from "../../src/core/time/duration.ts";
 import { sendCommand } from "../support/chat.ts";
 import {
@@ -17,6 +16,7 @@ import {
 import { longPause } from "../support/pause.ts";
 import { jumpWhenIdle } from "../support/runbooks.ts";
 import { serveFake } from "../support/serve-fake.ts";
+import { slackClock } from "../support/slack-clock.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { ana } from "../support/test-env.ts";
 
@@ -45,7 +45,7 @@ const server = `prometheus:\n  - { url: "${api.url}", allowPrivateNetwork: true,
 let now = Date.now;
 const testEnv = await startIncidentTestEnv(
   { after },
-  { config: (text) => withIncidents({}, rules)(text) + server, slack: { clock: { ...systemClock, now: () => now() } } },
+  { config: (text) => withIncidents({}, rules)(text) + server, slack: { clock: { ...slackClock, now: () => now() } } },
 );
 const { slack, clock, cluster } = testEnv;
 now = () => clock.now();
