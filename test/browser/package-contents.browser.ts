@@ -18,7 +18,9 @@ test("npm installs the program and Node, in at most 230 MiB", (t) => {
     readdirSync(modules).filter((name) => !/^(\.|node-(bin-)?(darwin|linux|win)-)/.test(name)),
     ["countersign"],
   );
-  const mebibytes = Math.ceil(Number.parseInt(String(execFileSync("du", ["-sk", modules])), 10) / 1024);
+  // The program writes its compile cache when it runs, so that grows with the tests that ran before this one.
+  const used = execFileSync("du", ["-sk", "--exclude=compile-cache", modules]);
+  const mebibytes = Math.ceil(Number.parseInt(String(used), 10) / 1024);
   t.diagnostic(`installed: ${mebibytes} MiB`);
   assert.ok(mebibytes <= 230, `${mebibytes} MiB`);
 });
