@@ -5,11 +5,13 @@ import { isJsonObject, type Json, textAt } from "../core/json/json.ts";
 import type { HeldMembership } from "../core/records/access.ts";
 import { findMembership, type MembershipTransition, toMembershipGoal } from "../core/records/membership.ts";
 import type { EffectChange, Goal, PlannedChange } from "../core/records/plan.ts";
+import { findSql } from "../core/records/sql.ts";
 import { isStatement } from "../core/records/statement.ts";
 import { visible } from "../core/text/visible.ts";
 import { secretTag } from "../kubernetes/redact.ts";
 import { redactSide } from "../kubernetes/redact-diff.ts";
 import type { EffectView } from "./change-view.ts";
+import { databasePlaces, sqlPlaces } from "./database-places.ts";
 import { briefValue, type valueText } from "./format.ts";
 import { objectPlace } from "./object-places.ts";
 
@@ -20,8 +22,8 @@ export const systemKey = (system: string): string => `system/${system}`;
 export const identityKey = ({ system, objects }: EffectChange): string =>
   objects?.[0]?.object.cluster ?? systemKey(system);
 
-export const effectName = ({ effect, on, system, objects }: EffectChange): string =>
-  visible(objects === undefined ? `${effect} of ${on} on ${system}` : `${effect} in ${on}`);
+export const effectName = ({ effect, on, system, objects, database }: EffectChange): string =>
+  visible((objects ?? database) === undefined ? `${effect} of ${on} on ${system}` : `${effect} in ${on}`);
 
 export function redactedSides(change: EffectChange) {
   const name = effectName(change);
@@ -50,6 +52,10 @@ export function effectView(change: EffectChange): EffectView {
     call: () => ({ content: { input, before }, summary: name }),
     // One place for each cluster that the server covers, or one place with an unknown cluster.
     places: ({ environmentOf, clustersOf }) => {
+      if (change.database !== undefined) {
+        const [places, sql] = [databasePlaces(change.database, environmentOf), findSql([change])];
+        return sql?.kind === undefined ? places : sqlPlaces(places, sql);
+      }
       if (objects !== undefined)
         return objects.map(({ object, labels }) => ({
           ...objectPlace(object),

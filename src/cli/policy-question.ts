@@ -17,12 +17,13 @@ export function buildSimulatedQuestion(config: Config, given: SimulatedRequest):
   const people = { groups: config.policy.groups, issuer: config.identity?.provider.issuer ?? null };
   const environmentOf = (cluster: string) => config.clusters.find(({ name }) => name === cluster)?.environment ?? "";
   const { who, agent, beneficiary: givenBeneficiary, incident, ...rest } = given;
+  const { databases } = config.policy;
   const namedPerson = findNamedPerson(given);
   // A beneficiary without a user id is somebody other than the requester.
   const beneficiary =
     givenBeneficiary === undefined ? namedPerson : { userId: "somebody-else", ...namedPerson, ...givenBeneficiary };
   const question = simulateQuestion(
-    { verbs: policyVerbs, access: config.access, environmentOf, namedCommands: config.podCommands },
+    { verbs: policyVerbs, access: config.access, environmentOf, namedCommands: config.podCommands, databases },
     {
       ...rest,
       who: { ...simulatedRequester(people, who), ...(agent === undefined ? {} : { agent }) },

@@ -11,6 +11,7 @@ import type { SimulatedRequest } from "../core/policy/policy-case.ts";
 import type { RiskKind } from "../core/policy/risk.ts";
 import { ciResults } from "../core/records/ci.ts";
 import { severities } from "../core/records/incident-status.ts";
+import { sqlKinds } from "../core/records/sql.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { visible } from "../core/text/visible.ts";
 import { parseDuration } from "../core/time/duration.ts";
@@ -49,6 +50,8 @@ const options = {
   label: { type: "string", multiple: true },
   risk: { type: "string", multiple: true },
   replicas: { type: "string" },
+  sql: { type: "string" },
+  rows: { type: "string" },
   at: { type: "string" },
   reason: { type: "string" },
 } as const;
@@ -93,6 +96,7 @@ function givenFromFlags(text: string, flags: Flags, verbs: readonly string[]): W
     ...parseResults(flags, "ci"),
     ...parseResults(flags, "quality"),
     ...parseHealth(flags),
+    ...parseSql(flags),
     ...(flags.waiting === undefined ? {} : { waiting: flags.waiting }),
     args: parsePairs("--arg", flags.arg),
     ...(flags.on === undefined ? {} : { places: flags.on.map((on) => ({ on, ...placeDetails })) }),
@@ -129,6 +133,15 @@ function parseHealth(flags: Flags): Pick<Written, "healthy"> {
     return [environment, ms] as const;
   });
   return times.length === 0 ? {} : { healthy: Object.fromEntries(times) };
+}
+
+function parseSql({ sql: text, rows }: Flags): Pick<Written, "sql" | "rows"> {
+  if ((text ?? rows) === undefined) return {};
+  const sql = sqlKinds.find((kind) => kind === text);
+  if (sql === undefined) throw new UsageError(`SQL needs --sql with one of ${sqlKinds.join(", ")}.`);
+  if (rows === undefined) return { sql };
+  if (!/^\d{1,9}$/.test(rows)) throw new UsageError(`--rows “${rows}” is not a number.`);
+  return { sql, rows: Number(rows) };
 }
 
 function parseBeneficiary(flags: Flags): Pick<Written, "beneficiary"> {

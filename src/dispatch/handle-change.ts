@@ -10,8 +10,9 @@ import type { Decision, Freeze, Policy, Question } from "../core/policy/policy.t
 import { asDiff } from "../core/policy/question.ts";
 import type { Reply } from "../core/ports/surface.ts";
 import { formatRequester } from "../core/records/agent-names.ts";
-import { changesOnlySettings, type Plan, settingChanges, withTypedAs } from "../core/records/plan.ts";
+import { type Plan, settingChanges, withTypedAs } from "../core/records/plan.ts";
 import type { Request } from "../core/records/request.ts";
+import { runsDuringHalt } from "../core/records/runs-during-halt.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
 import { noUndoOfVerb, undoIfWorseParam } from "../core/verbs/undo-if-worse.ts";
 import { appendAudit } from "./append-audit.ts";
@@ -172,7 +173,7 @@ export async function handleChange(
       request,
       approvalStatus: { ...waiting, because: "" },
       approvalsChannel: request.card.channelId,
-      halted: changesOnlySettings(request.plan) ? null : await currentHaltText(deps),
+      halted: runsDuringHalt(request) ? null : await currentHaltText(deps),
       isShared: isPublic && person.agent === undefined,
     }),
     audience: isPublic ? "channel" : "asker",
@@ -240,7 +241,7 @@ async function dryRun(
       missing,
       frozen,
       command: commandToRequest(deps.verbs, resolved, plan),
-      halted: changesOnlySettings(plan) ? null : await currentHaltText(deps),
+      halted: runsDuringHalt({ plan, requester: person }) ? null : await currentHaltText(deps),
     }),
     audience: commandContext.isShared ? "channel" : "asker",
   };

@@ -33,6 +33,7 @@ export const slowFiles: readonly string[] = [
   "test/approvals/policy-properties.test.ts",
   "test/approvals/relaxed.test.ts",
   "test/approvals/several-rules.test.ts",
+  "test/approvals/sql.test.ts",
   "test/approvals/strictest.test.ts",
   "test/approvals/weekly-hours.test.ts",
   "test/architecture/unused.test.ts",

@@ -49,11 +49,13 @@ export function whoValue(
 /** Leaves out the fields that a scope does not fix, and the labels of an object if nobody has read them. */
 export function placeValue(place: Place): Record<string, CelInput> {
   const isScope = place.name === "";
+  const isOpen = isScope || place.clusterEnvironment !== undefined;
   const fields = { cluster: place.cluster, environment: place.environment, kind: place.kind };
   const value: Record<string, CelInput> = Object.fromEntries(
-    Object.entries(fields).filter(([, text]) => !isScope || text !== ""),
+    Object.entries(fields).filter(([, text]) => !isOpen || text !== ""),
   );
-  if (!isScope || place.namespace !== null) value.namespace = place.namespace ?? "";
+  if (!isOpen || place.namespace !== null) value.namespace = place.namespace ?? "";
+  value.sql = place.sql?.kind ?? "";
   if (isScope) return value;
   value.name = place.name;
   if (place.labelsKnown !== false) value.labels = toMap(place.labels);
@@ -69,11 +71,12 @@ export function nowValue(now: number, zone: string): Record<string, CelInput> {
 }
 
 function planValue(places: readonly Place[]): Record<string, CelInput> {
-  const { objects, namespaces, deletions, replicas } = planNumbers(places);
+  const { objects, namespaces, deletions, replicas, rows } = planNumbers(places);
   return {
     objects: BigInt(objects),
     namespaces: BigInt(namespaces),
     deletions: BigInt(deletions),
+    ...(Number.isFinite(rows) && { rows: BigInt(rows) }),
     replicas: replicasValue(replicas),
   };
 }

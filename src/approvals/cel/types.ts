@@ -17,7 +17,9 @@ export type Domain =
   | "calendar"
   | "credential"
   | "kind"
-  | "role";
+  | "role"
+  | "database"
+  | "sql";
 
 /** Arguments whose values come from a known list. */
 export const argumentDomains: Readonly<Record<string, Domain>> = Object.assign(
@@ -59,6 +61,7 @@ const place = objectType({
   name: text,
   labels: map,
   operation: enumOf("operation"),
+  sql: enumOf("sql"),
   replicas,
 });
 
@@ -83,7 +86,7 @@ export const variableTypes: Readonly<Record<string, CelType>> = Object.assign(
     places: listOf(place),
     place,
     risks: listOf(enumOf("risk")),
-    plan: objectType({ objects: int, namespaces: int, deletions: int, replicas }),
+    plan: objectType({ objects: int, namespaces: int, deletions: int, rows: int, replicas }),
     now: objectType({ date: text, weekday: enumOf("weekday"), hour: int, minute: int, zone: text }),
     reason: text,
   },

@@ -1,7 +1,6 @@
 // The lifecycle step that lets one process claim an approved request, once.
 
 import type { IncidentPowers } from "../../core/records/incident-powers.ts";
-import { changesOnlySettings } from "../../core/records/plan.ts";
 import {
   activeBreakGlassUse,
   activeVotes,
@@ -9,6 +8,7 @@ import {
   type Request,
   voidBreakGlassUse,
 } from "../../core/records/request.ts";
+import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { signInAgainHint } from "../../core/sign-in-again.ts";
 import {
@@ -89,7 +89,7 @@ function checkClaimable(
       `${request.id} did not start in time, so its approvals expired.`,
       requestDetailsHint(request),
     );
-  if (halted && !changesOnlySettings(request.plan)) return haltedRefusal(halt);
+  if (halted && !runsDuringHalt(request)) return haltedRefusal(halt);
   if (event.digest !== request.plan.digest)
     return refuse(
       "plan-drifted",

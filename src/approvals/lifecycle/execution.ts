@@ -1,8 +1,9 @@
 // Lifecycle steps of an approved request: record its writes under a fence, and store the outcome.
 
-import { changesOnlySettings } from "../../core/records/plan.ts";
 import { podCommandDetails } from "../../core/records/pod-command.ts";
 import type { Execution, Request, StepRecord } from "../../core/records/request.ts";
+import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
+import { sqlDetails } from "../../core/records/sql.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { auditEffect } from "./audit-events.ts";
 import type { Applied, Effect, EventOfKind, Holder, LifecycleContext } from "./events.ts";
@@ -85,7 +86,7 @@ export function onStepRecorded(
       `All changes of ${request.id} are written already.`,
       requestDetailsHint(request),
     );
-  if (isIntent && halted && !changesOnlySettings(request.plan)) return haltedRefusal(halt);
+  if (isIntent && halted && !runsDuringHalt(request)) return haltedRefusal(halt);
   const prior = held.execution.steps.find((other) => other.index === step.index);
   if (prior?.state === step.state || (isIntent && prior !== undefined && prior.state !== "unknown"))
     return refuse(
@@ -103,7 +104,8 @@ export function onStepRecorded(
 function stepAudit(request: Request, step: StepRecord): Effect {
   const { index, object, state, says, resourceVersion, auditId } = step;
   const details = { index, object, state, says, resourceVersion, auditId, fence: request.execution?.fence ?? 0 };
-  const command = podCommandDetails(index === 0 ? request.plan.changes : []);
+  const changes = index === 0 ? request.plan.changes : [];
+  const command = { ...podCommandDetails(changes), ...sqlDetails(changes) };
   if (state === "intended") return auditEffect("write.intended", request, { details: { ...details, ...command } });
   if (state === "written" || state === "changed" || state === "found-done")
     return auditEffect("write.done", request, { details });

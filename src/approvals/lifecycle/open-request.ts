@@ -12,6 +12,7 @@ import type { UndoneChange } from "../../core/records/auto-undo.ts";
 import type { IncidentPowers } from "../../core/records/incident-powers.ts";
 import type { Invocation, Plan } from "../../core/records/plan.ts";
 import type { ParentRun, Request } from "../../core/records/request.ts";
+import { sqlTraits, sqlVerb } from "../../core/records/sql.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { checkReasonToAsk } from "../policy/reason.ts";
 import { checkTickets, findTickets } from "../policy/ticket.ts";
@@ -164,12 +165,13 @@ function checkReachable(input: OpenRequestInput, requirement: Requirement): Refu
 function formatCommand(request: Request): string {
   const { verb, args: all } = request.invocation;
   // Next to other words, redaction could hide a part of text that runs. So that text comes last, after dashes.
-  const texts: readonly string[] = verb === execVerb ? execTraits.runsText.freeIn : [];
+  const traits = verb === execVerb ? execTraits : verb === sqlVerb ? sqlTraits : null;
+  const texts: readonly string[] = traits?.runsText.freeIn ?? [];
   const args = Object.entries(all).filter(([name]) => name !== "manifest" && !texts.includes(name));
   return [
     verb,
     ...args.map(([name, value]) => (name === "target" ? value : `${name}=${value}`)),
-    ...texts.flatMap((name) => (all[name] ? [`${name === "command" ? "-- " : `\n${name}:\n`}${all[name]}`] : [])),
+    ...texts.flatMap((name) => (all[name] ? [`${name === texts[0] ? "-- " : `\n${name}:\n`}${all[name]}`] : [])),
   ].join(" ");
 }
 

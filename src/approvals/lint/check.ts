@@ -19,6 +19,7 @@ import { reasonProblems, ticketProblems } from "./reason.ts";
 import { freeCommandsProblems, runsTextProblems } from "./runs-text.ts";
 import { setsProblems } from "./sets.ts";
 import { signInProblems } from "./sign-in.ts";
+import { sqlRuleProblems } from "./sql.ts";
 import { calendarProblems, windowProblems } from "./time.ts";
 import { undoProblems } from "./undo.ts";
 import { unreachableRuleProblems } from "./unreachable.ts";
@@ -63,6 +64,7 @@ function ruleProblems(rule: Rule, index: number, facts: PolicyFacts): readonly P
     ...healthProblems(rule, index, facts),
     ...setsProblems(rule, [...path, "when"], facts),
     ...runsTextProblems(rule, path, facts),
+    ...sqlRuleProblems(rule, path),
     ...waitingProblems(rule, index, facts),
     ...(rule.effect.kind === "deny" ? denialProblems(rule.match, [...path, "when"]) : []),
   ];

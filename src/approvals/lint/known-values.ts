@@ -4,6 +4,7 @@ import type { PolicyFacts } from "../../core/config/config.ts";
 import { assurances } from "../../core/person.ts";
 import { riskKinds } from "../../core/policy/risk.ts";
 import { credentials } from "../../core/records/access.ts";
+import { sqlKinds } from "../../core/records/sql.ts";
 import { weekdays } from "../../core/time/weekdays.ts";
 import type { Domain } from "../cel/types.ts";
 
@@ -15,6 +16,7 @@ export const domainNames: Readonly<Record<Domain, string>> = {
   calendar: "calendar",
   cluster: "cluster",
   credential: "credential",
+  database: "database",
   environment: "environment",
   group: "group",
   kind: "kind",
@@ -22,6 +24,7 @@ export const domainNames: Readonly<Record<Domain, string>> = {
   risk: "risk fact",
   role: "role",
   schedule: "on-call schedule",
+  sql: "kind of SQL",
   system: "system",
   weekday: "weekday",
 };
@@ -44,8 +47,10 @@ export function knownValues(domain: Domain, facts: PolicyFacts): readonly string
       return [...facts.clusters.map(({ name }) => name), ...(facts.access?.targets ?? []).map(({ name }) => name)];
     case "credential":
       return credentials;
+    case "database":
+      return (facts.policy.databases ?? []).map(({ name }) => name);
     case "environment":
-      return [...new Set(facts.clusters.map((cluster) => cluster.environment))];
+      return [...new Set([...facts.clusters, ...(facts.policy.databases ?? [])].map(({ environment }) => environment))];
     case "group":
       return facts.policy.groups.map((group) => group.name);
     case "kind":
@@ -58,6 +63,8 @@ export function knownValues(domain: Domain, facts: PolicyFacts): readonly string
       return facts.access === undefined ? null : facts.access.roles.map((role) => role.name);
     case "schedule":
       return facts.schedules ?? null;
+    case "sql":
+      return [...sqlKinds, ""];
     case "system":
       return facts.systems === undefined
         ? null

@@ -11,6 +11,7 @@ import { ifProblems } from "./if.ts";
 import { kindProblems } from "./kinds.ts";
 import { domainNames, knownValues } from "./known-values.ts";
 import { commandNameProblems, hiddenTextProblems } from "./runs-text.ts";
+import { sqlMatchProblems } from "./sql.ts";
 import { timeProblems } from "./time.ts";
 
 type Path = readonly (string | number)[];
@@ -28,6 +29,8 @@ export function matchProblems(match: Match, path: Path, facts: PolicyFacts): rea
     ...checkNames("cluster", match.clusters, "clusters"),
     ...checkNames("environment", match.environments, "environments"),
     ...checkNames("system", match.system ?? [], "system"),
+    ...checkNames("database", match.databases ?? [], "databases"),
+    ...sqlMatchProblems(match, path),
     ...checkNames("risk", match.risks, "risks", "exact"),
     ...checkNames("risk", match.newRisks ?? [], "newRisks", "exact"),
     ...match.kinds.flatMap((kind, index) => kindProblems(kind, [...path, "kinds", index])),

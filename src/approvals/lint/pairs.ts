@@ -37,13 +37,14 @@ function requiredGroups(need: Need): readonly (readonly GroupName[])[] {
   return need.kind === "votes" ? [need.groups] : need.of.flatMap(requiredGroups);
 }
 
-const listConditions = ["verbs", "verbKinds", "clusters", "environments", "namespaces", "kinds", "names"] as const;
+const placeConditions = ["clusters", "environments", "databases", "namespaces", "kinds", "names"] as const;
+const listConditions = ["verbs", "verbKinds", ...placeConditions] as const;
 
 /** Returns false only if it is certain that nothing matches both. */
 function canBothMatch(a: Match, b: Match): boolean {
   if ([a.agent, b.agent].includes(false) && [a.agent, b.agent].some(Boolean)) return false;
   return listConditions.every((key) => {
-    const [ours, theirs]: readonly (readonly string[])[] = [a[key], b[key]];
+    const [ours, theirs]: readonly (readonly string[] | undefined)[] = [a[key], b[key]];
     if (ours === undefined || theirs === undefined || ours.length === 0 || theirs.length === 0) return true;
     return ours.some((pattern) =>
       theirs.some((other) => wildcardCovers(pattern, other) || wildcardCovers(other, pattern)),

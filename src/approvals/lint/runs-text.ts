@@ -23,7 +23,10 @@ export function hiddenTextProblems(match: Match, path: Path, facts: PolicyFacts)
           match.if?.expression ?? "",
         );
         if (!isInIf && !Object.hasOwn(match.args, param)) return [];
-        const message = `Rules can't see “${param}” of ${verb}, since no pattern can tell what a text does. Name it in the configuration, and match “args: { ${namedBy}: NAME }”`;
+        const message =
+          param === "maxRows"
+            ? "Rules can't see “maxRows”, which says nothing of what can't be counted. Use “limits: { rows: N }” or “plan.rows”"
+            : `Rules can't see “${param}” of ${verb}, since no pattern can tell what a text does. Name it in the configuration, and match “args: { ${namedBy}: NAME }”`;
         return [{ path: [...path, ...(isInIf ? ["if"] : ["args", param])], message }];
       }),
     );

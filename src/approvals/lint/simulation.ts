@@ -1,7 +1,10 @@
 // Checks that a policy test case or `policy why` names only things that exist.
 // An unknown name would otherwise get a normal, but meaningless, answer.
+
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { SimulatedPerson, SimulatedRequest } from "../../core/policy/policy-case.ts";
+import { isDatabaseVerb, sqlTraits, sqlVerb } from "../../core/records/sql.ts";
+import { isTextParam } from "../../core/verbs/verb-traits.ts";
 import type { Domain } from "../cel/types.ts";
 import { argNameProblems, valueProblem } from "./args.ts";
 import { canonicalKind, unknownKindProblems } from "./kinds.ts";
@@ -11,13 +14,16 @@ type Path = readonly (string | number)[];
 
 /** Paths are those of a case's `given`. */
 export function simulationProblems(given: SimulatedRequest, facts: PolicyFacts): readonly PolicyProblem[] {
-  const { verb, args, who, beneficiary = {}, waiting, risks, places } = given;
+  const { verb, who, beneficiary = {}, waiting, risks, places } = given;
+  const text = (waiting ?? verb) === sqlVerb ? sqlTraits.runsText : undefined;
+  const args = Object.fromEntries(Object.entries(given.args).filter(([name]) => !isTextParam(text, name)));
   const match = {
     verbs: waiting === undefined ? [verb] : [verb, waiting],
     args: Object.fromEntries(Object.entries(args).map(([name, value]) => [name, [value]])),
   };
   return [
     ...waitingProblems(waiting, facts),
+    ...databaseProblems(given, facts),
     ...personProblems(who, ["who"], facts),
     ...personProblems(beneficiary, ["beneficiary"], facts),
     ...unknownNameProblems("risk", risks, facts, ["risks"]),
@@ -29,6 +35,17 @@ export function simulationProblems(given: SimulatedRequest, facts: PolicyFacts):
     ...places.flatMap(({ kind }, index) =>
       kind === "" ? [] : unknownKindProblems(canonicalKind(kind), ["places", index]),
     ),
+  ];
+}
+
+/** No statement is parsed here, so a case must give the kind of its SQL. */
+function databaseProblems({ verb, waiting = verb, args, sql }: SimulatedRequest, facts: PolicyFacts) {
+  const isSql = waiting === sqlVerb;
+  const message = isSql ? "Say which kind of SQL it is, with “sql”: read, write or ddl" : "Only the verb sql has “sql”";
+  const named = isDatabaseVerb(waiting) && args.database !== undefined ? [args.database] : [];
+  return [
+    ...(isSql === (sql !== undefined) ? [] : [{ path: ["sql"], message }]),
+    ...unknownNameProblems("database", named, facts, ["args", "database"]),
   ];
 }
 

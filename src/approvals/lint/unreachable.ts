@@ -5,6 +5,7 @@ import type { Match } from "../../core/policy/match.ts";
 import type { Rule } from "../../core/policy/policy.ts";
 import { replacesRule } from "../../core/policy/replaces.ts";
 import { wildcardCovers } from "../../core/text/glob.ts";
+import { namesDatabases } from "../policy/match-sql.ts";
 
 /**
  * A rule never applies if a deny rule matches wherever it does, or if another rule always replaces it. Only certain
@@ -31,13 +32,21 @@ function overrules(other: Rule, rule: Rule): boolean {
   // An incident rule replaces others only in the incident's channel.
   if (other.match.incident !== undefined && other.effect.kind !== "deny") return false;
   // A rule without a system does not replace a rule with one.
-  if (replacesRule(other, rule.name)) return rule.match.system === undefined || other.match.system !== undefined;
+  if (replacesRule(other, rule.name))
+    return (
+      (rule.match.system === undefined || other.match.system !== undefined) &&
+      // Nor does a rule without these words replace anything in a database, or for free SQL.
+      (!namesDatabases(rule.match) || namesDatabases(other.match)) &&
+      (rule.match.sql === undefined || other.match.sql !== undefined)
+    );
   return other.effect.kind === "deny" && rule.effect.kind !== "deny" && !replacesRule(rule, other.name);
 }
 
 /** Conditions that are compared only for equality. */
 const exactConditions = [
   "system",
+  "databases",
+  "sql",
   "subjects",
   "assurance",
   "onCall",

@@ -72,7 +72,7 @@ function parseLengthMs(text: string | undefined): number {
  * all of them.
  */
 function trimMatch(match: Match, { waiting, places, risks, beneficiary }: Question): Match {
-  const { if: condition, labels, withoutLabels, system, beneficiary: beneficiaryMatch, ...rest } = match;
+  const { if: condition, labels, withoutLabels, system, databases, beneficiary: beneficiaryMatch, ...rest } = match;
   const isComplete = waiting !== undefined && places.length > 0;
   return {
     ...rest,
@@ -84,6 +84,7 @@ function trimMatch(match: Match, { waiting, places, risks, beneficiary }: Questi
           labels,
           ...(withoutLabels === undefined ? {} : { withoutLabels }),
           ...(system === undefined ? {} : { system }),
+          ...(databases === undefined ? {} : { databases }),
         }
       : { clusters: [], environments: [], namespaces: [], kinds: [], names: [], labels: {} }),
     ...(isComplete && condition !== undefined ? { if: condition } : {}),

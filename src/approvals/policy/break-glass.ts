@@ -9,6 +9,7 @@ import type { BreakGlass } from "../../core/records/break-glass.ts";
 import { helmUpgradeVerb, isEditViaHelm } from "../../core/records/helm.ts";
 import { findRunbookChange, objectChanges, type Plan, settingChanges } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
+import { sqlTraits, sqlVerb } from "../../core/records/sql.ts";
 import { findStatementChange } from "../../core/records/statement.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDuration } from "../../core/time/duration.ts";
@@ -125,7 +126,9 @@ const matchAll: Match = {
 };
 
 function matchesAllPlaces(match: Match, question: Question): boolean {
-  const matched = matchQuestion("breakglass", match, "permits", question);
+  // There is only one section, so what it says about SQL must not take the other verbs out of it.
+  const { sql: _, ...others } = match;
+  const matched = matchQuestion("breakglass", question.verb === sqlVerb ? match : others, "permits", question);
   const { places } = question.verb === execVerb ? withPodsOfWorkload(matched, question) : matched;
   return places.size === Math.max(question.places.length, 1);
 }
@@ -189,6 +192,10 @@ export function checkBreakGlassScope(rule: BreakGlass, question: Question, title
     return forbidden("Break-glass can't run a command unless its “when.verbs” lists exec.", "Wait for its approvals.");
   if (question.verb === execVerb && isFreeText(execTraits.runsText, question) && rule.freeCommands !== true)
     return forbidden("Break-glass can't run a free command unless it has “freeCommands”.", "Wait for its approvals.");
+  if (question.verb === sqlVerb && !rule.match.verbs.includes(sqlVerb))
+    return forbidden("Break-glass can't run SQL unless its “when.verbs” lists sql.", "Wait for its approvals.");
+  if (question.verb === sqlVerb && isFreeText(sqlTraits.runsText, question) && rule.match.sql === undefined)
+    return forbidden("Break-glass can't run free SQL unless “when.sql” lists its kinds.", "Wait for its approvals.");
   const isLikeApply = question.sets !== undefined && !spellsOut(rule.match, question.verb);
   const others = isLikeApply ? [sameApply(question), ...(question.implied ?? []).filter((q) => q.needsRule)] : [];
   const all = [question, ...others.map((other) => ({ ...question, ...other, typed: other.verb }))];

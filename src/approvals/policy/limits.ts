@@ -1,4 +1,4 @@
-// Checks whether a plan exceeds a rule's limits on replicas, objects, namespaces or deletions.
+// Checks whether a plan exceeds a rule's limits on replicas, objects, namespaces, deletions or rows.
 import type { Because, Limits, Place, Rule } from "../../core/policy/policy.ts";
 import { counted } from "../../core/text/plural.ts";
 import { planNumbers } from "./plan-numbers.ts";
@@ -10,6 +10,7 @@ export interface LimitCheck {
 }
 
 const noLimits: LimitCheck = { because: [], exceeded: null };
+const uncounted = "Its rows have no bound, or can't all be counted";
 
 /** `places` are those that the rule matches. Before planning there are no numbers, so only the limit is shown. */
 export function checkLimits(rule: Rule, places: readonly Place[]): LimitCheck {
@@ -21,11 +22,13 @@ export function checkLimits(rule: Rule, places: readonly Place[]): LimitCheck {
     objects: total.objects,
     namespaces: total.namespaces,
     deletions: total.deletions,
+    rows: total.rows,
   };
   const limits = Object.entries(rule.limits) as readonly (readonly [keyof Limits, number])[];
   const exceededLimit = limits.find(([name, max]) => numbers[name] > max);
   const because = limits.map(([name, max]): Because => {
-    const actual = isPlanned ? `${numbers[name]}; ` : "";
+    const isKnown = (isPlanned || name === "rows") && numbers[name] !== Infinity;
+    const actual = isKnown ? `${numbers[name]}; ` : "";
     return {
       rule: rule.name,
       message: `limit on ${name}: ${actual}at most ${max}`,
@@ -35,6 +38,6 @@ export function checkLimits(rule: Rule, places: readonly Place[]): LimitCheck {
   });
   if (exceededLimit === undefined) return { because, exceeded: null };
   const [name, max] = exceededLimit;
-  const exceeded = `${counted(numbers[name], name.replace(/s$/, ""), name)}; rule ${rule.name} allows at most ${max}.`;
-  return { because, exceeded };
+  const amount = numbers[name] === Infinity ? uncounted : counted(numbers[name], name.replace(/s$/, ""), name);
+  return { because, exceeded: `${amount}; rule ${rule.name} allows at most ${max}.` };
 }

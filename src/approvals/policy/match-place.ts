@@ -5,9 +5,11 @@ import { getOwn } from "../../core/get-own.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Place } from "../../core/policy/policy.ts";
 import { namesSystemVerbs } from "../../core/policy/rule-verbs.ts";
+import { sqlTraits } from "../../core/records/sql.ts";
 import { approvalService } from "../../core/records/statement.ts";
 import { matchesAnyWildcard, matchesWildcard } from "../../core/text/glob.ts";
 import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
+import { databaseConditions, namesDatabases } from "./match-sql.ts";
 
 export function placeConditions(match: Match, place: Place): readonly Condition[] {
   const conditions: Condition[] = [];
@@ -19,7 +21,8 @@ export function placeConditions(match: Match, place: Place): readonly Condition[
     const holds = isUnknown && !patterns.includes("*") ? "open" : yesOrNo(matchesAnyWildcard(patterns, actual));
     conditions.push(makeCondition(label, isUnknown ? "any" : actual || "none", patterns, holds));
   };
-  conditions.push(...systemConditions(match, place));
+  if (place.system !== sqlTraits.system || !namesDatabases(match)) conditions.push(...systemConditions(match, place));
+  conditions.push(...databaseConditions(match, place));
   check("cluster", match.clusters, place.cluster);
   check("environment", match.environments, place.environment);
   check("namespace", match.namespaces, place.namespace ?? "");

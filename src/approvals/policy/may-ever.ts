@@ -7,11 +7,13 @@ import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { Policy, Question, Rule } from "../../core/policy/policy.ts";
 import { replacesRule } from "../../core/policy/replaces.ts";
 import { namesSystemVerbs } from "../../core/policy/rule-verbs.ts";
+import { sqlTraits } from "../../core/records/sql.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { typedVerbWord } from "../../core/verbs/verb-aliases.ts";
 import { spellsOut } from "./like-apply.ts";
 import { matchesAgent } from "./match-agent.ts";
+import { namesDatabases } from "./match-sql.ts";
 import { isSelfServiceVerb, onlyExplainsRules, rulesFor } from "./policy.ts";
 import { findRunsText } from "./runs-text.ts";
 
@@ -125,6 +127,8 @@ const outsideSystemVerbs: ReadonlySet<string> = new Set([
 
 /** Whether the rule's `system` condition could match where the verb acts. */
 function mayMatchSystem({ match }: Rule, verb: string, system: string | undefined): boolean {
+  if (system === sqlTraits.system && namesDatabases(match)) return true;
+  if (match.databases !== undefined && system !== sqlTraits.system) return false;
   if (system !== undefined)
     return matchesAnyWildcard(match.system ?? [], system) && namesSystemVerbs(system, match.verbs);
   return match.system === undefined || outsideSystemVerbs.has(verb);
@@ -151,6 +155,8 @@ function hasNoOtherConditions(match: Match): boolean {
     match.withoutLabels,
     match.onCall,
     match.system,
+    match.databases,
+    match.sql,
     match.incident,
     match.repositories,
     ...times,

@@ -4,6 +4,7 @@ import { assurances } from "../../core/person.ts";
 import type { PersonMatch } from "../../core/policy/match.ts";
 import type { Decision, Place, PolicyRequester, Question, Rule } from "../../core/policy/policy.ts";
 import { formatAllowingConditions } from "../../core/policy/rule-verbs.ts";
+import { sqlVerb } from "../../core/records/sql.ts";
 import { plural } from "../../core/text/plural.ts";
 import type { RunsText } from "../../core/verbs/verb-traits.ts";
 import { describePlace, type MatchResult } from "./match.ts";
@@ -26,6 +27,12 @@ export function noRuleDenial(
 ): Denial {
   const command = `“${question.verb}”${formatPlace(question.places[place])}`;
   const ruleAfterSignIn = rules.find(({ rule, matched }) => rule.effect.kind !== "deny" && matched.ifLinked.has(place));
+  if (ruleAfterSignIn === undefined && question.verb === sqlVerb) {
+    const kind = question.places[place]?.sql?.kind ?? "KIND";
+    const needed = text && isFreeText(text, question) ? `sql: ${kind}` : `verbs: ${sqlVerb}`;
+    const reason = `You may not use ${command}: ${formatNotAllowed(question.who)}. Only a rule with “${needed}” permits this.`;
+    return { kind: "deny", code: "no-rule", rule: "", reason };
+  }
   if (ruleAfterSignIn === undefined) {
     const system = question.places[place]?.system;
     const needed = `${formatAllowingConditions(system ?? "", question.verb)}${question.verbKind === "change" ? ", actions: change" : ""}`;

@@ -9,6 +9,8 @@ export interface PlanNumbers {
   readonly replicas: { readonly before: number; readonly after: number };
   /** The highest replica count of any one object after the change. */
   readonly maxReplicas: number;
+  /** The bound of SQL: Infinity if none holds, and 0 without SQL. */
+  readonly rows: number;
 }
 
 /** Scopes of reads are not counted. An object whose labels change is two places and one object. */
@@ -27,5 +29,6 @@ export function planNumbers(places: readonly Place[]): PlanNumbers {
     deletions: all.filter((place) => place.operation === "delete").length,
     replicas: { before: sum("before"), after: sum("after") },
     maxReplicas: all.reduce((max, place) => Math.max(max, place.replicas?.after ?? 0), 0),
+    rows: places.reduce((max, { sql }) => Math.max(max, sql === undefined ? 0 : (sql.rows ?? Infinity)), 0),
   };
 }

@@ -18,6 +18,7 @@ import { asAgentAndPerson } from "./match-agent.ts";
 import { formatGateReason, isGateRule } from "./match-gate.ts";
 import { formatHealthDenial } from "./match-health.ts";
 import { matchRule } from "./match-rule.ts";
+import { asReachableKinds, asSeenByFreeze } from "./match-sql.ts";
 import { formatUncertainDenial, type MatchedRule, noRuleDenial } from "./no-rule.ts";
 import { findRunsText, findTextBar, readsOfFreeText, withAnyName } from "./runs-text.ts";
 import { mergeDecisionPart, mergeStepDecision, stepQuestions } from "./steps.ts";
@@ -110,18 +111,24 @@ function decideWithImplied(policy: Policy, question: Question): Decision {
   }, combined);
 }
 
-/** A person who is denied a read must not get it through free text, unless a rule for that text replaces the denial. */
+/** What a person is denied they must not get through free text or other SQL, unless a rule for that text replaces the denial. */
 function withDeniedReads(policy: Policy, question: Question, decision: Decision): Decision {
-  const reads = decision.kind === "deny" ? [] : readsOfFreeText(policy, question);
+  if (decision.kind === "deny") return decision;
+  const kinds = asReachableKinds(question);
+  const reads = [...readsOfFreeText(policy, question), ...kinds];
   if (reads.length === 0) return decision;
   const permitting = policy.rules
     .filter(({ name }) => decision.because.some(({ rule, holds }) => holds && rule === name))
     .filter((rule) => matchRule(rule, policy, question).surely.size === question.places.length);
   const rules = policy.rules.filter(({ name }) => !permitting.some((rule) => replacesRule(rule, name)));
+  // An exception for a few rows of one kind is none for another kind, whose rows its limit does not count.
+  const rulesOf = ({ places: [first] }: Question) =>
+    question.places.some(({ sql }) => sql?.kind === first?.sql?.kind) ? rules : rules.filter((r) => !r.limits?.rows);
   const denial = reads
-    .map((read) => decideByRules({ ...policy, rules }, read, read))
+    .map((read) => decideByRules({ ...policy, rules: rulesOf(read) }, read, read))
     .find((part) => part.kind === "deny" && part.code === "denied-by-policy");
-  return denial === undefined ? decision : mergeDecisionPart(decision, denial, "It could read logs and Secrets. ");
+  const prefix = kinds.length > 0 ? "This SQL could do what a rule denies. " : "It could read logs and Secrets. ";
+  return denial === undefined ? decision : mergeDecisionPart(decision, denial, prefix);
 }
 
 function formatCountsAs({ verb }: Question, part: Question): string {
@@ -258,7 +265,9 @@ function formatNeedsApproval(verb: string): string {
 /** The first freeze that blocks one of the questions. A freeze of a named text also blocks free text. */
 export function findFreeze(policy: Policy, questions: readonly Question[]): Freeze | undefined {
   return policy.freezes.find((freeze) =>
-    questions.some((one) => freezeBlocks({ ...freeze, match: withAnyName(policy, freeze.match, one) }, one)),
+    questions
+      .flatMap((one) => asSeenByFreeze(freeze.match, one))
+      .some((one) => freezeBlocks({ ...freeze, match: withAnyName(policy, freeze.match, one) }, one)),
   );
 }
 

@@ -1,8 +1,10 @@
 // Checks that a reason is given and has the form that the policy requires.
+
 import { RE2JS } from "re2js";
 import type { ReasonRule } from "../../core/policy/match.ts";
 import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { Invocation } from "../../core/records/plan.ts";
+import { sqlVerb } from "../../core/records/sql.ts";
 import { statementVerb } from "../../core/records/statement.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
@@ -51,7 +53,8 @@ export function checkReason(rule: ReasonRule, reason: string | null, action: str
 export function checkReasonToAsk(rule: ReasonRule, reason: string | null, { verb, args }: Invocation): Refusal | null {
   const refusal = checkReason(rule, reason, "ask for");
   if (refusal?.code !== "reason-required" || verb === statementVerb) return refusal;
-  const where = verb === execVerb && "command" in args ? "before the dashes" : "at the end of the command";
+  const hasText = verb === execVerb ? "command" in args : verb === sqlVerb && "statement" in args;
+  const where = hasText ? "before the dashes" : "at the end of the command";
   return { ...refusal, hint: `Add one ${where}, for example: because ${exampleFor(rule)}` };
 }
 

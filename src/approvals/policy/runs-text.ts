@@ -4,6 +4,7 @@ import { getOwn } from "../../core/get-own.ts";
 import type { Match } from "../../core/policy/match.ts";
 import { checkPodCommandsOpen, execVerb } from "../../core/policy/pod-commands.ts";
 import type { Policy, Question } from "../../core/policy/policy.ts";
+import { sqlVerb } from "../../core/records/sql.ts";
 import type { RunsText } from "../../core/verbs/verb-traits.ts";
 import { getQuestions } from "./implied.ts";
 import type { MatchResult } from "./match.ts";
@@ -20,8 +21,9 @@ export function findUnnamed(policy: Policy, match: Match, question: Question): s
   const text = findRunsText(policy, question.verb);
   if (text === undefined) return null;
   if (!match.verbs.includes(question.verb)) return `verbs: ${question.verb}`;
-  const namesRisk = [...match.risks, ...(match.newRisks ?? [])].includes(text.risk);
-  return isFreeText(text, question) && !namesRisk ? `risks: ${text.risk}` : null;
+  if (!isFreeText(text, question)) return null;
+  if (question.verb === sqlVerb) return match.sql === undefined ? "sql: KIND" : null;
+  return [...match.risks, ...(match.newRisks ?? [])].includes(text.risk) ? null : `risks: ${text.risk}`;
 }
 
 /** Free text may be the same as any named one, so what denies a name denies free text too. */
@@ -51,6 +53,7 @@ export function findTextBar(policy: Policy, question: Question): string | null {
   const isFree = isFreeText(text, question);
   if (isFree && (who.agent !== undefined || args.runbook !== undefined || "step" in question))
     return `Agents, runbooks and schedules can use “${verb}” only with a name from the configuration.`;
+  if (verb === sqlVerb && places.some(({ sql }) => sql === undefined)) return "The kind of this SQL is not known.";
   if (verb !== execVerb) return null;
   const { podCommands = {} } = policy;
   const clusters = places.map(({ cluster }) => cluster).filter((name) => name !== "");

@@ -1,4 +1,5 @@
 // Audit events of an execution: the claim, each write before and after it is sent, verification and the end.
+import { sqlKinds } from "../../core/records/sql.ts";
 import {
   count,
   type EventKind,
@@ -74,6 +75,11 @@ export const executionEvents = {
       argv: texts("For a command: the program and its arguments, exactly as they are sent."),
       script: text("For a command: its whole standard input."),
       scriptDigest: text("The digest of the script."),
+      statement: text("For SQL: its whole text, exactly as it is sent."),
+      sqlKind: oneOf(sqlKinds, "For SQL: the strongest kind of statement in it."),
+      maxRows: count("For SQL: its bound on rows, if it has one."),
+      query: text("For a named query: its name."),
+      values: { type: "array", items: { type: ["string", "null"] }, description: "For a named query: its values." },
     },
     required: ["index", "object"],
     success: requestEvent({

@@ -60,6 +60,7 @@ export function readGiven(given: Given, path: Path, context: GivenContext): Pars
       ...(given.quality === undefined ? {} : { gates: given.quality }),
       ...(given.repository === undefined ? {} : { repository: given.repository }),
       ...(given.healthy === undefined ? {} : { healthyMs: given.healthy }),
+      ...(given.sql && { sql: { kind: given.sql, ...(given.rows !== undefined && { rows: given.rows }) } }),
       risks: given.risks,
       ...(given.newRisks === undefined ? {} : { newRisks: given.newRisks }),
       dryRun: given.dryRun ?? parsedCommand.dryRun,

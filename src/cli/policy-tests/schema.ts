@@ -7,8 +7,9 @@ import type { RiskKind } from "../../core/policy/risk.ts";
 import { ciResults } from "../../core/records/ci.ts";
 import { severities } from "../../core/records/incident-status.ts";
 import { gateResults } from "../../core/records/quality.ts";
+import { sqlKinds } from "../../core/records/sql.ts";
 
-const replicaRange = { minimum: 0, maximum: 1_000_000 };
+const countRange = { minimum: 0, maximum: 1_000_000 };
 
 const placeMap = s.object("An object with more than its name.", ["on"], {
   on: s.text("`cluster:namespace/kind/name`; a namespace or a whole cluster for reads."),
@@ -17,8 +18,8 @@ const placeMap = s.object("An object with more than its name.", ["on"], {
     "What happens to it. Default: `delete` for that verb, else `update`.",
   ),
   replicas: s.object("Pods that it asks for.", ["after"], {
-    before: s.whole("Before.", { ...replicaRange, default: 0 }),
-    after: s.whole("Afterwards.", replicaRange),
+    before: s.whole("Before.", { ...countRange, default: 0 }),
+    after: s.whole("Afterwards.", countRange),
   }),
   count: s.whole("The number of objects like this; their names get a number.", { minimum: 1, maximum: 1_000 }),
 });
@@ -60,6 +61,8 @@ export const given = s.object("What is asked: a `command`, or a `verb` with its 
   ),
   risks: s.oneOrMany<RiskKind>()("Risk facts of the plan.", { default: [] }),
   newRisks: s.oneOrMany<RiskKind>()("Those of `risks` that the change brings. Default: all of them.", { minItems: 0 }),
+  sql: s.choice(sqlKinds)("For `sql`: the kind of its statement. The argument `database` says where it runs."),
+  rows: s.whole("With `sql`: its bound on rows. Default: `--max-rows` of the command, or 1.", countRange),
   at: moment("The time. Default: a Wednesday at noon, UTC."),
   reason: s.text("The reason."),
   dryRun: s.flag("Only a dry run."),

@@ -8,6 +8,7 @@ import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { Decision, Question } from "../../core/policy/policy.ts";
 import { asDiff } from "../../core/policy/question.ts";
 import type { ApprovalStatus, Catalogue, PolicyView, SimulatedCommand, VerbEntry } from "../../core/ports/requests.ts";
+import { sqlVerb } from "../../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { defineRead } from "../../core/verbs/action.ts";
@@ -16,6 +17,7 @@ import { flag, scope, type Target, targetCluster, withKeyword, word } from "../.
 import { resolveVerbName as withoutAlias } from "../../core/verbs/verb-aliases.ts";
 import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import { canIExtraArgs, canIExtraParams, isPersonFirst } from "../../features/access/model/can-i-args.ts";
+import { canIDatabaseArgs, canIDatabaseParams, isDatabaseFirst } from "./can-i-database.ts";
 
 const verbParam = { usage: "VERB", summary: "the command, with - for a space: set-image" };
 
@@ -55,12 +57,15 @@ export const canI = defineRead({
     as: flag({ usage: "CREDENTIAL", summary: "for grant: binding or token" }),
     to: withKeyword("to", flag({ usage: "ENVIRONMENT", summary: "for promote: the environment that gets the images" })),
     kind: flag({ usage: "KIND", summary: "ask about any object of this kind in the target" }),
-    name: flag({ usage: "NAME", summary: "for exec: a named command; a free one if left out" }),
+    name: flag({ usage: "NAME", summary: "for exec and sql: a named command or query; a free one if left out" }),
+    ...canIDatabaseParams,
     waiting: flag({ usage: "VERB", summary: "for breakglass: the command of the waiting request" }),
     agent: flag({ usage: "CLIENT", summary: "ask as your agent with this client id" }),
   },
   needs: ["policy", "catalogue"],
   settle({ target, person, ...typed }) {
+    if (isDatabaseFirst(typed.waiting ?? typed.verb) && target !== undefined && typed.database === undefined)
+      return { ...typed, database: target, ...(person === undefined ? {} : { person }) };
     if (!isPersonFirst(typed.verb, target))
       return { ...typed, ...(target === undefined ? {} : { target }), ...(person === undefined ? {} : { person }) };
     return { ...typed, person: target ?? "", ...(person === undefined ? {} : { role: person }) };
@@ -74,10 +79,23 @@ export const canI = defineRead({
     if (isRefusal(extraArgs)) return extraArgs;
     const waitingArg = waiting === null ? {} : { waiting: waiting.name };
     const kind = args.kind === undefined ? {} : { kind: args.kind };
-    if (args.name !== undefined && (waiting ?? verb).name !== execVerb)
-      return withFixes([{ name: null }], refuse("bad-argument", "Only exec has named commands.", "Leave --name out."));
+    if (args.name !== undefined && ![execVerb, sqlVerb].includes((waiting ?? verb).name))
+      return withFixes(
+        [{ name: null }],
+        refuse("bad-argument", "Only exec has named commands, and sql named queries.", "Leave --name out."),
+      );
+    const database = canIDatabaseArgs((waiting ?? verb).name, args);
+    if (isRefusal(database)) return database;
     const named = args.name === undefined ? {} : { args: { name: args.name } };
-    const command = { verb: verb.name, target: args.target, ...extraArgs, ...named, ...waitingArg, ...kind };
+    const command = {
+      verb: verb.name,
+      target: args.target,
+      ...extraArgs,
+      ...named,
+      ...database,
+      ...waitingArg,
+      ...kind,
+    };
     const agent = args.agent === undefined ? {} : { agent: { client: args.agent, title: args.agent } };
     const simulate = (simulated: SimulatedCommand) =>
       policy.simulate(simulated, { ...commandContext.person, ...agent }, commandContext);

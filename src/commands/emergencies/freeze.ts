@@ -53,7 +53,8 @@ export const freeze = defineChange({
     const set = await freezes.set();
     if (isRefusal(set)) return set;
     const places = args.scope.split(" ").filter((place) => place !== "");
-    const scope = await readScope(clusters, catalogue, { places, kinds: args.kinds ?? [], verbs: args.verbs ?? [] });
+    const typed = { places, kinds: args.kinds ?? [], verbs: args.verbs ?? [] };
+    const scope = await readScope(clusters, catalogue, { ...typed, otherEnvironments: freezes.databaseEnvironments() });
     if (isRefusal(scope)) return scope;
     const days = args.calendar === undefined ? null : freezes.calendar(args.calendar, commandContext.requestedAt);
     return isRefusal(days) ? days : { scope, set, days };

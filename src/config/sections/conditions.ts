@@ -10,6 +10,7 @@ import { ciResults } from "../../core/records/ci.ts";
 import type { Severity } from "../../core/records/incident-status.ts";
 import { severities } from "../../core/records/incident-status.ts";
 import { datasetPattern, gateResults } from "../../core/records/quality.ts";
+import { type SqlKind, sqlVerb } from "../../core/records/sql.ts";
 import { durationPattern } from "../../core/time/duration.ts";
 import { resolveVerbName } from "../../core/verbs/verb-aliases.ts";
 import { assurance, groups, name, weekly, weeklyWindow } from "../kinds.ts";
@@ -59,9 +60,13 @@ const planKeys = {
   ),
   onCall: s.names("On-call schedules. The requester must be on call in one of these."),
   clusters: s.names("Names of clusters.", { default: [] }),
-  environments: s.names("Environments of clusters.", { default: [] }),
+  environments: s.names("Environments of clusters and databases.", { default: [] }),
   system: s.names(
     "Outside systems, such as `prometheus`, or an access target by its name. A rule that allows must name the system.",
+  ),
+  databases: s.names("Names of databases."),
+  sql: s.oneOrMany<SqlKind>()(
+    "Kinds of SQL: `read`, `write` or `ddl`. Only a rule that lists them permits free SQL: see docs/policy/sql.md.",
   ),
   repositories: s.names("The change is a commit to one of these Git repositories, such as `acme/deploy`."),
   namespaces: s.names("Namespaces of the objects.", { default: [] }),
@@ -189,7 +194,7 @@ export function toMatch({ incident, severity, ...read }: Condition, { zone, cale
   return {
     groups: [],
     ...rest,
-    verbs: rest.verbs.map(resolveVerbName),
+    verbs: rest.sql && rest.verbs.length === 0 ? [sqlVerb] : rest.verbs.map(resolveVerbName),
     verbKinds,
     ...((incident || severity) && { incident: severity ?? severities }),
     ...(hours && { hours: hours.map((entry) => weeklyWindow(entry, zone)) }),

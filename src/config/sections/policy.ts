@@ -31,6 +31,7 @@ export const ruleLimits = s.object(
     objects: s.whole("Objects that change.", limitRange),
     namespaces: s.whole("Namespaces in which objects change.", limitRange),
     deletions: s.whole("Objects that are deleted.", limitRange),
+    rows: s.whole("Rows that SQL may change or return. SQL whose rows can't be counted is refused.", limitRange),
   },
 );
 

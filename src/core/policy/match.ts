@@ -6,6 +6,7 @@ import type { CiCondition } from "../records/ci.ts";
 import type { Severity } from "../records/incident-status.ts";
 import type { HealthCondition } from "../records/promotion.ts";
 import type { GateCondition } from "../records/quality.ts";
+import type { SqlKind } from "../records/sql-input.ts";
 import type { Bounds, ValueCondition } from "./edited.ts";
 import type { Calendar, WeeklyWindow } from "./policy-times.ts";
 import type { Question } from "./question-types.ts";
@@ -35,6 +36,9 @@ export interface Match {
    * restricts everywhere.
    */
   readonly system?: readonly string[];
+  readonly databases?: readonly string[];
+  /** Kinds of SQL. Only a rule that lists its kinds permits free SQL. */
+  readonly sql?: readonly SqlKind[];
   readonly namespaces: readonly string[];
   readonly kinds: readonly string[];
   readonly names: readonly string[];

@@ -2,6 +2,7 @@
 
 import type { Assurance } from "../person.ts";
 import type { Severity } from "../records/incident-status.ts";
+import type { SqlKind } from "../records/sql-input.ts";
 import type { Place, Question } from "./policy.ts";
 
 export interface PolicyCase {
@@ -23,6 +24,13 @@ export interface SimulatedRequest extends Omit<Question, "verbKind" | "who" | "b
   readonly agent?: string;
   /** Absent: the person whom the arguments name, as in a grant, or else the requester. */
   readonly beneficiary?: SimulatedPerson;
+  readonly sql?: SimulatedSql;
+}
+
+/** What the plan of `sql` would say. */
+export interface SimulatedSql {
+  readonly kind: SqlKind;
+  readonly rows?: number;
 }
 
 export interface SimulatedIncident {

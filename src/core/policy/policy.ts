@@ -6,6 +6,7 @@ import type { Assurance } from "../person.ts";
 import type { BreakGlass } from "../records/break-glass.ts";
 import type { WindowScope } from "../records/freezes.ts";
 import type { IncidentPowers } from "../records/incident-powers.ts";
+import type { DatabaseScope } from "../records/sql-input.ts";
 import type { TraitsByVerb } from "../verbs/verb-traits.ts";
 import type { Match, ReasonRule } from "./match.ts";
 import type { Ping } from "./pings.ts";
@@ -176,6 +177,8 @@ export interface Policy {
   readonly verbs: TraitsByVerb;
   /** The clusters that are open for commands in pods, by name. Absent: none. */
   readonly podCommands?: Readonly<Record<string, PodCommandsConfig>>;
+  /** The configured databases. Absent: none. */
+  readonly databases?: readonly DatabaseScope[];
   readonly rules: readonly Rule[];
   readonly freezes: readonly Freeze[];
   /** Group membership is part of the policy, because changing it changes who may do what. */
@@ -215,6 +218,8 @@ export interface Limits {
   readonly objects?: number;
   readonly namespaces?: number;
   readonly deletions?: number;
+  /** The bound of SQL. SQL whose rows can't be counted exceeds it. */
+  readonly rows?: number;
 }
 
 export interface Freeze {

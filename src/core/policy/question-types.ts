@@ -3,6 +3,7 @@
 import type { CiResult, Commit } from "../records/ci.ts";
 import type { IncidentFacts } from "../records/incident-powers.ts";
 import type { GateResult } from "../records/quality.ts";
+import type { SqlFacts } from "../records/sql-input.ts";
 import type { Assignment } from "./edited.ts";
 import type { PolicyRequester } from "./requester.ts";
 import type { RiskKind } from "./risk.ts";
@@ -97,4 +98,8 @@ export interface Place {
   readonly operation?: "create" | "update" | "delete";
   /** The object's replicas before and after. Absent for kinds without replicas. */
   readonly replicas?: { readonly before: number; readonly after: number };
+  /** For a database, whose `environment` is its own: that of the cluster that uses it. Only freezes see it. */
+  readonly clusterEnvironment?: string;
+  /** For the verb `sql`. It comes from the plan. */
+  readonly sql?: SqlFacts;
 }

@@ -22,9 +22,16 @@ export const riskKinds = {
   "secret-reference": "`set env` makes a variable take its value from a Secret, or copy a secret variable.",
   "loads-code": "`set env` changes a variable that makes a program load or run other code, such as LD_PRELOAD.",
   "free-command": "A command that somebody wrote runs in a pod. It can read and change all that the container can.",
+  // SQL
+  "free-sql": "SQL that somebody wrote runs in a database. It is not a named query.",
+  "no-where": "An UPDATE or DELETE has no WHERE.",
+  ddl: "SQL can change a database's schema, as DDL or a DO block does.",
+  "hidden-code": "SQL runs code whose effect the bot can't see, such as a function, a trigger or a DO block.",
+  "foreign-table": "SQL uses a table of another server.",
+  unbounded: "No bound on rows holds for all that SQL changes.",
   // Data and availability
   deletion: "Something is deleted.",
-  "data-loss": "Deleting it deletes data (volumes, claims, namespaces, custom resource definitions).",
+  "data-loss": "Deleting it deletes data (volumes, claims, namespaces, custom resource definitions, tables).",
   "scale-to-zero": "Nothing is left running.",
   "scale-down": "Fewer replicas run than now.",
   "fewer-nodes": "A node takes no new pods.",

@@ -11,6 +11,8 @@ export type ReadFreezes = () => Promise<FreezesSnapshot>;
 export interface Freezes {
   /** Refuses with `freezes-unknown` when the list cannot be read or is too old. */
   set(): Promise<readonly StoredFreeze[] | Refusal>;
+  /** The environments of the configured databases, which may have no cluster. */
+  databaseEnvironments(): readonly string[];
   /** Returns the current or next window of one of the policy's calendars. Refuses an unknown name. */
   calendar(name: string, now: number): CalendarWindow | Refusal;
   /**

@@ -5,6 +5,7 @@ import type { Text } from "../messages/message.ts";
 import type { Person, PersonRef } from "../person.ts";
 import type { Assignment } from "../policy/edited.ts";
 import type { Decision, Question, Requirement } from "../policy/policy.ts";
+import type { SimulatedSql } from "../policy/policy-case.ts";
 import type { AuditRecord } from "../records/audit.ts";
 import type { Halt, HaltSetting } from "../records/halt.ts";
 import type { Request } from "../records/request.ts";
@@ -60,6 +61,7 @@ export interface SimulatedCommand {
   readonly waiting?: string;
   /** For a verb such as `set env`: the keys that it would set. */
   readonly sets?: readonly Assignment[];
+  readonly sql?: SimulatedSql;
 }
 
 export interface PolicyView {

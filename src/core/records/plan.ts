@@ -20,6 +20,7 @@ import type { ReleaseChange } from "./helm.ts";
 import type { ObjectChange, PreviewedChange, RedactedChange } from "./object-change.ts";
 import type { RunbookChange } from "./planned-runbook.ts";
 import type { Restoration, Restores } from "./restored.ts";
+import type { DatabaseScope } from "./sql-input.ts";
 import type { PlannedEnd } from "./temporary-change.ts";
 import type { PlannedTiming, ReturnedChange, TakenFields } from "./timed-edit.ts";
 
@@ -66,6 +67,7 @@ export interface EffectChange {
    * the effect is about, and the only one in the digest. `identity` is then the uid of its cluster.
    */
   readonly objects?: readonly { readonly object: ObjectRef; readonly labels: Readonly<Record<string, string>> }[];
+  readonly database?: DatabaseScope;
 }
 
 export type Change = ObjectChange | SettingChange | EffectChange | ReleaseChange | CommitChange | RunbookChange;

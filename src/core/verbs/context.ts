@@ -7,6 +7,7 @@ import type { Declared, Edit } from "../records/edit.ts";
 import type { Incident } from "../records/incident.ts";
 import type { Change } from "../records/plan.ts";
 import type { Restores } from "../records/restored.ts";
+import type { DatabaseScope } from "../records/sql-input.ts";
 import type { Target } from "./params.ts";
 
 /** An outside system in one of the clusters that it covers. `cluster` is null if that is unknown. */
@@ -16,6 +17,8 @@ export interface SystemPlace {
   readonly cluster: string | null;
   /** Limits the read to the system's data about this target, which the cluster's rules let people see. */
   readonly of?: Target;
+  /** The database that is read. Rules then see it, and not `cluster`. */
+  readonly database?: DatabaseScope;
 }
 
 /** Who runs a command, when and where. It is the same at planning and at execution. */

@@ -37,6 +37,7 @@ export function freezesInStore(store: Pick<Store, "settings">, clock: Pick<Clock
 export function freezesPort(deps: Deps): Freezes {
   return {
     set: () => snapshotOrRefusal(deps).then((view) => (isRefusal(view) ? view : view.freezes)),
+    databaseEnvironments: () => (deps.policy().databases ?? []).map(({ environment }) => environment),
     calendar: (name, now) => windowOfCalendar(deps.policy().calendars ?? [], name, now),
     overview: (now) => listFreezes(deps, now),
     overviewFor: (now, query) => freezesAtTarget(deps, now, query),

@@ -21,10 +21,12 @@ export async function listFreezes(
   const snapshot = await snapshotOrRefusal(deps);
   if (isRefusal(snapshot)) return snapshot;
   const configured = deps.policy().freezes.map((freeze) => timesOfConfigured(freeze, now));
+  const { databases = [] } = deps.policy();
   const manual = effectiveFreezes(snapshot).map((freeze): FreezeTimes => {
     const { name, reason, by } = freeze;
     const times = { name, reason, by, scope: formatFrozenScope(freeze), ...freezeTimes(asFreeze(freeze), now) };
-    const hasNoCluster = freeze.until > now && selectsNoCluster(freeze.scope, snapshot.clusters ?? []);
+    const hasDatabase = databases.some(({ environment }) => freeze.scope.environments.includes(environment));
+    const hasNoCluster = freeze.until > now && !hasDatabase && selectsNoCluster(freeze.scope, snapshot.clusters ?? []);
     return hasNoCluster ? { ...times, inForce: false, begins: null, hasNoCluster } : times;
   });
   return [...configured, ...manual]
@@ -48,6 +50,8 @@ function formatMatch(match: Match): string {
   const more = [
     ...(match.groups.length === 0 ? [] : [`asked by ${match.groups.join(", ")}`]),
     ...(match.names.length === 0 ? [] : [`named ${match.names.join(", ")}`]),
+    ...(match.databases === undefined ? [] : [`in database ${match.databases.join(", ")}`]),
+    ...(match.sql === undefined ? [] : [match.sql.join(" or ")]),
     ...Object.entries(match.labels).map(([label, value]) => `${label}=${value}`),
     ...(match.risks.length === 0 ? [] : [`with ${match.risks.join(" or ")}`]),
     ...(match.newRisks === undefined ? [] : [`with new ${match.newRisks.join(" or ")}`]),

@@ -5,9 +5,10 @@ import { unreadableRequestRefusal } from "../../approvals/lifecycle/unreadable.t
 import { newNonce, type RequestId } from "../../core/ids.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Tx } from "../../core/ports/store.ts";
-import { changedObjects, changesOnlySettings, markedAsInDrill, withTypedAs } from "../../core/records/plan.ts";
+import { changedObjects, markedAsInDrill, withTypedAs } from "../../core/records/plan.ts";
 import { findPodCommand, isPodCommand } from "../../core/records/pod-command.ts";
 import { activeBreakGlassUse, isUnmerged, type Request } from "../../core/records/request.ts";
+import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { signInAgainHint } from "../../core/sign-in-again.ts";
 import { requestEvent } from "../audit-events.ts";
@@ -88,14 +89,13 @@ async function lockTargets(
   return { request, waits: held === null ? waits : `waiting for ${held}, which is changing the same target` };
 }
 
-/** A halt stops everything except changes to the bot's own settings, or nobody could lift it. */
 async function reasonToWait(deps: Deps, tx: Tx, request: Request): Promise<string | null> {
   if (request.isUnreadable === true) return unreadableRequestRefusal(request).message;
   const unknown = versionMismatch(deps, request);
   if (unknown !== null) return unknown;
   const locked = deps.checkChangesAllowed();
   if (locked !== null) return locked.message;
-  return changesOnlySettings(request.plan) ? null : currentHaltText({ store: tx }, request.requester);
+  return runsDuringHalt(request) ? null : currentHaltText({ store: tx }, request.requester);
 }
 
 /** Shows on the card what the request waits for, such as a lock's holder, a halt or a freeze. */

@@ -5,6 +5,7 @@ import { findBlockingFreeze } from "../../approvals/freezes/manual-freezes.ts";
 import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
 import { changesOnlySettings, findRunbookChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
+import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { checkUndoInTime } from "../auto-undo/check.ts";
 import { type FreezeOptions, policyWithFreezes } from "../decide/decide-now.ts";
@@ -21,7 +22,7 @@ export async function checkMayWrite(deps: Deps, request: Request, opts: FreezeOp
   if (locked !== null) return locked;
   // Changes to the bot's own settings go on, or nobody could lift a halt or a freeze.
   if (changesOnlySettings(request.plan)) return null;
-  const halted = await haltFor(deps.store, request.requester);
+  const halted = runsDuringHalt(request) ? null : await haltFor(deps.store, request.requester);
   if (halted !== null) return haltedRefusal(haltSetting(halted));
   const expired =
     (await checkStepNotOver(deps, request)) ??

@@ -7,9 +7,10 @@ import { requireEach } from "../../approvals/policy/strictest.ts";
 import { solveQuorum } from "../../approvals/quorum/counting-votes.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { releaseIn } from "../../core/records/helm.ts";
-import { changesOnlySettings, objectChanges } from "../../core/records/plan.ts";
+import { objectChanges } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
 import { activeBreakGlassUse, isUnmerged, type Request } from "../../core/records/request.ts";
+import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { checkUndoFits } from "../auto-undo/check.ts";
 import { clusterConfig } from "../cluster-config.ts";
@@ -51,7 +52,7 @@ export async function recover(executor: ExecutionDeps, id: RequestId, mustLeave:
   if (versionMismatch(deps, request) !== null) return { kind: "later", at: deps.clock.now() + versionRetryMs };
   // Recovery bumps resource versions in the cluster, so it waits during a halt too.
   const isHalted = request.state === "executing" && (await haltFor(deps.store, request.requester)) !== null;
-  if (isHalted && !changesOnlySettings(request.plan)) return { kind: "later", at: deps.clock.now() + haltRetryMs };
+  if (isHalted && !runsDuringHalt(request)) return { kind: "later", at: deps.clock.now() + haltRetryMs };
   const acting = await recoveryContext(executor, request);
   if (isRefusal(acting) && acting.code === "identity-unknown") {
     for (const feature of deps.features) await feature.onUnwatched?.(deps, request, acting);

@@ -16,6 +16,7 @@ import { findCommit } from "../../core/records/git.ts";
 import { helmUpgradeVerb, isEditViaHelm, releaseIn } from "../../core/records/helm.ts";
 import { findRunbookChange, type Invocation, objectChanges, type Plan } from "../../core/records/plan.ts";
 import { findPodCommand } from "../../core/records/pod-command.ts";
+import { findSql } from "../../core/records/sql.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { undoIfWorseParam } from "../../core/verbs/undo-if-worse.ts";
@@ -113,6 +114,9 @@ export async function buildQuestion(
 
 /** Rules see what runs. Otherwise people would escape them by typing a pod, or by leaving out the default container. */
 export function withPlannedCommand(invocation: Invocation, plan: Pick<Plan, "changes">): Invocation {
+  const sql = findSql(plan.changes);
+  const { query: _query, ...others } = invocation.args;
+  if (sql) return { ...invocation, args: { ...others, database: sql.database, ...(sql.name && { query: sql.name }) } };
   const command = findPodCommand(plan.changes);
   if (command === null) return invocation;
   const { name: _, job: __, ...typed } = invocation.args;

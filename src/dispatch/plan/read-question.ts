@@ -1,6 +1,7 @@
 // Builds the policy's question for a read, and for a verb that runs at once.
 
 import { toQuestion } from "../../approvals/policy/question.ts";
+import { databasePlaces } from "../../changes/database-places.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -32,7 +33,8 @@ export function questionOfRead(
   return toQuestion({ ...baseQuestion(invoked, context), beneficiary: null, places, risks: [] });
 }
 
-function systemPlaces(clusters: Clusters, { system, cluster, of }: SystemPlace): readonly Place[] {
+function systemPlaces(clusters: Clusters, { system, cluster, of, database }: SystemPlace): readonly Place[] {
+  if (database !== undefined) return databasePlaces(database, (name) => clusters.get(name)?.info.environment ?? "");
   if (of !== undefined) return resolvePlaces(clusters, of).map((place) => ({ ...place, keptIn: system }));
   const environment = cluster === null ? "" : (clusters.get(cluster)?.info.environment ?? "");
   return [systemPlace(system, { cluster: cluster ?? "", environment })];

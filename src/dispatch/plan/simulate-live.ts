@@ -17,7 +17,7 @@ import type { Deps } from "../deps.ts";
 import { fitsWithKind } from "../parse/resolve.ts";
 import { simulateQuestion } from "./simulate.ts";
 
-export type LiveSimulationDeps = Pick<Deps, "clusters" | "people" | "verbs" | "inForce" | "clock">;
+export type LiveSimulationDeps = Pick<Deps, "clusters" | "people" | "verbs" | "inForce" | "clock" | "policy">;
 
 export async function simulateLive(
   deps: LiveSimulationDeps,
@@ -80,16 +80,19 @@ export interface SimulationTarget {
 
 export async function simulateAtPlaces(
   deps: LiveSimulationDeps,
-  { verb, target, args, gains, waiting, sets }: SimulatedCommand,
+  { verb, target, args, gains, waiting, sets, sql }: SimulatedCommand,
   { person, places }: SimulationTarget,
 ): Promise<Question | Refusal> {
+  const { databases = [] } = deps.policy();
+  if (args.database !== undefined && !databases.some(({ name }) => name === args.database))
+    return refuse("bad-argument", `There is no database “${args.database}”.`, "See `/ops help db`");
   const beneficiary = await findBeneficiary(deps, gains);
   if (isRefusal(beneficiary)) return beneficiary;
   const environmentOf = (cluster: string) => deps.clusters.get(cluster)?.info.environment ?? "";
   const clusters = deps.clusters.as({ kind: "person", person, role: null });
   const access = await withRights(clusters, deps.inForce().access, { role: args.role, target });
   return simulateQuestion(
-    { verbs: deps.verbs, access, environmentOf, namedCommands: deps.inForce().podCommands },
+    { verbs: deps.verbs, access, environmentOf, databases, namedCommands: deps.inForce().podCommands },
     {
       verb,
       args,
@@ -101,6 +104,7 @@ export async function simulateAtPlaces(
       places: places(deps.verbs.get(waiting ?? verb)?.intent === "delete" ? "delete" : "update"),
       ...(waiting === undefined ? {} : { waiting }),
       ...(sets === undefined ? {} : { sets }),
+      ...(sql && { sql }),
     },
   );
 }

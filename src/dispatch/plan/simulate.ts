@@ -5,11 +5,14 @@ import { type QuestionInput, toQuestion } from "../../approvals/policy/question.
 import type { NamedCommand } from "../../core/named/command.ts";
 import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
+import type { SimulatedSql } from "../../core/policy/policy-case.ts";
 import type { AccessConfig } from "../../core/records/access.ts";
+import { type DatabaseScope, isDatabaseVerb } from "../../core/records/sql.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { otherVerbQuestions, planScope } from "./question.ts";
 import { systemPlace } from "./read-question.ts";
 import { simulateChange } from "./simulate-change.ts";
+import { simulateDatabaseCommand } from "./simulate-database.ts";
 import { simulateEdits } from "./simulate-edits.ts";
 import { simulateGrant } from "./simulate-grant.ts";
 import { simulatePodCommand } from "./simulate-pod-command.ts";
@@ -24,19 +27,24 @@ export interface SimulationDeps {
   readonly access: Pick<AccessConfig, "roles" | "namespace">;
   readonly environmentOf: (cluster: string) => string;
   readonly namedCommands?: readonly NamedCommand[];
+  readonly databases?: readonly DatabaseScope[] | undefined;
 }
+
+type SimulationInput = Omit<QuestionInput, "verbKind"> & { readonly typedWord?: string; readonly sql?: SimulatedSql };
 
 /**
  * `input` holds scopes and objects as people name them. This builds the question that the bot would ask for that verb,
  * whether it is a read, a grant, a change or a verb without a target.
  */
-export function simulateQuestion(
-  deps: SimulationDeps,
-  { typedWord, ...input }: Omit<QuestionInput, "verbKind"> & { readonly typedWord?: string },
-): Question {
+export function simulateQuestion(deps: SimulationDeps, { typedWord, sql, ...input }: SimulationInput): Question {
   const { waiting, ...others } = input;
   const action = deps.verbs.get(input.verb);
   if (action === undefined) throw new Error(`${input.verb} is no verb`);
+  if (isDatabaseVerb(input.verb)) {
+    const { databases = [], environmentOf } = deps;
+    const question = toQuestion({ typed: input.verb, ...others, verbKind: action.kind });
+    return simulateDatabaseCommand(question, { databases, environmentOf, sql });
+  }
   if (input.verb !== "breakglass") {
     const question = simulateVerb(deps, action, { typed: input.verb, ...others, verbKind: action.kind });
     const words = typedWordQuestions([input.verb, typedWord], question, input.args);
@@ -44,7 +52,7 @@ export function simulateQuestion(
   }
   // Break-glass has no place of its own. It is decided on the plan of the waiting request.
   if (waiting === undefined) return toQuestion({ ...others, verbKind: action.kind });
-  const plan = simulateQuestion(deps, { ...others, verb: waiting });
+  const plan = simulateQuestion(deps, { ...others, verb: waiting, ...(sql && { sql }) });
   return { ...plan, verb: input.verb, verbKind: action.kind, waiting: plan.verb };
 }
 

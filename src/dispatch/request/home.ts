@@ -22,6 +22,7 @@ import type { Person } from "../../core/person.ts";
 import { toPolicyRequester } from "../../core/policy/question.ts";
 import { changedObjects } from "../../core/records/plan.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
+import { isSqlRead } from "../../core/records/sql.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { findMissingApprovals } from "../decide/eligibility.ts";
 import { expiredGroupsParts } from "../decide/expired-groups.ts";
@@ -50,7 +51,9 @@ export async function renderHome(commandDeps: CommandDeps, person: Person): Prom
     deps.store.requests.list({ states: ["pending"], limit: 100 }),
     deps.store.requests.list({ requesterUserId: me, limit: 20 }),
     deps.store.grants.list({ states: ["planned", "active", "ending"], beneficiaryUserId: me, limit: maxGrants }),
-    deps.store.requests.list({ states: ["done", "failed", "unconfirmed", "unknown"], limit: 5 }),
+    deps.store.requests
+      .list({ states: ["done", "failed", "unconfirmed", "unknown"], limit: 25 })
+      .then((ended) => ended.filter(({ plan }) => !isSqlRead(plan.changes)).slice(0, 5)),
     brokenParts(commandDeps, person),
     deps.store.timedEdits.all(),
   ]);

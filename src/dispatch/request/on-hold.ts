@@ -5,8 +5,8 @@ import { plainTime } from "../../core/messages/plain-text.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Store } from "../../core/ports/store.ts";
 import { type HaltSetting, haltTexts } from "../../core/records/halt.ts";
-import { changesOnlySettings } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
+import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 
@@ -66,7 +66,5 @@ export async function checkAgentsNotHalted({ settings }: Settings): Promise<Refu
 /** Shows an approved request as on hold during a halt, even before its execution notices. */
 export function asHalted(request: Request, halted: string | null): Request {
   const isDue = request.state === "approved" && (request.onHold === true || request.plan.notBefore === undefined);
-  return halted === null || !isDue || changesOnlySettings(request.plan)
-    ? request
-    : { ...request, says: halted, onHold: true };
+  return halted === null || !isDue || runsDuringHalt(request) ? request : { ...request, says: halted, onHold: true };
 }

@@ -9,6 +9,7 @@ import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { findRunbookChange, objectChanges, type PlannedChange } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
 import type { Request } from "../../core/records/request.ts";
+import { findSql } from "../../core/records/sql.ts";
 import { findStatementChange } from "../../core/records/statement.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 
@@ -27,7 +28,7 @@ export function isRepeatable(request: Request): boolean {
   const { plan, invocation } = request;
   if (findRunbookChange(plan) !== undefined || releaseIn(plan.changes)?.action === "test") return true;
   // Spark and outside systems number their runs themselves.
-  if (/\b(re)?run$/.test(plan.verb) || plan.changes.some(isPodCommand)) return true;
+  if (/\b(re)?run$/.test(plan.verb) || plan.changes.some(isPodCommand) || findSql(plan.changes)) return true;
   // A sync carries its id only so that it can be followed.
   if (invocation.verb === "sync" && invocation.args.to !== undefined) return false;
   const written = canonicalJson(objectChanges(plan.changes).map(contentOfChange));
@@ -70,8 +71,8 @@ const isWithin = (path: string, outer: string): boolean =>
 
 /** Pointing to a request with secret values would confirm a guess. Statements and deployments have keys of their own. */
 function isComparable({ plan, isUnreadable }: Request): boolean {
-  // Only its requester gets the output of a command, so another person's request is no substitute.
-  if (plan.changes.some(isPodCommand)) return false;
+  // Only its requester gets the output of a command or SQL, so another person's request is no substitute.
+  if (plan.changes.some(isPodCommand) || findSql(plan.changes)) return false;
   const hasSecrets = plan.changes.some((change) =>
     change.kind === "object" ? holdsSecrets(change) : change.kind === "effect" && change.unshown !== undefined,
   );

@@ -10,6 +10,8 @@ export interface FreezeScopeArgs {
   readonly places: readonly string[];
   readonly kinds: readonly string[];
   readonly verbs: readonly string[];
+  /** Environments that are valid without a cluster. */
+  readonly otherEnvironments?: readonly string[];
 }
 
 interface Place {
@@ -26,7 +28,7 @@ export async function readScope(
 ): Promise<FreezeScope | Refusal> {
   const places: Place[] = [];
   for (const word of args.places) {
-    const place = await readPlace(clusters, word);
+    const place = await readPlace(clusters, word, args.otherEnvironments ?? []);
     if (isRefusal(place)) return place;
     places.push(place);
   }
@@ -41,7 +43,7 @@ export async function readScope(
 const everythingWords = ["everything", "all", "*"];
 
 /** Parses an environment or a cluster with an optional namespace: `production`, `production/payments`, `production:payments`. */
-async function readPlace(clusters: Clusters, word: string): Promise<Place | Refusal> {
+async function readPlace(clusters: Clusters, word: string, others: readonly string[]): Promise<Place | Refusal> {
   const [environmentOrCluster = "", namespace = "", ...more] = word
     .split(/[/:]/)
     .filter((part, index) => part !== "" || index === 0);
@@ -57,15 +59,24 @@ async function readPlace(clusters: Clusters, word: string): Promise<Place | Refu
     return { environment: null, cluster: null, ...scope };
   const isEnvironment = all.some((info) => info.environment === environmentOrCluster);
   const isCluster = all.some((info) => info.name === environmentOrCluster);
-  if (!isEnvironment && !isCluster) return await refuseUnknownPlace(clusters, environmentOrCluster);
+  if (!isEnvironment && !isCluster && others.includes(environmentOrCluster)) {
+    if (namespace === "") return { environment: environmentOrCluster, cluster: null, namespace: null };
+    const message = `Nothing was frozen: ${environmentOrCluster} has only databases, and so no namespaces.`;
+    return refuse("no-such-namespace", message, `Did you mean ${environmentOrCluster}?`);
+  }
+  if (!isEnvironment && !isCluster) return await refuseUnknownPlace(clusters, environmentOrCluster, others);
   const found = isEnvironment
     ? { environment: environmentOrCluster, cluster: null, ...scope }
     : { environment: null, cluster: environmentOrCluster, ...scope };
   return (await checkNamespaceExists(clusters, found)) ?? found;
 }
 
-async function refuseUnknownPlace(clusters: Clusters, environmentOrCluster: string): Promise<Refusal> {
-  const names = [...new Set(clusters.all().flatMap((info) => [info.environment, info.name as string]))];
+async function refuseUnknownPlace(
+  clusters: Clusters,
+  environmentOrCluster: string,
+  others: readonly string[],
+): Promise<Refusal> {
+  const names = [...new Set([...clusters.all().flatMap((info) => [info.environment, info.name as string]), ...others])];
   const message = `Nothing was frozen: no environment or cluster is named “${environmentOrCluster}”.`;
   const environments = await environmentsWithNamespace(clusters, environmentOrCluster);
   const suggestions =

@@ -13,6 +13,7 @@ import {
   isApprovedWithRun,
   type Request,
 } from "../../../core/records/request.ts";
+import { isSqlRead } from "../../../core/records/sql.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
@@ -99,12 +100,12 @@ function formatRequestSummary(request: Request): string {
   ].join("");
 }
 
-/** Access, silences and the bot's own settings repair nothing, and a drill's request is what caused the fault. */
+/** Access, silences, SQL reads and the bot's own settings repair nothing, and a drill's request is what caused the fault. */
 function reportedChange(request: Request, { service, drill }: Incident): Pick<ReportedRequest, "change"> {
   const { plan, execution, state, alreadyDone, id } = request;
   if (state !== "done" || execution === null || alreadyDone !== undefined || id === drill?.request) return {};
   const isSilence = effectChanges(plan.changes).some(({ effect }) => effect.includes("silence"));
-  if (plan.access !== undefined || isSilence || changesOnlySettings(plan)) return {};
+  if (plan.access !== undefined || isSilence || changesOnlySettings(plan) || isSqlRead(plan.changes)) return {};
   const changed = touchedObjects(plan.changes).map((object) => serviceText(object));
   const isOfService = service !== null && changed.includes(serviceText(service));
   return {

@@ -1,0 +1,52 @@
+// Builds the changes in a database, with their locks, and the risks of SQL.
+
+import type { JsonObject } from "../../core/json/json.ts";
+import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
+import { type DatabaseScope, type SqlInput, type SqlTable, sqlTraits, sqlVerb } from "../../core/records/sql.ts";
+import { visible } from "../../core/text/visible.ts";
+import { countedRows } from "../database-places.ts";
+
+/** Writes and DDL in one database run one at a time. A read waits for nothing. */
+export function sqlChange(database: DatabaseScope, input: SqlInput, requestId: string): EffectChange {
+  return { ...databaseChange(database, sqlVerb, input), ...(input.kind === "read" && { turn: `read ${requestId}` }) };
+}
+
+/** The effects of `db cancel` and `db kill`. They don't wait for SQL, which may be what they must stop. */
+export function stopSessionChange(
+  database: DatabaseScope,
+  effect: "cancel-query" | "kill-session",
+  input: JsonObject,
+): EffectChange {
+  return { ...databaseChange(database, effect, input), turn: "stop" };
+}
+
+/** Copies only the scope, so that an entry of the configuration can be passed and its logins stay out of the plan. */
+function databaseChange(scope: DatabaseScope, effect: string, input: JsonObject): EffectChange {
+  const { name, environment } = scope;
+  const workloads = scope.workloads.map(({ cluster, namespace }) => ({ cluster, namespace }));
+  const database = { name, environment, workloads };
+  return { kind: "effect", system: `${sqlTraits.system}/${name}`, effect, on: name, input, before: null, database };
+}
+
+/** The risks for the draft of `sql`. */
+export function sqlRisks(input: SqlInput): readonly RiskFact[] {
+  const { kind, otherKinds = [], tables, hiddenCode = [], name } = input;
+  const level = kind === "read" ? "medium" : "high";
+  const risk = (riskKind: RiskKind, says: string): RiskFact => ({ kind: riskKind, level, says, object: "" });
+  const riskOfAny = (riskKind: RiskKind, start: string, names: readonly string[]) =>
+    names.length === 0 ? [] : [risk(riskKind, `${start}: ${visible([...new Set(names)].join(", "))}.`)];
+  const names = (test: (table: SqlTable) => boolean) => tables.filter(test).map((table) => table.name);
+  const [withoutWhere, foreign] = [names((table) => table.lacksWhere === true), names((t) => t.isForeign === true)];
+  const emptied = names(({ operation }) => operation === "truncate" || operation === "drop");
+  const isUnbounded = kind !== "read" && countedRows(input) === null;
+  return [
+    ...riskOfAny("data-loss", "It deletes all data of", emptied),
+    ...riskOfAny("no-where", "It has no WHERE, so it changes every row of", withoutWhere),
+    ...([kind, ...otherKinds].includes("ddl") ? [risk("ddl", "It can change the schema, and can lock tables.")] : []),
+    ...riskOfAny("hidden-code", "It runs code whose effect the bot can't see", hiddenCode),
+    ...riskOfAny("foreign-table", "It uses tables of another server", foreign),
+    ...(isUnbounded ? [risk("unbounded", "No bound on rows holds for all that it changes.")] : []),
+    ...(name === undefined ? [risk("free-sql", "This SQL is not a named query. Read all of it.")] : []),
+  ];
+}

@@ -1,0 +1,33 @@
+// Parses the arguments that `can-i` takes for `sql` and the `db` commands.
+
+import type { SimulatedCommand } from "../../core/ports/requests.ts";
+import { isDatabaseVerb, sqlKinds, sqlVerb } from "../../core/records/sql.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { flag } from "../../core/verbs/params.ts";
+
+export const canIDatabaseParams = {
+  database: flag({ usage: "NAME", summary: "for sql and db: the database" }),
+  sql: flag({ usage: "KIND", summary: "for sql: read, write or ddl; read if left out" }),
+  maxRows: flag({ usage: "N", summary: "for sql: the bound on rows; 1 if left out" }),
+};
+
+type DatabaseArgs = Readonly<Record<"database" | "sql" | "maxRows" | "name", string | undefined>>;
+
+/** In `can-i sql orders`, the word after the verb is a database and no target. */
+export const isDatabaseFirst = (verb = ""): boolean => isDatabaseVerb(verb.toLowerCase().replace("-", " "));
+
+export function canIDatabaseArgs(
+  verb: string,
+  { database, sql, maxRows, name }: DatabaseArgs,
+): Partial<Pick<SimulatedCommand, "args" | "sql">> | Refusal {
+  const bad = (message: string) =>
+    refuse("bad-argument", message, "Example: `/ops can-i sql orders --sql write --max-rows 3`");
+  if (verb !== sqlVerb && (sql ?? maxRows) !== undefined) return bad("Only sql takes --sql and --max-rows.");
+  if (!isDatabaseVerb(verb)) return database === undefined ? {} : bad("Only sql and db take --database.");
+  const args = { ...(database && { database }), ...(name && { query: name }) };
+  if (verb !== sqlVerb) return { args };
+  const kind = sqlKinds.find((one) => one === (sql?.toLowerCase() ?? "read"));
+  if (kind === undefined) return bad(`--sql takes read, write or ddl, not “${sql}”.`);
+  if (!/^\d{1,9}$/.test(maxRows ?? "1")) return bad(`--max-rows takes a number, not “${maxRows}”.`);
+  return { args, sql: { kind, rows: Number(maxRows ?? 1) } };
+}

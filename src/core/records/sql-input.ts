@@ -1,0 +1,57 @@
+// Types for SQL in a plan: what approvers approve, and what the policy knows of its database.
+
+/** `write` changes rows, TRUNCATE included. `ddl` is all else that changes the database. */
+export type SqlKind = "read" | "write" | "ddl";
+
+/** What rules and freezes know of a database. Those on a workload's cluster or namespace hold for it too. */
+export type DatabaseScope = {
+  readonly name: string;
+  readonly environment: string;
+  readonly workloads: readonly { readonly cluster: string; readonly namespace: string }[];
+};
+
+export type SqlTable = {
+  /** With its schema, where that is known. */
+  readonly name: string;
+  readonly operation: "select" | "insert" | "update" | "delete" | "merge" | "truncate" | "create" | "alter" | "drop";
+  /** An UPDATE or DELETE without WHERE. */
+  readonly lacksWhere?: true;
+  readonly isForeign?: true;
+};
+
+/** The `input` of the effect `sql`, all of which is in the digest. */
+export type SqlInput = {
+  /** Exactly the text that is sent. */
+  readonly text: string;
+  /** The strongest kind in it. Only a `read` runs on the reading login. */
+  readonly kind: SqlKind;
+  /**
+   * Its other kinds, whose rules it must pass too. It has `read` if its requester gets rows, as by RETURNING.
+   * A DO block or a CALL is `ddl` and `write`.
+   */
+  readonly otherKinds?: readonly SqlKind[];
+  /** The most rows that it may change, summed over all tables, and the most that it returns. null: no bound. */
+  readonly maxRows: number | null;
+  /** Whether the database counts all that it changes. */
+  readonly countable: boolean;
+  readonly timeoutMs: number;
+  /** For a write or DDL. */
+  readonly lockTimeoutMs?: number;
+  /** The most bytes of its result. */
+  readonly maxBytes?: number;
+  readonly tables: readonly SqlTable[];
+  /** The code that it runs and whose effect can't be seen, such as "DO block" or "trigger audit on orders". */
+  readonly hiddenCode?: readonly string[];
+  /** The name that the configuration gives it. Absent for free SQL. */
+  readonly name?: string;
+  /** With `name`: the values of `$1`, `$2` and so on, and its entry's description. */
+  readonly values?: readonly (string | null)[];
+  readonly description?: string;
+};
+
+/** One kind of statement at a place. */
+export interface SqlFacts {
+  readonly kind: SqlKind;
+  /** The request's bound. null if it has none, or if its effect can't be counted. */
+  readonly rows: number | null;
+}

@@ -1,0 +1,40 @@
+// Recognizes SQL among a plan's changes, and defines how the policy sees its verb.
+
+import type { JsonObject } from "../json/json.ts";
+import type { ChangeTraits } from "../verbs/verb-traits.ts";
+import type { Change } from "./plan.ts";
+import type { SqlInput } from "./sql-input.ts";
+
+export type { DatabaseScope, SqlInput, SqlKind, SqlTable } from "./sql-input.ts";
+
+/** The name of both the verb and its effect. */
+export const sqlVerb = "sql";
+export const sqlKinds = ["read", "write", "ddl"] as const;
+
+export const sqlTraits = {
+  system: "postgres",
+  intent: "other",
+  // Only for named queries.
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
+  runsText: { namedBy: "query", freeIn: ["statement", "script"], valuesIn: ["values", "maxRows"], risk: "free-sql" },
+} as const satisfies ChangeTraits & { readonly system: string };
+
+export const isDatabaseVerb = (verb: string): boolean => /^(sql|db)( |$)/.test(verb);
+
+/** An ended request may have had its input erased. It then has only `database`. */
+export function findSql(changes: readonly Change[]): (SqlInput & { readonly database: string }) | null {
+  const change = changes.find((one) => one.kind === "effect" && one.effect === sqlVerb && one.database !== undefined);
+  return change?.kind === "effect" ? { ...(change.input as SqlInput), database: change.on } : null;
+}
+
+export const isSqlRead = (changes: readonly Change[]): boolean =>
+  changes.length === 1 && findSql(changes)?.kind === "read";
+
+/** What the audit log keeps of SQL, right before it is sent. */
+export function sqlDetails(changes: readonly Change[]): JsonObject {
+  const sql = findSql(changes);
+  if (sql === null) return {};
+  const { text: statement, kind: sqlKind, maxRows, name: query, values = [] } = sql;
+  return { statement, sqlKind, ...(maxRows !== null && { maxRows }), ...(query && { query, values }) };
+}
