@@ -1,6 +1,6 @@
 // Bundles the program and its libraries into a few files, since loading thousands would dominate start-up.
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
-import { join, relative, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build, type Plugin } from "esbuild-wasm";
 import { assets, builtName, installedAt } from "../src/integrations/pictures/assets.ts";
@@ -98,6 +98,8 @@ export async function bundle(entries: readonly Entry[], outdir: string): Promise
   const beside = Object.values(assets);
   for (const asset of beside)
     cpSync(installedAt(asset), join(outdir, "src", "integrations", "pictures", builtName(asset)));
+  for (const [, module] of libraries.filter(([name]) => name.startsWith("libpg-query-")))
+    cpSync(join(dirname(module), "libpg-query.wasm"), join(outdir, "src", "late", "libpg-query.wasm"));
   // Modules that a plugin made up have their namespace in front.
   const inputs = made.flatMap((one) => Object.keys(one.inputs)).filter((file) => !/^[a-z-]+:/.test(file));
   return [...new Set(inputs), ...beside.map((asset) => `node_modules/${asset}`)];

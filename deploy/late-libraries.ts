@@ -10,6 +10,8 @@ import type { Plugin } from "esbuild-wasm";
  */
 const libraries = [
   ...["@bufbuild/cel", "@zip.js/zip.js", "croner", "openid-client", "pg"],
+  // It finds its WebAssembly by `__dirname`, which only a CommonJS file has.
+  "libpg-query",
   // Of @kubernetes/client-node.
   ...["isomorphic-ws", "jsonpath-plus", "socks", "socks-proxy-agent", "tar-fs"],
   // Of undici: an HTTP parser that is off by default.

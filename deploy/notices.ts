@@ -30,8 +30,12 @@ function noticeOf(folder: string): string {
     .flatMap((one) => (statSync(join(folder, one)).isDirectory() ? within(folder, one) : [one]));
   if (files.length === 0 && license === undefined) throw new Error(`${name} says nowhere under which licence it is`);
   const text = files.map((file) => `\n${readFileSync(join(folder, file), "utf8").trim()}\n`).join("");
-  return `${"-".repeat(80)}\n${name} ${version}, ${license ?? "see below"}\n${text}`;
+  return `${"-".repeat(80)}\n${name} ${version}, ${license ?? "see below"}\n${text}${compiledIn(name)}`;
 }
+
+/** This package has only the licence of its wrapper, and not those of the C code in its WebAssembly. */
+const compiledIn = (name: string): string =>
+  name === "libpg-query" ? `\n${readFileSync(new URL("libpg-query-notices.txt", import.meta.url), "utf8")}` : "";
 
 /** Some keep those of the parts that they took over in a folder. */
 const within = (folder: string, inner: string): readonly string[] =>

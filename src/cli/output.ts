@@ -8,7 +8,8 @@ export function formatProblem(message: string, hint: string): string {
 
 export function refusalText(refusal: Refusal): string {
   const choices = (refusal.choices ?? []).map((choice) => `  ${choice.label}`).join("\n");
-  return redact(`${refusal.message}\n${refusal.hint}\n${choices === "" ? "" : `${choices}\n`}`);
+  const excerpt = refusal.excerpt === undefined ? "" : `${refusal.excerpt}\n`;
+  return redact(`${refusal.message}\n${excerpt}${refusal.hint}\n${choices === "" ? "" : `${choices}\n`}`);
 }
 
 /** Prints the refusal as text or JSON, and returns the exit status. */

@@ -83,6 +83,9 @@ export const refusalCodes = {
   "private-incident": "Only the members of the incident's channel can see or change it.",
   "no-such-system": "No such outside system is configured.",
   "no-such-caller": "The token belongs to no caller of the approval service.",
+  // SQL
+  "sql-syntax": "PostgreSQL's parser can't read the SQL.",
+  "sql-refused": "The bot does not run that kind of statement, or that function.",
   // Watches
   "no-watch-account": "The configuration names no account for the channel's watches.",
   "bad-channel": "The bot can't post in the channel.",

@@ -14,6 +14,8 @@ export interface Refusal {
   readonly code: RefusalCode;
   readonly message: string;
   readonly hint: string;
+  /** The typed line with a caret under the mistake, for a fixed-width font. */
+  readonly excerpt?: string;
   /** Only somebody else, such as the bot's admin, can fix it. Signing in does not help. */
   readonly byOthers?: true;
   /** For `not-a-member`: the account is deactivated or does not exist, so no message reaches it. */

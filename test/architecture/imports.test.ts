@@ -53,6 +53,8 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   ),
   "integrations/s3": ["core", "integrations/https", "integrations/cloud"],
   "integrations/kubernetes": ["core", "kubernetes", "integrations/https", "integrations/cloud"],
+  // It reads text, and reaches no database.
+  "integrations/postgres/statements": ["core"],
   "integrations/yaml": ["core", "kubernetes"],
   // It parses YAML and checks charts as the rest of the bot does.
   "integrations/rendering": [
@@ -108,6 +110,7 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   pg: ["src/store/postgres", "src/jobs/bullmq", "bench", "test"],
   ajv: ["src/config", "src/audit", "src/integrations/operators/schema", "test"],
   "@bufbuild/": ["src/approvals/cel", "test"],
+  "libpg-query": ["src/integrations/postgres/statements"],
   "ical.js": ["src/integrations/ical"],
   yaml: [
     "src/config",

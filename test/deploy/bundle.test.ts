@@ -61,6 +61,7 @@ test("threads and what is loaded late work in a folder without packages", async 
     health: 200,
     metrics: true,
     picture: "PNG",
+    query: "SELECT ?",
     traced: true,
   });
   assert.deepEqual(
@@ -79,4 +80,5 @@ test("threads and what is loaded late work in a folder without packages", async 
   const notices = noticesOf(repository, files);
   for (const name of ["kysely", "@bufbuild/cel", "ical.js", "@secretlint/core", "yaml", "@expo-google-fonts/inter"])
     assert.match(notices, new RegExp(`^${name} \\d`, "m"));
+  assert.match(notices, /^libpg-query \d.*PostgreSQL Global Development Group/ms);
 });

@@ -14,6 +14,7 @@ import { personRate } from "../../src/dispatch/rate.ts";
 import { azureTokens, eksTokens, googleTokens } from "../../src/integrations/cloud/index.ts";
 import { readCalendar } from "../../src/integrations/ical/read.ts";
 import { openPictures } from "../../src/integrations/pictures/open.ts";
+import { sqlParser } from "../../src/integrations/postgres/statements/index.ts";
 import { findCredentials } from "../../src/integrations/secretlint/find.ts";
 import { openManifests } from "../../src/integrations/yaml/manifests.ts";
 import { openStore } from "../../src/store/open.ts";
@@ -66,6 +67,7 @@ process.stdout.write(
     health: health.status,
     metrics: (await metrics.text()).includes("process_cpu_seconds_total"),
     picture: Buffer.from(png).toString("latin1", 1, 4),
+    query: await sqlParser.withoutValues("SELECT 1"),
     clouds: await Promise.all(cloudTokens.map((source) => source.get())),
     traced: await tracing.within({ name: "command", request: null }, async () => true),
   }),

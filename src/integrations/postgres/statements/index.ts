@@ -1,0 +1,14 @@
+// Reads SQL with PostgreSQL's own parser, which is loaded at the first call.
+
+import type { SqlParser } from "../../../core/ports/sql-statements.ts";
+
+export const sqlParser: SqlParser = {
+  async readStatements(text) {
+    const { readStatements } = await import("./read.ts");
+    return readStatements(text);
+  },
+  async withoutValues(queryText) {
+    const { withoutValues } = await import("./without-values.ts");
+    return withoutValues(queryText);
+  },
+};

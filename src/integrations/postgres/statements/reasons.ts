@@ -1,0 +1,79 @@
+// Says why a kind of statement or function is refused, and what to do instead.
+
+export interface Reason {
+  /** Follows the name of what is refused. */
+  readonly why: string;
+  readonly instead: string;
+}
+
+const elsewhere = "Ask the database's admin to do it outside the bot.";
+
+export const reasons = {
+  transaction: {
+    why: "controls the transaction, which the bot adds itself",
+    instead: "Send only the statements between BEGIN and COMMIT. They all run in one transaction.",
+  },
+  setting: {
+    why: "changes the session, and could lift the bot's limits",
+    instead: "Leave it out. Use --timeout for more time, and write a table's schema before its name.",
+  },
+  constraints: {
+    why: "changes when constraints are checked, which the bot controls to count rows",
+    instead: "Leave it out. Order the statements so that the constraints hold, or join them with WITH.",
+  },
+  session: { why: "changes the session, which ends with the request", instead: "Leave it out." },
+  notify: {
+    why: "passes messages between sessions, which the bot can't show or count",
+    instead: "Leave it out. Let the application send or receive the notification.",
+  },
+  prepared: {
+    why: "uses a prepared statement, which outlives the transaction",
+    instead: "Send the statement itself, with its values.",
+  },
+  cursor: {
+    why: "uses a cursor, which the bot does not keep",
+    instead: "Send the query itself, or pick the rows with WHERE and LIMIT.",
+  },
+  temporary: {
+    why: "belongs to the session, and outlives the transaction",
+    instead: "Use a WITH query, or an ordinary table that you drop afterwards.",
+  },
+  sessionLock: {
+    why: "works on a lock that outlives the transaction",
+    instead: "Use pg_advisory_xact_lock(), whose lock ends with the transaction.",
+  },
+  noTransaction: { why: "can't run in a transaction, and the bot runs everything in one", instead: elsewhere },
+  concurrently: {
+    why: "can't run in a transaction, and the bot runs everything in one",
+    instead: "Use your migration tool. For a small table, leave out CONCURRENTLY: the card then shows the lock.",
+  },
+  vacuum: {
+    why: "can't run in a transaction, and the bot runs everything in one",
+    instead: `For new statistics, send ANALYZE alone. Otherwise: ${elsewhere}`,
+  },
+  copy: {
+    why: "moves data through a file, a program or a stream that approvers can't see",
+    instead: "To export rows, send a SELECT: a long result comes as CSV. To add rows, send an INSERT.",
+  },
+  files: { why: "reaches files or programs on the database's server", instead: elsewhere },
+  signal: {
+    why: "stops a session by its pid, which may be another session's after the approval",
+    instead: "Use the bot's commands “db cancel” and “db kill”. They hit only the session that was approved.",
+  },
+  server: { why: "acts on the server at once, and no rollback undoes it", instead: elsewhere },
+  replication: { why: "controls replication or backups", instead: elsewhere },
+  statistics: { why: "changes the statistics by which the bot counts rows and finds slow queries", instead: elsewhere },
+  otherConnection: {
+    why: "works over another connection, outside the bot's transaction",
+    instead: "Send the statement to that database itself.",
+  },
+  runsText: { why: "runs SQL from a string, which the bot can't check", instead: "Send that query itself." },
+  password: {
+    why: "would be shown to approvers, and kept in the audit log",
+    instead: "Set it outside the bot, such as with \\password in psql. If it is a real password, change it.",
+  },
+  unknown: { why: "is a kind of statement that the bot does not run", instead: elsewhere },
+} as const satisfies Readonly<Record<string, Reason>>;
+
+/** What is refused, in fixed words or by the name of a built-in, and why. */
+export type Refused = readonly [what: string, reason: Reason];
