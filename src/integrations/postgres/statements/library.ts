@@ -20,7 +20,7 @@ export interface Token {
   readonly end: number;
 }
 
-export interface Scanned {
+interface Scanned {
   /** Without comments. */
   readonly tokens: readonly Token[];
   /** The text before the first thing that is no token, such as a string without its end. */

@@ -2,7 +2,7 @@
 
 import { visible } from "../../../core/text/visible.ts";
 
-export interface Place {
+interface Place {
   /** Both from 1. The column is in characters, and a tab is one. */
   readonly line: number;
   readonly column: number;

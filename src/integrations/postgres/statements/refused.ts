@@ -4,6 +4,7 @@ import type { TransactionStmtKind } from "libpg-query";
 import { isKnownStatement } from "./commands.ts";
 import { refusedFunction } from "./functions.ts";
 import { fieldNames } from "./names.ts";
+import { isPasswordOption } from "./passwords.ts";
 import { type Refused, reasons } from "./reasons.ts";
 import { as, isOptionOn, type NodeType, nameParts, type Visit } from "./tree.ts";
 
@@ -82,14 +83,14 @@ function changesSession({ type, node, parent, field }: Visit): Refused | null {
         return ["UPDATE pg_settings", reasons.setting];
       return node.relpersistence === "t" || isTemporarySchema(node.schemaname) ? temporary : null;
     case "String":
-      return isTemporarySchema(node.sval) ? temporary : null;
+      return parent?.type !== "ColumnRef" && isTemporarySchema(node.sval) ? temporary : null;
     default:
       return null;
   }
 }
 
 const temporary: Refused = ["A temporary object", reasons.temporary];
-const isTemporarySchema = (name = ""): boolean => name === "pg_temp" || name.startsWith("pg_temp_");
+const isTemporarySchema = (name = ""): boolean => /^pg_temp(_\d+)?$/.test(name);
 
 function needsNoTransaction({ type, node }: Visit): Refused | null {
   switch (type) {
@@ -130,7 +131,7 @@ function reachesOutside({ type, node, parent }: Visit): Refused | null {
   if (type === "DropStmt" && node.removeType === "OBJECT_PUBLICATION") return ["DROP PUBLICATION", reasons.replication];
   if (type !== "DefElem" || node.arg === undefined) return null;
   const { defname = "", arg } = node;
-  if (defname.endsWith("password") || defname.endsWith("secret")) return ["A password", reasons.password];
+  if (isPasswordOption(defname, as("String", arg)?.sval)) return ["A password", reasons.password];
   // With these options of file_fdw, a SELECT does what COPY does.
   if (defname === "program" || defname === "filename") return [`The option ${defname}`, reasons.files];
   const language = defname === "language" && parent?.type === "CreateFunctionStmt" ? as("String", arg)?.sval : "";

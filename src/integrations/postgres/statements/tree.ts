@@ -19,7 +19,7 @@ export type Visit<T extends NodeType = NodeType> = {
 }[T];
 
 /** In nodes, so also the longest chain of `+` or UNION. It keeps the recursion here far from the end of the stack. */
-export const maxDepth = 500;
+const maxDepth = 500;
 
 /** The library leaves out the type of a node where the field allows only one. */
 const typeByField: Readonly<Record<string, NodeType>> = {

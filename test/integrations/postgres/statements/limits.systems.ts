@@ -1,6 +1,7 @@
 // Tests that the parser survives the deepest text, keeps no memory, and takes time in proportion to the text.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { sqlParser } from "../../../../src/integrations/postgres/statements/index.ts";
@@ -17,6 +18,9 @@ test("10,000 calls leave no memory behind, also if they fail", async (t) => {
       const text = texts[call % texts.length] ?? "";
       await (call % 2 === 0 ? sqlParser.readStatements(text) : sqlParser.withoutValues(text));
     }
+    // The test runner remembers each promise until a turn of the event loop after its collection.
+    collect();
+    await setImmediate();
     collect();
     const { heapUsed, external, rss, heapTotal } = process.memoryUsage();
     return { kept: heapUsed + external, resident: rss - heapTotal };

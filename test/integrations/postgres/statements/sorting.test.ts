@@ -5,11 +5,12 @@ import { isRefusal } from "../../../../src/core/refusal.ts";
 import { sqlParser } from "../../../../src/integrations/postgres/statements/index.ts";
 import { sortedCases } from "./cases.ts";
 import { lockCases } from "./lock-cases.ts";
+import { moreCases } from "./more-cases.ts";
 import { assertRows, dotted, refusal, statement, statements } from "./read.ts";
 
 test("Guarantee (input): SQL is sorted or refused by what it does, whatever it looks like", async () => {
   assert.ok(sortedCases.length >= 120);
-  await assertRows(sortedCases, async (text) => {
+  await assertRows([...sortedCases, ...moreCases], async (text) => {
     const read = await sqlParser.readStatements(text);
     if (isRefusal(read)) return read.message.split(" is refused")[0] ?? "";
     // Each statement is sent by itself, so its text alone must mean the same.
