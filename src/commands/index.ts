@@ -2,8 +2,8 @@
 
 import { approvalService } from "../core/records/statement.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
+import { isTextParam } from "../core/verbs/text-params.ts";
 import type { TraitsByVerb, VerbTraits } from "../core/verbs/verb-traits.ts";
-import { isTextParam } from "../core/verbs/verb-traits.ts";
 import { statementAction } from "../features/approval-service/model/verb.ts";
 import { sections, systems } from "../integrations/index.ts";
 import { access } from "./access/index.ts";

@@ -4,7 +4,7 @@
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { SimulatedPerson, SimulatedRequest } from "../../core/policy/policy-case.ts";
 import { isDatabaseVerb, sqlTraits, sqlVerb } from "../../core/records/sql.ts";
-import { isTextParam } from "../../core/verbs/verb-traits.ts";
+import { isTextParam } from "../../core/verbs/text-params.ts";
 import type { Domain } from "../cel/types.ts";
 import { argNameProblems, valueProblem } from "./args.ts";
 import { canonicalKind, unknownKindProblems } from "./kinds.ts";

@@ -42,9 +42,6 @@ export interface RunsText {
   readonly risk: RiskKind;
 }
 
-export const isTextParam = (text: RunsText | undefined, param: string): boolean =>
-  text !== undefined && [...text.freeIn, ...text.valuesIn].includes(param);
-
 export interface ChangeTraits {
   /** Rules and freezes that restrict this verb restrict it too. Rules that allow it do not. */
   readonly intent: Intent;

@@ -5,7 +5,7 @@ import { sqlRisks } from "../../changes/drafts/database.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
 import type { SimulatedSql } from "../../core/policy/policy-case.ts";
 import { type DatabaseScope, type SqlInput, sqlTraits, sqlVerb } from "../../core/records/sql.ts";
-import { isTextParam } from "../../core/verbs/verb-traits.ts";
+import { isTextParam } from "../../core/verbs/text-params.ts";
 import { systemPlace } from "./read-question.ts";
 
 interface DatabaseSimulation {

@@ -3,7 +3,7 @@
 import type { NamedCommand } from "../../core/named/command.ts";
 import { execTraits } from "../../core/policy/pod-commands.ts";
 import type { Place, Question, StepQuestion } from "../../core/policy/policy.ts";
-import { isTextParam } from "../../core/verbs/verb-traits.ts";
+import { isTextParam } from "../../core/verbs/text-params.ts";
 
 const { namedBy, risk } = execTraits.runsText;
 
