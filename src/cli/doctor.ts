@@ -35,6 +35,7 @@ import { checkClusterChanges } from "./doctor/cluster-changes.ts";
 import { checkClusterIdentities } from "./doctor/cluster-identities.ts";
 import { checkClusters } from "./doctor/clusters.ts";
 import { checkDatabase } from "./doctor/database.ts";
+import { checkDatabases } from "./doctor/databases.ts";
 import { checkDeadEnds } from "./doctor/dead-ends.ts";
 import { checkDestinations } from "./doctor/destinations.ts";
 import { checkEnforcement } from "./doctor/enforcement.ts";
@@ -214,6 +215,7 @@ const checks: readonly (readonly [what: string, check: Check, ...parts: DoctorPa
   ["agents' tokens", checkAgentTokens, "systems"],
   ["outside systems", checkSystems, "systems"],
   ["rules for outside systems", checkSystemRules, "systems"],
+  ["databases", checkDatabases, "systems"],
   ["alert webhook", checkWebhook, "systems"],
   ["approval service", checkCallers, "systems"],
   ["clusters", checkClusters, "clusters"],

@@ -17,6 +17,7 @@ import { envFileBeside, envFileName, withVariables } from "./env-file.ts";
 import { addAlerts, tokenFileName } from "./init/alerts.ts";
 import { homeCluster } from "./init/cluster-setup.ts";
 import { addCluster } from "./init/clusters.ts";
+import { addDatabase } from "./init/database.ts";
 import { mapDestinations } from "./init/destinations.ts";
 import { casesFileName, type Draft, pathBesideConfig, readText, secretName, YamlFile } from "./init/draft.ts";
 import { type OutputFile, writeFiles } from "./init/files.ts";
@@ -43,6 +44,7 @@ const answerFlags = [
   ...["context", "name", "environment", "with", "prometheus-url", "alertmanager-url", "loki-url"],
   ...["cloud-identity", "bot-user", "destinations", "on-call", "time-zone", "url"],
   ...["issuer", "client-id", "slack-client-id", "idp-engineers", "idp-approvers", "user-prefix"],
+  ...["workloads", "logins", "schemas", "owner", "tls", "ca-file"],
 ];
 
 const options = {
@@ -143,6 +145,7 @@ async function openDraft(questions: Questions, file: string): Promise<Draft> {
     buildsImage: false,
     isRotation: false,
     addsSignIn: false,
+    addsDatabase: false,
     manualSteps: [],
   };
 }
@@ -185,7 +188,8 @@ async function setUp(run: InitRun): Promise<() => Promise<void>> {
   return () => prepareChannels(questions, workspace, channels, [...new Set([...engineers.ids, ...approvers.ids])]);
 }
 
-async function addToInstallation(run: InitRun): Promise<undefined> {
+/** May return a function to call once the files are written. */
+async function addToInstallation(run: InitRun): Promise<(() => void) | undefined> {
   const { questions, draft, workspace, env, build } = run;
   const choice = await questions.select(
     { flag: "add", message: `${draft.config.file} exists. What do you want to add?` },
@@ -193,6 +197,7 @@ async function addToInstallation(run: InitRun): Promise<undefined> {
       { value: "cluster", label: "A cluster" },
       { value: "alerts", label: "Incidents from Alertmanager's alerts" },
       { value: "sign-in", label: "Company sign-in", hint: "people then act with their own rights" },
+      { value: "database", label: "A PostgreSQL database", hint: "what is slow, and approved SQL" },
       { value: "destinations", label: "The destinations of an Argo CD hub", hint: "which cluster each one is" },
       { value: "rbac", label: "Nothing: write the RBAC again", hint: "after an upgrade, or a change of the policy" },
       { value: "tokens", label: "Nothing: replace tokens" },
@@ -207,6 +212,7 @@ async function addToInstallation(run: InitRun): Promise<undefined> {
   else if (choice === "alerts") await addAlerts(questions, draft, workspace);
   else if (choice === "sign-in") await addSignIn(questions, draft, env);
   if (choice === "cluster" || choice === "destinations") await mapDestinations(run);
+  return choice === "database" ? await addDatabase(questions, draft, env) : undefined;
 }
 
 function loadDraftConfig({ config: { text, file } }: Draft): Config {
@@ -267,7 +273,10 @@ async function finish(questions: Questions, written: InitResult, env: NodeJS.Pro
       .catch(() => false);
     if (isApplied) rbac = [];
   }
-  const skip = isLocal ? (rbac.length > 0 ? (["clusters"] as const) : []) : podParts;
+  // A new database does not have its logins yet.
+  const isPending = (part: string) =>
+    (part === "clusters" && rbac.length > 0) || (part === "systems" && draft.addsDatabase);
+  const skip = isLocal ? podParts.filter(isPending) : podParts;
   const write = (text: string): void => void process.stdout.write(text);
   write("\n");
   const { failed } = await runDoctor({ file: draft.config.file, env, write, skip, uses: "file" });

@@ -6,6 +6,7 @@ import { listAt, textAt } from "../core/json/json.ts";
 import { namesAt, prefixProblemPaths } from "./checks.ts";
 import { accessProblems } from "./sections/access-checks.ts";
 import { agentOAuthProblems } from "./sections/agent-oauth.ts";
+import { databaseProblems } from "./sections/databases/databases.ts";
 import { installationProblems } from "./sections/installation.ts";
 import { namedCommandProblems } from "./sections/named/pod-commands.ts";
 import { foreignIssuerProblems } from "./sections/on-call.ts";
@@ -28,6 +29,7 @@ export function crossSectionProblems(config: Config): readonly Problem[] {
     ...priceProblems(config),
     ...promotionProblems(config),
     ...namedCommandProblems(config),
+    ...databaseProblems(config),
   ];
 }
 

@@ -14,6 +14,7 @@ import { breakGlass } from "./sections/break-glass.ts";
 import { channels } from "./sections/channels.ts";
 import { clusters } from "./sections/clusters.ts";
 import { database } from "./sections/database.ts";
+import { databases } from "./sections/databases/databases.ts";
 import { groups } from "./sections/groups.ts";
 import { helm } from "./sections/helm.ts";
 import { identity } from "./sections/identity.ts";
@@ -59,6 +60,7 @@ export const configuration = s.object("The one configuration file.", ["clusters"
   ),
   schedules,
   podCommands,
+  databases,
   incidents,
   afterChange,
   prices,

@@ -13,6 +13,7 @@ import { configSchemaWith, configuration } from "./schema.ts";
 import { accessConfig } from "./sections/access.ts";
 import { clusterConfig } from "./sections/clusters.ts";
 import { databaseConfig } from "./sections/database.ts";
+import { toDatabaseEntry } from "./sections/databases/databases.ts";
 import { groupConfigs } from "./sections/groups.ts";
 import { identityConfig } from "./sections/identity.ts";
 import { jobsConfig } from "./sections/jobs.ts";
@@ -46,6 +47,7 @@ export function toConfig(file: JsonObject, extraSections: readonly Section[] = [
     [...access.targets, ...listAt(file, "dataos").map((server) => ({ claim: textAt(server, "claim") || "sub" }))],
   );
   const podCommands = clusters.flatMap(({ name, podCommands: open }) => (open ? [[name, open] as const] : []));
+  const databases = (parsed.databases ?? []).map(toDatabaseEntry);
   return {
     file,
     policySource,
@@ -63,6 +65,7 @@ export function toConfig(file: JsonObject, extraSections: readonly Section[] = [
     policy: {
       ...policy,
       ...(podCommands.length > 0 && { podCommands: Object.fromEntries(podCommands) }),
+      ...(databases.length > 0 && { databases }),
       digest: digestOfAll(policy.digest, withOldNames(configSchemaWith(extraSections), policySource)),
     },
     agents: parsed.agents ?? null,
@@ -79,6 +82,7 @@ export function toConfig(file: JsonObject, extraSections: readonly Section[] = [
     helm: parsed.helm ?? { upgradeByDefault: false },
     runbooks: parsed.runbooks.map(toRunbook),
     podCommands: (parsed.podCommands ?? []).map(toNamedCommand),
+    databases,
     schedules: parsed.schedules ?? null,
     database: databaseConfig(parsed.database),
     retention: retentionConfig(parsed.retention),

@@ -20,6 +20,7 @@ import { jira } from "./jira/index.ts";
 import { loki } from "./loki/index.ts";
 import { operators } from "./operators/index.ts";
 import { pagerduty } from "./pagerduty/index.ts";
+import { postgres } from "./postgres/index.ts";
 import { prometheus } from "./prometheus/index.ts";
 import { queryEngine } from "./query-engine/index.ts";
 import { scim } from "./scim/index.ts";
@@ -56,6 +57,7 @@ export const systems: readonly ListedSystem[] = [
   gitea,
   githubRepositories,
   gitlabRepositories,
+  postgres,
 ];
 
 /** The configuration sections of systems that are not configured elsewhere, and of the systems that call the bot. */

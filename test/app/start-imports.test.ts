@@ -56,6 +56,7 @@ const optionalParts = {
   Helm: ["src/integrations/kubernetes/helm", "src/integrations/helm-repositories/registry.ts"],
   BullMQ: ["src/jobs/bullmq/open.ts"],
   PostgreSQL: ["src/store/postgres/open.ts", "src/store/postgres/write-queue.ts"],
+  databases: ["src/integrations/postgres/connection", "src/integrations/postgres/rights"],
   NATS: ["src/integrations/nats/session.ts"],
   MCP: ["src/features/agents/mcp/protocol.ts", "src/app/agent-tokens.ts"],
   "sign-in": ["src/integrations/oidc"],

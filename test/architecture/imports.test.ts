@@ -70,6 +70,8 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "integrations/prometheus": [...system, "kubernetes"],
   // A cloud's registry takes the bot's identity in that cloud.
   "integrations/helm-repositories": [...system, "integrations/cloud"],
+  // A cloud's database does too.
+  "integrations/postgres": [...system, "integrations/cloud"],
   // It writes manifests as YAML.
   "integrations/dataos": [...system, "kubernetes"],
   // It shares the protocol with the kit.
@@ -107,7 +109,7 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   kysely: ["src/store", "test"],
   bullmq: ["src/jobs/bullmq", "bench", "test"],
   ioredis: ["src/jobs/bullmq", "bench", "test"],
-  pg: ["src/store/postgres", "src/jobs/bullmq", "bench", "test"],
+  pg: ["src/store/postgres", "src/integrations/postgres/connection", "src/jobs/bullmq", "bench", "test"],
   ajv: ["src/config", "src/audit", "src/integrations/operators/schema", "test"],
   "@bufbuild/": ["src/approvals/cel", "test"],
   "libpg-query": ["src/integrations/postgres/statements"],

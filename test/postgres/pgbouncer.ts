@@ -20,6 +20,7 @@ export async function startPgbouncer(
   url: string,
   mode: PoolMode,
   poolSize = 20,
+  more: { readonly passwords?: Readonly<Record<string, string>>; readonly settings?: readonly string[] } = {},
 ): Promise<string> {
   const program = findPgbouncer(process.env);
   const server = new URL(url);
@@ -27,7 +28,9 @@ export async function startPgbouncer(
   t.after(() => rm(directory, { recursive: true, force: true }));
   const [port] = await freePorts(1);
   const files = {
-    "users.txt": `"${server.username}" "${server.password}"\n`,
+    "users.txt": Object.entries({ [server.username]: server.password, ...more.passwords })
+      .map(([user, password]) => `"${user}" "${password}"\n`)
+      .join(""),
     "pgbouncer.ini": `[databases]
 * = host=${server.hostname} port=${server.port}
 [pgbouncer]
@@ -38,6 +41,7 @@ auth_type = scram-sha-256
 auth_file = ${join(directory, "users.txt")}
 pool_mode = ${mode}
 default_pool_size = ${poolSize}
+${(more.settings ?? []).join("\n")}
 `,
   };
   // It refuses to run as root, as PostgreSQL does.

@@ -40,6 +40,8 @@ export interface ServerOptions {
   readonly standby?: boolean;
   /** Default true. */
   readonly tls?: boolean;
+  /** Such as `max_connections=20`. */
+  readonly settings?: readonly string[];
 }
 
 /** Throws with how to install it where PostgreSQL is missing. */
@@ -52,22 +54,26 @@ export async function startServer(environment: NodeJS.ProcessEnv, options: Serve
   const data = await initialise({ programs, as, directory, password });
   if (options.standby === true) await writeFile(join(data, "standby.signal"), "", { mode: 0o644 });
   const caFile = await certificates(directory, data, as);
-  return serve({ programs, as, directory }, { password, caFile, tls: options.tls !== false });
+  return serve(
+    { programs, as, directory },
+    { password, caFile, tls: options.tls !== false, settings: options.settings ?? [] },
+  );
 }
 
 export interface Served {
   readonly password: string;
   readonly caFile: string;
   readonly tls: boolean;
+  readonly settings?: readonly string[];
 }
 
 /** On the data that lie in `data` below the directory; both go when it is stopped. */
-export async function serve(place: ServerLocation, { password, caFile, tls }: Served): Promise<Server> {
+export async function serve(place: ServerLocation, { password, caFile, tls, settings = [] }: Served): Promise<Server> {
   const { directory } = place;
   const [port] = await freePorts(1);
   if (port === undefined) throw new Error("no free port");
   const url = `postgres://${user}:${password}@127.0.0.1:${port}/postgres`;
-  const launch = () => startPostgres({ ...place, data: dataIn(place), port, tls });
+  const launch = () => startPostgres({ ...place, data: dataIn(place), port, tls, settings });
   let process_ = await launch();
   await answering(url, process_);
   return {
@@ -142,7 +148,7 @@ async function certificates(directory: string, data: string, as: RunAsUser): Pro
 }
 
 async function startPostgres(
-  of: ServerLocation & { readonly data: string; readonly port: number; readonly tls: boolean },
+  of: ServerLocation & { readonly data: string; readonly port: number } & Required<Pick<Served, "tls" | "settings">>,
 ): Promise<Started> {
   const { programs, as, directory, data, port, tls } = of;
   // A server that was killed leaves its mark and its children a moment longer.
@@ -152,6 +158,7 @@ async function startPostgres(
     "shared_buffers=64MB",
     `ssl=${tls ? "on" : "off"}`,
     `unix_socket_directories=${directory}`,
+    ...of.settings,
   ];
   const args = ["-D", data, "-h", "127.0.0.1", "-p", String(port), ...settings.flatMap((setting) => ["-c", setting])];
   const asWhom =

@@ -7,6 +7,7 @@ import { errorMessage } from "../../core/text/error-message.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { systems } from "../../integrations/index.ts";
+import { isDatabaseSystem } from "../../integrations/system/database.ts";
 import type { ConfiguredServer } from "../../integrations/system/define.ts";
 import { configuredServers, type OpenedInstance, openInstance } from "../../integrations/system/open.ts";
 import type { ListedSystem } from "../../integrations/system/over-nats.ts";
@@ -16,9 +17,10 @@ import { proxyHint } from "./proxy.ts";
 import { checkSource } from "./sources.ts";
 
 export const checkSystems: Check = async ({ config, secrets }) => {
-  const configured = systems.flatMap((system) =>
-    configuredServers(system, config, secrets.named).map((server) => ({ system, server })),
-  );
+  // Databases have a check of their own, for each login.
+  const configured = systems
+    .filter((system) => !isDatabaseSystem(system))
+    .flatMap((system) => configuredServers(system, config, secrets.named).map((server) => ({ system, server })));
   const found = await Promise.all(configured.map(({ system, server }) => checkInstance(system, server, secrets)));
   return found.flat();
 };

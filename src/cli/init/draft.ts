@@ -138,6 +138,7 @@ export interface Draft {
   isRotation: boolean;
   /** Sign-in is being added, so the new RBAC removes rights that the bot needs until the change is approved. */
   addsSignIn: boolean;
+  addsDatabase: boolean;
   /** What the admin must do elsewhere, besides installing. */
   readonly manualSteps: string[];
 }

@@ -15,6 +15,7 @@ import type { PromotionConfig } from "../records/promotion.ts";
 import type { WatchTopic } from "../records/watch.ts";
 import type { Runbook } from "../runbooks/runbook.ts";
 import type { AuthConfig } from "./auth.ts";
+import type { DatabaseEntry } from "./databases.ts";
 import type { Prices } from "./prices.ts";
 
 export interface Config {
@@ -47,6 +48,8 @@ export interface Config {
   readonly prices: readonly (Prices & { readonly cluster: string })[];
   readonly runbooks: readonly Runbook[];
   readonly podCommands: readonly NamedCommand[];
+  /** The databases that people reach. The bot's own is `database`. */
+  readonly databases: readonly DatabaseEntry[];
   /** The account that runs scheduled commands. null: nothing can be scheduled. */
   readonly schedules: { readonly account: string } | null;
   /**

@@ -4,6 +4,7 @@ import type { ClusterScope } from "../config/covered-clusters.ts";
 import { pipelineSystem } from "../records/ci.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ChangeMarks } from "./change-marks.ts";
+import type { Database } from "./databases.ts";
 import type { Gauge } from "./gauge.ts";
 import type { GitRepository } from "./git.ts";
 import type { LogSearch } from "./log-search.ts";
@@ -32,6 +33,7 @@ export interface SystemInstance {
   readonly port: unknown;
   readonly pipelines?: Pipelines;
   readonly engine?: QueryEngine;
+  readonly database?: Database;
   /** Lists the resources that people can name in commands. */
   readonly resources?: () => Promise<readonly ResourceName[] | Refusal>;
 }

@@ -1,4 +1,5 @@
 // Tells people that the outside system they asked for is in the configuration file, and only waits for approval.
+import { databaseSystem } from "../../core/config/databases.ts";
 import { differingSections } from "../../core/policy/policy-sections.ts";
 import type { PolicyFile } from "../../core/ports/policy-file.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -10,15 +11,16 @@ export async function withAwaitedApproval(
   refusal: Refusal,
 ): Promise<Refusal> {
   if (refusal.code !== "no-such-system" || system === undefined) return refusal;
+  const section = system === databaseSystem ? "databases" : system;
   const offered = await file.offered();
-  if (isRefusal(offered) || offered.source[system] === undefined) return refusal;
+  if (isRefusal(offered) || offered.source[section] === undefined) return refusal;
   const { source } = file.inForce();
-  if (!differingSections(source, offered.source).includes(system)) return refusal;
+  if (!differingSections(source, offered.source).includes(section)) return refusal;
   const hint = "See the change with `/ops policy`, and request it with `/ops policy apply because …`";
-  if (source[system] === undefined)
-    return refuse(refusal.code, `“${system}” is in the configuration file, and waits for approval.`, hint);
+  if (source[section] === undefined)
+    return refuse(refusal.code, `“${section}” is in the configuration file, and waits for approval.`, hint);
   return {
     ...refusal,
-    message: `${refusal.message} A change of “${system}” in the configuration file waits for approval.`,
+    message: `${refusal.message} A change of “${section}” in the configuration file waits for approval.`,
   };
 }

@@ -3,6 +3,7 @@
 // until its first use. No program is ever run.
 export { type AwsSigner, awsSigner } from "./aws-signer.ts";
 export { azureTokens, detectAzureLogin } from "./azure.ts";
+export { databaseTokens } from "./database-tokens.ts";
 export { eksTokens } from "./eks.ts";
 export { googleTokens } from "./google.ts";
 export { CredentialError, createRenewingCache, type ExpiringValue, type TokenSource } from "./renewing.ts";

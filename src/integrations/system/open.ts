@@ -26,9 +26,10 @@ import { openNats } from "../nats/broker.ts";
 import { openAuth, withoutScheme } from "./auth.ts";
 import { portsByCluster } from "./by-cluster.ts";
 import { readCertificates } from "./credential-files.ts";
+import { isDatabaseSystem } from "./database.ts";
 import type { AnySystem, ConfiguredServer } from "./define.ts";
 import type { Logs } from "./log-search.ts";
-import { isOverNats, type ListedSystem } from "./over-nats.ts";
+import { isOverNats, type ListedSystem, type NatsSystem } from "./over-nats.ts";
 import { readServers } from "./section.ts";
 import type { Traces } from "./trace-search.ts";
 
@@ -50,7 +51,7 @@ export interface OpenedInstance extends SystemInstance {
   readonly marks: ChangeMarks | null;
   readonly tracker: Tracker | null;
   readonly repositories: readonly GitRepository[];
-  /** Why it is never called: its settings name one of the bot's own secrets. */
+  /** Why it is never called: its settings name one of the bot's own secrets, or its store. */
   readonly withheld?: string;
   /** Present if the client holds a connection. */
   readonly close?: () => Promise<void>;
@@ -114,11 +115,13 @@ export function openInstance(
   openBroker: OpenBroker = openNats,
 ): OpenedInstance {
   const { name, title, called, clusters, url } = configured;
-  const { port, ...closing } = openPort(system, configured, { named: lookUpSecret, openBroker });
+  const { port, ...opened }: OpenedPort = isDatabaseSystem(system)
+    ? system.openDatabase(configured, lookUpSecret)
+    : openPort(system, configured, { named: lookUpSecret, openBroker });
   const { clusterScope = { ...emptyScope, clusters, known: clusters } } = configured;
   const portForCluster = (cluster: string | null) =>
     system.inView?.(port, narrowToCluster(clusterScope, cluster)) ?? port;
-  const key = name === system.name ? name : `${system.name}/${name}`;
+  const key = name === system.name && opened.database === undefined ? name : `${system.name}/${name}`;
   return {
     system: system.name,
     name,
@@ -126,7 +129,7 @@ export function openInstance(
     called,
     clusters,
     port,
-    ...closing,
+    ...opened,
     clusterScope,
     key,
     effects: system.effects === undefined ? null : { ...system.effects(port), identity: url, clusters },
@@ -151,12 +154,14 @@ export function openInstance(
   };
 }
 
+type OpenedPort = Pick<OpenedInstance, "port" | "close" | "withheld" | "database">;
+
 /** A server whose settings name one of the bot's own secrets gets no secrets. The bot must start, so people can approve a fix. */
 function openPort(
-  system: ListedSystem,
+  system: AnySystem | NatsSystem,
   configured: ConfiguredServer<unknown>,
   { named: lookUpSecret, openBroker }: { readonly named: SecretLookup; readonly openBroker: OpenBroker },
-): Pick<OpenedInstance, "port" | "close" | "withheld"> {
+): OpenedPort {
   const { title, called, settings } = configured;
   const open = (api: () => JsonApi, address: () => BrokerAddress, lookup: SecretLookup) => {
     if (!isOverNats(system)) return { port: system.open(api(), settings, lookup) };

@@ -3,6 +3,7 @@
 import type { Broker } from "../../core/ports/broker.ts";
 import type { Params } from "../../core/verbs/params.ts";
 import { defineChangeVerb, type SystemChange } from "./change.ts";
+import type { DatabaseSystem } from "./database.ts";
 import type { AnySystem, SystemDefinition } from "./define.ts";
 import { defineReadVerb, type SystemRead } from "./read.ts";
 
@@ -18,10 +19,10 @@ export interface NatsSystem extends Omit<AnySystem, "open"> {
 }
 
 /** An entry in the list of systems. */
-export type ListedSystem = AnySystem | NatsSystem;
+export type ListedSystem = AnySystem | NatsSystem | DatabaseSystem;
 
 export const isOverNats = (system: object): system is NatsSystem => "openOverNats" in system;
-export const isOverHttps = (system: ListedSystem): system is AnySystem => !isOverNats(system);
+export const isOverHttps = (system: ListedSystem): system is AnySystem => "open" in system;
 
 interface Definition<Port>
   extends Pick<SystemDefinition<Port, undefined>, "name" | "title" | "examine" | "effects" | "resources"> {

@@ -6,7 +6,7 @@ import { isConfigErrors, withPolicy } from "../../../src/config/load.ts";
 import type { Config } from "../../../src/core/config/config.ts";
 import { systems } from "../../../src/integrations/index.ts";
 import { configuredServers } from "../../../src/integrations/system/open.ts";
-import { isOverNats } from "../../../src/integrations/system/over-nats.ts";
+import { isOverHttps } from "../../../src/integrations/system/over-nats.ts";
 import { configWith, errorsOf } from "./open-server.ts";
 
 const basic = "basic: { user: bot, passwordEnv: P }";
@@ -60,7 +60,7 @@ test("trackers, access targets, PagerDuty and calendars take it too", () => {
 });
 
 test("every system over HTTP with a section of its own has it", () => {
-  const overHttp = systems.filter((system) => !isOverNats(system)).map(({ name }) => name);
+  const overHttp = systems.filter(isOverHttps).map(({ name }) => name);
   const sections = (loadContext.sections ?? []).filter(({ name }) => overHttp.includes(name));
   assert.ok(sections.length > 10);
   for (const { name, setting } of sections) assert.ok(setting.items?.properties?.auth, name);

@@ -1,0 +1,61 @@
+// Writes the SQL that creates a database's logins, with the least rights that the bot needs.
+
+import { createHmac, hash, pbkdf2Sync } from "node:crypto";
+import type { LoginKind } from "../../core/config/databases.ts";
+
+export interface NewLogin {
+  readonly kind: LoginKind;
+  readonly user: string;
+  /** In ASCII, so that SASLprep leaves it as it is. */
+  readonly password: string;
+  readonly salt: Buffer;
+}
+
+export interface LoginScope {
+  readonly database: string;
+  readonly schemas: readonly string[];
+  /** The role that creates the tables. Empty: the one that runs this SQL. */
+  readonly owner: string;
+}
+
+const quote = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+
+export function loginsSql(logins: readonly NewLogin[], scope: LoginScope): string {
+  const sections = logins.map((login) => [
+    `CREATE ROLE ${login.user} LOGIN PASSWORD '${scramVerifier(login)}';`,
+    `GRANT CONNECT ON DATABASE ${quote(scope.database)} TO ${login.user};`,
+    ...grants(login, scope),
+  ]);
+  const oldDefault = [
+    "-- Before PostgreSQL 15, everybody may create objects in the schema public, and doctor fails for that.",
+    "-- Grant CREATE to the roles that need it, and then run: REVOKE CREATE ON SCHEMA public FROM PUBLIC;",
+  ];
+  return [["BEGIN;"], ...sections, [...oldDefault, "COMMIT;"]].map((lines) => lines.join("\n")).join("\n\n");
+}
+
+/** The role pg_read_all_data is not used, because it covers password hashes and the server's other databases. */
+function grants({ kind, user }: NewLogin, { schemas, owner }: LoginScope): readonly string[] {
+  if (kind === "monitor") return [`GRANT pg_monitor, pg_signal_backend TO ${user};`];
+  const where = `SCHEMA ${schemas.map(quote).join(", ")}`;
+  const grantAll = (rights: string, objects: string) => [
+    `GRANT ${rights} ON ALL ${objects} IN ${where} TO ${user};`,
+    `ALTER DEFAULT PRIVILEGES ${owner === "" ? "" : `FOR ROLE ${quote(owner)} `}IN ${where} GRANT ${rights} ON ${objects} TO ${user};`,
+  ];
+  const usage = `GRANT USAGE ON ${where} TO ${user};`;
+  if (kind === "read") return [usage, ...grantAll("SELECT", "TABLES")];
+  return [
+    usage,
+    ...grantAll("SELECT, INSERT, UPDATE, DELETE", "TABLES"),
+    ...grantAll("USAGE", "SEQUENCES"),
+    `-- Only a table's owner can alter it. To allow that: GRANT ${owner === "" ? "OWNER" : quote(owner)} TO ${user};`,
+  ];
+}
+
+/** What PostgreSQL stores of a password (RFC 5803). With it, neither the terminal nor the server's log gets the password. */
+function scramVerifier({ password, salt }: NewLogin): string {
+  const iterations = 4096;
+  const salted = pbkdf2Sync(password, salt, iterations, 32, "sha256");
+  const key = (name: string): Buffer => createHmac("sha256", salted).update(name).digest();
+  const keys = `${hash("sha256", key("Client Key"), "base64")}:${key("Server Key").toString("base64")}`;
+  return `SCRAM-SHA-256$${iterations}:${salt.toString("base64")}$${keys}`;
+}

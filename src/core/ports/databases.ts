@@ -1,0 +1,56 @@
+// The port through which verbs and features reach the configured databases.
+
+import { type DatabaseEntry, databaseSystem, type LoginKind } from "../config/databases.ts";
+import { type Refusal, refuse } from "../refusal.ts";
+import { formatList } from "../text/format-list.ts";
+import { nearest } from "../text/nearest.ts";
+
+/** Each call has a connection and a deadline of its own. */
+export interface Database {
+  readonly entry: DatabaseEntry;
+  /** Connects and runs one harmless statement. Returns null if that worked. */
+  check(login: LoginKind): Promise<ConnectFailure | null>;
+}
+
+/** Where a connection failed. After `settings` and `busy` the server was not asked. */
+export type ConnectStep =
+  | "settings"
+  | "busy"
+  | "name"
+  | "connection"
+  | "tls"
+  | "starting"
+  | "access"
+  | "password"
+  | "database"
+  | "too-many-clients"
+  | "pooler"
+  | "answer"
+  | "own-store";
+
+/** None of the caller's statements was sent. Its text holds no secret and no words of the server, so a channel may see it. */
+export interface ConnectFailure extends Refusal {
+  readonly step: ConnectStep;
+}
+
+/** The part of `Systems` that has the databases. */
+interface DatabaseSystems {
+  instances(system: string): readonly { readonly database?: Database }[];
+}
+
+/** In the order of the accepted configuration. */
+export function listDatabases(systems: DatabaseSystems): readonly Database[] {
+  return systems.instances(databaseSystem).flatMap(({ database }) => database ?? []);
+}
+
+export function findDatabase(systems: DatabaseSystems, name: string): Database | Refusal {
+  const all = listDatabases(systems);
+  const found = all.find(({ entry }) => entry.name === name.toLowerCase());
+  if (found !== undefined) return found;
+  if (all.length === 0)
+    return refuse("no-such-system", "No database is configured.", "Admin: run countersign init --add database");
+  const names = all.map(({ entry }) => entry.name);
+  const [near] = nearest(name, names, 1);
+  const hint = near === undefined ? `The databases are ${formatList(names, 20)}.` : `Did you mean ${near}?`;
+  return refuse("no-such-system", `There is no database “${name}”.`, hint);
+}

@@ -1,0 +1,46 @@
+// Defines PostgreSQL as an outside system. Each entry of the section `databases` is one of its servers.
+
+import { type DatabaseEntry, databaseSystem, loginKinds } from "../../core/config/databases.ts";
+import type { Database } from "../../core/ports/databases.ts";
+import type { DatabaseSystem } from "../system/database.ts";
+import type { ConfiguredServer } from "../system/define.ts";
+import { openConnector } from "./connector.ts";
+import type { Connector } from "./port.ts";
+import type { DatabaseSettings } from "./server.ts";
+
+/** Each member loads its code by `import()`, so that a bot without databases loads none of it. */
+function createDatabase(connector: Connector): Database {
+  return {
+    entry: connector.entry,
+    check: (login) => connector.check(login),
+  };
+}
+
+export const postgres: DatabaseSystem = {
+  name: databaseSystem,
+  title: "PostgreSQL",
+  verbs: [],
+  configured: ({ databases, database }) => databases.map((entry) => toServer(entry, database.urlEnv)),
+  openDatabase({ settings, ownSecrets }: ConfiguredServer<DatabaseSettings>, lookUpSecret) {
+    const { connector, ...rest } = openConnector(settings, lookUpSecret, ownSecrets);
+    return { ...rest, port: connector, database: createDatabase(connector) };
+  },
+  // One login is enough to see that it answers. `doctor` tries them all.
+  examine: (connector: Connector) =>
+    connector.check(loginKinds.find((kind) => connector.entry.logins[kind] !== undefined) ?? "monitor"),
+  effects: () => ({ open: () => null }),
+};
+
+function toServer(entry: DatabaseEntry, storeUrlEnv: string): ConfiguredServer<DatabaseSettings> {
+  return {
+    name: entry.name,
+    title: `Database ${entry.name}`,
+    called: `database ${entry.name}`,
+    url: entry.url,
+    tokenEnv: null,
+    caFile: entry.caFile ?? null,
+    privateAddresses: true,
+    clusters: [...new Set(entry.workloads.map(({ cluster }) => cluster))],
+    settings: { entry, storeUrlEnv },
+  };
+}

@@ -1,0 +1,50 @@
+// The error of a statement. The server's words may quote values, so they are kept out of all that gets logged.
+
+export type QueryErrorKind = "server" | "timeout" | "aborted" | "lost" | "too-large";
+
+export interface ServerMessage {
+  readonly message: string;
+  readonly detail?: string | undefined;
+  readonly hint?: string | undefined;
+  /** In characters of the statement, counted from 1. */
+  readonly position?: string | undefined;
+}
+
+const messages: Readonly<Record<QueryErrorKind, string>> = {
+  server: "the database refused the statement",
+  timeout: "the database did not answer in time",
+  aborted: "the statement was broken off",
+  lost: "the connection to the database was lost",
+  "too-large": "the result is too large",
+};
+
+interface QueryErrorParts {
+  readonly wasSent?: boolean;
+  readonly sqlState?: string | undefined;
+  readonly serverMessage?: ServerMessage;
+}
+
+/** After `timeout`, `aborted` and `lost` the session is over, and a statement that was sent may have run. */
+export class QueryError extends Error {
+  override readonly name = "QueryError";
+  readonly kind: QueryErrorKind;
+  /** False if the session was over before the statement. */
+  readonly wasSent: boolean;
+  /** Five letters and digits, for `server`. */
+  readonly sqlState: string | null;
+  readonly #serverMessage: ServerMessage | null;
+
+  constructor(kind: QueryErrorKind, { wasSent = true, sqlState = "", serverMessage }: QueryErrorParts = {}) {
+    const code = /^[0-9A-Z]{5}$/.test(sqlState) ? sqlState : null;
+    super(code === null ? messages[kind] : `${messages[kind]} (SQLSTATE ${code})`);
+    this.kind = kind;
+    this.wasSent = wasSent;
+    this.sqlState = code;
+    this.#serverMessage = serverMessage ?? null;
+  }
+
+  /** For the requester alone. */
+  serverMessage(): ServerMessage | null {
+    return this.#serverMessage;
+  }
+}
