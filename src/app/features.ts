@@ -8,6 +8,7 @@ import { approvalServiceFeature } from "../features/approval-service/index.ts";
 import { canaryFeature } from "../features/canary/index.ts";
 import { checksFeature } from "../features/checks/index.ts";
 import { configMapsFeature } from "../features/config-maps/index.ts";
+import { databasesFeature } from "../features/databases/index.ts";
 import { deploymentsFeature } from "../features/deployments/index.ts";
 import { execFeature } from "../features/exec/index.ts";
 import { formsFeature } from "../features/forms/index.ts";
@@ -45,4 +46,5 @@ export const features: readonly Feature[] = [
   timedEditsFeature,
   configMapsFeature,
   execFeature,
+  databasesFeature,
 ];

@@ -1,0 +1,16 @@
+// The feature that runs approved SQL.
+
+import { findSql } from "../../core/records/sql.ts";
+import { refuse } from "../../core/refusal.ts";
+import type { Feature } from "../../dispatch/feature.ts";
+
+export const databasesFeature: Feature = {
+  name: "databases",
+  effect(_deps, _id, change) {
+    const sql = findSql([change]);
+    if (sql === null) return null;
+    if (sql.kind === "read") return refuse("no-such-verb", "This bot runs no reads.", "List of commands: `/ops help`");
+
+    return refuse("no-such-verb", "This bot runs no writes.", "List of commands: `/ops help`");
+  },
+};
