@@ -12,7 +12,7 @@ export function mapMessage(message: Message, map: TextMap): Message {
       ...rest,
       name: map(name),
       title: map(title),
-      text: map(text),
+      text: rest.isSanitized === true ? text : map(text),
       ...(rest.picture === undefined ? {} : { picture: mapPicture(rest.picture, map) }),
     })),
   };

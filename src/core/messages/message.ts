@@ -69,6 +69,7 @@ export type Piece =
       readonly rows: readonly (readonly string[])[];
       /** Set if columns were reordered for a phone. Holds their indexes in the order in which programs get them. */
       readonly programOrder?: readonly number[];
+      readonly isVerbatim?: true;
     }
   /** Folded away under its title until the reader opens it. Slack can't fold in a form: there all of it is shown. */
   | { readonly kind: "details"; readonly title: string; readonly parts: readonly Piece[] }
@@ -107,6 +108,8 @@ export interface Attachment {
   readonly isLog?: true;
   /** `/ops` in its text is not replaced with the configured command. */
   readonly isVerbatim?: true;
+  /** Its text was redacted and escaped cell by cell. Doing that to all of it would break its format. */
+  readonly isSanitized?: true;
 }
 
 export interface PodStatus {

@@ -3,7 +3,8 @@ import type { ShownOutput } from "../ports/outputs.ts";
 import { type OutputNote, type SavedOutput, type StreamName, streamNames } from "../records/output.ts";
 import { counted } from "../text/plural.ts";
 import { valueText } from "../text/value-text.ts";
-import { type Attachment, bold, code, type Message, message, type Part, time } from "./message.ts";
+import { bold, code, type Message, message, type Part, time } from "./message.ts";
+import { type RenderedOutput, renderSqlOutput } from "./sql-output.ts";
 
 /** Two such blocks fit into one Slack message. */
 const maxLines = 20;
@@ -23,7 +24,9 @@ export const noteTexts: Readonly<Record<OutputNote, string>> = {
 /** Later pages go back in the text, for people whom no file reaches. The summary has no output: notifications show it. */
 export function outputMessage({ saved, title }: ShownOutput, page = 1): Message {
   const { request, output, summary, expiresAt } = saved;
-  const streams = streamNames.filter((name) => output[name].bytes > 0).map((name) => renderStream(saved, name, page));
+  const written = streamNames.filter((name) => output[name].bytes > 0);
+  const streams =
+    saved.tables === undefined ? written.map((name) => renderStream(saved, name, page)) : renderSqlOutput(saved, page);
   const parts: readonly Part[] = [
     { kind: "text", icon: "lock", text: [bold(`Output of ${request}`), `: ${title}`, summary ? `\n${summary}` : ""] },
     ...streams.flatMap((stream) => stream.parts),
@@ -37,12 +40,7 @@ export function outputMessage({ saved, title }: ShownOutput, page = 1): Message 
   );
 }
 
-interface RenderedStream {
-  readonly parts: readonly Part[];
-  readonly files: readonly Attachment[];
-}
-
-function renderStream(saved: SavedOutput, name: StreamName, page: number): RenderedStream {
+function renderStream(saved: SavedOutput, name: StreamName, page: number): RenderedOutput {
   const { text, notes, bytes } = saved.output[name];
   const rest = upToPage(text.trimEnd(), page);
   const end = lastLines(rest);

@@ -2,6 +2,7 @@
 import type { RequestId } from "../ids.ts";
 import type { JsonObject } from "../json/json.ts";
 import type { PersonRef } from "../person.ts";
+import type { SavedTable } from "./sql-output.ts";
 
 export const outputVerb = "output";
 
@@ -55,6 +56,8 @@ export interface SavedOutput {
   readonly summary?: string;
   /** The name of the file that holds a long stdout. */
   readonly fileName?: string;
+  /** Only SQL has it. Its stdout then holds the first rows as text, and its stderr the database's message. */
+  readonly tables?: readonly SavedTable[];
 }
 
 /** The end of a Job's log in a run. It lasts as long as the run, for everybody who may read logs in that namespace. */

@@ -9,7 +9,7 @@ export function cleanStream(stream: StreamEnd, ownSecrets: readonly string[]): O
   const decoded = decodeStream(stream);
   if (decoded.notes.includes("binary")) return decoded;
   const plain = withoutTerminalCodes(decoded.text);
-  const hide = (text: string): string => hideKeyEnds(redact(hideValues(text, ownSecrets)));
+  const hide = (text: string): string => hideSecrets(text, ownSecrets);
   const isCut = stream.bytes > stream.end.length;
   const redacted = isCut ? afterMargin(plain, hide) : hide(plain);
   // These two drop text, so they come last: what they drop may be the name that marks a secret.
@@ -22,6 +22,10 @@ export function cleanStream(stream: StreamEnd, ownSecrets: readonly string[]): O
     lines.some((line) => /[^\r]\r+[^\r]/.test(line)) && "overwritten",
   ];
   return { text, notes: notes.filter((note) => note !== false) };
+}
+
+export function hideSecrets(text: string, ownSecrets: readonly string[]): string {
+  return hideKeyEnds(redact(hideValues(text, ownSecrets)));
 }
 
 /** Runs before redaction, because a colour inside a secret would hide it from the patterns. */

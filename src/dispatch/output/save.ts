@@ -16,29 +16,32 @@ export interface OutputToSave extends Pick<SavedOutput, "result" | "summary" | "
   readonly output: CollectedOutput;
 }
 
-/** Does all of it in one transaction. A second call for the same request changes nothing. */
+/** A second call for the same request changes nothing. */
 export async function saveOutput(deps: Deps, request: Request, { output, ...rest }: OutputToSave): Promise<void> {
-  const { id, requester } = request;
   const ownSecrets = deps.ownSecretValues?.() ?? [];
   const clean = (name: StreamName) => {
     const { bytes, sha256 } = output[name];
     return { bytes, sha256, ...cleanStream(output[name], ownSecrets) };
   };
-  const saved: SavedOutput = {
-    ...rest,
-    request: id,
-    owner: requester,
-    expiresAt: deps.clock.now() + outputLifetimeMs,
-    output: { stdout: clean("stdout"), stderr: clean("stderr") },
-  };
+  await storeOutput(deps, request, { ...rest, output: { stdout: clean("stdout"), stderr: clean("stderr") } });
+}
+
+export type RedactedOutput = Omit<SavedOutput, "request" | "owner" | "expiresAt">;
+
+/** Does all of it in one transaction. */
+export async function storeOutput(deps: Deps, request: Request, redacted: RedactedOutput): Promise<void> {
+  const { id, requester } = request;
+  const { output, tables } = redacted;
+  const saved = { ...redacted, request: id, owner: requester, expiresAt: deps.clock.now() + outputLifetimeMs };
   await deps.store.transact(async (tx) => {
     if (!(await tx.outputs.insert(saved))) return;
     const details = outputTotals(saved.output);
     await recordAudit(deps, tx, requestEvent("output.saved", request, { actor: null, details }));
     await tx.jobs.put({ id: `erase-output:${id}`, kind: "erase-output", request: id, dueAt: saved.expiresAt });
-    const isSilentStep = request.under !== undefined && output.stdout.bytes + output.stderr.bytes === 0;
+    const isEmpty = output.stdout.bytes + output.stderr.bytes === 0;
+    const isSilent = isEmpty && (request.under !== undefined || tables !== undefined);
     // An account has no direct messages.
-    if (!isSilentStep && /^[UW]/.test(requester.userId)) await tx.outbox.put(deliveryRow(id, requester.userId));
+    if (!isSilent && /^[UW]/.test(requester.userId)) await tx.outbox.put(deliveryRow(id, requester.userId));
   });
   deps.nudge();
 }

@@ -18,7 +18,7 @@ export function messageWithPrefix(message: Message, prefix: string): Message {
   const { summary, parts, attachments } = mapMessage(message, (text) => commandsAs(text, prefix));
   return {
     summary,
-    parts: message.parts.map((part, at) => (part.kind === "code" && part.isVerbatim ? part : (parts[at] ?? part))),
+    parts: message.parts.map((part, at) => ("isVerbatim" in part && part.isVerbatim ? part : (parts[at] ?? part))),
     attachments: message.attachments.map((file, at) => (file.isVerbatim ? file : (attachments[at] ?? file))),
   };
 }

@@ -1,0 +1,51 @@
+// Renders the saved output of SQL: one page of each table, the CSV files, and the database's message.
+import type { SavedOutput } from "../records/output.ts";
+import type { SavedTable, TablePage } from "../records/sql-output.ts";
+import { type Attachment, code, type Part } from "./message.ts";
+
+export interface RenderedOutput {
+  readonly parts: readonly Part[];
+  readonly files: readonly Attachment[];
+}
+
+export function renderSqlOutput({ request, tables = [], output }: SavedOutput, page: number): RenderedOutput[] {
+  const rendered = tables.map((table, index) => {
+    const fileName = `${request}${tables.length === 1 ? "" : `-${index + 1}`}.csv`;
+    return renderTable(table, { request, page, fileName });
+  });
+  const { text } = output.stderr;
+  const error: readonly Part[] = text === "" ? [] : [{ kind: "code", text, isVerbatim: true }];
+  return [...rendered, { parts: error, files: [] }];
+}
+
+interface Shown {
+  readonly request: string;
+  readonly page: number;
+  readonly fileName: string;
+}
+
+function renderTable(table: SavedTable, { request, page, fileName }: Shown): RenderedOutput {
+  const { pages, warning, notes, csv } = table;
+  const shown = pages[page - 1];
+  const sentences = [
+    ...(shown === undefined && page > 1 ? ["It has no such page."] : []),
+    ...(csv === undefined ? [] : [`This is a part. All of it is in the file ${fileName}, which comes with page 1.`]),
+    ...notes,
+  ];
+  const next = page < pages.length ? [" Next page: ", code(`/ops output ${request} --page ${page + 1}`)] : [];
+  const hasFile = csv !== undefined && page === 1;
+  return {
+    parts: [
+      ...(warning === undefined ? [] : [{ kind: "text", icon: "warn", text: [warning] } as const]),
+      ...(shown === undefined ? [] : [renderPage(table, shown)]),
+      { kind: "small", text: [sentences.join(" "), ...next] },
+    ],
+    files: hasFile ? [{ name: fileName, title: fileName, text: csv, isVerbatim: true, isSanitized: true }] : [],
+  };
+}
+
+function renderPage({ isPlan }: SavedTable, [columns = [], ...rows]: TablePage): Part {
+  return isPlan === true
+    ? { kind: "code", text: rows.flat().join("\n"), isVerbatim: true }
+    : { kind: "table", columns, rows, isVerbatim: true };
+}

@@ -1,0 +1,31 @@
+// Types for the output of SQL: the rows as a database returned them, and the tables that are stored and shown.
+
+export type SqlRow = readonly (string | null)[];
+
+/** Not redacted, so they must never be stored, logged or shown. Each value is the server's own text. */
+export interface SqlRows {
+  readonly columns: readonly { readonly name: string; readonly typeOid: number }[];
+  readonly rows: readonly SqlRow[];
+  /** The limit for which rows are missing. */
+  readonly cutBy: "rows" | "bytes" | null;
+  /** The session's, if it is known. */
+  readonly timeZone?: string;
+  /** A sentence that says what to do about missing rows. */
+  readonly narrow?: string;
+}
+
+/** The first row has the headings. */
+export type TablePage = readonly (readonly string[])[];
+
+/** Redacted, and laid out when it is saved, so that showing it needs none of that code. */
+export interface SavedTable {
+  /** Only the first rows have pages. */
+  readonly pages: readonly TablePage[];
+  /** Its one column is shown as lines of a fixed-width font. */
+  readonly isPlan?: true;
+  /** Why rows are missing from the file too. */
+  readonly warning?: string;
+  readonly notes: readonly string[];
+  /** Absent where the first page has all of it. */
+  readonly csv?: string;
+}

@@ -1,0 +1,37 @@
+// Writes a query's rows as CSV (RFC 4180) that reads back to the same values, and in which no cell is a formula.
+// As in PostgreSQL's own CSV, NULL is an empty field without quotes. The evidence's writer is lossy, and has no NULL.
+import type { SqlRow } from "../../../core/records/sql-output.ts";
+
+/** It makes Excel read UTF-8. */
+export const byteOrderMark = "\ufeff";
+
+const number = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]\d+)?$/;
+const negativeMoney = /^-\$[\d,]+\.\d\d$/;
+
+/**
+ * The places where a spreadsheet would begin a formula (OWASP, CSV injection). Where the list separator is a semicolon,
+ * it begins a cell after one and after a line break, even inside quotes. An apostrophe that is there already gets
+ * another, so that a reader can take exactly one away.
+ */
+const formulaStart = /(?<=^|[;\r\n])(?=['"\t\p{Zs}]*[=+\-@＝＋－＠﹦﹢﹣﹫])|^(?='*[\t\r\n])/gu;
+/** A text without any of these needs only its quotes, and that test is much cheaper. */
+const needsCare = /^(?![\p{L}\d])|[;\r\n"]/u;
+
+export interface CsvLine {
+  readonly text: string;
+  /** Whether an apostrophe was put before a formula. */
+  readonly isGuarded: boolean;
+}
+
+export function formatCsvLine(row: SqlRow): CsvLine {
+  let isGuarded = false;
+  const fields = row.map((value) => {
+    if (value === null) return "";
+    if (number.test(value)) return value;
+    if (!needsCare.test(value) || negativeMoney.test(value)) return `"${value}"`;
+    const guarded = value.replace(formulaStart, "'");
+    isGuarded ||= guarded.length > value.length;
+    return `"${guarded.replaceAll('"', '""')}"`;
+  });
+  return { text: `${fields.join(",")}\r\n`, isGuarded };
+}
