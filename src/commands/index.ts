@@ -12,6 +12,7 @@ import { backupVerbs } from "./backups/index.ts";
 import { checkVerbs } from "./checks/index.ts";
 import { type MarkerReader, releaseMarks, requestMarks, withMarks } from "./cluster/changes/plot-marks.ts";
 import { cluster } from "./cluster/index.ts";
+import { databaseVerbs } from "./databases/index.ts";
 import { drillVerbs } from "./drills/index.ts";
 import { emergencies } from "./emergencies/index.ts";
 import { gitOpsVerbs } from "./gitops/index.ts";
@@ -88,6 +89,7 @@ export const verbGroups: readonly VerbGroup[] = withUniqueVerbNames([
   sparkVerbs,
   qualityVerbs,
   watchVerbs,
+  databaseVerbs,
   ...systems.filter((system) => system.verbs.length > 0),
   { title: "Help", verbs: [help] },
 ] as unknown as readonly VerbGroup[]).map((group) => ({

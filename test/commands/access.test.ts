@@ -120,8 +120,8 @@ test("every verb that may change a cluster declares what it takes, and no other 
   );
   assert.deepEqual(
     silent.map(({ name }) => name),
-    ["rotate", "freeze", "window open", "access review start"],
-    "one only starts steps, the others change the bot's own settings",
+    ["rotate", "freeze", "window open", "access review start", "sql"],
+    "one only starts steps, one reads backups, and the others change the bot's own settings",
   );
   for (const { name, kind, access } of verbs.values())
     assert.ok((access ?? []).length === 0 || kind === "change", `${name} changes nothing and takes no rights`);

@@ -15,6 +15,7 @@ const rules = [
   { name: "systems", when: { verbs: "*", system: "*", groups: "engineers" }, allow: true },
   { name: "drills", when: { verbs: "drill start", groups: "engineers" }, allow: true },
   { name: "commands", when: { verbs: "exec", risks: "free-command", groups: "engineers" }, allow: true },
+  { name: "sql", when: { sql: "read", groups: "engineers" }, allow: true },
   { name: "one", when: { actions: "change" }, approvals: { count: 1, from: ["platform", "payments-leads"] } },
   { name: "no-data", when: { actions: "read", namespaces: "data", subjects: finn }, deny: "Not yours." },
   { name: "no-history", when: { verbs: "history", subjects: finn }, deny: "Not yours." },

@@ -11,6 +11,7 @@ import type { ChangeDisplay } from "../change-view.ts";
 import { effectLines, effectName, effectView, redactedSides } from "../effect.ts";
 import { briefValue, valueText } from "../format.ts";
 import { podCommandDisplay } from "./pod-command.ts";
+import { sqlDisplay } from "./sql.ts";
 import { statementDisplay } from "./statement.ts";
 
 export function effectDisplay(change: EffectChange): ChangeDisplay {
@@ -26,6 +27,7 @@ export function effectDisplay(change: EffectChange): ChangeDisplay {
     json: () => ({ ...shown, ...redactedSides(change) }),
     ...(isStatement(change) && statementDisplay(change)),
     ...podCommandDisplay(change),
+    ...sqlDisplay(change),
   };
 }
 

@@ -12,7 +12,7 @@ import { formatShellWords } from "../../core/verbs/shell-words.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 
 /** A longer script is only in the attached file. Its start alone could pass for all of it. */
-const maxScriptOnCard = 4_000;
+export const maxScriptOnCard = 4_000;
 
 /** Returns the parts of the display that differ from other effects, or null for another effect. */
 export function podCommandDisplay(change: EffectChange): Pick<ChangeDisplay, "card" | "diff" | "text"> | null {

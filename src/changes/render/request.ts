@@ -16,6 +16,7 @@ import type { PersonRef } from "../../core/person.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Credential } from "../../core/records/access.ts";
 import { formatAgentSuffix } from "../../core/records/agent-names.ts";
+import { isCommandOrSql } from "../../core/records/command-or-sql.ts";
 import { isHttpCall } from "../../core/records/http-call.ts";
 import { findRunbookChange, objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
@@ -194,7 +195,7 @@ export function diffAttachment(plan: Plan, name: string): readonly Attachment[] 
   const text = texts.join("\n");
   if (text.trim() === "") return [];
   const title = `Whole diff of ${name}, digest ${shortDigest(plan.digest)}`;
-  return [{ name: `${name}.diff`, title, text, ...(plan.changes.some(isPodCommand) && { isVerbatim: true }) }];
+  return [{ name: `${name}.diff`, title, text, ...(plan.changes.some(isCommandOrSql) && { isVerbatim: true }) }];
 }
 
 /** "@ana", or "@ana's agent (Claude Code)". */
@@ -291,7 +292,7 @@ export function formatState(request: Request): string {
   const { alreadyDone } = request;
   if (alreadyDone !== undefined) return `was already done${alreadyDone.by === null ? "" : ` by ${alreadyDone.by}`}`;
   if (request.state === "done" && request.plan.changes.some(isHttpCall)) return "was answered, not read back";
-  const commandLabel = request.plan.changes.some(isPodCommand) ? commandStateLabels[request.state] : undefined;
+  const commandLabel = request.plan.changes.some(isCommandOrSql) ? commandStateLabels[request.state] : undefined;
   if (commandLabel !== undefined) return commandLabel;
   if (request.state === "done" && request.statement !== undefined) return "is approved and signed";
   if (request.state === "verifying" && findRunbookChange(request.plan) !== undefined) return stateLabels.executing;
@@ -362,7 +363,7 @@ export function stepParts(request: Request): readonly Piece[] {
   const hasFailed = request.state === "failed" || request.state === "unknown";
   if (request.execution === null || (steps.length <= 1 && !hasFailed)) return [];
   // A command is not "written", and its result says what is known.
-  if (request.plan.changes.some(isPodCommand)) return [];
+  if (request.plan.changes.some(isCommandOrSql)) return [];
   // For a canary that was reverted, "was written" would mislead.
   if (request.plan.end?.canary !== undefined && steps[0]?.state === "written") return [];
   return request.plan.changes.map((change, index): Piece => {

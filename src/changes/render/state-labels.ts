@@ -18,7 +18,7 @@ export const stateLabels = {
   cancelled: "was cancelled",
 } as const satisfies Record<Request["state"], string>;
 
-/** A command in a pod has an exit code, and nothing to verify. */
+/** A command in a pod, or SQL, has a result and nothing to verify. */
 export const commandStateLabels: Partial<Record<Request["state"], string>> = {
   verifying: "is running",
   done: "is done",

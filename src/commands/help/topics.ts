@@ -13,7 +13,7 @@ const tasks: Readonly<Record<string, readonly string[]>> = {
   Delivery: ["Helm", "GitOps", "Argo Rollouts", "Traffic", "GitHub Actions", "Upgrades"],
   Incidents: ["Incidents", "Drills"],
   Monitoring: ["Alertmanager", "Watches", "Prometheus", "Grafana", "Routine checks"],
-  Data: ["Spark", "Query clusters", "Query engine", "Data quality", "Backups", "DataOS", "Operators"],
+  Data: ["Spark", "Query clusters", "Query engine", "Data quality", "Databases", "Backups", "DataOS", "Operators"],
   Runbooks: ["Runbooks and schedules", "Endpoint"],
   Approvals: ["Requests and policy", "Emergencies", "Audit log"],
   Access: ["Temporary access", "Access reviews", "People"],

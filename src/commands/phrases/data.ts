@@ -69,6 +69,8 @@ export const dataPhrases: PhraseTable = {
     samples: ["block|hold|isolate DATASET", "keep|stop downstream", "close gate"],
   },
   unquarantine: { synonyms: "unquarantine", samples: ["REMOVE|out quarantine", "unblock DATASET", "open gate"] },
+  // No phrase is read as SQL.
+  sql: {},
   backups: {
     synonyms: "backups backup backed_up snapshots rpo",
     context: "night run status database WORKLOAD age",

@@ -4,12 +4,18 @@ import { type DatabaseEntry, databaseSystem, type LoginKind } from "../config/da
 import { type Refusal, refuse } from "../refusal.ts";
 import { formatList } from "../text/format-list.ts";
 import { nearest } from "../text/nearest.ts";
+import type { InspectionRequest, SqlInspection } from "./sql-inspection.ts";
+import type { SqlParser } from "./sql-statements.ts";
 
 /** Each call has a connection and a deadline of its own. */
 export interface Database {
   readonly entry: DatabaseEntry;
   /** Connects and runs one harmless statement. Returns null if that worked. */
   check(login: LoginKind): Promise<ConnectFailure | null>;
+  /** Needs no connection. */
+  readonly readStatements: SqlParser["readStatements"];
+  /** Runs nothing of the SQL. Refuses, in words that a channel may see, if it would fail or the catalog can't be read. */
+  inspect(request: InspectionRequest): Promise<SqlInspection | Refusal>;
 }
 
 /** Where a connection failed. After `settings` and `busy` the server was not asked. */

@@ -42,6 +42,13 @@ export type SqlInput = {
   readonly tables: readonly SqlTable[];
   /** The code that it runs and whose effect can't be seen, such as "DO block" or "trigger audit on orders". */
   readonly hiddenCode?: readonly string[];
+  /** What the text does that no count of rows sees, such as "TRUNCATE". */
+  readonly uncounted?: readonly string[];
+  /** Each as "orders: blocks all writes". */
+  readonly locks?: readonly string[];
+  /** As in `SqlInspection`. Without `definitions`, the database was not asked. */
+  readonly effects?: readonly string[];
+  readonly definitions?: string;
   /** The name that the configuration gives it. Absent for free SQL. */
   readonly name?: string;
   /** With `name`: the values of `$1`, `$2` and so on, and its entry's description. */

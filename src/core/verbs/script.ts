@@ -21,9 +21,16 @@ export const scriptParam: Param<string | undefined> = {
 export const isShellAlone = (command: string): boolean =>
   /^(?:\S*\/)?(?:ba|a|da|z|k)?sh(?: -[il]{1,2})?$/.test(command);
 
-function readScript(text: string): string | Refusal {
-  if (text.trim() === "") return refuse("bad-value", "The script is empty.", "Paste it, or attach it as a file.");
-  return checkLength(text, maxScriptLength, "script") ?? checkCommandText(text, "script") ?? text;
+/** `what` names the text in a refusal. */
+export function readScript(text: string, what = "script"): string | Refusal {
+  if (text.trim() === "") return refuse("bad-value", `The ${what} is empty.`, "Paste it, or attach it as a file.");
+  return checkLength(text, maxScriptLength, what) ?? checkCommandText(text, what) ?? text;
+}
+
+export function readAttachedScript(text: string, what = "script"): string | Refusal {
+  // Editors and Slack's forms add and drop these unasked. A shell would take a carriage return for part of a word.
+  const lines = text.replace(/^\uFEFF/, "").replaceAll(/\r\n?/g, "\n");
+  return readScript(lines.endsWith("\n") ? lines : `${lines}\n`, what);
 }
 
 /** For a verb with the parameters `command` and `script`. */
@@ -38,9 +45,7 @@ export const attachedScript: AttachedValue = {
   insert(typed, text) {
     if (typed.command === undefined)
       return refuse("bad-value", "No command says what reads the script.", "End the line with one, such as -- sh");
-    // Editors and Slack's forms add and drop these unasked. A shell would take a carriage return for part of a word.
-    const lines = text.replace(/^\uFEFF/, "").replaceAll(/\r\n?/g, "\n");
-    const script = readScript(lines.endsWith("\n") ? lines : `${lines}\n`);
+    const script = readAttachedScript(text);
     return isRefusal(script) ? script : { ...typed, script };
   },
   withoutText: (typed) => typed,

@@ -5,8 +5,8 @@ import type { Person } from "../../core/person.ts";
 import type { RequestFilter } from "../../core/ports/store.ts";
 import type { FieldOption } from "../../core/ports/surface.ts";
 import { formatRequester } from "../../core/records/agent-names.ts";
+import { isCommandOrSql } from "../../core/records/command-or-sql.ts";
 import { outputVerb } from "../../core/records/output.ts";
-import { isPodCommand } from "../../core/records/pod-command.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -29,7 +29,7 @@ export async function requestOptions(
   const { deps } = commandDeps;
   const { userId } = person.account;
   const listCommands = async (filter: Omit<RequestFilter, "limit">) =>
-    (await deps.store.requests.list({ ...filter, limit })).filter(({ plan }) => plan.changes.some(isPodCommand));
+    (await deps.store.requests.list({ ...filter, limit })).filter(({ plan }) => plan.changes.some(isCommandOrSql));
   if (name === outputVerb)
     return (await listCommands({ states: ["done", "failed", "unknown"], requesterUserId: userId })).map(requestOption);
   const list = async (whose: Pick<RequestFilter, "requesterUserId">) => [

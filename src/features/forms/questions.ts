@@ -19,6 +19,7 @@ export interface Question {
 const neededOptionalParams: ReadonlyMap<string, readonly string[]> = new Map([
   ["grant", ["on"]],
   ["note", ["text"]],
+  ["sql", ["maxRows"]],
   ["watch", ["target", "topics", "selector"]],
   ["helm upgrade", ["version", "set"]],
 ]);

@@ -7,12 +7,15 @@ import type { ConfiguredServer } from "../system/define.ts";
 import { openConnector } from "./connector.ts";
 import type { Connector } from "./port.ts";
 import type { DatabaseSettings } from "./server.ts";
+import { sqlParser } from "./statements/index.ts";
 
 /** Each member loads its code by `import()`, so that a bot without databases loads none of it. */
 function createDatabase(connector: Connector): Database {
   return {
     entry: connector.entry,
     check: (login) => connector.check(login),
+    readStatements: sqlParser.readStatements,
+    inspect: async (request) => (await import("./inspect/inspect.ts")).inspect(connector, request),
   };
 }
 

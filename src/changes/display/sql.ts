@@ -1,0 +1,90 @@
+// Shows SQL: exactly what runs, where, under which bound, and what else it reaches.
+
+import { digestOfText, shortDigest } from "../../core/json/digest.ts";
+import type { Piece } from "../../core/messages/message.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
+import { findSql, type SqlInput, type SqlTable } from "../../core/records/sql.ts";
+import { formatList } from "../../core/text/format-list.ts";
+import { counted } from "../../core/text/plural.ts";
+import { visible } from "../../core/text/visible.ts";
+import { formatDuration } from "../../core/time/duration.ts";
+import type { ChangeDisplay } from "../change-view.ts";
+import { maxScriptOnCard } from "./pod-command.ts";
+
+/** Of each list. The attached diff has all. */
+const maxOnCard = 6;
+
+/** Returns the parts of the display that differ from other effects, or null for another effect. */
+export function sqlDisplay(change: EffectChange): Pick<ChangeDisplay, "card" | "diff" | "text"> | null {
+  const sql = findSql([change]);
+  // An ended request may have had its input erased.
+  if (sql?.text === undefined) return null;
+  const facts = (max: number) =>
+    [`Database: ${sql.database} (${change.database?.environment})`, ...factLines(sql, max)].map(visible);
+  const whole = [...facts(Infinity).map((line) => `-- ${line}`), sql.text].join("\n");
+  const parts: readonly Piece[] = [textPart(sql.text), { kind: "text", text: [facts(maxOnCard).join("\n")] }];
+  return { card: () => ({ kind: "parts", parts }), diff: () => `${whole}\n`, text: () => whole };
+}
+
+function textPart(text: string): Piece {
+  if (text.length <= maxScriptOnCard) return { kind: "code", text, isVerbatim: true };
+  const size = `${counted(text.split("\n").length, "line")}, digest ${shortDigest(digestOfText(text))}`;
+  const note = `The SQL (${size}) is in the attached diff. Read it before you approve.`;
+  return { kind: "text", icon: "warn", text: [note] };
+}
+
+function factLines(sql: SqlInput, max: number): readonly string[] {
+  const { name, description, values = [], effects = [], locks = [], timeoutMs, lockTimeoutMs } = sql;
+  const lockWait = lockTimeoutMs === undefined ? "" : `, and ${formatDuration(lockTimeoutMs)} for each lock`;
+  const lockLines = locks.map((lock) => `Lock on ${lock}`);
+  return [
+    ...(name === undefined ? [] : [`Named query ${name}: ${description}`]),
+    ...values.map((value, index) => `$${index + 1} = ${value === null ? "NULL" : JSON.stringify(value)}`),
+    `Kind: ${formatKind(sql)}`,
+    ...boundLines(sql),
+    ...tableLines(sql.tables, max),
+    ...firstLines(effects, max),
+    ...firstLines(lockLines, max),
+    `Time limit: ${formatDuration(timeoutMs)}${lockWait}`,
+  ];
+}
+
+const firstLines = (lines: readonly string[], max: number): readonly string[] =>
+  lines.length <= max ? lines : [...lines.slice(0, max - 1), `… and ${lines.length - max + 1} more in the diff`];
+
+function formatKind({ kind, otherKinds = [] }: SqlInput): string {
+  if (kind === "read") return "read. Only the requester gets the rows.";
+  const name = kind === "write" ? kind : otherKinds.includes("write") ? "DDL and write" : "DDL";
+  return `${name}, in one transaction.${otherKinds.includes("read") ? " The requester gets rows from it." : ""}`;
+}
+
+function boundLines({ kind, maxRows, uncounted = [], hiddenCode = [], tables }: SqlInput): readonly string[] {
+  if (maxRows === null) return ["Bound: none"];
+  if (kind === "read") return [`Bound: it returns at most ${counted(maxRows, "row")}`];
+  const unseen = [
+    ...uncounted,
+    ...(tables.some(({ isForeign }) => isForeign) ? ["foreign tables"] : []),
+    ...(hiddenCode.length > 0 ? ["whatever else its code does"] : []),
+  ];
+  const bound = `Bound: ${counted(maxRows, "changed row")} in all tables. With more, it is rolled back.`;
+  const covers = "It counts the rows inserted, updated or deleted in this database";
+  return unseen.length === 0 ? [bound] : [bound, `${covers}. Not counted: ${formatList(unseen)}.`];
+}
+
+const headings: readonly (readonly [string, readonly SqlTable["operation"][]])[] = [
+  ["Inserts into", ["insert"]],
+  ["Updates", ["update", "merge"]],
+  ["Deletes from", ["delete"]],
+  ["Empties", ["truncate"]],
+  ["Creates", ["create"]],
+  ["Alters or removes", ["alter"]],
+  ["Drops", ["drop"]],
+  ["Reads", ["select"]],
+];
+
+function tableLines(tables: readonly SqlTable[], max: number): readonly string[] {
+  return headings.flatMap(([heading, operations]) => {
+    const names = new Set(tables.filter(({ operation }) => operations.includes(operation)).map(({ name }) => name));
+    return names.size === 0 ? [] : [`${heading}: ${formatList([...names], max)}`];
+  });
+}

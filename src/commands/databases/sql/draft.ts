@@ -1,0 +1,69 @@
+// Builds the plan of SQL. The facts of the catalog are in its digest; the estimate and the backup are not.
+
+import { draft } from "../../../changes/drafts/change.ts";
+import { sqlChange, sqlRisks } from "../../../changes/drafts/database.ts";
+import type { SqlInspection } from "../../../core/ports/sql-inspection.ts";
+import type { Draft } from "../../../core/records/plan.ts";
+import type { SqlInput } from "../../../core/records/sql.ts";
+import { counted } from "../../../core/text/plural.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
+import type { ObservedSql } from "./observe.ts";
+
+export function draftSql(facts: ObservedSql, { requestId }: CommandContext): Draft {
+  const { entry, inspection, backup } = facts;
+  const input = inspection === null ? facts.input : withCatalog(facts.input, inspection);
+  const because =
+    input.kind === "read" ? "not needed. A read is rolled back." : "not possible. The bot keeps no copy of the data.";
+  return draft({
+    title: `Run ${formatSqlInTitle(facts)} in database ${entry.name}`,
+    changes: [sqlChange(entry, input, requestId ?? "")],
+    goals: [{ kind: "effect", change: 0 }],
+    undo: { kind: "none", because },
+    risks: sqlRisks(input),
+    highlights: [...estimateLines(facts), ...(backup === null ? [] : [backup])],
+    // Its own time limit must come first, so that its result is saved before the request ends.
+    verifyWithinMs: input.timeoutMs + minuteMs,
+  });
+}
+
+/** A risk names each of these, and must fit the card. `definitions` covers the rest. */
+const maxHiddenCode = 12;
+
+function withCatalog(input: SqlInput, { tables, effects, definitions, ...found }: SqlInspection): SqlInput {
+  const all = [...(input.hiddenCode ?? []), ...found.hiddenCode];
+  const more = all.length > maxHiddenCode ? [`and ${all.length - maxHiddenCode} more`] : [];
+  const isSeen = all.length === 0 && !tables.some(({ isForeign }) => isForeign);
+  return {
+    ...input,
+    countable: input.kind === "read" || (input.countable && isSeen),
+    tables,
+    ...(all.length > 0 && { hiddenCode: [...all.slice(0, maxHiddenCode), ...more] }),
+    ...(effects.length > 0 && { effects }),
+    definitions,
+  };
+}
+
+/** Titles reach lists and notifications, so they hold no value: only the command, and a table with a plain name. */
+function formatSqlInTitle({ input, statements }: ObservedSql): string {
+  const [first, ...others] = statements;
+  if (input.name !== undefined) return input.name;
+  if (first === undefined || others.length > 0) return `${statements.length} SQL statements`;
+  const changed = [...first.writes.map(({ relation }) => relation), ...first.defines];
+  // In `WITH d AS (DELETE …) SELECT …`, the command alone would pass for a read.
+  const command = first.kind === "write" && /^(?:SELECT|VALUES)$/.test(first.command) ? "a write" : first.command;
+  const [table = "", ...more] = new Set((changed.length > 0 ? changed : first.reads).map(({ name }) => name));
+  return more.length === 0 && /^\w{1,40}$/.test(table) ? `${command} on ${table}` : command;
+}
+
+/** A read gets none: it would tell about the data before the read is approved. */
+function estimateLines({ input, statements, inspection }: ObservedSql): readonly string[] {
+  if (inspection === null) return ["The database was not asked about it."];
+  if (!statements.some(({ writes }) => writes.some(({ operation }) => operation !== "truncate"))) return [];
+  const { estimate, effects } = inspection;
+  if (estimate === null) return ["Estimate: none. The planner could not be asked without running code, or failed."];
+  const rounded = estimate < 100 ? estimate : Number(estimate.toPrecision(2));
+  const line = `Estimate: about ${counted(rounded, "row")}${effects.length > 0 ? ", without cascades and triggers" : ""}.`;
+  const isAbove = input.maxRows !== null && estimate > input.maxRows;
+  return isAbove ? [line, `Warning: that is above the bound of ${input.maxRows}, so it may be rolled back.`] : [line];
+}

@@ -1,0 +1,66 @@
+// Says what approvers approve of SQL, as far as its text tells: its kind, its limits, its tables and its locks.
+
+import type { DatabaseEntry } from "../../../core/config/databases.ts";
+import type { SqlStatement } from "../../../core/ports/sql-statements.ts";
+import { type SqlInput, type SqlKind, sqlKinds } from "../../../core/records/sql.ts";
+import { formatSqlName, listTableUses, toSqlTable } from "../../../core/records/sql-uses.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { chooseLimits, type WantedLimits } from "./limits.ts";
+import type { SqlSource } from "./text.ts";
+
+export interface WantedSql extends WantedLimits {
+  readonly source: SqlSource;
+}
+
+export function buildInput(
+  entry: DatabaseEntry,
+  wanted: WantedSql,
+  statements: readonly SqlStatement[],
+): SqlInput | Refusal {
+  const found = statements.flatMap(listKinds);
+  const [kind = "read", ...otherKinds] = sqlKinds.filter((one) => found.includes(one)).toReversed();
+  const limits = checkStatements(kind, wanted.source, statements) ?? chooseLimits(entry, [kind, ...otherKinds], wanted);
+  if (isRefusal(limits)) return limits;
+  const hiddenCode = distinct(statements.filter(({ hasHiddenCode }) => hasHiddenCode).map(codeName));
+  const uncounted = distinct(statements.flatMap(({ uncountable }) => uncountable ?? []));
+  const locks = distinct(statements.flatMap(lockLines));
+  return {
+    ...wanted.source,
+    kind,
+    ...(otherKinds.length > 0 && { otherKinds }),
+    ...limits,
+    countable: uncounted.length === 0,
+    tables: listTableUses(statements).map(toSqlTable),
+    ...(hiddenCode.length > 0 && { hiddenCode }),
+    ...(uncounted.length > 0 && { uncounted }),
+    ...(locks.length > 0 && { locks }),
+  };
+}
+
+const distinct = (items: readonly string[]): readonly string[] => [...new Set(items)];
+
+const codeName = ({ command }: SqlStatement): string => (command === "DO" ? "DO block" : command);
+
+function listKinds({ kind, command, hasReturning }: SqlStatement): readonly SqlKind[] {
+  if (command === "DO" || command === "CALL") return ["ddl", "write"];
+  const returnsRows = hasReturning || /^(?:SELECT(?! INTO)|VALUES|EXPLAIN)/.test(command);
+  return returnsRows ? [kind, "read"] : [kind];
+}
+
+function checkStatements(kind: SqlKind, source: SqlSource, statements: readonly SqlStatement[]): Refusal | null {
+  if (kind === "read" && statements.length > 1)
+    return refuse(
+      "sql-refused",
+      `A read is one statement, and this has ${statements.length}.`,
+      "Send each by itself, or join them with UNION ALL.",
+    );
+  const unbound = statements.flatMap(({ parameters }) => parameters).find((n) => n > (source.values?.length ?? 0));
+  if (unbound === undefined) return null;
+  return refuse("sql-refused", `The parameter $${unbound} has no value.`, "Write the value itself.");
+}
+
+/** Every statement keeps DDL from its tables, which is not worth a line. */
+const lockLines = ({ locks }: SqlStatement): readonly string[] =>
+  locks
+    .filter(({ blocks }) => blocks !== "ddl")
+    .map(({ relation, effect }) => `${relation === null ? "further tables" : formatSqlName(relation)}: ${effect}`);

@@ -1,0 +1,51 @@
+// Chooses the limits of SQL on rows and time, within those of its database.
+
+import type { DatabaseEntry } from "../../../core/config/databases.ts";
+import type { SqlInput, SqlKind } from "../../../core/records/sql.ts";
+import { type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
+import { formatDuration, formatDurationArg } from "../../../core/time/duration.ts";
+
+export interface WantedLimits {
+  readonly maxRows: number | undefined;
+  readonly timeoutMs: number | undefined;
+}
+
+type Limits = Pick<SqlInput, "maxRows" | "timeoutMs" | "lockTimeoutMs" | "maxBytes">;
+
+/** The strongest of `kinds` comes first. */
+export function chooseLimits(entry: DatabaseEntry, kinds: readonly SqlKind[], wanted: WantedLimits): Limits | Refusal {
+  const { read, write } = entry.limits;
+  const isRead = kinds[0] === "read";
+  const own = isRead ? read : write;
+  const { timeoutMs = own.timeoutMs, maxRows = isRead ? read.maxRows : null } = wanted;
+  const what = `A ${isRead ? "read" : "write"} in database ${entry.name}`;
+  // DDL alone may go without: a new column rewrites rows that nobody would call changed.
+  if (maxRows === null && kinds.some((kind) => kind !== "ddl"))
+    return refuseWith(
+      { maxRows: "1" },
+      "A write needs --max-rows: the most rows that it may change, in all tables together.",
+      "With more, it is rolled back.",
+    );
+  if (maxRows !== null && maxRows > own.maxRows)
+    return refuseWith(
+      { maxRows: String(own.maxRows) },
+      `${what} may ${isRead ? "return" : "change"} at most ${own.maxRows} rows, not ${maxRows}.`,
+      "Split it into several requests.",
+    );
+  if (isRead && maxRows === 0) return refuseWith({ maxRows: null }, "A read returns at least 1 row.", "");
+  if (timeoutMs <= 0 || timeoutMs > own.maxTimeoutMs)
+    return refuseWith(
+      { timeout: formatDurationArg(own.maxTimeoutMs) },
+      `${what} takes a --timeout from 1s to ${formatDuration(own.maxTimeoutMs)}.`,
+      "",
+    );
+  return {
+    maxRows,
+    timeoutMs,
+    ...(!isRead && { lockTimeoutMs: write.lockTimeoutMs }),
+    ...(kinds.includes("read") && { maxBytes: read.maxBytes }),
+  };
+}
+
+const refuseWith = (fix: Readonly<Record<string, string | null>>, message: string, hint: string): Refusal =>
+  withFixes([fix], refuse("bad-argument", message, hint));

@@ -1,0 +1,70 @@
+// Reads SQL, and asks its database about it only if the policy could permit it.
+
+import { sqlPlaces } from "../../../changes/database-places.ts";
+import { sqlRisks } from "../../../changes/drafts/database.ts";
+import type { DatabaseEntry } from "../../../core/config/databases.ts";
+import type { Database } from "../../../core/ports/databases.ts";
+import type { Ports } from "../../../core/ports/index.ts";
+import type { PolicyView, SimulatedCommand } from "../../../core/ports/requests.ts";
+import type { SqlInspection } from "../../../core/ports/sql-inspection.ts";
+import type { SqlStatement } from "../../../core/ports/sql-statements.ts";
+import { type SqlInput, sqlVerb } from "../../../core/records/sql.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
+import { describeLastBackup } from "./backup.ts";
+import { buildInput, type WantedSql } from "./input.ts";
+
+export interface ObservedSql {
+  readonly entry: DatabaseEntry;
+  readonly statements: readonly SqlStatement[];
+  /** From the text alone. */
+  readonly input: SqlInput;
+  /** Null if the policy denies the text. Such a plan never runs: the one before the start has another digest. */
+  readonly inspection: SqlInspection | null;
+  readonly backup: string | null;
+}
+
+export async function observeSql(
+  ports: Pick<Ports, "policy" | "checks" | "clusters" | "clock">,
+  { database, ...wanted }: WantedSql & { readonly database: Database },
+  context: CommandContext,
+): Promise<ObservedSql | Refusal> {
+  const { entry } = database;
+  const { text, values } = wanted.source;
+  const statements = await database.readStatements(text);
+  if (isRefusal(statements)) return statements;
+  const input = buildInput(entry, wanted, statements);
+  if (isRefusal(input)) return input;
+  const { approved, requestId } = context;
+  const isDenied = approved === undefined && (await deniesText(ports.policy, { entry, input }, context));
+  if (isRefusal(isDenied)) return isDenied;
+  // Dispatch words the denial and records it, as for any other plan.
+  if (isDenied) return { entry, statements, input, inspection: null, backup: null };
+  const login = input.kind === "read" ? "read" : "write";
+  const [inspection, backup] = await Promise.all([
+    database.inspect({ login, text, statements, ...(values && { values }), ...(requestId && { requestId }) }),
+    login === "read" ? null : describeLastBackup(ports, entry, context.requestedAt),
+  ]);
+  return isRefusal(inspection) ? inspection : { entry, statements, input, inspection, backup };
+}
+
+/** The catalog only adds risks and takes the bound away, so it can't make SQL more harmless than its text. */
+async function deniesText(
+  policy: PolicyView,
+  { entry, input }: Pick<ObservedSql, "entry" | "input">,
+  context: CommandContext,
+): Promise<boolean | Refusal> {
+  const args = { database: entry.name, ...(input.name && { query: input.name }) };
+  const command: SimulatedCommand = { verb: sqlVerb, target: { kind: "everything" }, args, gains: null };
+  const question = await policy.simulate(command, context.person, context);
+  if (isRefusal(question)) return question;
+  const decision = await policy.decide({
+    ...question,
+    places: sqlPlaces(question.places, input),
+    risks: sqlRisks(input).map(({ kind }) => kind),
+    reason: context.reason ?? null,
+    // A freeze takes no right away, and a dry run is shown during one.
+    dryRun: true,
+  });
+  return isRefusal(decision) ? decision : decision.kind === "deny";
+}

@@ -1,0 +1,43 @@
+// `sql`: runs approved statements in a database.
+
+import { findDatabase } from "../../../core/ports/databases.ts";
+import { sqlTraits, sqlVerb } from "../../../core/records/sql.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { defineChange } from "../../../core/verbs/action.ts";
+import { parsedFlag, wholeNumber, word } from "../../../core/verbs/params.ts";
+import { readDuration } from "../../../core/verbs/read-args.ts";
+import { draftSql } from "./draft.ts";
+import { observeSql } from "./observe.ts";
+import { attachedSql, freeSql, sqlScriptParam, statementParam } from "./text.ts";
+
+export const sql = defineChange({
+  name: sqlVerb,
+  ...sqlTraits,
+  schema: 1,
+  summary: "Run SQL in a database: a read, or a write with a bound on its rows",
+  examples: [
+    "sql orders -- SELECT status FROM orders WHERE id = 1042",
+    "sql orders --max-rows 1 because it is stuck -- UPDATE orders SET status = 'paid' WHERE id = 1042",
+    "sql orders --timeout 2m -- SELECT status, count(*) FROM orders GROUP BY status",
+  ],
+  params: {
+    database: word({ usage: "DATABASE", summary: "its name in the configuration" }),
+    script: sqlScriptParam,
+    statement: statementParam,
+    maxRows: parsedFlag(
+      { usage: "N", summary: "the most rows that a write may change in all tables, or that a read returns" },
+      wholeNumber({ usage: "N", summary: "", min: 0, max: 999_999_999 }),
+    ),
+    timeout: parsedFlag({ usage: "DURATION", summary: "the time limit; the database's own if left out" }, readDuration),
+  },
+  attachment: attachedSql,
+  needs: ["systems", "policy", "checks", "clusters", "clock"],
+  observe: async (ports, args, context) => {
+    const database = findDatabase(ports.systems, args.database);
+    if (isRefusal(database)) return database;
+    const source = freeSql(database.entry.name, args);
+    if (isRefusal(source)) return source;
+    return observeSql(ports, { database, source, maxRows: args.maxRows, timeoutMs: args.timeout }, context);
+  },
+  decide: (facts, _args, context) => draftSql(facts, context),
+});
