@@ -57,6 +57,13 @@ const optionalParts = {
   BullMQ: ["src/jobs/bullmq/open.ts"],
   PostgreSQL: ["src/store/postgres/open.ts", "src/store/postgres/write-queue.ts"],
   databases: ["src/integrations/postgres/connection", "src/integrations/postgres/rights"],
+  "reads of databases": [
+    "src/integrations/postgres/read",
+    "src/features/databases/read/run.ts",
+    "src/features/databases/read/result.ts",
+    "src/dispatch/output/sql",
+    "src/core/records/sql-states.ts",
+  ],
   NATS: ["src/integrations/nats/session.ts"],
   MCP: ["src/features/agents/mcp/protocol.ts", "src/app/agent-tokens.ts"],
   "sign-in": ["src/integrations/oidc"],

@@ -4,6 +4,7 @@ import { isHuman, type Person } from "../../core/person.ts";
 import { formatAgentSuffix } from "../../core/records/agent-names.ts";
 import { findPodCommand, isPodCommand, jobIsBeingDeleted, mayStillRun } from "../../core/records/pod-command.ts";
 import { awaitsMerge, isUnmerged, type Request } from "../../core/records/request.ts";
+import { isSqlRead } from "../../core/records/sql.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { mayDeny } from "../quorum/counting-votes.ts";
 import { auditEffect } from "./audit-events.ts";
@@ -12,7 +13,9 @@ import { requestDetailsHint } from "./messages.ts";
 
 /** Whether the cluster may have changed. A merge that was already sent may still succeed. */
 const mayHaveChanged = (request: Request): boolean =>
-  request.state === "verifying" && (!isUnmerged(request) || typeof request.execution?.commit?.sentAt === "number");
+  request.state === "verifying" &&
+  !isSqlRead(request.plan.changes) &&
+  (!isUnmerged(request) || typeof request.execution?.commit?.sentAt === "number");
 
 const runsCommand = ({ state, plan }: Request): boolean => state === "verifying" && plan.changes.some(isPodCommand);
 

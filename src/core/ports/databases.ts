@@ -4,6 +4,7 @@ import { type DatabaseEntry, databaseSystem, type LoginKind } from "../config/da
 import { type Refusal, refuse } from "../refusal.ts";
 import { formatList } from "../text/format-list.ts";
 import { nearest } from "../text/nearest.ts";
+import type { ReadEnd, ReadOrder } from "./database-reads.ts";
 import type { InspectionRequest, SqlInspection } from "./sql-inspection.ts";
 import type { SqlParser } from "./sql-statements.ts";
 
@@ -16,6 +17,8 @@ export interface Database {
   readonly readStatements: SqlParser["readStatements"];
   /** Runs nothing of the SQL. Refuses, in words that a channel may see, if it would fail or the catalog can't be read. */
   inspect(request: InspectionRequest): Promise<SqlInspection | Refusal>;
+  /** Each call sends the statement once. After a refusal it was not sent. */
+  read(order: ReadOrder): Promise<ReadEnd | Refusal>;
 }
 
 /** Where a connection failed. After `settings` and `busy` the server was not asked. */

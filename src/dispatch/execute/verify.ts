@@ -30,7 +30,7 @@ import { watchStatus } from "./watch-status.ts";
 import { isTemplateGoal, watchTemplate } from "./watch-template.ts";
 
 /** The abort reason at shutdown: another replica must verify the result. */
-const shutdownReason = "leaving";
+export const shutdownReason = "leaving";
 const heartbeatMs = 10_000;
 
 /** The events after a request's last write. */

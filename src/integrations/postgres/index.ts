@@ -16,6 +16,7 @@ function createDatabase(connector: Connector): Database {
     check: (login) => connector.check(login),
     readStatements: sqlParser.readStatements,
     inspect: async (request) => (await import("./inspect/inspect.ts")).inspect(connector, request),
+    read: async (order) => (await import("./read/run.ts")).runRead(connector, order),
   };
 }
 

@@ -1,0 +1,70 @@
+// Words the end of a read. The channel sees the outcome, so that holds no value and no words of the server.
+
+import type { ReadEnd, ReadFailure, ReadOrder } from "../../../core/ports/database-reads.ts";
+import type { SavedTable } from "../../../core/records/sql-output.ts";
+import { formatSqlState } from "../../../core/records/sql-states.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+import { counted } from "../../../core/text/plural.ts";
+import { valueText } from "../../../core/text/value-text.ts";
+import { formatDuration } from "../../../core/time/duration.ts";
+import type { SqlOutput } from "../../../dispatch/output/sql/save.ts";
+
+type Outcome = { readonly kind: "reached" | "failed"; readonly message: string };
+
+const unchanged = "Nothing was changed.";
+
+export const interrupted: Outcome = {
+  kind: "failed",
+  message: `The read was interrupted before it had a result, and is not repeated. ${unchanged} Request it again.`,
+};
+
+export const notRun = ({ message, hint }: Refusal): Outcome => ({
+  kind: "failed",
+  message: `The read was not run. ${message} ${hint}`.trimEnd(),
+});
+
+export function readOutcome(end: ReadEnd, order: ReadOrder, table: SavedTable | undefined): Outcome {
+  const duration = valueText(end.durationMs / 1_000, "seconds");
+  if (end.kind !== "rows") {
+    const why = describeFailure(end.kind, order, `${formatSqlState(end.sqlState)} after ${duration}`);
+    return { kind: "failed", message: `${why} ${unchanged}` };
+  }
+  const cut = table?.warning === undefined ? "" : " The result is cut at a limit.";
+  return { kind: "reached", message: `Read ${counted(end.result.rows.length, "row")} in ${duration}.${cut}` };
+}
+
+function describeFailure(kind: ReadFailure, order: ReadOrder, error: string): string {
+  switch (kind) {
+    case "error":
+      return `The read failed with ${error}. Only the requester gets the database's message.`;
+    case "timeout":
+      return `The read was cancelled at its time limit of ${formatDuration(order.timeoutMs)}. Narrow it, or give it a longer --timeout.`;
+    case "lock":
+      return `The read gave up waiting for a lock: ${error}. Another session changes one of its tables.`;
+    case "recovery-conflict":
+      return `The standby cancelled the read for a conflict with recovery: ${error}. Request it again, or narrow it.`;
+    case "left-read-only":
+      return "The statement began to write, so it was rolled back and its rows were dropped.";
+    case "lost":
+    case "aborted":
+      return "The connection to the database was lost, and the read is not repeated.";
+    default:
+      return kind satisfies never;
+  }
+}
+
+/** A database in SQL_ASCII stores any bytes, and refuses to send those that are not UTF-8. */
+const notUtf8Hint = "If a stored text is not UTF-8, select encode(convert_to(COLUMN, 'SQL_ASCII'), 'escape').";
+
+/** For the requester alone. */
+export function readOutput(end: ReadEnd, { maxBytes }: ReadOrder): SqlOutput {
+  if (end.kind !== "rows") {
+    const error = end.sqlState === "22021" ? `${end.serverError}\n${notUtf8Hint}` : end.serverError;
+    return { result: {}, error };
+  }
+  const narrow =
+    end.result.cutBy === "rows"
+      ? "Narrow it with WHERE, or read on with ORDER BY and OFFSET."
+      : `That limit is ${valueText(maxBytes, "bytes")}. Select fewer columns or rows, or cut long values with left(COLUMN, 1000).`;
+  return { result: {}, tables: [{ ...end.result, narrow }], maxBytes };
+}

@@ -1,0 +1,108 @@
+// Runs an approved read, and saves its rows for its requester.
+
+import type { RequestId } from "../../../core/ids.ts";
+import { textAt } from "../../../core/json/json.ts";
+import type { GoalOutcome } from "../../../core/ports/clusters.ts";
+import type { ReadEnd, ReadOrder } from "../../../core/ports/database-reads.ts";
+import type { EffectChange } from "../../../core/records/plan.ts";
+import { isOver, type Request } from "../../../core/records/request.ts";
+import type { SqlInput } from "../../../core/records/sql.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { goesThroughFreezes } from "../../../dispatch/emergencies/read-freezes.ts";
+import { checkMayWrite } from "../../../dispatch/execute/may-write.ts";
+import { shutdownReason } from "../../../dispatch/execute/verify.ts";
+import { readSavedResult, storeOutput } from "../../../dispatch/output/save.ts";
+import { redactSqlOutput } from "../../../dispatch/output/sql/save.ts";
+import { findApprovedDatabase } from "../approved-database.ts";
+import { interrupted, notRun, readOutcome, readOutput } from "./result.ts";
+
+/** A read waits only for DDL and the like, and holds its other locks meanwhile. */
+const lockTimeoutMs = 5_000;
+/** The time that executions get at a shutdown. */
+const graceMs = 5_000;
+const saveAttempts = 5;
+const saveRetryMs = 1_000;
+
+interface ApprovedRead {
+  readonly id: RequestId;
+  readonly change: EffectChange;
+  readonly signal: AbortSignal;
+}
+
+/** For a process that took the request over. */
+export async function readEarlierOutcome(deps: Deps, id: RequestId): Promise<GoalOutcome> {
+  const saved = await readSavedResult(deps, id);
+  if (saved === null) return interrupted;
+  return { kind: saved.kind === "reached" ? "reached" : "failed", message: textAt(saved, "message") };
+}
+
+export async function runApprovedRead(deps: Deps, { id, change, signal }: ApprovedRead): Promise<GoalOutcome> {
+  const database = findApprovedDatabase(deps, change);
+  if (isRefusal(database)) return notRun(database);
+  const input = change.input as SqlInput;
+  const limits = database.entry.limits.read;
+  const over = new AbortController();
+  const order: ReadOrder = {
+    text: input.text,
+    values: input.values ?? [],
+    requestId: id,
+    timeoutMs: input.timeoutMs,
+    lockTimeoutMs: input.lockTimeoutMs ?? lockTimeoutMs,
+    maxRows: input.maxRows ?? limits.maxRows,
+    maxBytes: Math.min(input.maxBytes ?? limits.maxBytes, limits.maxBytes),
+    signal: withGraceAtShutdown(deps, signal, over.signal),
+    checkBeforeSend: () => checkMayRead(deps, id),
+  };
+  const end = await database.read(order).finally(() => over.abort("over"));
+  if (isRefusal(end)) return order.signal.aborted ? interrupted : notRun(end);
+  return end.kind === "aborted" ? interrupted : save(deps, { id, signal, order }, end);
+}
+
+/** Most reads end within the grace, and the next process then finds their result. */
+function withGraceAtShutdown({ clock }: Deps, signal: AbortSignal, over: AbortSignal): AbortSignal {
+  const stop = new AbortController();
+  const onAbort = async (): Promise<void> => {
+    if (signal.reason === shutdownReason) await clock.wait(graceMs, over);
+    if (!over.aborted) stop.abort();
+  };
+  if (signal.aborted) void onAbort();
+  else signal.addEventListener("abort", () => void onAbort(), { once: true, signal: over });
+  return stop.signal;
+}
+
+async function checkMayRead(deps: Deps, id: RequestId): Promise<Refusal | null> {
+  const request = await findOpenRequest(deps, id);
+  if (request === null) return refuse("request-over", `${id} has ended.`, `See \`/ops request ${id}\``);
+  return checkMayWrite(deps, request, { throughFreezes: goesThroughFreezes(deps, request) });
+}
+
+async function findOpenRequest({ store }: Deps, id: RequestId): Promise<Request | null> {
+  const request = await store.requests.get(id);
+  return request === null || isOver(request) ? null : request;
+}
+
+type Running = Pick<ApprovedRead, "id" | "signal"> & { readonly order: ReadOrder };
+
+async function save(deps: Deps, { id, signal, order }: Running, end: ReadEnd): Promise<GoalOutcome> {
+  const output = await redactSqlOutput(readOutput(end, order), deps.ownSecretValues?.() ?? []);
+  const outcome = readOutcome(end, order, output.tables?.[0]);
+  for (let attempt = 1; attempt <= saveAttempts; attempt += 1) {
+    try {
+      // Another replica may have cancelled it.
+      const request = await findOpenRequest(deps, id);
+      if (request !== null) await storeOutput(deps, request, { ...output, result: outcome, summary: outcome.message });
+      return outcome;
+    } catch (error) {
+      deps.log.warn("the rows of a read were not saved", {
+        request: id,
+        error: error instanceof Error ? error : undefined,
+      });
+      await deps.clock.wait(saveRetryMs, signal);
+    }
+  }
+  return {
+    kind: "failed",
+    message: "The result of the read could not be saved. Nothing was changed. Request it again.",
+  };
+}

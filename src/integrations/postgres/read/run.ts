@@ -1,0 +1,67 @@
+// Runs one approved statement on the reading login, in a read-only transaction that is never committed.
+// The connection is closed inside the transaction. That rolls it back, and makes PgBouncer drop its server connection,
+// so what survives a rollback, such as an advisory lock or a prepared statement, reaches no other client.
+
+import type { ReadEnd, ReadFailure, ReadOrder } from "../../../core/ports/database-reads.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import type { Connector, Session } from "../port.ts";
+import { QueryError } from "../query-error.ts";
+import { formatServerError } from "../server-error.ts";
+import { beginRead, isStillReadOnly, readTimeZone } from "./begin.ts";
+
+/** The server's limit comes first, because its error says more. The bot's holds where the server's does not. */
+const serverLeadMs = 1_000;
+/** For the bot's own statements around the approved one. */
+const overheadMs = 15_000;
+
+/** After a refusal, the statement was not sent. */
+export function runRead(connector: Connector, order: ReadOrder): Promise<ReadEnd | Refusal> {
+  const { requestId, signal, timeoutMs } = order;
+  return connector.withSession(
+    { login: "read", requestId, signal, withinMs: timeoutMs + overheadMs },
+    async (session) => {
+      const blocker = (await order.checkBeforeSend()) ?? (await begin(connector.entry.name, session, order));
+      return blocker ?? send(session, order);
+    },
+  );
+}
+
+async function begin(name: string, session: Session, order: ReadOrder): Promise<Refusal | null> {
+  const hint = "Admin: run countersign doctor";
+  try {
+    if (!(await beginRead(session, order)).isSuperuser) return null;
+    // A read-only transaction does not keep a superuser from reading the server's files, or from ending sessions.
+    return refuse("target-unreachable", `The reading login of database ${name} is a superuser.`, hint);
+  } catch (error) {
+    if (!(error instanceof QueryError)) throw error;
+    return refuse("target-unreachable", `Database ${name} began no transaction: ${error.message}.`, hint);
+  }
+}
+
+async function send(session: Session, order: ReadOrder): Promise<ReadEnd> {
+  const { text, values, maxRows, maxBytes, timeoutMs, requestId } = order;
+  // By default, the server's log has the statement but not the application's name.
+  const comment = `/* countersign ${requestId.replace(/[^\w-]/g, "")} */ `;
+  const limits = { maxRows, maxBytes, withinMs: timeoutMs + serverLeadMs, beyondLimit: "stop" } as const;
+  const startedAt = performance.now();
+  try {
+    const { columns, rows, cutBy } = await session.query(`${comment}${text}`, { values, ...limits });
+    const durationMs = Math.round(performance.now() - startedAt);
+    // The limit on bytes has closed the connection.
+    if (cutBy !== "bytes" && !(await isStillReadOnly(session)))
+      return { kind: "left-read-only", sqlState: null, durationMs };
+    return { kind: "rows", result: { columns, rows, cutBy, timeZone: readTimeZone }, durationMs };
+  } catch (error) {
+    if (!(error instanceof QueryError)) throw error;
+    const durationMs = Math.round(performance.now() - startedAt);
+    const kind = error.sqlState === "57014" && durationMs >= timeoutMs ? "timeout" : classify(error, session);
+    return { kind, sqlState: error.sqlState, serverError: formatServerError(error, text, comment.length), durationMs };
+  }
+}
+
+function classify({ kind, sqlState }: QueryError, { isStandby }: Session): ReadFailure {
+  if (kind === "timeout" || kind === "aborted" || kind === "lost") return kind;
+  if (sqlState === "55P03") return "lock";
+  // On a standby, a read-only transaction gets these two only when it is in the way of replay.
+  return isStandby && (sqlState === "40001" || sqlState === "40P01") ? "recovery-conflict" : "error";
+}
