@@ -34,6 +34,7 @@ import type {
   CommitOutcome,
   CommitStep,
   EarlyOutcome,
+  EffectStep,
   ExecutionContext,
   FailedCommand,
   PortsFor,
@@ -125,6 +126,15 @@ export interface Feature {
     change: EffectChange,
     execution?: ExecutionContext,
   ) => Effect | Refusal | null;
+  /**
+   * Applies an effect that is more than one call, and records its intent and its end itself. Returns null where the
+   * kernel's steps serve.
+   */
+  readonly applyEffect?: (
+    execution: ExecutionContext,
+    request: Request,
+    step: EffectStep,
+  ) => Promise<CommitOutcome> | null;
   /** Returns an outside system that the feature itself represents. */
   readonly effectSystem?: (deps: Deps, key: string) => EffectSystem | null;
   /** Watches a kind of goal that the kernel can't. A goal without a watcher is never reached. */

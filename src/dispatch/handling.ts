@@ -9,7 +9,7 @@ import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import type { AfterChange } from "../core/records/after-change.ts";
 import type { CommitChange } from "../core/records/git.ts";
 import type { ReleaseChange } from "../core/records/helm.ts";
-import type { Plan, PlannedChange } from "../core/records/plan.ts";
+import type { EffectChange, Plan, PlannedChange } from "../core/records/plan.ts";
 import type { Request, StepRecord } from "../core/records/request.ts";
 import type { Refusal } from "../core/refusal.ts";
 import type { RefusalCode } from "../core/refusal-codes.ts";
@@ -80,6 +80,8 @@ export interface CommitStep extends ChangeStep<CommitChange> {
 }
 
 export type ReleaseStep = ChangeStep<ReleaseChange> & Pick<CommitStep, "maySend">;
+
+export type EffectStep = ChangeStep<EffectChange> & Pick<CommitStep, "mustLeave">;
 
 export type CommitOutcome = StepDone | Exclude<ApplyOutcome, { readonly kind: "all-written" }>;
 

@@ -96,10 +96,14 @@ export class CrashingBot {
     this.#child?.kill(name);
   }
 
-  /** Resolves when the process stands still (proc(5): state T). */
+  /** The state T of proc(5). */
+  get isStanding(): boolean {
+    return readFileSync(`/proc/${this.pid}/stat`, "utf8").split(") ")[1]?.[0] === "T";
+  }
+
+  /** Resolves when the process stands still. */
   async standing(): Promise<void> {
-    const state = (): string => readFileSync(`/proc/${this.pid}/stat`, "utf8").split(") ")[1]?.[0] ?? "";
-    while (state() !== "T") await new Promise((resolve) => setTimeout(resolve, 10));
+    while (!this.isStanding) await new Promise((resolve) => setTimeout(resolve, 10));
   }
 
   /** Resolves when the process is gone. */

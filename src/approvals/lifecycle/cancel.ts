@@ -5,9 +5,11 @@ import { formatAgentSuffix } from "../../core/records/agent-names.ts";
 import { findPodCommand, isPodCommand, jobIsBeingDeleted, mayStillRun } from "../../core/records/pod-command.ts";
 import { awaitsMerge, isUnmerged, type Request } from "../../core/records/request.ts";
 import { isSqlRead } from "../../core/records/sql.ts";
+import { findSqlWrite } from "../../core/records/sql-write.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { mayDeny } from "../quorum/counting-votes.ts";
 import { auditEffect } from "./audit-events.ts";
+import { cancelWrite } from "./cancel-write.ts";
 import type { Applied, EventOfKind, LifecycleContext } from "./events.ts";
 import { requestDetailsHint } from "./messages.ts";
 
@@ -42,6 +44,8 @@ export function cancel(
       `You can't cancel ${request.id}: only ${request.requester.name} (who requested it) or its approvers can.`,
       `Ask ${request.requester.name} to type \`/ops cancel ${request.id}\``,
     );
+  const write = request.execution === null ? null : findSqlWrite(request.plan.changes);
+  if (write !== null) return cancelWrite(request, write, { by, reason, now });
   if (request.state === "executing")
     return refuse(
       "execution-started",

@@ -88,7 +88,8 @@ export function onStepRecorded(
     );
   if (isIntent && halted && !runsDuringHalt(request)) return haltedRefusal(halt);
   const prior = held.execution.steps.find((other) => other.index === step.index);
-  if (prior?.state === step.state || (isIntent && prior !== undefined && prior.state !== "unknown"))
+  const isCommit = isIntent && prior?.state === "intended" && !prior.transaction && step.transaction !== undefined;
+  if (!isCommit && (prior?.state === step.state || (isIntent && prior !== undefined && prior.state !== "unknown")))
     return refuse(
       "already-so",
       `Change ${step.index + 1} of ${request.id} is already ${prior?.state}.`,
@@ -105,11 +106,14 @@ function stepAudit(request: Request, step: StepRecord): Effect {
   const { index, object, state, says, resourceVersion, auditId } = step;
   const details = { index, object, state, says, resourceVersion, auditId, fence: request.execution?.fence ?? 0 };
   const changes = index === 0 ? request.plan.changes : [];
-  const command = { ...podCommandDetails(changes), ...sqlDetails(changes) };
+  const { transaction } = step;
+  const command = transaction ? { transaction } : { ...podCommandDetails(changes), ...sqlDetails(changes) };
   if (state === "intended") return auditEffect("write.intended", request, { details: { ...details, ...command } });
   if (state === "written" || state === "changed" || state === "found-done")
     return auditEffect("write.done", request, { details });
-  return auditEffect("write.failed", request, { outcome: state === "refused" ? "refused" : "failed", details });
+  const known = state === "refused" && "statement" in command && { known: "not-written" };
+  const outcome = state === "refused" ? "refused" : "failed";
+  return auditEffect("write.failed", request, { outcome, details: { ...details, ...known } });
 }
 
 /** Every change of the plan was written, found done, or proposed in a pull request. */

@@ -78,6 +78,10 @@ export const executionEvents = {
       statement: text("For SQL: its whole text, exactly as it is sent."),
       sqlKind: oneOf(sqlKinds, "For SQL: the strongest kind of statement in it."),
       maxRows: count("For SQL: its bound on rows, if it has one."),
+      transaction: {
+        type: "object",
+        description: "For the COMMIT of SQL: the transaction's id, its counts, and what identifies the server.",
+      },
       query: text("For a named query: its name."),
       values: { type: "array", items: { type: ["string", "null"] }, description: "For a named query: its values." },
     },

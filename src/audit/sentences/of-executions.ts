@@ -47,6 +47,12 @@ const object = (record: AuditRecord) => code(textAt(record.details, "object"));
 const reviewVerdict = ({ details }: AuditRecord) =>
   (details.choice ?? details.state) === "ok" ? "was right" : "was not right";
 
+function intendedVerb({ details }: AuditRecord): string {
+  if (details.transaction !== undefined) return "commit";
+  if (details.argv !== undefined || details.statement !== undefined) return "send";
+  return details.method === "DELETE" ? "delete" : "change";
+}
+
 const pullRequestTemplate: SentenceTemplate = {
   did: (record) => say`${object(record)}: ${recordedMessage(record.details)}`,
   not: "a call to the Git host went wrong",
@@ -56,10 +62,7 @@ export const executionSentences = {
   "execution.claimed": { did: () => ["it starts"], not: "it could not start" },
   "execution.refused": { did: () => ["it was stopped before it ran"], not: "it was stopped before it ran" },
   "write.intended": {
-    did: (record) =>
-      record.details.argv === undefined
-        ? say`the bot is about to ${record.details.method === "DELETE" ? "delete" : "change"} ${object(record)}`
-        : say`the bot is about to send ${object(record)}`,
+    did: (record) => say`the bot is about to ${intendedVerb(record)} ${object(record)}`,
     not: (record) => say`the bot did not change ${object(record)}: ${recordedMessage(record.details)}`,
   },
   "write.done": {

@@ -4,6 +4,7 @@ import { leftCommitParts } from "../../changes/render/stopped-commit.ts";
 import { code, message, personName } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import { isNoLongerWatched } from "../../core/records/request.ts";
+import { findSqlWrite } from "../../core/records/sql-write.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
@@ -36,6 +37,8 @@ export const cancel = defineOwn({
       return message(text, [{ kind: "text", icon: "ok", text: [text] }, ...leftCommitParts(cancelled)]);
     }
     if (cancelled.state === "unknown") return notice("warn", [code(cancelled.id), `: ${cancelled.says}`]);
+    if (cancelled.execution !== null && findSqlWrite(cancelled.plan.changes) !== null)
+      return notice("ok", [code(cancelled.id), ` is ${cancelled.says}`]);
     const state = cancelled.state === "superseded" ? "stopped" : cancelled.state;
     return message(`${cancelled.id} is ${state}.`, [
       {

@@ -5,11 +5,12 @@ import { type Refusal, refuse } from "../refusal.ts";
 import { formatList } from "../text/format-list.ts";
 import { nearest } from "../text/nearest.ts";
 import type { ReadEnd, ReadOrder } from "./database-reads.ts";
+import type { DatabaseWrites } from "./database-writes.ts";
 import type { InspectionRequest, SqlInspection } from "./sql-inspection.ts";
 import type { SqlParser } from "./sql-statements.ts";
 
 /** Each call has a connection and a deadline of its own. */
-export interface Database {
+export interface Database extends DatabaseWrites {
   readonly entry: DatabaseEntry;
   /** Connects and runs one harmless statement. Returns null if that worked. */
   check(login: LoginKind): Promise<ConnectFailure | null>;

@@ -15,6 +15,7 @@ import type { IncidentPowers } from "./incident-powers.ts";
 import type { Severity } from "./incident-status.ts";
 import type { Invocation, Plan } from "./plan.ts";
 import type { RequestContext } from "./request-context.ts";
+import type { SqlTransaction } from "./sql-write.ts";
 import type { Statement } from "./statement.ts";
 
 export const requestStates = [
@@ -113,6 +114,8 @@ export interface StepRecord {
   readonly resourceVersion: string | null;
   /** Audit-Id of the API server, to join its record with ours. */
   readonly auditId: string | null;
+  /** In the second intent of a write in a database, which precedes its COMMIT. */
+  readonly transaction?: SqlTransaction;
 }
 
 /** The default text of a step whose state needs no explanation. */

@@ -12,7 +12,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { clusterConfig } from "../cluster-config.ts";
 import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
 import type { ApplyOutcome, ChangeStep, EarlyOutcome, ExecutionContext } from "../handling.ts";
-import { beforeChange, changeExecutor } from "../hooks.ts";
+import { beforeChange, changeExecutor, firstResult } from "../hooks.ts";
 import { formatRequestAgainHint } from "../parse/command-text.ts";
 import { applyEffectChange } from "./apply-effect.ts";
 import { awaitChangeBefore } from "./await-change.ts";
@@ -88,7 +88,10 @@ function applyChange(
     case "release":
       return changeExecutor(execution.deps, change.kind)(execution, request, { ...rest, change });
     case "effect":
-      return applyEffectChange(execution, request, { ...rest, change });
+      return (
+        firstResult(execution.deps, ({ applyEffect }) => applyEffect?.(execution, request, { ...rest, change })) ??
+        applyEffectChange(execution, request, { ...rest, change })
+      );
   }
 }
 

@@ -11,6 +11,7 @@ import { objectChanges } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
 import { activeBreakGlassUse, isUnmerged, type Request } from "../../core/records/request.ts";
 import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
+import { findSql } from "../../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { checkUndoFits } from "../auto-undo/check.ts";
 import { clusterConfig } from "../cluster-config.ts";
@@ -52,7 +53,9 @@ export async function recover(executor: ExecutionDeps, id: RequestId, mustLeave:
   if (versionMismatch(deps, request) !== null) return { kind: "later", at: deps.clock.now() + versionRetryMs };
   // Recovery bumps resource versions in the cluster, so it waits during a halt too.
   const isHalted = request.state === "executing" && (await haltFor(deps.store, request.requester)) !== null;
-  if (isHalted && !runsDuringHalt(request)) return { kind: "later", at: deps.clock.now() + haltRetryMs };
+  // SQL that was begun is only asked about, and people who halt need that answer.
+  const onlyAsks = findSql(request.plan.changes) !== null && request.execution.steps.length > 0;
+  if (isHalted && !onlyAsks && !runsDuringHalt(request)) return { kind: "later", at: deps.clock.now() + haltRetryMs };
   const acting = await recoveryContext(executor, request);
   if (isRefusal(acting) && acting.code === "identity-unknown") {
     for (const feature of deps.features) await feature.onUnwatched?.(deps, request, acting);

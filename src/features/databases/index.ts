@@ -1,9 +1,10 @@
 // The feature that runs approved SQL.
 
 import { findSql } from "../../core/records/sql.ts";
-import { refuse } from "../../core/refusal.ts";
+import { findSqlWrite } from "../../core/records/sql-write.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { readEffect } from "./read/effect.ts";
+import { committedWrite } from "./write/effect.ts";
 
 export const databasesFeature: Feature = {
   name: "databases",
@@ -12,6 +13,10 @@ export const databasesFeature: Feature = {
     if (sql === null) return null;
     if (sql.kind === "read") return readEffect(deps, id, change);
 
-    return refuse("no-such-verb", "This bot runs no writes.", "List of commands: `/ops help`");
+    return committedWrite;
+  },
+  applyEffect(execution, request, step) {
+    if (findSqlWrite([step.change]) === null) return null;
+    return import("./write/apply.ts").then(({ applyWrite }) => applyWrite(execution, request, step));
   },
 };

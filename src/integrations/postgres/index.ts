@@ -14,6 +14,8 @@ function createDatabase(connector: Connector): Database {
   return {
     entry: connector.entry,
     check: (login) => connector.check(login),
+    write: async (job) => (await import("./write/run.ts")).runWrite(connector, job),
+    findTransaction: async (...asked) => (await import("./write/outcome.ts")).findTransaction(connector, ...asked),
     readStatements: sqlParser.readStatements,
     inspect: async (request) => (await import("./inspect/inspect.ts")).inspect(connector, request),
     read: async (order) => (await import("./read/run.ts")).runRead(connector, order),

@@ -1,0 +1,37 @@
+// Cancels a write in a database while its transaction runs.
+// COMMIT is sent only after its intent is stored, and an ended request stores nothing. So the rollback is certain.
+
+import type { Request } from "../../core/records/request.ts";
+import type { SqlInput } from "../../core/records/sql.ts";
+import { isBeforeCommit, withRollbackNote } from "../../core/records/sql-write.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { auditEffect } from "./audit-events.ts";
+import type { Applied, EventOfKind } from "./events.ts";
+import { requestDetailsHint } from "./messages.ts";
+
+interface Cancel extends Pick<EventOfKind<"cancel">, "by" | "reason"> {
+  readonly now: number;
+}
+
+export function cancelWrite(request: Request, sql: SqlInput, { by, reason, now }: Cancel): Applied | Refusal {
+  const { id, execution } = request;
+  if (execution === null || !isBeforeCommit(request)) {
+    const message = `${id} can't be cancelled any more: its transaction is committing or has ended.`;
+    return refuse("execution-started", message, requestDetailsHint(request));
+  }
+  const rollback = withRollbackNote("Nothing is committed: its transaction is being rolled back.", sql);
+  const steps = execution.steps.map((step) => ({ ...step, state: "refused", says: rollback }) as const);
+  const next: Request = {
+    ...request,
+    state: "cancelled",
+    execution: { ...execution, steps },
+    endedAt: now,
+    startBy: null,
+    says: `cancelled by ${by.name}${reason === null ? "" : ` (${reason})`}. ${rollback}`,
+  };
+  const failed = steps.map(({ index, object, says }) =>
+    auditEffect("write.failed", next, { outcome: "refused", details: { index, object, says, known: "not-written" } }),
+  );
+  const cancelled = auditEffect("request.cancelled", next, { by, details: { reason } });
+  return { request: next, effects: [...failed, cancelled, { kind: "free-locks" }, { kind: "card" }] };
+}

@@ -1,0 +1,71 @@
+// The part of a database's port that runs an approved write, and finds out whether it committed.
+
+import type { SqlInput } from "../records/sql.ts";
+import type { SqlRows } from "../records/sql-output.ts";
+import type { SqlTransaction } from "../records/sql-write.ts";
+import type { Clock } from "./clock.ts";
+
+export interface DatabaseWrites {
+  /** Runs all statements in one transaction, on the writing login. It never tries again. */
+  write(job: WriteJob): Promise<WriteEnd>;
+  /** Changes nothing. */
+  findTransaction(transaction: TransactionId, requestId: string): Promise<TransactionStatus>;
+}
+
+export type TransactionId = Omit<SqlTransaction, "changes">;
+
+export interface WriteJob {
+  readonly requestId: string;
+  readonly sql: SqlInput;
+  readonly clock: Pick<Clock, "now">;
+  /** Cancels the running statement. */
+  readonly signal: AbortSignal;
+  /** The server ends the transaction if the bot is silent for this long, also during `beforeCommit`. */
+  readonly idleLimitMs: number;
+  /** Called once, with all locks held. COMMIT is sent only after null. A text says why not. */
+  beforeCommit(transaction: TransactionId, changed: ChangedRows): Promise<string | null>;
+}
+
+export interface ChangedRows {
+  /** Most rows first. */
+  readonly tables: readonly TableCount[];
+  /** Their sum, or what the statements report if that is more: the database counts no rows of foreign tables. */
+  readonly total: number;
+}
+
+export interface TableCount {
+  readonly table: string;
+  readonly inserted: number;
+  readonly updated: number;
+  readonly deleted: number;
+}
+
+export type WriteEnd =
+  | { readonly kind: "not-started"; readonly message: string }
+  /** COMMIT was not sent, or the server answered it with ROLLBACK. */
+  | { readonly kind: "rolled-back"; readonly cause: RollbackCause }
+  | { readonly kind: "committed"; readonly returned: readonly SqlRows[] }
+  /** COMMIT was sent, and had an error or no answer. Only `findTransaction` can tell. */
+  | { readonly kind: "in-doubt"; readonly returned: readonly SqlRows[]; readonly cause: RollbackCause };
+
+export type RollbackCause =
+  | { readonly kind: "timeout" | "stopped" | "lost" | "not-counted" }
+  | { readonly kind: "refused"; readonly message: string }
+  | { readonly kind: "too-many-rows"; readonly changed: ChangedRows }
+  /** What the plan did not show. For `ddl`, `names` has the tables that it locked against all use. */
+  | { readonly kind: "ddl" | "trigger" | "foreign-table"; readonly names: readonly string[] }
+  | {
+      readonly kind: "error";
+      readonly sqlState: string | null;
+      /** Of the statement in the text. null: after the last one, as for a deferred constraint. */
+      readonly line: number | null;
+      /** It may quote values, so it is for the requester alone. */
+      readonly serverText: string;
+    };
+
+export type TransactionStatus =
+  | { readonly kind: "committed" | "aborted" }
+  /** It is in progress, or the server can't be asked now. */
+  | { readonly kind: "ask-again"; readonly why: string }
+  /** No later answer can be trusted either. */
+  | { readonly kind: "unknown"; readonly why: string };

@@ -1,0 +1,61 @@
+// Applies an approved write at most once: records its intent, runs it under the request's lease, and records its end.
+
+import { effectView } from "../../../changes/effect.ts";
+import type { Request } from "../../../core/records/request.ts";
+import type { SqlInput } from "../../../core/records/sql.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { leaseMs } from "../../../dispatch/execute/context.ts";
+import { recordChangeStep } from "../../../dispatch/execute/step.ts";
+import type { CommitOutcome, EffectStep, ExecutionContext } from "../../../dispatch/handling.ts";
+import { findApprovedDatabase } from "../approved-database.ts";
+import { saveForRequester } from "./output.ts";
+import { findInterrupted, runTransaction, type Write, type WriteResult } from "./run.ts";
+import { leaseLostText, startWatch } from "./watch.ts";
+
+const stepStates = { committed: "written", "not-committed": "refused", unknown: "unknown" } as const;
+
+export async function applyWrite(
+  execution: ExecutionContext,
+  request: Request,
+  step: EffectStep,
+): Promise<CommitOutcome> {
+  if (step.known !== undefined) return watchAndRecord(execution, request, { step, work: findInterrupted });
+  const database = findApprovedDatabase(execution.deps, step.change);
+  if (isRefusal(database)) return notStarted(database);
+  const renewing = { ...step, followedBy: [{ kind: "heartbeat", ...step.holder, leaseMs } as const] };
+  const says = effectView(step.change).sends;
+  const held = await recordChangeStep(execution, request, renewing, { state: "intended", says });
+  if (isRefusal(held)) return held.code === "halted" ? notStarted(held) : afterRefusal(held);
+  return watchAndRecord(execution, held, { step, work: (write) => runTransaction(write, database) });
+}
+
+interface Task {
+  readonly step: EffectStep;
+  readonly work: (write: Write) => Promise<WriteResult | null>;
+}
+
+async function watchAndRecord(execution: ExecutionContext, request: Request, task: Task): Promise<CommitOutcome> {
+  const { deps } = execution;
+  const { step, work } = task;
+  const watch = startWatch(deps, request, step);
+  const result = await work({ deps, request, sql: step.change.input as SqlInput, step, watch })
+    .then((found) => found && saveForRequester(deps, request, found))
+    .finally(() => watch.end());
+  if (result === null) return step.mustLeave() ? { kind: "left" } : { kind: "lost", message: leaseLostText };
+  const { kind, message } = result;
+  const recorded = await recordChangeStep(execution, request, step, { state: stepStates[kind], says: message });
+  if (isRefusal(recorded) && recorded.code !== "already-so") return afterRefusal(recorded);
+  if (kind === "committed" && !isRefusal(recorded)) return { kind: "stepped", request: recorded };
+  return { kind: "stopped", outcome: kind === "not-committed" ? "failed" : "unknown", message };
+}
+
+const notStarted = ({ message }: Refusal): CommitOutcome => ({
+  kind: "stopped",
+  outcome: "failed",
+  message: `Nothing was run. ${message}`,
+});
+
+/** A cancel has recorded its own end, and is no takeover. */
+function afterRefusal({ code, message }: Refusal): CommitOutcome {
+  return code === "request-over" ? { kind: "stopped", outcome: "failed", message } : { kind: "lost", message };
+}

@@ -1,0 +1,83 @@
+// Words the end of a write for the channel: counts, durations, and the names of tables and errors, but no value.
+
+import type { ChangedRows, RollbackCause, TableCount } from "../../../core/ports/database-writes.ts";
+import type { SqlInput } from "../../../core/records/sql.ts";
+import { formatSqlState } from "../../../core/records/sql-states.ts";
+import { type SqlTransaction, withRollbackNote } from "../../../core/records/sql-write.ts";
+import { formatList } from "../../../core/text/format-list.ts";
+import { plural } from "../../../core/text/plural.ts";
+import { visible } from "../../../core/text/visible.ts";
+import { formatDuration } from "../../../core/time/duration.ts";
+
+const maxNames = 10;
+
+const formatNumber = (number: number): string => number.toLocaleString("en-US");
+const formatRows = (rows: number): string => `${formatNumber(rows)} ${plural(rows, "row")}`;
+const formatNames = (names: readonly string[]): string => visible(formatList(names, maxNames));
+const formatTook = (ms: number): string => (ms < 1_000 ? "less than a second" : formatDuration(ms));
+
+function formatTable(count: TableCount): string {
+  const operations = (["inserted", "updated", "deleted"] as const).filter((operation) => count[operation] > 0);
+  return `${count.table} (${operations.map((one) => `${formatNumber(count[one])} ${one}`).join(", ")})`;
+}
+
+function formatTables({ tables }: ChangedRows): string {
+  return tables.length === 0 ? "" : ` in ${formatNames(tables.map(formatTable))}`;
+}
+
+export function formatChanges(changed: ChangedRows, { countable }: SqlInput): string {
+  if (countable) return `It changed ${formatRows(changed.total)}${formatTables(changed)}.`;
+  const counted = changed.total === 0 ? "" : `It changed ${formatRows(changed.total)}${formatTables(changed)}. `;
+  return `${counted}Not all of its effect can be counted.`;
+}
+
+/** Without a duration, the bot has asked the database. */
+export function formatCommitted({ id, changes }: SqlTransaction, tookMs: number | null): string {
+  if (tookMs !== null) return `Committed after ${formatTook(tookMs)}. ${changes}`;
+  return `Committed: the answer was lost, but the database confirms transaction ${id}. ${changes}`;
+}
+
+export function formatRolledBack(why: string, sql: SqlInput, tookMs: number | null): string {
+  return withRollbackNote(`Rolled back${tookMs === null ? "" : ` after ${formatTook(tookMs)}`}. ${why}`, sql);
+}
+
+export function formatUnknown({ id }: SqlTransaction, why: string): string {
+  const advice = "It is not run again. Check the data before you request it again.";
+  return `Outcome unknown: transaction ${id} may have committed. ${why} ${advice}`;
+}
+
+export function formatCause(cause: RollbackCause, sql: SqlInput, stopped: string): string {
+  const asBlock = "To allow that, request it in a DO block, which is approved as DDL.";
+  switch (cause.kind) {
+    case "too-many-rows": {
+      const approved = `At most ${formatRows(sql.maxRows ?? 0)} may change`;
+      return `${approved}, but it changed ${formatRows(cause.changed.total)}${formatTables(cause.changed)}.`;
+    }
+    case "ddl": {
+      const on = cause.names.length === 0 ? "" : ` on ${formatNames(cause.names)}`;
+      return `A function or a trigger ran TRUNCATE or DDL${on}, or changed a large object. ${asBlock}`;
+    }
+    case "foreign-table":
+      return `It wrote to the foreign table ${formatNames(cause.names)}, which the card did not show. ${asBlock}`;
+    case "trigger":
+      return `It met the trigger ${formatNames(cause.names)}, which the card did not show. Request it again.`;
+    case "error":
+      return formatError(cause, sql);
+    case "not-counted":
+      return "The setting track_counts is off, so the database counts no changed rows. An admin can turn it on.";
+    case "timeout":
+      return `The database did not finish in time. The request's limit is ${formatDuration(sql.timeoutMs)}.`;
+    case "lost":
+      return "The connection to the database was lost.";
+    case "stopped":
+      return stopped;
+    case "refused":
+      return cause.message;
+  }
+}
+
+function formatError({ sqlState, line }: Extract<RollbackCause, { kind: "error" }>, { text }: SqlInput): string {
+  const subject = line === null ? "It" : text.includes("\n") ? `The statement at line ${line}` : "A statement";
+  const locked = sqlState === "55P03" ? " Another session held a lock that it needs." : "";
+  return `${subject} failed with ${formatSqlState(sqlState)}.${locked} Only the requester gets the database's message.`;
+}

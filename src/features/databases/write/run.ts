@@ -1,0 +1,88 @@
+// Runs the transaction of an approved write, or finds out what became of one that another process began.
+
+import { textAt } from "../../../core/json/json.ts";
+import type { RollbackCause, WriteJob } from "../../../core/ports/database-writes.ts";
+import type { Database } from "../../../core/ports/databases.ts";
+import type { Request } from "../../../core/records/request.ts";
+import type { SqlInput } from "../../../core/records/sql.ts";
+import type { SqlRows } from "../../../core/records/sql-output.ts";
+import type { SqlTransaction } from "../../../core/records/sql-write.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { leaseMs } from "../../../dispatch/execute/context.ts";
+import type { EffectStep } from "../../../dispatch/handling.ts";
+import { readSavedResult } from "../../../dispatch/output/save.ts";
+import { checkBeforeCommit } from "./before-commit.ts";
+import { findOutcome } from "./find-outcome.ts";
+import { formatCause, formatChanges, formatCommitted, formatRolledBack, formatUnknown } from "./render.ts";
+import type { Watch } from "./watch.ts";
+
+export interface Write {
+  readonly deps: Deps;
+  readonly request: Request;
+  readonly sql: SqlInput;
+  readonly step: EffectStep;
+  readonly watch: Watch;
+}
+
+export interface WriteResult {
+  readonly kind: "committed" | "not-committed" | "unknown";
+  /** For the channel. */
+  readonly message: string;
+  /** These two are for the requester alone. */
+  readonly returned?: readonly SqlRows[];
+  readonly serverText?: string;
+}
+
+/** Returns null if this process must leave before it knows the outcome. */
+export async function runTransaction(write: Write, database: Database): Promise<WriteResult | null> {
+  const { deps, request, sql, step, watch } = write;
+  const { clock } = deps;
+  let transaction: SqlTransaction | undefined;
+  const beforeCommit: WriteJob["beforeCommit"] = (id, changed) => {
+    transaction = { ...id, changes: formatChanges(changed, sql) };
+    return checkBeforeCommit(deps, { ...step, request, transaction });
+  };
+  const startedAt = clock.now();
+  // The lease is renewed after the last statement. So the server ends the transaction of a silent bot before its lease ends.
+  const job = { requestId: request.id, sql, clock, signal: watch.mustStop, idleLimitMs: leaseMs, beforeCommit };
+  const end = await database.write(job);
+  const tookMs = clock.now() - startedAt;
+  if (end.kind === "not-started") return { kind: "not-committed", message: `Nothing was run. ${end.message}` };
+  if (end.kind === "rolled-back") return rolledBack(write, end.cause, tookMs);
+  if (transaction === undefined) throw new Error(`${request.id} sent COMMIT without its checks`);
+  const { returned } = end;
+  if (end.kind === "committed") return { kind: "committed", message: formatCommitted(transaction, tookMs), returned };
+  const found = await lookUp(write, transaction, rolledBack(write, end.cause, tookMs));
+  return found?.kind === "committed" ? { ...found, returned } : found;
+}
+
+/** Sends nothing. Returns null as `runTransaction` does. */
+export async function findInterrupted(write: Write): Promise<WriteResult | null> {
+  const { deps, request, sql, step } = write;
+  if (step.known?.state === "unknown") return { kind: "unknown", message: step.known.says };
+  const saved = await readSavedResult(deps, request.id);
+  if (saved?.kind === "committed" || saved?.kind === "not-committed")
+    return { kind: saved.kind, message: textAt(saved, "message") };
+  const why =
+    "The bot was interrupted before it committed. It is not run again: request it again if you still need it.";
+  const interrupted = { kind: "not-committed", message: formatRolledBack(why, sql, null) } as const;
+  // The takeover has raised the fence, so the earlier holder can no longer store an id, and so never sends COMMIT.
+  if (step.known?.transaction === undefined) return interrupted;
+  const found = await lookUp(write, step.known.transaction, interrupted);
+  const hasLostRows = found?.kind === "committed" && sql.otherKinds?.includes("read") === true;
+  return hasLostRows ? { ...found, message: `${found.message} The rows that it returned are lost.` } : found;
+}
+
+async function lookUp(write: Write, transaction: SqlTransaction, ifAborted: WriteResult): Promise<WriteResult | null> {
+  const { deps, request, step, watch } = write;
+  const question = { database: step.change.on, requestId: request.id, transaction };
+  const outcome = await findOutcome(deps, question, watch.mustLeave);
+  if (outcome === null) return null;
+  if (outcome.kind === "unknown") return { kind: "unknown", message: formatUnknown(transaction, outcome.why) };
+  return outcome.kind === "aborted" ? ifAborted : { kind: "committed", message: formatCommitted(transaction, null) };
+}
+
+function rolledBack({ sql, watch }: Write, cause: RollbackCause, tookMs: number): WriteResult {
+  const message = formatRolledBack(formatCause(cause, sql, String(watch.mustStop.reason)), sql, tookMs);
+  return { kind: "not-committed", message, ...(cause.kind === "error" && { serverText: cause.serverText }) };
+}

@@ -1,0 +1,94 @@
+// Runs an approved write in one transaction, and sends COMMIT only within its bound and with its caller's consent.
+
+import type { RollbackCause, WriteEnd, WriteJob } from "../../../core/ports/database-writes.ts";
+import type { SqlStatement } from "../../../core/ports/sql-statements.ts";
+import type { SqlRows } from "../../../core/records/sql-output.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import type { Connector, Session } from "../port.ts";
+import { QueryError } from "../query-error.ts";
+import { sqlParser } from "../statements/index.ts";
+import { readCounts, subtractCounts, toChangedRows } from "./count.ts";
+import { readServerRun } from "./outcome.ts";
+import { runStatements, toCause } from "./statements.ts";
+import { ownStatementMs, Transaction } from "./transaction.ts";
+import { findUnapproved } from "./unapproved.ts";
+
+/** For the bot's own statements, its last checks and COMMIT. */
+const marginMs = 60_000;
+const rollbackMs = 2_000;
+
+/** The first ends a statement whose bot is gone. With the second, “committed” is true after a crash too. */
+const checkConnection = "SET LOCAL client_connection_check_interval = '1s'";
+const commitToDisk = `SELECT set_config('synchronous_commit', 'local', true)
+  WHERE current_setting('synchronous_commit') = 'off'`;
+
+interface Write extends WriteJob {
+  readonly statements: readonly SqlStatement[];
+  readonly connector: Connector;
+}
+
+export async function runWrite(connector: Connector, job: WriteJob): Promise<WriteEnd> {
+  const { requestId, sql, signal } = job;
+  const statements = await sqlParser.readStatements(sql.text);
+  if (isRefusal(statements)) return { kind: "not-started", message: statements.message };
+  const options = { login: "write", withinMs: sql.timeoutMs + marginMs, requestId, signal } as const;
+  const end = await connector.withSession(options, (session) => run(session, { ...job, statements, connector }));
+  return isRefusal(end) ? { kind: "not-started", message: end.message } : end;
+}
+
+async function run(session: Session, write: Write): Promise<WriteEnd> {
+  const { name, limits } = write.connector.entry;
+  if (session.isStandby) return { kind: "not-started", message: `The address of ${name} leads to a standby.` };
+  const lockTimeoutMs = write.sql.lockTimeoutMs ?? limits.write.lockTimeoutMs;
+  const transaction = new Transaction(session, { ...write, lockTimeoutMs });
+  const prepared = await prepare(transaction, write).catch((error: unknown) => toCause(error));
+  const end = prepared.kind === "ready" ? await commit(transaction, prepared.returned) : rolledBack(prepared);
+  // Closing rolls back too. But the locks should be free before the answer, and a pooler would drop its connection.
+  if (end.kind === "rolled-back") await transaction.query("ROLLBACK", { withinMs: rollbackMs }).catch(() => undefined);
+  return end;
+}
+
+type Ready = { readonly kind: "ready"; readonly returned: readonly SqlRows[] };
+
+async function prepare(transaction: Transaction, write: Write): Promise<Ready | RollbackCause> {
+  const { sql, statements } = write;
+  await transaction.begin();
+  if (!transaction.isCounting) return { kind: "not-counted" };
+  const isSuperuser = (await transaction.query("SHOW is_superuser")).rows[0]?.[0] !== "off";
+  if (isSuperuser) return { kind: "refused", message: "Its login is a superuser, as whom the bot runs no SQL." };
+  await transaction.tryQuery(checkConnection);
+  await transaction.query(commitToDisk);
+  const server = await readServerRun(transaction);
+  const before = await readCounts(transaction);
+
+  const ran = await runStatements(transaction, { ...write, limits: write.connector.entry.limits.read });
+  if (ran.kind !== "ran") return ran;
+
+  await transaction.useCatalog();
+  if (!transaction.isCounting) return { kind: "not-counted" };
+  const counts = subtractCounts(await readCounts(transaction), before);
+  const changed = toChangedRows(counts, ran.tags);
+  if (sql.maxRows !== null && changed.total > sql.maxRows) return { kind: "too-many-rows", changed };
+  const unapproved = await findUnapproved(transaction, { sql, statements, counts });
+  if (unapproved !== null) return unapproved;
+
+  const id = (await transaction.query("SELECT pg_current_xact_id()")).rows[0]?.[0];
+  if (typeof id !== "string") return { kind: "lost" };
+  // A deferred trigger can defer more work to COMMIT, where nothing would count it.
+  await transaction.queryAsLogin("SET TRANSACTION READ ONLY", { withinMs: ownStatementMs });
+  const message = await write.beforeCommit({ ...server, id }, changed);
+  return message === null ? { kind: "ready", returned: ran.returned } : { kind: "refused", message };
+}
+
+/** Even an error proves no rollback: it may come from a pooler, or from a server that shuts down. */
+async function commit(transaction: Transaction, returned: readonly SqlRows[]): Promise<WriteEnd> {
+  try {
+    const { tag } = await transaction.query("COMMIT");
+    return tag === "COMMIT" ? { kind: "committed", returned } : { kind: "in-doubt", returned, cause: { kind: "lost" } };
+  } catch (error) {
+    const cause = toCause(error);
+    return error instanceof QueryError && !error.wasSent ? rolledBack(cause) : { kind: "in-doubt", returned, cause };
+  }
+}
+
+const rolledBack = (cause: RollbackCause): WriteEnd => ({ kind: "rolled-back", cause });

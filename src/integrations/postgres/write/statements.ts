@@ -1,0 +1,68 @@
+// Sends the statements of a write one by one, under one time limit, and then fires what they deferred.
+
+import type { RollbackCause, WriteJob } from "../../../core/ports/database-writes.ts";
+import type { SqlStatement } from "../../../core/ports/sql-statements.ts";
+import type { SqlRows } from "../../../core/records/sql-output.ts";
+import { QueryError } from "../query-error.ts";
+import { formatServerError } from "../server-error.ts";
+import type { Transaction } from "./transaction.ts";
+
+interface RowLimits {
+  readonly maxRows: number;
+  readonly maxBytes: number;
+}
+
+interface Script extends Pick<WriteJob, "sql" | "clock"> {
+  readonly statements: readonly SqlStatement[];
+  /** For returned rows, where the plan has none. */
+  readonly limits: RowLimits;
+}
+
+interface Ran {
+  readonly kind: "ran";
+  readonly tags: readonly string[];
+  readonly returned: readonly SqlRows[];
+}
+
+const fireDeferred = { text: "SET CONSTRAINTS ALL IMMEDIATE", line: null, parameters: [] };
+
+export async function runStatements(transaction: Transaction, script: Script): Promise<Ran | RollbackCause> {
+  const { sql, clock, statements, limits } = script;
+  const endsAt = clock.now() + sql.timeoutMs;
+  const mayReturn = sql.otherKinds?.includes("read") === true;
+  let room = { maxRows: mayReturn ? (sql.maxRows ?? limits.maxRows) : 0, maxBytes: sql.maxBytes ?? limits.maxBytes };
+  const tags: string[] = [];
+  const returned: SqlRows[] = [];
+  for (const { text, line, parameters } of [...statements, fireDeferred]) {
+    const withinMs = endsAt - clock.now();
+    if (withinMs <= 0) return { kind: "timeout" };
+    const values = (sql.values ?? []).slice(0, parameters.at(-1) ?? 0);
+    try {
+      const { tag, ...rows } = await transaction.queryAsLogin(text, { ...room, values, withinMs, beyondLimit: "skip" });
+      tags.push(tag);
+      if (mayReturn && rows.columns.length > 0) returned.push(rows);
+      room = subtractRows(room, rows);
+    } catch (error) {
+      return toCause(error, line === null ? undefined : { text, line, prefix: transaction.comment });
+    }
+  }
+  return { kind: "ran", tags, returned };
+}
+
+function subtractRows({ maxRows, maxBytes }: RowLimits, { rows }: SqlRows): RowLimits {
+  const bytes = rows.flat().reduce((total, value) => total + Buffer.byteLength(value ?? ""), 0);
+  return { maxRows: maxRows - rows.length, maxBytes: Math.max(0, maxBytes - bytes) };
+}
+
+interface Sent extends Pick<SqlStatement, "text" | "line"> {
+  readonly prefix: string;
+}
+
+/** Throws anything but a `QueryError` again. `sent` is absent for the bot's own statements. */
+export function toCause(error: unknown, sent?: Sent): RollbackCause {
+  if (!(error instanceof QueryError)) throw error;
+  if (error.kind === "too-large") return { kind: "refused", message: "It changed too many tables to count them." };
+  if (error.kind !== "server") return { kind: error.kind === "aborted" ? "stopped" : error.kind };
+  const serverText = formatServerError(error, sent?.text ?? "", sent?.prefix.length ?? Infinity) ?? "";
+  return { kind: "error", sqlState: error.sqlState, line: sent?.line ?? null, serverText };
+}

@@ -1,0 +1,84 @@
+// A transaction whose statements all carry the request's id, and whose settings no earlier statement can change.
+
+import type { QueryOptions, QueryResult, Session } from "../port.ts";
+import { QueryError } from "../query-error.ts";
+
+/** For each of the bot's own statements. */
+export const ownStatementMs = 10_000;
+/** The server's limit is for a dead bot, so the bot's own clock comes first. */
+const serverMarginMs = 1_000;
+const ownSearchPath = "pg_catalog, pg_temp";
+
+const setAll = `SELECT pg_catalog.current_setting('track_counts'), pg_catalog.set_config('client_encoding', 'UTF8', true),
+  pg_catalog.set_config('standard_conforming_strings', 'on', true), pg_catalog.set_config('search_path', $1, true),
+  pg_catalog.set_config('statement_timeout', $2, true), pg_catalog.set_config('lock_timeout', $3, true),
+  pg_catalog.set_config('idle_in_transaction_session_timeout', $4, true)`;
+
+interface TransactionSettings {
+  readonly requestId: string;
+  readonly lockTimeoutMs: number;
+  readonly idleLimitMs: number;
+}
+
+export class Transaction {
+  readonly #session: Session;
+  readonly #settings: TransactionSettings;
+  #loginSearchPath = "";
+  #isCounting = true;
+
+  constructor(session: Session, settings: TransactionSettings) {
+    this.#session = session;
+    this.#settings = settings;
+  }
+
+  /** Whether `track_counts` was on at every look. */
+  get isCounting(): boolean {
+    return this.#isCounting;
+  }
+
+  async begin(): Promise<void> {
+    await this.query("BEGIN");
+    await this.query("SET LOCAL client_encoding = 'UTF8'");
+    const { rows } = await this.query("SELECT pg_catalog.current_setting('search_path')");
+    this.#loginSearchPath = rows[0]?.[0] ?? "";
+    await this.useCatalog();
+  }
+
+  /** It precedes each statement, because the default `log_line_prefix` lacks the application's name. */
+  get comment(): string {
+    return `/* countersign ${this.#settings.requestId.replace(/[^\w-]/g, "?")} */ `;
+  }
+
+  query(text: string, options: QueryOptions = {}): Promise<QueryResult> {
+    return this.#session.query(this.comment + text, { withinMs: ownStatementMs, ...options });
+  }
+
+  /** Returns the first row, or none where the server refuses. Hosted servers lack some functions and settings. */
+  async tryQuery(text: string, options?: QueryOptions): Promise<QueryResult["rows"][number]> {
+    await this.query("SAVEPOINT optional");
+    const result = await this.query(text, options).catch((error: unknown) => {
+      if (error instanceof QueryError && error.kind === "server") return this.query("ROLLBACK TO optional");
+      throw error;
+    });
+    await this.query("RELEASE optional");
+    return result.rows[0] ?? [];
+  }
+
+  /** Call it before the bot's own queries, so that nobody's function or operator takes the place of PostgreSQL's. */
+  useCatalog(): Promise<void> {
+    return this.#setAll(ownSearchPath, ownStatementMs);
+  }
+
+  /** Runs what was approved, or what may call its triggers. Code in an earlier statement may have changed any setting. */
+  async queryAsLogin(text: string, options: QueryOptions & { readonly withinMs: number }): Promise<QueryResult> {
+    await this.#setAll(this.#loginSearchPath, options.withinMs);
+    return this.query(text, options);
+  }
+
+  async #setAll(searchPath: string, withinMs: number): Promise<void> {
+    const { lockTimeoutMs, idleLimitMs } = this.#settings;
+    const limits = [withinMs + serverMarginMs, lockTimeoutMs, idleLimitMs].map((ms) => String(Math.ceil(ms)));
+    const { rows } = await this.query(setAll, { values: [searchPath, ...limits] });
+    this.#isCounting &&= rows[0]?.[0] === "on";
+  }
+}
