@@ -85,6 +85,7 @@ export const refusalCodes = {
   "no-such-caller": "The token belongs to no caller of the approval service.",
   // SQL
   "sql-syntax": "PostgreSQL's parser can't read the SQL.",
+  "sql-invalid": "The database has no such table, column or function, or a value does not fit its type.",
   "sql-refused": "The bot does not run that kind of statement, or that function.",
   // Watches
   "no-watch-account": "The configuration names no account for the channel's watches.",

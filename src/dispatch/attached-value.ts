@@ -8,7 +8,7 @@ import type { AttachedValue } from "../core/verbs/action.ts";
 import { escapedText } from "../core/verbs/command-text.ts";
 import { reportCredential } from "./credentials.ts";
 import type { CommandDeps } from "./handling.ts";
-import { commandText, hasVerbatimText } from "./parse/command-text.ts";
+import { commandText, verbatimParam } from "./parse/command-text.ts";
 import type { Parsed } from "./parse/parsed.ts";
 
 type WithValue = { readonly kind: "parsed"; readonly parsed: Parsed } | Extract<Reply, { kind: "form" | "refusal" }>;
@@ -28,7 +28,7 @@ export async function readAttachedValue(
     if (form === null) return { kind: "parsed", parsed };
     // The command may come from a form's fields, or begin with kubectl.
     const spelled = escapedText(commandText(parsed.action, parsed.typed, { ...parsed, place: parsed }));
-    const text = hasVerbatimText(parsed) ? spelled : input.text;
+    const text = verbatimParam(parsed.action) === undefined ? input.text : spelled;
     if (text !== spelled || JSON.stringify(text).length <= maxCarriedLength)
       return { kind: "form", form: { ...form, verb, text } };
     const hint = "Shorten it, or mention the bot in a message with the command and the file.";

@@ -35,6 +35,10 @@ test("the SQL that init prints creates logins that doctor passes, and shows no p
   const { out, err } = await env.init([...flags, ...more]);
   assert.match(out, /Run the SQL above.*\n.*doctor --unapproved/, err);
   assert.doesNotMatch(out, /FAIL.*database/);
+  assert.match(
+    env.read("countersign.yaml"),
+    /db-big-one-reads.*sql: read.*\n.*db-big-one-writes.*rows: 100.*approvers/,
+  );
   const passwords = [...env.read("countersign.env").matchAll(/^DB_BIG_ONE_\w+_PASSWORD=(.{43})$/gm)];
   assert.equal(
     passwords.filter(([, password = ""]) => !`${out}${env.read("countersign.yaml")}`.includes(password)).length,

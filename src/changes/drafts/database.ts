@@ -42,7 +42,7 @@ export function sqlRisks(input: SqlInput): readonly RiskFact[] {
   const isUnbounded = kind !== "read" && countedRows(input) === null;
   return [
     ...riskOfAny("data-loss", "It deletes all data of", emptied),
-    ...riskOfAny("no-where", "It has no WHERE, so it changes every row of", withoutWhere),
+    ...riskOfAny("no-where", "No WHERE narrows it, so it can change every row of", withoutWhere),
     ...([kind, ...otherKinds].includes("ddl") ? [risk("ddl", "It can change the schema, and can lock tables.")] : []),
     ...riskOfAny("hidden-code", "It runs code whose effect the bot can't see", hiddenCode),
     ...riskOfAny("foreign-table", "It uses tables of another server", foreign),

@@ -6,6 +6,7 @@ import { isLoopback, type LoginKind, parseDatabaseUrl } from "../../core/config/
 import { type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { UsageError } from "../args.ts";
 import { checkLine } from "./answers.ts";
+import { addDatabaseRules } from "./database-rules.ts";
 import { type LoginScope, loginsSql, type NewLogin } from "./database-sql.ts";
 import { addSecret, type Draft } from "./draft.ts";
 import type { Choice, Questions } from "./questions.ts";
@@ -39,8 +40,8 @@ export async function addDatabase(questions: Questions, draft: Draft, env: NodeJ
   const check = values === null ? formatCliCommand("doctor --unapproved", config.file, env) : null;
   draft.manualSteps.push(
     `Run the SQL above in the database ${database}, as its admin. ${check === null ? "Then run doctor --unapproved in the bot's pod." : `Then check the logins:\n  ${check}`}`,
-    "Nobody can use the database until a rule permits it: docs/integrations/postgresql.md",
   );
+  addDatabaseRules(draft, { ...entry, logins: kinds });
   return () => questions.print(`\n${loginsSql(logins, scope)}`);
 }
 

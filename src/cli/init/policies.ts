@@ -6,7 +6,7 @@ import type { Tool } from "./tools.ts";
 import { addWatchedSystems, addWatches } from "./watches.ts";
 
 const rulesPath = ["policy", "rules"];
-const allGroups = ["engineers", "approvers"];
+export const allGroups = ["engineers", "approvers"];
 const editVerbs = ["set env", "set resources", "set config", "autoscale", "expand"];
 const basicVerbs = ["restart", "rollback", "scale", "set image", ...editVerbs, "pause", "resume", "run"];
 const helmReads = ["helm list", "helm status", "helm history"];

@@ -17,7 +17,7 @@ export interface InspectionRequest {
 export interface SqlInspection {
   /** Also those behind views and cascades. A partition is listed only if it is foreign. */
   readonly tables: readonly SqlTable[];
-  /** A line for each cascade, trigger, rule, view and table with row security. */
+  /** A line for each cascade, trigger, rule, written view and table with row security. */
   readonly effects: readonly string[];
   readonly hiddenCode: readonly string[];
   /** A digest of the functions, triggers, rules, views and policies that it reaches. */

@@ -28,6 +28,8 @@ export interface SqlStatement {
   readonly kind: "read" | "write" | "ddl";
   /** One entry for each operation, so an upsert has two, and a MERGE has `merge` and its actions. */
   readonly writes: readonly SqlWrite[];
+  /** All columns that its updates may set, of any table. */
+  readonly setColumns: readonly string[];
   /** Tables and views, without the names of WITH queries. */
   readonly reads: readonly SqlName[];
   /** The relations that DDL creates, alters or drops. */

@@ -17,10 +17,14 @@ export function checkCommandText(text: string, what = "command"): Refusal | null
 /** Redaction would show `--token=x;reboot` as `--token=***`. Pass each spelling that a card or a record may show. */
 export function checkNothingHidden(spellings: readonly string[], what = "command"): Refusal | null {
   if (spellings.every((text) => redact(text) === text && credentialKinds(text).length === 0)) return null;
+  const instead =
+    what === "SQL"
+      ? "If the value is no secret, compare with IN (…) in place of =, or find the row by another column."
+      : `Use a variable of the container, as in sh -c 'psql "$DATABASE_URL"' or sh -c 'app --token="$TOKEN"', or a named command.`;
   return refuse(
     "contains-credential",
     `A part of the ${what} looks like a credential. It would be hidden, so approvers could not read what runs.`,
-    `Its text was not recorded. Use a variable of the container, as in sh -c 'psql "$DATABASE_URL"' or sh -c 'app --token="$TOKEN"', or a named command. If it is a real credential, rotate it.`,
+    `Its text was not recorded. ${instead} If it is a real credential, rotate it.`,
   );
 }
 
@@ -59,6 +63,6 @@ export function checkLength(text: string, max: number, what = "command"): Refusa
   const hint =
     max < maxScriptLength
       ? `Shorten it, or send it as a file of up to ${maxScriptLength} characters.`
-      : "Shorten it, or put it into the image.";
+      : `Shorten it, or ${what === "SQL" ? "split it into several requests" : "put it into the image"}.`;
   return refuse("too-long", `The ${what} has ${text.length} characters. A card shows at most ${max} whole.`, hint);
 }

@@ -14,7 +14,7 @@ import { emojiName, isFragile, withEscapes } from "./value-quoting.ts";
 
 type Help = Pick<Param<unknown>, "usage" | "summary">;
 
-/** The exact text, such as a statement of SQL. */
+/** The exact text of SQL. */
 export const verbatim = (help: Help): Param<string | undefined> => textParam(help, readText, spellText);
 
 /** A program and its arguments. It is stored as `formatShellWords` spells it. */
@@ -39,9 +39,9 @@ function textParam<T>(
 }
 
 const readText = (text: string): string | Refusal =>
-  checkLength(text, maxScriptLength, "text") ??
-  checkNothingHidden([text, spellText(text)], "text") ??
-  checkCharacters(text, "text") ??
+  checkLength(text, maxScriptLength, "SQL") ??
+  checkNothingHidden([text, spellText(text)], "SQL") ??
+  checkCharacters(text, "SQL") ??
   text;
 
 function readCommand(text: string): readonly string[] | Refusal {
@@ -86,5 +86,6 @@ function spellCommand(text: string): string {
 
 function spellText(text: string): string {
   const isSafe = !needsEscapes(text) && !/because|--dry-run|^\$'|^\s|\s$/i.test(text);
-  return isSafe ? text : escaped(text);
+  // Redaction reads `\'` as a quote, and would take `\x27` for the start of a random value.
+  return isSafe ? text : escaped(text).replaceAll(/\\(?:\\|x27)/g, (found) => found.replace("x27", "'"));
 }

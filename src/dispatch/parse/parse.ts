@@ -23,11 +23,14 @@ import { checkRepeatedFlags } from "./repeated-flag.ts";
 import { withRunbook } from "./run-shorthand.ts";
 import { plainText, tokenize } from "./tokens.ts";
 import { unknownVerb } from "./unknown-verb.ts";
+import { checkNoBareSql } from "./verbatim/bare-sql.ts";
 import { parseVerbatim } from "./verbatim/parse.ts";
 import { splitVerbatim } from "./verbatim/split.ts";
 
 export function parse(slackText: string, verbs: Verbs): Parsed | Refusal {
   const line = splitVerbatim(slackText, verbs);
+  const bareSql = (line?.tail ?? null) === null ? checkNoBareSql(slackText) : null;
+  if (bareSql !== null) return bareSql;
   if (line === null) return parseWords(slackText, verbs, {});
   return parseVerbatim(line, verbs, (head, given) => parseWords(head, verbs, given));
 }

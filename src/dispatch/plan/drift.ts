@@ -9,6 +9,7 @@ import { ruleJson } from "../../core/kube/rights.ts";
 import { findCommit } from "../../core/records/git.ts";
 import { type EffectChange, objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
+import { findSql } from "../../core/records/sql.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { changeSides } from "../../kubernetes/omitted-zeros.ts";
 import { riskContent } from "./plan-digest.ts";
@@ -41,6 +42,9 @@ export function planChanges(before: Plan, after: Plan): readonly string[] {
 /** Describes how two changes of the same object or setting differ. */
 function changeDifferences(before: PlannedChange, after: PlannedChange): readonly string[] {
   if (isPodCommand(before) && isPodCommand(after)) return podDifferences(before, after);
+  const [had = [], has = []] = [before, after].map((change) => findSql([change])?.effects);
+  const added = has.filter((line) => !had.includes(line));
+  if (added.length > 0) return added.map((line) => `reaches more: ${line}`);
   const [was, is] = [changeView(before), changeView(after)];
   const [then, now] = [was.lines(), is.lines()];
   const fields = new Set(now.map(changedField));

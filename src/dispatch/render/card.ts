@@ -39,6 +39,7 @@ import type { ApprovalStatus } from "../../core/ports/requests.ts";
 import { findRunbookChange } from "../../core/records/plan.ts";
 import { findPodCommand } from "../../core/records/pod-command.ts";
 import { activeVotes, awaitsMerge, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
+import { isSqlRead } from "../../core/records/sql.ts";
 import { isBeforeCommit } from "../../core/records/sql-write.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
@@ -259,7 +260,8 @@ function buttonParts({ request, progress, undoCommand }: CardFacts): readonly Pa
     const watching = mayStillUndo(request) ? "Stop watching, no undo" : "Stop watching";
     const ending = findPodCommand(request.plan.changes)?.mode === "job" ? "Stop the Job" : watching;
     const label = awaitsMerge(request) ? "Close the pull request" : ending;
-    const stop: Button = { action: "cancel-request", label: isUnmerged(request) ? "Cancel" : label, value };
+    const canCancel = isUnmerged(request) || isSqlRead(request.plan.changes);
+    const stop: Button = { action: "cancel-request", label: canCancel ? "Cancel" : label, value };
     return [
       { kind: "buttons", buttons: [...undoButtons(request, undoCommand), ...deletionButtons(request, progress), stop] },
     ];

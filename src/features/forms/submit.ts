@@ -125,14 +125,16 @@ const nameRefusalCodes: readonly RefusalCode[] = [
 function findField(
   { action }: Parsed,
   { submitted, values }: { readonly submitted: FormValues; readonly values: FormValues },
-  { code, message }: Refusal,
+  { code, message, instead = [] }: Refusal,
 ): string | undefined {
   const shown = allQuestions(action).filter(({ key }) => Object.hasOwn(submitted, key));
   const isAboutReason = code === "reason-required" || code === "reason-pattern";
+  const lacksText = code === "missing-argument" && ("target" in values || "database" in values);
   const question =
     shown.find(({ key }) => isAboutReason && key === "reason") ??
     shown.find(({ picker }) => picker.kind === pickerByCode.get(code)) ??
-    shown.find(({ param }) => code === "missing-argument" && param.place === "verbatim" && "target" in values) ??
+    shown.find(({ param }) => param.place === "verbatim" && (lacksText || code.startsWith("sql-"))) ??
+    shown.find(({ key }) => key === "maxRows" && instead.some((fix) => key in fix)) ??
     shown.find(
       ({ picker }) => nameRefusalCodes.includes(code) && (picker.kind === "name" || picker.kind === "place"),
     ) ??

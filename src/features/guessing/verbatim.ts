@@ -8,6 +8,7 @@ import type { CommandDeps, FailedCommand } from "../../dispatch/handling.ts";
 import { verbatimParam } from "../../dispatch/parse/command-text.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
 import type { Verbs } from "../../dispatch/parse/parsed.ts";
+import { isBareSql } from "../../dispatch/parse/verbatim/bare-sql.ts";
 import { splitVerbatim } from "../../dispatch/parse/verbatim/split.ts";
 import { exactCommands } from "./names/exact-commands.ts";
 import { findAsker, formatParsed } from "./names/resolution.ts";
@@ -15,7 +16,7 @@ import { replyToGuess } from "./reply.ts";
 
 /** True for `exec cart`, and also for `exce cart -- ls` and `restart cart and exec cart -- ls`. */
 export function mayHaveVerbatimText(text: string, verbs: Verbs): boolean {
-  if (splitVerbatim(text, verbs) !== null) return true;
+  if (splitVerbatim(text, verbs) !== null || isBareSql(text)) return true;
   const lastDashes = [...text.matchAll(/(?<![^\s`])--(?![^\s`])|[—–―]/g)].at(-1)?.index ?? 0;
   const before = text.slice(0, lastDashes).toLowerCase();
   const words = before.split(/[^a-z\d-]+/);

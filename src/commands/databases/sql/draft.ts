@@ -23,7 +23,7 @@ export function draftSql(facts: ObservedSql, { requestId }: CommandContext): Dra
     risks: sqlRisks(input),
     highlights: [...estimateLines(facts), ...(backup === null ? [] : [backup])],
     // Its own time limit must come first, so that its result is saved before the request ends.
-    verifyWithinMs: input.timeoutMs + minuteMs,
+    verifyWithinMs: input.timeoutMs + entry.connectTimeoutMs + minuteMs,
   });
 }
 
@@ -61,7 +61,7 @@ function estimateLines({ input, statements, inspection }: ObservedSql): readonly
   if (inspection === null) return ["The database was not asked about it."];
   if (!statements.some(({ writes }) => writes.some(({ operation }) => operation !== "truncate"))) return [];
   const { estimate, effects } = inspection;
-  if (estimate === null) return ["Estimate: none. The planner could not be asked without running code, or failed."];
+  if (estimate === null) return ["Estimate: none. The planner would run code, or gave no answer."];
   const rounded = estimate < 100 ? estimate : Number(estimate.toPrecision(2));
   const line = `Estimate: about ${counted(rounded, "row")}${effects.length > 0 ? ", without cascades and triggers" : ""}.`;
   const isAbove = input.maxRows !== null && estimate > input.maxRows;

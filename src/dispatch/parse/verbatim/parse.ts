@@ -27,9 +27,11 @@ type HeadParser = (head: string, given: Parsed["typed"]) => Parsed | Refusal;
 const maxTypedLength = 3 * maxScriptLength;
 
 export function parseVerbatim(line: VerbatimLine, verbs: Verbs, parseHead: HeadParser): Parsed | Refusal {
-  const max = line.action.params[line.key]?.isShell ? maxCommandLength : maxScriptLength;
-  const tooLong = (line.tail ?? "").length > maxTypedLength ? checkLength(line.tail ?? "", max) : null;
-  if (tooLong !== null) return tooLong;
+  const param = line.action.params[line.key];
+  const max = param?.isShell ? maxCommandLength : maxScriptLength;
+  const tooLong = (line.tail ?? "").length > maxTypedLength ? checkLength(line.tail ?? "", max, noun(param)) : null;
+  const mistake = tooLong ?? (param?.isShell ? null : checkNoComment(line));
+  if (mistake !== null) return mistake;
   const parseLine = (other: VerbatimLine) => parseWithText(other, [], parseHead);
   if (line.tail === null) return withDashesHint(line, parseLine);
   const isNamed = line.isAfterReason && hasName(parseLine({ ...line, tail: null }));
@@ -37,6 +39,16 @@ export function parseVerbatim(line: VerbatimLine, verbs: Verbs, parseHead: HeadP
   if (isNamed) return parseLine({ ...line, head: `${line.head} - ${line.tail}`, tail: null });
   const later = line.isAfterReason ? splitVerbatim(`${line.head} - ${line.tail}`, verbs) : null;
   return parseWithText(line, later === null || later.tail === null ? [] : [later], parseHead);
+}
+
+const noun = (param: Param<unknown> | undefined): string => (param?.isShell ? "command" : "SQL");
+
+/** Otherwise a statement that somebody commented out would run. */
+function checkNoComment({ head, tail }: VerbatimLine): Refusal | null {
+  const isAtLineStart = head.slice(head.trimEnd().length).includes("\n");
+  if (!isAtLineStart || !/^[ \t]*[^\s`][^\n]*\n\s*\S/.test(tail ?? "")) return null;
+  const message = "The dashes begin a line, so they may be the start of a comment.";
+  return refuse("bad-value", message, "End the first line with two dashes, or put the SQL in a code block.");
 }
 
 const hasName = (parsed: Parsed | Refusal): boolean => !isRefusal(parsed) && parsed.typed.name !== undefined;
@@ -83,7 +95,8 @@ function listMeanings({ action, key, head: typedHead, tail }: VerbatimLine, pars
 function checkedReadings(marked: string, param: Param<unknown>): readonly (Reading | Refusal)[] {
   const typed = withoutMarks(marked).trim();
   const { text } = withoutCode(typed);
-  const mistake = checkNothingHidden([straighten(text)]) ?? checkNoMarkup(marked) ?? checkCharacters(text);
+  const mistake =
+    checkNothingHidden([straighten(text)], noun(param)) ?? checkNoMarkup(marked) ?? checkCharacters(text, noun(param));
   return mistake === null ? listReadings(typed, param) : [mistake];
 }
 

@@ -23,7 +23,7 @@ const withChoice = (reading: Reading, doubt: string, label: string, changed: Par
 /** `typed` is without Slack's escapes. A reading that is not valid is a refusal. */
 export function listReadings(typed: string, param: Param<unknown>): readonly (Reading | Refusal)[] {
   return byPunctuation({ text: typed, forBot: "", choices: [] })
-    .flatMap(byBotWords)
+    .flatMap((reading) => byBotWords(reading, param.isShell ? botWords : botWordsInSql))
     .map((reading) => ({ ...reading, ...withoutCode(reading.text) }))
     .map(({ isCode, ...reading }) => (isCode ? reading : byEmoji(reading)))
     .flatMap(param.isShell ? byShell : asExactText);
@@ -70,10 +70,13 @@ function byPunctuation(reading: Reading): readonly Reading[] {
 const botWords =
   /\$'(?:[^'\\]|\\.)*'|'[^']*'|"(?:[^"\\]|\\.)*"|\\.|(?<!\S)(?:(--dry-run)(?:=\S*)?|(because)(?:\s.*)?)(?!\S)/gis;
 
-function byBotWords(reading: Reading): readonly Reading[] {
+/** A comment with more SQL after it is skipped too: as a reason, it would take the WHERE with it. */
+const botWordsInSql = new RegExp(String.raw`--(?!dry-run\b)[^\n]*\n|/\*.{0,1000}?\*/|${botWords.source}`, "gis");
+
+function byBotWords(reading: Reading, words: RegExp): readonly Reading[] {
   const { text: inside, isCode } = withoutCode(reading.text);
   const found = { flag: "", reason: "" };
-  const rest = (isCode ? inside : reading.text).replace(botWords, (whole, flag?: string, because?: string) => {
+  const rest = (isCode ? inside : reading.text).replace(words, (whole, flag?: string, because?: string) => {
     if (flag !== undefined) found.flag = "--dry-run";
     if (because !== undefined) found.reason = whole;
     return (flag ?? because) === undefined ? whole : "";
@@ -135,6 +138,6 @@ export function readFieldText(typed: string, param: Param<unknown>): string | Re
   return refuse(
     "bad-value",
     `It has ${found}, which a phone may have put there.`,
-    String.raw`Type plain characters, with smart punctuation off. To keep one, write its number, as in $'\u2014'.`,
+    `Type plain characters, with smart punctuation off. To keep one, ${param.isShell ? String.raw`write its number, as in $'\u2014'` : "use --script"}.`,
   );
 }

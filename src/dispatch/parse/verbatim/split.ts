@@ -27,7 +27,8 @@ export function splitVerbatim(slackText: string, verbs: Verbs): VerbatimLine | n
   const action = findLeadingVerb(slackText.slice(0, 400).replace(/(?<=\w)—/, " "), verbs);
   const key = action === undefined ? undefined : verbatimParam(action);
   if (action === undefined || key === undefined) return null;
-  const dashes = findDashes(slackText, action);
+  const found = findDashes(slackText, action);
+  const dashes = action.params[key]?.isShell ? found : (findCodeBlock(slackText, found) ?? found);
   if (dashes === null) return { action, key, head: slackText, tail: null, isAfterReason: false };
   const [head, tail] = [slackText.slice(0, dashes.start), slackText.slice(dashes.end)];
   const [, before, fence = "", inside] = /^((?:[^`]|`[^`]+`)*)(`|```)([^`]*)$/.exec(head) ?? [];
@@ -60,6 +61,13 @@ interface Dashes {
   readonly start: number;
   readonly end: number;
   readonly isAfterReason: boolean;
+}
+
+/** A code block after the database needs no dashes before it, and those in it begin comments. */
+function findCodeBlock(text: string, dashes: Dashes | null): Dashes | null {
+  const start = text.indexOf("```");
+  const isAfterName = start !== -1 && /^\s*[^\s`]+\s+[^\s`][^`]*$/.test(text.slice(0, Math.min(start, 4_000)));
+  return isAfterName && start < (dashes?.start ?? text.length) ? { start, end: start, isAfterReason: false } : null;
 }
 
 /** A phone turns `--` into a long dash, and may drop the spaces around it. Dashes that stand alone come first. */

@@ -64,7 +64,9 @@ function splitAfterTarget(line: VerbatimLine, parseLine: LineParser) {
   for (const { index } of [...text.slice(0, 600).matchAll(/(?<=\s)(?!because\b)[\w./$]/gi)].slice(0, maxWords)) {
     const head = text.slice(0, index);
     const start = parseLine({ ...line, head });
-    if (isRefusal(start) || start.typed.target === undefined || isBuiltInKind(start.typed.target)) continue;
+    if (isRefusal(start)) continue;
+    const { target, database } = start.typed;
+    if (database === undefined && (target === undefined || isBuiltInKind(target))) continue;
     return /\sbecause\s/i.test(head) ? null : { start, head, tail: text.slice(index) };
   }
   return null;

@@ -1,20 +1,68 @@
-// Asks a database whether it would take SQL from a login.
+// Asks a database what SQL would reach, without running any of it. docs/develop/decisions/changes.md says why this much.
 
+import { listAt } from "../../../core/json/json.ts";
+import { tryJson } from "../../../core/json/read-json.ts";
 import type { InspectionRequest, SqlInspection } from "../../../core/ports/sql-inspection.ts";
-import { listTableUses, toSqlTable } from "../../../core/records/sql-uses.ts";
-import { type Refusal, refuse } from "../../../core/refusal.ts";
-import type { Connector } from "../port.ts";
+import type { SqlStatement } from "../../../core/ports/sql-statements.ts";
+import { formatSqlName } from "../../../core/records/sql-uses.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { Connector, Session } from "../port.ts";
+import { QueryError } from "../query-error.ts";
+import { beginReadOnly, estimateRows } from "./explain.ts";
+import { type CatalogFacts, readFacts } from "./facts.ts";
 
-export function inspect(connector: Connector, request: InspectionRequest): Promise<SqlInspection | Refusal> {
-  const { login, statements } = request;
-  return connector.withSession({ login, withinMs: 10_000 }, async ({ isStandby }) => {
-    if (isStandby && login === "write")
-      return refuse(
-        "target-refuses",
-        `Database ${connector.entry.name} is a standby, so it takes no write.`,
-        "Admin: its url must lead to the primary.",
-      );
-    const tables = listTableUses(statements).map(toSqlTable);
-    return { tables, effects: [], hiddenCode: [], definitions: "", estimate: null };
-  });
+const withinMs = 15_000;
+const catalogMs = 10_000;
+
+export async function inspect(connector: Connector, request: InspectionRequest): Promise<SqlInspection | Refusal> {
+  const { login, requestId } = request;
+  const { name } = connector.entry;
+  try {
+    return await connector.withSession({ login, withinMs, ...(requestId && { requestId }) }, async (session) =>
+      session.isStandby && login === "write" ? refuseStandby(name) : inspectIn(session, request),
+    );
+  } catch (error) {
+    if (!(error instanceof QueryError)) throw error;
+    const message = `The bot can't read the catalog of database ${name}: ${error.message}.`;
+    return refuse("target-unreachable", message, "Without it, the bot can't tell what the SQL would reach.");
+  }
+}
+
+const refuseStandby = (name: string): Refusal =>
+  refuse(
+    "target-refuses",
+    `Database ${name} is a standby, so it takes no write.`,
+    "Admin: its url must lead to the primary.",
+  );
+
+async function inspectIn(session: Session, request: InspectionRequest): Promise<SqlInspection | Refusal> {
+  const { canPlan, missing, ...facts } = await readCatalog(session, request);
+  const known = beforeSchemaChange(request.statements);
+  const planned = canPlan ? known.filter(({ canExplain }) => canExplain) : [];
+  const rows = await estimateRows(session, request, planned);
+  if (isRefusal(rows)) return rows;
+  const absent = missing.find(({ statement }) => known.includes(statement));
+  if (absent !== undefined)
+    return refuse(
+      "sql-invalid",
+      `There is no table ${formatSqlName(absent.relation)}, which the statement at line ${absent.statement.line} names.`,
+      "Check its spelling, and write its schema.",
+    );
+  const isWhole = request.statements.every((one) => one.writes.length === 0 || planned.includes(one));
+  return { ...facts, estimate: isWhole && request.login === "write" ? rows : null };
+}
+
+/** After these, a statement may use a table or column that does not exist yet. */
+function beforeSchemaChange(statements: readonly SqlStatement[]): readonly SqlStatement[] {
+  const first = statements.findIndex(({ kind, hasHiddenCode }) => kind === "ddl" || hasHiddenCode);
+  return first === -1 ? statements : statements.slice(0, first);
+}
+
+async function readCatalog(session: Session, request: InspectionRequest): Promise<CatalogFacts> {
+  await beginReadOnly(session, catalogMs);
+  const { rows } = await session.query("SELECT pg_catalog.array_to_json(pg_catalog.current_schemas(true))");
+  await session.query("SET LOCAL search_path = pg_catalog");
+  const facts = await readFacts(session, request, listAt(tryJson(rows[0]?.[0] ?? "")).map(String));
+  await session.query("ROLLBACK");
+  return facts;
 }

@@ -38,6 +38,7 @@ export function describeStatement(root: Visit, visits: readonly Visit[]): Omit<S
     command: [root, ...(explained === undefined ? [] : [explained])].map(commandName).join(" "),
     ...sort(running, writes),
     writes,
+    setColumns: distinct(ofType(running, "ResTarget").flatMap(setColumn)),
     reads: distinct(readRelations(visits).map(({ node }) => relationName(node))),
     defines: distinct(running.flatMap(definedRelations)),
     functions: distinct(visits.flatMap(functionNames)),
@@ -52,6 +53,9 @@ export function describeStatement(root: Visit, visits: readonly Visit[]): Omit<S
     locks: findLocks(visits, running),
   };
 }
+
+const setColumn = ({ node, parent, field }: Visit<"ResTarget">): readonly string[] =>
+  node.name === undefined || parent?.type === "SelectStmt" || field === "cols" ? [] : [node.name];
 
 /** Leaves out what is only explained, and the bodies that a definition stores for later. */
 function runningNodes(root: Visit, visits: readonly Visit[]): readonly Visit[] {

@@ -84,12 +84,14 @@ export function hasWordsInFence(text: string): boolean {
 
 const verbatimVerb = /^[`\s]*(?:(?:\$|\/[\w-]+)\s+)?(?:(?:kubectl|kc?|oc)\s(?:.{0,200}?\s)?)?exec\s/i;
 
-/** Whether the line's verb takes the text after `--` exactly. */
-export const takesVerbatimText = (text: string): boolean => verbatimVerb.test(text);
+const sqlVerb = /^[`\s]*(?:\/[\w-]+\s+)?sql\s/i;
 
-/** A code block of several lines after the whole command is its script. Any other block is part of the line. */
+/** Whether the line's verb takes the text after `--` exactly. */
+export const takesVerbatimText = (text: string): boolean => verbatimVerb.test(text) || sqlVerb.test(text);
+
+/** A code block of several lines after the whole command is its script. Any other block, and SQL, is part of the line. */
 export function hasVerbatimFence(text: string): boolean {
-  if (!takesVerbatimText(text)) return false;
+  if (!verbatimVerb.test(text)) return sqlVerb.test(text);
   const { before, fenced } = splitFence(text);
   const isScript = /(?:\s--\s|[—–―])\s*\S.*\s$/s.test(before.slice(0, 4_000)) && fenced?.trim().includes("\n") === true;
   return !isScript;
