@@ -4,6 +4,7 @@ import type { Request } from "../../../core/records/request.ts";
 import type { SqlTransaction } from "../../../core/records/sql-write.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { incidentGuard } from "../../../dispatch/decide/incident-guard.ts";
+import { refreshIdentities } from "../../../dispatch/decide/refresh-identities.ts";
 import { checkSamePolicy } from "../../../dispatch/decide/same-policy.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { goesThroughFreezes } from "../../../dispatch/emergencies/read-freezes.ts";
@@ -28,6 +29,7 @@ interface Commit extends Pick<EffectStep, "holder" | "change"> {
 /** Returns why COMMIT must not be sent, or null. Never rejects. */
 export async function checkBeforeCommit(deps: Deps, commit: Commit): Promise<string | null> {
   try {
+    refreshIdentities(deps, commit.request);
     let held = await decideAndStore(deps, commit);
     for (let attempt = 1; attempt < maxAttempts && isRefusal(held) && held.code === "busy"; attempt += 1) {
       await deps.clock.wait(retryMs);
