@@ -126,7 +126,9 @@ test("approved writes", async (t) => {
     const id = requestIn((await waitForPost(testEnv, room, /r-\w+ waits/)).text);
     const findCard = () =>
       slack.directMessages(ben).find((one) => one.text.includes(id) && messageText(one).includes("Deny"));
-    await approve(testEnv, ben, await slack.waitUntil(findCard, "its card", 60_000));
+    const card = await slack.waitUntil(findCard, "its card", 60_000);
+    await testEnv.idle();
+    await approve(testEnv, ben, card);
     await waitForPost(testEnv, room, /Committed after/);
     await testEnv.idle();
     for (const channel of ["#general", "#platform-approvals", "#countersign-audit"]) {
@@ -137,10 +139,7 @@ test("approved writes", async (t) => {
   });
 
   await t.test("an approval that no longer counts at the commit rolls back", async () => {
-    const { text, added } = await during(async () => {
-      slack.setUsergroup("S0PAYLEAD", { users: [chloe] });
-      await testEnv.idle();
-    }, "frees");
+    const { text, added } = await during(async () => slack.setUsergroup("S0PAYLEAD", { users: [chloe] }), "frees");
     slack.setUsergroup("S0PAYLEAD", { users: [ben, chloe] });
     await testEnv.idle();
     assert.deepEqual([/Rolled back.*approvals no longer count/.test(text), added], [true, 0], text);
