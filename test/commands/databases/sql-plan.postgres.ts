@@ -119,6 +119,6 @@ test("nothing runs if the catalog can't be read at the start", async () => {
   const card = await ask(`--max-rows 1 -- ${paid} AND true`);
   await sql(shop.adminUrl, "REVOKE SELECT ON pg_trigger FROM PUBLIC");
   await approve(testEnv, ben, card);
-  await waitForCardText(testEnv, card, /Nothing was changed: The bot can't read the catalog/);
+  assert.match(await waitForCardText(testEnv, card, /failed/), /The bot can't read the catalog/);
   assert.deepEqual(await sql(shop.appUrl, "SELECT status FROM orders WHERE id = 7"), [{ status: "new" }]);
 });
