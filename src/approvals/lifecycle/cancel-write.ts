@@ -2,8 +2,8 @@
 // COMMIT is sent only after its intent is stored, and an ended request stores nothing. So the rollback is certain.
 
 import type { Request } from "../../core/records/request.ts";
+import { isBeforeCommit, withRollbackNote } from "../../core/records/sql/write.ts";
 import type { SqlInput } from "../../core/records/sql.ts";
-import { isBeforeCommit, withRollbackNote } from "../../core/records/sql-write.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { auditEffect } from "./audit-events.ts";
 import type { Applied, EventOfKind } from "./events.ts";

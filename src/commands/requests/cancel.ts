@@ -4,7 +4,7 @@ import { leftCommitParts } from "../../changes/render/stopped-commit.ts";
 import { code, message, personName } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import { isNoLongerWatched } from "../../core/records/request.ts";
-import { findSqlWrite } from "../../core/records/sql-write.ts";
+import { findSqlWrite } from "../../core/records/sql/write.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";

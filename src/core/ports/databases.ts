@@ -5,7 +5,7 @@ import { type Refusal, refuse } from "../refusal.ts";
 import { formatList } from "../text/format-list.ts";
 import { nearest } from "../text/nearest.ts";
 import type { ReadEnd, ReadOrder } from "./database-reads.ts";
-import type { DatabaseWrites } from "./database-writes.ts";
+import type { DatabaseWrites } from "./sql/writes.ts";
 import type { InspectionRequest, SqlInspection } from "./sql-inspection.ts";
 import type { SqlParser } from "./sql-statements.ts";
 

@@ -15,7 +15,7 @@ import type { IncidentPowers } from "./incident-powers.ts";
 import type { Severity } from "./incident-status.ts";
 import type { Invocation, Plan } from "./plan.ts";
 import type { RequestContext } from "./request-context.ts";
-import type { SqlTransaction } from "./sql-write.ts";
+import type { SqlTransaction } from "./sql/transaction.ts";
 import type { Statement } from "./statement.ts";
 
 export const requestStates = [

@@ -1,7 +1,7 @@
 // Decides a write again while its transaction holds its locks, and stores the transaction's id before COMMIT.
 
 import type { Request } from "../../../core/records/request.ts";
-import type { SqlTransaction } from "../../../core/records/sql-write.ts";
+import type { SqlTransaction } from "../../../core/records/sql/transaction.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { incidentGuard } from "../../../dispatch/decide/incident-guard.ts";
 import { refreshIdentities } from "../../../dispatch/decide/refresh-identities.ts";

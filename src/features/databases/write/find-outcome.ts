@@ -1,9 +1,9 @@
 // Asks a database whether a transaction committed, until it can tell.
 
 import { poll } from "../../../core/async/poll.ts";
-import type { TransactionStatus } from "../../../core/ports/database-writes.ts";
 import { findDatabase } from "../../../core/ports/databases.ts";
-import type { SqlTransaction } from "../../../core/records/sql-write.ts";
+import type { TransactionStatus } from "../../../core/ports/sql/writes.ts";
+import type { SqlTransaction } from "../../../core/records/sql/transaction.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { formatDuration, minuteMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";

@@ -1,8 +1,8 @@
 // Asks whether a transaction committed. Only the run of the server that gave out its id can tell:
 // after a crash, a failover or a restore, another transaction may have got the same id.
 
-import type { TransactionId, TransactionStatus } from "../../../core/ports/database-writes.ts";
-import type { ServerRun } from "../../../core/records/sql-write.ts";
+import type { TransactionId, TransactionStatus } from "../../../core/ports/sql/writes.ts";
+import type { ServerRun } from "../../../core/records/sql/transaction.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Connector } from "../port.ts";
 import { QueryError } from "../query-error.ts";

@@ -1,6 +1,6 @@
 // Runs an approved write in one transaction, and sends COMMIT only within its bound and with its caller's consent.
 
-import type { RollbackCause, WriteEnd, WriteJob } from "../../../core/ports/database-writes.ts";
+import type { RollbackCause, WriteEnd, WriteJob } from "../../../core/ports/sql/writes.ts";
 import type { SqlStatement } from "../../../core/ports/sql-statements.ts";
 import type { SqlRows } from "../../../core/records/sql-output.ts";
 import { isRefusal } from "../../../core/refusal.ts";

@@ -1,6 +1,6 @@
 // Sends the statements of a write one by one, under one time limit, and then fires what they deferred.
 
-import type { RollbackCause, WriteJob } from "../../../core/ports/database-writes.ts";
+import type { RollbackCause, WriteJob } from "../../../core/ports/sql/writes.ts";
 import type { SqlStatement } from "../../../core/ports/sql-statements.ts";
 import type { SqlRows } from "../../../core/records/sql-output.ts";
 import { QueryError } from "../query-error.ts";

@@ -1,28 +1,8 @@
-// What the bot records of a write in a database, and what a rollback leaves behind.
+// Recognizes a write in a database, and says what a rollback leaves behind.
 
-import type { Change } from "./plan.ts";
-import type { Request } from "./request.ts";
-import { findSql, type SqlInput } from "./sql.ts";
-
-/** Tells one run of a server from every other. A value is null where the login may not read it. */
-export type ServerRun = {
-  /** The same for all copies of one cluster. */
-  readonly systemId: string | null;
-  readonly timeline: string | null;
-  readonly walPosition: string | null;
-  /** Of the postmaster, in seconds since 1970. */
-  readonly startedAt: string;
-  /** After the crash of one backend the postmaster stays, and only this changes. */
-  readonly statisticsResetAt: string | null;
-};
-
-/** Stored before COMMIT is sent. A write without it has surely not committed. */
-export type SqlTransaction = ServerRun & {
-  /** From `pg_current_xact_id()`. */
-  readonly id: string;
-  /** Its counts by table, as a sentence. */
-  readonly changes: string;
-};
+import type { Change } from "../plan.ts";
+import type { Request } from "../request.ts";
+import { findSql, type SqlInput } from "../sql.ts";
 
 /** Returns the SQL of a plan that writes or runs DDL, or null. */
 export function findSqlWrite(changes: readonly Change[]): ReturnType<typeof findSql> {
