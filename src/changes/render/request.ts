@@ -16,7 +16,6 @@ import type { PersonRef } from "../../core/person.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Credential } from "../../core/records/access.ts";
 import { formatAgentSuffix } from "../../core/records/agent-names.ts";
-import { isCommandOrSql } from "../../core/records/command-or-sql.ts";
 import { isHttpCall } from "../../core/records/http-call.ts";
 import { findRunbookChange, objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
@@ -31,6 +30,7 @@ import {
   type Vote,
   writtenAsApproved,
 } from "../../core/records/request.ts";
+import { isCommandOrSql } from "../../core/sql/command-or-sql.ts";
 import { plural } from "../../core/text/plural.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";

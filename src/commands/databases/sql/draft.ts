@@ -2,9 +2,9 @@
 
 import { draft } from "../../../changes/drafts/change.ts";
 import { sqlChange, sqlRisks } from "../../../changes/drafts/database.ts";
-import type { SqlInspection } from "../../../core/ports/sql-inspection.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import type { SqlInput } from "../../../core/records/sql.ts";
+import type { SqlInspection } from "../../../core/sql/inspection.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";

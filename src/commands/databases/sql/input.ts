@@ -3,8 +3,8 @@
 import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import type { SqlStatement } from "../../../core/ports/sql-statements.ts";
 import { type SqlInput, type SqlKind, sqlKinds } from "../../../core/records/sql.ts";
-import { formatSqlName, listTableUses, toSqlTable } from "../../../core/records/sql-uses.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { formatSqlName, listTableUses, toSqlTable } from "../../../core/sql/table-uses.ts";
 import { chooseLimits, type WantedLimits } from "./limits.ts";
 import type { SqlSource } from "./text.ts";
 

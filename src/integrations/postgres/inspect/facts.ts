@@ -1,9 +1,9 @@
 // Collects from the catalog all that statements reach: tables, cascades, triggers and code.
 
 import { digestOf, shortDigest } from "../../../core/json/digest.ts";
-import type { InspectionRequest, SqlInspection } from "../../../core/ports/sql-inspection.ts";
 import type { SqlName, SqlStatement } from "../../../core/ports/sql-statements.ts";
-import { listTableUses, type TableUse, toSqlTable } from "../../../core/records/sql-uses.ts";
+import type { InspectionRequest, SqlInspection } from "../../../core/sql/inspection.ts";
+import { listTableUses, type TableUse, toSqlTable } from "../../../core/sql/table-uses.ts";
 import type { Session } from "../port.ts";
 import { type CatalogFunction, type FindIds, lookUpNames, select } from "./catalog.ts";
 import { isHidden, isSafeToPlan } from "./functions.ts";
