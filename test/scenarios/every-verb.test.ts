@@ -64,6 +64,8 @@ const unplanned = {
   promotion: "it needs a second cluster: promotion.test.ts",
   exec: "it needs a cluster that is open for commands, and a rule of its own: exec.test.ts",
   sql: "it needs a database, and a rule of its own: sql-plan.postgres.ts",
+  "db cancel": "it needs a real session: db.postgres.ts",
+  "db kill": "it needs a real session: db.postgres.ts",
   "policy apply": "it needs a changed file: policy-change.test.ts",
   unsilence: "its id is not known when runbooks are loaded: alerts.test.ts",
   "workflow deploy": "it needs a GitHub App: github-actions.test.ts",

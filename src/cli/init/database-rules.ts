@@ -1,4 +1,4 @@
-// Writes the starting rules for SQL in a database, for the logins that it has.
+// Writes the starting rules for SQL and outages in a database, for the logins that it has.
 
 import type { LoginKind } from "../../core/config/databases.ts";
 import { at, type JsonObject } from "../../core/json/json.ts";
@@ -37,9 +37,12 @@ function listRules({ name, environment, logins }: NewDatabase, count: Approvals)
     logins.includes(login)
       ? [{ name: `db-${name}-${purpose}`, when: { ...when, databases: name, groups: allGroups }, ...effect }]
       : [];
-  if (count === null) return [];
+  const outages = rule("monitor", "outages", { verbs: ["db", "db slow"] }, { allow: true });
+  if (count === null) return outages;
   return [
     ...rule("read", "reads", { sql: "read" }, approved),
     ...rule("write", "writes", { sql: "write" }, { limits: { rows: 100 }, ...approved }),
+    ...outages,
+    ...rule("monitor", "sessions", { verbs: ["db cancel", "db kill"] }, approved),
   ];
 }

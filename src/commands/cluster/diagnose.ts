@@ -20,6 +20,7 @@ import { applications, schedules } from "../../kubernetes/spark/application.ts";
 import type { Diagnosis } from "../diagnose/diagnose.ts";
 import type { Facts } from "../diagnose/facts.ts";
 import { causesForRequests } from "../diagnose/gather/causes-for-requests.ts";
+import { gatherDatabases, noDatabases } from "../diagnose/gather/databases.ts";
 import { problemsForWatches } from "../diagnose/gather/problems-for-watches.ts";
 import { render } from "../diagnose/gather/render.ts";
 import { diagnoseCached, gatherShared, gatherUnshared } from "../diagnose/gather/shared-work.ts";
@@ -105,8 +106,9 @@ async function hubAppParts(
   return (await import("../diagnose/gather/hub-app.ts")).describeHubApp(ports, target.object);
 }
 
+/** Without `checks`, no policy says who may see a database, so none is asked. */
 export async function runDiagnosis(
-  { clusters, clock, systems }: Pick<Ports, "clusters" | "clock" | "systems">,
+  { clusters, clock, systems, checks }: Pick<Ports, "clusters" | "clock" | "systems"> & Partial<Pick<Ports, "checks">>,
   target: Target,
   zone: string,
   gather = gatherUnshared,
@@ -117,13 +119,14 @@ export async function runDiagnosis(
       : requireCluster(clusters, target.kind === "object" ? target.object.cluster : target.cluster);
   if (isRefusal(cluster)) return cluster;
   const { name } = cluster.info;
-  const [facts, external] = await Promise.all([
+  const [facts, external, { databases, unread }] = await Promise.all([
     trackWait(`the cluster ${name}`, gather(cluster, clock, target)),
     signalsAbout({ systems, clock }, target, { cluster: name, zone }),
+    checks === undefined ? noDatabases : gatherDatabases({ systems, checks, clock }, target, name),
   ]);
   if (isRefusal(facts)) return facts;
   await yieldToEventLoop();
-  const diagnosis = diagnoseCached(facts, external);
+  const diagnosis = diagnoseCached(facts, { ...external, databases, unread: [...external.unread, ...unread] });
   const signalPictures = diagnosis.causes.length === 0 ? [] : external.signals.flatMap(({ picture }) => picture ?? []);
   const releases = target.kind === "object" ? releaseMarkers(facts, target.object.name) : [];
   const pictures = signalPictures

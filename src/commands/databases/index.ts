@@ -1,4 +1,5 @@
 // Lists the verbs for databases.
+import { dbVerbs } from "./db.ts";
 import { sql } from "./sql/sql.ts";
 
-export const databaseVerbs = { title: "Databases", verbs: [sql] } as const;
+export const databaseVerbs = { title: "Databases", verbs: [...dbVerbs, sql] } as const;

@@ -19,6 +19,8 @@ export interface Facts {
   /** The other workloads of its namespace, as the watch caches know them. */
   readonly neighbours: readonly Neighbour[];
   readonly signals: readonly SignalResult[];
+  /** The worst problem of each database that the target uses. */
+  readonly databases?: readonly DatabaseTrouble[];
   /** What the watch caches saw happen to pods. */
   readonly watched?: readonly PodHistory[];
   /** Newest first; absent if changes were not watched. */
@@ -41,6 +43,20 @@ export interface HelmRelease {
   readonly revision: number;
   /** Helm refuses the next upgrade. */
   readonly isPending?: true;
+}
+
+export interface DatabaseTrouble {
+  readonly name: string;
+  readonly host: string;
+  readonly workloads: readonly Pick<ObjectName, "namespace" | "name">[];
+  /** `unreachable`: for the bot. `stalls`: queries wait. `refuses`: connections or writes fail. */
+  readonly kind: "unreachable" | "stalls" | "refuses" | "warning";
+  /** A sentence in lower case, without a full stop and without a name from inside the database. */
+  readonly message: string;
+  /** The addresses of the sessions that wait. */
+  readonly waiting: readonly string[];
+  /** In ms. */
+  readonly since: number | null;
 }
 
 export interface Neighbour {

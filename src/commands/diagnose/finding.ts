@@ -44,6 +44,8 @@ export interface Finding {
   readonly next: readonly NextStep[];
   /** What findings about several workloads have in common, if that is not an object, such as a registry that is down. */
   readonly origin?: string;
+  /** The database that it tells about. Its readers need the right to `db` there. */
+  readonly database?: string;
   /** Routine work, such as the replacement of a node, looks the same for some minutes. */
   readonly mayBeRoutine?: true;
 }

@@ -14,6 +14,7 @@ import { podDependencies } from "./pod-dependencies.ts";
 
 export interface Snapshot extends Pick<Facts, "at" | "target" | "helmReleases" | "signals"> {
   readonly watched: NonNullable<Facts["watched"]>;
+  readonly databases: NonNullable<Facts["databases"]>;
   /** Sorted by name, so that the order of the facts never matters. */
   all(kind: string): readonly KubeObject[];
   /** The custom resources that report their own state. */
@@ -85,6 +86,7 @@ export function buildSnapshot(facts: Facts): Snapshot {
     target,
     helmReleases,
     watched: facts.watched ?? [],
+    databases: facts.databases ?? [],
     signals: signals.toSorted((a, b) => compare(a.message, b.message)),
     all,
     custom,

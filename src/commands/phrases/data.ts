@@ -1,8 +1,9 @@
-// Lists the phrases in which people ask about Spark, query clusters, datasets, backups, runbooks and operators' platforms.
+// Lists the phrases in which people ask about Spark, query clusters, databases, datasets, backups, runbooks and operators' platforms.
 
 import type { PhraseTable } from "../../core/verbs/phrases.ts";
 
 const engines = "trino|presto|query_cluster|query_engine";
+const databases = "database|postgresql";
 const dataosContext = "dataos workflow resource";
 
 export const dataPhrases: PhraseTable = {
@@ -49,6 +50,38 @@ export const dataPhrases: PhraseTable = {
     samples: ["queries trino|presto|running|slow|queued"],
   },
   "kill query": { context: "trino presto running long giant huge big", samples: ["STOP|nuke query"] },
+  db: {
+    on: "database workload",
+    context: "postgres postgresql status health session query table many full",
+    samples: [
+      `${databases} BROKEN|WELL|up|status|health|reachable|read-only !slow|sluggish|backup|backed_up|snapshot`,
+      `${databases} lock|locked|blocked|blocking|deadlock|connection|client|replication|wraparound|transaction`,
+      "what|who blocking|locking DATABASE|WORKLOAD !REQUEST|network_policy|netpol",
+      "replication|replica|standby lag",
+      "blocked|blocking|idle session|transaction",
+      "too_many connection|client",
+    ],
+  },
+  "db slow": {
+    on: "database workload",
+    context: "postgres postgresql database running sql",
+    samples: [
+      "slow|slowest|expensive|costly query|statement !trino|presto",
+      `${databases} slow|sluggish`,
+      `${databases} running|long|top query`,
+      "DATABASE slow|slowest|long|expensive query",
+    ],
+  },
+  "db cancel": {
+    on: "database",
+    context: "postgres postgresql database session running",
+    samples: ["cancel pid|backend", `cancel ${databases}|DATABASE query|statement`, "cancel query session"],
+  },
+  "db kill": {
+    on: "database",
+    context: "postgres postgresql database idle blocking transaction",
+    samples: ["kill|terminate session|pid|backend"],
+  },
   quality: {
     synonyms: "quality datasets dq quarantined",
     context: "data checks score validation gate pass",

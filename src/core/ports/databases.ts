@@ -5,6 +5,7 @@ import { type Refusal, refuse } from "../refusal.ts";
 import type { InspectionRequest, SqlInspection } from "../sql/inspection.ts";
 import { formatList } from "../text/format-list.ts";
 import { nearest } from "../text/nearest.ts";
+import type { DatabaseMonitor } from "./database-monitor.ts";
 import type { ReadEnd, ReadOrder } from "./database-reads.ts";
 import type { DatabaseWrites } from "./sql/writes.ts";
 import type { SqlParser } from "./sql-statements.ts";
@@ -14,6 +15,7 @@ export interface Database extends DatabaseWrites {
   readonly entry: DatabaseEntry;
   /** Connects and runs one harmless statement. Returns null if that worked. */
   check(login: LoginKind): Promise<ConnectFailure | null>;
+  readonly monitor: DatabaseMonitor;
   /** Needs no connection. */
   readonly readStatements: SqlParser["readStatements"];
   /** Runs nothing of the SQL. Refuses, in words that a channel may see, if it would fail or the catalog can't be read. */

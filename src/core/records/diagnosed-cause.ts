@@ -5,6 +5,8 @@ export interface DiagnosedCause {
   /** The same text without the quoted log line, if it has one. */
   readonly withoutLog: string | null;
   readonly usesSignals: boolean;
+  /** The database that it tells about. */
+  readonly database?: string;
   /** It may make something fail later. */
   readonly isRisk: boolean;
   /** The objects that it is about. */

@@ -29,6 +29,8 @@ export interface ReadRights {
   readonly access: readonly Access[];
   /** The servers of alerts and metrics that it may come from, by their keys. Absent: none. */
   readonly signalServers?: readonly string[];
+  /** The policy must allow `db` on this database too. */
+  readonly database?: string;
 }
 
 export interface GuardedFact {

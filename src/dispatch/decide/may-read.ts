@@ -32,6 +32,12 @@ export function mayRead(deps: ReadContext, person: Person, { verb, places, args 
   return decidePolicy(deps.policy(), question).kind !== "deny";
 }
 
+export function mayReadDatabase(deps: ReadContext & Pick<Deps, "systems">, person: Person, name: string): boolean {
+  const database = deps.systems.instances("postgres").find((instance) => instance.name === name)?.database?.entry;
+  const places = database && [{ kind: "system", system: "postgres", cluster: null, database } as const];
+  return places !== undefined && mayRead(deps, person, { verb: "db", places, args: { database: name } });
+}
+
 /** `shownBy` is the read whose policy decides whether the name may be shown. */
 export const objectKinds = {
   workload: { resources: ["deployments.apps", "statefulsets.apps", "daemonsets.apps"], shownBy: "status" },

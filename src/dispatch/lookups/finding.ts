@@ -20,7 +20,12 @@ export async function toFinding(
 ): Promise<Finding> {
   const signalServers = readableSignalServers(deps, by);
   const rights = await Promise.all(cause.about.map((subject) => rightsFor(deps, { by, cause }, subject)));
-  const needs = cause.usesSignals ? rights.map((need) => ({ ...need, signalServers })) : rights;
+  const { usesSignals, database } = cause;
+  const needs = rights.map((need) => ({
+    ...need,
+    ...(usesSignals && { signalServers }),
+    ...(database && { database }),
+  }));
   const withoutLogs = needs.map((need) => ({ ...need, access: need.access.filter((it) => it.subresource !== "log") }));
   const guarded = (message: string, needs: readonly ReadRights[]): GuardedFact => ({
     says: oneLine(message, maxFindingLength),

@@ -13,7 +13,7 @@ import { minuteMs } from "../../core/time/duration.ts";
 import { targetCluster } from "../../core/verbs/params.ts";
 import { resolvePlaces } from "../../kubernetes/live/places.ts";
 import { listCandidates } from "../decide/eligibility.ts";
-import { mayRead } from "../decide/may-read.ts";
+import { mayRead, mayReadDatabase } from "../decide/may-read.ts";
 import { checkReads } from "../decide/readable-clusters.ts";
 import { readableSystems } from "../decide/readable-systems.ts";
 import type { Deps } from "../deps.ts";
@@ -64,8 +64,10 @@ export function readableSignalServers(deps: Deps, person: Person): readonly stri
     .map(({ key }) => key);
 }
 
-function policyAllows(deps: Deps, person: Person, { verb, target, access, signalServers = [] }: ReadRights): boolean {
+function policyAllows(deps: Deps, person: Person, rights: ReadRights): boolean {
+  const { verb, target, access, signalServers = [], database } = rights;
   if (!mayRead(deps, person, { verb, places: [target] })) return false;
+  if (database !== undefined && !mayReadDatabase(deps, person, database)) return false;
   const readable = signalServers.length === 0 ? [] : readableSignalServers(deps, person);
   if (!signalServers.every((server) => readable.includes(server))) return false;
   // These verbs leave out what a rule denies to `get` and `logs`.

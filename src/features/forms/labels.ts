@@ -14,6 +14,7 @@ const labelsByPlaceholder: ReadonlyMap<string, string> = new Map([
   ["REVISION", "Revision"],
   ["REQUEST", "Request"],
   ["GRANT", "Access"],
+  ["PID", "Process id"],
   ["REASON", "Reason"],
   ["DATE", "New date"],
   ["TS", "Message"],

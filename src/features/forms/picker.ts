@@ -33,6 +33,7 @@ const pickersByPlaceholder: ReadonlyMap<string, Picker> = new Map<string, Picker
   ["SCOPE", { kind: "place" }],
   ["PLACE", { kind: "place" }],
   ["RELEASE", namePicker("release")],
+  ["DATABASE", namePicker("database")],
   ["TARGET", namePicker("workload", "rollout", "namespace", "cluster")],
   ["P0..P3", choicePicker(...severities)],
   ["METHOD", choicePicker("GET", "POST", "PUT", "PATCH", "DELETE")],

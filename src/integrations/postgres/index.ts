@@ -5,6 +5,7 @@ import type { Database } from "../../core/ports/databases.ts";
 import type { DatabaseSystem } from "../system/database.ts";
 import type { ConfiguredServer } from "../system/define.ts";
 import { openConnector } from "./connector.ts";
+import { createMonitor, openStopEffect } from "./monitor/index.ts";
 import type { Connector } from "./port.ts";
 import type { DatabaseSettings } from "./server.ts";
 import { sqlParser } from "./statements/index.ts";
@@ -16,6 +17,7 @@ function createDatabase(connector: Connector): Database {
     check: (login) => connector.check(login),
     write: async (job) => (await import("./write/run.ts")).runWrite(connector, job),
     findTransaction: async (...asked) => (await import("./write/outcome.ts")).findTransaction(connector, ...asked),
+    monitor: createMonitor(connector),
     readStatements: sqlParser.readStatements,
     inspect: async (request) => (await import("./inspect/inspect.ts")).inspect(connector, request),
     read: async (order) => (await import("./read/run.ts")).runRead(connector, order),
@@ -34,7 +36,7 @@ export const postgres: DatabaseSystem = {
   // One login is enough to see that it answers. `doctor` tries them all.
   examine: (connector: Connector) =>
     connector.check(loginKinds.find((kind) => connector.entry.logins[kind] !== undefined) ?? "monitor"),
-  effects: () => ({ open: () => null }),
+  effects: (connector: Connector) => ({ open: (change, key) => openStopEffect(connector, change, key) }),
 };
 
 function toServer(entry: DatabaseEntry, storeUrlEnv: string): ConfiguredServer<DatabaseSettings> {

@@ -8,6 +8,7 @@ import { certificateCauses } from "./certificate.ts";
 import { claimCauses } from "./claims.ts";
 import { crashes, exitsCleanly } from "./crashes.ts";
 import { customCauses } from "./custom-resources.ts";
+import { databaseCauses } from "./database.ts";
 import { deliveryCauses } from "./delivery.ts";
 import { budgetCauses } from "./disruption-budget.ts";
 import { dnsDown } from "./dns-down.ts";
@@ -96,6 +97,7 @@ export const causes: readonly Cause[] = [
   ...budgetCauses,
   ...policyCauses,
   callFails,
+  ...databaseCauses,
   serviceSelectsNothing,
   ...servicePortCauses,
   ...unreachableServiceCauses,

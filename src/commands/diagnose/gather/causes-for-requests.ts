@@ -17,6 +17,7 @@ export function causesForRequests({ causes, risks }: Diagnosis, cluster: string)
     says: cause.message,
     withoutLog: messageWithoutLog(cause),
     usesSignals: signalCauseSlugs.includes(cause.cause),
+    ...(cause.database !== undefined && { database: cause.database }),
     isRisk: cause.isRisk,
     about: [cause.object, ...(objectKey(cause.on) === objectKey(cause.object) ? [] : [cause.on])].map((objectName) => ({
       ...objectName,

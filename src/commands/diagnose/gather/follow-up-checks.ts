@@ -20,6 +20,7 @@ const questions: Readonly<Record<string, (name: string) => string>> = {
   events: (name) => `Does ${name} have warnings since it began?`,
   describe: (name) => `Does the state of ${name} show it too?`,
   diagnose: (name) => `Is ${name} failing itself?`,
+  db: (name) => `Does the database show sessions of ${name}?`,
   changes: (name) => `Did ${name} change shortly before it began?`,
 };
 

@@ -12,13 +12,11 @@ import { nextStepParts } from "./render.ts";
 
 const maxEvidence = 3;
 
-/** Alerts and metrics are left out, because no change in the cluster would tell a watch that they are over. */
+/** Alerts, metrics and databases are left out, because no change in the cluster would tell a watch that they are over. */
 export function problemsForWatches({ causes }: Diagnosis, cluster: string): readonly DiagnosedProblem[] {
   const withCluster = ({ kind, namespace, name }: ObjectName) => ({ cluster, kind, namespace, name });
   return causes
-    .filter(
-      (cause) => cause.workloads.length > 0 && (!signalCauseSlugs.includes(cause.cause) || cause.explains.length > 0),
-    )
+    .filter((cause) => cause.workloads.length > 0 && (!isOutside(cause) || cause.explains.length > 0))
     .map((cause) => ({
       root: cause.origin ?? objectKey(cause.subject),
       object: withCluster(cause.subject),
@@ -44,6 +42,9 @@ export function problemsForWatches({ causes }: Diagnosis, cluster: string): read
       ...releaseField(cause),
     }));
 }
+
+const isOutside = ({ cause, database }: RootCause): boolean =>
+  signalCauseSlugs.includes(cause) || database !== undefined;
 
 /** One fault can alternate between two symptoms, so both are reported as the same one. */
 const canonicalSymptom: Readonly<Partial<Record<SymptomKind, SymptomKind>>> = {

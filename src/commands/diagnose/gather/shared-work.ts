@@ -75,16 +75,18 @@ async function findShareableFacts(
   return (await earlier.reads.areSameFor(cluster)) ? facts : null;
 }
 
-const diagnosisCache = memoizeWeak((_: GatheredFacts): { told: CollectedSignals; diagnosis: Diagnosis }[] => []);
+type Outside = CollectedSignals & Pick<Facts, "databases">;
+
+const diagnosisCache = memoizeWeak((_: GatheredFacts): { told: Outside; diagnosis: Diagnosis }[] => []);
 
 /** Diagnoses once for the same facts and signals. Each person still queries the outside systems. */
-export function diagnoseCached(facts: GatheredFacts, { signals, unread }: CollectedSignals): Diagnosis {
+export function diagnoseCached(facts: GatheredFacts, { signals, unread, databases = [] }: Outside): Diagnosis {
   // Plots differ by the moment of the question, and are no evidence.
-  const inputs = { signals: signals.map(({ picture: _, ...signal }) => signal), unread };
+  const inputs = { signals: signals.map(({ picture: _, ...signal }) => signal), unread, databases };
   const cachedDiagnoses = diagnosisCache(facts);
   const same = cachedDiagnoses.find((entry) => isDeepStrictEqual(entry.told, inputs));
   if (same !== undefined) return same.diagnosis;
-  const diagnosis = diagnose({ ...facts, signals: inputs.signals, unread: [...facts.unread, ...unread] });
+  const diagnosis = diagnose({ ...facts, ...inputs, unread: [...facts.unread, ...unread] });
   cachedDiagnoses.push({ told: inputs, diagnosis });
   return diagnosis;
 }

@@ -155,6 +155,7 @@ export const kindTitles: Readonly<Record<AnyKind, string>> = {
   job: "Job",
   cronjob: "CronJob",
   dataset: "dataset",
+  database: "database",
   spark: "Spark application",
   release: "Helm release",
   app: "GitOps app",

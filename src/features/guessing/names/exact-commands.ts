@@ -159,7 +159,8 @@ function serviceNames({ context: { service } }: Asker, parsed: Parsed): readonly
 }
 
 /** All kinds are searched, so that the exact name of another kind is not taken as a prefix for this kind. */
-const allKinds = [...nameKinds, "resource", "request"] as const;
+/** A database often has the name of a workload or a namespace, and only its own verbs take it. */
+const allKinds = [...nameKinds.filter((kind) => kind !== "database"), "resource", "request"] as const;
 
 function hasNeededNamespace(parsed: Parsed, { context }: Asker): boolean {
   const takesNamespace = "namespace" in parsed.action.params && parsed.action.params.namespace?.isTypedOnly !== true;

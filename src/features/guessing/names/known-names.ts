@@ -1,5 +1,6 @@
 // Lists the names that a person may read, by the clusters' RBAC and by the policy.
 
+import { databaseSystem } from "../../../core/config/databases.ts";
 import { isCommandJobName } from "../../../core/kube/command-pods.ts";
 import { type ObjectRef, resourceName, typedName } from "../../../core/kube/kube.ts";
 import type { Person } from "../../../core/person.ts";
@@ -7,7 +8,14 @@ import type { Cluster } from "../../../core/ports/clusters.ts";
 import { formatReleaseArgs, releaseSecretName } from "../../../core/records/helm.ts";
 import { qualityLabel } from "../../../core/records/quality.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { mayRead, mayShow, type ObjectKind, objectKinds, type ReadContext } from "../../../dispatch/decide/may-read.ts";
+import {
+  mayRead,
+  mayReadDatabase,
+  mayShow,
+  type ObjectKind,
+  objectKinds,
+  type ReadContext,
+} from "../../../dispatch/decide/may-read.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { createLister } from "../../../kubernetes/live/list.ts";
 import { type AnyKind, isKindWord, type KnownName, type NamedTarget, type NameKind, nameKinds } from "./name.ts";
@@ -53,6 +61,7 @@ export async function lookUpNames(
   const context = { deps, asker, prefix, kindAliases };
   const lists = [...new Set(kinds)].flatMap((kind): readonly Promise<Names>[] => {
     if (kind === "runbook") return [Promise.resolve(runbookNames(context))];
+    if (kind === "database") return [Promise.resolve(databaseNames(context))];
     return kind === "resource" ? resourceNames(context) : all.map((cluster) => listNames(cluster, kind, context));
   });
   const cancelTimeout = new AbortController();
@@ -79,6 +88,13 @@ function runbookNames({ deps, asker, prefix }: LookupContext): Names {
     .inForce()
     .runbooks.filter(({ name }) => name.startsWith(prefix))
     .map(({ name }) => ({ kind: "runbook", name, cluster: null, namespace: null, typed: name }));
+}
+
+function databaseNames({ deps, asker, prefix }: LookupContext): Names {
+  return deps.systems
+    .instances(databaseSystem)
+    .filter(({ name }) => name.startsWith(prefix) && mayReadDatabase(deps, asker, name))
+    .map(({ name }) => ({ kind: "database", name, cluster: null, namespace: null, typed: name }));
 }
 
 function resourceNames({ deps, asker, prefix }: LookupContext): readonly Promise<Names>[] {

@@ -4,7 +4,7 @@ import type { Kind, ObjectRef } from "../../../core/kube/kube.ts";
 
 export const nameKinds = [
   ...(["workload", "rollout", "job", "cronjob", "spark", "release", "app", "dataset", "runbook", "node"] as const),
-  ...(["namespace", "cluster"] as const),
+  ...(["namespace", "cluster", "database"] as const),
 ] as const;
 
 export type NameKind = (typeof nameKinds)[number];
@@ -20,7 +20,7 @@ export interface KnownName {
   readonly typed: string;
   /** The environment of its cluster. */
   readonly environment?: string;
-  /** Absent for releases, runbooks, namespaces and clusters. */
+  /** Absent for releases, runbooks, databases, namespaces and clusters. */
   readonly object?: ObjectRef;
 }
 

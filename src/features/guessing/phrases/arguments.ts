@@ -182,6 +182,7 @@ const readers: Readonly<Record<string, Reader>> = {
   "driverOverhead MEMORY": sizeReader(/^driver$/, /^overhead$/),
   "requests cpu=N,memory=SIZE": resourcesReader(true),
   "limits cpu=N,memory=SIZE": resourcesReader(false),
+  PID: firstOfKind("NUMBER"),
   REVISION: readRevision,
   FROM: (input) => (wordsOfKind(input, "NUMBER").length > 1 ? firstOfKind("NUMBER")(input) : undefined),
   TO: (input) => (hasWord(input, /^(?:last|previous)$/) ? undefined : firstOfKind("NUMBER")(input)),

@@ -58,7 +58,7 @@ export const reasons = {
   files: { why: "reaches files or programs on the database's server", instead: elsewhere },
   signal: {
     why: "stops a session by its pid, which may be another session's after the approval",
-    instead: "Use the bot's commands “db cancel” and “db kill”. They hit only the session that was approved.",
+    instead: "Use the buttons of `/ops db` or `/ops db slow DATABASE`. They hit only the session that was approved.",
   },
   server: { why: "acts on the server at once, and no rollback undoes it", instead: elsewhere },
   replication: { why: "controls replication or backups", instead: elsewhere },

@@ -5,6 +5,7 @@ import type { Case } from "./case.ts";
 import { conditionCases } from "./conditions.ts";
 import { containerCases } from "./containers.ts";
 import { customCases } from "./custom.ts";
+import { databaseCases } from "./databases.ts";
 import { endedCases } from "./ended.ts";
 import { ingressCases } from "./ingresses.ts";
 import { jobCases } from "./jobs.ts";
@@ -45,4 +46,5 @@ export const cases: readonly Case[] = [
   ...ingressCases,
   ...riskCases,
   ...signalCases,
+  ...databaseCases,
 ];

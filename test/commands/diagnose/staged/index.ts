@@ -53,6 +53,8 @@ export const notStaged: Readonly<Record<string, string>> = {
   "load-balancer-fails": "A cloud's controller manager writes its event, and the test bed has none.",
   "certificate-not-issued": "The test bed has no cert-manager.",
   "external-secret-not-synced": "The test bed has no External Secrets operator.",
+  "database-fails": "It comes from a database: test/commands/databases/db.postgres.ts.",
+  "database-at-risk": "It comes from a database, not from a cluster.",
   "requests-fail": "It comes from Prometheus, not from a cluster.",
   "alert-fires": "It comes from Alertmanager, not from a cluster.",
 };
