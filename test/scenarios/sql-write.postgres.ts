@@ -30,6 +30,11 @@ const shop = await createDatabase(
 );
 const bump = "sql shop --max-rows 1 -- UPDATE orders SET n = n + 1 WHERE id = 2";
 const runs = async () => Number(await readValue(shop, "SELECT n FROM orders WHERE id = 2"));
+const untilOlderThan = (age: string) =>
+  untilTrue(
+    shop,
+    `EXISTS (SELECT FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND now() - xact_start > '${age}')`,
+  );
 
 test("approved writes", async (t) => {
   const proxy = await startProxy(t, shop.adminUrl);
@@ -101,8 +106,7 @@ test("approved writes", async (t) => {
   });
 
   await t.test("a transaction that outlasts a lease keeps its request", async () => {
-    const isOld = "EXISTS (SELECT FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND now() - xact_start > '11s')";
-    const { text, added } = await during(() => untilTrue(shop, isOld), "frees");
+    const { text, added } = await during(() => untilOlderThan("11s"), "frees");
     assert.deepEqual([/Committed after \d/.test(text), added], [true, 1], text);
   });
 
@@ -139,7 +143,11 @@ test("approved writes", async (t) => {
   });
 
   await t.test("an approval that no longer counts at the commit rolls back", async () => {
-    const { text, added } = await during(async () => slack.setUsergroup("S0PAYLEAD", { users: [chloe] }), "frees");
+    const { text, added } = await during(async () => {
+      slack.setUsergroup("S0PAYLEAD", { users: [chloe] });
+      // The directory's answer at the start is used for five seconds.
+      await untilOlderThan("6s");
+    }, "frees");
     slack.setUsergroup("S0PAYLEAD", { users: [ben, chloe] });
     await testEnv.idle();
     assert.deepEqual([/Rolled back.*approvals no longer count/.test(text), added], [true, 0], text);
