@@ -113,6 +113,12 @@ export const benchmarks: readonly Benchmark[] = [
     load: async () => (await import("./output.ts")).measure,
   },
   {
+    name: "sql-read",
+    guards: ["sql-read.huge-value.added-memory"],
+    summary: "a read of 10,000 rows against psql; the memory that a gigabyte of rows and one huge value add",
+    load: async () => (await import("./sql-read.ts")).measure,
+  },
+  {
     name: "limits",
     guards: ["limits.peak-memory"],
     summary: "inputs at and past their limits, to the built program with a capped heap: memory and the longest hold",

@@ -1,4 +1,5 @@
 // Renders the saved output of SQL: one page of each table, the CSV files, and the database's message.
+import { gunzipSync } from "node:zlib";
 import type { SavedOutput } from "../records/output.ts";
 import type { SavedTable, TablePage } from "../records/sql-output.ts";
 import { type Attachment, code, type Part } from "./message.ts";
@@ -25,22 +26,24 @@ interface Shown {
 }
 
 function renderTable(table: SavedTable, { request, page, fileName }: Shown): RenderedOutput {
-  const { pages, warning, notes, csv } = table;
+  const { pages, warning, notes, gzippedCsv } = table;
   const shown = pages[page - 1];
   const sentences = [
     ...(shown === undefined && page > 1 ? ["It has no such page."] : []),
-    ...(csv === undefined ? [] : [`This is a part. All of it is in the file ${fileName}, which comes with page 1.`]),
+    ...(gzippedCsv === undefined
+      ? []
+      : [`This is a part. All of it is in the file ${fileName}, which comes with page 1.`]),
     ...notes,
   ];
   const next = page < pages.length ? [" Next page: ", code(`/ops output ${request} --page ${page + 1}`)] : [];
-  const hasFile = csv !== undefined && page === 1;
+  const csv = gzippedCsv === undefined || page > 1 ? null : gunzipSync(Buffer.from(gzippedCsv, "base64")).toString();
   return {
     parts: [
       ...(warning === undefined ? [] : [{ kind: "text", icon: "warn", text: [warning] } as const]),
       ...(shown === undefined ? [] : [renderPage(table, shown)]),
       { kind: "small", text: [sentences.join(" "), ...next] },
     ],
-    files: hasFile ? [{ name: fileName, title: fileName, text: csv, isVerbatim: true, isSanitized: true }] : [],
+    files: csv === null ? [] : [{ name: fileName, title: fileName, text: csv, isVerbatim: true, isSanitized: true }],
   };
 }
 

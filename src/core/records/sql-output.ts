@@ -26,6 +26,6 @@ export interface SavedTable {
   /** Why rows are missing from the file too. */
   readonly warning?: string;
   readonly notes: readonly string[];
-  /** Absent where the first page has all of it. */
-  readonly csv?: string;
+  /** In base64. Absent where the first page has all of it. */
+  readonly gzippedCsv?: string;
 }

@@ -2,10 +2,12 @@
 
 import { changedBeforeStartMessage } from "../../approvals/lifecycle/progress.ts";
 import type { RequestId } from "../../core/ids.ts";
+import { isCommandOrSql } from "../../core/records/command-or-sql.ts";
 import { effectChanges, objectChanges } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isOver } from "../../core/records/request.ts";
+import { isSqlRead } from "../../core/records/sql.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { stopWatching } from "../../dispatch/execute/verify.ts";
@@ -69,8 +71,8 @@ async function finishStepRequest(context: StepContext, request: Request): Promis
   const hasSavedOutput =
     effectChanges(plan.changes).length > 0 && (await context.handling.deps.store.outputs.get(id)) !== null;
   const resultLine = [...(output?.text ?? "").matchAll(/^result: *(.{1,300})/gm)].at(-1)?.[1];
-  // The steps of a command say only that it was started.
-  const answered = plan.changes.some(isPodCommand) ? [request] : writes;
+  // The steps of a command or of SQL say only that it was started.
+  const answered = plan.changes.some(isCommandOrSql) ? [request] : writes;
   const answers = effectChanges(plan.changes).length > 0 ? answered.map(({ says }) => says) : [];
   const hasRun = state === "done" && request.alreadyDone === undefined;
   const end = hasRun ? [...(resultLine === undefined ? [plan.title] : []), ...answers] : [request.says];
@@ -81,7 +83,7 @@ async function finishStepRequest(context: StepContext, request: Request): Promis
     outcome: state === "done" ? "done" : "failed",
     says: message,
     request: id,
-    ...(writes.length === 0 ? {} : { changed: { undo, uids, ...replicaFields } }),
+    ...(writes.length === 0 || isSqlRead(plan.changes) ? {} : { changed: { undo, uids, ...replicaFields } }),
     ...(writes.length > 0 && (state === "unconfirmed" || state === "unknown") && runsByItself(request)
       ? { mayGoOn: true }
       : {}),

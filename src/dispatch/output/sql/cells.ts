@@ -12,7 +12,17 @@ const plainTypes = new Set([16, 20, 21, 23, 26, 700, 701, 790, 1082, 1083, 1114,
 
 type Column = SqlRows["columns"][number];
 
-export const isPlainType = ({ typeOid }: Column): boolean => plainTypes.has(typeOid);
+/** Nearly all columns are clean, and one look at their values as lines is several times cheaper than one at each. */
+export function isColumnClean(
+  column: Column,
+  values: () => readonly unknown[],
+  ownSecrets: readonly string[],
+): boolean {
+  if (plainTypes.has(column.typeOid)) return true;
+  if (secretCertainty(column.name) !== "never") return false;
+  const lines = values().join("\n");
+  return escapeValue(lines, 0) === lines && hideSecrets(lines, ownSecrets) === lines;
+}
 
 /** A column's name marks its values as a variable's name does: `password`, `api_key`. */
 export function createRedactor({ name }: Pick<Column, "name">, ownSecrets: readonly string[]): (v: string) => string {

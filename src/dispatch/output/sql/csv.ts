@@ -15,7 +15,7 @@ const negativeMoney = /^-\$[\d,]+\.\d\d$/;
  */
 const formulaStart = /(?<=^|[;\r\n])(?=['"\t\p{Zs}]*[=+\-@＝＋－＠﹦﹢﹣﹫])|^(?='*[\t\r\n])/gu;
 /** A text without any of these needs only its quotes, and that test is much cheaper. */
-const needsCare = /^(?![\p{L}\d])|[;\r\n"]/u;
+const needsCare = /^\W|[;\r\n"]/;
 
 export interface CsvLine {
   readonly text: string;
@@ -24,14 +24,18 @@ export interface CsvLine {
 }
 
 export function formatCsvLine(row: SqlRow): CsvLine {
-  let isGuarded = false;
-  const fields = row.map((value) => {
-    if (value === null) return "";
-    if (number.test(value)) return value;
-    if (!needsCare.test(value) || negativeMoney.test(value)) return `"${value}"`;
-    const guarded = value.replace(formulaStart, "'");
-    isGuarded ||= guarded.length > value.length;
-    return `"${guarded.replaceAll('"', '""')}"`;
-  });
-  return { text: `${fields.join(",")}\r\n`, isGuarded };
+  let [text, separator, isGuarded] = ["", "", false];
+  for (const value of row) {
+    text += separator;
+    separator = ",";
+    if (value === null) continue;
+    if (number.test(value)) text += value;
+    else if (!needsCare.test(value) || negativeMoney.test(value)) text += `"${value}"`;
+    else {
+      const guarded = value.replace(formulaStart, "'");
+      isGuarded ||= guarded.length > value.length;
+      text += `"${guarded.replaceAll('"', '""')}"`;
+    }
+  }
+  return { text: `${text}\r\n`, isGuarded };
 }

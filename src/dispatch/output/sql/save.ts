@@ -29,9 +29,9 @@ export async function redactSqlOutput(output: SqlOutput, ownSecrets: readonly st
   const { tables: results = [], maxBytes = 4 * mebibyte, error = "", ...rest } = output;
   const digest = createHash("sha256");
   let bytes = 0;
-  const onOriginal = (text: string): void => {
-    digest.update(text);
-    bytes += Buffer.byteLength(text);
+  const onOriginal = (part: string | Buffer): void => {
+    digest.update(part);
+    bytes += Buffer.byteLength(part);
   };
   const tables: SavedTable[] = [];
   for (const result of results) tables.push(await buildTable(result, { ownSecrets, maxBytes, onOriginal }));
@@ -48,7 +48,7 @@ function formatFirstRows([first, ...others]: readonly SavedTable[]): string {
   if (first === undefined) return "";
   const [page = []] = first.pages;
   const lines = page.slice(0, maxTextLines).map((row) => row.join(" | "));
-  const hasMore = others.length > 0 || first.csv !== undefined || page.length > lines.length;
+  const hasMore = others.length > 0 || first.gzippedCsv !== undefined || page.length > lines.length;
   const notes = [first.warning, ...first.notes, hasMore && "The command “output” has more."].filter(Boolean);
   return [...lines, ...(notes.length === 0 ? [] : [`(${notes.join(" ")})`])].join("\n");
 }

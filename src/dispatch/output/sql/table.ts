@@ -1,21 +1,12 @@
 // Turns one result into what is saved of it: its redacted pages and CSV, and the notes that say how they differ from it.
-import { setImmediate as nextTurn } from "node:timers/promises";
-import type { SavedTable, SqlRow, SqlRows } from "../../../core/records/sql-output.ts";
+import { promisify } from "node:util";
+import { gzip } from "node:zlib";
+import type { SavedTable, SqlRows } from "../../../core/records/sql-output.ts";
 import { counted } from "../../../core/text/plural.ts";
-import { createRedactor, escapeValue, isPlainType, typeOids } from "./cells.ts";
-import { byteOrderMark, formatCsvLine } from "./csv.ts";
+import { typeOids } from "./cells.ts";
+import { byteOrderMark } from "./csv.ts";
 import { layOutPages } from "./pages.ts";
-
-/** Redaction is slow on some texts, so other work gets a turn after this many characters. */
-const turnChars = 128 * 1024;
-
-export interface TableContext {
-  readonly ownSecrets: readonly string[];
-  /** The limit of the result. Quotes and escapes may make its CSV twice as long, and further rows are left out. */
-  readonly maxBytes: number;
-  /** Gets the CSV before redaction, in parts. */
-  readonly onOriginal: (text: string) => void;
-}
+import { cleanRows, type TableContext } from "./rows.ts";
 
 export async function buildTable(result: SqlRows, context: TableContext): Promise<SavedTable> {
   const {
@@ -43,58 +34,17 @@ export async function buildTable(result: SqlRows, context: TableContext): Promis
     notes: sentences.filter((sentence) => sentence !== false),
     ...(isPlan && { isPlan }),
     ...(cutBy !== null && { warning: `${describeCut(cutBy, rows.length)} ${result.narrow ?? ""}`.trim() }),
-    ...(hasCsv && { csv }),
+    ...(hasCsv && { gzippedCsv: await compress(csv) }),
   };
+}
+
+/** The store encrypts and copies its text several times, which for 4 MiB would take some 100 MB. */
+async function compress(parts: readonly Buffer[]): Promise<string> {
+  const file = Buffer.concat([Buffer.from(byteOrderMark), ...parts]);
+  return (await promisify(gzip)(file, { level: 1, chunkSize: 256 * 1024 })).toString("base64");
 }
 
 function describeCut(cutBy: "rows" | "bytes", kept: number): string {
   if (kept === 0) return "The result is cut: its first row is over the limit on bytes.";
   return `The result is cut after ${counted(kept, "row")}, at the limit on ${cutBy}.`;
-}
-
-/** The first of the returned rows has the columns' names. */
-async function cleanRows({ columns, rows }: SqlRows, { ownSecrets, maxBytes, onOriginal }: TableContext) {
-  const changes = { redacted: 0, isEscaped: false, isGuarded: false };
-  const [kept, lines]: [SqlRow[], string[]] = [[], [byteOrderMark]];
-  const header = columns.map(({ name }) => name);
-  const forNames = columns.map(() => createRedactor({ name: "" }, ownSecrets));
-  const forValues = columns.map((column) => (isPlainType(column) ? null : createRedactor(column, ownSecrets)));
-  let room = 2 * maxBytes + header.join().length * 10;
-  let original = byteOrderMark;
-  for (const row of [header, ...rows]) {
-    const clean = cleanRow(row, row === header ? forNames : forValues, room);
-    if (clean === null) break;
-    const line = formatCsvLine(clean.row);
-    room -= line.text.length;
-    if (room < 0) break;
-    kept.push(clean.row);
-    lines.push(line.text);
-    changes.redacted += clean.redacted;
-    changes.isEscaped ||= clean.isEscaped;
-    changes.isGuarded ||= line.isGuarded;
-    original += clean.redacted === 0 && !clean.isEscaped ? line.text : formatCsvLine(row).text;
-    if (original.length < turnChars) continue;
-    onOriginal(original);
-    original = "";
-    await nextTurn();
-  }
-  onOriginal(original);
-  return { rows: kept, csv: lines.join(""), ...changes };
-}
-
-/** Returns null if the row's escapes don't fit. */
-function cleanRow(values: SqlRow, redactors: readonly (((value: string) => string) | null)[], room: number) {
-  const clean = { row: [...values], redacted: 0, isEscaped: false };
-  let left = room;
-  for (const [at, value] of values.entries()) {
-    const hidden = value === null ? undefined : redactors[at]?.(value);
-    if (hidden === undefined) continue;
-    const shown = escapeValue(hidden, left);
-    if (shown === null) return null;
-    left -= shown.length;
-    clean.row[at] = shown;
-    if (hidden !== value) clean.redacted += 1;
-    clean.isEscaped ||= shown !== hidden;
-  }
-  return clean;
 }
