@@ -2,11 +2,11 @@
 
 import { type DatabaseEntry, databaseSystem, type LoginKind } from "../config/databases.ts";
 import { type Refusal, refuse } from "../refusal.ts";
+import type { ReadEnd, ReadOrder } from "../sql/database-reads.ts";
 import type { InspectionRequest, SqlInspection } from "../sql/inspection.ts";
 import { formatList } from "../text/format-list.ts";
 import { nearest } from "../text/nearest.ts";
 import type { DatabaseMonitor } from "./database-monitor.ts";
-import type { ReadEnd, ReadOrder } from "./database-reads.ts";
 import type { DatabaseWrites } from "./sql/writes.ts";
 import type { SqlParser } from "./sql-statements.ts";
 

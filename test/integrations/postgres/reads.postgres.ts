@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import type { ReadEnd, ReadOrder } from "../../../src/core/ports/database-reads.ts";
 import { isRefusal, refuse } from "../../../src/core/refusal.ts";
+import type { ReadEnd, ReadOrder } from "../../../src/core/sql/database-reads.ts";
 import { readOutcome, readOutput } from "../../../src/features/databases/read/result.ts";
 import {
   createDatabase,
@@ -48,8 +48,15 @@ const pooled = await throughPgbouncer({ after }, shop, { poolSize: 1 });
 const standby = await onStandby({ after }, shop);
 
 const orderFor = (text: string, more: Partial<ReadOrder> = {}): ReadOrder => ({
-  ...{ text, values: [], requestId: "r-4k7m2qx", timeoutMs: 60_000, lockTimeoutMs: 60_000 },
-  ...{ maxRows: 100, maxBytes: 10_000, signal: new AbortController().signal, checkBeforeSend: async () => null },
+  text,
+  values: [],
+  requestId: "r-4k7m2qx",
+  timeoutMs: 60_000,
+  lockTimeoutMs: 60_000,
+  maxRows: 100,
+  maxBytes: 10_000,
+  signal: new AbortController().signal,
+  checkBeforeSend: async () => null,
   ...more,
 });
 

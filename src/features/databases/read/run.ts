@@ -3,11 +3,11 @@
 import type { RequestId } from "../../../core/ids.ts";
 import { textAt } from "../../../core/json/json.ts";
 import type { GoalOutcome } from "../../../core/ports/clusters.ts";
-import type { ReadEnd, ReadOrder } from "../../../core/ports/database-reads.ts";
 import type { EffectChange } from "../../../core/records/plan.ts";
 import { isOver, type Request } from "../../../core/records/request.ts";
 import type { SqlInput } from "../../../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { ReadEnd, ReadOrder } from "../../../core/sql/database-reads.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { goesThroughFreezes } from "../../../dispatch/emergencies/read-freezes.ts";
 import { checkMayWrite } from "../../../dispatch/execute/may-write.ts";

@@ -1,6 +1,6 @@
 // Begins the read-only transaction of a read, with its limits and with settings that make values exact.
 
-import type { ReadOrder } from "../../../core/ports/database-reads.ts";
+import type { ReadOrder } from "../../../core/sql/database-reads.ts";
 import { exactValueSettings } from "../exact-values.ts";
 import type { Session } from "../port.ts";
 

@@ -2,8 +2,8 @@
 // The connection is closed inside the transaction. That rolls it back, and makes PgBouncer drop its server connection,
 // so what survives a rollback, such as an advisory lock or a prepared statement, reaches no other client.
 
-import type { ReadEnd, ReadFailure, ReadOrder } from "../../../core/ports/database-reads.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
+import type { ReadEnd, ReadFailure, ReadOrder } from "../../../core/sql/database-reads.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { formatServerError } from "../server-error.ts";
