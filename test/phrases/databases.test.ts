@@ -18,7 +18,7 @@ test("questions about a database find their command", () => {
     "why is the billing database slow": "db slow billing",
     "kill session 4711 in orders": "db kill orders 4711",
     "cancel pid 4711 in orders": "db cancel orders 4711",
-    "is billing down": "status billing",
+    "is billing down": "diagnose billing",
   };
   const found = Object.keys(meant).map((text) => [text, understand(text, context).commands[0]]);
   assert.deepEqual(Object.fromEntries(found), meant);

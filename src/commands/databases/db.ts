@@ -2,8 +2,8 @@
 // Their code is loaded at the first use, so `observe` returns the finished answer or draft.
 
 import { databaseSystem } from "../../core/config/databases.ts";
-import type { StopEffect } from "../../core/ports/database-monitor.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { StopEffect } from "../../core/sql/database-state.ts";
 import { defineChange, defineRead } from "../../core/verbs/action.ts";
 import type { TypedArgs } from "../../core/verbs/context.ts";
 import { optionalWord, parsedFlag, parsedWord, wholeNumber, word } from "../../core/verbs/params.ts";

@@ -3,10 +3,10 @@
 import { type DatabaseEntry, databaseSystem, type LoginKind } from "../config/databases.ts";
 import { type Refusal, refuse } from "../refusal.ts";
 import type { ReadEnd, ReadOrder } from "../sql/database-reads.ts";
+import type { Activity, DatabaseState, SlowQueries } from "../sql/database-state.ts";
 import type { InspectionRequest, SqlInspection } from "../sql/inspection.ts";
 import { formatList } from "../text/format-list.ts";
 import { nearest } from "../text/nearest.ts";
-import type { DatabaseMonitor } from "./database-monitor.ts";
 import type { DatabaseWrites } from "./sql/writes.ts";
 import type { SqlParser } from "./sql-statements.ts";
 
@@ -22,6 +22,14 @@ export interface Database extends DatabaseWrites {
   inspect(request: InspectionRequest): Promise<SqlInspection | Refusal>;
   /** Each call sends the statement once. After a refusal it was not sent. */
   read(order: ReadOrder): Promise<ReadEnd | Refusal>;
+}
+
+/** No lock on a table delays these reads. What can't be read is named in `unseen`. */
+export interface DatabaseMonitor {
+  readState(signal?: AbortSignal): Promise<DatabaseState | ConnectFailure>;
+  readSlow(): Promise<SlowQueries | ConnectFailure>;
+  /** All sessions, with the query of this one. */
+  readSessions(pid: number): Promise<Activity | Refusal>;
 }
 
 /** Where a connection failed. After `settings` and `busy` the server was not asked. */

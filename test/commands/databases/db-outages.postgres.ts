@@ -158,7 +158,8 @@ test("a standby: no lag behind an idle primary, lag on both sides, a lost primar
   assert.deepEqual((await examine(replica, { lagMs: 0 })).titles, ["warning: this standby lags behind"]);
   await sql(standby.adminUrl, "ALTER SYSTEM SET primary_conninfo = ''");
   await sql(standby.adminUrl, "SELECT pg_reload_conf()");
-  await sql(standby.adminUrl, "SELECT pg_terminate_backend(pid) FROM pg_stat_wal_receiver");
+  await admin("SELECT pg_terminate_backend(pid) FROM pg_stat_replication");
+  await until(standby.adminUrl, "NOT EXISTS (SELECT FROM pg_stat_wal_receiver)");
   await until(shop.adminUrl, "NOT EXISTS (SELECT FROM pg_stat_replication)");
   assert.deepEqual((await examine(replica)).titles, ["warning: this standby streams from no primary"]);
   await admin("ALTER SYSTEM SET synchronous_standby_names = 'ANY 1 (*)'").then(() => admin("SELECT pg_reload_conf()"));

@@ -13,7 +13,7 @@ export const tables = "CREATE TABLE orders (id int PRIMARY KEY, note text); INSE
 
 export async function until(url: string, condition: string): Promise<void> {
   for (const end = Date.now() + 30_000; (await sql(url, `SELECT 1 WHERE ${condition}`)).length === 0; await longPause())
-    assert.ok(Date.now() < end, condition);
+    if (Date.now() > end) throw new Error(`this never came true: ${condition}`);
 }
 
 /** Runs a statement to its end. The server ends the session with the test, also while it waits. */

@@ -2,7 +2,7 @@
 
 import type { Button, Piece } from "../../../core/messages/message.ts";
 import { buttonRow } from "../../../core/messages/notice.ts";
-import type { DatabaseSession, StopEffect, StopInput } from "../../../core/ports/database-monitor.ts";
+import type { DatabaseSession, StopEffect, StopInput } from "../../../core/sql/database-state.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 import type { Culprit } from "./judge/problem.ts";
 import type { WorkloadsByAddress } from "./pod-addresses.ts";

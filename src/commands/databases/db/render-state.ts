@@ -2,7 +2,7 @@
 
 import { foldParts } from "../../../core/messages/folded.ts";
 import { bold, type Piece } from "../../../core/messages/message.ts";
-import type { DatabaseSession, DatabaseState } from "../../../core/ports/database-monitor.ts";
+import type { DatabaseSession, DatabaseState } from "../../../core/sql/database-state.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 import type { Problem } from "./judge/problem.ts";
@@ -67,7 +67,7 @@ export function formatFigures({ version, isStandby, sessions, settings, replicas
     `PostgreSQL ${Math.floor(version / 10_000)}, ${isStandby ? "a standby, which takes no write" : "a primary"}`,
     settings !== null && sessions.length > 0 && `${clients.length + 1} of ${settings.maxConnections} connections`,
     active.length > 0 && running,
-    replicas !== null && !isStandby && counted(replicas.length, "standby"),
+    replicas !== null && !isStandby && counted(replicas.length, "standby", "standbys"),
     unusedSlots > 0 && counted(unusedSlots, "unused slot"),
   ];
   return figures.filter((figure) => figure !== false).join(" · ");

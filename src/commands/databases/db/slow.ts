@@ -3,8 +3,8 @@
 import { trackWait } from "../../../core/async/waiting.ts";
 import { bold, type Message, message, type Piece } from "../../../core/messages/message.ts";
 import { buttonRow } from "../../../core/messages/notice.ts";
-import type { QueryCost, QueryCosts } from "../../../core/ports/database-monitor.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { QueryCost, QueryCosts } from "../../../core/sql/database-state.ts";
 import { counted, plural } from "../../../core/text/plural.ts";
 import { valueText } from "../../../core/text/value-text.ts";
 import { formatDuration, formatDurationInOneUnit } from "../../../core/time/duration.ts";

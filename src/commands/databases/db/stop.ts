@@ -1,11 +1,11 @@
 // Plans `db cancel` and `db kill`. The plan names one query or transaction of one session, and never moves to a later one.
 
 import { stopSessionChange } from "../../../changes/drafts/database.ts";
-import type { DatabaseSession, StopEffect, StopInput } from "../../../core/ports/database-monitor.ts";
 import { findDatabase } from "../../../core/ports/databases.ts";
 import type { Systems } from "../../../core/ports/systems.ts";
 import { type Change, type Draft, effectChanges } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { DatabaseSession, StopEffect, StopInput } from "../../../core/sql/database-state.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { findBlocked } from "./judge/locks.ts";
 import { findObstacle, formatOwner, formatWork, identifyWork, stopButton } from "./render-session.ts";

@@ -1,7 +1,7 @@
 // The monitor of one database, and the effects of `db cancel` and `db kill`. Their code is loaded at the first use.
 
 import { at, textAt } from "../../../core/json/json.ts";
-import type { DatabaseMonitor } from "../../../core/ports/database-monitor.ts";
+import type { DatabaseMonitor } from "../../../core/ports/databases.ts";
 import type { Effect, EffectKey } from "../../../core/ports/effects.ts";
 import type { EffectChange } from "../../../core/records/plan.ts";
 import type { Connector } from "../port.ts";

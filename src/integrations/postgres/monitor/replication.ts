@@ -1,6 +1,6 @@
 // Reads how far a server's standbys are behind, how far it is behind itself, and the WAL that its slots keep.
 
-import type { Replay, Replica, ReplicationSlot } from "../../../core/ports/database-monitor.ts";
+import type { Replay, Replica, ReplicationSlot } from "../../../core/sql/database-state.ts";
 import { type Catalog, msSince } from "./catalog.ts";
 
 const walEnd = ({ isStandby }: Catalog): string => (isStandby ? "pg_last_wal_replay_lsn()" : "pg_current_wal_lsn()");

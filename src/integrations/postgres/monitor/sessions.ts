@@ -1,6 +1,6 @@
 // Reads the server's sessions and the locks that they wait for. A query's text leaves this file only without its values.
 
-import type { Activity, DatabaseSession, LockWait } from "../../../core/ports/database-monitor.ts";
+import type { Activity, DatabaseSession, LockWait } from "../../../core/sql/database-state.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { sqlParser } from "../statements/index.ts";
 import { type Catalog, msSince, type Row } from "./catalog.ts";

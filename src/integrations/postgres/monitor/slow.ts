@@ -1,7 +1,7 @@
 // Reads what runs now, and which queries have cost the most time by pg_stat_statements.
 
-import type { QueryCosts, SlowQueries } from "../../../core/ports/database-monitor.ts";
 import type { ConnectFailure } from "../../../core/ports/databases.ts";
+import type { QueryCosts, SlowQueries } from "../../../core/sql/database-state.ts";
 import type { Connector } from "../port.ts";
 import { type Catalog, msSince, type Row, withCatalog } from "./catalog.ts";
 import { noActivity, queryStart, readActivity, showQuery } from "./sessions.ts";

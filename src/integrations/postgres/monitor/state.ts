@@ -1,14 +1,14 @@
 // Reads the facts by which a database is judged in an outage.
 
+import type { ConnectFailure } from "../../../core/ports/databases.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type {
   Activity,
   DatabaseState,
   IdAge,
   PreparedTransaction,
   ServerSettings,
-} from "../../../core/ports/database-monitor.ts";
-import type { ConnectFailure } from "../../../core/ports/databases.ts";
-import { type Refusal, refuse } from "../../../core/refusal.ts";
+} from "../../../core/sql/database-state.ts";
 import type { Connector } from "../port.ts";
 import { type Catalog, msSince, withCatalog } from "./catalog.ts";
 import { readReplay, readReplicas, readSlots } from "./replication.ts";

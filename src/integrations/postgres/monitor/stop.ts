@@ -3,9 +3,9 @@
 
 import { poll } from "../../../core/async/poll.ts";
 import type { GoalOutcome } from "../../../core/ports/clusters.ts";
-import type { StopEffect, StopInput } from "../../../core/ports/database-monitor.ts";
 import type { Effect, SendOutcome } from "../../../core/ports/effects.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { StopEffect, StopInput } from "../../../core/sql/database-state.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { begin, rollBack, withCatalog } from "./catalog.ts";

@@ -1,7 +1,7 @@
 // Judges the facts of a database, and returns its problems, worst first. Pure.
 
 import type { DatabaseEntry } from "../../../../core/config/databases.ts";
-import type { DatabaseState } from "../../../../core/ports/database-monitor.ts";
+import type { DatabaseState } from "../../../../core/sql/database-state.ts";
 import { judgeLocks } from "./locks.ts";
 import { type Problem, problemKinds, type Thresholds, thresholds } from "./problem.ts";
 import { judgeCommits, judgeReplay, judgeReplicas, judgeSlots } from "./replication.ts";

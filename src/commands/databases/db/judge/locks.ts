@@ -1,6 +1,6 @@
 // Finds who blocks whom: the session at the root of each chain of lock waits, and the DDL that others queue behind.
 
-import type { DatabaseSession, DatabaseState, LockWait } from "../../../../core/ports/database-monitor.ts";
+import type { DatabaseSession, DatabaseState, LockWait } from "../../../../core/sql/database-state.ts";
 import { formatList } from "../../../../core/text/format-list.ts";
 import { counted, plural } from "../../../../core/text/plural.ts";
 import { formatDuration } from "../../../../core/time/duration.ts";

@@ -1,6 +1,6 @@
 // Defines a problem of a database, and the thresholds above which a fact is one.
 
-import type { DatabaseSession, StopEffect } from "../../../../core/ports/database-monitor.ts";
+import type { DatabaseSession, StopEffect } from "../../../../core/sql/database-state.ts";
 import { hourMs, minuteMs } from "../../../../core/time/duration.ts";
 
 /** Worst first, among problems of one level. Earlier ones also cause later ones. */

@@ -1,6 +1,6 @@
 // Finds commits that wait for a standby, replication lag, and slots that keep WAL.
 
-import type { DatabaseState } from "../../../../core/ports/database-monitor.ts";
+import type { DatabaseState } from "../../../../core/sql/database-state.ts";
 import { counted, plural } from "../../../../core/text/plural.ts";
 import { valueText } from "../../../../core/text/value-text.ts";
 import { formatDuration } from "../../../../core/time/duration.ts";
@@ -43,7 +43,7 @@ export function judgeReplicas({ replicas }: DatabaseState, limits: Thresholds): 
     {
       kind: "replication",
       level: "warning",
-      title: `${counted(lagging.length, "standby")} ${plural(lagging.length, "lags", "lag")} behind`,
+      title: `${counted(lagging.length, "standby", "standbys")} ${plural(lagging.length, "lags", "lag")} behind`,
       details: lagging
         .slice(0, maxListed)
         .map(

@@ -1,6 +1,6 @@
 // Finds transactions that were left open, and connections near a limit.
 
-import type { DatabaseSession, DatabaseState } from "../../../../core/ports/database-monitor.ts";
+import type { DatabaseSession, DatabaseState } from "../../../../core/sql/database-state.ts";
 import { counted, plural } from "../../../../core/text/plural.ts";
 import { formatDuration } from "../../../../core/time/duration.ts";
 import { endPrepared } from "./locks.ts";

@@ -1,17 +1,6 @@
 // The facts that a database's monitoring login sees. Ages are in ms, by the server's clock.
 // Names come from the database's users, so they are untrusted text. No fact holds a value from a query.
 
-import type { Refusal } from "../refusal.ts";
-import type { ConnectFailure } from "./databases.ts";
-
-/** No lock on a table delays these reads. What can't be read is named in `unseen`. */
-export interface DatabaseMonitor {
-  readState(signal?: AbortSignal): Promise<DatabaseState | ConnectFailure>;
-  readSlow(): Promise<SlowQueries | ConnectFailure>;
-  /** All sessions, with the query of this one. */
-  readSessions(pid: number): Promise<Activity | Refusal>;
-}
-
 export interface Activity {
   /** All processes of the server but the one that asks. */
   readonly sessions: readonly DatabaseSession[];
