@@ -2,13 +2,13 @@
 
 import { changedBeforeStartMessage } from "../../approvals/lifecycle/progress.ts";
 import type { RequestId } from "../../core/ids.ts";
-import { isCommandOrSql } from "../../core/records/command-or-sql.ts";
 import { effectChanges, objectChanges } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isOver } from "../../core/records/request.ts";
 import { isSqlRead } from "../../core/records/sql.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { isCommandOrSql } from "../../core/sql/command-or-sql.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { stopWatching } from "../../dispatch/execute/verify.ts";
 import { transition } from "../../dispatch/request/transition.ts";
