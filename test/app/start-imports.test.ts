@@ -62,7 +62,7 @@ const optionalParts = {
     "src/features/databases/read/run.ts",
     "src/features/databases/read/result.ts",
     "src/dispatch/output/sql",
-    "src/core/records/sql-states.ts",
+    "src/core/sql/states.ts",
   ],
   NATS: ["src/integrations/nats/session.ts"],
   MCP: ["src/features/agents/mcp/protocol.ts", "src/app/agent-tokens.ts"],

@@ -14,6 +14,7 @@ const topics: Readonly<Record<string, string>> = {
   accounts: "Automation accounts and reports",
   runbooks: "Runbooks and schedules",
   output: "Output of commands",
+  databases: "Databases",
   incidents: "Incidents",
   diagnosis: "Diagnosis",
   delivery: "Delivery",

@@ -161,7 +161,7 @@ test("a read runs during a freeze and a halt, and a write does not", async () =>
   }
 });
 
-test("Guarantee (SQL): After kill -9, a read is not repeated, and its request says that nothing was changed", async (t) => {
+test("Guarantee (databases): After kill -9, a read is not repeated, and its request says that nothing was changed", async (t) => {
   const card = await requestChange(testEnv, ana, "sql shop --timeout 5m -- SELECT pg_sleep(290)");
   await testEnv.stopBot();
   const bot = new CrashingBot(testEnv, Date.now);
@@ -176,7 +176,7 @@ test("Guarantee (SQL): After kill -9, a read is not repeated, and its request sa
   assert.match(await waitForCardText(testEnv, card, /failed/), /interrupted.*not repeated. Nothing was changed/);
 });
 
-test("Guarantee (SQL): No value of a read reaches a channel, a card, another person, the log, the audit log or the disk", async () => {
+test("Guarantee (databases): No value of a read reaches a channel, a card, another person, the log, the audit log or the disk", async () => {
   await testEnv.idle();
   await testEnv.stopBot();
   const records = await testEnv.records();

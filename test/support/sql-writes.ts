@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
 import type { Message } from "../../demo/slack/records.ts";
-import type { ChangedRows, TransactionId, WriteJob } from "../../src/core/ports/sql/writes.ts";
 import type { SqlInput } from "../../src/core/records/sql.ts";
+import type { ChangedRows, TransactionId, WriteJob } from "../../src/core/sql/database-writes.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import type { TestDatabase } from "../postgres/databases.ts";
 import { sql } from "../postgres/fresh.ts";

@@ -2,9 +2,9 @@
 // COMMIT is sent only after its intent is stored, and an ended request stores nothing. So the rollback is certain.
 
 import type { Request } from "../../core/records/request.ts";
-import { isBeforeCommit, withRollbackNote } from "../../core/records/sql/write.ts";
 import type { SqlInput } from "../../core/records/sql.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { isBeforeCommit, withRollbackNote } from "../../core/sql/write.ts";
 import { auditEffect } from "./audit-events.ts";
 import type { Applied, EventOfKind } from "./events.ts";
 import { requestDetailsHint } from "./messages.ts";

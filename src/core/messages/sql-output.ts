@@ -1,7 +1,7 @@
 // Renders the saved output of SQL: one page of each table, the CSV files, and the database's message.
 import { gunzipSync } from "node:zlib";
 import type { SavedOutput } from "../records/output.ts";
-import type { SavedTable, TablePage } from "../records/sql-output.ts";
+import type { SavedTable, TablePage } from "../sql/output.ts";
 import { type Attachment, code, type Part } from "./message.ts";
 
 export interface RenderedOutput {

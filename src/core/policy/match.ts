@@ -6,7 +6,7 @@ import type { CiCondition } from "../records/ci.ts";
 import type { Severity } from "../records/incident-status.ts";
 import type { HealthCondition } from "../records/promotion.ts";
 import type { GateCondition } from "../records/quality.ts";
-import type { SqlKind } from "../records/sql-input.ts";
+import type { SqlKind } from "../sql/input.ts";
 import type { Bounds, ValueCondition } from "./edited.ts";
 import type { Calendar, WeeklyWindow } from "./policy-times.ts";
 import type { Question } from "./question-types.ts";

@@ -2,7 +2,7 @@
 
 import type { Assurance } from "../person.ts";
 import type { Severity } from "../records/incident-status.ts";
-import type { SqlKind } from "../records/sql-input.ts";
+import type { SqlKind } from "../sql/input.ts";
 import type { Place, Question } from "./policy.ts";
 
 export interface PolicyCase {

@@ -6,7 +6,7 @@ import type { Assurance } from "../person.ts";
 import type { BreakGlass } from "../records/break-glass.ts";
 import type { WindowScope } from "../records/freezes.ts";
 import type { IncidentPowers } from "../records/incident-powers.ts";
-import type { DatabaseScope } from "../records/sql-input.ts";
+import type { DatabaseScope } from "../sql/input.ts";
 import type { TraitsByVerb } from "../verbs/verb-traits.ts";
 import type { Match, ReasonRule } from "./match.ts";
 import type { Ping } from "./pings.ts";

@@ -3,7 +3,7 @@
 import type { CiResult, Commit } from "../records/ci.ts";
 import type { IncidentFacts } from "../records/incident-powers.ts";
 import type { GateResult } from "../records/quality.ts";
-import type { SqlFacts } from "../records/sql-input.ts";
+import type { SqlFacts } from "../sql/input.ts";
 import type { Assignment } from "./edited.ts";
 import type { PolicyRequester } from "./requester.ts";
 import type { RiskKind } from "./risk.ts";

@@ -4,11 +4,11 @@ import { type DatabaseEntry, databaseSystem, type LoginKind } from "../config/da
 import { type Refusal, refuse } from "../refusal.ts";
 import type { ReadEnd, ReadOrder } from "../sql/database-reads.ts";
 import type { Activity, DatabaseState, SlowQueries } from "../sql/database-state.ts";
+import type { DatabaseWrites } from "../sql/database-writes.ts";
 import type { InspectionRequest, SqlInspection } from "../sql/inspection.ts";
+import type { SqlParser } from "../sql/statements.ts";
 import { formatList } from "../text/format-list.ts";
 import { nearest } from "../text/nearest.ts";
-import type { DatabaseWrites } from "./sql/writes.ts";
-import type { SqlParser } from "./sql-statements.ts";
 
 /** Each call has a connection and a deadline of its own. */
 export interface Database extends DatabaseWrites {

@@ -2,7 +2,7 @@
 import type { RequestId } from "../ids.ts";
 import type { JsonObject } from "../json/json.ts";
 import type { PersonRef } from "../person.ts";
-import type { SavedTable } from "./sql-output.ts";
+import type { SavedTable } from "../sql/output.ts";
 
 export const outputVerb = "output";
 

@@ -8,6 +8,7 @@ import type { AffectedWorkload, Assignment } from "../policy/edited.ts";
 import type { StepQuestion } from "../policy/policy.ts";
 import type { RiskFact } from "../policy/risk.ts";
 import type { Choice } from "../refusal.ts";
+import type { DatabaseScope } from "../sql/input.ts";
 import type { PlannedAccess } from "./access.ts";
 import type { PlannedUndo } from "./auto-undo.ts";
 import type { Commit, TriggeredBy } from "./ci.ts";
@@ -20,7 +21,6 @@ import type { ReleaseChange } from "./helm.ts";
 import type { ObjectChange, PreviewedChange, RedactedChange } from "./object-change.ts";
 import type { RunbookChange } from "./planned-runbook.ts";
 import type { Restoration, Restores } from "./restored.ts";
-import type { DatabaseScope } from "./sql-input.ts";
 import type { PlannedEnd } from "./temporary-change.ts";
 import type { PlannedTiming, ReturnedChange, TakenFields } from "./timed-edit.ts";
 

@@ -5,6 +5,7 @@ import type { Digest } from "../json/digest.ts";
 import type { Thread } from "../messages/thread.ts";
 import type { Assurance, Person, PersonRef } from "../person.ts";
 import type { Requirement } from "../policy/policy.ts";
+import type { SqlTransaction } from "../sql/transaction.ts";
 import type { AfterChange } from "./after-change.ts";
 import type { AgentProposal } from "./agent.ts";
 import type { AutoUndo, UndoneChange } from "./auto-undo.ts";
@@ -15,7 +16,6 @@ import type { IncidentPowers } from "./incident-powers.ts";
 import type { Severity } from "./incident-status.ts";
 import type { Invocation, Plan } from "./plan.ts";
 import type { RequestContext } from "./request-context.ts";
-import type { SqlTransaction } from "./sql/transaction.ts";
 import type { Statement } from "./statement.ts";
 
 export const requestStates = [

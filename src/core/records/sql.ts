@@ -1,11 +1,11 @@
 // Recognizes SQL among a plan's changes, and defines how the policy sees its verb.
 
 import type { JsonObject } from "../json/json.ts";
+import type { SqlInput } from "../sql/input.ts";
 import type { ChangeTraits } from "../verbs/verb-traits.ts";
 import type { Change } from "./plan.ts";
-import type { SqlInput } from "./sql-input.ts";
 
-export type { DatabaseScope, SqlInput, SqlKind, SqlTable } from "./sql-input.ts";
+export type { DatabaseScope, SqlInput, SqlKind, SqlTable } from "../sql/input.ts";
 
 /** The name of both the verb and its effect. */
 export const sqlVerb = "sql";

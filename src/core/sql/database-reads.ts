@@ -1,7 +1,7 @@
 // The part of a database's port that runs an approved read.
 
-import type { SqlRows } from "../records/sql-output.ts";
 import type { Refusal } from "../refusal.ts";
+import type { SqlRows } from "./output.ts";
 
 export interface ReadOrder {
   /** One statement. The server refuses a text with several. */

@@ -1,7 +1,7 @@
 // What a database says about SQL before anybody has approved it.
 
-import type { SqlStatement } from "../ports/sql-statements.ts";
-import type { SqlTable } from "../records/sql-input.ts";
+import type { SqlTable } from "./input.ts";
+import type { SqlStatement } from "./statements.ts";
 
 export interface InspectionRequest {
   /** The one that would run it, since rights and `search_path` are the login's. */

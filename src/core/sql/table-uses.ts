@@ -1,7 +1,7 @@
 // Lists what the text of statements does to which table.
 
-import type { SqlName, SqlStatement } from "../ports/sql-statements.ts";
-import type { SqlTable } from "../records/sql-input.ts";
+import type { SqlTable } from "./input.ts";
+import type { SqlName, SqlStatement } from "./statements.ts";
 
 export interface TableUse extends Pick<SqlTable, "operation" | "lacksWhere"> {
   readonly relation: SqlName;

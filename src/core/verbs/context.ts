@@ -7,7 +7,7 @@ import type { Declared, Edit } from "../records/edit.ts";
 import type { Incident } from "../records/incident.ts";
 import type { Change } from "../records/plan.ts";
 import type { Restores } from "../records/restored.ts";
-import type { DatabaseScope } from "../records/sql-input.ts";
+import type { DatabaseScope } from "../sql/input.ts";
 import type { Target } from "./params.ts";
 
 /** An outside system in one of the clusters that it covers. `cluster` is null if that is unknown. */

@@ -1,7 +1,7 @@
 // The feature that runs approved SQL.
 
-import { findSqlWrite } from "../../core/records/sql/write.ts";
 import { findSql } from "../../core/records/sql.ts";
+import { findSqlWrite } from "../../core/sql/write.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { readEffect } from "./read/effect.ts";
 import { committedWrite } from "./write/effect.ts";

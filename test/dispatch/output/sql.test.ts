@@ -5,7 +5,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { outputMessage } from "../../../src/core/messages/output.ts";
 import type { SavedOutput } from "../../../src/core/records/output.ts";
-import type { SqlRow, SqlRows } from "../../../src/core/records/sql-output.ts";
+import type { SqlRow, SqlRows } from "../../../src/core/sql/output.ts";
 import { redactSqlOutput } from "../../../src/dispatch/output/sql/save.ts";
 import { messageWithPrefix } from "../../../src/integrations/slack/command-prefix.ts";
 import { fit, messageBudget } from "../../../src/integrations/slack/render/fit.ts";
@@ -75,7 +75,7 @@ test("NULL, the empty text and the text NULL differ, in the table and in the CSV
   assert.equal(csv, '\ufeff"v"\r\n\r\n""\r\n"NULL"\r\n"""NULL"""\r\n" "\r\n');
 });
 
-test("Guarantee (SQL): No cell or heading of a result's CSV becomes a formula, and a negative number stays a number", async () => {
+test("Guarantee (databases): No cell or heading of a result's CSV becomes a formula, and a negative number stays a number", async () => {
   const formulas = ["=1+1", "+1", "-1+1", "@SUM(A1)", "\t1", "\r1", "  =1", "\u3000＝1", "＋1", "－1", "＠a", "'=1"];
   const { csv, text } = await show(
     ["=cmd"],
@@ -114,7 +114,7 @@ test("markup stays text, and control and direction characters are visible", asyn
   assert.deepEqual(readCsv(csv).flat(), ["a\\u202E", values[0], escaped, values[2]]);
 });
 
-test("Guarantee (SQL): Secrets in a result are hidden cell by cell, and the CSV keeps its rows and columns", async () => {
+test("Guarantee (databases): Secrets in a result are hidden cell by cell, and the CSV keeps its rows and columns", async () => {
   const notes = [
     "-----BEGIN PRIVATE KEY-----\nMIIE",
     'password="hunter2',

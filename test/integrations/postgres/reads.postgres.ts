@@ -181,7 +181,7 @@ test("on a standby: a conflict with recovery is named", async () => {
   assert.match(messageFor(await reading), /conflict with recovery: serialization_failure.*Nothing was changed/);
 });
 
-test("Guarantee (SQL): A read is not sent as a superuser, or after its last check has refused", async () => {
+test("Guarantee (databases): A read is not sent as a superuser, or after its last check has refused", async () => {
   const { database } = openDatabase(shop.entry);
   const halted = refuse("frozen", "No.", "Wait.");
   assert.equal(await database.read(orderFor("SELECT 1", { checkBeforeSend: async () => halted })), halted);

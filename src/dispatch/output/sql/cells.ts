@@ -1,6 +1,7 @@
 // Redacts a query's values one by one, and makes their invisible characters visible.
-import type { SqlRows } from "../../../core/records/sql-output.ts";
+
 import { isHarmless, isPlainName, secretCertainty } from "../../../core/secrets/secret-names.ts";
+import type { SqlRows } from "../../../core/sql/output.ts";
 import { visibleLines } from "../../../core/text/visible.ts";
 import { withoutColours } from "../../../core/text/without-colours.ts";
 import { hideSecrets } from "../clean.ts";

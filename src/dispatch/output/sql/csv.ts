@@ -1,6 +1,6 @@
 // Writes a query's rows as CSV (RFC 4180) that reads back to the same values, and in which no cell is a formula.
 // As in PostgreSQL's own CSV, NULL is an empty field without quotes. The evidence's writer is lossy, and has no NULL.
-import type { SqlRow } from "../../../core/records/sql-output.ts";
+import type { SqlRow } from "../../../core/sql/output.ts";
 
 /** It makes Excel read UTF-8. */
 export const byteOrderMark = "\ufeff";

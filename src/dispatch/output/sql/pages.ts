@@ -1,5 +1,5 @@
 // Lays the first rows of a result out as pages that read on a phone, and that each fit into one Slack message.
-import type { SqlRow, TablePage } from "../../../core/records/sql-output.ts";
+import type { SqlRow, TablePage } from "../../../core/sql/output.ts";
 import { visible } from "../../../core/text/visible.ts";
 
 const maxPages = 25;

@@ -1,6 +1,6 @@
 // Redacts a result's rows and writes them as CSV, in batches, until the CSV has reached its limit.
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { SqlRow, SqlRows } from "../../../core/records/sql-output.ts";
+import type { SqlRow, SqlRows } from "../../../core/sql/output.ts";
 import { createRedactor, escapeValue, isColumnClean } from "./cells.ts";
 import { byteOrderMark, formatCsvLine } from "./csv.ts";
 

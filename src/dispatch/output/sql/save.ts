@@ -3,7 +3,7 @@ import { createHash, hash } from "node:crypto";
 import { mebibyte } from "../../../core/files/read-limited.ts";
 import type { SavedOutput } from "../../../core/records/output.ts";
 import type { Request } from "../../../core/records/request.ts";
-import type { SavedTable, SqlRows } from "../../../core/records/sql-output.ts";
+import type { SavedTable, SqlRows } from "../../../core/sql/output.ts";
 import { visibleLines } from "../../../core/text/visible.ts";
 import type { Deps } from "../../deps.ts";
 import { hideSecrets } from "../clean.ts";

@@ -1,7 +1,7 @@
 // Turns one result into what is saved of it: its redacted pages and CSV, and the notes that say how they differ from it.
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
-import type { SavedTable, SqlRows } from "../../../core/records/sql-output.ts";
+import type { SavedTable, SqlRows } from "../../../core/sql/output.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { typeOids } from "./cells.ts";
 import { byteOrderMark } from "./csv.ts";

@@ -1,9 +1,9 @@
 // Words the end of a read. The channel sees the outcome, so that holds no value and no words of the server.
 
-import type { SavedTable } from "../../../core/records/sql-output.ts";
-import { formatSqlState } from "../../../core/records/sql-states.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import type { ReadEnd, ReadFailure, ReadOrder } from "../../../core/sql/database-reads.ts";
+import type { SavedTable } from "../../../core/sql/output.ts";
+import { formatSqlState } from "../../../core/sql/states.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { valueText } from "../../../core/text/value-text.ts";
 import { formatDuration } from "../../../core/time/duration.ts";

@@ -1,8 +1,8 @@
 // Decides a write again while its transaction holds its locks, and stores the transaction's id before COMMIT.
 
 import type { Request } from "../../../core/records/request.ts";
-import type { SqlTransaction } from "../../../core/records/sql/transaction.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import type { SqlTransaction } from "../../../core/sql/transaction.ts";
 import { incidentGuard } from "../../../dispatch/decide/incident-guard.ts";
 import { refreshIdentities } from "../../../dispatch/decide/refresh-identities.ts";
 import { checkSamePolicy } from "../../../dispatch/decide/same-policy.ts";

@@ -2,9 +2,9 @@
 
 import { poll } from "../../../core/async/poll.ts";
 import { findDatabase } from "../../../core/ports/databases.ts";
-import type { TransactionStatus } from "../../../core/ports/sql/writes.ts";
-import type { SqlTransaction } from "../../../core/records/sql/transaction.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import type { TransactionStatus } from "../../../core/sql/database-writes.ts";
+import type { SqlTransaction } from "../../../core/sql/transaction.ts";
 import { formatDuration, minuteMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 

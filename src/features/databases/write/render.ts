@@ -1,10 +1,10 @@
 // Words the end of a write for the channel: counts, durations, and the names of tables and errors, but no value.
 
-import type { ChangedRows, RollbackCause, TableCount } from "../../../core/ports/sql/writes.ts";
-import type { SqlTransaction } from "../../../core/records/sql/transaction.ts";
-import { withRollbackNote } from "../../../core/records/sql/write.ts";
 import type { SqlInput } from "../../../core/records/sql.ts";
-import { formatSqlState } from "../../../core/records/sql-states.ts";
+import type { ChangedRows, RollbackCause, TableCount } from "../../../core/sql/database-writes.ts";
+import { formatSqlState } from "../../../core/sql/states.ts";
+import type { SqlTransaction } from "../../../core/sql/transaction.ts";
+import { withRollbackNote } from "../../../core/sql/write.ts";
 import { formatList } from "../../../core/text/format-list.ts";
 import { plural } from "../../../core/text/plural.ts";
 import { visible } from "../../../core/text/visible.ts";

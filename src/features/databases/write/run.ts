@@ -2,11 +2,11 @@
 
 import { textAt } from "../../../core/json/json.ts";
 import type { Database } from "../../../core/ports/databases.ts";
-import type { RollbackCause, WriteJob } from "../../../core/ports/sql/writes.ts";
 import type { Request } from "../../../core/records/request.ts";
-import type { SqlTransaction } from "../../../core/records/sql/transaction.ts";
 import type { SqlInput } from "../../../core/records/sql.ts";
-import type { SqlRows } from "../../../core/records/sql-output.ts";
+import type { RollbackCause, WriteJob } from "../../../core/sql/database-writes.ts";
+import type { SqlRows } from "../../../core/sql/output.ts";
+import type { SqlTransaction } from "../../../core/sql/transaction.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { leaseMs } from "../../../dispatch/execute/context.ts";
 import type { EffectStep } from "../../../dispatch/handling.ts";

@@ -1,7 +1,7 @@
 // Reads the catalog: what a name stands for, and what a relation or a function is.
 
 import { tryJson } from "../../../core/json/read-json.ts";
-import type { SqlName } from "../../../core/ports/sql-statements.ts";
+import type { SqlName } from "../../../core/sql/statements.ts";
 import type { Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { namesQuery } from "./queries.ts";

@@ -2,9 +2,9 @@
 
 import { type Json, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
-import type { SqlStatement } from "../../../core/ports/sql-statements.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { InspectionRequest } from "../../../core/sql/inspection.ts";
+import type { SqlStatement } from "../../../core/sql/statements.ts";
 import type { Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { placeAt } from "../statements/place.ts";

@@ -1,8 +1,8 @@
 // Collects from the catalog all that statements reach: tables, cascades, triggers and code.
 
 import { digestOf, shortDigest } from "../../../core/json/digest.ts";
-import type { SqlName, SqlStatement } from "../../../core/ports/sql-statements.ts";
 import type { InspectionRequest, SqlInspection } from "../../../core/sql/inspection.ts";
+import type { SqlName, SqlStatement } from "../../../core/sql/statements.ts";
 import { listTableUses, type TableUse, toSqlTable } from "../../../core/sql/table-uses.ts";
 import type { Session } from "../port.ts";
 import { type CatalogFunction, type FindIds, lookUpNames, select } from "./catalog.ts";

@@ -2,9 +2,9 @@
 
 import { listAt } from "../../../core/json/json.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
-import type { SqlStatement } from "../../../core/ports/sql-statements.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { InspectionRequest, SqlInspection } from "../../../core/sql/inspection.ts";
+import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { formatSqlName } from "../../../core/sql/table-uses.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";

@@ -1,6 +1,6 @@
 // Follows operations through views, partitions, inheritance and foreign keys, to every relation that they reach.
 
-import type { SqlTable } from "../../../core/records/sql-input.ts";
+import type { SqlTable } from "../../../core/sql/input.ts";
 import type { Session } from "../port.ts";
 import { type Relation, select } from "./catalog.ts";
 import { relationsQuery } from "./queries.ts";

@@ -1,6 +1,6 @@
 // Says what one operation on one relation sets off: triggers, rules, expressions, and operations on other relations.
 
-import type { SqlTable } from "../../../core/records/sql-input.ts";
+import type { SqlTable } from "../../../core/sql/input.ts";
 import type { ForeignKey, Part, Relation, Trigger } from "./catalog.ts";
 import { findSetColumns } from "./plain-triggers.ts";
 

@@ -2,7 +2,7 @@
 
 import type { A_Expr, BoolExpr, Node, RangeVar } from "libpg-query";
 import { getOwn } from "../../../core/get-own.ts";
-import type { SqlWrite } from "../../../core/ports/sql-statements.ts";
+import type { SqlWrite } from "../../../core/sql/statements.ts";
 import { as, listNodes, nameParts, ofType } from "./tree.ts";
 
 /** The rows that a condition holds for. With `unrelated`, something other than the row decides. */

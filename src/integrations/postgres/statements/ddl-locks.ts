@@ -1,7 +1,7 @@
 // Says which relations DDL, TRUNCATE and LOCK act on, and in which lock mode. When in doubt, it is the strongest.
 
 import type { ObjectType } from "libpg-query";
-import type { SqlLockMode, SqlName } from "../../../core/ports/sql-statements.ts";
+import type { SqlLockMode, SqlName } from "../../../core/sql/statements.ts";
 import { isDdlStatement } from "./commands.ts";
 import { alterTableLockMode, lockModes } from "./lock-modes.ts";
 import { as, type NodeType, nameParts, relationName, toName, type Visit } from "./tree.ts";

@@ -1,6 +1,6 @@
 // Sorts one statement as a read, a write or DDL, and collects what it touches.
 
-import type { SqlName, SqlStatement, SqlWrite } from "../../../core/ports/sql-statements.ts";
+import type { SqlName, SqlStatement, SqlWrite } from "../../../core/sql/statements.ts";
 import { commandName, isDdlStatement, isWriteStatement } from "./commands.ts";
 import { definedRelations, hasCascade } from "./ddl-locks.ts";
 import { takesLock, writesUncounted } from "./functions.ts";

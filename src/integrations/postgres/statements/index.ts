@@ -1,6 +1,6 @@
 // Reads SQL with PostgreSQL's own parser, which is loaded at the first call.
 
-import type { SqlParser } from "../../../core/ports/sql-statements.ts";
+import type { SqlParser } from "../../../core/sql/statements.ts";
 
 export const sqlParser: SqlParser = {
   async readStatements(text) {

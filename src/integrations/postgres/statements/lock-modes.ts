@@ -1,7 +1,7 @@
 // Orders the lock modes, and says which one ALTER TABLE takes. It follows AlterTableGetLockLevel in tablecmds.c.
 
 import type { AlterTableCmd, AlterTableType, Node } from "libpg-query";
-import type { SqlLockMode } from "../../../core/ports/sql-statements.ts";
+import type { SqlLockMode } from "../../../core/sql/statements.ts";
 import { as } from "./tree.ts";
 
 /** From weak to strong. The server numbers them from 1. */

@@ -1,6 +1,6 @@
 // Says which table locks a statement takes, and whom they block. See “Explicit Locking” in PostgreSQL's manual.
 
-import type { SqlLock, SqlLockMode, SqlName } from "../../../core/ports/sql-statements.ts";
+import type { SqlLock, SqlLockMode, SqlName } from "../../../core/sql/statements.ts";
 import { ddlLockMode, listedRelations, unnamedLockMode } from "./ddl-locks.ts";
 import { lockModes } from "./lock-modes.ts";
 import { readRelations, rowLockedRelations, writesOf } from "./relations.ts";

@@ -1,6 +1,6 @@
 // Finds the functions, operators and types that a node names, so that the catalog can be asked about them.
 
-import type { SqlName } from "../../../core/ports/sql-statements.ts";
+import type { SqlName } from "../../../core/sql/statements.ts";
 import { type NodeType, nameParts, toName, type Visit } from "./tree.ts";
 
 /** Syntax since PostgreSQL 16 or 17. An older server calls a function of that name, which may be anybody's. */

@@ -1,8 +1,8 @@
 // Splits SQL text into statements, and refuses all of it if the bot does not run one of them.
 
 import type { RawStmt } from "libpg-query";
-import type { SqlStatement } from "../../../core/ports/sql-statements.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { describeStatement } from "./describe.ts";
 import { indexAt, loadParser, parse, scan, type Token } from "./library.ts";
 import { checkStatementCount, checkTextLength, checkTreeSize, tooDeep } from "./limits.ts";

@@ -1,7 +1,7 @@
 // Finds the relations that a statement reads and writes.
 
 import type { MergeStmt, Node, RangeVar, WithClause } from "libpg-query";
-import type { SqlWrite } from "../../../core/ports/sql-statements.ts";
+import type { SqlWrite } from "../../../core/sql/statements.ts";
 import { everyRow } from "./conditions.ts";
 import { as, ofType, relationName, type Visit } from "./tree.ts";
 

@@ -2,7 +2,7 @@
 
 import type { Node, RangeVar } from "libpg-query";
 import { getOwn } from "../../../core/get-own.ts";
-import type { SqlName } from "../../../core/ports/sql-statements.ts";
+import type { SqlName } from "../../../core/sql/statements.ts";
 
 type KeysOf<T> = T extends unknown ? keyof T : never;
 export type NodeType = KeysOf<Node>;

@@ -1,6 +1,6 @@
 // Counts the rows that a transaction has changed, in every table. A command tag misses cascades, triggers and WITH.
 
-import type { ChangedRows, TableCount } from "../../../core/ports/sql/writes.ts";
+import type { ChangedRows, TableCount } from "../../../core/sql/database-writes.ts";
 import type { Transaction } from "./transaction.ts";
 
 export interface Count extends TableCount {

@@ -1,9 +1,9 @@
 // Asks whether a transaction committed. Only the run of the server that gave out its id can tell:
 // after a crash, a failover or a restore, another transaction may have got the same id.
 
-import type { TransactionId, TransactionStatus } from "../../../core/ports/sql/writes.ts";
-import type { ServerRun } from "../../../core/records/sql/transaction.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import type { TransactionId, TransactionStatus } from "../../../core/sql/database-writes.ts";
+import type { ServerRun } from "../../../core/sql/transaction.ts";
 import type { Connector } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { ownStatementMs, Transaction } from "./transaction.ts";

@@ -1,9 +1,9 @@
 // Runs an approved write in one transaction, and sends COMMIT only within its bound and with its caller's consent.
 
-import type { RollbackCause, WriteEnd, WriteJob } from "../../../core/ports/sql/writes.ts";
-import type { SqlStatement } from "../../../core/ports/sql-statements.ts";
-import type { SqlRows } from "../../../core/records/sql-output.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import type { RollbackCause, WriteEnd, WriteJob } from "../../../core/sql/database-writes.ts";
+import type { SqlRows } from "../../../core/sql/output.ts";
+import type { SqlStatement } from "../../../core/sql/statements.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { sqlParser } from "../statements/index.ts";

@@ -1,8 +1,8 @@
 // Sends the statements of a write one by one, under one time limit, and then fires what they deferred.
 
-import type { RollbackCause, WriteJob } from "../../../core/ports/sql/writes.ts";
-import type { SqlStatement } from "../../../core/ports/sql-statements.ts";
-import type { SqlRows } from "../../../core/records/sql-output.ts";
+import type { RollbackCause, WriteJob } from "../../../core/sql/database-writes.ts";
+import type { SqlRows } from "../../../core/sql/output.ts";
+import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { QueryError } from "../query-error.ts";
 import { formatServerError } from "../server-error.ts";
 import type { Transaction } from "./transaction.ts";

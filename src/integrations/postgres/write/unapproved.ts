@@ -1,9 +1,9 @@
 // Finds what a transaction did beyond its plan and its count: DDL by a function, a trigger or a foreign table.
 // The executor has just planned again, but a migration may have ended while this transaction waited for its locks.
 
-import type { RollbackCause } from "../../../core/ports/sql/writes.ts";
-import type { SqlStatement } from "../../../core/ports/sql-statements.ts";
 import type { SqlInput } from "../../../core/records/sql.ts";
+import type { RollbackCause } from "../../../core/sql/database-writes.ts";
+import type { SqlStatement } from "../../../core/sql/statements.ts";
 import type { Counts } from "./count.ts";
 import type { Transaction } from "./transaction.ts";
 

@@ -1,7 +1,7 @@
 // Reads SQL for the tests of the parser, and fails on the outcome that a test does not expect.
 import assert from "node:assert/strict";
-import type { SqlName, SqlStatement } from "../../../../src/core/ports/sql-statements.ts";
 import { isRefusal, type Refusal } from "../../../../src/core/refusal.ts";
+import type { SqlName, SqlStatement } from "../../../../src/core/sql/statements.ts";
 import { sqlParser } from "../../../../src/integrations/postgres/statements/index.ts";
 
 export async function statements(text: string): Promise<readonly SqlStatement[]> {

@@ -1,8 +1,8 @@
 // Recognizes a write in a database, and says what a rollback leaves behind.
 
-import type { Change } from "../plan.ts";
-import type { Request } from "../request.ts";
-import { findSql, type SqlInput } from "../sql.ts";
+import type { Change } from "../records/plan.ts";
+import type { Request } from "../records/request.ts";
+import { findSql, type SqlInput } from "../records/sql.ts";
 
 /** Returns the SQL of a plan that writes or runs DDL, or null. */
 export function findSqlWrite(changes: readonly Change[]): ReturnType<typeof findSql> {

@@ -1,9 +1,9 @@
 // The part of a database's port that runs an approved write, and finds out whether it committed.
 
-import type { SqlTransaction } from "../../records/sql/transaction.ts";
-import type { SqlInput } from "../../records/sql.ts";
-import type { SqlRows } from "../../records/sql-output.ts";
-import type { Clock } from "../clock.ts";
+import type { Clock } from "../ports/clock.ts";
+import type { SqlInput } from "../records/sql.ts";
+import type { SqlRows } from "./output.ts";
+import type { SqlTransaction } from "./transaction.ts";
 
 export interface DatabaseWrites {
   /** Runs all statements in one transaction, on the writing login. It never tries again. */
