@@ -1,4 +1,5 @@
 // `sql`: runs approved statements in a database.
+// Its planning is loaded at the first use, so `observe` returns the finished draft.
 
 import { findDatabase } from "../../../core/ports/databases.ts";
 import { sqlTraits, sqlVerb } from "../../../core/records/sql.ts";
@@ -6,8 +7,6 @@ import { isRefusal } from "../../../core/refusal.ts";
 import { defineChange } from "../../../core/verbs/action.ts";
 import { parsedFlag, wholeNumber, word } from "../../../core/verbs/params.ts";
 import { readDuration } from "../../../core/verbs/read-args.ts";
-import { draftSql } from "./draft.ts";
-import { observeSql } from "./observe.ts";
 import { attachedSql, freeSql, sqlScriptParam, statementParam } from "./text.ts";
 
 export const sql = defineChange({
@@ -37,7 +36,13 @@ export const sql = defineChange({
     if (isRefusal(database)) return database;
     const source = freeSql(database.entry.name, args);
     if (isRefusal(source)) return source;
-    return observeSql(ports, { database, source, maxRows: args.maxRows, timeoutMs: args.timeout }, context);
+    const [{ observeSql }, { draftSql }] = await Promise.all([import("./observe.ts"), import("./draft.ts")]);
+    const facts = await observeSql(
+      ports,
+      { database, source, maxRows: args.maxRows, timeoutMs: args.timeout },
+      context,
+    );
+    return isRefusal(facts) ? facts : draftSql(facts, context);
   },
-  decide: (facts, _args, context) => draftSql(facts, context),
+  decide: (draft) => draft,
 });
