@@ -5,6 +5,7 @@ export const shortRun: Readonly<Record<string, readonly string[]>> = {
   postgres: [
     "test/released/moved.postgres.ts",
     "test/scenarios/replicas.postgres.ts",
+    "test/scenarios/sql-write.postgres.ts",
     "test/scenarios/work-of-a-change.postgres.ts",
     "test/scenarios/work-of-a-read.postgres.ts",
   ],
