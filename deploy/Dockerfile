@@ -33,6 +33,7 @@ RUN npm ci
 COPY tsconfig.json tsconfig.build.json manifest.json countersign.schema.json ./
 COPY deploy/ascii.ts deploy/build.ts deploy/bundle.ts deploy/compact.ts deploy/compiled-schema.ts deploy/late-libraries.ts deploy/
 COPY deploy/image-cache.ts deploy/image-sbom.ts deploy/notices.ts deploy/sbom.ts deploy/up-to-date.ts deploy/
+COPY deploy/libpg-query-notices.txt deploy/
 COPY src src
 COPY demo demo
 # The context has no .git. Without this argument, `--version` says that the commit is unknown.
