@@ -41,6 +41,8 @@ function resourceOf({ path }: RequestEntry): string | null {
 const withoutSecrets = ["get", "diagnose", "checks"];
 /** These take a file, or have rights of their own in each scope, which test/cli/rbac.test.ts holds. */
 const untried = ["apply", "diff", "grant", "extend"];
+/** These list only pods, as every verb may. Without a database they are refused, and the search for a phrase lists names. */
+const ofDatabases = ["db", "db slow"];
 
 test("Guarantee (kubernetes): The rights printed for a bot without impersonation cover what each verb reads", async () => {
   const config = readConfig(testEnv.configFile);
@@ -50,7 +52,7 @@ test("Guarantee (kubernetes): The rights printed for a bot without impersonation
   const lacking: string[] = [];
   let seen = 0;
   for (const { name, needs, examples } of verbs.values()) {
-    if (!needs.includes("clusters") || untried.includes(name)) continue;
+    if (!needs.includes("clusters") || [...untried, ...ofDatabases].includes(name)) continue;
     const policy = { ...config.policy, rules: [{ ...rule, match: { ...rule.match, verbs: [name], verbKinds: [] } }] };
     const listed =
       name === "delete"
