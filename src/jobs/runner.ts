@@ -144,7 +144,11 @@ export class JobRunner {
 
   #order(queued: readonly QueuedJob[]): TargetOrder {
     const { clock, limits } = this.#options;
-    return orderByTarget(queued, { now: clock.now(), perCluster: limits.executionsPerCluster });
+    return orderByTarget(queued, {
+      now: clock.now(),
+      perCluster: limits.executionsPerCluster,
+      slots: limits.executions,
+    });
   }
 
   #start(pool: JobPool, job: QueuedJob): Promise<void> {

@@ -1,4 +1,4 @@
-// Decides which executions may start: one at a time per target, in queue order, and a limited number per cluster.
+// Decides which executions may start: one at a time per target, in queue order, and a limited number per cluster or database.
 // Without this order, whoever first retries a lock after its release would win.
 import type { JobWaitReason } from "../core/ports/jobs.ts";
 import type { QueuedJob } from "../core/ports/store.ts";
@@ -8,19 +8,29 @@ export interface TargetOrder {
   readonly blocked: readonly { readonly job: QueuedJob; readonly behind: JobWaitReason }[];
 }
 
+interface OrderOptions {
+  readonly now: number;
+  readonly perCluster: number;
+  /** The executions that one process runs at once. */
+  readonly slots?: number;
+}
+
+/** A read needs its slot only to plan again, which takes long only in a database that hangs. */
+const readsPerDatabase = 2;
+/** A write keeps its slot for minutes, and many databases may be on one server that hangs. */
+const slotsWithoutSql = 2;
+
 /**
  * Pure. A job waits for running jobs and for due jobs ahead of it. It does not wait for a postponed job, which is
  * blocked by something else (such as a freeze that the later job may pass).
  */
-export function orderByTarget(
-  queued: readonly QueuedJob[],
-  { now, perCluster }: { readonly now: number; readonly perCluster: number },
-): TargetOrder {
+export function orderByTarget(queued: readonly QueuedJob[], options: OrderOptions): TargetOrder {
+  const { now } = options;
   const isUnderWay = ({ claim }: QueuedJob): boolean => claim !== null && claim.until > now;
   const taken = new TakenTargets();
-  const runningByCluster = new Map<string, number>();
+  const runningByPlace = new Map<string, number>();
   const count = (job: QueuedJob): void => {
-    for (const cluster of jobClusters(job)) runningByCluster.set(cluster, (runningByCluster.get(cluster) ?? 0) + 1);
+    for (const place of jobLimits(job, options).keys()) runningByPlace.set(place, (runningByPlace.get(place) ?? 0) + 1);
   };
   for (const job of queued.filter(isUnderWay)) {
     taken.add(job, true);
@@ -31,12 +41,12 @@ export function orderByTarget(
   const waiting = queued.filter((job) => !isUnderWay(job) && job.dueAt <= now).toSorted(byQueuePosition);
   for (const job of waiting) {
     const before = taken.before(job);
-    const fullCluster = [...jobClusters(job)].find((cluster) => (runningByCluster.get(cluster) ?? 0) >= perCluster);
+    const [full] = [...jobLimits(job, options)].find(([place, max]) => (runningByPlace.get(place) ?? 0) >= max) ?? [];
     if (before !== null) blocked.push({ job, behind: { kind: "job", ...before } });
-    else if (fullCluster !== undefined)
+    else if (full !== undefined)
       blocked.push({
         job,
-        behind: { kind: "cluster", cluster: fullCluster, underWay: runningByCluster.get(fullCluster) ?? 0 },
+        behind: { kind: "cluster", cluster: full, underWay: runningByPlace.get(full) ?? 0 },
       });
     else {
       go.push(job);
@@ -51,9 +61,20 @@ function byQueuePosition(a: QueuedJob, b: QueuedJob): number {
   return a.since - b.since || (a.id < b.id ? -1 : 1);
 }
 
-/** A key `cluster:namespace/…` names a cluster; settings and memberships name none. */
-function jobClusters({ targets = [] }: QueuedJob): ReadonlySet<string> {
-  return new Set(targets.flatMap((key) => /^([^\s:/]+):/.exec(key)?.[1] ?? []));
+/**
+ * Each place that the job counts for, with its limit. A key `cluster:namespace/…` names a cluster, and settings and
+ * memberships name none. `db cancel` and `db kill` count for no place, since they may have to stop the SQL that does.
+ */
+function jobLimits({ targets = [] }: QueuedJob, { perCluster, slots = Infinity }: OrderOptions): Map<string, number> {
+  const limits = new Map<string, number>();
+  for (const key of targets) {
+    const cluster = /^([^\s:/]+):/.exec(key)?.[1];
+    if (cluster !== undefined) limits.set(cluster, perCluster);
+    const [, database, read] = /^system postgres\/([^\s/]+)\/\S+( read \S+)?$/.exec(key) ?? [];
+    if (read !== undefined) limits.set(`database ${database}`, readsPerDatabase);
+    if (database !== undefined) limits.set("the databases", Math.max(1, slots - slotsWithoutSql));
+  }
+  return limits;
 }
 
 interface Holder {

@@ -22,7 +22,7 @@ export interface JobLimits {
   readonly people: number;
 }
 
-/** Why a due job has not started: another job is ahead of it on the same target, or its cluster is busy. */
+/** Why a due job has not started: another job is ahead of it on the same target, or its cluster or database is busy. */
 export type JobWaitReason =
   | { readonly kind: "job"; readonly before: Job; readonly isUnderWay: boolean }
   | { readonly kind: "cluster"; readonly cluster: string; readonly underWay: number };
