@@ -5,6 +5,7 @@ import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { endAfterRestore } from "../../src/approvals/lifecycle/restored.ts";
 import { sqlChange } from "../../src/changes/drafts/database.ts";
 import { mayAskAgain } from "../../src/dispatch/restore/requests.ts";
+import { findInterrupted } from "../../src/features/databases/write/run.ts";
 import { compareRuns } from "../../src/integrations/postgres/write/outcome.ts";
 import { approved, asker, codes, context, executing, held, written } from "./fixtures.ts";
 import { codeOf, minute, ok, start } from "./make.ts";
@@ -62,4 +63,17 @@ test("a server's answer counts only if nothing shows another run of it, and if a
     assert.notEqual(compareRuns(server, { ...server, [key]: key === "walPosition" ? "0/FFFF" : "2" }), null, key);
   const unread = { ...server, statisticsResetAt: null };
   assert.notEqual(compareRuns(unread, unread), null);
+});
+
+test("an aborted COMMIT is a rollback, but not for the server of a foreign table, which commits first", async () => {
+  const database = { entry: { name: "shop" }, findTransaction: async () => ({ kind: "aborted" }) };
+  const store = { outputs: { get: async () => null } };
+  const deps = { store, clock: { now: () => start }, systems: { instances: () => [{ database }] } };
+  const watch = { mustLeave: new AbortController().signal };
+  const write = { deps, watch, request: committing.request, step: { change, known: { transaction } } };
+  const find = async (operation: string) => {
+    const sql = { ...input, tables: [...tables, { name: "public.far", operation, isForeign: true }] };
+    return (await findInterrupted({ ...write, sql })).kind;
+  };
+  assert.deepEqual([await find("select"), await find("update")], ["not-committed", "unknown"]);
 });

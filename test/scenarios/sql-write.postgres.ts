@@ -7,6 +7,7 @@ import { atPort, createDatabase, openClient, startDatabaseServer } from "../post
 import { startProxy } from "../postgres/proxy.ts";
 import { approve, idOf, messageText, requestChange, requestIn, sendCommand, waitForCardText } from "../support/chat.ts";
 import { declareIncident, waitForPost } from "../support/incidents.ts";
+import { noRateLimit } from "../support/runbooks.ts";
 import {
   currentText,
   hasEnded,
@@ -23,7 +24,9 @@ const server = await startDatabaseServer({ after });
 const shop = await createDatabase(
   server,
   "shop",
-  `CREATE TABLE orders (id int PRIMARY KEY, n int NOT NULL DEFAULT 0, email text UNIQUE);
+  `CREATE TABLE orders (id int PRIMARY KEY, n int NOT NULL DEFAULT 0, email text UNIQUE, updated_at timestamptz);
+  CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.updated_at = now(); RETURN NEW; END $$;
+  CREATE TRIGGER touch BEFORE UPDATE ON orders FOR EACH ROW EXECUTE FUNCTION touch();
   CREATE TABLE items (order_id int REFERENCES orders ON DELETE CASCADE);
   INSERT INTO orders SELECT id, 0, 'heron' || id FROM generate_series(1, 3) id;
   INSERT INTO items SELECT 1 FROM generate_series(1, 1000)`,
@@ -38,16 +41,17 @@ const untilOlderThan = (age: string) =>
 
 test("approved writes", async (t) => {
   const proxy = await startProxy(t, shop.adminUrl);
-  const testEnv = await startTestEnv(t, { config: withWrites(withoutTls(atPort(shop, new URL(proxy.url).port))) });
+  const config = withWrites(withoutTls(atPort(shop, new URL(proxy.url).port)));
+  const testEnv = await startTestEnv(t, { config, slack: { limits: "off" } });
   const { slack, configFile } = testEnv;
-  await testEnv.startBot();
+  await testEnv.startBot({ pace: noRateLimit });
   const holder = await openClient(t, shop.appUrl);
   const say = (text: string) => sendCommand(testEnv, ana, text);
   const directMessage = (wanted: RegExp) =>
     slack.waitUntil(() => slack.directMessages(ana).find((one) => wanted.test(messageText(one))), `${wanted}`, 60_000);
-  const start = async (command: string) => {
+  const start = async (command: string, approver = ben) => {
     const card = await requestChange(testEnv, ana, command);
-    await approve(testEnv, ben, card);
+    await approve(testEnv, approver, card);
     return card;
   };
   const end = async (card) => {
@@ -55,12 +59,12 @@ test("approved writes", async (t) => {
     return currentText(testEnv, card);
   };
   /** Does something while the transaction waits for a row. With `frees`, the transaction then goes on to its commit. */
-  const during = async (meanwhile: (card) => Promise<unknown>, frees?: "frees") => {
+  const during = async (meanwhile: (card) => Promise<unknown>, frees?: "frees", approver = ben) => {
     const before = await runs();
     await holder.query("BEGIN; SELECT FROM orders WHERE id = 2 FOR UPDATE");
     try {
-      const card = await start(bump);
-      await untilTrue(shop, isWaitingForLock);
+      const card = await start(bump, approver);
+      await untilTrue(shop, isWaitingForLock).catch(() => assert.fail(currentText(testEnv, card)));
       await meanwhile(card);
       if (frees) await holder.query("ROLLBACK");
       const text = await end(card);
@@ -78,6 +82,7 @@ test("approved writes", async (t) => {
     assert.match(await end(card), /is done.*Committed after .*It changed 1 row in public\.orders \(1 updated\)/s);
     await directMessage(/heron2/);
     assert.equal(await runs(), 1);
+    assert.equal(await readValue(shop, "SELECT count(updated_at) FROM orders"), "1", "its plain trigger has run");
   });
 
   await t.test("more rows than approved are rolled back, and named by table", async () => {
@@ -121,13 +126,19 @@ test("approved writes", async (t) => {
   await t.test("a halt that begins during the transaction rolls it back", async () => {
     const { text, added } = await during(() => say("halt because something is wrong"));
     await say("unhalt because all is well");
+    await testEnv.idle();
     assert.deepEqual([/Rolled back.*halted/.test(text), added], [true, 0], text);
   });
 
   await t.test("a private incident's write is not shown outside its channel", async () => {
     const { room } = await declareIncident(testEnv, "a key has leaked --private");
+    // Gathering its evidence would compete with the deadline for connecting.
+    await testEnv.idle();
     await slack.as(ana).command(room, "/ops", "sql shop --max-rows 1 -- UPDATE orders SET email = 'ibis' WHERE id = 1");
-    const id = requestIn((await waitForPost(testEnv, room, /r-\w+ waits/)).text);
+    const answer = await waitForPost(testEnv, room, /r-\w+ waits/).catch(() =>
+      assert.fail(messageText(slack.ephemerals(ana).at(-1))),
+    );
+    const id = requestIn(answer.text);
     const findCard = () =>
       slack.directMessages(ben).find((one) => one.text.includes(id) && messageText(one).includes("Deny"));
     const card = await slack.waitUntil(findCard, "its card", 60_000);
@@ -143,13 +154,12 @@ test("approved writes", async (t) => {
   });
 
   await t.test("an approval that no longer counts at the commit rolls back", async () => {
-    const { text, added } = await during(async () => {
-      slack.setUsergroup("S0PAYLEAD", { users: [chloe] });
+    const removeChloe = async () => {
+      slack.setUsergroup("S0PAYLEAD", { users: [ben] });
       // The directory's answer at the start is used for five seconds.
       await untilOlderThan("6s");
-    }, "frees");
-    slack.setUsergroup("S0PAYLEAD", { users: [ben, chloe] });
-    await testEnv.idle();
+    };
+    const { text, added } = await during(removeChloe, "frees", chloe);
     assert.deepEqual([/Rolled back.*approvals no longer count/.test(text), added], [true, 0], text);
   });
 

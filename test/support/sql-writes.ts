@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
 import type { Message } from "../../demo/slack/records.ts";
 import type { SqlInput } from "../../src/core/records/sql.ts";
+import { isRefusal } from "../../src/core/refusal.ts";
 import type { ChangedRows, TransactionId, WriteJob } from "../../src/core/sql/database-writes.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import type { TestDatabase } from "../postgres/databases.ts";
@@ -16,13 +17,17 @@ export const requestId = "r-4k7m2qx";
 
 type WriteOptions = Partial<SqlInput> & Partial<Pick<WriteJob, "signal" | "idleLimitMs" | "beforeCommit">>;
 
-/** Without a plan, so the options say what the card showed. `transaction` and `changed` are set if COMMIT was reached. */
+/** Plans it without EXPLAIN, which would wait for the tests' locks. `transaction` and `changed` are set if COMMIT was reached. */
 export async function writeTo({ entry }: Pick<TestDatabase, "entry">, text: string, options: WriteOptions = {}) {
   const { signal = new AbortController().signal, idleLimitMs = 60_000, beforeCommit, ...input } = options;
   const seen: { transaction?: TransactionId; changed?: ChangedRows } = {};
-  const end = await openDatabase(entry).database.write({
+  const { database } = openDatabase(entry);
+  const statements = (await database.readStatements(text)).map((one) => ({ ...one, canExplain: false }));
+  const found = await database.inspect({ login: "write", text, statements });
+  const planned = isRefusal(found) ? { tables: [] } : found;
+  const end = await database.write({
     requestId,
-    sql: { text, kind: "write", maxRows: 3, countable: true, timeoutMs: 60_000, tables: [], ...input },
+    sql: { text, kind: "write", maxRows: 3, countable: true, timeoutMs: 60_000, ...planned, ...input },
     clock: systemClock,
     signal,
     idleLimitMs,

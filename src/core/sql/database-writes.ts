@@ -53,7 +53,9 @@ export type RollbackCause =
   | { readonly kind: "refused"; readonly message: string }
   | { readonly kind: "too-many-rows"; readonly changed: ChangedRows }
   /** What the plan did not show. For `ddl`, `names` has the tables that it locked against all use. */
-  | { readonly kind: "ddl" | "trigger" | "foreign-table"; readonly names: readonly string[] }
+  | { readonly kind: "ddl" | "foreign-table"; readonly names: readonly string[] }
+  /** `added` has the lines that a new card would add. It is empty if only a definition has changed. */
+  | { readonly kind: "schema-changed"; readonly added: readonly string[] }
   | {
       readonly kind: "error";
       readonly sqlState: string | null;

@@ -42,7 +42,6 @@ const tables = `
   INSERT INTO parts VALUES (1);
   ${code("fill_log", "trigger", "INSERT INTO log SELECT generate_series(1, 50); RETURN NULL;")}
   ${code("defer_more", "trigger", "SET CONSTRAINTS ALL DEFERRED; INSERT INTO late VALUES (1); RETURN NULL;")}
-  ${code("nothing", "trigger", "RETURN NULL;")}
   ${code("wipe", "int", "TRUNCATE items; RETURN 1;")}
   ${code("migrate", "int", "ALTER TABLE log ADD added int; RETURN 1;")}
   ${code("nested", "int", "INSERT INTO log VALUES (1), (2), (3); RETURN 1; EXCEPTION WHEN others THEN RETURN 0;")}
@@ -198,16 +197,6 @@ test("DDL and TRUNCATE that were approved as such commit", async () => {
   assert.deepEqual([end.kind, byTable(end.changed)], ["committed", ["public.made +1 ~0 -0"]]);
 });
 
-test("a trigger that appears while the write waits for its lock rolls it back", async (t) => {
-  const migration = await openClient(t, shop.appUrl);
-  await migration.query("BEGIN; CREATE TRIGGER drops BEFORE INSERT ON quiet FOR EACH ROW EXECUTE FUNCTION nothing()");
-  const ended = rollBack(shop, "INSERT INTO quiet VALUES (1)", { lockTimeoutMs: 60_000 });
-  await untilTrue(shop, isWaitingForLock);
-  await migration.query("COMMIT");
-  assert.deepEqual(await ended, { kind: "trigger", names: ["drops on public.quiet"] });
-  assert.equal((await writeTo(shop, "DELETE FROM quiet")).kind, "committed", "another operation does not fire it");
-});
-
 test("a foreign table must be in the plan, and the rows that its statement reports are bounded", async () => {
   await sql(
     shop.adminUrl,
@@ -217,7 +206,7 @@ test("a foreign table must be in the plan, and the rows that its statement repor
     CREATE FOREIGN TABLE far (id int, n int) SERVER self OPTIONS (table_name 'orders');
     GRANT ALL ON far TO shop_write`,
   );
-  const unlisted = await rollBack(shop, "UPDATE far SET n = 99 WHERE id = 2");
+  const unlisted = await rollBack(shop, "UPDATE far SET n = 99 WHERE id = 2", { tables: [] });
   assert.deepEqual(unlisted, { kind: "foreign-table", names: ["public.far"] });
   const listed = { tables: [{ name: "public.far", operation: "update", isForeign: true }] };
   assert.equal((await rollBack(shop, "UPDATE far SET n = 99", listed)).changed.total, 10);

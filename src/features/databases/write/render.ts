@@ -42,9 +42,15 @@ export function formatRolledBack(why: string, sql: SqlInput, tookMs: number | nu
   return withRollbackNote(`Rolled back${tookMs === null ? "" : ` after ${formatTook(tookMs)}`}. ${why}`, sql);
 }
 
+const unknownAdvice = "It is not run again. Check the data before you request it again.";
+
 export function formatUnknown({ id }: SqlTransaction, why: string): string {
-  const advice = "It is not run again. Check the data before you request it again.";
-  return `Outcome unknown: transaction ${id} may have committed. ${why} ${advice}`;
+  return `Outcome unknown: transaction ${id} may have committed. ${why} ${unknownAdvice}`;
+}
+
+export function formatForeignUnknown({ id }: SqlTransaction): string {
+  const why = "but the server of a foreign table may have committed its part";
+  return `Outcome unknown: transaction ${id} was rolled back in this database, ${why}. ${unknownAdvice}`;
 }
 
 export function formatCause(cause: RollbackCause, sql: SqlInput, stopped: string): string {
@@ -60,8 +66,11 @@ export function formatCause(cause: RollbackCause, sql: SqlInput, stopped: string
     }
     case "foreign-table":
       return `It wrote to the foreign table ${formatNames(cause.names)}, which the card did not show. ${asBlock}`;
-    case "trigger":
-      return `It met the trigger ${formatNames(cause.names)}, which the card did not show. Request it again.`;
+    case "schema-changed": {
+      const what = cause.added.length === 0 ? "A function, trigger, rule, view or policy differs" : "It reaches more";
+      const added = cause.added.length === 0 ? "" : `: ${formatNames(cause.added)}`;
+      return `The schema has changed since the approval. ${what}${added}. Request it again.`;
+    }
     case "error":
       return formatError(cause, sql);
     case "not-counted":

@@ -13,7 +13,14 @@ import type { EffectStep } from "../../../dispatch/handling.ts";
 import { readSavedResult } from "../../../dispatch/output/save.ts";
 import { checkBeforeCommit } from "./before-commit.ts";
 import { findOutcome } from "./find-outcome.ts";
-import { formatCause, formatChanges, formatCommitted, formatRolledBack, formatUnknown } from "./render.ts";
+import {
+  formatCause,
+  formatChanges,
+  formatCommitted,
+  formatForeignUnknown,
+  formatRolledBack,
+  formatUnknown,
+} from "./render.ts";
 import type { Watch } from "./watch.ts";
 
 export interface Write {
@@ -74,12 +81,15 @@ export async function findInterrupted(write: Write): Promise<WriteResult | null>
 }
 
 async function lookUp(write: Write, transaction: SqlTransaction, ifAborted: WriteResult): Promise<WriteResult | null> {
-  const { deps, request, step, watch } = write;
+  const { deps, request, sql, step, watch } = write;
   const question = { database: step.change.on, requestId: request.id, transaction };
   const outcome = await findOutcome(deps, question, watch.mustLeave);
   if (outcome === null) return null;
   if (outcome.kind === "unknown") return { kind: "unknown", message: formatUnknown(transaction, outcome.why) };
-  return outcome.kind === "aborted" ? ifAborted : { kind: "committed", message: formatCommitted(transaction, null) };
+  if (outcome.kind === "committed") return { kind: "committed", message: formatCommitted(transaction, null) };
+  // postgres_fdw commits on the other server first, and this one can still fail after that.
+  const writesForeign = sql.tables.some(({ isForeign, operation }) => isForeign && operation !== "select");
+  return writesForeign ? { kind: "unknown", message: formatForeignUnknown(transaction) } : ifAborted;
 }
 
 function rolledBack({ sql, watch }: Write, cause: RollbackCause, tookMs: number): WriteResult {

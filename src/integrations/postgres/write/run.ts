@@ -3,12 +3,12 @@
 import { isRefusal } from "../../../core/refusal.ts";
 import type { RollbackCause, WriteEnd, WriteJob } from "../../../core/sql/database-writes.ts";
 import type { SqlRows } from "../../../core/sql/output.ts";
-import type { SqlStatement } from "../../../core/sql/statements.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { sqlParser } from "../statements/index.ts";
 import { readCounts, subtractCounts, toChangedRows } from "./count.ts";
 import { readServerRun } from "./outcome.ts";
+import type { Write } from "./reach.ts";
 import { runStatements, toCause } from "./statements.ts";
 import { ownStatementMs, Transaction } from "./transaction.ts";
 import { findUnapproved } from "./unapproved.ts";
@@ -17,15 +17,11 @@ import { findUnapproved } from "./unapproved.ts";
 const marginMs = 60_000;
 const rollbackMs = 2_000;
 
-/** The first ends a statement whose bot is gone. With the second, “committed” is true after a crash too. */
+/** Ends a statement whose bot is gone. */
 const checkConnection = "SET LOCAL client_connection_check_interval = '1s'";
+/** So “committed” is true after a crash too. It follows the statements, whose code may turn it off. */
 const commitToDisk = `SELECT set_config('synchronous_commit', 'local', true)
   WHERE current_setting('synchronous_commit') = 'off'`;
-
-interface Write extends WriteJob {
-  readonly statements: readonly SqlStatement[];
-  readonly connector: Connector;
-}
 
 export async function runWrite(connector: Connector, job: WriteJob): Promise<WriteEnd> {
   const { requestId, sql, signal } = job;
@@ -44,20 +40,23 @@ async function run(session: Session, write: Write): Promise<WriteEnd> {
   const prepared = await prepare(transaction, write).catch((error: unknown) => toCause(error));
   const end = prepared.kind === "ready" ? await commit(transaction, prepared.returned) : rolledBack(prepared);
   // Closing rolls back too. But the locks should be free before the answer, and a pooler would drop its connection.
-  if (end.kind === "rolled-back") await transaction.query("ROLLBACK", { withinMs: rollbackMs }).catch(() => undefined);
+  // After code it must drop it, since a session's advisory locks outlast a rollback.
+  if (end.kind === "rolled-back" && !runsCode(write))
+    await transaction.query("ROLLBACK", { withinMs: rollbackMs }).catch(() => undefined);
   return end;
 }
+
+const runsCode = ({ sql }: Write): boolean => sql.kind === "ddl" || (sql.hiddenCode ?? []).length > 0;
 
 type Ready = { readonly kind: "ready"; readonly returned: readonly SqlRows[] };
 
 async function prepare(transaction: Transaction, write: Write): Promise<Ready | RollbackCause> {
-  const { sql, statements } = write;
+  const { sql } = write;
   await transaction.begin();
   if (!transaction.isCounting) return { kind: "not-counted" };
   const isSuperuser = (await transaction.query("SHOW is_superuser")).rows[0]?.[0] !== "off";
   if (isSuperuser) return { kind: "refused", message: "Its login is a superuser, as whom the bot runs no SQL." };
   await transaction.tryQuery(checkConnection);
-  await transaction.query(commitToDisk);
   const server = await readServerRun(transaction);
   const before = await readCounts(transaction);
 
@@ -69,9 +68,11 @@ async function prepare(transaction: Transaction, write: Write): Promise<Ready | 
   const counts = subtractCounts(await readCounts(transaction), before);
   const changed = toChangedRows(counts, ran.tags);
   if (sql.maxRows !== null && changed.total > sql.maxRows) return { kind: "too-many-rows", changed };
-  const unapproved = await findUnapproved(transaction, { sql, statements, counts });
+  const unapproved = await findUnapproved(transaction, write, counts);
   if (unapproved !== null) return unapproved;
 
+  if (runsCode(write)) await transaction.resetSession();
+  await transaction.query(commitToDisk);
   const id = (await transaction.query("SELECT pg_current_xact_id()")).rows[0]?.[0];
   if (typeof id !== "string") return { kind: "lost" };
   // A deferred trigger can defer more work to COMMIT, where nothing would count it.

@@ -1,5 +1,7 @@
 // A transaction whose statements all carry the request's id, and whose settings no earlier statement can change.
 
+import { listAt } from "../../../core/json/json.ts";
+import { tryJson } from "../../../core/json/read-json.ts";
 import type { QueryOptions, QueryResult, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 
@@ -7,12 +9,22 @@ import { QueryError } from "../query-error.ts";
 export const ownStatementMs = 10_000;
 /** The server's limit is for a dead bot, so the bot's own clock comes first. */
 const serverMarginMs = 1_000;
-const ownSearchPath = "pg_catalog, pg_temp";
+/** In a large catalog, compiling a query would take longer than running it, and the write holds its locks meanwhile. */
+const ownPlanning = { searchPath: "pg_catalog, pg_temp", jit: "off" };
+
+const readLogin = `SELECT pg_catalog.current_setting('search_path'), pg_catalog.current_setting('jit'),
+  pg_catalog.array_to_json(pg_catalog.current_schemas(true)), pg_catalog.current_setting('transaction_isolation')`;
 
 const setAll = `SELECT pg_catalog.current_setting('track_counts'), pg_catalog.set_config('client_encoding', 'UTF8', true),
   pg_catalog.set_config('standard_conforming_strings', 'on', true), pg_catalog.set_config('search_path', $1, true),
   pg_catalog.set_config('statement_timeout', $2, true), pg_catalog.set_config('lock_timeout', $3, true),
-  pg_catalog.set_config('idle_in_transaction_session_timeout', $4, true)`;
+  pg_catalog.set_config('idle_in_transaction_session_timeout', $4, true), pg_catalog.set_config('jit', $5, true)`;
+
+/** One statement, so that the transaction is never idle without its limit. */
+const resetSession = (idleLimitMs: number): string => `DO $$ BEGIN
+  RESET ROLE; RESET ALL; SET LOCAL idle_in_transaction_session_timeout = ${Math.ceil(idleLimitMs)};
+  EXECUTE 'CLOSE ALL'; DISCARD TEMP; PERFORM pg_catalog.pg_advisory_unlock_all();
+END $$`;
 
 interface TransactionSettings {
   readonly requestId: string;
@@ -23,7 +35,9 @@ interface TransactionSettings {
 export class Transaction {
   readonly #session: Session;
   readonly #settings: TransactionSettings;
-  #loginSearchPath = "";
+  #loginPlanning = ownPlanning;
+  #schemas: readonly string[] = [];
+  #isReadCommitted = false;
   #isCounting = true;
 
   constructor(session: Session, settings: TransactionSettings) {
@@ -36,11 +50,28 @@ export class Transaction {
     return this.#isCounting;
   }
 
+  /** Those in which the login looks for a name. */
+  get schemas(): readonly string[] {
+    return this.#schemas;
+  }
+
+  /** Whether each statement sees what others have committed before it. */
+  get isReadCommitted(): boolean {
+    return this.#isReadCommitted;
+  }
+
+  /** For code that takes a session. Its statements get the comment and the time limit too. */
+  get session(): Session {
+    return { ...this.#session, query: (text, options) => this.query(text, options) };
+  }
+
   async begin(): Promise<void> {
     await this.query("BEGIN");
     await this.query("SET LOCAL client_encoding = 'UTF8'");
-    const { rows } = await this.query("SELECT pg_catalog.current_setting('search_path')");
-    this.#loginSearchPath = rows[0]?.[0] ?? "";
+    const [searchPath, jit, schemas, isolation] = (await this.query(readLogin)).rows[0] ?? [];
+    this.#loginPlanning = { searchPath: searchPath ?? "", jit: jit ?? "off" };
+    this.#schemas = listAt(tryJson(schemas ?? "")).map(String);
+    this.#isReadCommitted = isolation === "read committed";
     await this.useCatalog();
   }
 
@@ -66,19 +97,25 @@ export class Transaction {
 
   /** Call it before the bot's own queries, so that nobody's function or operator takes the place of PostgreSQL's. */
   useCatalog(): Promise<void> {
-    return this.#setAll(ownSearchPath, ownStatementMs);
+    return this.#setAll(ownPlanning, ownStatementMs);
   }
 
   /** Runs what was approved, or what may call its triggers. Code in an earlier statement may have changed any setting. */
   async queryAsLogin(text: string, options: QueryOptions & { readonly withinMs: number }): Promise<QueryResult> {
-    await this.#setAll(this.#loginSearchPath, options.withinMs);
+    await this.#setAll(this.#loginPlanning, options.withinMs);
     return this.query(text, options);
   }
 
-  async #setAll(searchPath: string, withinMs: number): Promise<void> {
+  /** Behind a pooler, the next write would inherit the role, settings, temporary tables and locks that code has left. */
+  async resetSession(): Promise<void> {
+    await this.tryQuery(resetSession(this.#settings.idleLimitMs));
+    await this.useCatalog();
+  }
+
+  async #setAll({ searchPath, jit }: typeof ownPlanning, withinMs: number): Promise<void> {
     const { lockTimeoutMs, idleLimitMs } = this.#settings;
     const limits = [withinMs + serverMarginMs, lockTimeoutMs, idleLimitMs].map((ms) => String(Math.ceil(ms)));
-    const { rows } = await this.query(setAll, { values: [searchPath, ...limits] });
+    const { rows } = await this.query(setAll, { values: [searchPath, ...limits, jit] });
     this.#isCounting &&= rows[0]?.[0] === "on";
   }
 }
