@@ -164,12 +164,12 @@ test("a read runs during a freeze and a halt, and a write does not", async () =>
 test("Guarantee (databases): After kill -9, a read is not repeated, and its request says that nothing was changed", async (t) => {
   const card = await requestChange(testEnv, ana, "sql shop --timeout 5m -- SELECT pg_sleep(290)");
   await testEnv.stopBot();
-  const bot = new CrashingBot(testEnv, Date.now);
+  const bot = new CrashingBot(testEnv, Date.now, {}, { BOT_PACE: "none" });
   t.after(() => bot.end());
   await bot.start();
   await approve(testEnv, ben, card);
   await untilRunning(idOf(card), 1);
-  bot.kill();
+  bot.end();
   await bot.gone();
   await untilRunning(idOf(card), 0);
   await testEnv.startBot({ log, pace: noRateLimit });
