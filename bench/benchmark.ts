@@ -114,7 +114,7 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "sql-read",
-    guards: ["sql-read.huge-value.added-memory"],
+    guards: ["sql-read.gigabyte.added-memory", "sql-read.huge-value.added-memory"],
     summary: "a read of 10,000 rows against psql; the memory that a gigabyte of rows and one huge value add",
     load: async () => (await import("./sql-read.ts")).measure,
   },

@@ -1,5 +1,6 @@
 // Encrypts the secret parts of a sensitive request, and erases them once it has ended and no follow-up is due.
 import { createCipheriv, createDecipheriv } from "node:crypto";
+import { free, toText } from "../core/free-buffer.ts";
 import type { RandomBytes } from "../core/ids.ts";
 import type { Json } from "../core/json/json.ts";
 import type { PreviewedChange, RedactedChange } from "../core/records/object-change.ts";
@@ -123,34 +124,47 @@ function withoutValues(plan: Request["plan"], shouldHide: (change: PreviewedChan
 const nonceBytes = 12;
 const tagBytes = 16;
 
-/** `aad` is the associated data: the result decrypts only with the same value. */
-function encrypt(aad: string, text: string, { key, random }: Encryptor): string {
+type Encoding = "base64" | "hex";
+
+/**
+ * `aad` is the associated data: the result decrypts only with the same value. An output can have megabytes, so each
+ * copy of it is freed at once.
+ */
+function encrypt(aad: string, text: string, { key, random }: Encryptor, encoding: Encoding = "base64"): string {
   const nonce = random(nonceBytes);
   const cipher = createCipheriv("aes-256-gcm", key, nonce, { authTagLength: tagBytes });
   cipher.setAAD(Buffer.from(aad));
-  return Buffer.concat([nonce, cipher.update(text, "utf8"), cipher.final(), cipher.getAuthTag()]).toString("base64");
+  const encrypted = cipher.update(text, "utf8");
+  const bytes = Buffer.concat([nonce, encrypted, cipher.final(), cipher.getAuthTag()]);
+  free(encrypted);
+  return toText(bytes, encoding);
 }
 
 /** Uses hexadecimal, so that a search of a dump for token prefixes never matches by chance. */
 export function encryptHex(aad: string, text: string, encryptor: Encryptor): string {
-  return Buffer.from(encrypt(aad, text, encryptor), "base64").toString("hex");
+  return encrypt(aad, text, encryptor, "hex");
 }
 
 export function decryptHex(aad: string, sealed: string, key: Uint8Array): string | null {
-  return decrypt(aad, Buffer.from(sealed, "hex").toString("base64"), key);
+  return decrypt(aad, sealed, key, "hex");
 }
 
 /** Returns null if the associated data or the key does not match. */
-export function decrypt(aad: string, sealed: string, key: Uint8Array): string | null {
-  const bytes = Buffer.from(sealed, "base64");
+export function decrypt(aad: string, sealed: string, key: Uint8Array, encoding: Encoding = "base64"): string | null {
+  const bytes = Buffer.from(sealed, encoding);
   const end = bytes.length - tagBytes;
   if (end < nonceBytes) return null;
   const decipher = createDecipheriv("aes-256-gcm", key, bytes.subarray(0, nonceBytes), { authTagLength: tagBytes });
   decipher.setAAD(Buffer.from(aad));
   decipher.setAuthTag(bytes.subarray(end));
   try {
-    return `${decipher.update(bytes.subarray(nonceBytes, end), undefined, "utf8")}${decipher.final("utf8")}`;
+    // GCM returns all of the text here, and `final` only checks the tag.
+    const plain = decipher.update(bytes.subarray(nonceBytes, end));
+    decipher.final();
+    return toText(plain, "utf8");
   } catch {
     return null;
+  } finally {
+    free(bytes);
   }
 }

@@ -1,5 +1,6 @@
 // Renders the saved output of SQL: one page of each table, the CSV files, and the database's message.
-import { gunzipSync } from "node:zlib";
+import { constants, gunzipSync } from "node:zlib";
+import { free, toText } from "../free-buffer.ts";
 import type { SavedOutput } from "../records/output.ts";
 import type { SavedTable, TablePage } from "../sql/output.ts";
 import { type Attachment, code, type Part } from "./message.ts";
@@ -28,15 +29,16 @@ interface Shown {
 function renderTable(table: SavedTable, { request, page, fileName }: Shown): RenderedOutput {
   const { pages, warning, notes, gzippedCsv } = table;
   const shown = pages[page - 1];
+  const inFile = warning === undefined ? "All of it is" : "The rows up to the cut are";
   const sentences = [
     ...(shown === undefined && page > 1 ? ["It has no such page."] : []),
     ...(gzippedCsv === undefined
       ? []
-      : [`This is a part. All of it is in the file ${fileName}, which comes with page 1.`]),
+      : [`This is a part. ${inFile} in the file ${fileName}, which comes with page 1.`]),
     ...notes,
   ];
   const next = page < pages.length ? [" Next page: ", code(`/ops output ${request} --page ${page + 1}`)] : [];
-  const csv = gzippedCsv === undefined || page > 1 ? null : gunzipSync(Buffer.from(gzippedCsv, "base64")).toString();
+  const csv = gzippedCsv === undefined || page > 1 ? null : decompress(gzippedCsv);
   return {
     parts: [
       ...(warning === undefined ? [] : [{ kind: "text", icon: "warn", text: [warning] } as const]),
@@ -45,6 +47,15 @@ function renderTable(table: SavedTable, { request, page, fileName }: Shown): Ren
     ],
     files: csv === null ? [] : [{ name: fileName, title: fileName, text: csv, isVerbatim: true, isSanitized: true }],
   };
+}
+
+function decompress(base64: string): string {
+  const gzipped = Buffer.from(base64, "base64");
+  // A gzip file ends with its size. With room for all of it, zlib gathers no chunks that it must copy.
+  const size = gzipped.readUInt32LE(gzipped.length - 4);
+  const file = gunzipSync(gzipped, { chunkSize: Math.max(size, constants.Z_MIN_CHUNK) });
+  free(gzipped);
+  return toText(file, "utf8");
 }
 
 function renderPage({ isPlan }: SavedTable, [columns = [], ...rows]: TablePage): Part {

@@ -142,7 +142,10 @@ test("a long, wide result keeps its start, fits a message, and says what the tab
   const { shown, text, csv, attachments } = await show(names, rows, { ...cut, narrow: "Narrow it." });
   assert.deepEqual([attachments.map(({ name }) => name), readCsv(csv)], [["r-4k7m2qx.csv"], [names, ...rows]]);
   assert.deepEqual(shown[1]?.slice(0, 2), ["0", `${"語".repeat(39)}…`]);
-  assert.match(text, /cut after 700 rows, at the limit on rows. Narrow it.*first 8 of 12 columns.*--page 2/);
+  assert.match(
+    text,
+    /cut after 700 rows, at the limit on rows. Narrow it.*rows up to the cut are in the file.*first 8 of 12 columns.*--page 2/,
+  );
   const second = await show(names, rows, {}, 2);
   assert.deepEqual([second.shown[1]?.[0], second.attachments], [String(shown.length - 1), []]);
 });

@@ -1,8 +1,9 @@
 // Carries a command's channels over SPDY, where each is a stream of its own, so that standard input can be closed.
 // Source: k8s.io/client-go tools/remotecommand/v2.go and v4.go.
 
+import { free } from "../../../core/free-buffer.ts";
 import { controlTypes, createFrameReader, lastDataFrame, pingFrame, synStreamFrame } from "./spdy-frames.ts";
-import { free, type OpenTransport } from "./transport.ts";
+import type { OpenTransport } from "./transport.ts";
 
 /** A client's ids are odd. */
 const streams = { error: 1, stdin: 3, stdout: 5, stderr: 7 } as const;

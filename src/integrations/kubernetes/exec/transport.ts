@@ -17,11 +17,3 @@ interface Transport {
 }
 
 export type OpenTransport = (socket: Duplex, events: TransportEvents) => Transport;
-
-/**
- * Each read is a new buffer outside the heap, and V8 lets some 64 MB of dead ones gather before it collects.
- * A part of a larger buffer, such as Node's pool, has other users, and stays.
- */
-export function free({ buffer, length }: Buffer): void {
-  if (buffer instanceof ArrayBuffer && length > 0 && length === buffer.byteLength) buffer.transfer(0);
-}

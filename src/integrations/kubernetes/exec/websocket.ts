@@ -3,7 +3,8 @@
 
 import type { Duplex, Writable } from "node:stream";
 import * as ws from "ws";
-import { free, type OpenTransport } from "./transport.ts";
+import { free } from "../../../core/free-buffer.ts";
+import type { OpenTransport } from "./transport.ts";
 
 const channels = ["stdin", "stdout", "stderr", "status"] as const;
 /** Servers send 32 KiB at a time. */

@@ -3,6 +3,7 @@
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import pg from "pg";
+import { free } from "../../../core/free-buffer.ts";
 import { QueryError } from "../query-error.ts";
 import { createMessageReader, type MessageSink } from "./messages.ts";
 
@@ -49,6 +50,8 @@ class CheckedStream extends Duplex {
       } catch {
         this.destroy();
       }
+      // The reader has copied what it keeps. Skipped rows and notices may go on for gigabytes.
+      free(chunk);
     });
     socket.once("close", () => this.destroy());
   }
