@@ -49,8 +49,11 @@ export interface DatabaseTrouble {
   readonly name: string;
   readonly host: string;
   readonly workloads: readonly Pick<ObjectName, "namespace" | "name">[];
-  /** `unreachable`: for the bot. `stalls`: queries wait. `refuses`: connections or writes fail. */
-  readonly kind: "unreachable" | "stalls" | "refuses" | "warning";
+  /**
+   * `unreachable`: for the bot. `stalls`: queries wait. `refuses`: connections or writes fail. `nearly-full`: few
+   * connections are left, and a moment earlier there may have been none.
+   */
+  readonly kind: "unreachable" | "stalls" | "refuses" | "nearly-full" | "warning";
   /** A sentence in lower case, without a full stop and without a name from inside the database. */
   readonly message: string;
   /** The addresses of the sessions that wait. */

@@ -11,8 +11,16 @@ import type { Snapshot } from "../snapshot.ts";
 
 const workloadKinds = ["Deployment", "StatefulSet", "DaemonSet", "Rollout", "CronJob", "Job"];
 
-const failedConnection =
-  /refused|time(?:d )?out|unreachable|no such host|ENOTFOUND|could not|couldn't|cannot|unable|failed/i;
+/** Not every error that a driver logs: a query that fails has reached the database. */
+const failedConnection = new RegExp(
+  [
+    "refused|unreachable|no such host|no route to host|ENOTFOUND|EAI_AGAIN|ETIMEDOUT|UnknownHost",
+    "(?<!statement |lock )time(?:d )?out",
+    "(?:could not|couldn't|cannot|can't|unable to|failed to) (?:connect|reach|resolve|translate host)",
+    String.raw`connection\b.{0,200}\bfailed`,
+  ].join("|"),
+  "i",
+);
 const aboutPostgres =
   /\b(?:postgres(?:ql)?|pgbouncer|psycopg\d?|asyncpg|Npgsql|PSQLException|PG::\w+|pgx|pq:)|:5432\b/i;
 /** The server's and PgBouncer's own words, which every driver passes on. */
@@ -20,6 +28,7 @@ const serverErrors = {
   unreachable:
     /too many (?:clients|connections for)|connection slots|the database system is|no more connections allowed|query_wait_timeout/,
   refuses: /too many (?:clients|connections for)|connection slots|in a read-only transaction|to avoid wraparound/,
+  "nearly-full": /too many (?:clients|connections for)|connection slots/,
   stalls: /due to (?:lock|statement) timeout|QueuePool limit|Connection is not available|query_wait_timeout/,
 };
 

@@ -71,9 +71,10 @@ async function examineInTime(
   }
   const databases = problems.slice(0, 1).map(({ kind, level, title, forMs, clients = [] }): DatabaseTrouble => {
     const isWaiting = level === "outage" && (kind === "blocked" || kind === "commits-wait");
+    const warning = kind === "connections" ? "nearly-full" : "warning";
     return {
       ...common,
-      kind: isWaiting ? "stalls" : level === "outage" ? "refuses" : "warning",
+      kind: isWaiting ? "stalls" : level === "outage" ? "refuses" : warning,
       message: title,
       waiting: isWaiting ? clients.flatMap(({ address }) => address ?? []) : [],
       since: forMs === undefined ? null : clock.now() - forMs,

@@ -7,11 +7,12 @@ const trouble = (kind, message, waiting = []) => ({
   databases: [{ name: "orders", host: "db.example.com", workloads, kind, message, waiting, since: null }],
 });
 const well = [deployment(1), replicaSet(1, 9_000), pod("checkout-1-a", { podStatus: { podIP: "10.0.0.7" } })];
-const down = (text: string) =>
+const down = (text: string, facts = trouble("unreachable", "it is unreachable")) =>
   factsOf([deployment(1, 0), replicaSet(1, 9_000), pod("checkout-1-a", { status: crashing() })], {
-    ...trouble("unreachable", "it is unreachable"),
+    ...facts,
     logs: [{ pod: { kind: "Pod", namespace: "shop", name: "checkout-1-a" }, container: "app", text }],
   });
+const nearlyFull = trouble("nearly-full", "the server has 95 of 97 connections in use");
 
 export const databaseCases: readonly Case[] = [
   {
@@ -23,6 +24,16 @@ export const databaseCases: readonly Case[] = [
     cause: "database-fails",
     facts: factsOf(well, trouble("stalls", "9 sessions wait for a lock", ["10.0.0.7"])),
     near: factsOf(well, trouble("refuses", "a user has 3 of 3 connections in use")),
+  },
+  {
+    cause: "database-fails",
+    facts: down('psycopg2.OperationalError: connection to server at "10.0.0.9", port 5432 failed: no answer'),
+    near: down('migration failed: pq: column "total" cannot be cast automatically to type integer'),
+  },
+  {
+    cause: "database-fails",
+    facts: down("FATAL: sorry, too many clients already", nearlyFull),
+    near: down("fatal: cannot parse the price list", nearlyFull),
   },
   {
     cause: "database-at-risk",
