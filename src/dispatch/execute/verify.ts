@@ -133,9 +133,8 @@ function finalOutcome(
     return { outcome: "done", message: outcomes.map((outcome) => outcome.message).join(" ") };
   const last = outcomes.map((outcome) => outcome.message).join(" ");
   if (outcomes.some((outcome) => "isUnknown" in outcome)) return { outcome: "unknown", message: last };
-  const message = tookTooLong
-    ? `Not confirmed within ${Math.round(withinMs / minuteMs)} minutes. Last seen: ${last}`
-    : `Not confirmed: ${last}`;
+  const within = withinMs < minuteMs ? `${withinMs / 1_000} seconds` : `${Math.round(withinMs / minuteMs)} minutes`;
+  const message = tookTooLong ? `Not confirmed within ${within}. Last seen: ${last}` : `Not confirmed: ${last}`;
   return { outcome: "unconfirmed", message };
 }
 

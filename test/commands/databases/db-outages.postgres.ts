@@ -5,7 +5,13 @@ import { once } from "node:events";
 import { dirname, join } from "node:path";
 import { after, test } from "node:test";
 import { promisify } from "node:util";
-import { createDatabase, onStandby, startDatabaseServer, throughPgbouncer } from "../../postgres/databases.ts";
+import {
+  createDatabase,
+  onStandby,
+  openClient,
+  startDatabaseServer,
+  throughPgbouncer,
+} from "../../postgres/databases.ts";
 import { sql } from "../../postgres/fresh.ts";
 import { dataIn } from "../../postgres/server.ts";
 import { openDatabase } from "../../support/databases.ts";
@@ -74,12 +80,29 @@ test("a wait for an advisory lock, and a transaction left open, are warnings", a
   const leader = await openSession(t, shop, "SELECT pg_advisory_lock(1)");
   await (await openSession(t, shop)).start("SELECT pg_advisory_lock(1)");
   const forgotten = await openSession(t, shop, "BEGIN; SELECT FROM orders");
-  const { titles, culprits } = await examine(shop, { ...atOnce, idleTransactionMs: 0 });
+  const { titles, culprits, problems } = await examine(shop, { ...atOnce, idleTransactionMs: 0 });
+  assert.match(problems[0].next, /on purpose.*Act only if they hang/);
   assert.deepEqual(titles, ["warning: 1 session waits for an advisory lock", "warning: 1 transaction was left open"]);
   assert.deepEqual(
     culprits,
     [leader, forgotten].map(({ pid }) => [pid, "kill-session"]),
   );
+});
+
+test("a transaction that still works is not called left open, and the advice is to ask first", async (t) => {
+  await (await openSession(t, shop, "BEGIN")).start("SELECT pg_sleep(600)", "PgSleep");
+  const { titles, problems } = await examine(shop, { idleTransactionMs: 0, longTransactionMs: 0 });
+  assert.deepEqual(titles, ["warning: 1 transaction has run for over 0s"]);
+  assert.match(problems[0].next, /may be a backup.*Ask its owner/);
+});
+
+test("where transactions are serializable and deferrable, the bot does not wait for an open one", async (t) => {
+  const set = (setting: string) => `ALTER DATABASE shop SET default_transaction_${setting};`;
+  await admin(set("isolation = serializable") + set("deferrable = on"));
+  t.after(() => admin("ALTER DATABASE shop RESET ALL"));
+  await openSession(t, shop, "BEGIN; UPDATE orders SET note = 'open'");
+  const { titles, state } = await examine(shop, { idleTransactionMs: 0 });
+  assert.deepEqual([titles, state.unseen], [["warning: 1 transaction was left open"], []]);
 });
 
 test("connections near the limit of a role, the database and the server, and then too many clients", async (t) => {
@@ -139,7 +162,7 @@ test("a busy, healthy database raises no alarm", async (t) => {
   }
 });
 
-test("a standby: no lag behind an idle primary, lag on both sides, a lost primary, and commits that wait for it", async (t) => {
+test("a standby: no lag behind an idle primary, a replayed lock, lag on both sides, a lost primary, and commits that wait for it", async (t) => {
   // The standby needs it too, and gets only the files.
   await admin("ALTER SYSTEM SET max_prepared_transactions = 2");
   const standby = await onStandby(t, shop);
@@ -149,6 +172,15 @@ test("a standby: no lag behind an idle primary, lag on both sides, a lost primar
   const idle = await examine(replica, { lagMs: 0 });
   assert.deepEqual([idle.titles, idle.state.unseen], [[], []]);
   assert.deepEqual((await examine(standby)).titles, ["outage: its address leads to a standby, which takes no write"]);
+  const migration = await openSession(t, shop, "BEGIN; LOCK orders; SELECT pg_current_xact_id()");
+  await admin("CHECKPOINT");
+  await until(standby.adminUrl, "EXISTS (SELECT FROM pg_locks WHERE mode = 'AccessExclusiveLock')");
+  const reader = await openClient(t, standby.appUrl);
+  const reading = reader.query("SELECT FROM orders");
+  await until(standby.adminUrl, "EXISTS (SELECT FROM pg_locks WHERE NOT granted)");
+  assert.match((await examine(replica, atOnce)).problems[0].next, /^End that transaction on the primary/);
+  await migration.client.query("COMMIT");
+  await reading;
   await sql(standby.adminUrl, "ALTER SYSTEM SET recovery_min_apply_delay = '1h'");
   await sql(standby.adminUrl, "SELECT pg_reload_conf()");
   await until(standby.adminUrl, "current_setting('recovery_min_apply_delay') = '1h'");

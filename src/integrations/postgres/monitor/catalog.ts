@@ -36,7 +36,8 @@ export interface Catalog extends Omit<Session, "query"> {
 export const msSince = (time: string): string => `floor(extract(epoch FROM clock_timestamp() - (${time})) * 1000)`;
 
 export async function begin({ query }: Session): Promise<void> {
-  await query("BEGIN READ ONLY");
+  // By a database's defaults, it could be serializable and deferrable, and wait for the transaction that blocks the others.
+  await query("BEGIN ISOLATION LEVEL READ COMMITTED, READ ONLY");
   await query(settings);
 }
 

@@ -50,6 +50,7 @@ export function judgeLocks(state: DatabaseState, limits: Thresholds): readonly P
     const isOld = ageMs(pid) >= limits.oldBlockerMs && (root?.kind !== "autovacuum" || root.preventsWraparound);
     if (!isOld && longestWait(blocked) < limits.lockWaitMs) return [];
     for (const waiter of blocked) explained.add(waiter.pid);
+    if (state.isStandby && root?.kind === "other" && !root.isHere) return [toProblem(blocked, replayedLock)];
     const advice = root === undefined ? advisePrepared(state) : adviseSession(root, others.length, limits);
     return [toProblem(blocked, withQueue(blocked, advice))];
   });
@@ -65,6 +66,15 @@ const unknownBlocker: Advice = {
   next: "Fix any blocker above, and ask again.",
 };
 
+/** On a standby, the process that replays WAL holds the primary's exclusive locks. */
+const replayedLock: Advice = {
+  detail: "This standby has replayed the lock from a transaction on the primary.",
+  next: "End that transaction on the primary. If it has ended, see why replay lags. Stopping sessions here frees nothing.",
+};
+
+const meantAdvisory = "Applications wait for one on purpose too, as when they elect a leader. Act only if they hang.";
+const meantTransaction = "CREATE INDEX CONCURRENTLY waits like this, and blocks no query. Act only if it must hurry.";
+
 function toProblem(blocked: readonly Waiter[], { detail, ...advice }: Advice): Problem {
   const tables = [...new Set(blocked.flatMap(({ lockWait }) => lockWait.table ?? []))];
   const isMeant = blocked.every(({ lockWait }) => meantTypes.includes(lockWait.type));
@@ -79,6 +89,7 @@ function toProblem(blocked: readonly Waiter[], { detail, ...advice }: Advice): P
     forMs,
     clients: blocked,
     ...advice,
+    ...(isMeant && { next: `${isAdvisory ? meantAdvisory : meantTransaction} ${advice.next}` }),
   };
 }
 

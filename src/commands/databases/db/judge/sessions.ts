@@ -1,4 +1,4 @@
-// Finds transactions that were left open, and connections near a limit.
+// Finds transactions that were left open or run long, and connections near a limit.
 
 import type { DatabaseSession, DatabaseState } from "../../../../core/sql/database-state.ts";
 import { counted, plural } from "../../../../core/text/plural.ts";
@@ -19,12 +19,13 @@ export function judgeOpenTransactions(
   const ageMs = ({ transactionMs, stateMs }: DatabaseSession): number => transactionMs ?? stateMs;
   const open = sessions
     .filter(({ pid, isHere, kind, lockWait }) => isHere && kind === "client" && lockWait === null && !named.has(pid))
-    .filter(
-      ({ state, stateMs, transactionMs }) =>
-        (state === "idle in transaction" && stateMs >= limits.idleTransactionMs) ||
-        (transactionMs !== null && transactionMs >= limits.longTransactionMs),
-    )
     .toSorted((a, b) => ageMs(b) - ageMs(a));
+  const isIdle = ({ state, stateMs }: DatabaseSession): boolean =>
+    state === "idle in transaction" && stateMs >= limits.idleTransactionMs;
+  const idle = open.filter(isIdle);
+  const working = open.filter((one) => !isIdle(one) && (one.transactionMs ?? -1) >= limits.longTransactionMs);
+  const toCulprits = (found: readonly DatabaseSession[]) =>
+    found.slice(0, maxCulprits).map((session) => ({ role: "Open in", session, stops: helpfulStops(session) }));
   const isNamed = (isBlocking: boolean): boolean => isBlocking && earlier.length > 0;
   const forgotten = (prepared ?? []).filter((one) => one.ageMs >= limits.idleTransactionMs && !isNamed(one.isBlocking));
   const leftOpen = (count: number, noun: string) =>
@@ -33,11 +34,19 @@ export function judgeOpenTransactions(
       level: "warning",
       title: `${counted(count, noun)} ${plural(count, "was", "were")} left open`,
     }) as const;
-  const ofSessions: Problem = {
-    ...leftOpen(open.length, "transaction"),
+  const ofIdle: Problem = {
+    ...leftOpen(idle.length, "transaction"),
     details: [harm],
-    culprits: open.slice(0, maxCulprits).map((session) => ({ role: "Open in", session, stops: helpfulStops(session) })),
+    culprits: toCulprits(idle),
     next: "A kill rolls it back. To end idle ones in future, set idle_in_transaction_session_timeout.",
+  };
+  const ofWorking: Problem = {
+    kind: "open-transaction",
+    level: "warning",
+    title: `${counted(working.length, "transaction")} ${plural(working.length, "has", "have")} run for over ${formatDuration(limits.longTransactionMs)}`,
+    details: [harm],
+    culprits: toCulprits(working),
+    next: "It is still at work, and may be a backup or a migration. Ask its owner first: stopping it loses all that work.",
   };
   const ofPrepared: Problem = {
     ...leftOpen(forgotten.length, "prepared transaction"),
@@ -46,7 +55,11 @@ export function judgeOpenTransactions(
       .map(({ xid, user, ageMs }) => `Transaction ${xid} of user “${user}” was prepared ${formatDuration(ageMs)} ago.`),
     next: endPrepared,
   };
-  return [...(open.length === 0 ? [] : [ofSessions]), ...(forgotten.length === 0 ? [] : [ofPrepared])];
+  return [
+    ...(idle.length === 0 ? [] : [ofIdle]),
+    ...(forgotten.length === 0 ? [] : [ofPrepared]),
+    ...(working.length === 0 ? [] : [ofWorking]),
+  ];
 }
 
 export function judgeConnections({ sessions, settings, roleLimits }: DatabaseState, limits: Thresholds): Problem[] {
