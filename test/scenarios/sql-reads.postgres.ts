@@ -133,8 +133,13 @@ test("can-i answers for a write with its bound", async () => {
 
 test("a read of a private incident is shown neither outside its channel nor, with its rows, inside", async () => {
   const { room } = await declareIncident(testEnv, "a key has leaked --private");
+  // Gathering the incident's evidence would compete with the deadline for connecting.
+  await testEnv.idle();
   await slack.as(ana).command(room, "/ops", "sql shop -- SELECT note AS heron FROM orders WHERE id = 9");
-  const id = requestIn((await waitForPost(testEnv, room, /r-\w+ waits/)).text);
+  const waits = await waitForPost(testEnv, room, /r-\w+ waits/).catch((error: Error) =>
+    assert.fail(`${error.message}\n${slack.ephemerals(ana).at(-1)?.text}`),
+  );
+  const id = requestIn(waits.text);
   const card = await slack.waitUntil(
     () => slack.directMessages(ben).find(saysOf(id, "waits to be approved")),
     "a card",
@@ -166,10 +171,11 @@ test("Guarantee (databases): After kill -9, a read is not repeated, and its requ
   await testEnv.stopBot();
   const bot = new CrashingBot(testEnv, Date.now, {}, { BOT_PACE: "none" });
   t.after(() => bot.end());
-  await bot.start();
+  await bot.start(1, { isLast: true });
   await approve(testEnv, ben, card);
+  assert.match(await waitForCardText(testEnv, card, /is running|failed/), /is running/);
   await untilRunning(idOf(card), 1);
-  bot.end();
+  bot.kill();
   await bot.gone();
   await untilRunning(idOf(card), 0);
   await testEnv.startBot({ log, pace: noRateLimit });

@@ -51,8 +51,8 @@ export class CrashingBot {
     return this.#child !== null && this.#child.exitCode === null && this.#child.signalCode === null;
   }
 
-  /** Serving when it resolves; so many bots are connected to Slack then. */
-  async start(connected = 1): Promise<void> {
+  /** Serving when it resolves; so many bots are connected to Slack then. After the last start, no next process loads. */
+  async start(connected = 1, { isLast = false } = {}): Promise<void> {
     const { child, loaded } = this.#next ?? load(this.#env);
     this.#next = null;
     this.#child = child;
@@ -71,7 +71,7 @@ export class CrashingBot {
     child.send(orders);
     await said(child, "ready");
     await slack.waitForConnections(connected);
-    if (built === null) this.#next = load(this.#env);
+    if (built === null && !isLast) this.#next = load(this.#env);
   }
 
   async arm(point: CrashPoint): Promise<void> {
