@@ -117,9 +117,10 @@ test("two people who ask the same get a request each, and each output goes to it
   assert.match(await say(`output ${idOf(ofAna)}`, chloe), /Only the requester/);
 });
 
-test("cancel ends a running read in the database", async () => {
+test("a running read holds up no other, and cancel ends it in the database", async () => {
   const card = await approved("--timeout 5m -- SELECT pg_sleep(290)");
   await untilRunning(idOf(card), 1);
+  await outputOf(idOf(await approved("-- SELECT 1")));
   assert.match(await waitForCardText(testEnv, card, /is running/), /\nCancel$/m);
   await say(`cancel ${idOf(card)}`);
   await waitForCardText(testEnv, card, /was cancelled/);
