@@ -130,6 +130,7 @@ function isSecret(text: string, assignment: Assignment, { value, kind }: { value
   const { name, form, index } = assignment;
   const written = text.slice(value.start, value.end);
   if (isHarmless(written) || maskStart.test(written)) return false;
+  if (kind === "prose" && !value.isQuoted && isSqlValue(name, written)) return false;
   if (kind === "config" && substitution.test(written.slice(0, 1_000))) return false;
   if (form === "flag" && (/^(?:--|-\w?$|[|&;<>\\]+$)/.test(written) || name.toUpperCase().endsWith(`-${written}`)))
     return false;
@@ -142,8 +143,14 @@ function isSecret(text: string, assignment: Assignment, { value, kind }: { value
   if (form === "equals" && secretCertainty(name) !== "when-random") return true;
   if (secretCertainty(name) === "always" || (form === "flag" && secretCertainty(name) === "when-assigned"))
     return !isSentence(text, value);
-  const word = written.split(" ", 1)[0]?.replace(/[,;!?)}\]]$/, "") ?? "";
+  const word = written.split(" ", 1)[0]?.replace(/[,!?)}\]]$/, "") ?? "";
   return !isPlainName(word) && !camelCase.test(word);
+}
+
+/** A keyword, the clock or a row's number, with the punctuation that follows it in SQL. */
+function isSqlValue(name: string, written: string): boolean {
+  const keyword = /^(?:null|true|false|now\(\)(?:[+-]interval)?)\)*[,;]?$/i;
+  return keyword.test(written) || (/_id$/i.test(name) && /^\d{1,10};$/.test(written));
 }
 
 /** A vendor or an error: `GitHub`, `NotFound`. */

@@ -97,9 +97,8 @@ export const maskStart = /^(?:\*\*\*|\\?\[redacted|\((?:absent|hidden|removed)[)
 const wholeMask = /^(?:\*+(?: \([0-9a-f]{12}\))?|\[redacted(?:: [\w ]+)?\]|\((?:absent|hidden|removed)[\w ,]*\))$/;
 const switchWord = /^(?:|true|false|yes|no|on|off|null|none|nil|<nil>|undefined|~|[|>][+-]?|\{\}|\[\])$/i;
 const placeholder = /^(?:\$[A-Z_][A-Z0-9_]*$|\$\d$|\$\{(?:env:|file:)?[\w./-]+\}$|\$\([\w<]|\$?\{\{)/;
-/** A parameter or the clock in SQL, or where AWS keeps the secret. */
-const pointer =
-  /^(?:(?:\?|%s|now\(\)|NOW\(\))[);]*|arn:aws[a-z-]*:(?:secretsmanager|ssm|kms):[a-z\d-]+:\d{12}:[\w/:+=.@!-]+)$/;
+/** A parameter of SQL, or where AWS keeps the secret. */
+const pointer = /^(?:(?:\?|%s)[);]*|arn:aws[a-z-]*:(?:secretsmanager|ssm|kms):[a-z\d-]+:\d{12}:[\w/:+=.@!-]+)$/;
 /** Base64 can begin with a slash too, but rarely with a lower-case word after it. */
 const path = /^(?:file:\/\/|[.~]{0,2})\/[a-z][a-z0-9._-]{2,}\/[\w./@-]*$/;
 

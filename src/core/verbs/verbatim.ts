@@ -1,6 +1,7 @@
 // Defines the parameters that take the text after `--`: exact text, or a program with its arguments.
 
 import { isRefusal, type Refusal, refuse } from "../refusal.ts";
+import { redact } from "../secrets/secrets.ts";
 import {
   checkCharacters,
   checkLength,
@@ -86,6 +87,10 @@ function spellCommand(text: string): string {
 
 function spellText(text: string): string {
   const isSafe = !needsEscapes(text) && !/because|--dry-run|^\$'|^\s|\s$/i.test(text);
+  if (isSafe) return text;
   // Redaction reads `\'` as a quote, and would take `\x27` for the start of a random value.
-  return isSafe ? text : escaped(text).replaceAll(/\\(?:\\|x27)/g, (found) => found.replace("x27", "'"));
+  const spelled = escaped(text).replaceAll(/\\(?:\\|x27)/g, (found) => found.replace("x27", "'"));
+  // In `token = b.token;\n` the escape makes the semicolon a part of the value. A secret must stay where redaction finds it.
+  const isMistaken = redact(spelled) !== spelled && redact(text) === text;
+  return isMistaken ? spelled.replaceAll(/=(?= ?[\w.]{1,130};)/g, "\\x3d") : spelled;
 }
