@@ -162,7 +162,11 @@ test("Guarantee (policy): SQL must pass the rules of each of its kinds, and no k
       [everything, deny("sql: write"), writes],
       [everything, deny(`if: 'place.sql == "write"'`), writes],
       [everything, deny("sql: ddl"), "allowed, allowed, denial, allowed, allowed, denial"],
-      [everything, deny("verbs: sql, args: { query: wipe }"), "denial, denial, denial, allowed, allowed, denial"],
+      ...["verbs: sql", "databases: orders", "system: postgres"].map((where) => [
+        everything,
+        deny(`${where}, args: { query: wipe }`),
+        "denial, denial, denial, allowed, allowed, denial",
+      ]),
       [
         everything,
         deny("sql: write"),

@@ -4,7 +4,7 @@ import { getOwn } from "../../core/get-own.ts";
 import type { Match } from "../../core/policy/match.ts";
 import { checkPodCommandsOpen, execVerb } from "../../core/policy/pod-commands.ts";
 import type { Policy, Question } from "../../core/policy/policy.ts";
-import { sqlVerb } from "../../core/records/sql.ts";
+import { sqlTraits, sqlVerb } from "../../core/records/sql.ts";
 import type { RunsText } from "../../core/verbs/verb-traits.ts";
 import { getQuestions } from "./implied.ts";
 import type { MatchResult } from "./match.ts";
@@ -29,7 +29,9 @@ export function findUnnamed(policy: Policy, match: Match, question: Question): s
 /** Free text may be the same as any named one, so what denies a name denies free text too. */
 export function withAnyName(policy: Policy, match: Match, question: Question): Match {
   const text = findRunsText(policy, question.verb);
-  if (text === undefined || !isFreeText(text, question) || !match.verbs.includes(question.verb)) return match;
+  const isOnDatabases = match.databases !== undefined || match.system?.includes(sqlTraits.system) === true;
+  const isOnVerb = match.verbs.includes(question.verb) || (question.verb === sqlVerb && isOnDatabases);
+  if (text === undefined || !isFreeText(text, question) || !isOnVerb) return match;
   const { [text.namedBy]: _, ...args } = match.args;
   return { ...match, args };
 }
