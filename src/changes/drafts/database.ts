@@ -31,7 +31,7 @@ function databaseChange(scope: DatabaseScope, effect: string, input: JsonObject)
 
 /** The risks for the draft of `sql`. */
 export function sqlRisks(input: SqlInput): readonly RiskFact[] {
-  const { kind, otherKinds = [], tables, hiddenCode = [], name } = input;
+  const { kind, otherKinds = [], tables, hiddenCode = [], lostData = [], name } = input;
   const level = kind === "read" ? "medium" : "high";
   const risk = (riskKind: RiskKind, says: string): RiskFact => ({ kind: riskKind, level, says, object: "" });
   const riskOfAny = (riskKind: RiskKind, start: string, names: readonly string[]) =>
@@ -41,7 +41,7 @@ export function sqlRisks(input: SqlInput): readonly RiskFact[] {
   const emptied = names(({ operation }) => operation === "truncate" || operation === "drop");
   const isUnbounded = kind !== "read" && countedRows(input) === null;
   return [
-    ...riskOfAny("data-loss", "It deletes all data of", emptied),
+    ...riskOfAny("data-loss", "It deletes all data of", [...emptied, ...lostData]),
     ...riskOfAny("no-where", "No WHERE narrows it, so it can change every row of", withoutWhere),
     ...([kind, ...otherKinds].includes("ddl") ? [risk("ddl", "It can change the schema, and can lock tables.")] : []),
     ...riskOfAny("hidden-code", "It runs code whose effect the bot can't see", hiddenCode),

@@ -44,6 +44,8 @@ export type SqlInput = {
   readonly hiddenCode?: readonly string[];
   /** What the text does that no count of rows sees, such as "TRUNCATE". */
   readonly uncounted?: readonly string[];
+  /** As in `SqlStatement`. */
+  readonly lostData?: readonly string[];
   /** Each as "orders: blocks all writes". */
   readonly locks?: readonly string[];
   /** As in `SqlInspection`. Without `definitions`, the database was not asked. */

@@ -34,6 +34,8 @@ export interface SqlStatement {
   readonly reads: readonly SqlName[];
   /** The relations that DDL creates, alters or drops. */
   readonly defines: readonly SqlName[];
+  /** What else DDL deletes with its data, such as “column orders.note” or “schema shop”. */
+  readonly lostData: readonly string[];
   readonly functions: readonly SqlName[];
   /** Names after a dot. PostgreSQL runs `t.total` as `total(t)` if there is no such column. */
   readonly fields: readonly string[];

@@ -113,7 +113,10 @@ for (const [text, expected] of [
   ["TABLE killer", /code: pg_catalog.pg_terminate_backend\(\) in query of killer/],
   ["SELECT * FROM pg_stat_activity", /code: {2}\|/],
   ["SELECT * FROM recent WHERE id < 5", /^select orders, select recent \| code: {2}\| rows: null$/],
-  ["DELETE FROM tree WHERE id < length(table_to_xml('customers', true, true, '')::text)", /rows: null$/],
+  [
+    "DELETE FROM tree WHERE id < length(table_to_xml('customers', true, true, '')::text)",
+    /code: pg_catalog.table_to_xml\(\) \| rows: null$/,
+  ],
   ["DELETE FROM tree WHERE id = 1 / 0", /rows: null$/],
   ["CREATE TABLE fresh (a int); INSERT INTO fresh VALUES (1)", /^create fresh, insert fresh.*rows: null$/],
   ["DELETE FROM tree;\n  DELETE FROM tree WHERE '😀' = nope", /^refused: There is no such column: line 2, column 32 /],

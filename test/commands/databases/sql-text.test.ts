@@ -31,6 +31,7 @@ UPDATE users SET password_changed_at = '2026-01-05 10:00' WHERE id = 7
 UPDATE users SET reset_token = NULL WHERE id = 7
 UPDATE users SET password_hash = NULL, must_reset_password = true WHERE id = 7
 UPDATE tokens SET token_expires_at = now() + interval '1 day' WHERE id = 7
+UPDATE tokens SET token_expires_at=now()+interval '1 day' WHERE id = 7
 UPDATE accounts SET tokens = tokens - 1 WHERE id = 7
 UPDATE api_keys SET revoked = true WHERE api_key_id = 12
 DELETE FROM refresh_tokens WHERE expires_at < now()
@@ -84,6 +85,7 @@ test("what has two meanings, or would be hidden, is not requested", () => {
   for (const [line, answer] of [
     ["sql shop\n-- DELETE FROM t;\nSELECT 1", /may be the start of a comment/],
     ["sql shop -- SELECT 1 because I must", /That is my reason/],
+    ["sql shop -- DELETE FROM t --timeout 1m --dry-run\nWHERE id = 1", /The bot's dry run/],
     ["sql shop -- SELECT ‘a’", /curly quotes/],
     ["sql shop -- SELECT ':smile:'", /emoji/],
     ["sql shop -- SELECT\u00a01", /SQL has a no-break space/],

@@ -5,6 +5,7 @@ import { sqlChange, sqlRisks } from "../../../changes/drafts/database.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import type { SqlInput } from "../../../core/records/sql.ts";
 import type { SqlInspection } from "../../../core/sql/inspection.ts";
+import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
@@ -50,10 +51,16 @@ function formatSqlInTitle({ input, statements }: ObservedSql): string {
   if (input.name !== undefined) return input.name;
   if (first === undefined || others.length > 0) return `${statements.length} SQL statements`;
   const changed = [...first.writes.map(({ relation }) => relation), ...first.defines];
-  // In `WITH d AS (DELETE …) SELECT …`, the command alone would pass for a read.
-  const command = first.kind === "write" && /^(?:SELECT|VALUES)$/.test(first.command) ? "a write" : first.command;
+  const command = hidesWrite(first) ? (first.kind === "ddl" ? "DDL and a write" : "a write") : first.command;
   const [table = "", ...more] = new Set((changed.length > 0 ? changed : first.reads).map(({ name }) => name));
   return more.length === 0 && /^\w{1,40}$/.test(table) ? `${command} on ${table}` : command;
+}
+
+/** In `WITH d AS (DELETE …) SELECT …` or `… INSERT …`, the command alone would pass for less than it does. */
+function hidesWrite({ kind, command, writes }: SqlStatement): boolean {
+  const own = command.replace(/^EXPLAIN ANALYZE /, "").toLowerCase();
+  if (kind === "write" && (own === "select" || own === "values")) return true;
+  return own !== "merge" && writes.some(({ operation }) => operation !== own);
 }
 
 /** A read gets none: it would tell about the data before the read is approved. */

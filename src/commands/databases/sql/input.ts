@@ -23,6 +23,7 @@ export function buildInput(
   if (isRefusal(limits)) return limits;
   const hiddenCode = distinct(statements.filter(({ hasHiddenCode }) => hasHiddenCode).map(codeName));
   const uncounted = distinct(statements.flatMap(({ uncountable }) => uncountable ?? []));
+  const lostData = distinct(statements.flatMap((statement) => statement.lostData));
   const locks = distinct(statements.flatMap(lockLines));
   return {
     ...wanted.source,
@@ -33,6 +34,7 @@ export function buildInput(
     tables: listTableUses(statements).map(toSqlTable),
     ...(hiddenCode.length > 0 && { hiddenCode }),
     ...(uncounted.length > 0 && { uncounted }),
+    ...(lostData.length > 0 && { lostData }),
     ...(locks.length > 0 && { locks }),
   };
 }
@@ -41,10 +43,12 @@ const distinct = (items: readonly string[]): readonly string[] => [...new Set(it
 
 const codeName = ({ command }: SqlStatement): string => (command === "DO" ? "DO block" : command);
 
-function listKinds({ kind, command, hasReturning }: SqlStatement): readonly SqlKind[] {
+function listKinds({ kind, command, hasReturning, writes }: SqlStatement): readonly SqlKind[] {
   if (command === "DO" || command === "CALL") return ["ddl", "write"];
   const returnsRows = hasReturning || /^(?:SELECT(?! INTO)|VALUES|EXPLAIN)/.test(command);
-  return returnsRows ? [kind, "read"] : [kind];
+  // `CREATE TABLE … AS WITH gone AS (DELETE …)` is DDL, and deletes rows too.
+  const kinds: readonly SqlKind[] = writes.length > 0 ? [kind, "write"] : [kind];
+  return returnsRows ? [...kinds, "read"] : kinds;
 }
 
 function checkStatements(kind: SqlKind, source: SqlSource, statements: readonly SqlStatement[]): Refusal | null {

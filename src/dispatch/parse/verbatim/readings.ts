@@ -70,8 +70,9 @@ function byPunctuation(reading: Reading): readonly Reading[] {
 const botWords =
   /\$'(?:[^'\\]|\\.)*'|'[^']*'|"(?:[^"\\]|\\.)*"|\\.|(?<!\S)(?:(--dry-run)(?:=\S*)?|(because)(?:\s.*)?)(?!\S)/gis;
 
-/** A comment with more SQL after it is skipped too: as a reason, it would take the WHERE with it. */
-const botWordsInSql = new RegExp(String.raw`--(?!dry-run\b)[^\n]*\n|/\*.{0,1000}?\*/|${botWords.source}`, "gis");
+/** A comment with more SQL after it is skipped too: as a reason, it would take the WHERE with it. A dry run in it is not. */
+const sqlComment = /(?=--)(?:(?!--dry-run\b)[^\n]){2,1000}\n|\/\*.{0,1000}?\*\//;
+const botWordsInSql = new RegExp(`${sqlComment.source}|${botWords.source}`, "gis");
 
 function byBotWords(reading: Reading, words: RegExp): readonly Reading[] {
   const { text: inside, isCode } = withoutCode(reading.text);

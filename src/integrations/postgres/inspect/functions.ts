@@ -14,11 +14,15 @@ function isTrusted({ name, volatility, isBuiltIn, isInstalled, isCompiled, isDef
   return volatility === "i" || (isCompiled && (volatility === "s" || harmlessVolatile.test(name)));
 }
 
+/** They read tables and views that a string names, so the bot can't follow them. */
+const readsByName = /^(?:table|schema|database)_to_xml(?:_and_xmlschema)?$/;
+
 /** The parser has judged the built-in functions that the text names, but not those in a view. */
 export function isHidden(
   found: CatalogFunction,
   { place, login }: { place: string; login: "read" | "write" },
 ): boolean {
+  if (found.isBuiltIn && readsByName.test(found.name)) return true;
   if (found.isBuiltIn) return place !== "" && (refusedFunction(found.name, 0) !== null || writesUncounted(found.name));
   if (isTrusted(found)) return false;
   // A read-only transaction holds the others to their label. An aggregate is IMMUTABLE whatever it calls.

@@ -3,19 +3,19 @@
 import type { A_Expr, BoolExpr, Node, RangeVar } from "libpg-query";
 import { getOwn } from "../../../core/get-own.ts";
 import type { SqlWrite } from "../../../core/sql/statements.ts";
-import { as, listNodes, nameParts, ofType } from "./tree.ts";
+import { as, listNodes, nameParts, ofType, type Visit } from "./tree.ts";
 
 /** The rows that a condition holds for. With `unrelated`, something other than the row decides. */
 type Rows = "all" | "none" | "some" | "unrelated";
 
 export function everyRow(where: Node | undefined, target: RangeVar | undefined): SqlWrite["everyRow"] {
   if (where === undefined) return "no-where";
-  const rows = matchingRows(where, target?.alias?.aliasname ?? target?.relname ?? "");
+  const rows = matchingRows(where, target ?? {});
   if (rows === "all") return "always-true";
   return rows === "unrelated" ? "unrelated-where" : null;
 }
 
-function matchingRows(condition: Node, table: string): Rows {
+function matchingRows(condition: Node, table: RangeVar): Rows {
   if ("BoolExpr" in condition) return combine(condition.BoolExpr, table);
   const test = as("BooleanTest", condition);
   if (test?.arg !== undefined && !test.booltesttype?.endsWith("UNKNOWN")) {
@@ -24,10 +24,11 @@ function matchingRows(condition: Node, table: string): Rows {
   }
   const known = "A_Expr" in condition ? compare(condition.A_Expr) : truthOf(condition);
   if (known !== null) return known ? "all" : "none";
+  if (isInWholeTable(condition, table)) return "all";
   return usesTable(condition, table) ? "some" : "unrelated";
 }
 
-function combine({ boolop, args = [] }: BoolExpr, table: string): Rows {
+function combine({ boolop, args = [] }: BoolExpr, table: RangeVar): Rows {
   const parts = args.map((part) => matchingRows(part, table));
   if (boolop === "NOT_EXPR") return negate(parts[0] ?? "some");
   if (boolop === "OR_EXPR" && hasOpposites(args)) return "all";
@@ -96,10 +97,36 @@ function columnName(node: Node | undefined): string | null {
   return column === undefined ? null : nameParts(column.fields).join(".");
 }
 
-/** A column without a table is taken for the target's, since only the catalog knows better. */
-function usesTable(condition: Node, table: string): boolean {
-  return ofType(listNodes(condition) ?? [], "ColumnRef").some(({ node }) => {
-    const parts = nameParts(node.fields);
-    return (node.fields?.length === 1 && parts.length === 1) || parts.includes(table);
+const isSameTable = (one: RangeVar | undefined, other: RangeVar): boolean =>
+  one?.relname === other.relname && one?.schemaname === other.schemaname;
+
+const visibleName = (table: RangeVar | undefined): string => table?.alias?.aliasname ?? table?.relname ?? "";
+
+/** Finds `id IN (SELECT id FROM the_same_table)`, where the inner WHERE or LIMIT was left out. */
+function isInWholeTable(condition: Node, table: RangeVar): boolean {
+  const { subLinkType, testexpr, operName, subselect } = as("SubLink", condition) ?? {};
+  const { targetList = [], fromClause = [], ...clauses } = as("SelectStmt", subselect) ?? {};
+  const isWhole = Object.keys(clauses).every((key) => ["op", "limitOption", "sortClause"].includes(key));
+  const [outer, inner] = [testexpr, as("ResTarget", targetList[0])?.val].map((n) => columnName(n)?.split(".").at(-1));
+  const isIn = subLinkType === "ANY_SUBLINK" && operName === undefined && outer !== undefined && outer === inner;
+  return isIn && isWhole && fromClause.length === 1 && isSameTable(as("RangeVar", fromClause[0]), table);
+}
+
+/**
+ * A column without a table is taken for the target's, since only the catalog knows better.
+ * In a subquery that reads the same table, it is the subquery's.
+ */
+function usesTable(condition: Node, table: RangeVar): boolean {
+  return ofType(listNodes(condition) ?? [], "ColumnRef").some((column) => {
+    const [parts, name] = [nameParts(column.node.fields), visibleName(table)];
+    if (column.node.fields?.length === 1)
+      return parts.length === 1 && !isInQueryOn(column, (inner) => isSameTable(inner, table));
+    return parts.includes(name) && !isInQueryOn(column, (inner) => visibleName(inner) === name);
   });
+}
+
+function isInQueryOn({ parent }: Visit, test: (table: RangeVar | undefined) => boolean): boolean {
+  if (parent === null) return false;
+  const from = parent.type === "SelectStmt" ? (parent.node.fromClause ?? []) : [];
+  return from.some((item) => test(as("RangeVar", item))) || isInQueryOn(parent, test);
 }

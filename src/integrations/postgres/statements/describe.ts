@@ -2,6 +2,7 @@
 
 import type { SqlName, SqlStatement, SqlWrite } from "../../../core/sql/statements.ts";
 import { commandName, isDdlStatement, isWriteStatement } from "./commands.ts";
+import { lostData } from "./data-loss.ts";
 import { definedRelations, hasCascade } from "./ddl-locks.ts";
 import { takesLock, writesUncounted } from "./functions.ts";
 import { findLocks } from "./locks.ts";
@@ -41,6 +42,7 @@ export function describeStatement(root: Visit, visits: readonly Visit[]): Omit<S
     setColumns: distinct(ofType(running, "ResTarget").flatMap(setColumn)),
     reads: distinct(readRelations(visits).map(({ node }) => relationName(node))),
     defines: distinct(running.flatMap(definedRelations)),
+    lostData: distinct(running.flatMap(lostData)),
     functions: distinct(visits.flatMap(functionNames)),
     fields: distinct(visits.flatMap(fieldNames)),
     operators: distinct(visits.flatMap(operatorNames)),

@@ -1,6 +1,6 @@
 // Finds the first node of a statement that the bot does not run.
 
-import type { TransactionStmtKind } from "libpg-query";
+import type { Node, TransactionStmtKind } from "libpg-query";
 import { isKnownStatement } from "./commands.ts";
 import { refusedFunction } from "./functions.ts";
 import { fieldNames } from "./names.ts";
@@ -116,11 +116,13 @@ function needsNoTransaction({ type, node }: Visit): Refused | null {
   }
 }
 
+const isString = (node: Node | undefined): boolean =>
+  as("A_Const", as("TypeCast", node)?.arg ?? node)?.sval !== undefined;
+
 function callsRefused(visit: Visit): Refused | null {
   const call = visit.type === "FuncCall" ? visit.node : undefined;
   for (const name of call === undefined ? fieldNames(visit) : nameParts(call.funcname).slice(-1)) {
-    if (name === "crypt" && as("A_Const", call?.args?.[0])?.sval !== undefined)
-      return ["The password in crypt()", reasons.password];
+    if (name === "crypt" && isString(call?.args?.[0])) return ["The password in crypt()", reasons.password];
     const reason = refusedFunction(name, call?.args?.length ?? 1);
     if (reason !== null) return [`${name}()`, reason];
   }

@@ -41,6 +41,7 @@ export const moreCases: readonly (readonly [string, string])[] = [
   ["CREATE SERVER s FOREIGN DATA WRAPPER w OPTIONS (conninfo 'host=a password=b')", "A password"],
   ["ALTER SERVER s OPTIONS (ADD url 'postgres://a:b@db/c')", "A password"],
   ["DO $$ BEGIN UPDATE users SET password = NULL; END $$", "ddl!"],
+  ["UPDATE users SET hash = crypt('a'::text, gen_salt('bf'))", "The password in crypt()"],
   ["COMMIT AND CHAIN", "COMMIT"],
   ["SET SESSION CHARACTERISTICS AS TRANSACTION READ WRITE", "SET"],
 ];
