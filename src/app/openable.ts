@@ -34,6 +34,8 @@ export async function checkOpenable(
     const { systems } = openConfiguredSystems(config, { secrets, clock, log, accessTargets: fakes.targets });
     const withheld = systems.all.find((system) => system.withheld !== undefined)?.withheld;
     if (withheld !== undefined) return withheld;
+    const broken = config.namedQueries.length === 0 ? null : await describeBrokenQuery(config);
+    if (broken !== null) return broken;
     if (!fakes.providers && config.identity !== null) identitySecrets(config.identity, secrets);
     webhookToken(config, secrets);
     loadCheckedCallers(config, secrets);
@@ -47,6 +49,14 @@ export async function checkOpenable(
       return `${error.why}. To see what to write, run countersign doctor --unapproved.`;
     return error instanceof Error ? error.message : "it cannot be opened.";
   }
+}
+
+/** The imports are lazy, so that a bot without named queries loads none of this. */
+async function describeBrokenQuery(config: Config): Promise<string | null> {
+  const { findBrokenQueries } = await import("../commands/databases/sql/named-check.ts");
+  const { sqlParser } = await import("../integrations/postgres/statements/index.ts");
+  const [broken] = await findBrokenQueries(config, sqlParser);
+  return broken === undefined ? null : `the named query ${broken.name} can't run. ${broken.why}`;
 }
 
 /** The bot does not start with a channel that it can't see. Returns why, or null. */

@@ -57,6 +57,7 @@ export function actionPorts(commandDeps: CommandDeps): PortsFor {
     catalogue,
     prices: (cluster: string) => deps.config.prices.find((price) => price.cluster === cluster) ?? null,
     namedCommands: () => deps.inForce().podCommands,
+    namedQueries: () => deps.inForce().namedQueries,
     policy: policyView(commandDeps),
     requests: requestsPort(deps, watchers),
     outputs: { show: (id, context) => showOutput(deps, id, context) } satisfies Outputs,

@@ -49,6 +49,7 @@ import { checkImpersonation } from "./doctor/impersonation.ts";
 import { doctorPodCommand } from "./doctor/in-pod.ts";
 import { checkKeys } from "./doctor/keys.ts";
 import { checkListings } from "./doctor/listings.ts";
+import { checkNamedQueries } from "./doctor/named-queries.ts";
 import { checkPins } from "./doctor/pins.ts";
 import { checkPodCommands } from "./doctor/pod-commands.ts";
 import { checkProxy } from "./doctor/proxy.ts";
@@ -211,6 +212,7 @@ const checks: readonly (readonly [what: string, check: Check, ...parts: DoctorPa
   ["groups", checkGroups],
   ["who can act", checkDeadEnds],
   ["commands in pods", checkPodCommands],
+  ["named queries", checkNamedQueries],
   ["sign-in", checkIdentity, "systems"],
   ["agents' tokens", checkAgentTokens, "systems"],
   ["outside systems", checkSystems, "systems"],

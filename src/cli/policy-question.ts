@@ -18,12 +18,13 @@ export function buildSimulatedQuestion(config: Config, given: SimulatedRequest):
   const environmentOf = (cluster: string) => config.clusters.find(({ name }) => name === cluster)?.environment ?? "";
   const { who, agent, beneficiary: givenBeneficiary, incident, ...rest } = given;
   const { databases } = config.policy;
+  const { podCommands: namedCommands, namedQueries } = config;
   const namedPerson = findNamedPerson(given);
   // A beneficiary without a user id is somebody other than the requester.
   const beneficiary =
     givenBeneficiary === undefined ? namedPerson : { userId: "somebody-else", ...namedPerson, ...givenBeneficiary };
   const question = simulateQuestion(
-    { verbs: policyVerbs, access: config.access, environmentOf, namedCommands: config.podCommands, databases },
+    { verbs: policyVerbs, access: config.access, environmentOf, namedCommands, namedQueries, databases },
     {
       ...rest,
       who: { ...simulatedRequester(people, who), ...(agent === undefined ? {} : { agent }) },

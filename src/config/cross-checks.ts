@@ -9,6 +9,7 @@ import { agentOAuthProblems } from "./sections/agent-oauth.ts";
 import { databaseProblems } from "./sections/databases/databases.ts";
 import { installationProblems } from "./sections/installation.ts";
 import { namedCommandProblems } from "./sections/named/pod-commands.ts";
+import { namedQueryProblems } from "./sections/named/queries.ts";
 import { foreignIssuerProblems } from "./sections/on-call.ts";
 import { priceProblems } from "./sections/prices.ts";
 import { promotionProblems } from "./sections/promotion.ts";
@@ -30,6 +31,7 @@ export function crossSectionProblems(config: Config): readonly Problem[] {
     ...promotionProblems(config),
     ...namedCommandProblems(config),
     ...databaseProblems(config),
+    ...namedQueryProblems(config),
   ];
 }
 

@@ -176,6 +176,7 @@ export function policyFacts(config: Config, knownNames: KnownNames): PolicyFacts
     schedules: config.onCall.schedules.map((schedule) => schedule.name),
     access: config.access,
     namedCommands: config.podCommands.map(({ name }) => name),
+    namedQueries: config.namedQueries.map(({ name }) => name),
     setsOnePersonMeets: at(config.policySource, "policy", "onePersonMeets") !== undefined,
   };
 }

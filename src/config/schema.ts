@@ -23,6 +23,7 @@ import { installation } from "./sections/installation.ts";
 import { jobs } from "./sections/jobs.ts";
 import { limits } from "./sections/limits.ts";
 import { podCommands } from "./sections/named/pod-commands.ts";
+import { namedQueries } from "./sections/named/queries.ts";
 import { onCall } from "./sections/on-call.ts";
 import { http, operations } from "./sections/operations.ts";
 import { policy } from "./sections/policy.ts";
@@ -61,6 +62,7 @@ export const configuration = s.object("The one configuration file.", ["clusters"
   schedules,
   podCommands,
   databases,
+  namedQueries,
   incidents,
   afterChange,
   prices,

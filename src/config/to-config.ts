@@ -18,6 +18,7 @@ import { groupConfigs } from "./sections/groups.ts";
 import { identityConfig } from "./sections/identity.ts";
 import { jobsConfig } from "./sections/jobs.ts";
 import { toNamedCommand } from "./sections/named/pod-commands.ts";
+import { toNamedQuery } from "./sections/named/queries.ts";
 import { onCallConfig } from "./sections/on-call.ts";
 import { operationsConfig } from "./sections/operations.ts";
 import { toPolicy } from "./sections/policy.ts";
@@ -83,6 +84,7 @@ export function toConfig(file: JsonObject, extraSections: readonly Section[] = [
     runbooks: parsed.runbooks.map(toRunbook),
     podCommands: (parsed.podCommands ?? []).map(toNamedCommand),
     databases,
+    namedQueries: (parsed.namedQueries ?? []).map(toNamedQuery),
     schedules: parsed.schedules ?? null,
     database: databaseConfig(parsed.database),
     retention: retentionConfig(parsed.retention),

@@ -67,6 +67,7 @@ export interface Deps {
     | "watches"
     | "runbooks"
     | "podCommands"
+    | "namedQueries"
     | "schedules"
     | "incidents"
     | "agents"

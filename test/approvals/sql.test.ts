@@ -344,13 +344,15 @@ test("loading refuses rules about SQL that would not do what they seem to", () =
 });
 
 test("can-i and policy cases say which SQL they mean", () => {
-  const given = { database: "orders", sql: "Write", maxRows: "3", name: "fix" };
+  const given = { database: "orders", sql: "Write", maxRows: "3" };
   assert.deepEqual(canIDatabaseArgs("sql", given), {
-    args: { database: "orders", query: "fix" },
+    args: { database: "orders" },
     sql: { kind: "write", rows: 3 },
   });
+  assert.deepEqual(canIDatabaseArgs("sql", { name: "Fix" }), { args: { query: "fix" } });
   for (const [verb, args] of [
     ["sql", { sql: "drop" }],
+    ["sql", { sql: "read", name: "fix" }],
     ["sql", { maxRows: "-1" }],
     ["db", { sql: "read" }],
     ["restart", { database: "orders" }],

@@ -16,7 +16,7 @@ const allowed: Readonly<Record<string, Readonly<Record<string, number>>>> = {
     "src/changes/display/runbook.ts": 1,
     "src/features/runbooks/model/step-verbs.ts": 1,
     "src/features/approval-service/model/verb.ts": 1,
-    "src/config/sections/named/pod-commands.ts": 1,
+    "src/config/sections/named/version.ts": 1,
     "src/config/sections/runbooks/runbooks.ts": 1,
     "src/integrations/slack/own-posts.ts": 1,
     "src/integrations/slack/render/check.ts": 2,

@@ -86,6 +86,7 @@ export async function openVerbHarness(
     canaries: { checkRouteFree: async () => null, serverFor: () => "prometheus" },
     prices: () => null,
     namedCommands: () => [],
+    namedQueries: () => [],
     datasets: { checkReadable: async () => null, validations: async () => ({ ended: [], running: null }) },
     health: { parts: () => [] },
     systems: noSystems,

@@ -4,6 +4,7 @@ import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Match } from "../../core/policy/match.ts";
 import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { Rule } from "../../core/policy/policy.ts";
+import { sqlVerb } from "../../core/records/sql.ts";
 import { matchesWildcard } from "../../core/text/glob.ts";
 import type { RunsText } from "../../core/verbs/verb-traits.ts";
 
@@ -34,12 +35,14 @@ export function hiddenTextProblems(match: Match, path: Path, facts: PolicyFacts)
 
 /** A denial or a freeze with a misspelt name would stop nothing. Other verbs have an argument `name` too. */
 export function commandNameProblems({ verbs, args }: Match, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
-  const { namedCommands: known = [] } = facts;
-  if (known.length === 0 || verbs.length !== 1 || verbs[0] !== execVerb) return [];
-  return (args.name ?? []).flatMap((actual, index): readonly PolicyProblem[] => {
+  const isSql = verbs[0] === sqlVerb;
+  const known = (isSql ? facts.namedQueries : facts.namedCommands) ?? [];
+  if (known.length === 0 || verbs.length !== 1 || !(isSql || verbs[0] === execVerb)) return [];
+  const key = isSql ? "query" : "name";
+  return (args[key] ?? []).flatMap((actual, index): readonly PolicyProblem[] => {
     if (known.some((name) => matchesWildcard(actual, name))) return [];
-    const message = `There is no named command “${actual}”`;
-    return [{ path: [...path, "args", "name", index], message, actual, known, isWarning: true }];
+    const message = `There is no named ${isSql ? "query" : "command"} “${actual}”`;
+    return [{ path: [...path, "args", key, index], message, actual, known, isWarning: true }];
   });
 }
 

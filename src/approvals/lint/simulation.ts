@@ -38,13 +38,17 @@ export function simulationProblems(given: SimulatedRequest, facts: PolicyFacts):
   ];
 }
 
-/** No statement is parsed here, so a case must give the kind of its SQL. */
+/** No statement is parsed here, so a case must give the kind of its SQL, unless a named query's entry does. */
 function databaseProblems({ verb, waiting = verb, args, sql }: SimulatedRequest, facts: PolicyFacts) {
   const isSql = waiting === sqlVerb;
   const message = isSql ? "Say which kind of SQL it is, with “sql”: read, write or ddl" : "Only the verb sql has “sql”";
   const named = isDatabaseVerb(waiting) && args.database !== undefined ? [args.database] : [];
+  const { namedQueries: known = [] } = facts;
+  const actual = isSql && known.length > 0 ? args.query : undefined;
+  if (actual !== undefined && !known.includes(actual))
+    return [{ path: ["args", "query"], message: `There is no named query “${actual}”`, actual, known }];
   return [
-    ...(isSql === (sql !== undefined) ? [] : [{ path: ["sql"], message }]),
+    ...(isSql === ((sql ?? actual) !== undefined) ? [] : [{ path: ["sql"], message }]),
     ...unknownNameProblems("database", named, facts, ["args", "database"]),
   ];
 }

@@ -4,6 +4,7 @@ import { digestOfText, shortDigest } from "../../core/json/digest.ts";
 import type { Piece } from "../../core/messages/message.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { findSql, type SqlInput, type SqlTable } from "../../core/records/sql.ts";
+import { formatValues } from "../../core/sql/bound-values.ts";
 import { formatList } from "../../core/text/format-list.ts";
 import { counted } from "../../core/text/plural.ts";
 import { visible } from "../../core/text/visible.ts";
@@ -34,12 +35,12 @@ function textPart(text: string): Piece {
 }
 
 function factLines(sql: SqlInput, max: number): readonly string[] {
-  const { name, description, values = [], effects = [], locks = [], timeoutMs, lockTimeoutMs } = sql;
+  const { name, description, effects = [], locks = [], timeoutMs, lockTimeoutMs } = sql;
   const lockWait = lockTimeoutMs === undefined ? "" : `, and ${formatDuration(lockTimeoutMs)} for each lock`;
   const lockLines = locks.map((lock) => `Lock on ${lock}`);
   return [
     ...(name === undefined ? [] : [`Named query ${name}: ${description}`]),
-    ...values.map((value, index) => `$${index + 1} = ${value === null ? "NULL" : JSON.stringify(value)}`),
+    ...formatValues(sql),
     `Kind: ${formatKind(sql)}`,
     ...boundLines(sql),
     ...tableLines(sql.tables, max),

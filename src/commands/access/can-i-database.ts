@@ -24,8 +24,10 @@ export function canIDatabaseArgs(
     refuse("bad-argument", message, "Example: `/ops can-i sql orders --sql write --max-rows 3`");
   if (verb !== sqlVerb && (sql ?? maxRows) !== undefined) return bad("Only sql takes --sql and --max-rows.");
   if (!isDatabaseVerb(verb)) return database === undefined ? {} : bad("Only sql and db take --database.");
-  const args = { ...(database && { database }), ...(name && { query: name }) };
+  const args = { ...(database && { database }), ...(name && { query: name.toLowerCase() }) };
   if (verb !== sqlVerb) return { args };
+  if (name !== undefined)
+    return (sql ?? maxRows) === undefined ? { args } : bad("The entry of a named query fixes --sql and --max-rows.");
   const kind = sqlKinds.find((one) => one === (sql?.toLowerCase() ?? "read"));
   if (kind === undefined) return bad(`--sql takes read, write or ddl, not “${sql}”.`);
   if (!/^\d{1,9}$/.test(maxRows ?? "1")) return bad(`--max-rows takes a number, not “${maxRows}”.`);

@@ -7,7 +7,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { OwnForm } from "../../core/verbs/action.ts";
 import type { KeyValue } from "../../core/verbs/key-values.ts";
 import { checkCommandWords } from "../../core/verbs/verbatim.ts";
-import { parameterField, reasonField } from "../runbooks/parameter-fields.ts";
+import { reasonField, valueFields } from "../runbooks/parameter-fields.ts";
 import type { WantedCommand } from "./draft.ts";
 
 interface NamedArgs {
@@ -81,13 +81,10 @@ export function buildValuesForm(
 ): OwnForm | null {
   const entry = findEntry(all, name);
   if (entry === undefined) return null;
-  const fields = entry.parameters.map((parameter) =>
-    parameterField(parameter, values.find(({ key }) => key === parameter.name)?.value ?? undefined),
-  );
   return {
     title: "Run a named command",
     intro: `${entry.name} in ${fullName(target)}: ${entry.description}`,
     text: `exec ${fullName(target)} ${entry.name}`,
-    fields: [...fields, reasonField(reason)],
+    fields: [...valueFields(entry.parameters, values), reasonField(reason)],
   };
 }

@@ -4,6 +4,7 @@ import { type Message, message } from "../../core/messages/message.ts";
 import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import type { VerbEntry } from "../../core/ports/requests.ts";
+import { sqlVerb } from "../../core/records/sql.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { optionalRest } from "../../core/verbs/params.ts";
@@ -11,6 +12,7 @@ import { isReplaced } from "../../core/verbs/verb-aliases.ts";
 import {
   renderAllVerbs,
   renderNamedCommands,
+  renderNamedQueries,
   renderOverview,
   renderTopic,
   renderVerbDetails,
@@ -25,15 +27,15 @@ export const help = defineRead({
   summary: "Show commands, or search them",
   examples: ["help", "help rollback", "help set image", "help memory"],
   params: { verb: optionalRest({ usage: "WORD", summary: "a command, a topic, or words to search for" }) },
-  needs: ["catalogue", "policy", "identity", "namedCommands"],
-  observe: async ({ catalogue, policy, identity, namedCommands }, args, commandContext): Promise<Message | Refusal> => {
+  needs: ["catalogue", "policy", "identity", "namedCommands", "namedQueries"],
+  observe: async ({ catalogue, policy, identity, ...named }, args, commandContext): Promise<Message | Refusal> => {
     const verbs = catalogue.verbs.filter(({ name, kind }) => {
       const isUseful = !isReplaced(name) && (identity.provider !== null || !signInVerbs.includes(name));
       return isUseful && policy.mayEver(name, kind, commandContext.person);
     });
     if (args.verb === undefined) return renderOverview(verbs);
     const query = args.verb.toLowerCase().replace(/^(?:(?:me|with|on|about|for|to) )+/, "");
-    const page = renderPage(verbs, query, namedCommands);
+    const page = renderPage(verbs, query, named);
     if (page !== null) return page;
     if (catalogue.verbs.some((verb) => hasName(verb, query) && !isReplaced(verb.name)))
       return refuse("no-such-verb", `There is no command “${args.verb}” that you may use here.`, listHint);
@@ -52,10 +54,17 @@ const hasName = ({ name, word, system, asks = [] }: VerbEntry, query: string): b
   [name, word, `${system} ${name}`, ...asks.flatMap((it) => [it, `${it} ${name}`])].includes(query);
 
 /** A word may be a verb, a topic and the first word of other verbs at once. Its page then has all of that. */
-function renderPage(verbs: readonly VerbEntry[], query: string, namedCommands: Ports["namedCommands"]): Message | null {
+function renderPage(
+  verbs: readonly VerbEntry[],
+  query: string,
+  ports: Pick<Ports, "namedCommands" | "namedQueries">,
+): Message | null {
   if (query === "all") return message("All commands", renderAllVerbs(verbs));
   const command = verbs.find((verb) => hasName(verb, query));
-  const named = command?.name === execVerb ? renderNamedCommands(namedCommands()) : [];
+  const named = [
+    ...(command?.name === execVerb ? renderNamedCommands(ports.namedCommands()) : []),
+    ...(command?.name === sqlVerb ? renderNamedQueries(ports.namedQueries()) : []),
+  ];
   const commandParts = command === undefined ? [] : [...renderVerbDetails(command), ...named];
   const titles = verbs.flatMap(({ group }) => [groupTopic(group), group]);
   const title = titles.find((candidate) => candidate.toLowerCase() === query && candidate !== "Help");

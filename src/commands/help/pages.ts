@@ -2,6 +2,7 @@
 
 import { code, type Message, message, type Part, type Piece } from "../../core/messages/message.ts";
 import { formatWorkloadPattern, type NamedCommand } from "../../core/named/command.ts";
+import type { NamedQuery } from "../../core/named/query.ts";
 import { formatNamedUsage } from "../../core/named/values.ts";
 import type { VerbEntry } from "../../core/ports/requests.ts";
 import { essentialVerbs, groupTopic, mainGroup } from "./topics.ts";
@@ -94,15 +95,21 @@ export function renderVerbDetails({ word, summary, usage, examples, flags }: Ver
   ];
 }
 
-export function renderNamedCommands(all: readonly NamedCommand[]): readonly Part[] {
-  const rows = all.map((entry) => [
-    formatNamedUsage(entry),
-    entry.workloads.map(formatWorkloadPattern).join(", "),
-    entry.description,
-  ]);
+export const renderNamedCommands = (all: readonly NamedCommand[]): readonly Part[] =>
+  renderNamed("Named commands", all, ({ workloads }) => workloads.map(formatWorkloadPattern));
+
+export const renderNamedQueries = (all: readonly NamedQuery[]): readonly Part[] =>
+  renderNamed("Named queries", all, ({ databases }) => databases);
+
+function renderNamed<Entry extends NamedCommand | NamedQuery>(
+  heading: string,
+  all: readonly Entry[],
+  listPlaces: (entry: Entry) => readonly string[],
+): readonly Part[] {
+  const rows = all.map((entry) => [formatNamedUsage(entry), listPlaces(entry).join(", "), entry.description]);
   if (rows.length === 0) return [];
   return [
-    { kind: "heading", text: "Named commands" },
+    { kind: "heading", text: heading },
     { kind: "table", columns: ["NAME", "FOR", "WHAT IT DOES"], rows },
   ];
 }

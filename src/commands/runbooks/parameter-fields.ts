@@ -1,7 +1,8 @@
-// Builds the fields of a form that asks for the typed parameters of a runbook or a named command.
+// Builds the fields of a form that asks for the typed parameters of a runbook or a named entry.
 
 import type { FormField } from "../../core/ports/surface.ts";
 import type { Parameter } from "../../core/runbooks/runbook.ts";
+import type { KeyValue } from "../../core/verbs/key-values.ts";
 import { formatParameter } from "./runbooks.ts";
 
 export const reasonField = (reason: string | null | undefined): FormField => ({
@@ -13,6 +14,9 @@ export const reasonField = (reason: string | null | undefined): FormField => ({
   choices: [],
   initial: reason ?? "",
 });
+
+export const valueFields = (parameters: readonly Parameter[], given: readonly KeyValue[]): readonly FormField[] =>
+  parameters.map((one) => parameterField(one, given.find(({ key }) => key === one.name)?.value ?? undefined));
 
 export function parameterField(parameter: Parameter, given: string | undefined): FormField {
   const { name, title = name, type } = parameter;

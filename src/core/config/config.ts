@@ -4,6 +4,7 @@ import type { ClusterName } from "../ids.ts";
 import type { JsonObject } from "../json/json.ts";
 import type { ArgoDestination } from "../kube/argo-destination.ts";
 import type { NamedCommand } from "../named/command.ts";
+import type { NamedQuery } from "../named/query.ts";
 import type { PodCommandsConfig } from "../policy/pod-commands.ts";
 import type { Policy } from "../policy/policy.ts";
 import type { JobLimits } from "../ports/jobs.ts";
@@ -50,6 +51,7 @@ export interface Config {
   readonly podCommands: readonly NamedCommand[];
   /** The databases that people reach. The bot's own is `database`. */
   readonly databases: readonly DatabaseEntry[];
+  readonly namedQueries: readonly NamedQuery[];
   /** The account that runs scheduled commands. null: nothing can be scheduled. */
   readonly schedules: { readonly account: string } | null;
   /**
@@ -344,8 +346,9 @@ export interface PolicyFacts {
   readonly systems?: readonly string[];
   /** The names of the on-call schedules. If absent, no schedule name is refused. */
   readonly schedules?: readonly string[];
-  /** The names of the named commands for `exec`. */
+  /** The names of the named commands for `exec`, and of the named queries for `sql`. */
   readonly namedCommands?: readonly string[];
+  readonly namedQueries?: readonly string[];
   /** The catalogue's roles and other systems; absent where they are not known. */
   readonly access?: Pick<AccessConfig, "roles" | "targets">;
   /** Whether the file states explicitly if one person may count for several rules. */

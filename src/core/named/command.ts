@@ -57,7 +57,7 @@ export function listPlaceholders(word: string): readonly { readonly name: string
 }
 
 /** One pass, so a value is never expanded again. */
-export const fillWord = (word: string, values: NamedValues): string =>
+export const fillWord = (word: string, values: Pick<NamedValues, "get">): string =>
   word.replace(placeholder, (whole, literal?: string, name = "") => literal ?? values.get(name) ?? whole);
 
 /** Many programs read `+x` as an option, and `@x` as the content of a file, also after `=`. The result completes “It …”. */

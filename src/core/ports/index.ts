@@ -2,6 +2,7 @@
 
 import type { PriceList } from "../config/prices.ts";
 import type { NamedCommand } from "../named/command.ts";
+import type { NamedQuery } from "../named/query.ts";
 import type { BreakGlassPort } from "./break-glass.ts";
 import type { Checks } from "./checks.ts";
 import type { Clock } from "./clock.ts";
@@ -45,6 +46,7 @@ export interface Ports {
   readonly prices: PriceList;
   /** Those of the accepted configuration. */
   readonly namedCommands: () => readonly NamedCommand[];
+  readonly namedQueries: () => readonly NamedQuery[];
   /** The planner uses this, not verbs. If it is absent, no change is made by a commit. */
   readonly gitOwner?: Owner;
   /** The planner uses this, not verbs. If it is absent, no edit is made by a Helm upgrade. */

@@ -56,6 +56,9 @@ export type SqlInput = {
   /** With `name`: the values of `$1`, `$2` and so on, and its entry's description. */
   readonly values?: readonly (string | null)[];
   readonly description?: string;
+  /** With `name`: the name of each value, and the version of its entry. */
+  readonly parameters?: readonly string[];
+  readonly version?: string;
 };
 
 /** One kind of statement at a place. */

@@ -2,6 +2,8 @@
 
 import { databasePlaces, sqlPlaces } from "../../changes/database-places.ts";
 import { sqlRisks } from "../../changes/drafts/database.ts";
+import type { DatabaseEntry } from "../../core/config/databases.ts";
+import type { NamedQuery } from "../../core/named/query.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
 import type { SimulatedSql } from "../../core/policy/policy-case.ts";
 import { type DatabaseScope, type SqlInput, sqlTraits, sqlVerb } from "../../core/records/sql.ts";
@@ -9,7 +11,8 @@ import { isTextParam } from "../../core/verbs/text-params.ts";
 import { systemPlace } from "./read-question.ts";
 
 interface DatabaseSimulation {
-  readonly databases: readonly DatabaseScope[];
+  readonly databases: readonly (DatabaseScope & Partial<Pick<DatabaseEntry, "limits">>)[];
+  readonly namedQueries: readonly NamedQuery[];
   readonly environmentOf: (cluster: string) => string;
   readonly sql: SimulatedSql | undefined;
 }
@@ -20,7 +23,10 @@ export function simulateDatabaseCommand(question: Question, simulation: Database
   const database = databases.find(({ name }) => name === question.args.database);
   const places = database === undefined ? anyDatabase(question.places) : databasePlaces(database, environmentOf);
   if (question.verb !== sqlVerb) return { ...question, places };
-  const input = simulatedInput(sql, question);
+  const query = simulation.namedQueries.find(({ name }) => name === question.args.query);
+  const ownLimit = query?.kind === "read" ? database?.limits?.read.maxRows : undefined;
+  const fixed = query && { kind: query.kind, maxRows: query.maxRows ?? ownLimit ?? null };
+  const input = { ...simulatedInput(sql, question), ...fixed };
   const risks = [...new Set([...question.risks, ...sqlRisks(input).map(({ kind }) => kind)])];
   const args = Object.entries(question.args).filter(([key]) => !isTextParam(sqlTraits.runsText, key));
   return { ...question, args: Object.fromEntries(args), places: sqlPlaces(places, input), risks };

@@ -2,12 +2,14 @@
 
 import { readRoleRules } from "../../changes/grants/catalogue-role.ts";
 import { placesOfChange } from "../../changes/object-places.ts";
+import { findQuery } from "../../core/named/query.ts";
 import type { Person } from "../../core/person.ts";
 import type { Place, PolicyRequester, Question } from "../../core/policy/policy.ts";
 import { toPolicyRequester } from "../../core/policy/question.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { SimulatedCommand } from "../../core/ports/requests.ts";
 import type { AccessConfig } from "../../core/records/access.ts";
+import { sqlVerb } from "../../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Target } from "../../core/verbs/params.ts";
@@ -86,13 +88,17 @@ export async function simulateAtPlaces(
   const { databases = [] } = deps.policy();
   if (args.database !== undefined && !databases.some(({ name }) => name === args.database))
     return refuse("bad-argument", `There is no database “${args.database}”.`, "See `/ops help db`");
+  const { namedQueries, podCommands: namedCommands } = deps.inForce();
+  const isNamed = (waiting ?? verb) === sqlVerb && args.query !== undefined;
+  const query = isNamed ? findQuery(namedQueries, args.query ?? "", args.database) : null;
+  if (isRefusal(query)) return query;
   const beneficiary = await findBeneficiary(deps, gains);
   if (isRefusal(beneficiary)) return beneficiary;
   const environmentOf = (cluster: string) => deps.clusters.get(cluster)?.info.environment ?? "";
   const clusters = deps.clusters.as({ kind: "person", person, role: null });
   const access = await withRights(clusters, deps.inForce().access, { role: args.role, target });
   return simulateQuestion(
-    { verbs: deps.verbs, access, environmentOf, databases, namedCommands: deps.inForce().podCommands },
+    { verbs: deps.verbs, access, environmentOf, databases, namedCommands, namedQueries },
     {
       verb,
       args,

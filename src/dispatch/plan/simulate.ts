@@ -3,6 +3,7 @@
 import { typedWordQuestions } from "../../approvals/policy/implied.ts";
 import { type QuestionInput, toQuestion } from "../../approvals/policy/question.ts";
 import type { NamedCommand } from "../../core/named/command.ts";
+import type { NamedQuery } from "../../core/named/query.ts";
 import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
 import type { SimulatedSql } from "../../core/policy/policy-case.ts";
@@ -27,6 +28,7 @@ export interface SimulationDeps {
   readonly access: Pick<AccessConfig, "roles" | "namespace">;
   readonly environmentOf: (cluster: string) => string;
   readonly namedCommands?: readonly NamedCommand[];
+  readonly namedQueries?: readonly NamedQuery[];
   readonly databases?: readonly DatabaseScope[] | undefined;
 }
 
@@ -41,9 +43,9 @@ export function simulateQuestion(deps: SimulationDeps, { typedWord, sql, ...inpu
   const action = deps.verbs.get(input.verb);
   if (action === undefined) throw new Error(`${input.verb} is no verb`);
   if (isDatabaseVerb(input.verb)) {
-    const { databases = [], environmentOf } = deps;
+    const { databases = [], namedQueries = [], environmentOf } = deps;
     const question = toQuestion({ typed: input.verb, ...others, verbKind: action.kind });
-    return simulateDatabaseCommand(question, { databases, environmentOf, sql });
+    return simulateDatabaseCommand(question, { databases, namedQueries, environmentOf, sql });
   }
   if (input.verb !== "breakglass") {
     const question = simulateVerb(deps, action, { typed: input.verb, ...others, verbKind: action.kind });

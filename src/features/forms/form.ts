@@ -17,7 +17,7 @@ import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { resolveTarget } from "../../dispatch/parse/resolve.ts";
 import type { DefaultScope } from "../../dispatch/parse/target-query.ts";
 import { capitalize, fieldHint, fieldLabel } from "./labels.ts";
-import { withNamedCommands } from "./named-commands.ts";
+import { withNamedCommands, withNamedQueries } from "./named-commands.ts";
 import { objectOption, revisionOptions, roleOptions } from "./options.ts";
 import { withPresentValues } from "./present/fields.ts";
 import { formQuestions, type Question } from "./questions.ts";
@@ -68,6 +68,8 @@ export async function buildForm(commandDeps: CommandDeps, context: FormContext, 
   };
   if (action.needs.includes("namedCommands") && action.kind === "change")
     return withNamedCommands(commandDeps.deps, form, found?.object);
+  if (action.needs.includes("namedQueries") && action.kind === "change")
+    return withNamedQueries(commandDeps.deps, form, values.database);
   if (action.present === undefined || found?.object === undefined) return form;
   const reader = { person: context.person, channelId: context.input.origin.channelId };
   return withPresentValues(commandDeps, { ...reader, action, object: found.object, given }, form);

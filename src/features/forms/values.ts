@@ -28,7 +28,7 @@ export function cleanValues({ action }: Parsed, values: FormValues): FormValues 
     allQuestions(action).flatMap(({ key, param }) => {
       const text = Object.hasOwn(values, key) ? (values[key] ?? "") : "";
       const hasPairs =
-        param.isKeyValues || (param.usage === "COMMAND" && /^\s*(?:set +(?:env|config)|exec) /i.test(text));
+        param.isKeyValues || (param.usage === "COMMAND" && /^\s*(?:set +(?:env|config)|exec|sql) /i.test(text));
       const exact = param.place === "verbatim" ? text.replaceAll("\r\n", "\n") : hasPairs ? text : null;
       const value = exact?.trim() ?? plainText(escapedText(text));
       return value === "" ? [] : [[key, value]];

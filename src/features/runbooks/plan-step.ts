@@ -9,6 +9,7 @@ import type { Plan, PlannedChange } from "../../core/records/plan.ts";
 import { effectChanges, objectChanges } from "../../core/records/plan.ts";
 import type { Command } from "../../core/records/planned-runbook.ts";
 import { findPodCommand } from "../../core/records/pod-command.ts";
+import { findSql } from "../../core/records/sql.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
@@ -103,6 +104,8 @@ export async function affectedTargets(
   // Pods come and go, but the approval of a named command holds only for what its entry ran at that time.
   const { name, version, workload } = findPodCommand(effectChanges(changes)) ?? {};
   if (workload !== undefined) reach.push(`${fullName(workload)} by the command ${name} (version ${version})`);
+  const sql = findSql(effectChanges(changes));
+  if (sql !== null) reach.push(`database ${sql.database} by the query ${sql.name} (version ${sql.version})`);
   const release = releaseIn(changes);
   if (release !== undefined) {
     const uid = (await ports.clusters.get(release.cluster)?.identity()) ?? "";

@@ -9,7 +9,9 @@ import { type Delivery, ownerRisks } from "../../core/records/git.ts";
 import { changedObjects, effectChanges, objectChanges, type Plan } from "../../core/records/plan.ts";
 import type { ApprovedStep } from "../../core/records/planned-runbook.ts";
 import { findPodCommand } from "../../core/records/pod-command.ts";
+import { findSql } from "../../core/records/sql.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { formatValues } from "../../core/sql/bound-values.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { formatShellWords } from "../../core/verbs/shell-words.ts";
 import { type InvokedStep, type Planner, planStep } from "./plan-step.ts";
@@ -35,7 +37,9 @@ type RouteDescription = Pick<Plan, "changes" | "title" | "highlights" | "notRest
 function describeToday({ title, changes, notRestored = [], highlights = [] }: RouteDescription): string {
   const { command } = findPodCommand(effectChanges(changes)) ?? {};
   if (command !== undefined) return `${title}: ${formatShellWords(command)}`;
-  return [title, ...notRestored, ...highlights].reduce((all, sentence) => `${all.replace(/\.$/, "")}. ${sentence}`);
+  const sql = findSql(effectChanges(changes));
+  const start = sql === null ? title : `${title}: ${[sql.text, ...formatValues(sql)].join(" · ")}`;
+  return [start, ...notRestored, ...highlights].reduce((all, sentence) => `${all.replace(/\.$/, "")}. ${sentence}`);
 }
 
 const reapprovalNote = "If the run needs approvals, this commit asks for them again.";

@@ -35,7 +35,7 @@ export interface Session {
 
 export interface QueryOptions {
   /** For `$1`, `$2` and so on. */
-  readonly values?: readonly (string | null)[];
+  readonly values?: readonly (string | null | undefined)[];
   /** A deadline before the session's, with the same effect. */
   readonly withinMs?: number;
   /** Default: 10,000. */

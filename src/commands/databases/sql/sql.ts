@@ -5,9 +5,10 @@ import { findDatabase } from "../../../core/ports/databases.ts";
 import { sqlTraits, sqlVerb } from "../../../core/records/sql.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { defineChange } from "../../../core/verbs/action.ts";
-import { parsedFlag, wholeNumber, word } from "../../../core/verbs/params.ts";
+import { optionalKeyValues } from "../../../core/verbs/key-values.ts";
+import { optionalWord, parsedFlag, wholeNumber, word } from "../../../core/verbs/params.ts";
 import { readDuration } from "../../../core/verbs/read-args.ts";
-import { attachedSql, freeSql, sqlScriptParam, statementParam } from "./text.ts";
+import { attachedSql, sqlScriptParam, statementParam } from "./text.ts";
 
 export const sql = defineChange({
   name: sqlVerb,
@@ -16,11 +17,14 @@ export const sql = defineChange({
   summary: "Run SQL in a database: a read, or a write with a bound on its rows",
   examples: [
     "sql orders -- SELECT status FROM orders WHERE id = 1042",
+    "sql orders find-order id=17",
     "sql orders --max-rows 1 because it is stuck -- UPDATE orders SET status = 'paid' WHERE id = 1042",
     "sql orders --timeout 2m -- SELECT status, count(*) FROM orders GROUP BY status",
   ],
   params: {
     database: word({ usage: "DATABASE", summary: "its name in the configuration" }),
+    query: optionalWord({ usage: "NAME", summary: "a query that the configuration names" }),
+    values: optionalKeyValues({ usage: "KEY=VALUE", summary: "its parameters; a form asks for missing ones" }),
     script: sqlScriptParam,
     statement: statementParam,
     maxRows: parsedFlag(
@@ -30,19 +34,21 @@ export const sql = defineChange({
     timeout: parsedFlag({ usage: "DURATION", summary: "the time limit; the database's own if left out" }, readDuration),
   },
   attachment: attachedSql,
-  needs: ["systems", "policy", "checks", "clusters", "clock"],
+  needs: ["systems", "policy", "checks", "clusters", "clock", "namedQueries"],
   observe: async (ports, args, context) => {
     const database = findDatabase(ports.systems, args.database);
     if (isRefusal(database)) return database;
-    const source = freeSql(database.entry.name, args);
-    if (isRefusal(source)) return source;
-    const [{ observeSql }, { draftSql }] = await Promise.all([import("./observe.ts"), import("./draft.ts")]);
-    const facts = await observeSql(
-      ports,
-      { database, source, maxRows: args.maxRows, timeoutMs: args.timeout },
-      context,
-    );
+    const [{ chooseSql }, { observeSql }, { draftSql }] = await Promise.all([
+      import("./named.ts"),
+      import("./observe.ts"),
+      import("./draft.ts"),
+    ]);
+    const wanted = await chooseSql(ports.namedQueries(), database, args);
+    const facts = isRefusal(wanted) ? wanted : await observeSql(ports, { database, ...wanted }, context);
     return isRefusal(facts) ? facts : draftSql(facts, context);
   },
   decide: (draft) => draft,
+  // An agent can't fill in a form, and the refusal names what is missing.
+  form: async ({ namedQueries }, args, { person, reason }) =>
+    person.agent === undefined ? (await import("./named.ts")).buildValuesForm(namedQueries(), args, reason) : null,
 });

@@ -9,7 +9,7 @@ import { readAttachedScript, readScript, scriptParam } from "../../../core/verbs
 import { verbatim } from "../../../core/verbs/verbatim.ts";
 
 /** What runs: free text, or a query of the configuration with its values. */
-export type SqlSource = Pick<SqlInput, "text" | "name" | "values" | "description">;
+export type SqlSource = Pick<SqlInput, "text" | "name" | "description" | "version" | "parameters" | "values">;
 
 const exact = verbatim({ usage: "STATEMENT", summary: "one read, or statements that run in one transaction" });
 

@@ -2,7 +2,6 @@
 
 import type { Config } from "../../../core/config/config.ts";
 import * as s from "../../../core/config/settings.ts";
-import { digestOf, shortDigest } from "../../../core/json/digest.ts";
 import type { Json } from "../../../core/json/json.ts";
 import {
   checkValueStart,
@@ -19,6 +18,7 @@ import { name } from "../../kinds.ts";
 import { checkKnownName } from "../../suggestion.ts";
 import { toParameters } from "../runbooks/parameters.ts";
 import { listedValueProblems, namedParameters } from "./parameters.ts";
+import { entryVersion } from "./version.ts";
 import { wordProblems } from "./word-checks.ts";
 
 const workloadSyntax = new RegExp(`^([\\w.*-]+):([a-z0-9*-]+)/(?:(${workloadKinds.join("|")})/)?([a-z0-9.*-]+)$`);
@@ -81,7 +81,7 @@ function entryProblems({ command, parameters, timeoutMs, job, image }: NamedComm
 export function toNamedCommand({ description, workloads, ...read }: s.ValueOf<typeof entry>): NamedCommand {
   const timeoutMs = read.timeoutMs ?? (read.job ? defaultJobTimeoutMs : defaultTimeoutMs);
   const runs = { ...read, timeoutMs, parameters: toParameters(read.parameters) };
-  const version = shortDigest(digestOf(JSON.parse(JSON.stringify(runs)) as Json));
+  const version = entryVersion(runs);
   return { ...runs, description, workloads: workloads.flatMap(parseWorkload), version };
 }
 

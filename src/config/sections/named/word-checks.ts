@@ -16,7 +16,7 @@ export function wordProblems(command: readonly string[], parameters: readonly Pa
     listPlaceholders(word).flatMap(({ name, before }) => {
       const message = names.includes(name)
         ? checkPlace(name, before, code.get(index))
-        : `There is no parameter “${name}”; ${formatSuggestion(name, names)} For the text {${name}}, write {{${name}}}.`;
+        : formatUnknownPlaceholder(name, names);
       return message === null ? [] : [{ path: ["command", index], message }];
     }),
   );
@@ -29,6 +29,9 @@ export function wordProblems(command: readonly string[], parameters: readonly Pa
     }));
   return [...misplaced, ...unused, ...unreadableProblems(command, names)];
 }
+
+export const formatUnknownPlaceholder = (name: string, names: readonly string[]): string =>
+  `There is no parameter “${name}”; ${formatSuggestion(name, names)} For the text {${name}}, write {{${name}}}.`;
 
 function checkPlace(name: string, before: string, code: CodeWord | undefined): string | null {
   if (code === "script")

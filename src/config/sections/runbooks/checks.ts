@@ -99,15 +99,17 @@ function taskProblems(task: Task, { config, stepCommand }: RunbookCheckContext):
   if (task.kind !== "command" || stepCommand === undefined) return [];
   const parsed = stepCommand(task.command);
   if (isRefusal(parsed)) return problemAt("command", `${parsed.message} ${parsed.hint}`);
-  const { name, params } = parsed.action;
+  const { name, params, runsText } = parsed.action;
   const takesManifest = Object.values(params).some(({ place }) => place === "document");
   if (takesManifest && task.manifest === null) return problemAt("command", `“${name}” needs “manifest” beside it.`);
   if (!takesManifest && task.manifest !== null) return problemAt("manifest", `“${name}” takes no manifest; remove it.`);
-  const named = name === execVerb ? (parsed.typed?.name ?? "") : "";
-  const known = config.podCommands.map((entry) => entry.name);
+  const named = (runsText && parsed.typed?.[runsText.namedBy]) ?? "";
+  const [noun, entries] =
+    name === execVerb ? ["named command", config.podCommands] : ["named query", config.namedQueries];
+  const known = entries.map((entry) => entry.name);
   return [
     ...clusterProblems(["command"], parsed.cluster, config),
-    ...(named === "" || named.includes("{{") ? [] : checkKnownName(["command"], "named command", named, known)),
+    ...(named === "" || named.includes("{{") ? [] : checkKnownName(["command"], noun, named, known)),
   ];
 }
 

@@ -51,7 +51,8 @@ function checkNoComment({ head, tail }: VerbatimLine): Refusal | null {
   return refuse("bad-value", message, "End the first line with two dashes, or put the SQL in a code block.");
 }
 
-const hasName = (parsed: Parsed | Refusal): boolean => !isRefusal(parsed) && parsed.typed.name !== undefined;
+const hasName = (parsed: Parsed | Refusal): boolean =>
+  !isRefusal(parsed) && (parsed.typed.name ?? parsed.typed.query) !== undefined;
 
 interface Meaning extends Pick<Reading, "choices"> {
   readonly parsed: Parsed;

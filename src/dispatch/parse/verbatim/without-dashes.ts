@@ -25,15 +25,17 @@ export function withDashesHint(line: VerbatimLine, parseLine: LineParser): Parse
   if (isRefusal(meant) && meant.code === "contains-credential") return meant;
   const format = (parsed: Parsed): string => commandText(parsed.action, parsed.typed, { ...parsed, place: parsed });
   const name = findPossibleName(start, tail);
+  const { namedBy = "name" } = line.action.runsText ?? {};
+  const [noun, own] = namedBy === "query" ? ["query", "SQL"] : ["command", "A command"];
   if (name !== undefined)
     return refuse(
       "too-many-words",
-      `If ${name} is a named command, give its values as KEY=VALUE.`,
-      `Or let a form ask for each KEY=VALUE: \`/ops ${format({ ...start, typed: { ...start.typed, name } })}\`. A command of your own goes after --.`,
+      `If ${name} is a named ${noun}, give its values as KEY=VALUE.`,
+      `Or let a form ask for each KEY=VALUE: \`/ops ${format({ ...start, typed: { ...start.typed, [namedBy]: name } })}\`. ${own} of your own goes after --.`,
     );
   const whole = isRefusal(meant) ? "" : format(meant);
   const command = whole !== "" && whole.length <= maxSuggestionLength ? whole : `${format(start)} -- COMMAND`;
-  const named = keyValuesParam(line.action) === null ? "" : " A named command takes its values as KEY=VALUE.";
+  const named = keyValuesParam(line.action) === null ? "" : ` A named ${noun} takes its values as KEY=VALUE.`;
   return refuse(
     "too-many-words",
     `${line.action.name} needs -- before the text that it runs.`,
@@ -43,6 +45,8 @@ export function withDashesHint(line: VerbatimLine, parseLine: LineParser): Parse
 
 /** The parser does not know the configured names. A named command takes no flags, and its values rarely look like paths. */
 function findPossibleName({ action, typed }: Parsed, tail: string): string | undefined {
+  // No statement begins with a word that has a dash.
+  if ("query" in action.params) return /^([a-z][a-z\d]*-[a-z\d-]{1,40})\s/i.exec(tail)?.[1];
   if (!("name" in action.params) || Object.keys(typed).some((key) => key !== "target")) return undefined;
   return /^([a-z][a-z\d-]{0,62})(?:\s+\w[\w.:@+=-]*)+$/i.exec(tail.replace(/\sbecause\s.*/is, ""))?.[1];
 }

@@ -39,8 +39,10 @@ export class Statement implements pg.Submittable {
   submit(connection: pg.Connection): void {
     const { values, maxRows, beyondLimit } = this.#options;
     connection.stream.cork();
-    connection.parse({ name: "", text: this.#text, types: [] }, true);
-    connection.bind({ values: [...values] }, true);
+    // The server infers each type (0), but can't for a `$n` that the text skips. That one is a NULL of type text (25).
+    const types = values.map((value) => (value === undefined ? "25" : "0"));
+    connection.parse({ name: "", text: this.#text, types }, true);
+    connection.bind({ values: values.map((value) => value ?? null) }, true);
     connection.describe({ type: "P" }, true);
     // One more row shows that the result goes on. Zero means all.
     connection.execute({ rows: String(beyondLimit === "skip" ? 0 : maxRows + 1) }, true);

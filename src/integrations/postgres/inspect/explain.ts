@@ -3,6 +3,7 @@
 import { type Json, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { ownValues } from "../../../core/sql/bound-values.ts";
 import type { InspectionRequest } from "../../../core/sql/inspection.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import type { Session } from "../port.ts";
@@ -43,7 +44,7 @@ export async function estimateRows(
 
 async function explain(session: Session, request: InspectionRequest, statement: SqlStatement) {
   const prefix = `/* countersign ${request.requestId ?? ""} */ EXPLAIN (FORMAT JSON) `;
-  const values = request.values?.slice(0, statement.parameters.at(-1) ?? 0) ?? [];
+  const values = ownValues(statement.parameters, request.values);
   try {
     await beginReadOnly(session, planningMs);
     const { rows } = await session.query(prefix + statement.text, { values, withinMs: 2 * planningMs });

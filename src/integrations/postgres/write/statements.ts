@@ -1,5 +1,6 @@
 // Sends the statements of a write one by one, under one time limit, and then fires what they deferred.
 
+import { ownValues } from "../../../core/sql/bound-values.ts";
 import type { RollbackCause, WriteJob } from "../../../core/sql/database-writes.ts";
 import type { SqlRows } from "../../../core/sql/output.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
@@ -36,7 +37,7 @@ export async function runStatements(transaction: Transaction, script: Script): P
   for (const { text, line, parameters } of [...statements, fireDeferred]) {
     const withinMs = endsAt - clock.now();
     if (withinMs <= 0) return { kind: "timeout" };
-    const values = (sql.values ?? []).slice(0, parameters.at(-1) ?? 0);
+    const values = ownValues(parameters, sql.values);
     try {
       const { tag, ...rows } = await transaction.queryAsLogin(text, { ...room, values, withinMs, beyondLimit: "skip" });
       tags.push(tag);

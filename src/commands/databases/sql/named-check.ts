@@ -1,0 +1,64 @@
+// Checks a named query with the parser: before its configuration is approved, in `doctor`, and before each plan.
+
+import type { Config } from "../../../core/config/config.ts";
+import type { DatabaseEntry } from "../../../core/config/databases.ts";
+import { fillWord, listPlaceholders } from "../../../core/named/command.ts";
+import { type NamedQuery, numberPlaceholders } from "../../../core/named/query.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import type { SqlParser } from "../../../core/sql/statements.ts";
+import { buildInput } from "./input.ts";
+
+type Parser = Pick<SqlParser, "readStatements">;
+
+export interface BrokenQuery {
+  readonly name: string;
+  readonly why: string;
+}
+
+/** Needs no connection, and does not call the parser unless there is a named query. */
+export async function findBrokenQueries(
+  { namedQueries, databases }: Pick<Config, "namedQueries" | "databases">,
+  parser: Parser,
+): Promise<readonly BrokenQuery[]> {
+  const broken: BrokenQuery[] = [];
+  for (const query of namedQueries) {
+    // The configuration's own checks have compared the limits of all its databases.
+    const database = databases.find(({ name }) => query.databases.includes(name));
+    const why = database === undefined ? "It has no database." : await checkQuery(query, database, parser);
+    if (why !== null) broken.push({ name: query.name, why });
+  }
+  return broken;
+}
+
+/** Returns what is wrong, or null. */
+export async function checkQuery(query: NamedQuery, database: DatabaseEntry, parser: Parser): Promise<string | null> {
+  const { text, parameters } = numberPlaceholders(query.sql);
+  const statements = await parser.readStatements(text);
+  if (isRefusal(statements)) return statements.message;
+  const misplaced = await checkPlaceholders(query.sql, parser);
+  if (misplaced !== null) return misplaced;
+  const ddl = statements.find((one) => one.kind === "ddl" && !one.canExplain && one.parameters.length > 0);
+  if (ddl !== undefined) return `PostgreSQL binds no value in ${ddl.command}, at line ${ddl.line}.`;
+  const wanted = { source: { text, values: parameters }, maxRows: 1, timeoutMs: undefined };
+  const input = buildInput(database, wanted, statements);
+  if (isRefusal(input)) return input.message;
+  const { kind, otherKinds = [] } = input;
+  if (kind !== query.kind) return `Its entry has the kind ${query.kind}, but its SQL has the kind ${kind}.`;
+  return otherKinds.length > 0 && query.maxRows === undefined ? "It is more than DDL, so it needs “maxRows”." : null;
+}
+
+/** Above every number that a query of the allowed length can need. */
+const firstProbe = 10_000;
+
+/** Gives each placeholder a number of its own, so that one in quotes is found even if another has its name. */
+async function checkPlaceholders(sql: string, parser: Parser): Promise<string | null> {
+  let next = firstProbe;
+  const statements = await parser.readStatements(fillWord(sql, { get: () => `$${next++}` }));
+  if (isRefusal(statements)) return statements.message;
+  const bound = statements.flatMap(({ parameters }) => parameters);
+  const lost = listPlaceholders(sql).find((_, index) => !bound.includes(firstProbe + index))?.name;
+  if (lost !== undefined)
+    return `{${lost}} is inside quotes, a comment or a word, where no value is bound. Join texts with ||, as in {${lost}} || '%'.`;
+  const numbered = bound.find((number) => number < firstProbe || number >= next);
+  return numbered === undefined ? null : `It has $${numbered}. Write a parameter's name in braces instead.`;
+}

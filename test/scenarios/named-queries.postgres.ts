@@ -1,0 +1,138 @@
+// Tests named queries with the whole bot on the real PostgreSQL: typed, in forms, by agents, in runbooks, and after a change.
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { after, test } from "node:test";
+import { parse, stringify } from "yaml";
+import { DEMO_ACCOUNT } from "../../demo/runbooks.ts";
+import { createDatabase, startDatabaseServer } from "../postgres/databases.ts";
+import { sharedAgentTestEnv } from "../support/agents.ts";
+import {
+  approve,
+  cardOf,
+  idOf,
+  messageText,
+  requestChange,
+  requestIn,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
+import { fieldsOf, openFormOf, submitForm } from "../support/forms.ts";
+import { callTool, textOf } from "../support/mcp.ts";
+import { waitForRunText } from "../support/runbooks.ts";
+import { errorsOf, nextCard } from "../support/scenario-steps.ts";
+import { readValue } from "../support/sql-writes.ts";
+import { ana, ben } from "../support/test-env.ts";
+
+const tables = `CREATE TABLE orders AS SELECT id, 'new' AS status, 'tangerine' AS note FROM generate_series(1, 20) id;
+  CREATE TABLE notes (note text)`;
+const database = await createDatabase(await startDatabaseServer({ after }), "orders", tables);
+const page = readFileSync(new URL("../../docs/use/named-queries.md", import.meta.url), "utf8");
+const { namedQueries } = parse(/```yaml\n(.*?)```/s.exec(page)?.[1] ?? "");
+const approvals = { count: 1, from: "payments-leads" };
+const rules = [
+  { name: "all", when: { actions: ["read", "own", "change"] }, allow: true },
+  { name: "approved", when: { verbs: ["policy apply", "run runbook"] }, approvals },
+  { name: "find", when: { verbs: "sql", args: { query: "find-order" } }, allow: true },
+  { name: "hold", when: { verbs: "sql", args: { query: "hold-order" } }, limits: { rows: 2 }, approvals },
+];
+const steps = [
+  { name: "find", command: "sql orders find-order id={{id}}" },
+  { name: "hold", command: "sql orders hold-order id={{id}} why=run" },
+];
+const runbook = { title: "Hold", version: 1, account: "runbooks", parameters: { id: { type: "integer" } } };
+const sections = {
+  databases: [database.entry],
+  namedQueries,
+  policy: { rules },
+  limits: { commandsPerMinute: 1000, votesPerMinute: 1000 },
+  accounts: [{ name: "runbooks", title: "Runbooks", user: DEMO_ACCOUNT }],
+  runbooks: [{ ...runbook, name: "hold", steps }],
+};
+const testEnv = await sharedAgentTestEnv({
+  config: (text) => stringify({ ...parse(text), ...sections }, { aliasDuplicateObjects: false, lineWidth: 0 }),
+});
+const { slack } = testEnv;
+const say = (text: string, user = ana) => sendCommand(testEnv, user, text);
+const ask = (text: string) => requestChange(testEnv, ana, text);
+const statusOf = (id: number) => readValue(database, `SELECT status FROM orders WHERE id = ${id}`);
+
+const editConfig = (from: string, to: string) =>
+  writeFileSync(testEnv.configFile, readFileSync(testEnv.configFile, "utf8").replaceAll(from, to));
+
+async function changeConfig(from: string, to: string): Promise<void> {
+  editConfig(from, to);
+  const card = await ask("policy apply because of the query");
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done/);
+}
+
+test("a rule allows a read by its name, and no free SQL", async () => {
+  const card = await ask("sql orders find-order id=17");
+  const shown = await waitForCardText(testEnv, card, /is done|failed/);
+  assert.match(shown, /Read 1 row/);
+  assert.match(await say(`output ${idOf(card)}`), /17 +new +tangerine/);
+  assert.doesNotMatch(await say("sql orders -- SELECT 1"), /\br-[a-z0-9]{7}\b/);
+  assert.match(await say("help sql"), /find-order id=ID.*Shows one order/s);
+  assert.match(await say("can-i sql orders --name hold-order"), /Yes, after approval/);
+  assert.match(await say("can-i sql orders --name hold"), /no named query “hold”/);
+});
+
+test("each statement of a write gets its own values, whatever they hold", async () => {
+  const why = "it's'); DELETE FROM orders; -- \\ $1";
+  const card = await ask(`sql orders hold-order id=1 why="${why}"`);
+  assert.match(messageText(card), /WHERE id = \$1.*\$1 \(id\) = "1"\n\$2 \(why\) = "it's'\); DELETE/s);
+  assert.match(messageText(card), /Estimate: about 2 rows/);
+  await approve(testEnv, ben, card);
+  assert.match(await waitForCardText(testEnv, card, /is done|failed/), /is done/);
+  assert.deepEqual([await statusOf(1), await readValue(database, "SELECT note FROM notes")], ["held", why]);
+});
+
+test("a form offers the database's queries, and then asks for each value", async () => {
+  await openFormOf(slack, ana, "sql orders");
+  assert.match(String(fieldsOf(slack, ana).query?.options), /find-order \/ Shows one order,hold-order/);
+  await submitForm(slack, ana, { query: "hold-order" });
+  assert.deepEqual(Object.keys(fieldsOf(slack, ana)), ["id=", "why=", "reason"]);
+  await submitForm(slack, ana, { "id=": "2", "why=": "O'Brien; -- formed" });
+  await slack.waitForMessage((one) => messageText(one).includes(`(why) = "O'Brien; -- formed"`), 20_000);
+});
+
+test("an agent proposes a named query, and gets none of its rows", async () => {
+  const agent = { url: testEnv.mcpUrl, token: testEnv.tokenFor(ana) };
+  const propose = async (command: string) =>
+    textOf(await callTool(agent, "propose_change", { command, reason: "late" }));
+  assert.doesNotMatch(await propose("sql orders -- SELECT 1"), /\br-[a-z0-9]{7}\b/);
+  assert.match(await propose("sql orders find-order"), /needs a value for id/);
+  const card = await cardOf(testEnv, requestIn(await propose("sql orders find-order id=3")));
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done/);
+  const answer = textOf(await callTool(agent, "output", { request: idOf(card) }));
+  assert.doesNotMatch(answer, /tangerine/);
+  assert.match(answer, /rule/i);
+  assert.match(await say(`output ${idOf(card)}`), /tangerine/);
+});
+
+test("a run's card shows the SQL, its approval covers the steps, and only its starter sees the rows", async () => {
+  const card = await ask("run hold id=4");
+  assert.match(messageText(card), /UPDATE orders SET status = 'held'.*\$1 \(id\) = "4"/s);
+  await approve(testEnv, ben, card);
+  await waitForRunText(testEnv, idOf(card), /is done/);
+  assert.equal(await statusOf(4), "held");
+  assert.match(await say(`runs ${idOf(card)}`), /tangerine/);
+  assert.doesNotMatch(await say(`runs ${idOf(card)}`, ben), /tangerine/);
+});
+
+test("Guarantee (approvals): A changed named query runs neither for a waiting request nor for a run that was requested before", async () => {
+  const [waiting, run] = [await ask("sql orders hold-order id=5 why=x"), await ask("run hold id=6")];
+  editConfig("UPDATE orders", "UPDAT orders");
+  assert.match(await say("policy apply because of a typo"), /named query hold-order can't run.*Syntax error/s);
+  await changeConfig("UPDAT orders SET status = 'held'", "UPDATE orders SET status = 'lost'");
+  await approve(testEnv, ben, run);
+  assert.match(messageText(await nextCard(testEnv, run)), /'lost'/);
+  await approve(testEnv, ben, waiting);
+  const again = await nextCard(testEnv, waiting);
+  assert.match(messageText(again), /'lost'/);
+  await changeConfig("hold-order", "keep-order");
+  await approve(testEnv, ben, again);
+  await waitForCardText(testEnv, again, /no named query “hold-order”/);
+  assert.deepEqual([await statusOf(5), await statusOf(6), errorsOf(testEnv)], ["new", "new", []]);
+});
