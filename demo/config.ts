@@ -3,6 +3,7 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { callerSection } from "./caller.ts";
+import { databaseRules, databaseSections } from "./database/section.ts";
 import { drillRule } from "./drills.ts";
 import { gitSection } from "./git/section.ts";
 import { incidentSections } from "./incidents.ts";
@@ -22,6 +23,11 @@ export interface DemoCluster {
   readonly context: string | null;
 }
 
+export interface OptionalParts {
+  /** It needs PGlite, and a sign-in. */
+  readonly hasDatabase?: boolean;
+}
+
 export interface SavedConfig {
   readonly file: string;
   /** Where the file went that was for another cluster. */
@@ -38,6 +44,7 @@ export async function ensureConfig(
   directory: string,
   cluster: DemoCluster,
   wanted: SignInAddresses | null,
+  parts: OptionalParts = {},
 ): Promise<SavedConfig> {
   const file = join(directory, "countersign.yaml");
   const before = existsSync(file) ? readFileSync(file, "utf8") : null;
@@ -51,7 +58,7 @@ export async function ensureConfig(
   const replaced = before === null ? null : join(directory, "countersign.before.yaml");
   if (replaced !== null) renameSync(file, replaced);
   const signIn = wanted === null ? null : await freeAddresses(wanted);
-  writeFileSync(file, demoConfig(directory, [cluster], signIn), { mode: 0o600 });
+  writeFileSync(file, demoConfig(directory, [cluster], signIn, parts), { mode: 0o600 });
   return { file, replaced, signIn };
 }
 
@@ -60,9 +67,11 @@ export function demoConfig(
   directory: string,
   clusters: readonly DemoCluster[],
   signIn: SignInAddresses | null = null,
+  parts: OptionalParts = {},
 ): string {
   const known = signIn === null ? "" : ", assurance: directory";
   const idp = (groups: string): string => (signIn === null ? "" : `\n    idpGroups: ${groups}`);
+  const hasDatabase = signIn !== null && parts.hasDatabase === true;
   const listed = clusters.map((cluster, index) => clusterLines(cluster, { isFirst: index === 0, signIn })).join("");
   return `# The demo's configuration. Change it, then type /ops policy; countersign.example.yaml shows everything.
 command: /ops
@@ -93,7 +102,7 @@ policy:
       approvals:
         count: 2
         from: [payments-leads, platform]
-${signIn === null ? "" : `${stepUpRule}${runbookRule(`groups: engineers${known}`)}${systemsRule(`groups: engineers${known}`)}${podCommandRules(`groups: engineers${known}`)}`}    - name: dangerous-pods
+${signIn === null ? "" : `${stepUpRule}${runbookRule(`groups: engineers${known}`)}${systemsRule(`groups: engineers${known}`)}${podCommandRules(`groups: engineers${known}`)}`}${hasDatabase ? databaseRules(`groups: engineers${known}`) : ""}    - name: dangerous-pods
       when:
         actions: change
         risks: [pod-privileged, host-path, host-namespace, rbac-escalation]
@@ -109,7 +118,7 @@ ${signIn === null ? "" : drillRule(`groups: engineers${known}`) + watchRules(`gr
       when: { verbs: halt, groups: engineers${known} }
       allow: true
       replaces: two-people
-${signIn === null ? "" : accessSection + runbookSections + podCommandsSection(clusters[0]?.name ?? "") + watchesSection + incidentSections + demoPrices}audit:
+${signIn === null ? "" : accessSection + runbookSections + podCommandsSection(clusters[0]?.name ?? "") + watchesSection + incidentSections + demoPrices}${hasDatabase ? databaseSections : ""}audit:
   checkpoints: ${JSON.stringify(`${directory}/checkpoints`)}
 ${signIn === null ? "" : `${identitySection(signIn)}${agentsSection}${systemSections(clusters[0]?.name ?? "")}${gitSection}`}http:
   port: ${signIn?.botPort ?? "0"}

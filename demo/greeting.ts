@@ -85,6 +85,39 @@ export const execGreeting: PageState["greeting"] = [
   },
 ];
 
+export const databaseGreeting: PageState["greeting"] = [
+  {
+    as: "U0ANA0001",
+    where: "#payments",
+    text: "/ops db orders",
+    why: "A forgotten transaction blocks three queries. Press Kill session 4711, and approve as Ben. These sessions are played.",
+  },
+  {
+    as: "U0ANA0001",
+    where: "#payments",
+    text: "/ops sql orders find-order id=1042",
+    why: "A query that the configuration names takes no approval. Its rows go to Ana alone.",
+  },
+  {
+    as: "U0ANA0001",
+    where: "#payments",
+    text: "/ops sql orders -- SELECT id, status, total FROM orders WHERE id > 1040 ORDER BY id",
+    why: "A read of her own takes Ben's approval. It really runs, in PGlite.",
+  },
+  {
+    as: "U0ANA0001",
+    where: "#payments",
+    text: "/ops sql orders --max-rows 1 because it is paid -- UPDATE orders SET status = 'paid' WHERE id = 1042",
+    why: "A write takes Ben and Finn, and may change only as many rows as they approve.",
+  },
+  {
+    as: "U0ANA0001",
+    where: "#payments",
+    text: "/ops sql orders --max-rows 1 because it is a duplicate -- DELETE FROM orders WHERE id = 1043",
+    why: "The order's three items would go with it. That is four rows, so the bot rolls it back.",
+  },
+];
+
 export const agentGreeting = (mcpUrl: string): PageState["greeting"][number] => ({
   as: "U0ANA0001",
   where: "#general",

@@ -20,11 +20,21 @@ import { seedMigratedRollout, seedRollouts } from "./cluster/seed/rollouts.ts";
 import { seedStorefront } from "./cluster/seed/storefront.ts";
 import { clusterTls } from "./cluster-tls.ts";
 import { type DemoCluster, ensureConfig } from "./config.ts";
+import { isLibraryInstalled } from "./database/library.ts";
+import { portVariable } from "./database/section.ts";
+import { startDemoDatabase } from "./database/server.ts";
 import { lockDirectory } from "./directory-lock.ts";
 import { seedCoupons, startDemoGit } from "./git/start.ts";
 import { appRights } from "./gitops/seed.ts";
 import { seedApps, startControllers } from "./gitops/start.ts";
-import { agentGreeting, demoGreeting, execGreeting, gitGreeting, signInGreeting } from "./greeting.ts";
+import {
+  agentGreeting,
+  databaseGreeting,
+  demoGreeting,
+  execGreeting,
+  gitGreeting,
+  signInGreeting,
+} from "./greeting.ts";
 import { startNightlyRuns } from "./nightly-runs.ts";
 import { scenarioOf } from "./outage.ts";
 import { dataProgram } from "./quality/programs.ts";
@@ -97,7 +107,9 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
     if (sample !== null) closing.push(() => sample.stop(), startNightlyRuns(sample.objects));
     const wanted = sample === null ? null : portsBeside(options.port);
     const before = configText(directory);
-    const kept = await ensureConfig(directory, demoCluster(directory, kubeconfig, options.context), wanted);
+    const hasLibrary = isLibraryInstalled();
+    const cluster = demoCluster(directory, kubeconfig, options.context);
+    const kept = await ensureConfig(directory, cluster, wanted, { hasDatabase: hasLibrary });
     const configured = loadConfigured(kept.file);
     acceptOwnChange(directory, before, configured.config);
     const signIn = kept.signIn === null ? null : await startDemoSignIn(kept.signIn);
@@ -127,6 +139,9 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       closing.push((await startControllers(asAdmin, 1_500, failed, git?.hosted)).stop);
       for (const object of onApps) sample.objects.put(object);
     }
+    const hasDatabase = configured.config.databases.some(({ url }) => url.includes(portVariable));
+    const database = hasDatabase ? await startDemoDatabase(directory, options.log) : null;
+    if (database !== null) closing.push(database.stop);
     const { agents, identity: signsIn } = configured.config;
     const mcpUrl = agents === null || signsIn === null ? null : resourceUrl(signsIn.baseUrl);
     const further = [
@@ -134,6 +149,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       ...(mcpUrl === null ? [] : [agentGreeting(mcpUrl)]),
       ...(hasGit ? [gitGreeting] : []),
       ...(sample !== null && configured.config.podCommands.length > 0 ? execGreeting : []),
+      ...(hasDatabase ? databaseGreeting : []),
     ];
     const slack = await startLocalSlack({
       port: options.port,
@@ -149,7 +165,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
     closing.push(() => systems.stop());
     const identity = signIn?.secrets ?? null;
     const { openBroker } = systems;
-    const named = (variable: string) => git?.named(variable) ?? systems.named(variable);
+    const named = (variable: string) => git?.named(variable) ?? database?.named(variable) ?? systems.named(variable);
     const botIn: DemoBotOptions = { slack, identity, named, openBroker, log: options.log };
     const bot = await startConfigured(
       configured,
@@ -165,6 +181,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       canSignIn: signIn !== null,
       mcpUrl,
       hasGit,
+      lacksDatabaseLibrary: sample !== null && !hasLibrary,
       callerPort: configured.config.file["approval-service"] === undefined ? null : bot.port,
     });
     return { pageUrl: slack.pageUrl, welcome, ended: bot.ended, slack, sample, stop };

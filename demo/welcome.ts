@@ -1,5 +1,6 @@
 // Builds the text that the terminal shows when the demo is up.
 import { callerCommand } from "./caller.ts";
+import { installCommand } from "./database/library.ts";
 import { demoGreeting, gitGreeting, signInGreeting } from "./greeting.ts";
 
 export interface WelcomeFacts {
@@ -10,6 +11,7 @@ export interface WelcomeFacts {
   /** Null where the configuration has no agents. */
   readonly mcpUrl: string | null;
   readonly hasGit: boolean;
+  readonly lacksDatabaseLibrary?: boolean;
   /** Where the approval service listens; null where the configuration has no caller. */
   readonly callerPort: number | null;
 }
@@ -50,6 +52,9 @@ export function welcomeText(facts: WelcomeFacts): string {
     callerPort === null
       ? ""
       : `\n  As a pipeline, ask for an approval of your own action:\n     ${callerCommand(callerPort)}\n`;
+  const database = facts.lacksDatabaseLibrary
+    ? `\n  For a sample database, install PGlite beside countersign, and start with --fresh:\n     ${installCommand}\n`
+    : "";
   const replaced =
     kept.replaced === null
       ? ""
@@ -58,7 +63,7 @@ export function welcomeText(facts: WelcomeFacts): string {
 Countersign is running, with a local Slack${isSample ? " and a sample cluster" : ""}. No account is needed.
 
   Open    ${pageUrl}
-${steps}${signIn}${agent}${git}${caller}
+${steps}${signIn}${agent}${git}${caller}${database}
   The policy is in ${kept.file}: change it and start again.${replaced}
   Ctrl-C stops it; the next start goes on where this one ended, --fresh starts over.
 

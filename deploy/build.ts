@@ -15,6 +15,8 @@ const repository = fileURLToPath(new URL("..", import.meta.url));
 
 /** What others import as `countersign/operator-kit`. Only it comes with types. */
 const kit = { in: "src/operator-kit/index.ts", out: "src/operator-kit" };
+/** PGlite itself is not bundled: the thread loads it where somebody has installed it. */
+const demoDatabase = { in: "demo/database/worker.ts", out: "demo/database/worker" };
 const declaring = "--declaration --emitDeclarationOnly --noCheck --module nodenext --types node --rootDir .";
 
 /** Replaces the folder whole. Rejects with the compiler's own words when the types do not fit. */
@@ -28,7 +30,7 @@ export async function build(dist: string, commit = detectCommit(repository)): Pr
   execFileSync(compiler, ["-p", join(repository, "tsconfig.build.json"), "--noEmit"], { stdio: "inherit" });
   const types = [kit.in, "--ignoreConfig", ...declaring.split(" "), "--outDir", join(dist, "types")];
   execFileSync(compiler, types, { cwd: repository, stdio: "inherit" });
-  const files = await bundle([{ in: "src/cli.ts", out: "src/cli" }, kit, ...workers], dist);
+  const files = await bundle([{ in: "src/cli.ts", out: "src/cli" }, kit, ...workers, demoDatabase], dist);
   writeFileSync(join(dist, "THIRD-PARTY-LICENSES"), noticesOf(repository, files));
   // The page is plain JavaScript and CSS for the browser: nothing to compile, but the types of its modules stay behind.
   const page = join("demo", "slack", "page");

@@ -8,7 +8,7 @@ import type { Log } from "../../src/core/ports/log.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openStore } from "../../src/store/open.ts";
 import type { JsonObject } from "../cluster/json.ts";
-import { demoConfig } from "../config.ts";
+import { demoConfig, type OptionalParts } from "../config.ts";
 import { demoPeople } from "../idp/people.ts";
 import { originOf, type SignInAddresses } from "../sign-in/addresses.ts";
 import { isObj, listOf, objsOf } from "../slack/read.ts";
@@ -25,10 +25,15 @@ export interface MergedConfig {
 }
 
 /** The demo's configuration with the top-level sections of `own` in place of its own. */
-export function mergeConfig(directory: string, addresses: SignInAddresses, own: InputFile | null): MergedConfig {
+export function mergeConfig(
+  directory: string,
+  addresses: SignInAddresses,
+  own: InputFile | null,
+  parts: OptionalParts = {},
+): MergedConfig {
   const sample = { kubeconfig: join(directory, "kubeconfig"), context: "production" };
   const config = parseDocument(
-    demoConfig(directory, [{ name: "production", environment: "production", ...sample }], addresses),
+    demoConfig(directory, [{ name: "production", environment: "production", ...sample }], addresses, parts),
   );
   // A script types faster than a person.
   config.set("limits", { commandsPerMinute: 1_000, votesPerMinute: 1_000 });

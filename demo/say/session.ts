@@ -6,6 +6,7 @@ import { readConfig } from "../../src/cli/settings.ts";
 import type { Config } from "../../src/core/config/config.ts";
 import type { Log, LogFields } from "../../src/core/ports/log.ts";
 import type { ObjectAccess } from "../cluster/objects.ts";
+import { isLibraryInstalled } from "../database/library.ts";
 import { freeAddresses } from "../sign-in/addresses.ts";
 import { defaultCommands } from "../slack/seed.ts";
 import { startDemo } from "../start.ts";
@@ -21,7 +22,9 @@ const warn = (line: string): void => void process.stderr.write(`${line}\n`);
 /** Resolves with the exit code. Throws where the user's files keep the demo from starting. */
 export async function runSession(options: Options, directory: string): Promise<number> {
   const addresses = await freeAddresses({ botPort: 0, idpPort: 0 });
-  const { text, ignored } = mergeConfig(directory, addresses, options.config);
+  // Its rules and its named query would not fit another file's policy or databases.
+  const hasDatabase = options.config === null && isLibraryInstalled();
+  const { text, ignored } = mergeConfig(directory, addresses, options.config, { hasDatabase });
   if (ignored.length > 0) warn(`These sections stay the demo's: ${ignored.join(", ")}.`);
   if (options.printsConfig) {
     print([text.trimEnd()]);

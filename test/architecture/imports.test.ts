@@ -113,6 +113,7 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   ajv: ["src/config", "src/audit", "src/integrations/operators/schema", "test"],
   "@bufbuild/": ["src/approvals/cel", "test"],
   "libpg-query": ["src/integrations/postgres/statements"],
+  "@electric-sql/": ["demo/database"],
   "ical.js": ["src/integrations/ical"],
   yaml: [
     "src/config",

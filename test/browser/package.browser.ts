@@ -25,6 +25,7 @@ test("the packed files run the demo by themselves", async (t) => {
     ...Object.values(assets).map((asset) => `dist/src/integrations/pictures/${builtName(asset)}`),
     ...pageFiles.map((file) => `dist/${file}`),
     ...globSync("deploy/{runbooks,helm}/**/*.{yaml,json,tpl}", { cwd: repository }),
+    "dist/demo/database/worker.js",
     "dist/src/cli.js",
     "dist/src/operator-kit.js",
     "dist/types/src/operator-kit/index.d.ts",

@@ -24,6 +24,8 @@ test("every thread of the bot has its file", () => {
 const triedElsewhere = [
   "demo/cluster/schema/generate.ts",
   "demo/say/main.ts",
+  "demo/database/engine.ts",
+  "demo/database/library.ts",
   "demo/slack/page.ts",
   "src/cli.ts",
   "src/cli/node-24.ts",
