@@ -12,7 +12,7 @@ import { formatOwner, type SessionView, sessionParts, small } from "./render-ses
 export const maxProblems = 4;
 const maxOwners = 4;
 
-export const capitalize = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+const capitalize = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 
 export function problemsParts(problems: readonly Problem[], view: SessionView): readonly Piece[] {
   const further = problems.slice(maxProblems);
