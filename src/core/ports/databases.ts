@@ -68,7 +68,11 @@ export function findDatabase(systems: DatabaseSystems, name: string): Database |
   const found = all.find(({ entry }) => entry.name === name.toLowerCase());
   if (found !== undefined) return found;
   if (all.length === 0)
-    return refuse("no-such-system", "No database is configured.", "Admin: run countersign init --add database");
+    return refuse(
+      "no-such-system",
+      "No database is configured.",
+      "The admin of the bot adds one with countersign init --add database.",
+    );
   const names = all.map(({ entry }) => entry.name);
   const [near] = nearest(name, names, 1);
   const hint = near === undefined ? `The databases are ${formatList(names, 20)}.` : `Did you mean ${near}?`;

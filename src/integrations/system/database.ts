@@ -4,7 +4,7 @@ import type { Database } from "../../core/ports/databases.ts";
 import type { Lookup } from "../../core/secrets/own-secret-places.ts";
 import type { AnySystem, ConfiguredServer } from "./define.ts";
 
-export interface OpenedDatabase {
+interface OpenedDatabase {
   readonly port: unknown;
   readonly database: Database;
   /** Why it is never asked. */

@@ -3,7 +3,7 @@
 import type { ChangedRows, TableCount } from "../../../core/sql/database-writes.ts";
 import type { Transaction } from "./transaction.ts";
 
-export interface Count extends TableCount {
+interface Count extends TableCount {
   readonly isCatalog: boolean;
 }
 
