@@ -99,7 +99,7 @@ const cases: readonly (readonly [
   ["write", "GRANT pg_execute_server_program TO other", "", /^fail .* by pg_execute_server_program/],
   ["write", "GRANT UPDATE (rolsuper) ON pg_authid TO me", "", /^fail .* by writes to pg_authid/],
   ["write", "GRANT ALTER SYSTEM ON PARAMETER archive_command TO me", "", /^fail .* ALTER SYSTEM on archive_command/],
-  ["write", "GRANT shop_app TO me", "", /^ok .* alter or drop 3 objects/],
+  ["write", "GRANT shop_app TO me", "", /^ok .* write to 1 table, and alter or drop \d objects/],
   ["write", "", "", /^warn .* no table/],
   ["monitor", "ALTER ROLE me CREATEROLE", "", /^fail .* by CREATEROLE/],
   ["monitor", "ALTER ROLE other REPLICATION", "", /^fail .* by REPLICATION/],

@@ -24,7 +24,7 @@ import { readValue } from "../support/sql-writes.ts";
 import { ana, ben } from "../support/test-env.ts";
 
 const tables = `CREATE TABLE orders AS SELECT id, 'new' AS status, 'tangerine' AS note FROM generate_series(1, 20) id;
-  CREATE TABLE notes (note text)`;
+  CREATE TABLE notes (note text); ANALYZE`;
 const database = await createDatabase(await startDatabaseServer({ after }), "orders", tables);
 const page = readFileSync(new URL("../../docs/use/named-queries.md", import.meta.url), "utf8");
 const { namedQueries } = parse(/```yaml\n(.*?)```/s.exec(page)?.[1] ?? "");
@@ -32,6 +32,7 @@ const approvals = { count: 1, from: "payments-leads" };
 const rules = [
   { name: "all", when: { actions: ["read", "own", "change"] }, allow: true },
   { name: "approved", when: { verbs: ["policy apply", "run runbook"] }, approvals },
+  { name: "runs", when: { verbs: "run runbook", databases: "orders" }, approvals },
   { name: "find", when: { verbs: "sql", args: { query: "find-order" } }, allow: true },
   { name: "hold", when: { verbs: "sql", args: { query: "hold-order" } }, limits: { rows: 2 }, approvals },
 ];
@@ -67,10 +68,13 @@ async function changeConfig(from: string, to: string): Promise<void> {
 }
 
 test("a rule allows a read by its name, and no free SQL", async () => {
-  const card = await ask("sql orders find-order id=17");
-  const shown = await waitForCardText(testEnv, card, /is done|failed/);
-  assert.match(shown, /Read 1 row/);
-  assert.match(await say(`output ${idOf(card)}`), /17 +new +tangerine/);
+  const id = requestIn(await say("sql orders find-order id=17"));
+  const card = await slack.waitForMessage(
+    ({ text }) => text.endsWith(`(${id})`) && /is done|failed/.test(text),
+    60_000,
+  );
+  assert.match(messageText(card), /Read 1 row/);
+  assert.match(await say(`output ${id}`), /id\n17\nstatus\nnew\nnote\ntangerine/);
   assert.doesNotMatch(await say("sql orders -- SELECT 1"), /\br-[a-z0-9]{7}\b/);
   assert.match(await say("help sql"), /find-order id=ID.*Shows one order/s);
   assert.match(await say("can-i sql orders --name hold-order"), /Yes, after approval/);
@@ -133,6 +137,9 @@ test("Guarantee (approvals): A changed named query runs neither for a waiting re
   assert.match(messageText(again), /'lost'/);
   await changeConfig("hold-order", "keep-order");
   await approve(testEnv, ben, again);
-  await waitForCardText(testEnv, again, /no named query “hold-order”/);
+  assert.match(
+    await waitForCardText(testEnv, again, /failed|superseded|cancelled|denied/),
+    /no named query “hold-order”/,
+  );
   assert.deepEqual([await statusOf(5), await statusOf(6), errorsOf(testEnv)], ["new", "new", []]);
 });
