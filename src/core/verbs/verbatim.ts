@@ -71,10 +71,10 @@ export function checkCommandWords(words: readonly string[]): Refusal | null {
 const needsEscapes = (text: string): boolean => isFragile(text.replaceAll("'", '"')) || text.includes("…");
 
 /** With the colons escaped, nothing in it can be taken for an emoji. */
-const escaped = (text: string): string =>
-  withEscapes(text)
-    .replace(new RegExp(emojiName, "g"), (name) => name.replaceAll(":", "\\x3a"))
-    .replaceAll("…", "\\u2026");
+const withoutEmojiNames = (text: string): string =>
+  text.replace(new RegExp(emojiName, "g"), (name) => name.replaceAll(":", "\\x3a"));
+
+const escaped = (text: string): string => withoutEmojiNames(withEscapes(text)).replaceAll("…", "\\u2026");
 
 /** For a button or a hint: one line without backticks, which Slack and the parser leave as it is. */
 export const spellShellWords = (words: readonly string[]): string =>
@@ -89,7 +89,7 @@ function spellText(text: string): string {
   const isSafe = !needsEscapes(text) && !/because|--dry-run|^\$'|^\s|\s$/i.test(text);
   if (isSafe) return text;
   // Redaction reads `\'` as a quote, and would take `\x27` for the start of a random value.
-  const spelled = escaped(text).replaceAll(/\\(?:\\|x27)/g, (found) => found.replace("x27", "'"));
+  const spelled = withoutEmojiNames(escaped(text).replaceAll(/\\(?:\\|x27)/g, (found) => found.replace("x27", "'")));
   // In `token = b.token;\n` the escape makes the semicolon a part of the value. A secret must stay where redaction finds it.
   const isMistaken = redact(spelled) !== spelled && redact(text) === text;
   return isMistaken ? spelled.replaceAll(/=(?= ?[\w.]{1,130};)/g, "\\x3d") : spelled;
