@@ -34,16 +34,16 @@ function load(entries: readonly object[]) {
 
 const entry = (more: object) => ({ name: "q", description: "A query", databases: ["orders"], ...more });
 const byToken = entry({ name: "by-token", sql: "SELECT {password}", parameters: { password: { type: "string" } } });
-const config = load([...documented, byToken]);
+const config = load(documented);
 assert.ok(!isConfigErrors(config), isConfigErrors(config) ? renderConfigErrors(config) : "");
 
-async function choose(line: string) {
+async function choose(line: string, queries = config.namedQueries) {
   const parsed = parse(line, verbs);
   if (isRefusal(parsed)) return parsed;
   const params = Object.entries(parsed.action.params);
   const args = Object.fromEntries(params.map(([key, { read }]) => [key, read(parsed.typed[key])]));
   const database = { ...sqlParser, entry: config.databases.find(({ name }) => name === args.database) };
-  return chooseSql(config.namedQueries, database, args);
+  return chooseSql(queries, database, args);
 }
 
 test("Guarantee (approvals): A value of a named query is bound, and never enters its text", async () => {
@@ -72,11 +72,12 @@ test("what is typed can't change an entry, and each mistake says what would be r
     ["orders find id=1", /no named query “find”\. `\/ops sql orders find-order id=ID` Shows one order\nAll/],
     ["replica find-order id=1", /not for database replica\. It is for orders/],
     ["orders", /find-order id=ID.*hold-order id=ID why=WHY/s],
-    ["orders by-token password=hunter2-x9", /^(?!.*hunter2).*credential/s],
   ] as const) {
     const { message, hint } = await choose(`sql ${line}`);
     assert.match(`${message} ${hint}`, answer, line);
   }
+  const { message, hint } = await choose("sql orders by-token password=hunter2-x9", load([byToken]).namedQueries);
+  assert.match(`${message} ${hint}`, /^(?!.*hunter2).*credential/s);
 });
 
 test("the configuration refuses what it can see without the parser", () => {
