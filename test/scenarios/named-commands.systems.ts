@@ -53,7 +53,9 @@ const testEnv = await sharedAgentTestEnv({
 const { slack, cluster } = testEnv;
 const runsOf = (key: string) => cluster.execs.runs.filter(({ command }) => command.includes(key));
 const dayMs = 86_400_000;
-const untilDue = () => (dayMs * 1.125 - (clock.now() % dayMs)) % dayMs;
+/** Soon, whatever the time of day: after a long first jump, Ana's groups would have expired. */
+const dueAt = new Date(clock.now() + 3_600_000).toISOString().slice(11, 16);
+const untilDue = () => (dayMs + Date.parse(`1970-01-01T${dueAt}Z`) - (clock.now() % dayMs)) % dayMs;
 const ask = (text: string) => requestChange(testEnv, ana, text);
 
 async function changeConfig(from: string, to: string): Promise<string> {
@@ -136,7 +138,7 @@ test("before a run is approved, rules see the container in which its step would 
 });
 
 test("Guarantee (approvals): A changed named command runs neither for a waiting request nor for a schedule that was approved before", async () => {
-  const schedule = await ask('schedule "exec cart flush-cache key=timed" daily at 03:00 UTC');
+  const schedule = await ask(`schedule "exec cart flush-cache key=timed" daily at ${dueAt} UTC`);
   await approve(testEnv, ben, schedule);
   await waitForCardText(testEnv, schedule, /is done/);
   await jumpWhenIdle(testEnv, clock, untilDue);
