@@ -91,7 +91,7 @@ const bySqlState: Readonly<Record<string, Cause>> = {
 };
 
 /** PgBouncer has one code, 08P01, for its own refusals and for those that it passes on. PostgreSQL has 28000 for several. */
-const byWords: readonly (readonly [RegExp, Cause])[] = [
+const byMessage: readonly (readonly [RegExp, Cause])[] = [
   [/pg_hba\.conf|login rejected/, "hba"],
   [/authentication failed|no such user/, "password"],
   [/no such database|database .* does not exist/, "no-database"],
@@ -103,7 +103,7 @@ const byWords: readonly (readonly [RegExp, Cause])[] = [
 ];
 
 export function fromServerError(sqlState: string | null, message: string): ConnectError {
-  const known = bySqlState[sqlState ?? ""] ?? byWords.find(([words]) => words.test(message))?.[1];
+  const known = bySqlState[sqlState ?? ""] ?? byMessage.find(([pattern]) => pattern.test(message))?.[1];
   if (known !== undefined) return new ConnectError(known);
   if (sqlState === "28000") return new ConnectError("no-access");
   if (sqlState === "08P01") return new ConnectError("pooler");
