@@ -13,7 +13,7 @@ export const demoGreeting: PageState["greeting"] = [
     as: "U0ANA0001",
     where: "#payments",
     text: "/ops why is checkout broken",
-    why: "The cause: release 42 crashes. Why? under the alert asks the same.",
+    why: "The cause: revision 42 crashes. Why? under the alert asks the same.",
   },
   {
     as: "U0ANA0001",

@@ -76,7 +76,7 @@ test("an agent finds the cause and proposes the rollback, two people approve, an
   };
 
   const diagnosis = textOf(await call("diagnose", { target: "checkout" }));
-  const cause = /Release 42 ends with exit code 1/.exec(diagnosis)?.[0] ?? assert.fail(diagnosis);
+  const cause = /Revision 42 ends with exit code 1/.exec(diagnosis)?.[0] ?? assert.fail(diagnosis);
   const command = /^> Roll back to 41: (.+)$/m.exec(diagnosis)?.[1] ?? assert.fail(diagnosis);
   const proposed = await call("propose_change", { command, reason: cause, idempotency_key: "checkout-42" });
   const [id, digest] = ["plan_id", "digest"].map((key) => textAt(proposed, "structuredContent", key)) as [

@@ -37,7 +37,7 @@ test("from “why is checkout broken” to “looks well”", async () => {
     await slackPage.type("/ops why is checkout broken");
     const told = slackPage.message(
       "shop/checkout is failing",
-      "Release 42 ends with exit code 1",
+      "Revision 42 ends with exit code 1",
       "PAYMENTS_API_VERSION",
     );
     await told.waitFor();

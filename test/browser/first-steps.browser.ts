@@ -23,7 +23,7 @@ test("the first steps are alert, cause, fix, approval and recovery", async (t) =
       return phone.message(...answer).innerText();
     });
   await take(1, "HighErrorRate", "31% of requests fail", "Why?");
-  await take(2, "Release 42 ends with exit code 1", "Roll back to 41");
+  await take(2, "Revision 42 ends with exit code 1", "Roll back to 41");
   const request = /r-[0-9a-z]{7}/.exec(await take(3, "Roll back checkout", /r-[0-9a-z]{7}/))?.[0] ?? "";
   await take(4, "Only visible to you", request, "Review and approve");
   await approve(phone, request);

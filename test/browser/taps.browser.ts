@@ -35,7 +35,7 @@ async function playFromAlert(t: TestContext, name: string, toFix: (ana: SlackPag
   const requested = ana.message("Roll back checkout", /r-[0-9a-z]{7}/);
   const toRequest = await tapsOf(ana, async () => {
     await toFix(ana);
-    await tap("Roll back to 41", ana.message("Release 42 ends with exit code 1", "Roll back to 41"));
+    await tap("Roll back to 41", ana.message("Revision 42 ends with exit code 1", "Roll back to 41"));
     await ana.step("the request", () => requested.waitFor());
   });
   t.diagnostic(`${toRequest} taps from the alert to the request`);

@@ -18,7 +18,7 @@ test("a bad release appears in #shop with its cause, is rolled back from that me
 
   await ana.type("/ops watch shop");
   await look("the watch", "now watches");
-  const cause = /Release 42 ends with exit code 1.*PAYMENTS_API_VERSION is not set/;
+  const cause = /Revision 42 ends with exit code 1.*PAYMENTS_API_VERSION is not set/;
   const problem = await look("the problem", "shop/checkout is failing", cause, "Mute");
   const ts = await problem.getAttribute("data-ts");
 

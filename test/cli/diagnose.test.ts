@@ -56,7 +56,7 @@ test("a workload that fails: the cause, its evidence and the command that mends 
   const [cause] = told.causes;
   assert.equal(cause.cause, "container-crashes");
   assert.deepEqual(cause.object, { kind: "Deployment", namespace: "shop", name: "checkout" });
-  assert.match(cause.says, /^Release 42 ends with exit code 1: .*PAYMENTS_API_VERSION is not set$/);
+  assert.match(cause.says, /^Revision 42 ends with exit code 1: .*PAYMENTS_API_VERSION is not set$/);
   assert.equal(cause.next[0].command, "rollback production:shop/deployment/checkout --to 41");
   assert.deepEqual(writesOf(cluster), []);
 });
@@ -65,7 +65,7 @@ test("a whole cluster, as people read it, with all evidence", async () => {
   const { code, out } = await diagnose("--why");
   assert.equal(code, 1);
   assert.match(out, /^production is failing since /);
-  assert.match(out, /Deployment shop\/checkout: Release 42 ends/);
+  assert.match(out, /Deployment shop\/checkout: Revision 42 ends/);
   assert.match(out, / 60 {2}\d of \d pods restarted/);
 });
 

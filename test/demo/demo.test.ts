@@ -115,7 +115,7 @@ test("why checkout is broken: its release, what people notice, and a plot", asyn
   const demo = await start({ directory: directoryFor(t) });
   const says = (state: PageState): string => state.messages.map((one) => JSON.stringify(one)).join("\n");
   await act(demo, "/ops diagnose checkout --why --share");
-  const state = await until(demo, (seen) => /Release 42 ends with exit code 1/.test(says(seen)));
+  const state = await until(demo, (seen) => /Revision 42 ends with exit code 1/.test(says(seen)));
   assert.match(says(state), /Explains: .*3[01][.\d]* % of requests fail/);
   await until(demo, (seen) => says(seen).includes("shop-checkout-failed-requests.png"));
   assert.doesNotMatch(says(state), /You may not read/);

@@ -97,7 +97,7 @@ test("alerts of an ordinary monitoring set-up", async (t) => {
     for (const [name, one] of others) {
       const { id, room } = await opens(name, one);
       await waitForPost(testEnv, room, /There is no diagnosis.*Diagnose the (cluster|namespace)/);
-      assert.doesNotMatch(slack.messages(room).map(lineOf).join(), /Roll back|Release 42/);
+      assert.doesNotMatch(slack.messages(room).map(lineOf).join(), /Roll back|Revision 42/);
       assert.doesNotMatch(await summaryOf(testEnv, id), /Likely cause|Impact/);
     }
     await waitForPost(testEnv, "#inc-4-checkout", /Alert KubeJobFailed for Job checkout-29001234/);
@@ -108,7 +108,7 @@ test("alerts of an ordinary monitoring set-up", async (t) => {
     ] as const) {
       const { room } = await opens(name, one);
       await waitForPost(testEnv, room, says);
-      assert.doesNotMatch(slack.messages(room).map(lineOf).join(), /Roll back|Release 42/);
+      assert.doesNotMatch(slack.messages(room).map(lineOf).join(), /Roll back|Revision 42/);
     }
     await opens(
       "probefailed-https-login-acme-example",

@@ -58,7 +58,7 @@ test("approvers and requesters on one bot", async (t) => {
         await closeForms(user);
         return /in time/.test(text) ? formOf(user) : text;
       };
-      assert.match(await formOf(finn), /Diagnosis .*Release 42 ends with exit code 1/s);
+      assert.match(await formOf(finn), /Diagnosis .*Revision 42 ends with exit code 1/s);
       const onCard = slack.messages(card.channel).map(messageText).join();
       for (const text of [await formOf(chloe), onCard]) {
         assert.match(text, /only for those who may read it/);

@@ -11,7 +11,7 @@ import { type LinkedTestEnv, linkOf, startLinkedTestEnv, viewBinding } from "../
 import { errorsOf, faultOnce, seedDeployment, until } from "../support/scenario-steps.ts";
 import { ana, type BotEnv, ben, chloe, dev, eve, finn, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
-const finding = /Release 42 ends with exit code 1/;
+const finding = /Revision 42 ends with exit code 1/;
 const logLine = /PAYMENTS_API_VERSION/;
 const rollback = "rollback production:shop/deployment/checkout --to 41";
 
@@ -76,7 +76,7 @@ test("a diagnosis's button carries the finding and the lookups, and the vote clo
   const card = await cardOf(testEnv, requestIn(await pressCommand(testEnv, rollback)));
   const shown = await said(testEnv, card, /Health:/);
   for (const text of [shown, await formOf(testEnv, ben, card)]) {
-    assert.match(text, /Requested by.*Diagnosis \(.*Release 42 ends with exit code 1.*PAYMENTS_API_VERSION.*v2\.41\.3/);
+    assert.match(text, /Requested by.*Diagnosis \(.*Revision 42 ends with exit code 1.*PAYMENTS_API_VERSION.*v2\.41\.3/);
     assert.match(text, /Health: .*3 pods ready, (\d in (CrashLoopBackOff|Error),? )+\(4 wanted\)/);
     assert.match(text, /checkout:v2\.41\.3 runs healthily in shop\/checkout-eu on production/);
     assert.doesNotMatch(text, /no reason given|sha256/);
@@ -218,7 +218,7 @@ test("a request that is typed in an incident carries its severity and the findin
   for (const text of [await said(testEnv, card, /Diagnosis \(/), await formOf(testEnv, ben, card)]) {
     assert.match(
       text,
-      /For P1 .*“checkout is failing”.*as background.*Release 42 ends with exit code 1.*Health: healthy/,
+      /For P1 .*“checkout is failing”.*as background.*Revision 42 ends with exit code 1.*Health: healthy/,
     );
     assert.doesNotMatch(text, /no reason given/);
   }
@@ -240,7 +240,7 @@ test("Guarantee (incidents): An approver's copy of a card says nothing of an inc
   const copy = await slack.waitForMessage(isCopy, 60_000);
   for (const text of [lineOf(copy), await formOf(testEnv, chloe, copy)]) {
     assert.match(text, new RegExp(`For incident ${id}`));
-    assert.doesNotMatch(text, /breached|P1|Release 42|checkout/);
+    assert.doesNotMatch(text, /breached|P1|Revision 42|checkout/);
   }
 });
 

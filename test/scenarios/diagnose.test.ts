@@ -8,16 +8,16 @@ import { ana, ben, finn, startTestEnv } from "../support/test-env.ts";
 test("from “why is checkout broken” to a rollback that others approve, and back to well", async (t) => {
   const testEnv = await startTestEnv(t);
   await testEnv.startBot();
-  const broken = /shop\/checkout is failing[\s\S]*Release 42 ends with exit code 1: .*PAYMENTS_API_VERSION is not set/;
+  const broken = /shop\/checkout is failing[\s\S]*Revision 42 ends with exit code 1: .*PAYMENTS_API_VERSION is not set/;
   let answer = await sendCommand(testEnv, ana, "why is checkout broken");
   // The release needs a moment to crash.
   for (let tries = 0; !broken.test(answer) && tries < 100; tries += 1)
     answer = await sendCommand(testEnv, ana, "why is checkout broken");
   assert.match(answer, broken);
-  assert.match(answer, /3 pods of release 41 still run/);
+  assert.match(answer, /3 pods of revision 41 still run/);
   assert.match(
     await sendCommand(testEnv, ana, "diagnose ingress/shop"),
-    /shop\/shop is failing[\s\S]*Release 42 ends with exit/,
+    /shop\/shop is failing[\s\S]*Revision 42 ends with exit/,
   );
   await sendCommand(testEnv, ana, "why is checkout broken");
   const shown = testEnv.slack.ephemerals(ana).at(-1);
@@ -55,7 +55,7 @@ test("whom a rule denies logs, a diagnosis does not show them", async (t) => {
   });
   await testEnv.startBot();
   assert.match(await sendCommand(testEnv, ana, "logs checkout"), /Logs hold names of customers/);
-  const crashed = /Release 42 ends with exit code 1/;
+  const crashed = /Revision 42 ends with exit code 1/;
   let answer = await sendCommand(testEnv, ana, "diagnose checkout");
   for (let tries = 0; !crashed.test(answer) && tries < 100; tries += 1)
     answer = await sendCommand(testEnv, ana, "diagnose checkout");

@@ -63,7 +63,7 @@ test("the report of an incident", async (t) => {
     await slack.as(ana).command(room, "/ops", "incident resolve the rollback worked");
     const { text } = await shared("inc-1-report-v1.md");
     assert.equal(slack.ephemerals(ana).length, told, "the channel's message is the only confirmation");
-    await waitForPost(testEnv, room, /Report of inc-1.*What broke.*Why \(guess\).*Release 42.*What fixed it/);
+    await waitForPost(testEnv, room, /Report of inc-1.*What broke.*Why \(guess\).*Revision 42.*What fixed it/);
     assert.match(
       text,
       /Roll back.*done and verified.*Ana.* requested it\. Ben.* and Finn.* approved it\. \(\[request r-/i,

@@ -78,7 +78,7 @@ test("an ordinary company", async (t) => {
       const posted = await slack.waitUntil(() => problems()[0], "the problem in #shop", 30_000);
       assert.match(
         messageText(posted),
-        /sales\/cart is failing.*Release 2 ends with exit code 1.*cart:v1 → cart:v2-broken/s,
+        /sales\/cart is failing.*Revision 2 ends with exit code 1.*cart:v1 → cart:v2-broken/s,
       );
 
       const fix =

@@ -92,10 +92,10 @@ export function replicaSetRelease(
     revision,
     before,
     evidence: [
-      { message: `It began with release ${revision}${imagesText(previous, replicaSet)}.`, weight: 15, release },
+      { message: `It began with revision ${revision}${imagesText(previous, replicaSet)}.`, weight: 15, release },
       ...(serving === undefined
         ? []
-        : [{ message: `${counted(readyPodCount(serving), "pod")} of release ${before} still run.`, weight: 15 }]),
+        : [{ message: `${counted(readyPodCount(serving), "pod")} of revision ${before} still run.`, weight: 15 }]),
     ],
   };
 }

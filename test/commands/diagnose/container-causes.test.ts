@@ -25,7 +25,7 @@ test("a release that crashes is the cause, with its log's reason and the way bac
     causes.map(({ cause }) => cause),
     ["container-crashes"],
   );
-  assert.equal(causes[0]?.message, "Release 2 ends with exit code 1: X is not set");
+  assert.equal(causes[0]?.message, "Revision 2 ends with exit code 1: X is not set");
   assert.deepEqual(causes[0]?.next[0], {
     kind: "run",
     label: "Roll back to 1",

@@ -19,7 +19,7 @@ function offered(...objects: readonly KubeObject[]): readonly string[] {
   const [found] = diagnose(factsOf([deployment(1, 0), ...objects])).causes;
   assert.ok(found !== undefined);
   const labels = found.next.flatMap((one) => (one.kind === "run" && one.verb === "rollback" ? [one.label] : []));
-  assert.equal(JSON.stringify(found.evidence).includes("It began with release"), labels.length > 0);
+  assert.equal(JSON.stringify(found.evidence).includes("It began with revision"), labels.length > 0);
   return labels;
 }
 

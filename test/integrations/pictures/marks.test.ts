@@ -62,7 +62,7 @@ async function marks(more: object = {}): Promise<string | undefined> {
 }
 
 test("a plot marks the releases and requests of its time", async () => {
-  assert.equal(await marks(), "release 42, release 41, rollback r-1");
+  assert.equal(await marks(), "revision 42, revision 41, rollback r-1");
 });
 
 test("who may not ask for changes gets the plot without them", async () => {
@@ -71,9 +71,9 @@ test("who may not ask for changes gets the plot without them", async () => {
 
 test("a store that fails or hangs costs only its own lines", async () => {
   for (const list of [() => Promise.reject(new Error("closed")), () => new Promise(() => {})])
-    assert.equal(await marks({ requests: { list } }), "release 42, release 41");
+    assert.equal(await marks({ requests: { list } }), "revision 42, revision 41");
 });
 
 test("after a rollback, a diagnosis marks a release with the number that it had then", () => {
-  assert.deepEqual(plotMarkers({ objects: sets }, picture)[0], { atMs: ago(40), says: "release 41" });
+  assert.deepEqual(plotMarkers({ objects: sets }, picture)[0], { atMs: ago(40), says: "revision 41" });
 });

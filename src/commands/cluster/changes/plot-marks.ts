@@ -29,7 +29,7 @@ export const releaseMarks: MarkerReader = async ({ clusters }, object) => {
   if (isRefusal(revisions)) return [];
   return revisions.map(({ createdAt, annotations }) => ({
     atMs: createdAt,
-    says: `release ${firstRevision(annotations)}`.trim(),
+    says: `revision ${firstRevision(annotations)}`.trim(),
   }));
 };
 

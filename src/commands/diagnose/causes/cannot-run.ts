@@ -138,7 +138,7 @@ export const cannotRunCauses: readonly Cause[] = [
       means: "A container's command is not in its image, may not be executed, or is built for another processor.",
       shownBy:
         "Exit code 126 or 127, StartError in the pod's status, or the runtime's error as the only line of the log.",
-      fix: "Correct command and args in the pod template, or the image. If it began with a release, roll back.",
+      fix: "Correct command and args in the pod template, or the image. If it began with a revision, roll back.",
     },
     "command",
     commandSymptom,

@@ -19,14 +19,14 @@ export const crashes: Cause = {
   layer: "container",
   means: "A container's program ends with an error again and again, so Kubernetes waits longer before each new start.",
   shownBy: "The exit code and the number of restarts in the pod's status, and the last lines of its log.",
-  fix: "Read the log. If it began with a release, roll back; otherwise mend what the log names.",
+  fix: "Read the log. If it began with a revision, roll back; otherwise mend what the log names.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod, "crash")).map((group) => {
       const { container, why, pod } = group.sign;
       const release = findBlamedRelease(snapshot, group);
       const containerSuffix = containersOf(pod).length > 1 ? `: ${containerText(container)}` : "";
       const subject =
-        release === null ? capitalize(containerText(container)) : `Release ${release.revision}${containerSuffix}`;
+        release === null ? capitalize(containerText(container)) : `Revision ${release.revision}${containerSuffix}`;
       return {
         ...workloadFindingFields(group),
         message: `${subject} ends with exit code ${container.end?.exitCode}${why === "" ? "" : `: ${why}`}`,

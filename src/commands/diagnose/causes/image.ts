@@ -129,14 +129,14 @@ export const imageCauses: readonly Cause[] = [
     slug: "image-name-invalid",
     why: "invalid",
     means: "A container's image is no valid name, so no registry was asked. Often a variable in it was not replaced.",
-    fix: "Correct the image in the pod template. If it began with a release, roll back.",
+    fix: "Correct the image in the pod template. If it began with a revision, roll back.",
     describe: (image) => `The image ${image} is no valid name`,
   }),
   imageCause({
     slug: "image-not-found",
     why: "missing",
     means: "The registry has no image of this name and tag.",
-    fix: "Correct the name or the tag, or push the image. If it began with a release, roll back.",
+    fix: "Correct the name or the tag, or push the image. If it began with a revision, roll back.",
     describe: (image) => `The registry has no image ${image}`,
   }),
   imageCause({

@@ -176,7 +176,7 @@ export const missingSettingCauses: readonly Cause[] = [
     {
       slug: "missing-configmap",
       means: "Pods need a ConfigMap that does not exist.",
-      fix: "Create it, or roll back the release that asks for it.",
+      fix: "Create it, or roll back the revision that asks for it.",
     },
     ({ kind, entry }) => kind === "ConfigMap" && entry === "",
   ),
@@ -192,7 +192,7 @@ export const missingSettingCauses: readonly Cause[] = [
     {
       slug: "missing-entry",
       means: "Pods need an entry of a ConfigMap or Secret that is not in it.",
-      fix: "Put the entry back, or roll back the release that asks for it.",
+      fix: "Put the entry back, or roll back the revision that asks for it.",
     },
     ({ entry }) => entry !== "",
   ),

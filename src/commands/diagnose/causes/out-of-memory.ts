@@ -22,7 +22,7 @@ export const outOfMemory: Cause = {
   layer: "container",
   means: "A container used more memory than its limit allows, and the kernel ended it.",
   shownBy: "OOMKilled in the pod's status, also of a container that is ready between two kills.",
-  fix: "Raise the memory limit, or find what grows. If it began with a release, roll back.",
+  fix: "Raise the memory limit, or find what grows. If it began with a revision, roll back.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod)).map((group) => {
       const { container, pod } = group.sign;

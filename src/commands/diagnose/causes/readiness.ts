@@ -45,7 +45,7 @@ const probeFails: Cause = {
   layer: "container",
   means: "A container runs, but its readiness probe fails, so it gets no requests.",
   shownBy: "Kubernetes' events Unhealthy about a pod that runs and is not ready.",
-  fix: "See why the probe's address does not answer: often something that the program itself needs. If it began with a release, roll back.",
+  fix: "See why the probe's address does not answer: often something that the program itself needs. If it began with a revision, roll back.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => {
       const since = unreadySince(snapshot, pod);

@@ -15,7 +15,7 @@ const nearlyFull: Cause = {
   slug: "quota-nearly-full",
   layer: "quota",
   isRisk: true,
-  means: "A ResourceQuota of the namespace is used up, or nearly: the next release may find no room.",
+  means: "A ResourceQuota of the namespace is used up, or nearly: the next rollout may find no room.",
   shownBy: "The quota's status.",
   fix: "Raise it, or scale something down.",
   find: (snapshot) =>
@@ -41,7 +41,7 @@ const singleReplica: Cause = {
   slug: "single-replica",
   layer: "workload",
   isRisk: true,
-  means: "People reach a workload that has one pod only: each restart, drain and release interrupts it.",
+  means: "People reach a workload that has one pod only: each restart, drain and rollout interrupts it.",
   shownBy: "An ingress that leads to a Deployment with one replica.",
   fix: "Run at least two.",
   find: (snapshot) => {

@@ -16,9 +16,9 @@ const progressCondition = (workload: KubeObject) => readCondition(workload, "Pro
 const late: Cause = {
   slug: "rollout-late",
   layer: "rollout",
-  means: "A release is not up within its progressDeadlineSeconds. Pods of the release before it go on.",
+  means: "A revision is not up within its progressDeadlineSeconds. Pods of the revision before it go on.",
   shownBy: "The Deployment's condition Progressing.",
-  fix: "Roll back, then look at the pods of the new release.",
+  fix: "Roll back, then look at the pods of the new revision.",
   find: (snapshot) =>
     snapshot.all("Deployment").flatMap((workload) => {
       const progressing = progressCondition(workload);
@@ -30,7 +30,7 @@ const late: Cause = {
           object: nameOf(workload),
           since: progressing.since,
           harmed: [nameOf(workload)],
-          message: `${release === null ? "The last release" : `Release ${release.revision}`} does not come up: its pods are not ready in time`,
+          message: `${release === null ? "The last revision" : `Revision ${release.revision}`} does not come up: its pods are not ready in time`,
           evidence: [{ message: progressing.message, weight: 70 }, ...(release?.evidence ?? [])],
           next: [
             ...rollbackSteps(release, workload),

@@ -14,7 +14,7 @@ export const serviceSelectsNothing: Cause = {
   comesFrom: [],
   means: "A service's selector matches the labels of no pod, so nobody is behind its address.",
   shownBy: "The service's selector, its empty EndpointSlices, and the labels of the workload that it is for.",
-  fix: "Give the selector the pods' labels. If a release changed them, roll back.",
+  fix: "Give the selector the pods' labels. If a revision changed them, roll back.",
   find: (snapshot) =>
     snapshot.all("Service").flatMap((service) => {
       const selector = mapAt(service, "spec", "selector");
@@ -57,7 +57,7 @@ export const serviceSelectsNothing: Cause = {
             { message: `No pod in ${namespace} has the labels that the service ${name} looks for.`, weight: 75 },
             ...(before === null
               ? recentChangeEvidence(service, since)
-              : [{ message: `Release ${before} still had them.`, weight: 20 }]),
+              : [{ message: `Revision ${before} still had them.`, weight: 20 }]),
           ],
           next: [
             ...rollbackSteps,

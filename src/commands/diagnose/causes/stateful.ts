@@ -55,9 +55,9 @@ const blocksUpdate: Cause = {
   slug: "broken-pod-blocks-update",
   layer: "configuration",
   means:
-    "A StatefulSet was changed, and its broken pod still runs the old release: Kubernetes replaces it only once it is ready, which it never is.",
+    "A StatefulSet was changed, and its broken pod still runs the old revision: Kubernetes replaces it only once it is ready, which it never is.",
   shownBy: "A pod that is not ready and has another revision than the StatefulSet wants.",
-  fix: "Delete the broken pod; it comes back with the new release.",
+  fix: "Delete the broken pod; it comes back with the new revision.",
   find: (snapshot) =>
     snapshot.all("StatefulSet").flatMap((statefulSet) => {
       const pod = findBlockingPod(snapshot, statefulSet);
@@ -71,7 +71,7 @@ const blocksUpdate: Cause = {
           object: nameOf(pod),
           since: brokenSince(pod),
           harmed: [nameOf(pod)],
-          message: `${name} is broken and keeps the old release: Kubernetes waits until it is ready before it updates it`,
+          message: `${name} is broken and keeps the old revision: Kubernetes waits until it is ready before it updates it`,
           evidence: [{ message: `${name} is of ${podRevision(pod)}, and ${wanted} is wanted.`, weight: 85 }],
           next: [{ kind: "run", label: `Replace ${name}`, verb: "delete", on: nameOf(pod) }],
         },

@@ -79,7 +79,7 @@ function surgeSteps(snapshot: Snapshot, { workload, pods, sign }: PodGroup<Unsch
     : [
         {
           kind: "edit",
-          message: "All pods of the old release still hold their places. To end one first, set maxUnavailable: 1.",
+          message: "All pods of the old revision still hold their places. To end one first, set maxUnavailable: 1.",
         },
       ];
 }

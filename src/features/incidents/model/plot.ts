@@ -40,7 +40,8 @@ export function withIncidentZone(message: Message, zone: string): Message {
 export const findPicture = ({ attachments }: Message): Picture | undefined =>
   attachments.find(({ picture }) => picture !== undefined)?.picture;
 
-const isRelease = ({ says }: Picture["moments"][number]): boolean => /^release(?: \d+)?$/.test(says);
+/** Incidents that an earlier version stored have the word “release”. */
+const isRelease = ({ says }: Picture["moments"][number]): boolean => /^(?:revision|release)(?: \d+)?$/.test(says);
 
 /**
  * `metric` is the query behind the picture, or null for a picture that the channel has seen. Only the release markers

@@ -46,7 +46,7 @@ const aboutOne = (named: RegExp, place: string, scene: (place: string) => Scene)
 const noLabel = "0/3 nodes are available: 3 node(s) didn't match Pod's node affinity/selector.";
 
 export const faults: readonly Fault[] = [
-  aboutOne(/shop\/checkout.*Release 2 ends with exit code 1.*PAYMENTS_URL/, "shop/checkout", scenes.badRelease),
+  aboutOne(/shop\/checkout.*Revision 2 ends with exit code 1.*PAYMENTS_URL/, "shop/checkout", scenes.badRelease),
   aboutOne(/shop\/catalog.*catalog:v2/, "shop/catalog", scenes.missingImage),
   { ...aboutOne(/search\/indexer.*memory/, "search/indexer", scenes.outOfMemory), returns: 15 },
   about(/Secret stripe does not exist/, ["billing/api", "billing/invoices", "billing/payouts"], (places) =>

@@ -33,14 +33,14 @@ test("Guarantee (watches): a crash loop is one message within 30 s, however it w
   await play(watching, "app", checkout, { turns: 9, seconds: 15 });
   await watching.restart();
   await play(watching, "app", checkout, { turns: 3, seconds: 15, began });
-  only(watching, /^shop\/checkout is failing: Release 2 ends with exit code 1: .*PAYMENTS_URL is not set/);
+  only(watching, /^shop\/checkout is failing: Revision 2 ends with exit code 1: .*PAYMENTS_URL is not set/);
   const [post] = watching.posted();
   assert.ok(post.at - began <= 5_000);
   assert.ok(!post.versions.some(({ summary }) => isGreen(summary)));
   assert.match(textOf(post), /"Roll back to 1","value":"rollback production:shop\/deployment\/checkout --to 1"/);
   assert.match(textOf(post), /"incident \\"shop\/checkout is failing\\" --on production:shop\/deployment\/checkout"/);
   await play(watching, "app", healthy("shop/checkout"), { seconds: 6 });
-  only(watching, /^Over after 3m: shop\/checkout: Release 2/);
+  only(watching, /^Over after 3m: shop\/checkout: Revision 2/);
 });
 
 /** The Deployment with these releases after its first, each with its age. `pods` belong to the newest. */
@@ -71,8 +71,8 @@ test("Guarantee (watches): a later release that fails is a new message with its 
     );
   await play(watching, "app", third, { turns: 4, seconds: 15 });
   assert.equal(watching.posted().length, 2, summaries(watching).join("\n"));
-  assert.match(summaries(watching)[0], /^Replaced by a release that fails too: shop\/checkout: Release 2/);
-  assert.match(textOf(watching.posted()[1]), /Release 3 ends.*"Roll back to 1"/);
+  assert.match(summaries(watching)[0], /^Replaced by a release that fails too: shop\/checkout: Revision 2/);
+  assert.match(textOf(watching.posted()[1]), /Revision 3 ends.*"Roll back to 1"/);
 
   await play(watching, "app", healthy("shop/checkout"), { seconds: 1_200 });
   // As the controller leaves it when v2 is deployed again after a rollback, long after its ReplicaSet was made.
@@ -89,7 +89,7 @@ test("Guarantee (watches): a later release that fails is a new message with its 
     });
   await play(watching, "app", again, { turns: 4, seconds: 15 });
   assert.deepEqual(summaries(watching).map(isGreen), [false, true, false], summaries(watching).join("\n"));
-  assert.match(textOf(watching.posted()[2]), /Release 5 ends.*"Roll back to 4"/);
+  assert.match(textOf(watching.posted()[2]), /Revision 5 ends.*"Roll back to 4"/);
 });
 
 test("a release whose pods are ready for a moment stays red, and turns green as soon as it is replaced", async (t) => {
@@ -298,6 +298,6 @@ test("Guarantee (watches): channels share a diagnosis, and a problem that lasts 
 test("Guarantee (watches): a problem quotes no log that the policy denies to the account", async (t) => {
   const watching = await start(t, { rules: [{ name: "no-logs", when: { verbs: "logs" }, deny: "They are private." }] });
   await play(watching, "app", checkout);
-  only(watching, /^shop\/checkout is failing: Release 2 ends with exit code 1$/);
+  only(watching, /^shop\/checkout is failing: Revision 2 ends with exit code 1$/);
   assert.doesNotMatch(JSON.stringify(watching.posted()), /PAYMENTS_URL/);
 });
