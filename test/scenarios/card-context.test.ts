@@ -76,7 +76,10 @@ test("a diagnosis's button carries the finding and the lookups, and the vote clo
   const card = await cardOf(testEnv, requestIn(await pressCommand(testEnv, rollback)));
   const shown = await said(testEnv, card, /Health:/);
   for (const text of [shown, await formOf(testEnv, ben, card)]) {
-    assert.match(text, /Requested by.*Diagnosis \(.*Revision 42 ends with exit code 1.*PAYMENTS_API_VERSION.*v2\.41\.3/);
+    assert.match(
+      text,
+      /Requested by.*Diagnosis \(.*Revision 42 ends with exit code 1.*PAYMENTS_API_VERSION.*v2\.41\.3/,
+    );
     assert.match(text, /Health: .*3 pods ready, (\d in (CrashLoopBackOff|Error),? )+\(4 wanted\)/);
     assert.match(text, /checkout:v2\.41\.3 runs healthily in shop\/checkout-eu on production/);
     assert.doesNotMatch(text, /no reason given|sha256/);

@@ -76,7 +76,9 @@ test("every read's answer shows its verdict on a phone, problems first, and each
       const rows = lines.slice(1);
       const fineBefore = rows.slice(0, Math.max(0, rows.findLastIndex(isProblem))).filter(isFine);
       assert.deepEqual(fineBefore, [], `these stand before a problem:\n${shown}`);
-      assert.ok(rows.findIndex(isProblem) <= 4, `the first problem comes late:\n${shown}`);
+      // `describe` begins with the containers, and has its verdict in the heading.
+      const isLate = rows.findIndex(isProblem) > 4 && !(command.startsWith("describe") && isProblem(lines[0] ?? ""));
+      assert.ok(!isLate, `the first problem comes late:\n${shown}`);
       const sentences = sentencesIn(open);
       assert.deepEqual(sentences, [...new Set(sentences)], `a sentence is repeated:\n${shown}`);
       assert.ok(pressablesOf(open).length <= 12, `too many buttons:\n${shown}`);
@@ -93,8 +95,20 @@ test("from an alert, “Why?” and the fix make a request", async () => {
   assert.match(messageText(await press(cause, "Roll back to 41")), /r-\w{7}.*Roll back checkout/s);
 });
 
-test("“Why?” under an alert about no workload diagnoses its namespace", async () => {
-  assert.match(openText(await press(await ask("alerts"), "Why?", 1)), /DiskFilling fires for claim search-data/);
+test("“Why?” leads with the alert that was pressed, and only names what else fails", async () => {
+  const answer = await press(await ask("alerts"), "Why?", 1);
+  assert.match(openText(answer), /search-data.*1\.\s+Alert DiskFilling fires.*Also in trouble:.*shop\/checkout/s);
+  assert.doesNotMatch(messageText(answer), /exit code|Roll back/);
+  assert.doesNotMatch(messageText(await press(answer, "How I know")), /exit code/);
+  assert.match(openText(await press(answer, "Diagnose shop")), /Revision 42 ends with exit code 1/);
+  const [first = ""] = linesOf((await ask("diagnose shop --alert Gone")).blocks);
+  assert.match(first, /Alert Gone was not found among those that fire here/);
+});
+
+test("a failed run in “spark list” has “Why?”, and a schedule that works has none", async () => {
+  const list = await ask("spark list");
+  assert.equal(pressablesOf(list.blocks).filter(({ label }) => label === "Why?").length, 1);
+  assert.match(openText(await press(list, "Why?")), /data\/orders-rollup is failing/);
 });
 
 test("“Silence” asks for an hour's silence of that alert alone", async () => {

@@ -7,9 +7,10 @@ import type { Attachment, Part } from "../../core/messages/message.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import { plotFile } from "../../core/messages/plot-file.ts";
 import type { Ports } from "../../core/ports/index.ts";
+import type { Signal } from "../../core/ports/signals.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { onOff, scope, type Target } from "../../core/verbs/params.ts";
+import { flag, onOff, scope, type Target } from "../../core/verbs/params.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
@@ -21,6 +22,7 @@ import type { Diagnosis } from "../diagnose/diagnose.ts";
 import type { Facts } from "../diagnose/facts.ts";
 import { causesForRequests } from "../diagnose/gather/causes-for-requests.ts";
 import { gatherDatabases, noDatabases } from "../diagnose/gather/databases.ts";
+import { renderForAlert } from "../diagnose/gather/for-alert.ts";
 import { problemsForWatches } from "../diagnose/gather/problems-for-watches.ts";
 import { render } from "../diagnose/gather/render.ts";
 import { diagnoseCached, gatherShared, gatherUnshared } from "../diagnose/gather/shared-work.ts";
@@ -35,6 +37,8 @@ export interface DiagnosisResult {
   readonly releases: Picture["moments"];
   /** Symptoms that users notice, one sentence each. */
   readonly symptoms: readonly string[];
+  /** What outside systems report, such as alerts. */
+  readonly signals: readonly Signal[];
   /** Links to pages of external systems. */
   readonly pages: readonly Page[];
 }
@@ -61,6 +65,7 @@ export const diagnose = defineRead({
       summary: "a workload, a pod, a job, a service, a node, a namespace or a cluster",
     }),
     why: onOff("all evidence, the strongest first"),
+    alert: flag({ usage: "NAME", summary: "begin with this alert and its cause" }),
   },
   needs: ["clusters", "clock", "systems", "policy", "checks"],
   async observe(ports, { target }, { person }) {
@@ -72,11 +77,13 @@ export const diagnose = defineRead({
     return isRefusal(result) ? result : { ...result, hubApp };
   },
   answer: (
-    { cluster, diagnosis, pictures, releases, symptoms, pages, hubApp = [] },
-    { why },
+    { cluster, diagnosis, pictures, releases, symptoms, signals, pages, hubApp = [] },
+    { why, alert },
     { isForProgram = false },
   ) => {
-    const rendered = render(diagnosis, { cluster, isWhole: why, withWeights: isForProgram });
+    const options = { cluster, isWhole: why, withWeights: isForProgram };
+    const rendered =
+      alert === undefined ? render(diagnosis, options) : renderForAlert(diagnosis, { name: alert, signals }, options);
     const cause = diagnosis.causes[0]?.message ?? null;
     const namespaces = [...new Set(diagnosis.causes.flatMap(({ object, on }) => [object.namespace, on.namespace]))];
     const causes = causesForRequests(diagnosis, cluster);
@@ -134,7 +141,7 @@ export async function runDiagnosis(
     .map((picture) => ({ ...picture, moments: [...picture.moments, ...plotMarkers(facts, picture, releases)] }));
   const pages = pagesAbout(systems, target, { cluster: name, since: diagnosis.since, at: diagnosis.at });
   const symptoms = external.signals.filter(({ kind }) => kind === "symptom").map(({ message }) => message);
-  return { cluster: name, diagnosis, pictures, releases, symptoms, pages };
+  return { cluster: name, diagnosis, pictures, releases, symptoms, signals: external.signals, pages };
 }
 
 const toPlot = (picture: Picture): Attachment => plotFile(picture, `The plot of ${picture.title} can't be drawn.`);

@@ -12,6 +12,7 @@ import { type Live, requireCluster } from "../../kubernetes/live/live.ts";
 import { applications, isSchedule, schedules } from "../../kubernetes/spark/application.ts";
 import { hasEnded, newestFirst } from "../../kubernetes/spark/state.ts";
 import {
+  button,
   formatExecutorStates,
   formatSparkState,
   isFailing,
@@ -88,7 +89,7 @@ function render({ items, gaps }: Found, now: number): Message {
       : [
           {
             kind: "list" as const,
-            rows: shown.map((live) => [renderRow(live, now)]),
+            rows: shown.map((live) => [renderRow(live, now), ...whyButton(live)]),
             others: items.length - shown.length,
             toSee,
           },
@@ -97,6 +98,9 @@ function render({ items, gaps }: Found, now: number): Message {
     ...gaps.map(small),
   ]);
 }
+
+const whyButton = ({ object, ref }: Live): readonly Piece[] =>
+  isFailing(object) ? [{ kind: "buttons", buttons: [button("Why?", "diagnose", ref)] }] : [];
 
 function renderRow({ object, ref }: Live, now: number): Piece {
   const durationMs = runDurationMs(object, now);

@@ -26,7 +26,8 @@ export const settingsInvalid: Cause = {
   slug: "settings-invalid",
   layer: "configuration",
   means: "A container's program can't read a file that comes from a ConfigMap or Secret, and ends.",
-  shownBy: "The last lines of its log name a file of that volume, and what is wrong in it. No new revision came with it.",
+  shownBy:
+    "The last lines of its log name a file of that volume, and what is wrong in it. No new revision came with it.",
   fix: "Correct the file in the ConfigMap or Secret, then restart the workload.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod))

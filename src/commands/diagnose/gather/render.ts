@@ -13,12 +13,14 @@ import { formatCommand, formatTarget } from "./command.ts";
 import { checksTitle, followUpChecks } from "./follow-up-checks.ts";
 import { isFactKind } from "./gathering.ts";
 
-interface RenderOptions {
+export interface RenderOptions {
   readonly cluster: string;
   /** Shows all evidence. */
   readonly isWhole: boolean;
   /** Adds the weight after each piece of evidence. It applies only with `isWhole`. */
   readonly withWeights?: boolean;
+  /** The alert that the person asks about. */
+  readonly alert?: string;
 }
 
 /** How many causes are shown without --why. */
@@ -220,7 +222,8 @@ function failingPartName({ target, causes }: Diagnosis): string | null {
   return names.length === 1 ? (names[0] ?? null) : null;
 }
 
-const shortName = ({ namespace, name }: ObjectName): string => (namespace === "" ? name : `${namespace}/${name}`);
+export const shortName = ({ namespace, name }: ObjectName): string =>
+  namespace === "" ? name : `${namespace}/${name}`;
 
 const evidenceButton = (diagnosis: Diagnosis, options: RenderOptions): Button => ({
   action: "run-command",
@@ -235,8 +238,9 @@ const formatTitle = ({ target }: Diagnosis, cluster: string): string =>
       ? `${target.name} on ${cluster}`
       : `${target.namespace}/${target.name}`;
 
-function whyCommand({ target }: Diagnosis, { cluster }: RenderOptions): string {
-  return `diagnose ${target === null ? `${cluster}:` : formatTarget(target, cluster)} --why`;
+function whyCommand({ target }: Diagnosis, { cluster, alert }: RenderOptions): string {
+  const place = target === null ? `${cluster}:` : formatTarget(target, cluster);
+  return `diagnose ${place} --why${alert === undefined ? "" : ` --alert ${alert}`}`;
 }
 
 /** Formats a duration in whole minutes. */

@@ -45,8 +45,11 @@ export function noteQuery(
     text: oneLine(`${person.name} ran “${command}”${isPersonal ? "." : `: ${answer.summary}`}`, 400),
     ...(sourceMessage === undefined ? {} : { message: { channelId: sourceMessage.channelId, ts: sourceMessage.ts } }),
   };
+  // Why? under an alert runs the checklist's diagnosis too.
+  const { alert: _alert, ...typed } = parsed.typed;
+  const checked = formatCommand({ ...parsed, typed });
   const matches = (item: ChecklistItem) =>
-    item.command !== undefined && formatCommand(parse(escapedText(item.command), deps.verbs)) === command;
+    item.command !== undefined && formatCommand(parse(escapedText(item.command), deps.verbs)) === checked;
   // A personal query is noted only where the checklist asks for it, and never with its answer.
   if (isPersonal && !incident.checklist?.items.some((item) => item.tickedBy === undefined && matches(item))) return;
   changeIncident(deps, { id: incident.id, actor: person }, (current) => ({
