@@ -11,6 +11,7 @@ import { onOff, target } from "../../core/verbs/params.ts";
 import { type Live, readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { redactObject } from "../../kubernetes/redact.ts";
 import { yamlText } from "../../kubernetes/yaml-text.ts";
+import { containerParts } from "./pages/containers.ts";
 import { renderPage } from "./pages/index.ts";
 import { type Events, eventParts, eventTable, listEvents } from "./workloads/events.ts";
 
@@ -51,9 +52,10 @@ export const describe = defineRead({
       lines.length === 0
         ? [{ kind: "small", text: ["No events in the last hour."] }]
         : (isForProgram ? eventTable : eventParts)(lines.slice(0, 15), false);
+    const isUnwell = listAt(live.object, "status", "conditions").some(isProblem);
     const parts: Part[] = [
-      { kind: "heading", icon: "info", text: fullName(live.ref) },
-      ...(page === null ? yamlAndEventParts(live.object, lineParts, yaml || isForProgram) : [...page, ...lineParts]),
+      { kind: "heading", icon: isUnwell && !isForProgram ? "warn" : "info", text: fullName(live.ref) },
+      ...(page === null ? objectParts(live, lineParts, yaml || isForProgram) : [...page, ...lineParts]),
     ];
     if (lines.length > 15 || events.remaining > 0)
       parts.push({ kind: "small", text: ["Older events: ", code(`/ops events ${fullName(live.ref)}`)] });
@@ -66,12 +68,14 @@ export const describe = defineRead({
 /** YAML with more lines than this does not fit a phone's screen. */
 const maxUnfoldedYamlLines = 30;
 
-/** Long YAML is folded if the object's conditions show its state, unless the person asked for YAML. */
-function yamlAndEventParts(object: KubeObject, events: readonly Piece[], wantsYaml: boolean): readonly Piece[] {
+/** The YAML is folded if containers or conditions say the most of it, unless the person asked for YAML. */
+function objectParts({ ref, object }: Live, events: readonly Piece[], wantsYaml: boolean): readonly Piece[] {
   const text = yamlText(object);
-  const conditions = wantsYaml || text.split("\n").length <= maxUnfoldedYamlLines ? [] : conditionLines(object);
-  if (conditions.length === 0) return [{ kind: "code", text }, ...events];
-  return [...conditions, ...events, ...foldParts("YAML", [{ kind: "code", text }])];
+  const containers = containerParts(ref, object);
+  const isShort = containers.length === 0 && text.split("\n").length <= maxUnfoldedYamlLines;
+  const summary = wantsYaml || isShort ? [] : [...containers, ...conditionLines(object)];
+  if (summary.length === 0) return [{ kind: "code", text }, ...events];
+  return [...summary, ...events, ...foldParts("YAML", [{ kind: "code", text }])];
 }
 
 function withoutManagedFields(object: KubeObject): KubeObject {
