@@ -13,7 +13,7 @@ import { temporaryStore } from "../store/samples.ts";
 import { startAgentTestEnv } from "../support/agents.ts";
 import { approve, cardOf, idOf, oneApproval, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { waitForMatch } from "../support/gitops-story.ts";
-import { lineOf, pressLabel, waitForPost } from "../support/incidents.ts";
+import { lineOf, pressLabel, waitForEphemeral, waitForPost } from "../support/incidents.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { startLinkedTestEnv } from "../support/linked.ts";
 import { callTool, textOf } from "../support/mcp.ts";
@@ -82,7 +82,7 @@ async function stored(t: TestContext, { directory }: BotEnv, card: Message) {
 }
 
 describe("after a change", { concurrency: 3 }, () => {
-  test("a rollback's card says how far the errors fell, with the plot", async (t) => {
+  test("a rollback's card says how far the errors fell, with the plot, and its requester is told", async (t) => {
     const { testEnv } = await withMetrics(t, "engineers");
     const card = await requestChange(testEnv, ana, "rollback checkout because it crashes");
     const files = filesUnder(testEnv, card).length;
@@ -90,6 +90,10 @@ describe("after a change", { concurrency: 3 }, () => {
     await waitForCardText(testEnv, card, /is done and verified/);
     await cardSaying(testEnv, card, /Done and verified.*Errors fell from 31 % to 0\.\d+ %\./);
     await testEnv.slack.waitUntil(() => filesUnder(testEnv, card)[files], "the plot", 60_000);
+    const told = await waitForPost(testEnv, "#general", /U0ANA0001 Better than before\. Roll back checkout/);
+    await waitForEphemeral(testEnv, ana, /Errors fell from 31 %/, () =>
+      pressLabel(testEnv, ana, told, "Show the figures"),
+    );
     assert.deepEqual(testEnv.faults, []);
   });
 

@@ -25,6 +25,8 @@ export interface AfterChange {
    * had room.
    */
   readonly ownFailureAt?: number;
+  /** When the requester was told that it is better. */
+  readonly toldBetterAt?: number;
   /** When the check ended. The verdict is final then. */
   readonly closedAt?: number;
 }

@@ -1,24 +1,37 @@
-// Addresses the message that tells a requester of trouble after their change.
+// Addresses the messages that tell a requester whether their change helped.
 
+import type { Message } from "../../core/messages/message.ts";
+import type { ChangeVerdict } from "../../core/records/after-change.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
-import { troubleMessage } from "../render/after-change.ts";
+import { improvementMessage, troubleMessage } from "../render/after-change.ts";
 import { cardKey } from "../request/card-key.ts";
 import { undoCommand } from "../request/messages.ts";
 
-/** An edit notifies nobody. The requester may not be in the card's channel, so they are notified where they asked. */
 export function troubleNotice(deps: Deps, request: Request): OutboxMessage {
-  const { id, askedIn, card } = request;
   const verdict = request.afterChange?.verdict;
-  const isAtCard = askedIn.channelId === card.channelId;
-  const thread = isAtCard ? { key: cardKey(request) } : askedIn.ts === null ? null : { ts: askedIn.ts };
+  const kind = verdict?.kind === "mixed" ? (verdict.isOutage ? "outage" : "mixed") : "worse";
+  const facts = { undoCommand: undoCommand(deps, request), isAtCard: isAskedAtCard(request) };
+  return toRequester(request, kind, troubleMessage(request, facts));
+}
+
+export const improvementNotice = (request: Request, verdict: ChangeVerdict): OutboxMessage =>
+  toRequester(request, verdict.kind, improvementMessage(request, verdict, isAskedAtCard(request)));
+
+const isAskedAtCard = ({ askedIn, card }: Request): boolean => askedIn.channelId === card.channelId;
+
+/** An edit notifies nobody. The requester may not be in the card's channel, so they are notified where they asked. */
+function toRequester(request: Request, kind: string, message: Message): OutboxMessage {
+  const { id, askedIn } = request;
+  const isUnderCard = isAskedAtCard(request) && askedIn.ts === null;
+  const thread = askedIn.ts === null ? null : { ts: askedIn.ts };
   return {
-    key: `${verdict?.kind === "mixed" ? (verdict.isOutage ? "outage" : "mixed") : "worse"}:${id}`,
+    key: `${kind}:${id}`,
     living: false,
-    to: { channelId: askedIn.channelId, thread },
-    message: troubleMessage(request, { undoCommand: undoCommand(deps, request), isAtCard }),
+    to: { channelId: askedIn.channelId, thread: isUnderCard ? { key: cardKey(request) } : thread },
+    message,
     request: id,
-    lane: isAtCard ? "story" : "answer",
+    lane: isUnderCard ? "story" : "answer",
   };
 }

@@ -6,7 +6,7 @@ import type { AfterChange, ChangeVerdict } from "../../core/records/after-change
 import { changeStartedAt, type Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { buildCard } from "../request/messages.ts";
-import { troubleNotice } from "./notice.ts";
+import { improvementNotice, troubleNotice } from "./notice.ts";
 
 /** The parts that changed. With `closedAt`, the check is over. */
 export type CheckUpdate = Partial<Pick<AfterChange, "workloads" | "verdict" | "ownFailureAt" | "closedAt">> & {
@@ -30,7 +30,8 @@ export async function recordCheck(
     if (request.state !== read.state || before.verdict?.at !== read.afterChange?.verdict?.at) return request;
     // Once the automatic undo has begun, it is the later change, and the card already says so.
     const verdict = (await hasUndoBegun(tx, request)) ? undefined : judged;
-    const found = { ...more, ...(verdict && { verdict }) };
+    const isFirstBetter = verdict?.kind === "better" && !verdict.isChangedSince && before.toldBetterAt === undefined;
+    const found = { ...more, ...(verdict && { verdict }), ...(isFirstBetter && { toldBetterAt: verdict.at }) };
     const next: Request = { ...request, revision: request.revision + 1, afterChange: { ...before, ...found } };
     if (!(await tx.requests.replace(next, request.revision)))
       throw new Error(`request ${id} changed within its own transaction`);
@@ -39,11 +40,16 @@ export async function recordCheck(
     const attachments = plot === undefined || request.moves !== read.moves ? [] : [plot];
     await tx.outbox.put({ ...card, message: { ...card.message, attachments } });
     if (needsNotice(next, before.verdict)) await tx.outbox.put(troubleNotice(deps, next));
+    if (isFirstBetter || hasNotLasted(before, verdict)) await tx.outbox.put(improvementNotice(next, verdict));
     return next;
   });
   deps.nudge();
   return stored;
 }
+
+/** The requester was told that it is better, and that is no longer true. Trouble has a notice of its own. */
+const hasNotLasted = ({ verdict: shown, toldBetterAt }: AfterChange, { kind }: ChangeVerdict): boolean =>
+  toldBetterAt !== undefined && shown?.kind === "better" && kind === "same";
 
 async function hasUndoBegun(tx: Tx, { autoUndo }: Request): Promise<boolean> {
   const id = autoUndo?.state === "armed" ? undefined : autoUndo?.by;

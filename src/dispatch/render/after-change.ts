@@ -1,4 +1,4 @@
-// Renders whether a change helped: the line on its card, and the message that tells its requester of trouble.
+// Renders whether a change helped: the line on its card, and the messages that tell its requester.
 
 import { autoUndoParts } from "../../changes/render/auto-undo.ts";
 import { type Button, code, type Icon, type Message, message, type Part, person } from "../../core/messages/message.ts";
@@ -22,9 +22,13 @@ export function verdictParts(request: Request): readonly Part[] {
     : [{ kind: "text", icon: icons[verdict.kind], text: sentence(verdictLine(request, verdict, true)) }];
 }
 
-function verdictLine({ id, directTo }: Request, verdict: ChangeVerdict, isAtCard: boolean): string {
-  const message = isAtCard && directTo === undefined ? verdictOnCard(verdict) : verdict.brief;
-  return message === verdict.says ? message : `${message} Figures: \`/ops request ${id}\``;
+/** Only the readers of the card's own channel were checked for the right to read the figures. */
+const shownVerdict = ({ directTo }: Request, verdict: ChangeVerdict, isAtCard: boolean): string =>
+  isAtCard && directTo === undefined ? verdictOnCard(verdict) : verdict.brief;
+
+function verdictLine(request: Request, verdict: ChangeVerdict, isAtCard: boolean): string {
+  const message = shownVerdict(request, verdict, isAtCard);
+  return message === verdict.says ? message : `${message} Figures: \`/ops request ${request.id}\``;
 }
 
 /** The button requests the undo for whoever presses it. It is hidden after a later change, which it would undo too. */
@@ -40,6 +44,18 @@ export function undoButtons({ id, afterChange, autoUndo }: Request, undoCommand:
   const why = `${id} ${verdict.kind === "mixed" ? "may have made" : "made"} things worse`;
   const value = `${undoCommand.replace(/ --dry-run$/, "")} because ${why}`;
   return [{ action: "run-command", label: "Undo", style: "primary", value }];
+}
+
+/** Tells of an improvement, or that it did not last. The button shows the figures to whoever may read them. */
+export function improvementMessage(request: Request, verdict: ChangeVerdict, isAtCard: boolean): Message {
+  const { id, requester, plan } = request;
+  const line = shownVerdict(request, verdict, isAtCard);
+  const figures: Button = { action: "show-request", label: "Show the figures", value: id };
+  return message(`${verdict.kind === "better" ? "Better" : "No longer better"} after ${id}: ${plan.title}`, [
+    { kind: "text", icon: icons[verdict.kind], text: [person(requester.userId), " ", ...sentence(line)] },
+    { kind: "small", text: [`${plan.title} · `, code(id)] },
+    ...buttonRow(line === verdict.says ? [] : [figures]),
+  ]);
 }
 
 export function troubleMessage(
