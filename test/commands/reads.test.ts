@@ -344,6 +344,12 @@ test("help begins with what everybody needs, and has the rest one tap away, but 
   assert.match(await openHelp("delete"), /^no-such-verb: There is no command “delete” that you may use here/);
 });
 
+test("the bare command has three lines, which say that changes need approval, and a button to the long help", async () => {
+  const lines = (await openHelp("intro")).split("\n").slice(1);
+  assert.match(lines[2] ?? "", /^Changes need approval/);
+  assert.match(lines.slice(3).join(" "), /^\[What's broken\? → status\].*\[What can I ask\? → help\]$/);
+});
+
 async function openHelp(verb = ""): Promise<string> {
   const catalogue = { verbs: [...verbs.values()].map(toVerbEntry) };
   const args = { verb: verb === "" ? undefined : verb };

@@ -13,7 +13,7 @@ import type { Parsed } from "../../src/dispatch/parse/parsed.ts";
 import { parseStepCommand } from "../../src/dispatch/parse/step-command.ts";
 
 const understood: readonly (readonly [string, string, Partial<Omit<Parsed, "action">>])[] = [
-  ["", "help", {}],
+  ["", "help", { typed: { verb: "intro" } }],
   ["STATUS", "status", {}],
   ["kubectl get pods -n shop", "get", { typed: { kind: "pods", namespace: "shop" } }],
   ["/bot status", "status", {}],
@@ -23,7 +23,7 @@ const understood: readonly (readonly [string, string, Partial<Omit<Parsed, "acti
   ["logs checkout -pcapp", "logs", { typed: { target: "checkout", previous: "", container: "app" } }],
   ["logs checkout --grep -nope", "logs", { typed: { target: "checkout", grep: "-nope" } }],
   ["$ kubectl get po -A", "get", { typed: { kind: "po", allNamespaces: "" } }],
-  ["/ops", "help", {}],
+  ["/ops", "help", { typed: { verb: "intro" } }],
   ["k get po -A", "get", { typed: { kind: "po", allNamespaces: "" } }],
   [
     "get pods --namespace=shop -l app=x,tier!=y",

@@ -11,6 +11,7 @@ import { optionalRest } from "../../core/verbs/params.ts";
 import { isReplaced } from "../../core/verbs/verb-aliases.ts";
 import {
   renderAllVerbs,
+  renderIntro,
   renderNamedCommands,
   renderNamedQueries,
   renderOverview,
@@ -59,6 +60,7 @@ function renderPage(
   query: string,
   ports: Pick<Ports, "namedCommands" | "namedQueries">,
 ): Message | null {
+  if (query === "intro") return renderIntro(verbs);
   if (query === "all") return message("All commands", renderAllVerbs(verbs));
   const command = verbs.find((verb) => hasName(verb, query));
   const named = [

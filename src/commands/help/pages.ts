@@ -1,11 +1,29 @@
 // Renders the pages of help.
 
 import { code, type Message, message, type Part, type Piece } from "../../core/messages/message.ts";
+import { starters } from "../../core/messages/starters.ts";
 import { formatWorkloadPattern, type NamedCommand } from "../../core/named/command.ts";
 import type { NamedQuery } from "../../core/named/query.ts";
 import { formatNamedUsage } from "../../core/named/values.ts";
 import type { VerbEntry } from "../../core/ports/requests.ts";
 import { essentialVerbs, groupTopic, mainGroup } from "./topics.ts";
+
+/** The answer to the bare command. It fits a phone's screen, and its last button leads to the overview. */
+export function renderIntro(verbs: readonly VerbEntry[]): Message {
+  const find = (name: string): readonly VerbEntry[] => verbs.filter((verb) => verb.name === name);
+  const [example = "help"] = ["rollback", "restart", "status", "login"]
+    .flatMap(find)
+    .flatMap(({ examples }) => examples);
+  const buttons = starters
+    .filter(({ message: verb }) => find(verb).length > 0)
+    .map(({ title, message: verb }) => ({ action: "run-command", label: title, value: verb }) as const);
+  return message("Ask in your own words, or type a command", [
+    { kind: "text", text: ["Ask in your own words: ", code("/ops why is checkout slow")] },
+    { kind: "text", text: ["Or type a command: ", code(`/ops ${example}`)] },
+    { kind: "text", text: ["Changes need approval, unless your policy allows them."] },
+    { kind: "buttons", buttons },
+  ]);
+}
 
 export function renderOverview(verbs: readonly VerbEntry[]): Message {
   const parts = Object.entries(essentialVerbs).flatMap(([title, names]): readonly Part[] => {
@@ -19,14 +37,6 @@ export function renderOverview(verbs: readonly VerbEntry[]): Message {
       text: ["Say it in your own words, such as ", code("/ops why is checkout slow"), ", or type a command."],
     },
     ...parts,
-    {
-      kind: "small",
-      text: [
-        "Where it makes sense, a verb also takes a job, a Spark application, a release or an app. So does ",
-        code("stop"),
-        ".",
-      ],
-    },
     { kind: "heading", text: "All commands" },
     {
       kind: "buttons",

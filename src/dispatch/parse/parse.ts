@@ -89,15 +89,15 @@ function parseAsTyped(text: string, verbs: Verbs): Parsed | Refusal | null {
 
 /**
  * Removes what precedes the verb in a copied command: a prompt, the slash command within a mention, or kubectl. Empty
- * text means `help`.
+ * text means `help intro`.
  */
 export function withoutProgram(words: readonly string[]): readonly string[] {
   const rest = /^(\$|\/[a-z0-9_-]+)$/i.test(words[0] ?? "") ? words.slice(1) : words;
   if (rest.length < words.length) return withoutProgram(rest);
   const isProgram = rest.length > 1 && ["kubectl", "k"].includes((rest[0] ?? "").toLowerCase());
   if (isProgram) return rest.slice(1);
-  const [first = "help", ...others] = rest;
-  return [resolveVerbName(first.toLowerCase()), ...others];
+  const [first, ...others] = rest;
+  return first === undefined ? ["help", "intro"] : [resolveVerbName(first.toLowerCase()), ...others];
 }
 
 function findVerb(words: readonly string[], verbs: Verbs): { action: AnyAction; rest: readonly string[] } | Refusal {

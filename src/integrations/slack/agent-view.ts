@@ -1,16 +1,11 @@
 // Adds Slack's agent view to the app's manifest. It needs a paid plan, so manifest.json does not have it.
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { starters } from "../../core/messages/starters.ts";
 
-/** Slack takes at most four prompts. Each sends an exact command that only reads. */
 export const agentView = {
   agent_description:
     "Ask how your platform is doing, or ask for a change. What is dangerous waits for approvals. No language model reads your messages.",
-  suggested_prompts: [
-    { title: "What's broken?", message: "status" },
-    { title: "What waits for approval?", message: "approvals" },
-    { title: "What changed recently?", message: "changes" },
-    { title: "What can I ask?", message: "help" },
-  ],
+  suggested_prompts: starters,
 } as const;
 
 /** Slack asks for it with the agent view. No call of the bot needs it. */
