@@ -92,8 +92,8 @@ async function type(session: Session, { kind, user, channel, text, file }: Typed
 
 async function vote(session: Session, step: Vote): Promise<void> {
   const { slack, transcript } = session;
-  // Only a card has Deny. Other messages may still offer a request that has ended.
-  const isCard = ({ blocks }: Message): boolean => JSON.stringify(blocks).includes("open-deny");
+  // Only a card can cancel. Other messages may still offer a request that has ended.
+  const isCard = ({ blocks }: Message): boolean => JSON.stringify(blocks).includes("cancel-request");
   const isWanted = ({ message, actionId, value }: Button): boolean =>
     parsePress(actionId, value)?.action === `open-${step.choice}` &&
     isCard(message) &&

@@ -1,7 +1,7 @@
 // Describes a change of one Kubernetes object for the policy and the digest.
 import { fullName } from "../core/kube/kube.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
-import { fieldDifferences } from "../kubernetes/diff.ts";
+import { type FieldDifference, fieldDifferences } from "../kubernetes/diff.ts";
 import { changeSides } from "../kubernetes/omitted-zeros.ts";
 import type { ChangeView } from "./change-view.ts";
 import { changedLines } from "./changed-lines.ts";
@@ -29,16 +29,20 @@ export function objectView(change: PreviewedChange): ChangeView {
   };
 }
 
-export function changedFields(change: PreviewedChange): ReturnType<typeof fieldDifferences> {
+export function changedFields(change: PreviewedChange): readonly FieldDifference[] {
   const { before, after } = changeSides(change);
   return fieldDifferences(before, after);
 }
 
-/** The changed fields as a card has them. None for an object that is created or deleted. */
-export function fieldLines(change: PreviewedChange): readonly string[] {
+/** The changed fields, in the words of `shorten` where it has any. None for an object that is created or deleted. */
+export function fieldLines(
+  change: PreviewedChange,
+  shorten?: (field: FieldDifference) => readonly string[] | null,
+): readonly string[] {
   if (change.operation !== "update") return [];
   const lines = changedFields(change).flatMap(
     (field) =>
+      shorten?.(field) ??
       changedLines(change, field) ??
       ((field.path === "operation" && operationLine(field)) ||
         `${field.path}: ${valueText(field.before)} → ${valueText(field.after)}`),

@@ -3,7 +3,7 @@
 import { findBlockingFreeze } from "../approvals/freezes/manual-freezes.ts";
 import { decidePolicy } from "../approvals/policy/policy.ts";
 import { formatInitialNeed } from "../approvals/quorum/format-need.ts";
-import { reviewButtons } from "../changes/render/review.ts";
+import { voteButtons } from "../changes/render/review.ts";
 import { newRequestId } from "../core/ids.ts";
 import { buttonRow } from "../core/messages/notice.ts";
 import type { Decision, Freeze, Policy, Question } from "../core/policy/policy.ts";
@@ -35,8 +35,8 @@ import { buildQuestion } from "./plan/question.ts";
 import { privacyDetails } from "./privacy/commands.ts";
 import { reasonOutside } from "./privacy/messages.ts";
 import { recordedRefusal, refusal } from "./refused.ts";
-import { requestedMessage } from "./render/card.ts";
 import { dryRunMessage } from "./render/plan.ts";
+import { receiptMessage } from "./render/receipt.ts";
 import { askedBeforeMessage, duplicateMessage, sharedRepeatMessage } from "./render/repeated.ts";
 import { findAuthors } from "./request/authors.ts";
 import { createRequest } from "./request/create.ts";
@@ -158,7 +158,7 @@ export async function handleChange(
     const render = isOwn ? askedBeforeMessage : duplicateMessage;
     const reply = render(first, { missing: waiting.missing, link: deps.linkTo(first.card) });
     const mayVote = waiting.eligible.some(({ userId }) => userId === sender.userId);
-    const review = buttonRow(mayVote && person.agent === undefined ? reviewButtons(first) : []);
+    const review = buttonRow(mayVote && person.agent === undefined ? voteButtons(first) : []);
     return {
       kind: "message",
       message: { ...reply, parts: [...reply.parts, ...review] },
@@ -169,10 +169,9 @@ export async function handleChange(
   const waiting = await findMissingApprovals(deps.people, request);
   return {
     kind: "message",
-    message: requestedMessage({
+    message: receiptMessage({
       request,
-      approvalStatus: { ...waiting, because: "" },
-      approvalsChannel: request.card.channelId,
+      missing: waiting.missing,
       halted: runsDuringHalt(request) ? null : await currentHaltText(deps),
       isShared: isPublic && person.agent === undefined,
     }),

@@ -71,7 +71,7 @@ const call = {
 
 test("Guarantee (approvals): A call that is repeated after a crash, or by a second replica, reaches nobody twice", () => {
   const first = ok(step(pending(), call, context())).request;
-  assert.deepEqual(calledText(first), ["Called: ann and ben."]);
+  assert.deepEqual(calledText(first), ["Asked: ann and ben."]);
   assert.equal(codeOf(step(first, call, context())), "already-so");
   const raised = ok(step(first, { ...call, severity: "P1" }, context())).request;
   assert.deepEqual(raised.called?.alerted?.userIds, ["ann", "ben"]);

@@ -53,7 +53,7 @@ test("from “why is checkout broken” to “looks well”", async () => {
   const request = await slackPage.step("the button asks for the way back", async () => {
     await slackPage.openChannel("payments");
     await answer.getByRole("button", { name: "Roll back to 41" }).click();
-    const asked = slackPage.message("Roll back checkout", "waiting for 2 approvals");
+    const asked = slackPage.message("Roll back checkout", "Two must agree");
     await asked.waitFor();
     return /r-[0-9a-z]{7}/.exec((await asked.textContent()) ?? "")?.[0] ?? "";
   });

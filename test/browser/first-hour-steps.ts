@@ -43,7 +43,7 @@ async function requestFix({ slack, open, press, read }: Reader, screenshot: Scre
   await press("I lead", slack.message("Who leads?", "Likely cause:"));
   await screenshot("incident", await read(slack.message("Lead: ana")), await read(slack.message("Checklist")));
   await press("Roll back to 41", slack.message("shop/checkout is failing"));
-  await read(slack.message("waiting for 2 approvals"));
+  await read(slack.message("Two must agree"));
 }
 
 async function approveRollback({ slack, be, open, press, read }: Reader, screenshot: Screenshot): Promise<void> {

@@ -22,7 +22,7 @@ test("with the welcome open, no place that the list can be scrolled to has the d
   await slackPage.open(demo.pageUrl, "ana");
   await slackPage.openChannel("payments");
   await slackPage.type("/ops rollback checkout because checkout fails since 42");
-  await slackPage.message("waiting for 2").waitFor();
+  await slackPage.message("Two must agree").waitFor();
   await slackPage.openChannel("platform-approvals");
   await slackPage.message("Waiting for").getByText("Review and approve").waitFor();
   assert.ok(await page.getByTestId("greeting").isVisible());

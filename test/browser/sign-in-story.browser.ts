@@ -88,7 +88,7 @@ test("ten minutes of what she lacks: countersigned by two, and the kubeconfig co
   await slackPage.openChannel("general");
   const id = await slackPage.step("she asks for it for ten minutes", async () => {
     await slackPage.type(typed.grant);
-    const answer = slackPage.message("Grant ana read-logs in data", "for 10m", "waiting for 2");
+    const answer = slackPage.message("Grant ana read-logs in data", "for 10m", "Its card is in");
     await answer.waitFor();
     return requestIn(answer);
   });
@@ -138,7 +138,7 @@ test("a delete is approved with a key: the match code stands in Slack and in the
   await slackPage.openChannel("general");
   const id = await slackPage.step("ana asks to delete", async () => {
     await slackPage.type(typed.remove);
-    const answer = slackPage.message("Delete", "checkout-settings", "waiting for 1");
+    const answer = slackPage.message("Delete", "checkout-settings", "Its card is in");
     await answer.waitFor();
     return requestIn(answer);
   });
@@ -181,7 +181,7 @@ test("a delete is approved with a key: the match code stands in Slack and in the
 test("a minute by her own credentials: she may, and when it is over she may no longer", async () => {
   const id = await slackPage.step("she asks for it for a minute", async () => {
     await slackPage.type(typed.minute);
-    const answer = slackPage.message("Grant ana read-logs in data", "for 1m", "waiting for 2");
+    const answer = slackPage.message("Grant ana read-logs in data", "for 1m", "Its card is in");
     await answer.waitFor();
     return requestIn(answer);
   });

@@ -36,7 +36,7 @@ test("the demo's Spark job completes with the advised memory", async () => {
     await slackPage.type("/ops diagnose orders-rollup");
     const told = slackPage.message("data/orders-rollup is failing", "3 executors were killed");
     await told.getByRole("button", { name: "Re-run with 2g overhead" }).click();
-    const asked = slackPage.message("Re-run Spark application", "waiting for 2 approvals");
+    const asked = slackPage.message("Re-run Spark application", "Two must agree");
     await asked.waitFor();
     return /r-[0-9a-z]{7}/.exec((await asked.textContent()) ?? "")?.[0] ?? "";
   });

@@ -29,7 +29,7 @@ test("a newcomer is greeted, and a rollback is asked for, countersigned by two, 
   });
   const request = await slackPage.step("ana asks for the way back", async () => {
     await slackPage.type("/ops rollback checkout because checkout fails since 42");
-    const answer = slackPage.message("Roll back checkout", "waiting for 2 approvals from payments-leads or platform");
+    const answer = slackPage.message("to approve the rollback of checkout. Two must agree.");
     await answer.waitFor();
     return requestIn(answer);
   });
@@ -124,7 +124,7 @@ test("an approver on a phone reads a change and countersigns it", async () => {
   const request = await asker.step("dev asks for another number of replicas", async () => {
     await asker.openChannel("payments");
     await asker.type("/ops scale search 3 because the sale begins at noon");
-    const answer = asker.message("Scale search", "waiting for 2");
+    const answer = asker.message("Scale search", "Two must agree");
     await answer.waitFor();
     return requestIn(answer);
   });
@@ -170,7 +170,7 @@ test("a manifest goes through the form, with a diff of every object before anybo
   });
   const request = await slackPage.step("the request is asked for", async () => {
     await slackPage.page.getByTestId("modal-submit").click();
-    await slackPage.modal.getByText("waiting for 2").waitFor();
+    await slackPage.modal.getByText("Two must agree").waitFor();
     const id = await requestIn(slackPage.modal);
     await slackPage.closeModal();
     return id;

@@ -23,7 +23,7 @@ test("a bad release appears in #shop with its cause, is rolled back from that me
   const ts = await problem.getAttribute("data-ts");
 
   await problem.getByRole("button", { name: "Roll back to 41" }).click();
-  const requested = await look("the request", "Roll back checkout", "waiting for 2 approvals");
+  const requested = await look("the request", "Roll back checkout", "Two must agree");
   const [request] = /r-[0-9a-z]{7}/.exec(await requested.innerText());
   for (const name of ["ben", "finn"] as const) await approve(await phoneOf(name, "platform-approvals"), request);
   await look("it is done", request, "is done and verified");

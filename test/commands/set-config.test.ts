@@ -180,7 +180,7 @@ test("the map of a cluster's rights is a high risk", async () => {
 
 test("Guarantee (secrets): The card and the undo of a changed ConfigMap show no secret of its old text", async () => {
   const file = await plan(`files ${value("app.yaml", "currency: USD\nretries: 3\n")}`);
-  const lines = objectChanges(file.changes).flatMap(fieldLines);
+  const lines = objectChanges(file.changes).flatMap((change) => fieldLines(change));
   assert.deepEqual(
     lines.map((line) => line.replace(/\*\*\*.*/, "***")),
     ['data["app.yaml"]:', "- currency: EUR", "- password: ***", "+ currency: USD"],

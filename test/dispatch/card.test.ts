@@ -79,13 +79,13 @@ test("the form leaves every changed field open, and shortens an image only withi
   assert.match(form, /metadata\.annotations.*team/);
 });
 
-test("the card has three buttons, and the rest in a menu", () => {
+test("the card has the two votes as buttons, and the rest in a menu", () => {
   const { buttons } = shown(null, daemonSet("v1"));
   assert.deepEqual(
     [buttons?.buttons, buttons?.more].map((some) => some?.map(({ label }) => label)),
     [
-      ["Review and approve", "Deny", "I'm looking"],
-      ["Details", "Remind", "Cancel"],
+      ["Review and approve", "Deny"],
+      ["Details", "I'm looking", "Remind", "Cancel"],
     ],
   );
 });

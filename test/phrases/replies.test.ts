@@ -105,7 +105,7 @@ test("Guarantee (phrases): a command whose reason is only a time or a condition 
   assert.match(await say("cancel r-4k7m2qx if nobody approves"), /^The bot can't wait for “if nobody approves”/);
   assert.match(await say(`delegate <@${ben}> for 5d because next week`), /^The bot can't wait for “next week”/);
   assert.doesNotMatch(await say("approvals --mine"), /etl/);
-  assert.match(await say("restart etl because it has hung since 22:00"), /Restart etl .* waiting for/);
+  assert.match(await say("restart etl because it has hung since 22:00"), /waits for .*Restart etl /s);
 });
 
 test("one command keeps its verb's refusal, and a time or a second target after it still counts", async () => {

@@ -20,7 +20,7 @@ test("without a schedule approvers are called at once; the requester sees whom, 
   assert.match(await sendCommand(testEnv, ana, "remind"), /No request of yours waits/);
   const answer = await sendCommand(testEnv, ana, "restart cart");
   const id = requestIn(answer);
-  assert.match(answer, /Called: ben and finn\..*Remind/s);
+  assert.match(answer, /Asked ben and finn to approve the restart of cart\. .*Remind/s);
   await until(testEnv, () => [ben, finn].every((user) => callsOf(testEnv, user).length === 1));
   assert.match(callsOf(testEnv, ben)[0] ?? "", /^1 request waits for you: Restart cart.*Review and approve/s);
   await testEnv.vote(finn, await cardOf(testEnv, id), "approve");
@@ -50,7 +50,7 @@ test("when an incident is raised to P1, people who are not on call are called on
   const testEnv = await startIncidentTestEnv(t, { config: scheduled });
   const { id, room } = await declareIncident(testEnv, "carts are slow --on cart --severity P2", ben);
   await testEnv.slack.as(ben).command(room, "/ops", "restart cart");
-  const posted = await waitForPost(testEnv, room, /Restart cart.*Nobody could be called/);
+  const posted = await waitForPost(testEnv, room, /Restart cart.*Nobody could be asked/);
   await cardOf(testEnv, requestIn(posted.text));
   await sendCommand(testEnv, ben, `incident severity ${id} P1`);
   await testEnv.stopBot();
@@ -59,9 +59,9 @@ test("when an incident is raised to P1, people who are not on call are called on
   await until(testEnv, () => others.every((user) => callsOf(testEnv, user)[0]?.startsWith("P1: 1 request waits")));
   await sendCommand(testEnv, ben, `incident severity ${id} P0`);
   const elsewhere = await sendCommand(testEnv, ben, "scale cart 5");
-  assert.match(elsewhere, /Called: ana, chloe and finn/, "a request for its service counts in any channel");
+  assert.match(elsewhere, /Asked ana, chloe and finn to approve/, "a request for its service counts in any channel");
   await until(testEnv, () => others.every((user) => callsOf(testEnv, user)[1]?.includes("2 requests wait")));
-  assert.match(await sendCommand(testEnv, ben, "restart search"), /Nobody could be called/);
+  assert.match(await sendCommand(testEnv, ben, "restart search"), /Nobody could be asked/);
   await testEnv.stopBot();
   assert.deepEqual(
     [...others, ben].map((user) => callsOf(testEnv, user).length),

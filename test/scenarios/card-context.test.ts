@@ -84,7 +84,6 @@ test("a diagnosis's button carries the finding and the lookups, and the vote clo
     assert.match(text, /checkout:v2\.41\.3 runs healthily in shop\/checkout-eu on production/);
     assert.doesNotMatch(text, /no reason given|sha256/);
   }
-  assert.match(shown, /As of/);
   await testEnv.press(ben, card, "open-approve");
   await slack.waitForModal(ben);
   await slack.as(ben).click("modal", "cs:show-details:0:0");
@@ -95,7 +94,7 @@ test("a diagnosis's button carries the finding and the lookups, and the vote clo
   assert.ok(form() === '"closed"' || performance.now() - submittedAt > 1_500, "only a late answer needs the form");
   assert.doesNotMatch(await said(testEnv, card, /is done and verified/), /Health:|known risks/);
   const next = await requestChange(testEnv, finn, "restart shop/deployment/checkout");
-  assert.match(await said(testEnv, next, /Health:/), /no reason given.*Changed in the last hour by ana with r-\w+/);
+  assert.match(await said(testEnv, next, /Health:/), /no reason given.*Changed \d+ min ago by ana with r-\w+/);
   assert.deepEqual(errorsOf(testEnv), []);
 });
 
@@ -239,7 +238,7 @@ test("Guarantee (incidents): An approver's copy of a card says nothing of an inc
   const isCopy = ({ channel, blocks }: Message) =>
     slack.channel(channel)?.members.includes(chloe) === true &&
     channel.startsWith("D") &&
-    JSON.stringify(blocks).includes("open-deny");
+    JSON.stringify(blocks).includes("cancel-request");
   const copy = await slack.waitForMessage(isCopy, 60_000);
   for (const text of [lineOf(copy), await formOf(testEnv, chloe, copy)]) {
     assert.match(text, new RegExp(`For incident ${id}`));

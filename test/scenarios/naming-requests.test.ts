@@ -21,7 +21,7 @@ test("in a card's thread, a verb without an id takes the card's request", async 
   const testEnv = await startIncidentTestEnv(t);
   const card = await requestChange(testEnv, ana, "restart cart");
   const other = idOf(await requestChange(testEnv, ana, "restart payments"));
-  await until(testEnv, card, /Called: /);
+  await until(testEnv, card, /Asked: /);
   const say = (text: string, answer: string) =>
     waitForEphemeral(testEnv, ana, new RegExp(answer), () =>
       testEnv.slack.as(ana).say(card.channel, `<@${testEnv.slack.botUser}> ${text}`, { threadTs: card.ts }),

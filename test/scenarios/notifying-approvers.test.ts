@@ -303,7 +303,7 @@ test("the Home shows what I could countersign, on shift first and with a link to
   assert.doesNotMatch(chloes, /My requests|My access|My recent targets|Recent changes/, "empty sections are left out");
   assert.ok(chloes.includes(`/archives/${card.channel}/p${card.ts.replace(".", "")}`), "its card is one press away");
   const anas = await homeOf(ana, "My requests");
-  assert.match(anas, /My recent targets.*shop\/one.*My requests.*waits to be approved: Restart one.*Called: .*Remind/s);
+  assert.match(anas, /My recent targets.*shop\/one.*My requests.*waits to be approved: Restart one.*Asked: .*Remind/s);
   assert.doesNotMatch(anas, /Waiting for me|open-approve/);
   assert.doesNotMatch(await homeOf(eve, "Updated"), /Temporary|open-approve/);
   assert.deepEqual(slackViolationsOf(slack), []);

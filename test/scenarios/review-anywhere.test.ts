@@ -114,7 +114,7 @@ async function forge({ where }: Shown, user: string, value: string): Promise<Sho
 const { room } = await declareIncident(testEnv, "slow pages --severity P1");
 for (const user of [ben, chloe, dev]) await slack.as(user).join(room);
 await slack.as(ana).command(room, "/ops", "restart shop/one because it hangs");
-const id = requestIn((await waitForPost(testEnv, room, /Restart one.*waiting for/)).text);
+const id = requestIn((await waitForPost(testEnv, room, /Restart one.*Its card is in/)).text);
 const card = await cardOf(testEnv, id);
 const inRoom = (says: RegExp): Promise<Shown> => withButton(() => slack.messages(room), id, says);
 
@@ -138,6 +138,43 @@ for (const [name, show] of Object.entries(surfaces))
     assert.match(await press(ben, real, id), /^form: .*Restart one.*it hangs/s);
     assert.match(await press(ben, await forge(real, ben, `${id}:1`), id), /^refused: .*not the bot's own/s);
   });
+
+const denyIn = (blocks: readonly Obj[], value = "") =>
+  pressablesOf(blocks).find((one) => one.label === "Deny" && one.value.startsWith(value))?.id ?? "no button";
+const votesInLog = () =>
+  slack
+    .messages("#countersign-audit")
+    .map(messageText)
+    .filter((text) => text.includes("vote.cast"));
+const isDenialOf = (request: string) => (view: Obj) => JSON.stringify(view.title).includes(`Deny ${request}`);
+
+test("wherever somebody can approve, they can deny: beside the button, and in the approval form", async () => {
+  for (const show of Object.values(surfaces)) {
+    const shown = await show();
+    await closeForms(ben);
+    await slack.as(ben).click(shown.where, denyIn(shown.blocks, id));
+    await slack.waitForModal(ben, isDenialOf(id), 30_000);
+    await press(ben, shown, id);
+    await slack.as(ben).click("modal", denyIn(blocksOf(await slack.waitForModal(ben))));
+    await slack.waitForModal(ben, isDenialOf(id), 30_000);
+  }
+  await closeForms(ben);
+  await testEnv.idle();
+  assert.deepEqual(votesInLog(), [], "a button is no vote");
+});
+
+test("Guarantee (approvals): A denial from the approval form needs its reason, and is recorded as a denial", async () => {
+  const denied = await requestChange(testEnv, ana, "scale shop/two 7");
+  const its = idOf(denied);
+  await press(ben, await direct(ben, its), its);
+  await slack.as(ben).click("modal", denyIn(blocksOf(await slack.waitForModal(ben))));
+  await slack.waitForModal(ben, isDenialOf(its), 30_000);
+  assert.notEqual((await slack.as(ben).submit({})).errors, undefined);
+  await slack.as(ben).submit({ reason: "too many" });
+  assert.match(await waitForCardText(testEnv, denied, /was denied/), /Denied by ben: “too many”/);
+  await until(testEnv, () => votesInLog().length > 0);
+  assert.match(votesInLog().join(), /denied.*too many/s);
+});
 
 test("Guarantee (slack): The token in a private button works for its reader only, and is in no message that the bot's token can read", async () => {
   const bens = await answer(ben, "approvals", id);
@@ -205,12 +242,12 @@ test("from a direct message and from Home a vote takes two taps, and the buttons
 test("somebody who has not joined the incident's channel votes there, and the post stops waiting when the request ends", async () => {
   const { room: other } = await declareIncident(testEnv, "slow search --severity P2");
   await slack.as(ana).command(other, "/ops", "scale shop/four 3");
-  const post = await waitForPost(testEnv, other, /Scale four.*waiting for/);
+  const post = await waitForPost(testEnv, other, /to approve: Scale four/);
   const its = requestIn(post.text);
   await waitForPost(
     testEnv,
     card.channel,
-    /Scale four.*Waiting for 2 approvals from [^(]*\. Called: ben, chloe and finn/,
+    /Scale four.*Waiting for 2 approvals from [^(]*\. Asked: ben, chloe and finn/,
   );
   await direct(finn, its);
   await slack.as(ana).command(other, "/ops", "scale shop/four 3");

@@ -30,7 +30,7 @@ test("Guarantee (runbooks): Neither a dry run nor a schedule reaches a target th
   assert.doesNotMatch(await sendCommand(testEnv, ana, "run size app=data/deployment/etl --dry-run"), /from 2 to 4/);
   assert.doesNotMatch(
     await sendCommand(testEnv, ana, 'schedule "scale data/deployment/etl 4" daily at 01:00'),
-    /waiting for/,
+    /waits for/,
   );
   assert.match(await sendCommand(testEnv, dev, "run size app=search --dry-run"), /is not signed in/);
 

@@ -106,7 +106,7 @@ for (const [text, says] of [
   test(`/ops schedule ${text} is refused`, async () => {
     const answer = await sendCommand(testEnv, ana, `schedule ${text}`);
     assert.match(answer, says);
-    assert.doesNotMatch(answer, /waiting for/);
+    assert.doesNotMatch(answer, /waits for/);
   });
 
 test("it skips a holiday, then resizes as its account, and goes back to what it found", async (t) => {

@@ -140,7 +140,7 @@ test("approved writes", async (t) => {
     );
     const id = requestIn(answer.text);
     const findCard = () =>
-      slack.directMessages(ben).find((one) => one.text.includes(id) && messageText(one).includes("Deny"));
+      slack.directMessages(ben).find((one) => one.text.includes(id) && messageText(one).includes("Cancel"));
     const card = await slack.waitUntil(findCard, "its card", 60_000);
     await testEnv.idle();
     await approve(testEnv, ben, card);

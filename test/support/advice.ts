@@ -24,7 +24,7 @@ export async function adviceFor(place: BotEnv, command: string): Promise<readonl
 /** Types the command. While it is refused, carries out the first suggestion and types it again. Returns what was requested. */
 export async function followAdvice(place: BotEnv, command: string, left = 4): Promise<readonly string[]> {
   const answer = await sendCommand(place, ana, command);
-  if (/waiting for 1 approval/.test(answer)) {
+  if (/waits for 1 approval/.test(answer)) {
     const card = await cardOf(place, requestIn(answer));
     await approve(place, ben, card);
     assert.match(await waitForCardText(place, card, /is done|failed|not confirmed/), /is done and verified/);

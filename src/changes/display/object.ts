@@ -6,6 +6,7 @@ import { exactDiff } from "../../kubernetes/text-diff.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 import { operationLabel } from "../format.ts";
 import { changedFields, fieldLines, objectView } from "../object.ts";
+import { variableLines } from "./variables.ts";
 
 export function objectDisplay(change: PreviewedChange): ChangeDisplay {
   const { object, operation, call } = change;
@@ -16,7 +17,7 @@ export function objectDisplay(change: PreviewedChange): ChangeDisplay {
   };
   return {
     diff,
-    card: () => ({ kind: "lines", title: `${operationLabel(change)} ${exactName}`, lines: fieldLines(change) }),
+    card: () => ({ kind: "lines", title: `${operationLabel(change)} ${exactName}`, lines: cardLines(change) }),
     text: () => diff() || `${name}: no visible field changes`,
     json: () => ({
       kind: "object",
@@ -39,3 +40,6 @@ export function objectDisplay(change: PreviewedChange): ChangeDisplay {
     }),
   };
 }
+
+const cardLines = (change: PreviewedChange): readonly string[] =>
+  fieldLines(change, (field) => variableLines(change, field));

@@ -1,16 +1,15 @@
-// Renders the controls of a waiting request wherever it is shown: the vote button, who was called, and Remind.
+// Renders the controls of a waiting request wherever it is shown: the vote buttons, who was asked, and Remind.
 
 import type { Button, Text } from "../../core/messages/message.ts";
 import type { NotifiedApprovers, Request } from "../../core/records/request.ts";
 
 /** The value grants nothing: dispatch checks the message that it was pressed on, and renders the form from the store. */
-export function reviewButton({ id, version }: Pick<Request, "id" | "version">): Button {
-  return { action: "open-approve", label: "Review and approve", style: "primary", value: `${id}:${version}` };
-}
-
-/** Returns no button once the request has stopped waiting for approvals. */
-export function reviewButtons(request: Pick<Request, "id" | "version" | "state">): readonly Button[] {
-  return isWaiting(request) ? [reviewButton(request)] : [];
+export function voteButtons({ id, version }: Pick<Request, "id" | "version">): readonly Button[] {
+  const value = `${id}:${version}`;
+  return [
+    { action: "open-approve", label: "Review and approve", style: "primary", value },
+    { action: "open-deny", label: "Deny", style: "danger", value },
+  ];
 }
 
 /** The requester's Remind button. It is left out if a reminder would be refused. */
@@ -25,17 +24,17 @@ export function remindButtons(request: Request): readonly Button[] {
 const maxNames = 5;
 
 const skipReasonTexts: Readonly<Record<NonNullable<NotifiedApprovers["skipReason"]>, string>> = {
-  rule: "Nobody was called: the policy says not to.",
-  hours: "Nobody was called yet: approvers are called when their hours begin.",
-  unknown: "Nobody could be called. Ask somebody who can approve.",
+  rule: "Nobody was asked: the policy says not to.",
+  hours: "Nobody was asked yet: approvers are asked when their hours begin.",
+  unknown: "Nobody could be asked. Find somebody who can approve.",
 };
 
-/** "Called: Ben and Finn." Names are plain text, so the line notifies nobody. Empty if there is nothing to say. */
+/** "Asked: Ben and Finn." Names are plain text, so the line notifies nobody. Empty if there is nothing to say. */
 export function calledText(request: Pick<Request, "state" | "called" | "remindedAt">): Text {
   const { called, remindedAt } = request;
   if (called === undefined || !isWaiting(request)) return [];
   if (called.people.length === 0) return [skipReasonTexts[called.skipReason ?? "unknown"]];
-  return [`${remindedAt === undefined ? "Called" : "Called and reminded"}: ${formatCalled(called.people)}.`];
+  return [`${remindedAt === undefined ? "Asked" : "Asked and reminded"}: ${formatCalled(called.people)}.`];
 }
 
 /** "Ben, Chloe and Finn" */

@@ -1,6 +1,6 @@
 // Chooses the buttons beside a waiting request in an answer.
 
-import { remindButtons, reviewButton } from "../../changes/render/review.ts";
+import { remindButtons, voteButtons } from "../../changes/render/review.ts";
 import type { Button } from "../../core/messages/message.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
@@ -14,7 +14,7 @@ export function waitingButtons(
   // A post by a runbook or schedule is not recorded as an answer, so its button would be rejected as forged.
   if (request.state !== "pending" || request.isUnreadable === true || person.runsAs !== undefined) return [];
   return [
-    ...(forMe || isShared === true ? [reviewButton(request)] : []),
+    ...(forMe || isShared === true ? voteButtons(request) : []),
     ...(request.requester.userId === person.account.userId ? remindButtons(request) : []),
   ];
 }

@@ -41,11 +41,11 @@ export async function changedByLine(deps: Deps, object: ObjectRef): Promise<Look
   }
   const writers = await writerLookup(deps, object, changes);
   const names = [...Map.groupBy(changes, writers)].map(
-    ([name, [newest]]): string => `${name} (${minutesSince(newest?.at ?? now)} ago)`,
+    ([name, [newest]]): string => `${minutesSince(newest?.at ?? now)} ago by ${name}`,
   );
   const shown = names.slice(0, maxNamed).join(", ");
-  const more = names.length > maxNamed ? ` and ${names.length - maxNamed} more` : "";
-  return { text: [`Changed in the last hour by ${shown}${more}.`], isWarning: false };
+  const more = names.length > maxNamed ? `, and by ${names.length - maxNamed} more` : "";
+  return { text: [`Changed ${shown}${more}.`], isWarning: false };
 }
 
 /** A write begins a moment after its request does, and clocks differ. */

@@ -5,7 +5,9 @@ import type { ChangeCardContent } from "../../changes/change-view.ts";
 import { changedLines } from "../../changes/changed-lines.ts";
 import { commitSummary } from "../../changes/commit.ts";
 import { changeDisplay } from "../../changes/display/index.ts";
+import { variableLines } from "../../changes/display/variables.ts";
 import { moreInDiffNote, operationLabel, operationLine, valueText } from "../../changes/format.ts";
+import { fieldLines } from "../../changes/object.ts";
 import { groupedParts } from "../../changes/render/grouped-changes.ts";
 import { accessParts, highlightParts, linesParts, riskParts } from "../../changes/render/request.ts";
 import { isSmallPlan } from "../../changes/render/small-plan.ts";
@@ -93,14 +95,13 @@ export function formContent(change: PlannedChange): ChangeCardContent {
   if (change.kind !== "object" || whole.kind !== "lines") return whole;
   const title = `${operationLabel(change)} ${fullName(change.object)}`;
   if (change.operation !== "update" || change.object.kind.kind === "ConfigMap") return { ...whole, title };
-  const { before, after } = changeSides(change);
-  const lines = fieldDifferences(before, after).map((field, index) => {
+  const lines = fieldLines(change, (field) => {
     if (/^spec\.template\.spec\.containers\[[^\]]+\]\.image$/.test(field.path))
-      return differenceLine(field, change.object.name);
-    const line = whole.lines[index] ?? "";
-    return field.path === changeCause ? `change-cause${line.slice(changeCause.length)}` : line;
+      return [differenceLine(field, change.object.name)];
+    if (field.path === changeCause) return [`change-cause: ${valueText(field.before)} → ${valueText(field.after)}`];
+    return variableLines(change, field);
   });
-  return { ...whole, title, lines: lines.length === 0 ? whole.lines : lines };
+  return { ...whole, title, lines };
 }
 
 const changeCause = 'metadata.annotations["kubernetes.io/change-cause"]';
@@ -129,7 +130,10 @@ function listDifferences(change: PreviewedChange): readonly string[] {
   const fields = fieldDifferences(before, after).filter(({ path }) => !kubectlAnnotation.test(path));
   return fields
     .toSorted((a, b) => Number(isMetadata(a)) - Number(isMetadata(b)))
-    .flatMap((field) => changedLines(change, field) ?? differenceLine(field, change.object.name));
+    .flatMap(
+      (field) =>
+        variableLines(change, field) ?? changedLines(change, field) ?? differenceLine(field, change.object.name),
+    );
 }
 
 /** These kubectl annotations are left out, because the title already says that it is a restart or a rollback. */

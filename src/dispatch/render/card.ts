@@ -1,4 +1,4 @@
-// Renders a request's card, which is updated until the request ends, and the replies to its requester.
+// Renders a request's card, which is updated until the request ends, and the result for its requester.
 
 import type { IsMatched } from "../../approvals/policy/matched-risks.ts";
 import { formatApprovalDemands } from "../../approvals/quorum/format-demands.ts";
@@ -18,7 +18,7 @@ import {
   undoText,
   voteParts,
 } from "../../changes/render/request.ts";
-import { calledText, remindButtons, reviewButtons } from "../../changes/render/review.ts";
+import { calledText, remindButtons, voteButtons } from "../../changes/render/review.ts";
 import { leftCommitParts } from "../../changes/render/stopped-commit.ts";
 import { timedEditParts } from "../../changes/render/timed-edit.ts";
 import { fullName } from "../../core/kube/kube.ts";
@@ -31,9 +31,7 @@ import {
   type Part,
   person,
   type Text,
-  time,
 } from "../../core/messages/message.ts";
-import { buttonRow } from "../../core/messages/notice.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { ApprovalStatus } from "../../core/ports/requests.ts";
 import { findRunbookChange } from "../../core/records/plan.ts";
@@ -47,8 +45,9 @@ import { undoButtons, verdictParts } from "./after-change.ts";
 import { stopButton } from "./canary-button.ts";
 import { incidentParts } from "./card-incident.ts";
 import { cardChangeParts, foldedRiskParts, isWholeOnCard, sortRisks } from "./card-plan.ts";
+import { cardTitle, withShortImages } from "./card-title.ts";
 import { commitStepParts } from "./commit-steps.ts";
-import { contextOnCard, lookupParts, whyParts } from "./context.ts";
+import { cardLookups, contextOnCard, lookupParts, whyParts } from "./context.ts";
 import { drainStepParts } from "./drain-steps.ts";
 import { endButtons, offerButtons, reminderParts } from "./next-buttons.ts";
 import { accessText, denialText, outcomeText, unusualStepParts } from "./outcome.ts";
@@ -71,7 +70,7 @@ export function requestCard(facts: CardFacts): Message {
     {
       kind: "heading",
       icon: stateIcons[request.state],
-      text: undoes ? `Undo of ${undoes.request}: ${plan.title}` : plan.title,
+      text: undoes ? `Undo of ${undoes.request}: ${plan.title}` : cardTitle(plan),
     },
     ...(isOver(request) ? finishedParts(facts) : openParts(facts)),
     ...buttonParts(facts),
@@ -95,7 +94,7 @@ function openParts(facts: CardFacts): readonly Part[] {
   const context = contextOnCard(request);
   const { open, folded } = sortRisks(plan, facts.isMatched);
   const isWaiting = request.state === "planned" || request.state === "pending";
-  const state: Part = { kind: "text", text: [...stateText(facts), ...spaced(calledText(request))] };
+  const state: Part = { kind: "text", text: [...stateText(facts), ...spaced(askedText(request))] };
   return [
     ...(isWaiting ? [] : [state]),
     ...commitStepParts(request),
@@ -109,11 +108,10 @@ function openParts(facts: CardFacts): readonly Part[] {
     ...cardChangeParts(plan),
     ...notRestoredParts(plan),
     ...diffInFormParts(request),
-    ...lookupParts(context.lookups, "card"),
+    ...joinSmallPrint([...lookupParts(cardLookups(context), "card"), ...undoParts(request)]),
     ...(request.undoes === undefined ? autoUndoParts(request) : []),
     ...timedEditParts(request),
     ...foldedRiskParts(plan, folded),
-    ...undoParts(request),
     ...voteParts(request),
     ...stepParts(request),
     ...(isWaiting ? [state] : []),
@@ -153,9 +151,16 @@ function finishedParts(facts: CardFacts): readonly Part[] {
 /** An undo that the bot runs by itself has a line of its own. */
 function undoParts({ plan, autoUndo, undoes }: Request): readonly Part[] {
   const isAutomatic = undoes !== undefined || (plan.undoIfWorse !== undefined && autoUndo?.state !== "not-undone");
-  return isAutomatic || (plan.timed?.wayBack ?? plan.returns) !== undefined
-    ? []
-    : [{ kind: "small", text: undoText(plan) }];
+  if (isAutomatic || (plan.timed?.wayBack ?? plan.returns) !== undefined) return [];
+  const text = undoText(plan).map((span) => (typeof span === "string" ? withShortImages(plan, span) : span));
+  return [{ kind: "small", text }];
+}
+
+/** Slack puts space around each block of small print. */
+function joinSmallPrint(parts: readonly Part[]): readonly Part[] {
+  const small = parts.flatMap((part) => (part.kind === "small" ? spaced(part.text) : []));
+  const others = parts.filter(({ kind }) => kind !== "small");
+  return small.length === 0 ? others : [...others, { kind: "small", text: small.slice(1) }];
 }
 
 const spaced = (text: Text): Text => (text.length === 0 ? [] : [" ", ...text]);
@@ -219,10 +224,14 @@ function stateText({ request, approvalStatus, progress }: CardFacts): Text {
   return request.says.startsWith(state) ? message : [...stateLabel, ...spaced(message)];
 }
 
-/** Leaves out the approvers' names if the line about who was called already lists the same people. */
+/** Once somebody has voted, the card names those who still can, and not again who was asked at first. */
+const askedText = (request: Request): Text =>
+  activeVotes(request).length > 0 && request.remindedAt === undefined ? [] : calledText(request);
+
+/** Leaves out the approvers' names if the line about who was asked already lists the same people. */
 function withoutNotified(missing: string, request: Request): string {
   const [, needed, names = ""] = /^(.+) \(([^()]+)\)$/.exec(missing) ?? [];
-  const called = calledText(request).length === 0 ? [] : (request.called?.people ?? []).map(({ name }) => name);
+  const called = askedText(request).length === 0 ? [] : (request.called?.people ?? []).map(({ name }) => name);
   const isSame =
     names
       .split(/, | or /)
@@ -287,89 +296,31 @@ function deletionButtons({ id }: Request, progress: Progress | null): readonly B
   return [{ action: "run-command", label: "Plan to delete the broken pod", value }];
 }
 
-/** Until a request starts, it can be denied and votes can be withdrawn. Everybody sees the same buttons on the card. */
+/**
+ * Until a request starts, it can be denied and votes can be withdrawn. Everybody sees the same buttons on the card.
+ * The two votes and the menu fill one row of a phone.
+ */
 function votingButtons(request: Request, value: string): Part {
-  const deny: Button = { action: "open-deny", label: "Deny", style: "danger", value };
+  const isPending = request.state === "pending";
   const looking: Button = { action: "start-looking", label: "I'm looking", value };
   const notMe: Button = { action: "stop-looking", label: "Not me", value };
   const takeBack: Button = { action: "withdraw-vote", label: "Take my vote back", value };
   const buttons = [
-    ...reviewButtons(request),
-    ...(request.requirement === null ? [] : [deny]),
-    ...(request.state === "pending" ? [looking, ...offerButtons(request)] : []),
+    ...(request.requirement === null ? [] : voteButtons(request)).filter(
+      ({ action }) => isPending || action === "open-deny",
+    ),
+    ...(isPending ? offerButtons(request) : []),
+    // A menu takes only five entries.
+    ...(request.looking === undefined ? [] : [notMe]),
   ];
   const more: readonly Button[] = [
     { action: "show-request", label: "Details", value },
+    ...(isPending ? [looking] : []),
     ...remindButtons(request),
-    ...(request.looking === undefined ? [] : [notMe]),
     ...(activeVotes(request).length === 0 ? [] : [takeBack]),
     { action: "cancel-request", label: "Cancel", value },
   ];
   return buttons.length === 0 ? { kind: "buttons", buttons: more } : { kind: "buttons", buttons, more };
-}
-
-export interface RequestedFacts {
-  readonly request: Request;
-  readonly approvalStatus: ApprovalStatus | null;
-  readonly approvalsChannel: string;
-  /** Why nothing starts now, even if approved; null if nothing is halted. */
-  readonly halted: string | null;
-  /** Others read it, and some of them may vote. */
-  readonly isShared?: boolean;
-}
-
-/** The immediate reply to the requester, where they typed the command. */
-export function requestedMessage({
-  request,
-  approvalStatus,
-  approvalsChannel,
-  halted,
-  isShared,
-}: RequestedFacts): Message {
-  const hold: readonly Part[] = halted === null ? [] : [{ kind: "text", icon: "stop", text: commands(halted) }];
-  if (request.requirement === null && halted !== null)
-    return message(`${request.id} is on hold: ${request.plan.title}`, [
-      { kind: "text", icon: "wait", text: [code(request.id), ` ${request.plan.title}. It needs no approvals.`] },
-      ...hold,
-    ]);
-  if (request.requirement === null) {
-    return message(`${request.id} starts: ${request.plan.title}`, [
-      {
-        kind: "text",
-        icon: "run",
-        text: [
-          code(request.id),
-          ` ${request.plan.title}. It needs no approvals and starts `,
-          ...startText(request),
-          ". You get the result here.",
-        ],
-      },
-    ]);
-  }
-  const missing = approvalStatus === null || approvalStatus.missing === "" ? "approvals" : approvalStatus.missing;
-  return message(`${request.id} waits for ${missing}`, [
-    // The requester may not mean it, and may never open the card.
-    ...riskParts(request.plan.risks.filter(({ kind }) => kind === "bad-revision")),
-    {
-      kind: "text",
-      icon: "wait",
-      text: [
-        code(request.id),
-        ` ${request.plan.title}: waiting for ${missing}. Its card is in `,
-        { kind: "channel", channelId: approvalsChannel },
-        `, open until `,
-        time(request.expiresAt),
-        ".",
-        ...spaced(calledText(request)),
-      ],
-    },
-    ...hold,
-    ...buttonRow([...(isShared === true ? reviewButtons(request) : []), ...remindButtons(request)]),
-  ]);
-}
-
-function startText({ plan, createdAt }: Request): Text {
-  return plan.notBefore !== undefined && plan.notBefore > createdAt ? ["at ", time(plan.notBefore)] : ["now"];
 }
 
 export function resultMessage(request: Request, undoCommand: string | null): Message {

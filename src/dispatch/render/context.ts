@@ -85,9 +85,17 @@ function findingText(finding: ShownContext["finding"]): Text {
   return ["Diagnosis (", time(finding.at), `)${role}: ${message}`];
 }
 
+/** A finding already says that the workload is failing, so its health is small print beside one. */
+export function cardLookups({ finding, lookups }: ShownContext): Lookups | undefined {
+  if (lookups === undefined || finding === undefined || finding.message === null || finding.isBackground)
+    return lookups;
+  const lines = lookups.lines.map((line) => (line.text[0] === "Health: " ? { ...line, isWarning: false } : line));
+  return { ...lookups, lines };
+}
+
 export function lookupParts(lookups: Lookups | undefined, place: "card" | "form"): readonly Piece[] {
   if (lookups === undefined) return [];
-  const { at, lines, isPartial } = lookups;
+  const { lines, isPartial } = lookups;
   const partialNote =
     place === "card"
       ? "Not everybody here may read its health and recent changes. The form shows what you may."
@@ -95,7 +103,6 @@ export function lookupParts(lookups: Lookups | undefined, place: "card" | "form"
   const small: readonly Text[] = [
     ...lines.filter(({ isWarning }) => !isWarning).map(({ text }) => text),
     ...(isPartial ? [[partialNote]] : []),
-    ...(place === "card" && lines.length > 0 ? [["As of ", time(at)]] : []),
   ];
   return [
     ...lines.filter(({ isWarning }) => isWarning).map(({ text }): Piece => ({ kind: "text", icon: "warn", text })),

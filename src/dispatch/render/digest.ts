@@ -1,6 +1,6 @@
 // Renders the direct message that lists the requests waiting for one person.
 
-import { reviewButton } from "../../changes/render/review.ts";
+import { voteButtons } from "../../changes/render/review.ts";
 import { bold, code, type Message, message, type Part, type Text, time } from "../../core/messages/message.ts";
 import { formatRequester } from "../../core/records/agent-names.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -23,7 +23,7 @@ export function digestMessage(requests: readonly Request[], linkTo: LinkTo): Mes
     { kind: "text", icon: "wait", text: [bold(`${count}.`)] },
     ...shown.flatMap((request): readonly Part[] => [
       { kind: "text", text: requestLine(request, linkTo) },
-      { kind: "buttons", buttons: [reviewButton(request)] },
+      { kind: "buttons", buttons: voteButtons(request) },
     ]),
   ];
   if (requests.length > shown.length)

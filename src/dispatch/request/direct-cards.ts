@@ -1,6 +1,6 @@
 // Sends a private request's card to its approvers by direct message, since they may be outside the incident.
 
-import { reviewButton } from "../../changes/render/review.ts";
+import { voteButtons } from "../../changes/render/review.ts";
 import { notice } from "../../core/messages/notice.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
@@ -40,7 +40,7 @@ export async function remindDirectly(tx: Tx, request: Request, people: readonly 
     const hasCard = request.directTo?.includes(userId) === true;
     const next = hasCard ? "Its card is above." : "Please find somebody who can approve it.";
     const text = [`The private request ${request.id} still needs ${request.says}. ${next}`];
-    const reminder = notice("warn", text, hasCard ? [reviewButton(request)] : []);
+    const reminder = notice("warn", text, hasCard ? voteButtons(request) : []);
     await tx.outbox.put(postTo(userId, `remind:${request.id}:${request.revision}:${userId}`, reminder));
   }
 }

@@ -4,7 +4,7 @@ import { unreadableRequestRefusal } from "../../approvals/lifecycle/unreadable.t
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { grantParts } from "../../changes/render/grant.ts";
 import { formatState, lookingParts, stateIcons } from "../../changes/render/request.ts";
-import { calledText, remindButtons, reviewButton } from "../../changes/render/review.ts";
+import { calledText, remindButtons, voteButtons } from "../../changes/render/review.ts";
 import { expiringEditParts } from "../../changes/render/timed-edit.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import {
@@ -154,7 +154,10 @@ function waitingParts(deps: Deps, { request, isOnShift }: WaitingItem): readonly
   return [
     { kind: "text", text: isOnShift ? [...text, " You are on call."] : text },
     ...lookingParts(request),
-    { kind: "buttons", buttons: [reviewButton(request), { action: "show-request", label: "Show", value: request.id }] },
+    {
+      kind: "buttons",
+      buttons: [...voteButtons(request), { action: "show-request", label: "Show", value: request.id }],
+    },
   ];
 }
 

@@ -2,7 +2,7 @@
 
 import type { Effect } from "../../approvals/lifecycle/events.ts";
 import { type IsMatched, matchedRiskFilter } from "../../approvals/policy/matched-risks.ts";
-import { reviewButton } from "../../changes/render/review.ts";
+import { voteButtons } from "../../changes/render/review.ts";
 import type { Json } from "../../core/json/json.ts";
 import { message, person } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
@@ -37,7 +37,7 @@ export function requestMessages(
       // If there is nobody to name, the approvals channel itself is notified.
       const hasApprovers = effect.mentioned.length + effect.named.length > 0;
       const base = hasApprovers ? approvalRequestMessage(request, effect) : unansweredMessage(request, deps.linkTo);
-      const message = { ...base, parts: [...base.parts, ...buttonRow(hasApprovers ? [reviewButton(request)] : [])] };
+      const message = { ...base, parts: [...base.parts, ...buttonRow(hasApprovers ? voteButtons(request) : [])] };
       return [
         {
           ...inThread(request, `ask:${request.id}:${request.revision}`, message),

@@ -66,10 +66,10 @@ export async function openVote(
   };
 }
 
-/** Only the card has the whole diff and the Deny button. A person with a copy of a private card may not be in its channel. */
+/** Only the card has the whole diff. A person with a copy of a private card may not be in its channel. */
 function withCardLink(body: Message, url: string | null, { directTo }: Request): Message {
   if (url === null || directTo !== undefined) return body;
-  const text = ["“Deny” and the attached files are on ", { kind: "link", url, text: "its card" } as const, "."];
+  const text = ["Any attached files are on ", { kind: "link", url, text: "its card" } as const];
   return { ...body, parts: [...body.parts, { kind: "small", text }] };
 }
 

@@ -32,12 +32,13 @@ export function withCommandPrefix(surface: Surface, command: string): Surface {
     command: async (input) => replyWithPrefix(await surface.command(input), prefixFor(input.origin)),
     openVote: async (origin, choice, value, card) => {
       const form = await surface.openVote(origin, choice, value, card);
-      const prefix = prefixFor(origin);
+      // A form is in no thread, although Slack names one for a card that has replies.
+      const prefix = commandPrefix(command, null);
       if (isRefusal(form)) return refusalWithPrefix(form, prefix);
       // A diff is shown as it is, also where it holds "/ops ".
       return { ...form, body: { ...messageWithPrefix(form.body, prefix), attachments: form.body.attachments } };
     },
-    vote: async (input) => replyWithPrefix(await surface.vote(input), prefixFor(input.origin)),
+    vote: async (input) => replyWithPrefix(await surface.vote(input), commandPrefix(command, null)),
     press: async (origin, action, value, card) =>
       replyWithPrefix(await surface.press(origin, action, value, card), prefixFor(origin)),
     home: async (account) => {

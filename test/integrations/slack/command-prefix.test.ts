@@ -43,3 +43,10 @@ test("code in a message follows too; what needs no change stays the same message
     { kind: "text", text: ["Type ", code("!unhalt"), " of /ops things"] },
   ]);
 });
+
+test("a vote form names the slash command, also if its card has a thread", async () => {
+  const body = message("Approve", [{ kind: "small", text: sentence("Undo: `/ops unfreeze fz-4k7m`") }]);
+  const surface = withCommandPrefix(fakeSurface({ openVote: async () => ({ body }) as never }), "/deploy");
+  const form = await surface.openVote({ ...origin, threadTs: "1.2" }, "approve", "", { channelId: "C1", ts: "1.2" });
+  assert.match(JSON.stringify(form), /\/deploy unfreeze fz-4k7m/);
+});

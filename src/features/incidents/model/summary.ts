@@ -1,6 +1,6 @@
 // Renders an incident's pinned summary, announcement, catch-up message and draft update.
 
-import { reviewButton } from "../../../changes/render/review.ts";
+import { voteButtons } from "../../../changes/render/review.ts";
 import type { Button, Message, Part, Text } from "../../../core/messages/message.ts";
 import { bold, message, time } from "../../../core/messages/message.ts";
 import { buttonRow, notice } from "../../../core/messages/notice.ts";
@@ -51,7 +51,7 @@ export function summaryMessage(incident: Incident, config: IncidentsConfig): Mes
     ...drillParts(incident),
     ...line("Lead", [roles.lead?.name ?? (isOngoing(incident) ? "nobody yet. Who leads?" : "nobody"), ...others]),
     ...findingParts(incident),
-    ...buttonRow(latest?.version === undefined ? [] : [reviewButton({ id: latest.request, version: latest.version })]),
+    ...buttonRow(latest?.version === undefined ? [] : voteButtons({ id: latest.request, version: latest.version })),
     ...line(
       "Alerts",
       alerts.all === 0

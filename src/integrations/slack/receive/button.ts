@@ -5,13 +5,13 @@ import type { Origin, Reply, VoteForm } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { openDirectChannel } from "../post.ts";
 import { answerView, refusalView } from "../render/views.ts";
-import { previousPage, showDetails, voteView } from "../render/vote-view.ts";
+import { denyInstead, previousPage, showDetails, voteView } from "../render/vote-view.ts";
 import { answer, openView, showRefusal } from "./answer.ts";
 import type { SlackContext } from "./context.ts";
 import { handleHome } from "./home-tab.ts";
 import type { Incoming } from "./incoming.ts";
 import { askWithTimeout } from "./reply-timeout.ts";
-import { openDetails, showPreviousPage } from "./turn-page.ts";
+import { openDenial, openDetails, showPreviousPage } from "./turn-page.ts";
 import { replaceView } from "./update-view.ts";
 
 type ButtonPress = Extract<Incoming, { kind: "button" }>;
@@ -24,6 +24,7 @@ export async function handleButton(slack: SlackContext, press: ButtonPress): Pro
   if (press.action === "open-deny") return openVote(slack, press, "deny");
   if (press.action === previousPage) return showPreviousPage(slack, press);
   if (press.action === showDetails) return openDetails(slack, press);
+  if (press.action === denyInstead) return openDenial(slack, press);
   const onHome = press.card.ts === "";
   const origin: Origin = onHome
     ? { ...press.origin, channelId: await openDirectChannel(slack, press.origin.account.userId) }

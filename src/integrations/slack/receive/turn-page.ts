@@ -1,4 +1,4 @@
-// Turns the pages of an approval form, and opens its details.
+// Turns the pages of an approval form, opens its details, and replaces it with the form that denies.
 // Each page is rendered again from the stored request, so a changed plan is refused.
 import type { ModalView } from "@slack/types";
 import { withTimeout } from "../../../core/async/timeout.ts";
@@ -42,11 +42,14 @@ export const showPreviousPage = (slack: SlackContext, press: Press): Promise<voi
 
 export const openDetails = (slack: SlackContext, press: Press): Promise<void> => renderAgain(slack, press, 0);
 
-async function renderAgain(slack: SlackContext, { origin, view }: Press, offset: -1 | 0): Promise<void> {
+/** The denial is opened like any other, from the message that the approval was opened from. The press is no vote. */
+export const openDenial = (slack: SlackContext, press: Press): Promise<void> => renderAgain(slack, press, "deny");
+
+async function renderAgain(slack: SlackContext, { origin, view }: Press, step: -1 | 0 | "deny"): Promise<void> {
   if (view === undefined) return;
   const turn = { userId: origin.account.userId, metadata: view.metadata, deliveryKey: origin.deliveryKey };
   // With the hash, a late page can't replace the answer to a vote that was submitted meanwhile.
-  await replaceView(slack, view.id, pageView(await loadPage(slack, turn, offset)), view.hash);
+  await replaceView(slack, view.id, pageView(await loadPage(slack, turn, step)), view.hash);
 }
 
 interface Turn {
@@ -66,15 +69,17 @@ function formOrigin(slack: SlackContext, { userId, metadata, deliveryKey }: Turn
 
 const noPagesRefusal = refuse("forged-vote", "This form has no pages.", "Use the buttons on the request's card.");
 
-async function loadPage(slack: SlackContext, turn: Turn, offset: -1 | 0 | 1): Promise<Page> {
+async function loadPage(slack: SlackContext, turn: Turn, step: -1 | 0 | 1 | "deny"): Promise<Page> {
   const memo = readVoteMemo(turn.metadata);
   if (memo?.cardTs === undefined) return { kind: "refusal", refusal: noPagesRefusal };
-  const { request, version, choice, channelId } = memo;
+  const { request, version, channelId } = memo;
+  const choice = step === "deny" ? step : memo.choice;
   const token = memo.privateValue?.split(":")[2];
   const card = { channelId, ts: memo.cardTs, ...(token === undefined ? {} : { isPrivate: true as const }) };
   const value = [request, version, ...(token === undefined ? [] : [token])].join(":");
   const form = await slack.surface.openVote(formOrigin(slack, turn), choice, value, card);
   if (isRefusal(form)) return { kind: "refusal", refusal: form };
-  const page = Math.max(0, (memo.page ?? 0) + offset);
-  return { kind: "page", view: voteView(form, { ...memo, token: form.token, page }, "open") };
+  const page = step === "deny" ? 0 : Math.max(0, (memo.page ?? 0) + step);
+  const details = step === "deny" ? "folded" : "open";
+  return { kind: "page", view: voteView(form, { ...memo, choice, token: form.token, page }, details) };
 }

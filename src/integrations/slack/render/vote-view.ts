@@ -1,6 +1,6 @@
 // Renders the Slack form for approving or denying a request.
 // If Slack refuses files, the form holds the whole diff, and only its last page takes the vote.
-import type { InputBlock, KnownBlock, ModalView } from "@slack/types";
+import type { Button, InputBlock, KnownBlock, ModalView } from "@slack/types";
 import type { Part } from "../../../core/messages/message.ts";
 import type { VoteForm } from "../../../core/ports/surface.ts";
 import { sanitizeMessage, sanitizeText } from "../sanitize.ts";
@@ -13,6 +13,7 @@ import { blockIds, callbacks, plainTextObject, viewBudget } from "./views.ts";
 
 export const previousPage = "previous-page";
 export const showDetails = "show-details";
+export const denyInstead = "deny-instead";
 
 /** Shows the stored request. Submitting the last page is the vote; submitting another one turns the page. */
 export function voteView(form: VoteForm, memo: VoteMemo, details: "folded" | "open" = "folded"): ModalView {
@@ -33,10 +34,11 @@ export function voteView(form: VoteForm, memo: VoteMemo, details: "folded" | "op
     close: plainTextObject("Close", limits.viewButton),
   } as const;
   // A body that could not be shown whole is not approved: without a submit button there is no vote.
-  if (form.choice === "approve" && !fitted.whole) return { ...view, blocks: [...fitted.blocks] };
+  if (form.choice === "approve" && !fitted.whole)
+    return { ...view, blocks: [...fitted.blocks, ...actionBlocks(form, [])] };
   const pages = form.showsFiles === true ? filePages(fitted.blocks, fitted.attachments) : [fitted.blocks];
   const page = Math.min(memo.page ?? 0, pages.length - 1);
-  const blocks = [...(pages[page] ?? []), ...foldedBlocks(folded), ...pageBlocks(page, pages.length)];
+  const blocks = [...(pages[page] ?? []), ...actionBlocks(form, folded), ...pageBlocks(page, pages.length)];
   if (page === pages.length - 1)
     return { ...view, submit: plainTextObject(verb, limits.viewButton), blocks: [...blocks, reasonBlock(form)] };
   return {
@@ -49,12 +51,22 @@ export function voteView(form: VoteForm, memo: VoteMemo, details: "folded" | "op
   };
 }
 
-/** Slack takes no `container` in a modal. The button renders the form again with its details. */
-function foldedBlocks(folded: readonly Part[]): readonly KnownBlock[] {
+/**
+ * Each button renders the form again: with its details, since Slack takes no `container` in a modal, or as the form
+ * that denies, since a modal has only one submit button.
+ */
+function actionBlocks({ choice }: VoteForm, folded: readonly Part[]): readonly KnownBlock[] {
   const titles = folded.flatMap((part) => (part.kind === "details" ? [part.title] : []));
-  if (titles.length === 0) return [];
-  const text = plainTextObject(titles.join(". "), limits.buttonText);
-  return [{ type: "actions", elements: [{ type: "button", action_id: actionId(showDetails, 0, 0), text }] }];
+  const button = (action: string, label: string): Button => ({
+    type: "button",
+    action_id: actionId(action, 0, 0),
+    text: plainTextObject(label, limits.buttonText),
+  });
+  const elements: Button[] = [
+    ...(titles.length === 0 ? [] : [button(showDetails, titles.join(". "))]),
+    ...(choice === "approve" ? [{ ...button(denyInstead, "Deny"), style: "danger" } as const] : []),
+  ];
+  return elements.length === 0 ? [] : [{ type: "actions", elements }];
 }
 
 function pageBlocks(page: number, count: number): readonly KnownBlock[] {

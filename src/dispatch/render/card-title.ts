@@ -1,0 +1,40 @@
+// Shortens a card's heading and its undo by what the card's line about the image already says.
+
+import { objectChanges, type Plan } from "../../core/records/plan.ts";
+import { fieldDifferences } from "../../kubernetes/diff.ts";
+import { changeSides } from "../../kubernetes/omitted-zeros.ts";
+
+interface Retagged {
+  /** The registry and path that the image keeps: "registry.example/shop/". */
+  readonly prefix: string;
+  /** "checkout:v2" */
+  readonly before: string;
+  readonly after: string;
+}
+
+/** Finds the one image of a plan, if only its tag or digest changes. Another repository must stay in sight. */
+function findRetagged({ changes }: Plan): Retagged | null {
+  const [change] = objectChanges(changes);
+  if (changes.length !== 1 || change?.operation !== "update") return null;
+  const sides = changeSides(change);
+  const [image, other] = fieldDifferences(sides.before, sides.after).filter(({ path }) => path.endsWith("].image"));
+  if (typeof image?.before !== "string" || typeof image.after !== "string" || other !== undefined) return null;
+  const [before, after] = [image.before, image.after].map((text) => /^(.*\/)?([^/:@]+)[:@][^/]+$/.exec(text));
+  if (!before || !after || before[1] !== after[1] || before[2] !== after[2]) return null;
+  const prefix = before[1] ?? "";
+  return { prefix, before: image.before.slice(prefix.length), after: image.after.slice(prefix.length) };
+}
+
+/** Leaves out the registry of an image that stays in its repository. */
+export function withShortImages(plan: Plan, text: string): string {
+  const image = findRetagged(plan);
+  if (image === null) return text;
+  return [image.before, image.after].reduce((short, name) => short.split(image.prefix + name).join(name), text);
+}
+
+/** "Roll back checkout in shop on production: revision 42 → 41". The plan's own title also names the image. */
+export function cardTitle(plan: Plan): string {
+  const [, what, from, to, image] = /^(.+) from revision (\d+) to (\d+) \((.+)\)$/.exec(plan.title) ?? [];
+  const isRepeated = image !== undefined && image === findRetagged(plan)?.after;
+  return isRepeated ? `${what}: revision ${from} → ${to}` : withShortImages(plan, plan.title);
+}

@@ -1,0 +1,75 @@
+// Renders the immediate reply to a requester: who was asked, and how many must agree.
+
+import { riskParts } from "../../changes/render/request.ts";
+import { calledText, formatCalled, remindButtons, voteButtons } from "../../changes/render/review.ts";
+import { code, type Message, message, type Part, type Text, time } from "../../core/messages/message.ts";
+import { buttonRow } from "../../core/messages/notice.ts";
+import type { Plan } from "../../core/records/plan.ts";
+import type { Request } from "../../core/records/request.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+
+export interface ReceiptFacts {
+  readonly request: Request;
+  /** The missing approvals in words, or empty. */
+  readonly missing: string;
+  /** Why nothing starts now, even if approved; null if nothing is halted. */
+  readonly halted: string | null;
+  /** Others read it, and some of them may vote. */
+  readonly isShared: boolean;
+}
+
+export function receiptMessage({ request, missing, halted, isShared }: ReceiptFacts): Message {
+  const hold: readonly Part[] = halted === null ? [] : [{ kind: "text", icon: "stop", text: sentence(halted) }];
+  if (request.requirement === null) return withoutApprovals(request, hold);
+  const { id, plan, called, card, state } = request;
+  const needed = missing === "" ? "approvals" : missing;
+  const people = called?.people ?? [];
+  const shortName = people.length === 0 ? null : nameChange(plan);
+  const what = shortName === null ? `: ${plan.title}` : ` ${shortName}`;
+  const text: Text =
+    people.length === 0
+      ? [[`${plan.title}: waiting for ${needed}.`, ...calledText(request)].join(" ")]
+      : [
+          `Asked ${formatCalled(people)} to approve${what}. ${formatQuorum(request, people.length) ?? `It needs ${needed}.`}`,
+        ];
+  const where: Text = ["Its card is in ", { kind: "channel", channelId: card.channelId }, " · ", code(id)];
+  const mayVote = isShared && (state === "planned" || state === "pending");
+  return message(`${id} waits for ${needed}`, [
+    // The requester may not mean it, and may never open the card.
+    ...riskParts(plan.risks.filter(({ kind }) => kind === "bad-revision")),
+    { kind: "text", icon: "wait", text },
+    ...hold,
+    ...(shortName === null ? [] : [{ kind: "small", text: [plan.title] } as const]),
+    { kind: "small", text: where },
+    ...buttonRow([...(mayVote ? voteButtons(request) : []), ...remindButtons(request)]),
+  ]);
+}
+
+/** "the rollback of checkout". Other changes are named by their title, because its values are what was asked for. */
+function nameChange({ verb, changes: [change, other] }: Plan): string | null {
+  const isNamed = (verb === "rollback" || verb === "restart") && change?.kind === "object" && other === undefined;
+  return isNamed ? `the ${verb} of ${change.object.name}` : null;
+}
+
+const quorums = ["One approval is enough.", "Two must agree.", "Three must agree.", "Four must agree."];
+
+/** Returns null unless any so many of those who were asked are enough. */
+function formatQuorum({ requirement }: Request, askedCount: number): string | null {
+  const need = requirement?.need;
+  if (need?.kind !== "votes" || (need.distinctGroups ?? 1) > 1 || need.count > askedCount) return null;
+  return quorums[need.count - 1] ?? null;
+}
+
+function withoutApprovals({ id, plan, createdAt }: Request, hold: readonly Part[]): Message {
+  const idPart: Part = { kind: "small", text: [code(id)] };
+  if (hold.length > 0)
+    return message(`${id} is on hold: ${plan.title}`, [
+      { kind: "text", icon: "wait", text: [`${plan.title}. It needs no approvals.`] },
+      ...hold,
+      idPart,
+    ]);
+  const start: Text =
+    plan.notBefore !== undefined && plan.notBefore > createdAt ? ["at ", time(plan.notBefore)] : ["now"];
+  const text = [`${plan.title}. It needs no approvals and starts `, ...start, ". You get the result here."];
+  return message(`${id} starts: ${plan.title}`, [{ kind: "text", icon: "run", text }, idPart]);
+}
