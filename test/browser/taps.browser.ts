@@ -1,31 +1,16 @@
 // Browser test on a phone that counts taps: three from the alert to the request, and two for each approver.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import type { Locator } from "playwright-core";
+import { countEffort, tap } from "./effort.ts";
 import { demoOnPhones } from "./phones.ts";
 import type { SlackPage } from "./slack-page.ts";
 
-/** The page counts what it gets from the browser, so no helper can tap or type unseen. */
-const counting = `(() => {
-  window.counted = { taps: 0, keys: 0 };
-  addEventListener("pointerdown", (event) => (counted.taps += Number(event.isTrusted)), true);
-  addEventListener("beforeinput", () => (counted.keys += 1), true);
-  new MutationObserver(() => {
-    window.wasSlow ||= document.body.textContent.includes("This takes a little longer");
-  }).observe(document.body, { childList: true, subtree: true });
-})()`;
-
-async function tapsOf({ page }: SlackPage, act: () => Promise<void>): Promise<number> {
-  await page.evaluate(counting);
-  await act();
-  const { taps, keys } = await page.evaluate<{ taps: number; keys: number }>("counted");
-  assert.equal(keys, 0, "nothing is typed");
+async function tapsOf(phone: SlackPage, act: () => Promise<void>): Promise<number> {
+  const { words, taps } = await countEffort(phone, act);
+  assert.equal(words, 0, "nothing is typed");
   assert.notEqual(taps, 0, "the page counts taps");
   return taps;
 }
-
-const tap = (label: string, within: Locator): Promise<void> =>
-  within.getByRole("button").getByText(label, { exact: true }).first().click();
 
 async function playFromAlert(t: TestContext, name: string, toFix: (ana: SlackPage) => Promise<void>): Promise<void> {
   const phoneOf = await demoOnPhones(t, `taps-${name}`);
