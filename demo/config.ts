@@ -15,6 +15,11 @@ import { demoPrices } from "./spark/seed.ts";
 import { systemSections, systemsRule } from "./systems.ts";
 import { watchesSection, watchRules } from "./watches.ts";
 
+const shortCommandsSection = `shortCommands:
+  kgp: get pods
+  co-logs: { command: logs deploy/checkout -n shop, description: The log of checkout }
+`;
+
 export interface DemoCluster {
   readonly name: string;
   readonly environment: string;
@@ -118,7 +123,7 @@ ${signIn === null ? "" : drillRule(`groups: engineers${known}`) + watchRules(`gr
       when: { verbs: halt, groups: engineers${known} }
       allow: true
       replaces: two-people
-${signIn === null ? "" : accessSection + runbookSections + podCommandsSection(clusters[0]?.name ?? "") + watchesSection + incidentSections + demoPrices}${hasDatabase ? databaseSections : ""}audit:
+${signIn === null ? "" : accessSection + runbookSections + podCommandsSection(clusters[0]?.name ?? "") + shortCommandsSection + watchesSection + incidentSections + demoPrices}${hasDatabase ? databaseSections : ""}audit:
   checkpoints: ${JSON.stringify(`${directory}/checkpoints`)}
 ${signIn === null ? "" : `${identitySection(signIn)}${agentsSection}${systemSections(clusters[0]?.name ?? "")}${gitSection}`}http:
   port: ${signIn?.botPort ?? "0"}

@@ -19,6 +19,7 @@ import { incidentsFeature } from "../features/incidents/index.ts";
 import { promotionFeature } from "../features/promotion/index.ts";
 import { qualityFeature } from "../features/quality/index.ts";
 import { runbooksFeature } from "../features/runbooks/index.ts";
+import { shortCommandsFeature } from "../features/short-commands/index.ts";
 import { timedEditsFeature } from "../features/timed-edits/index.ts";
 import { trafficFeature } from "../features/traffic/index.ts";
 import { upgradesFeature } from "../features/upgrades/index.ts";
@@ -47,4 +48,5 @@ export const features: readonly Feature[] = [
   configMapsFeature,
   execFeature,
   databasesFeature,
+  shortCommandsFeature,
 ];

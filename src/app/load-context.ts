@@ -6,6 +6,8 @@ import type { LoadContext } from "../config/load.ts";
 import { checkChecklistCommand, checkReportCommand } from "../dispatch/parse/report-command.ts";
 import { checkUnambiguous } from "../dispatch/parse/respell.ts";
 import { parseStepCommand } from "../dispatch/parse/step-command.ts";
+import { isBuiltIn } from "../features/short-commands/built-in.ts";
+import { listClusters, readExpansion } from "../features/short-commands/check.ts";
 
 export const loadContext: LoadContext = {
   ...verbNames,
@@ -13,5 +15,12 @@ export const loadContext: LoadContext = {
   checkReportCommand: (command) => checkReportCommand(command, verbs),
   checkChecklistCommand: (command) => checkChecklistCommand(command, verbs),
   stepCommand: (command) => parseStepCommand(command, verbs),
+  shortCommandChecks: {
+    isBuiltIn: (name) => isBuiltIn(name, verbs),
+    readCommand(command, names) {
+      const read = readExpansion(command, names, verbs);
+      return typeof read === "string" ? read : { clusters: listClusters(read) };
+    },
+  },
   checkUnambiguous: (command, isConfigured) => checkUnambiguous(command, verbs, isConfigured),
 };

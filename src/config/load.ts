@@ -16,6 +16,7 @@ import { incidentProblems } from "./sections/incidents.ts";
 import { reportProblems } from "./sections/reports.ts";
 import { runbookProblems, type StepCommand } from "./sections/runbooks/checks.ts";
 import { yamlPitfallProblems } from "./sections/runbooks/value-checks.ts";
+import { type ShortCommandChecks, shortCommandProblems } from "./sections/short-commands.ts";
 import { watchProblems } from "./sections/watches.ts";
 import { withSuggestion } from "./suggestion.ts";
 import { toConfig } from "./to-config.ts";
@@ -37,6 +38,8 @@ export interface LoadContext extends KnownNames {
   readonly checkChecklistCommand?: (command: string) => string | null;
   /** If this is absent, the commands of runbooks are not checked. */
   readonly stepCommand?: StepCommand;
+  /** If this is absent, what short commands stand for is not checked. */
+  readonly shortCommandChecks?: ShortCommandChecks;
   /** Refuses a command that would mean something else here than when it is typed. Otherwise returns null. */
   readonly checkUnambiguous?: (command: string, isConfigured: (system: string) => boolean) => Refusal | null;
   /** Reads the directory of `runbooksFrom`. An accepted policy contains its runbooks, so this is not called for it. */
@@ -107,6 +110,7 @@ function analyzeConfig(
     checkReportCommand,
     checkChecklistCommand,
     stepCommand,
+    shortCommandChecks,
     checkUnambiguous,
     sections,
     isAccepted,
@@ -117,8 +121,8 @@ function analyzeConfig(
   const baseConfig = toConfig(file, sections);
   const config = { ...baseConfig, policy: { ...baseConfig.policy, verbs: traits } };
   // An accepted policy must still load once a cluster that it names is gone.
-  const sectionProblems = checkSections(config, sections).map((problem) =>
-    isAccepted ? { ...problem, isWarning: true as const } : problem,
+  const sectionProblems = [...checkSections(config, sections), ...shortCommandProblems(config, shortCommandChecks)].map(
+    (problem) => (isAccepted ? { ...problem, isWarning: true as const } : problem),
   );
   const policyProblems = [...check(policyFacts(config, knownNames)), ...sectionProblems];
   const selectPolicyProblems = (isWarning: boolean) =>

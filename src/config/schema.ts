@@ -32,6 +32,7 @@ import { promotion } from "./sections/promotion.ts";
 import { reports } from "./sections/reports.ts";
 import { retention } from "./sections/retention.ts";
 import { runbooks, schedules } from "./sections/runbooks/runbooks.ts";
+import { shortCommands } from "./sections/short-commands.ts";
 import { watches } from "./sections/watches.ts";
 
 export const configuration = s.object("The one configuration file.", ["clusters", "channels", "policy", "audit"], {
@@ -63,6 +64,7 @@ export const configuration = s.object("The one configuration file.", ["clusters"
   podCommands,
   databases,
   namedQueries,
+  shortCommands,
   incidents,
   afterChange,
   prices,

@@ -85,6 +85,7 @@ export function toConfig(file: JsonObject, extraSections: readonly Section[] = [
     podCommands: (parsed.podCommands ?? []).map(toNamedCommand),
     databases,
     namedQueries: (parsed.namedQueries ?? []).map(toNamedQuery),
+    shortCommands: parsed.shortCommands ?? [],
     schedules: parsed.schedules ?? null,
     database: databaseConfig(parsed.database),
     retention: retentionConfig(parsed.retention),

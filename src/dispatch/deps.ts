@@ -68,6 +68,7 @@ export interface Deps {
     | "runbooks"
     | "podCommands"
     | "namedQueries"
+    | "shortCommands"
     | "schedules"
     | "incidents"
     | "agents"

@@ -41,6 +41,7 @@ import type {
   ReleaseStep,
   ResolvedCommand,
   StepDone,
+  TypedLine,
 } from "./handling.ts";
 import type { Parsed } from "./parse/parsed.ts";
 
@@ -148,6 +149,8 @@ export interface Feature {
   /** Required if the feature stores a cluster's name in a lasting record. */
   readonly clusterRecords?: ClusterRecordHooks;
 
+  /** Can handle a person's line as another one, by `line.run`. Returns null to leave it as it is. */
+  readonly expand?: (deps: Deps, line: TypedLine) => Promise<Reply> | null;
   /** If absent, only exact commands are understood. */
   readonly guessing?: GuessingHooks;
   /** If absent, a missing argument is refused. */

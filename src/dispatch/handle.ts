@@ -17,7 +17,7 @@ import { withSignInHint } from "./decide/sign-in-first.ts";
 import { handleChange } from "./handle-change.ts";
 import { runImmediate } from "./handle-own.ts";
 import { answerAs, noteRead } from "./handle-read.ts";
-import type { CommandDeps, FailedCommand, ResolvedCommand } from "./handling.ts";
+import type { CommandDeps, FailedCommand, ResolvedCommand, TypedLine } from "./handling.ts";
 import { firstResult } from "./hooks.ts";
 import { withCommandShown, withoutGuessedChange } from "./inexact-text.ts";
 import { findDefaultScope, withThreadRequest } from "./parse/default-scope.ts";
@@ -44,6 +44,12 @@ export async function handle(
   input: CommandInput,
   parsed: Parsed | Refusal = parse(input.text, commandDeps.deps.verbs),
 ): Promise<Reply> {
+  const { deps } = commandDeps;
+  const run: TypedLine["run"] = (...line) => handleLine(commandDeps, ...line);
+  return firstResult(deps, ({ expand }) => expand?.(deps, { input, parsed, run })) ?? run(input, parsed);
+}
+
+async function handleLine(commandDeps: CommandDeps, input: CommandInput, parsed: Parsed | Refusal): Promise<Reply> {
   const answered = withCommandShown(
     await replyTo(commandDeps, { ...input, isFromPerson: true }, parsed),
     input.text,

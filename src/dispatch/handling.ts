@@ -126,6 +126,14 @@ export interface StepDone {
   readonly request: Request;
 }
 
+/** A line that a person sent from Slack, before any check. */
+export interface TypedLine {
+  readonly input: CommandInput;
+  readonly parsed: Parsed | Refusal;
+  /** Handles a line with all checks, and does not expand it. */
+  readonly run: (input: CommandInput, parsed: Parsed | Refusal) => Promise<Reply>;
+}
+
 /** A command line that can't be run as typed. */
 export interface FailedCommand {
   readonly input: CommandInput;

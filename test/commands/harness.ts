@@ -87,6 +87,7 @@ export async function openVerbHarness(
     prices: () => null,
     namedCommands: () => [],
     namedQueries: () => [],
+    shortCommands: () => [],
     datasets: { checkReadable: async () => null, validations: async () => ({ ended: [], running: null }) },
     health: { parts: () => [] },
     systems: noSystems,

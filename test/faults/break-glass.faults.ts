@@ -48,7 +48,12 @@ test("Guarantee (emergencies): Break-glass is refused while the audit log cannot
 test("while the log is sealed break-glass is refused with that reason", async () => {
   const why = refuse("audit-unavailable", "All changes are refused: the log is shorter.", "accept it");
   const person = makePerson("U0ANA0001", ["engineers"]);
-  const config = { channels: { defaults: [] }, clusters: [], limits: { votesPerMinute: 9, commandsPerMinute: 9 } };
+  const config = {
+    channels: { defaults: [] },
+    clusters: [],
+    shortCommands: [],
+    limits: { votesPerMinute: 9, commandsPerMinute: 9 },
+  };
   const deps = {
     verbs,
     clusters: clustersOf({ cluster: "a", namespaces: [], objects: [], isDefault: true }),

@@ -155,6 +155,7 @@ export const slowFiles: readonly string[] = [
   "test/features/promotion/policy.test.ts",
   "test/features/watches/alerts/alerts.test.ts",
   "test/features/watches/clusters.test.ts",
+  "test/features/short-commands/config.test.ts",
   "test/features/watches/commands.test.ts",
   "test/features/watches/declarations.test.ts",
   "test/features/watches/declared.test.ts",

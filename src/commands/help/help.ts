@@ -19,6 +19,7 @@ import {
   renderVerbDetails,
   renderVerbList,
 } from "./pages.ts";
+import { renderShortCommandPage, withShortCommandsLine } from "./short-commands.ts";
 import { groupTopic } from "./topics.ts";
 
 export const help = defineRead({
@@ -28,15 +29,15 @@ export const help = defineRead({
   summary: "Show commands, or search them",
   examples: ["help", "help rollback", "help set image", "help memory"],
   params: { verb: optionalRest({ usage: "WORD", summary: "a command, a topic, or words to search for" }) },
-  needs: ["catalogue", "policy", "identity", "namedCommands", "namedQueries"],
+  needs: ["catalogue", "policy", "identity", "namedCommands", "namedQueries", "shortCommands"],
   observe: async ({ catalogue, policy, identity, ...named }, args, commandContext): Promise<Message | Refusal> => {
     const verbs = catalogue.verbs.filter(({ name, kind }) => {
       const isUseful = !isReplaced(name) && (identity.provider !== null || !signInVerbs.includes(name));
       return isUseful && policy.mayEver(name, kind, commandContext.person);
     });
-    if (args.verb === undefined) return renderOverview(verbs);
+    if (args.verb === undefined) return withShortCommandsLine(renderOverview(verbs), named.shortCommands(), verbs);
     const query = args.verb.toLowerCase().replace(/^(?:(?:me|with|on|about|for|to) )+/, "");
-    const page = renderPage(verbs, query, named);
+    const page = renderPage(verbs, query, named) ?? renderShortCommandPage(named.shortCommands(), verbs, query);
     if (page !== null) return page;
     if (catalogue.verbs.some((verb) => hasName(verb, query) && !isReplaced(verb.name)))
       return refuse("no-such-verb", `There is no command “${args.verb}” that you may use here.`, listHint);

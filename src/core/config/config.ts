@@ -52,6 +52,7 @@ export interface Config {
   /** The databases that people reach. The bot's own is `database`. */
   readonly databases: readonly DatabaseEntry[];
   readonly namedQueries: readonly NamedQuery[];
+  readonly shortCommands: readonly ShortCommand[];
   /** The account that runs scheduled commands. null: nothing can be scheduled. */
   readonly schedules: { readonly account: string } | null;
   /**
@@ -357,6 +358,14 @@ export interface PolicyFacts {
    * The current time, to find dates that have passed. Absent at start-up, so that no date keeps the bot from starting.
    */
   readonly now?: number;
+}
+
+/** A team's own word for a command, or for its beginning. */
+export interface ShortCommand {
+  readonly name: string;
+  readonly command: string;
+  /** "" if it has none. */
+  readonly description: string;
 }
 
 /** A problem in a policy. `path` uses the file's keys, e.g. `policy.rules.3.when.verbs.0`. */

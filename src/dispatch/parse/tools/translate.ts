@@ -29,6 +29,14 @@ const impliedTools: readonly (readonly [RegExp, string])[] = [
   [/^(?:reconcile|suspend|resume) (?:kustomization|ks|helmrelease|hr) /, "flux"],
 ];
 
+/** The first words of `kubectlVerbs` and `impliedTools`. */
+const impliedWords =
+  /^(?:rollout|auth|config|exec|attach|port-forward|cluster-info|edit|patch|annotate|taint|app|run|reconcile|suspend|resume)$/;
+
+/** Whether a line of one of these tools can begin with this word. */
+export const isToolWord = (word: string): boolean =>
+  impliedWords.test(word) || tools.some(({ names }) => names.includes(word));
+
 /** Returns null if the words are not a command line of these tools, or if no single command matches it. */
 export function translate(all: readonly string[], verbs: Verbs): Translated | null {
   const because = all.findIndex((word) => word.toLowerCase() === "because");
