@@ -46,7 +46,7 @@ export function effectView(change: EffectChange): EffectView {
     holdsSecrets: false,
     // Changes to the same thing in a system run one at a time.
     lock: `system ${system}/${on}${turn === undefined ? "" : ` ${turn}`}`,
-    reached: `${name} is as it was approved`,
+    reached: `${name} matches what was approved`,
     lines: () => effectLines(change, briefValue),
     // The lines truncate long values, so the call is compared too.
     call: () => ({ content: { input, before }, summary: name }),

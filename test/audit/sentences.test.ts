@@ -173,7 +173,7 @@ test("a request's id tells its whole story, reasons and reviews included", async
   assert.deepEqual(await found("R-0000001"), [
     "ana asked to restart checkout in payments on production (“PAY-17: a leak”), which needs 1 of sre.",
     "ben approved it (“saw the graph”).",
-    "Its approvals are complete, by ben.",
+    "It has all its approvals, from ben.",
     "The bot changed production:payments/deployment/checkout.",
     "It was done.",
     "eve reviewed the break-glass: it was right (“quick and right”).",

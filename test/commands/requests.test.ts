@@ -219,7 +219,7 @@ for (const [decision, says] of decisions) {
     assert.match(plainTextOf(canI.answer(facts, args, commandContext)), says);
     assert.match(
       refusedAs(await canI.observe(ports, { ...args, verb: "constructor" }, commandContext)),
-      /^no-such-verb: .*Commands are set-image\./,
+      /^no-such-verb: .*List of commands: `\/ops help all`/,
     );
   });
 }

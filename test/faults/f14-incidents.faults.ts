@@ -16,7 +16,7 @@ import { atLeast, report } from "./history/report.ts";
 import { sized } from "./history/size.ts";
 
 const seed = givenSeed();
-const words = ["incident.declared", "Calling ", "INTO incident_channels", "Diagnosis: ", "Alert HighErrorRate: "];
+const words = ["incident.declared", "Asking ", "INTO incident_channels", "Diagnosis: ", "Alert HighErrorRate: "];
 const methods = [
   "conversations.create",
   "conversations.setTopic",

@@ -59,7 +59,7 @@ export async function outcomeOf({ slack }: BotEnv, phrase: string, channel = "#g
   if (/If it has a typo/.test(text) || (isRefused && /Did you mean/.test(text) && pressed.length === 0))
     return { how: "named as a typo", commands: shown, text };
   if (isRefused && /Did you mean/.test(text) && pressed.length > 0) return { how: "offered", commands: pressed, text };
-  const isNotUnderstood = isRefusal(parse(phrase, verbs)) && (isRefused || /asks for no command/.test(text));
+  const isNotUnderstood = isRefusal(parse(phrase, verbs)) && (isRefused || /I didn't understand that\./.test(text));
   return isNotUnderstood ? { how: "nothing", commands: [], text } : { how: "as typed", commands: [phrase], text };
 }
 

@@ -126,7 +126,7 @@ test("a silence is approved with what it hides, made once, listed and ended", as
   );
   const says = messageText(card).replaceAll(/\s+/g, " ");
   assert.match(says, /Silence service="checkout", severity=~"crit\.\*" for 2h/);
-  assert.match(says, /1 alert was firing that it hides: HighErrorRate \(checkout in shop\)/);
+  assert.match(says, /It hides 1 alert that was firing: HighErrorRate \(checkout in shop\)/);
   await approve(testEnv, ben, card);
   await waitForCardText(testEnv, card, /is done and verified/);
   assert.equal(api.calls.filter(({ method }) => method === "POST").length, 1);

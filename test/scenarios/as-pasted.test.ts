@@ -30,7 +30,7 @@ test("a pasted or corrected command is understood; an edit is answered once, and
     assert.match((await say(text)).says, /dry run/i, text);
 
   const typo = await say("got pdos -n data");
-  assert.match(typo.says, /asks for no command/);
+  assert.match(typo.says, /I didn't understand that\./);
   assert.match((await edit(typo.ts, "get pods -n data")).says, pods);
 
   const wrong = await say("restrt shop/cart because it leaks");

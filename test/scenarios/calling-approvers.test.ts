@@ -17,7 +17,7 @@ const callsOf = ({ slack }: BotEnv, user: string): readonly string[] =>
 test("without a schedule approvers are called at once; the requester sees whom, and can remind once", async (t) => {
   const testEnv = await startIncidentTestEnv(t);
   testEnv.slack.setUser(chloe, { deleted: true });
-  assert.match(await sendCommand(testEnv, ana, "remind"), /No request of yours waits/);
+  assert.match(await sendCommand(testEnv, ana, "remind"), /You have no request waiting/);
   const answer = await sendCommand(testEnv, ana, "restart cart");
   const id = requestIn(answer);
   assert.match(answer, /Asked ben and finn to approve the restart of cart\. .*Remind/s);

@@ -27,7 +27,7 @@ test("follow-ups are added, become tickets, move with a merge, and are handed ov
   await says("followup close inc-1.1", /There is no command/);
   await says("followup done inc-1.9", /has no follow-up 9/);
   await says("followup done 1", /whole id/);
-  await says("followup assign an owner to each alert", /belongs to no incident/);
+  await says("followup assign an owner to each alert", /not an incident's channel/);
   await says("follow-ups", /of Ana[^:]*: 1 /i);
   await says(`follow-up assign inc-1.2 to <@${dev}>`, /each alert · Dev/i);
   await says("followups mine", /: none/);

@@ -172,7 +172,10 @@ test("Guarantee (access): An approver can shorten the requested access, never le
     await sendCommand(testEnv, dev, `shorten ${id} to 30m`),
     /You can't shorten .*: you (requested it|get the access)/,
   );
-  assert.match(await sendCommand(testEnv, eve, `shorten ${id} to 30m`), /You can't shorten .*: your groups are/);
+  assert.match(
+    await sendCommand(testEnv, eve, `shorten ${id} to 30m`),
+    /You can't shorten .*: it needs a group that you are not in/,
+  );
   assert.match(await sendCommand(testEnv, ben, `shorten ${id} to 30m`), /is shortened to 30m.*version 2/);
   const shorter = await testEnv.card((one) => one.ts !== card.ts && saysOf(id, "waits to be approved")(one));
   assert.match(messageText(shorter), /for 30m/);

@@ -25,7 +25,7 @@ test("nobody leads: the next schedule is called, then everybody, and the overdue
   await until(testEnv, () => slack.directMessages(ben).length === 1);
   assert.deepEqual(slack.directMessages(finn), []);
   await jumpWhenIdle(testEnv, clock, () => 5 * minuteMs);
-  await waitForPost(testEnv, room, /Nobody leads after 5m\. Calling finn, on call for secondary/);
+  await waitForPost(testEnv, room, /Nobody leads after 5m\. Asking finn \(on call for secondary\) to lead/);
   await until(testEnv, () => slack.channel(room).members.includes(finn) && slack.directMessages(finn).length === 1);
   await jumpWhenIdle(testEnv, clock, () => 5 * minuteMs);
   await waitForPost(testEnv, "#general", /Nobody leads after 1\dm.*I lead/);
@@ -41,7 +41,7 @@ test("a configured response time takes the place of the default", async (t) => {
   const { room } = await declareIncident(testEnv, "checkout is down");
   await until(testEnv, () => testEnv.slack.directMessages(ben).length === 1);
   await jumpWhenIdle(testEnv, testEnv.clock, () => 10 * minuteMs);
-  await waitForPost(testEnv, room, /Nobody leads after 10m\. Calling finn/);
+  await waitForPost(testEnv, room, /Nobody leads after 10m\. Asking finn/);
 });
 
 test("other ways in, and bad days", async (t) => {
@@ -64,7 +64,7 @@ test("other ways in, and bad days", async (t) => {
     for (const flag of ["--privat", "-privat", "--pirvate"])
       assert.doesNotMatch(await sendCommand(testEnv, ana, `incident a key has leaked ${flag}`), /is declared/, flag);
     assert.match(await sendCommand(testEnv, ana, `incident ${"very ".repeat(40)}bad`), /the limit is 150/);
-    assert.match(await sendCommand(testEnv, ana, "note hello"), /This channel belongs to no incident/);
+    assert.match(await sendCommand(testEnv, ana, "note hello"), /This is not an incident's channel/);
   });
 
   await t.test("the shortcut on Alertmanager's own message requires one field, already filled in", async () => {

@@ -105,7 +105,7 @@ test("where Slack refuses files, an incident's report is posted as text", async 
 
 test("Guarantee (incidents): If somebody archives an incident's channel, the incident continues in a new channel and loses no alert", async () => {
   await testEnv.fire([alertOn("search", { severity: "warning" }, { fingerprint: "a1" })]);
-  const call = await direct(ben, /search.*Calling/);
+  const call = await direct(ben, /search.*Asking/);
   const id = /inc-\d+/.exec(call.text)?.[0];
   const room = `#${id}-search`;
   await sendCommand(testEnv, ben, `incident role ${id} lead`);
@@ -157,7 +157,7 @@ test("a card that can't be posted reaches its requester, the admins and the metr
 test("Guarantee (incidents): If the on-call person's Slack account is deactivated, the bot calls the next person without waiting", async (t) => {
   await deactivate(t, ben);
   await testEnv.fire([alertOn("ledger", {}, { fingerprint: "b1" })]);
-  const call = await direct(finn, /ledger.*for primary, but their Slack account is deactivated\. Calling/);
+  const call = await direct(finn, /ledger.*for primary, but their Slack account is deactivated\. Asking/);
   await sendCommand(testEnv, finn, `incident resolve ${/inc-\d+/.exec(call.text)?.[0]}`);
 });
 
@@ -168,7 +168,7 @@ test("a deactivated lead is replaced by a new escalation, and their follow-up go
   await deactivate(t, dev);
   await sendCommand(testEnv, ana, `incident severity ${id} P1`);
   await waitForPost(testEnv, room, /The role lead is free: the Slack account of .* is deactivated/);
-  await direct(ben, /P1 exports are stuck.*Calling/);
+  await direct(ben, /P1 exports are stuck.*Asking/);
   await sendCommand(testEnv, ana, `incident resolve ${id}`);
   await jumpWhenIdle(testEnv, clock, () => 5 * dayMs);
   await direct(ana, new RegExp(`add an alert.*deactivated.*followup assign ${id}\\.1`));

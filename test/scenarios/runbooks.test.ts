@@ -129,7 +129,7 @@ for (const [text, says] of [
   ["run nightly-lo", /Did you mean.*run production:data\/cronjob\/nightly-load/],
   ["run grow app=etl", /Step “grow”: .*etl/],
   ["run grow app=data/postgres", /Step “grow”: .*countersign-runbooks/],
-  ["runbox create", /asks for no command/],
+  ["runbox create", /I didn't understand that\./],
   ["runs r-0000000", /no run/],
 ] as const)
   test(`/ops ${text} is refused`, async () => assert.match(await sendCommand(testEnv, ana, text), says));

@@ -105,7 +105,7 @@ export async function labelledStory(t: TestContext, testEnv: SharedEnv): Promise
     );
     assert.match(
       messageText(card),
-      /1 alert was firing that it hides: PaymentsSlow \(payments in shop on production\)/,
+      /It hides 1 alert that was firing: PaymentsSlow \(payments in shop on production\)/,
     );
     await approve(testEnv, ben, card);
     await waitForCardText(testEnv, card, /is done and verified/);

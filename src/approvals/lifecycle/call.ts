@@ -57,7 +57,11 @@ export function checkRemind(request: Request, by: Person, now: number): Refusal 
     return refuse("request-over", `${id} no longer waits for approvals.`, hint);
   const approversHint = `To see who can approve it: \`/ops why ${id}\``;
   if (request.remindedAt !== undefined)
-    return refuse("already-so", `You have already reminded the approvers of ${id}. That works once.`, approversHint);
+    return refuse(
+      "already-so",
+      `You have already reminded the approvers of ${id}. You can do that only once.`,
+      approversHint,
+    );
   if (requirement.ping === "none")
     return refuse("denied-by-policy", `The policy says that nobody is called for ${id}.`, approversHint);
   const { hours = [] } = requirement;

@@ -5,7 +5,6 @@ import type { Requirement } from "../../core/policy/policy.ts";
 import type { Request, Vote } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { signInAgainHint } from "../../core/sign-in-again.ts";
-import { plural } from "../../core/text/plural.ts";
 import { formatDurationInOneUnit } from "../../core/time/duration.ts";
 import type { Eligibility, LifecycleContext } from "../lifecycle/events.ts";
 import { meetsAssurance } from "./assurance.ts";
@@ -47,7 +46,7 @@ export function checkVote(request: Request, ballot: Ballot, { now, eligibilities
   const rights = votingRights(request, human, eligibility);
   if (choice === "deny" && mayDeny(requirement, rights.all)) return null;
   if (!isNamedByNeed(requirement.need, rights.all))
-    return refuse("not-eligible", `${prefix}: ${formatOwnGroups(rights.all)}, and it needs others.`, needed);
+    return refuse("not-eligible", `${prefix}: ${formatOwnGroups(rights.all)}.`, needed);
   const modes = listVoteModes(requirement).filter(({ asked }) => isNamedByNeed(asked.need, rights.all));
   const refusals = modes.map((way) => {
     const vote = { request, requirement: way.asked, now };
@@ -59,7 +58,7 @@ export function checkVote(request: Request, ballot: Ballot, { now, eligibilities
 
 function formatOwnGroups(groups: readonly GroupName[]): string {
   if (groups.length === 0) return "you are in no group of the policy";
-  return `your ${plural(groups.length, "group is", "groups are")} ${groups.join(", ")}`;
+  return `it needs a group that you are not in (yours: ${groups.join(", ")})`;
 }
 
 interface VoteContext {

@@ -22,7 +22,7 @@ function formatReads({ details }: AuditRecord, names: Names) {
 function formatSettingChange(details: JsonObject): string {
   const [setting, item] = [textAt(details, "setting"), textAt(details, "item")];
   const isOn = details.after !== null && details.after !== false;
-  if (setting === "halted") return isOn ? "halted all execution" : "allowed changes again";
+  if (setting === "halted") return isOn ? "halted all changes" : "allowed changes again";
   if (setting === "agents-halted") return isOn ? "halted agents" : "allowed agents again";
   if (setting === "freezes") return `${isOn ? "set" : "ended"} the freeze ${item}`;
   if (setting === "audit-log") return "accepted the audit log as it is";

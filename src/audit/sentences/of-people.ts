@@ -77,7 +77,7 @@ export const peopleSentences = {
     not: "lent groups were not taken back",
   },
   "identity.begun": {
-    did: (record, names) => say`${account(record, names)} asked for a link to sign in with, ${purposeText(record)}`,
+    did: (record, names) => say`${account(record, names)} asked for a sign-in link ${purposeText(record)}`,
     not: "no sign-in link was made",
   },
   "identity.linked": {

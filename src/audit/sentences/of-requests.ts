@@ -40,7 +40,7 @@ export const requestSentences = {
     },
   },
   "request.dry-run": {
-    did: (record, names) => say`${names.actor(record)} looked at a plan only: ${textAt(record.details, "title")}`,
+    did: (record, names) => say`${names.actor(record)} did a dry run: ${textAt(record.details, "title")}`,
     not: (record, names) =>
       say`${names.actor(record)} got no plan of ${code(textAt(record.details, "command"))}: ${recordedMessage(record.details)}`,
   },
@@ -80,7 +80,7 @@ export const requestSentences = {
               ? "it needs no more approvals"
               : `it is ${details.isUndo === true ? "the undo" : "a step"} of ${textAt(details, "approvedIn")}, ${details.isByBreakGlass === true ? "which break-glass started" : "and was approved there"}`,
           ]
-        : say`its approvals are complete, by ${names.all(details.approvers)}`,
+        : say`it has all its approvals, from ${names.all(details.approvers)}`,
     not: "its approvals are not complete",
   },
   "request.denied": { did: deniedClause, not: deniedClause },

@@ -8,7 +8,7 @@ export const subscriptionSentences = {
     did: (record, names) =>
       record.actor === null
         ? [`a watch of ${textAt(record.details, "scope")} began, by the ${textAt(record.details, "source")}`]
-        : say`${names.actor(record)} began a watch of ${textAt(record.details, "scope")}`,
+        : say`${names.actor(record)} started watching ${textAt(record.details, "scope")}`,
     not: "a watch did not begin",
   },
   "watch.ended": {

@@ -75,7 +75,7 @@ async function changeFollowUp(
   if ((followUpRef.incident ?? commandContext.incident) === undefined)
     return refuse(
       "no-such-incident",
-      "This channel belongs to no incident.",
+      "This is not an incident's channel.",
       `Write the whole id, like inc-12.${followUpRef.number}. To see yours: \`/ops followups\``,
     );
   return renderReply(ports, await ports.followUps.act(followUpRef, act, commandContext), commandContext);

@@ -7,7 +7,7 @@ import { defineOwn } from "../../core/verbs/action.ts";
 import { parsedWord } from "../../core/verbs/params.ts";
 import { confirmationReply, incidentParam, proseParam } from "./params.ts";
 
-const addedText = ({ id }: Incident): string => `It is in the timeline of ${id}.`;
+const addedText = ({ id }: Incident): string => `Saved in the timeline of ${id}.`;
 
 export const note = defineOwn({
   name: "note",

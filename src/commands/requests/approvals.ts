@@ -45,7 +45,7 @@ export const approvals = defineRead({
   answer: (waiting, _args, context) => {
     if (waiting.length === 0)
       return message("No open requests.", [
-        { kind: "text", icon: "ok", text: ["No request waits for approval or is running."] },
+        { kind: "text", icon: "ok", text: ["Nothing is waiting for approval or running."] },
       ]);
     const mine = waiting.filter((entry) => entry.forMe);
     const others = waiting.filter((entry) => !entry.forMe);

@@ -46,12 +46,12 @@ async function findWaitingRequest(
   const inChannel = mine.filter(({ askedIn, card }) => askedIn.channelId === channelId || card.channelId === channelId);
   const [only, ...others] = inChannel.length > 0 ? inChannel : mine;
   if (only === undefined)
-    return refuse("no-such-request", "No request of yours waits for approval.", "Open requests: `/ops approvals`");
+    return refuse("no-such-request", "You have no request waiting.", "Open requests: `/ops approvals`");
   if (others.length === 0) return only;
   // List only ids, because a refusal is recorded, and one of the requests may be private.
   return refuse(
     "ambiguous-target",
-    `${others.length + 1} of your requests wait for approval.`,
+    `Which request? You have ${others.length + 1} waiting.`,
     `Name one, such as \`/ops remind ${only.id}\`. To see them: \`/ops approvals --mine\``,
     [only, ...others].slice(0, maxChoices).map(({ id }) => ({ label: id, command: `remind ${id}` })),
   );

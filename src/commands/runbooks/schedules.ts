@@ -41,7 +41,11 @@ export const listSchedules = defineRead({
   answer: ({ all, count }) => {
     if (all.length === 0)
       return message("Nothing is scheduled.", [
-        { kind: "text", icon: "info", text: sentence("Nothing is scheduled. How to: `/ops help schedule`") },
+        {
+          kind: "text",
+          icon: "info",
+          text: sentence("Nothing is scheduled. To schedule something: `/ops help schedule`"),
+        },
       ]);
     const rows = all.map((schedule): readonly Piece[] => [
       {

@@ -75,13 +75,13 @@ export async function replyToQuestion(
 }
 
 const notUnderstood = (): Refusal =>
-  refuse("no-such-verb", "That asks for no command, so nothing was done.", "To search the commands: `/ops help WORD`");
+  refuse("no-such-verb", "I didn't understand that.", "To search the commands: `/ops help WORD`");
 
 /** A match by similar spelling gets no button: the person must type the change. */
 const refuseTypo = (command: string, { code }: FailedCommand): Refusal =>
   refuse(
     code ?? "bad-argument",
-    "That is no command, so nothing was requested.",
+    "I didn't understand that, so nothing was requested.",
     `If it has a typo, type \`/ops ${command}\``,
   );
 

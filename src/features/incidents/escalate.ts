@@ -87,7 +87,7 @@ async function nextOnCall(
       sentences.push(`${label} is on call for ${schedule}, but their Slack account is deactivated.`);
     if (called.length === 0) continue;
     const names = called.map(({ label, person }) => (isRefusal(person) ? label : person.name));
-    sentences.push(`Calling ${names.join(" and ")}, on call for ${schedule}.`);
+    sentences.push(`Asking ${names.join(" and ")} (on call for ${schedule}) to lead.`);
     userIds.push(...called.map(({ userId }) => userId));
     // A guest gets the call, but can't use the bot.
     if (called.some(({ person }) => !isRefusal(person) || person.code !== "not-a-member"))

@@ -103,9 +103,9 @@ function clustersNote(matchers: readonly Matcher[], view: ClusterView): readonly
 
 /** Uses the past tense, because the note stays on the card while the request waits. */
 function hiddenNote(hidden: readonly Alert[], scope: ClusterScope): string {
-  if (hidden.length === 0) return "No alert was firing that it hides.";
+  if (hidden.length === 0) return "It hides no alert that was firing.";
   const names = hidden.slice(0, maxShown).map((alert) => `${alert.labels.alertname} (${formatSubject(alert, scope)})`);
   const more = hidden.length > maxShown ? `, and ${hidden.length - maxShown} more` : "";
-  const count = counted(hidden.length, "alert was", "alerts were");
-  return `${count} firing that it hides: ${names.join(", ")}${more}.`;
+  const count = counted(hidden.length, "alert that was", "alerts that were");
+  return `It hides ${count} firing: ${names.join(", ")}${more}.`;
 }

@@ -5,6 +5,7 @@ import { code, message } from "../../../src/core/messages/message.ts";
 import { refuse } from "../../../src/core/refusal.ts";
 import { findCommands, sentence } from "../../../src/core/verbs/command-text.ts";
 import { commandPrefix, messageWithPrefix, withCommandPrefix } from "../../../src/integrations/slack/command-prefix.ts";
+import { refusalMessage } from "../../../src/integrations/slack/render/refusal.ts";
 import { fakeSurface } from "../../support/slack-harness.ts";
 
 const refusal = refuse("no-such-target", "“/ops x” is not found.", "List them: `/ops get pods -n shop`");
@@ -34,6 +35,14 @@ test("a slash command of another name, and a thread, where Slack takes no slash 
   assert.equal(await hintOf("/ops", null), "“/ops x” is not found. List them: `/ops get pods -n shop`");
   assert.equal(await hintOf("/deploy", null), "“/ops x” is not found. List them: `/deploy get pods -n shop`");
   assert.equal(await hintOf("/deploy", "1.2"), "“/ops x” is not found. List them: `!get pods -n shop`");
+});
+
+test("a refusal shows its command as code with every prefix", () => {
+  for (const command of ["/ops get pods", "/deploy get pods", "!get pods"])
+    assert.deepEqual(refusalMessage({ ...refusal, hint: `Type \`${command}\`` }).parts[1], {
+      kind: "text",
+      text: ["Type ", code(command), ""],
+    });
 });
 
 test("code in a message follows too; what needs no change stays the same message", () => {

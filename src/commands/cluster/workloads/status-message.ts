@@ -182,7 +182,7 @@ function renderKnown(status: ClusterStatus, overview: Overview, isForProgram: bo
       : [smallText([`${counted(total, "pod exists", "pods exist")} now.`])]),
     ...(unread.length > 0 ? [smallText([`Not read, or not all of them: ${unread.join(", ")}.`])] : []),
     ...notes.slice(0, maxExplained).map((note) => smallText([note])),
-    ...(overview.isPartial ? [smallText(["Shown and counted: only what you may list on this cluster."])] : []),
+    ...(overview.isPartial ? [smallText(["You see only what you may list on this cluster."])] : []),
     ...(overview.live ? [smallText(["As of ", time(overview.asOf)])] : []),
   ];
 }

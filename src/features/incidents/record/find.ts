@@ -65,7 +65,7 @@ async function askWhichIncident(deps: Deps, { withIncident }: CommandContext, is
       : open.map((item) => ({ label: oneLine(`${item.id} ${headline(item)}`, 70), command: withIncident(item.id) }));
   return refuse(
     "no-such-incident",
-    isShared ? "Several incidents go on in this channel." : "This channel belongs to no incident.",
+    isShared ? "Which incident? This channel has several." : "This is not an incident's channel.",
     `${isShared ? "Name" : "Type it in the incident's channel, or name"} the incident with --incident ${open[0]?.id ?? "inc-12"}.`,
     choices,
   );

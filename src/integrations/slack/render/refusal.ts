@@ -1,17 +1,20 @@
 // Renders a refusal as a message, with its hint and its choices.
 
-import type { Message, Part } from "../../../core/messages/message.ts";
-import { message } from "../../../core/messages/message.ts";
+import type { Message, Part, Text } from "../../../core/messages/message.ts";
+import { code, message } from "../../../core/messages/message.ts";
 import type { Choice, Refusal } from "../../../core/refusal.ts";
-import { sentence } from "../../../core/verbs/command-text.ts";
 
 export function refusalMessage({ message: text, hint, choices = [], isOffer, excerpt }: Refusal): Message {
-  const parts: Part[] = [{ kind: "text", ...(isOffer ? {} : { icon: "stop" }), text: sentence(text) }];
+  const parts: Part[] = [{ kind: "text", ...(isOffer ? {} : { icon: "stop" }), text: withCode(text) }];
   if (excerpt !== undefined) parts.push({ kind: "code", text: excerpt, isVerbatim: true });
-  if (hint !== "") parts.push({ kind: "text", text: sentence(hint) });
+  if (hint !== "") parts.push({ kind: "text", text: withCode(hint) });
   if (choices.length > 0) parts.push(isOffer || choices.length === 1 ? buttons(choices) : menu(choices));
   return message(text, parts);
 }
+
+/** The commands have their prefix by now: the configured slash command, or `!` in a thread. */
+const withCode = (text: string): Text =>
+  text.split(/`((?:\/[a-z0-9_-]+ |![a-z])[^`\n]*)`/u).map((piece, index) => (index % 2 === 0 ? piece : code(piece)));
 
 const menu = (choices: readonly Choice[]): Part => ({ kind: "menu", label: "Choose one", choices });
 
