@@ -8,8 +8,11 @@ import { readTiming } from "../../src/core/cron/read-timing.ts";
 import { nextTime } from "../../src/core/cron/times.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import { maxPhraseLength } from "../../src/features/guessing/phrases/understand.ts";
+import { findSteps, findVersion } from "../../src/features/guessing/values/open-values.ts";
+import { applyStep } from "../../src/features/guessing/values/step.ts";
+import { findRevisions } from "../../src/features/guessing/values/versions.ts";
 import { threadCpuMs } from "../support/cpu-time.ts";
-import { answerTo, here, workloads } from "./known.ts";
+import { answerTo as answerWith, here, workloads } from "./known.ts";
 
 const numRuns = process.env.PROPERTY_RUNS === "full" ? 300 : 60;
 
@@ -28,6 +31,19 @@ const kinds = [
   { verb: "deploy", item: "{t} v{n}.0", command: "set image {t} *=r.example/{t}:v{n}.0" },
   { verb: "ship", item: "v{n}.0 to {t}", command: "set image {t} *=r.example/{t}:v{n}.0" },
   { verb: "silence", item: "{t} for {n}m", command: "silence {t} for {n}m" },
+  ...[
+    ["scale", "{t} up by {n}", "{now+n}"],
+    ["scale", "{t} down by {n}", "{now-n}"],
+    ["scale", "{t} +{n}", "{now+n}"],
+    ["scale", "{t} -{n}", "{now-n}"],
+    ["increase", "{t} by {n}%", "{now+n%}"],
+    ["reduce", "{t} by {n}", "{now-n}"],
+    ["add", "{n} pods to {t}", "{now+n}"],
+    ["give", "{t} {n} more replicas", "{now+n}"],
+    ["remove", "{n} pods from {t}", "{now-n}"],
+    ["double", "{t}", "{2now}"],
+  ].map(([verb, item, total]) => ({ verb, item, command: `scale {t} ${total}` })),
+  { verb: "rollback", item: "{t} to v{n}.1", command: "rollback {t} --to {n}" },
   { verb: "restart", item: "{t}", command: "restart {t}" },
   { verb: "bounce", item: "the {t} pods", command: "restart {t}" },
 ];
@@ -50,7 +66,40 @@ const waits = [
   ["unless Ben objects", null],
 ];
 
-const fill = (text, { target, number }) => text.replaceAll("{t}", target).replaceAll("{n}", number);
+/** Each workload has its own hundreds of replicas, so a total shows whose number it was counted from. */
+const replicasNow = (target) => 200 * (workloads.indexOf(target) + 1);
+
+function fill(text, { target, number }) {
+  const now = replicasNow(target);
+  const values = {
+    t: target,
+    n: number,
+    "now+n": now + number,
+    "now-n": now - number,
+    "now+n%": now + (now / 100) * number,
+    "2now": 2 * now,
+  };
+  return text.replaceAll(/\{(.+?)\}/g, (_, key) => values[key]);
+}
+
+/** Revision N has the tag vN.1. */
+const revisions = Array.from({ length: 60 }, (_, index) => 60 - index).map((revision) => ({
+  revision,
+  name: "",
+  versions: [`app:v${revision}.1`],
+  containers: 1,
+}));
+
+function workOut(parsed) {
+  const { target, to } = parsed.typed;
+  const [open] = findSteps(parsed);
+  const found = findVersion(parsed) && findRevisions({ name: target, revisions, command: "history" }, to);
+  if (found) return { ...parsed, typed: { ...parsed.typed, to: String(found.numbers) } };
+  const total = open && applyStep(open.step, String(replicasNow(target)), "count");
+  return total ? { ...parsed, typed: { ...parsed.typed, replicas: total.text } } : parsed;
+}
+
+const answerTo = (text) => answerWith(text, workOut);
 
 const pairs = fc
   .tuple(
@@ -114,6 +163,37 @@ test("Guarantee (phrases): what is meant for later is scheduled for that moment,
         meant.map((command) => ["schedule", command, Date.parse(moment), null]),
         said,
       );
+    }),
+    { numRuns },
+  );
+});
+
+test("Guarantee (phrases): a sentence's values, time and reason are each in its offer or are named, and stay with their target", () => {
+  const whens = fc.constantFrom("", " tonight at 22:00", " for 2 hours", " until the sale ends", " once QA agrees");
+  const reasons = fc.constantFrom(
+    "",
+    "the queue has 77 items",
+    "ledger is 3 times slower",
+    "we expect double the load",
+  );
+  fc.assert(
+    fc.property(orders, whens, reasons, polite, ({ text, meant }, when, reason, frame) => {
+      // A silence has a length already.
+      fc.pre(!(text.includes("silence") && /for|until/.test(when)));
+      const said = `${frame.replace("?", "").replace("{}", text + when)}${reason && ` because ${reason}`}`;
+      const { commands, says } = answerTo(said);
+      const all = `${said} → ${commands.join("; ")} → ${says}`;
+      const offered = commands.map((command) => /^schedule "(.*)"/.exec(command)?.[1] ?? command);
+      const bare = offered.map((command) => command.replace(/ because .*/, "").replace(/ (?:--)?for 2h$/, ""));
+      if (when.includes("once")) assert.deepEqual(commands, [], all);
+      else assert.deepEqual(bare, meant, all);
+      const time = { " tonight at 22:00": "at 22:00", " for 2 hours": "for 2h" }[when] ?? when.trim();
+      if (!says.includes(when.trim()))
+        assert.ok(
+          commands.some((command) => command.includes(time)),
+          all,
+        );
+      for (const command of commands) assert.ok(command.includes(reason), all);
     }),
     { numRuns },
   );

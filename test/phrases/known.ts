@@ -1,5 +1,7 @@
 // Reads sentences about a small invented cluster, without a bot.
 import { verbs } from "../../src/commands/index.ts";
+import { parse } from "../../src/dispatch/parse/parse.ts";
+import { formatParsed } from "../../src/features/guessing/names/resolution.ts";
 import { offerParts } from "../../src/features/guessing/offer-parts.ts";
 import { readParts } from "../../src/features/guessing/phrases/parts.ts";
 import { understand } from "../../src/features/guessing/phrases/understand.ts";
@@ -33,16 +35,24 @@ export const known = {
 /** A Wednesday, 14:20:30 in Berlin. */
 export const here = { now: Date.parse("2027-03-10T13:20:30Z"), zone: "Europe/Berlin" };
 
-/** The commands that get a button, and all that is said beside them. */
-export function answerTo(text: string): { commands: string[]; says: string } {
+/** The commands that get a button, and all that is said beside them. `workOut` stands for the bot's look at the cluster. */
+export function answerTo(text: string, workOut = (parsed) => parsed): { commands: string[]; says: string } {
   const read = readParts(text, known);
   if (read === null) {
     const { commands, leftOut } = understand(text, known);
-    return { commands: commands.slice(0, 1), says: leftOutNote(leftOut[0] ?? []) };
+    const exact = commands.slice(0, 1).map((command) => {
+      const parsed = parse(command, verbs);
+      return workOut(parsed) === parsed ? command : formatParsed(workOut(parsed));
+    });
+    return { commands: exact, says: leftOutNote(leftOut[0] ?? []) };
   }
   if (read.kind !== "parts") return { commands: [], says: read.kind };
   const leftOut = [...read.parts.flatMap((part) => part.leftOut), ...read.leftOut];
-  const offer = offerParts({ parts: read.parts.map((part) => [part]), leftOut, notes: [] }, "too-many-words", here);
+  const offer = offerParts(
+    { parts: read.parts.map((part) => [{ ...part, parsed: workOut(part.parsed) }]), leftOut, notes: [] },
+    "too-many-words",
+    here,
+  );
   const commands = offer.choices.map(({ label }) => label);
   return { commands, says: commands.length > 0 ? offer.hint : `${offer.message}\n${offer.hint}` };
 }

@@ -133,3 +133,28 @@ test("a mention and a direct message are taken apart as a slash command is", asy
     await slack.waitUntil(() => [...slack.ephemerals(ana), ...slack.directMessages(ana)].find(says), "both offers");
   }
 });
+
+test("Guarantee (phrases): a relative value or a version is offered as an exact command, and requested only by its button", async () => {
+  for (const [phrase, command, note] of [
+    ["scale recommendations +2", "scale recommendations 4", "Replicas of recommendations: 2 → 4."],
+    ["double the memory of payments", "set resources payments --limits memory=512Mi", "256Mi → 512Mi"],
+    ["add a pod to payments", "scale payments 4", "autoscale payments --min 4"],
+    ["scale blog x2", "scale blog 4", "Helm may have another one"],
+    ["rollback checkout --to v2.41.2", "rollback checkout --to 40", "Revision 40 has checkout:v2.41.2."],
+  ]) {
+    const { how, commands, text } = await outcomeOf(testEnv, phrase);
+    assert.deepEqual({ how, commands }, { how: "offered", commands: [command] }, text);
+    assert.ok(text.includes(note), text);
+  }
+  const offer = slack.ephemerals(ana).at(-1);
+  assert.doesNotMatch(await say("approvals --mine"), /recommendations|payments in|blog|checkout/);
+  await slack.as(ana).click(offer, pressablesOf(offer.blocks)[0].id);
+  await testEnv.card(({ text }) => /checkout.* 40/.test(text));
+  assert.match(await say("scale cart down by 7"), /Replicas of cart: 3\. It can't go down by that much/);
+  const speaker = { url: testEnv.mcpUrl, token: testEnv.tokenFor(ana) };
+  for (const command of ["scale cart +2", "rollback checkout --to v2.41.3"])
+    assert.match(
+      textOf(await callTool(speaker, "propose_change", { command, reason: "load" })),
+      /^Refused: bad-argument/,
+    );
+});

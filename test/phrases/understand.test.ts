@@ -44,7 +44,7 @@ test("every verb declares how people say it", () => {
 
 test("a word in capitals in a sample is a class, a kind of name or a kind of value", () => {
   const values =
-    "NUMBER DURATION SINCE SEVERITY QUOTED REQUEST INCIDENT FOLLOWUP ID PERSON PAIR IMAGE VERSION FILE SIZE";
+    "NUMBER DURATION SINCE SEVERITY QUOTED REQUEST INCIDENT FOLLOWUP ID PERSON PAIR IMAGE VERSION FILE SIZE STEP PERCENT";
   const terms = [
     ...wordClasses.keys(),
     ...nameKinds.map((kind) => kind.toUpperCase()),
@@ -130,8 +130,6 @@ test("Guarantee (phrases): a change is not offered with another target, place or
     "restart the cache of billing",
     "restart billing in europe",
     "delete the billing pod",
-    "roll billing back 2 revisions",
-    "roll billing back to v1.9",
     "drain worker-8 now please",
     "restart the other one",
     "billing restart count",
@@ -152,13 +150,10 @@ test("Guarantee (phrases): a change is not offered with another target, place or
   assert.deepEqual(changesFor("restart billing in staging"), ["restart billing --cluster staging"]);
   assert.deepEqual(changesFor("drain worker-8 now please"), ["drain worker-8"]);
   for (const text of [
-    "scale billing up by 2",
-    "add 2 more pods to billing",
     "31 errors, scale up billing",
-    "scale billing up 2",
-    "scale billing +2",
-    "scale billing -1 please",
-    "scale billing x2",
+    "scale up billing 2",
+    "scale billing down +2",
+    "scale billing by a few",
     "scale billing to five hundred",
   ])
     assert.deepEqual(changesFor(text), ["scale billing"], text);

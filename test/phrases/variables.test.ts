@@ -56,10 +56,10 @@ test("each of the other everyday changes has its phrases, and an autoscaler's bo
     ["raise the memory limit of billing to 2Gi", "set resources billing --limits memory=2Gi"],
     ["update the configmap", "set config"],
     ["raise the max replicas of billing to 20", "autoscale billing --max 20"],
-    ["raise the max replicas of billing by 5", "autoscale billing"],
+    ["raise the max replicas of billing by 5", "autoscale billing --max now+5"],
     ["set the hpa of billing to min 2 max 8", "autoscale billing --min 2 --max 8"],
     ["autoscale billing between 2 and 10", "autoscale billing --min 2 --max 10"],
-    ["expand the disk of billing", "expand"],
+    ["expand the disk of billing", "expand billing"],
   ];
   assert.deepEqual(
     rows.map(([phrase]) => [phrase, offered(phrase)]),
@@ -73,7 +73,7 @@ test("an amount such as 500m is no length of time, and is not named as left out"
     ["raise the cpu limit of billing from 1 to 1.5 for 30m", "set resources billing --limits cpu=1.5 for 30m"],
     ["raise the memory limit of billing to 512m", "set resources billing --limits memory=512Mi", ""],
     ["increase billing memory to 1GB", "set resources billing --limits memory=1Gi", ""],
-    ["raise the cpu limit of billing by 500m", "set resources billing", "Left out: “by 500m”."],
+    ["raise the cpu limit of billing by 500m", "set resources billing --limits cpu=now+500m", ""],
   ];
   assert.deepEqual(
     rows.map(([phrase, ...rest]) => [phrase, offered(phrase), answerTo(phrase).says].slice(0, rest.length + 1)),

@@ -41,6 +41,10 @@ export const history = defineRead({
       .map((revision, index) =>
         revisionOption({ ...revision, runs: revision.images.map(shortImage), isCurrent: index === 0 }, now),
       ),
+  revisionVersions: ({ revisions }) =>
+    revisions
+      .toReversed()
+      .map(({ revision, name, images }) => ({ revision, name, versions: images, containers: images.length })),
   answer: ({ ref, revisions }, _args, { isForProgram }) => {
     const name = fullName(ref);
     if (revisions.length === 0)

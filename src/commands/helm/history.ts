@@ -42,6 +42,12 @@ export const helmHistory = defineRead({
         now,
       ),
     ),
+  revisionVersions: ({ history, summaries }) =>
+    history.map(({ revision }, index) => {
+      const { chart = "", appVersion = "" } = summaries[index] ?? {};
+      const versions = [chart.replace(/-(?=v?\d+\.\d+\.\d)/, ":"), appVersion && `app:${appVersion}`];
+      return { revision, name: "", versions: versions.filter((text) => text.includes(":")), containers: 0 };
+    }),
   answer: ({ title, history, summaries, problems }, _args, { requestedAt }) => {
     const rows = history.map(({ revision, status, createdAt }, index): readonly Piece[] => {
       const { chart = "", description = "" } = summaries[index] ?? {};

@@ -14,6 +14,7 @@ export const approvalPhrases: PhraseTable = {
         "approve|deny|reject|decline|sign_off !who|REQUEST",
         "waiting|pending|outstanding|open approval|requests|me|sign_off|review",
         "needs_my|need_my approval|review|vote",
+        "for_me to_review|to_approve",
         "what|anything need|needs approve|approval|sign_off|review|me|thumbs_up|vote|signature",
         "pending|queue|requests !NAME|POD|rate|query",
       ],
@@ -71,7 +72,7 @@ export const approvalPhrases: PhraseTable = {
   remind: {
     context: "approvers approver request PERSON",
     synonyms: "remind nudge chase poke",
-    samples: ["ping|call|page|notify approvers|approver", "page|ping PERSON"],
+    samples: ["ping|call|page|notify approvers|approver"],
   },
   output: { samples: ["output|stdout|stderr REQUEST"] },
   "policy apply": { samples: ["apply|reload|activate policy"], context: "changed" },
@@ -186,9 +187,8 @@ export const approvalPhrases: PhraseTable = {
     context: "NAME WORKLOAD NAMESPACE page contact SINCE weekend",
     samples: [
       "on_call|on_duty|pagerduty|rota|rotation !NODE",
-      "who pager|page|wake|paged|contact|secondary|primary|ping|phone|shift|duty",
+      "who pager|page|wake|paged|contact|secondary|primary|ping|call|phone|shift|duty",
       "pager",
-      "page !PERSON",
     ],
   },
   delegations: { synonyms: "delegations delegates", samples: ["who approve|approving|covering for"] },
@@ -201,8 +201,16 @@ export const approvalPhrases: PhraseTable = {
   delegate: {
     context: "approvals approval behalf place",
     samples: ["delegate", "let|have PERSON approve", "hand|give approvals PERSON", "let approve_for_me"],
+    statements: [
+      "cover|covers|covering|handle|handles|take_over|takes_over my approvals",
+      "approves_for_me|approve_for_me !who|let",
+    ],
   },
-  undelegate: { synonyms: "undelegate", samples: ["REMOVE|revoke delegation"] },
+  undelegate: {
+    synonyms: "undelegate",
+    context: "approvals",
+    samples: ["REMOVE|revoke delegation|delegating", "take_back my approvals"],
+  },
   audit: [
     {
       on: "workload rollout namespace cronjob node",

@@ -4,13 +4,23 @@ import type { PhraseTable } from "../../core/verbs/phrases.ts";
 
 const deploy = "deploy|deployment|release|version|revision|build|image|change|rollout|update";
 /** A phrase with one of these is about an autoscaler, and not about the replicas now. */
-const bounds = "min|max|minimum|maximum|autoscaler|hpa";
+const bounds = "min|max|minimum|maximum|minreplicas|maxreplicas|autoscaler|autoscaling|hpa|floor|ceiling";
+const factor = "double|twice|triple|quadruple|halve|half";
+const more = "more|fewer|less|extra|another|additional";
+const adjust = `set|change|update|make|add|raise|increase|bump|boost|grow|up|lower|reduce|decrease|drop|cut|trim|${factor}`;
+const amount = "NUMBER|STEP|PERCENT";
+const service = "WORKLOAD|ROLLOUT";
+const resource = "memory|cpu|core|vcpu|resources";
+const volume = "volume|disk|pvc|claim|storage";
+/** A phrase with one of these is about another amount than the replicas. */
+const notReplicas = `${bounds}|${resource}|${volume}|SIZE|workers|executors`;
 
 export const changePhrases: PhraseTable = {
   rollback: {
     on: "workload rollout release app",
     synonyms: "rollback revert downgrade rewind",
-    context: "deploy deployment release version revision build change update rollout known was before",
+    context:
+      "deploy deployment release version revision build change update rollout known was before tag image digest commit",
     samples: [
       "roll back",
       "role_back",
@@ -19,11 +29,14 @@ export const changePhrases: PhraseTable = {
       "back_to how_it_was|what_it_was|PREVIOUS",
       "undo NAME|it",
       "back_out NAME",
-      `undo|back_out|unship|yank|pull|reverse ${deploy}`,
+      `undo|back_out|unship|yank|yeet|pull|reverse ${deploy}`,
       `go|put|take|switch|move|bring|get|set|send back PREVIOUS|NUMBER ${deploy}`,
       "go|put|take|switch|send back PREVIOUS",
       `put|switch|move|set to|on PREVIOUS ${deploy}`,
       "back_to revision|version|release NUMBER",
+      "go|put|take|bring|get|move|send|switch|set|want|need back to|on|onto VERSION|IMAGE|ID",
+      `go|step back NUMBER ${deploy}`,
+      "return|restore to VERSION|IMAGE",
       `restore|return|redeploy PREVIOUS|NUMBER ${deploy}`,
     ],
   },
@@ -44,18 +57,25 @@ export const changePhrases: PhraseTable = {
     {
       on: "workload rollout",
       synonyms: "scale rescale upscale downscale downsize upsize",
-      context: "count number size total set bump spin running",
+      context: "count number size total set bump spin running couple times factor many",
       samples: [
-        `set|make|give|bump|increase|raise|decrease|reduce|lower|drop|take|bring|run|put|cut|change|go|spin|get|need|want|dial|crank|ramp NUMBER POD !${bounds}`,
+        `set|make|give|bump|increase|raise|decrease|reduce|lower|drop|take|bring|run|put|cut|change|go|spin|get|need|want|have|use|dial|crank|ramp NUMBER POD !${bounds}`,
         "more|fewer|less|extra|another|additional|second POD|capacity",
-        `add|increase|reduce|decrease|double|halve|bump|raise|lower POD|capacity !${bounds}`,
-        "double|halve WORKLOAD",
+        `add|increase|reduce|decrease|bump|raise|lower|${factor} POD|capacity !${notReplicas}`,
+        `double|triple|quadruple|halve ${service} !${notReplicas}`,
+        `cut|reduce|shrink|trim|increase|grow|bump ${service} half !${notReplicas}`,
+        `remove|shed|lose|drop|take|knock NUMBER|a POD ${service} !${notReplicas}`,
+        `add|remove|bump|increase|raise|boost|grow|reduce|decrease|lower|shrink|cut|trim|drop ${service} ${amount} !${notReplicas}|back`,
+        `take|bring|dial|turn|crank|ramp ${service} up|down ${amount} !${notReplicas}|back`,
+        `give|need|want|get|could_use|do_with ${service} ${more} ${amount} !${notReplicas}`,
+        `POD STEP ${service} !${notReplicas}`,
         `bump|increase|reduce|decrease|shrink|grow|resize|take|bring|drop|set|crank|dial|ramp|raise|lower|cut WORKLOAD to_NUMBER !workers|back|${bounds}`,
         `replicas_NUMBER WORKLOAD !${bounds}`,
         `replicas WORKLOAD to_NUMBER !${bounds}`,
         "NUMBER_POD WORKLOAD please",
         `WORKLOAD to_NUMBER POD !${bounds}`,
-        "scale up|down|out|in",
+        `spin|bring|take|turn|wind|dial|ramp ${service} up_to_NUMBER|down_to_NUMBER !${notReplicas}`,
+        "scale up|down|out|in !let|allow",
       ],
     },
   ],
@@ -64,13 +84,23 @@ export const changePhrases: PhraseTable = {
     synonyms: "autoscale",
     context: "replicas pods",
     samples: [
-      "set|change|raise|increase|bump|lower|reduce autoscaler|hpa|autoscaling",
-      "set|change|raise|increase|bump|lower|reduce min|max|minimum|maximum replicas|autoscaler|hpa",
+      `${adjust}|cap autoscaler|hpa|autoscaling`,
+      `${adjust} ${bounds} POD|autoscaler|hpa|${service} !${resource}`,
+      `keep|run|have|need|want at_least|at_most NUMBER POD ${service}`,
+      `let|allow ${service} scale|autoscale|grow|go up_to_NUMBER`,
+      `cap ${service} NUMBER !${resource}`,
     ],
+    statements: [`should|must never|not go|drop|scale below|above|beyond NUMBER ${service} !${resource}`],
   },
   expand: {
-    context: "size space WORKLOAD SIZE",
-    samples: ["expand|grow|enlarge|extend|increase|resize volume|disk|pvc|claim"],
+    on: "workload",
+    context: "size space persistent bigger larger",
+    samples: [
+      `expand|grow|enlarge|extend|increase|resize|bump|raise|add|double|triple ${volume}`,
+      `give|need|want|make more|bigger|larger|extra|SIZE|STEP ${volume}`,
+      `expand|enlarge NAME SIZE|STEP|PERCENT !${resource}`,
+      "grow|extend|resize NAME SIZE !memory",
+    ],
   },
   "set env": {
     on: "workload rollout cronjob",
@@ -78,10 +108,11 @@ export const changePhrases: PhraseTable = {
     samples: [
       "set|change|update|add|edit|remove|unset|delete|drop env_var|env_vars|envvar|variable|environment_variable",
       "set|change|update|edit env_of",
-      "set|change|update|add|put|export|override|switch|flip|raise|lower|increase|bump|remove|unset|delete|drop VARIABLE",
-      "set|add|put|export|override PAIR !image|tag|label|annotation|limit|request|config|configmap",
+      "set|change|update|add|put|export|override|switch|flip|raise|lower|increase|bump|remove|unset|delete|drop|get_rid_of VARIABLE !configmap|cm",
+      "set|add|put|export|override|need|want PAIR !image|tag|label|annotation|limit|request|config|configmap|cm",
       "set|change|raise|lower|increase|reduce|switch log_level|loglevel",
       "set|change|switch VARIABLE info",
+      "make|set|put|switch debug|verbose|trace level|logging",
       "enable|turn_on|disable|turn_off debug_logging|debug_logs|verbose_logging",
     ],
   },
@@ -95,12 +126,13 @@ export const changePhrases: PhraseTable = {
     ],
   },
   "set resources": {
-    context: "container more higher up",
+    context: "container more higher up least",
     samples: [
-      "raise|increase|bump|double|lower|reduce|decrease|set|change memory|cpu limit|limits|request|requests",
-      "raise|increase|bump|double|lower|reduce|decrease memory|cpu WORKLOAD|ROLLOUT",
-      "give WORKLOAD|ROLLOUT more|less memory|cpu",
-      "give WORKLOAD|ROLLOUT SIZE memory",
+      `${adjust} ${resource} limit|limits|request|requests`,
+      `${adjust}|limit|cap ${resource} ${service}|CRONJOB`,
+      `${adjust} limits|requests ${service}`,
+      `give|need|want|get|have|allocate|throw|could_use|do_with ${service}|CRONJOB|POD ${more}|${factor}|${amount}|SIZE|DURATION ${resource}`,
+      `give|need|want ${service} SIZE more|less|extra|another !${volume}`,
     ],
   },
   "set config": {

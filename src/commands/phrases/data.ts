@@ -22,11 +22,12 @@ export const dataPhrases: PhraseTable = {
     samples: ["SPARK memory|cost|size|sizing|expensive|oversized|tune|resources"],
   },
   "spark rerun": {
-    context: "spark memory executor executors driver overhead SINCE night",
+    context: "spark memory heap executor executors driver overhead SINCE night",
     samples: [
       "START|rerun|retry|redo|resubmit|restart|submit SPARK",
       "rerun|retry|resubmit spark",
       "give SPARK another_go|another_try",
+      "give|double|triple|increase|raise|bump|set|add SPARK memory|overhead|executors",
     ],
   },
   "spark suspend": { samples: ["suspend|pause|hold|disable|park SPARK", "put SPARK on_hold", "turn_off SPARK"] },
@@ -39,7 +40,7 @@ export const dataPhrases: PhraseTable = {
   resize: {
     context: "trino presto query cluster",
     samples: [
-      "give|set|add|scale|resize|bump|increase|reduce|shrink|grow|need|more workers",
+      "give|set|add|scale|resize|bump|increase|reduce|shrink|grow|need|more|fewer|less|remove|double|triple|halve workers",
       "scale|resize|grow|shrink trino|presto",
       "resize",
     ],
@@ -89,6 +90,7 @@ export const dataPhrases: PhraseTable = {
       "quarantine status|list",
       "DATASET trust|valid|score|validation|checks|gate|fresh|dataset",
       "data DATASET WELL|BROKEN",
+      "DATASET checks|validation pass|WELL|BROKEN",
     ],
   },
   validate: {

@@ -31,7 +31,7 @@ export const deliveryPhrases: PhraseTable = {
       context: "canary rollout PERCENT steps traffic straight remaining",
       samples: [
         "promote full|fully|completely|all_the_way|100%",
-        "take|push|roll|go|send ROLLOUT 100%|all_the_way|fully",
+        "take|push|roll|go|send|ship|move|bump ROLLOUT 100%|all_the_way|fully",
         "skip steps ROLLOUT",
         "finish|complete ROLLOUT",
       ],
@@ -58,7 +58,7 @@ export const deliveryPhrases: PhraseTable = {
       "in_sync|out_of_sync|sync_status",
       "apps|applications !spark",
       "APP match|diff|differ git",
-      "up_to_date",
+      "up_to_date !backups|certificates|DATASET",
       "APP commit|synced",
     ],
   },
@@ -141,7 +141,13 @@ export const deliveryPhrases: PhraseTable = {
   ],
   "workflow show": {
     context: `${ciContext} log logs status`,
-    samples: [`${ci} NUMBER`, "run_NUMBER", "run_NUMBER fail|BROKEN|WELL|log", "why NUMBER red|fail !NAME"],
+    samples: [
+      `${ci} NUMBER`,
+      "run_NUMBER",
+      "run_NUMBER fail|BROKEN|WELL|log",
+      "why run_NUMBER fail|BROKEN",
+      "why NUMBER red|fail !NAME",
+    ],
   },
   "workflow run": {
     context: `${ciContext} deploy release version VERSION`,

@@ -12,6 +12,7 @@ import type { CommandContext, SystemPlace, TypedArgs } from "./context.ts";
 import type { ArgsOf, Params, Target } from "./params.ts";
 import type { Phrases } from "./phrases.ts";
 import type { PresentValues } from "./present-values.ts";
+import type { RevisionVersions } from "./revision-option.ts";
 import type { ChangeTraits, OwnTraits, ReadTraits, VerbTraits } from "./verb-traits.ts";
 
 export type PortName = keyof Ports;
@@ -66,6 +67,8 @@ export interface ReadAction<P extends Params, N extends PortName, F> extends Act
   readonly ready?: (ports: Pick<Ports, N>, args: ArgsOf<P>, context: CommandContext) => Message | Refusal | null;
   /** Pure. For a history: its revisions as the options of a form, newest first. */
   readonly revisions?: (facts: F, now: number) => readonly FieldOption[];
+  /** Pure. For a history: the versions in each revision, newest first. */
+  readonly revisionVersions?: (facts: F) => readonly RevisionVersions[];
   /** See `ChangeAction.settle`. */
   readonly settle?: (typed: TypedArgs, context: SettleContext) => TypedArgs | Refusal;
 }
@@ -200,6 +203,7 @@ export interface AnyAction extends VerbTraits {
   answer?(facts: unknown, args: unknown, context: CommandContext): Message | Refusal;
   ready?(ports: Partial<Ports>, args: unknown, context: CommandContext): Message | Refusal | null;
   revisions?(facts: unknown, now: number): readonly FieldOption[];
+  revisionVersions?(facts: unknown): readonly RevisionVersions[];
   decide?(facts: unknown, args: unknown, context: CommandContext): Draft | Refusal;
   complete?(facts: DryRunDraft, args: unknown, context: CommandContext): Promise<CompletedDraft | Refusal>;
   settle?(typed: TypedArgs, context: SettleContext): TypedArgs | Refusal;

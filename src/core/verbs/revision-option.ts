@@ -14,6 +14,17 @@ interface RevisionDescription {
   readonly problem?: string | null | undefined;
 }
 
+/** What people know a revision by, other than its number. */
+export interface RevisionVersions {
+  readonly revision: number;
+  /** The name of the object that stores it, or "". */
+  readonly name: string;
+  /** Its images, or its chart and its app, each as `NAME:VERSION`. */
+  readonly versions: readonly string[];
+  /** 0 if unknown. */
+  readonly containers: number;
+}
+
 /** The marks come before the images, since a phone cuts the end off. */
 export function revisionOption(
   { revision, runs, createdAt, isCurrent, problem }: RevisionDescription,

@@ -1,24 +1,17 @@
 // Lists the options of a form's pickers. Each list holds only what its reader may read or ask for.
 
 import { mayEverUse } from "../../approvals/policy/may-ever.ts";
-import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { type ObjectRef, resourceName, typedName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { Policy, Rule } from "../../core/policy/policy.ts";
 import type { FieldOption } from "../../core/ports/surface.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { formatDuration, parseDuration } from "../../core/time/duration.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import type { CommandContext } from "../../core/verbs/context.ts";
-import { checkEverAllowed } from "../../dispatch/decide/ever-allowed.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { invoke } from "../../dispatch/parse/invoke.ts";
+import { type Observer, observeRead } from "../../dispatch/lookups/observe-read.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
-import type { DefaultScope } from "../../dispatch/parse/target-query.ts";
-import { pickPorts } from "../../dispatch/plan/prepare.ts";
-import { questionOfRead } from "../../dispatch/plan/read-question.ts";
 import { type KnownName, knownNames, matchNames } from "../guessing/names/known-names.ts";
 import { capitalize } from "./labels.ts";
 import { grantOptions, requestOptions } from "./open-requests.ts";
@@ -136,32 +129,12 @@ function rulesForRole(rule: Rule, name: string): readonly Rule[] {
   return role === undefined || matchesAnyWildcard(role, name) ? [{ ...rule, match: { ...rule.match, args } }] : [];
 }
 
-interface Reader {
-  readonly person: Person;
-  readonly channelId: string;
-  readonly context: DefaultScope;
-}
-
 /** Returns the revisions that `history` or `helm history` would show this person. Empty if that would be refused. */
 export async function revisionOptions(
   commandDeps: CommandDeps,
-  { person, channelId, context }: Reader,
+  observer: Observer,
   history: Parsed,
 ): Promise<readonly FieldOption[]> {
-  const { deps } = commandDeps;
-  const { action } = history;
-  if (checkEverAllowed(deps, action, person) !== null) return [];
-  const allPorts = commandDeps.portsFor(person, action);
-  const ports = pickPorts(allPorts, action.needs);
-  const invoked = await invoke(allPorts.clusters, history, context);
-  if (isRefusal(invoked)) return [];
-  const readTargets = (await action.looksAt?.(ports, invoked.args)) ?? null;
-  if (isRefusal(readTargets)) return [];
-  const now = deps.clock.now();
-  const question = questionOfRead(deps.clusters, invoked, { person, now, dryRun: false }, readTargets);
-  if (decidePolicy(deps.policy(), question).kind === "deny") return [];
-  const commandContext: CommandContext = { person, channelId, requestedAt: now, isShared: false };
-  const facts = await action.observe?.(ports, invoked.args, commandContext);
-  commandDeps.reads.note(person, action.name, channelId, isRefusal(facts) ? "refused" : "ok");
-  return isRefusal(facts) ? [] : (action.revisions?.(facts, now) ?? []);
+  const observed = await observeRead(commandDeps, observer, history);
+  return (observed && history.action.revisions?.(observed.facts, commandDeps.deps.clock.now())) ?? [];
 }

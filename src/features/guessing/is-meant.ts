@@ -48,8 +48,10 @@ export function prefersPhrase(
     return isExplained && (isSentence || isQuestion(text) || !Object.entries(typed.typed).some(isLost));
   }
   // A line that was not refused keeps its verb, unless it asks what a person changed, or about a connection.
+  // In “is the disk filling up” and “why was I paged”, the parser's target is no name.
+  const hasNoName = isExplained && [...cues, "i", "we"].includes(typed.typed.target?.toLowerCase() ?? "");
   if (!isRefused && typed.action.name !== "help")
-    return isQuestion(text) && /^(?:audit|reach)$/.test(meant.action.name);
+    return isQuestion(text) && (hasNoName || /^(?:audit|reach)$/.test(meant.action.name));
   if (isQuestion(text)) return cues.length > 0;
   const hasOnlyStopWords = Object.values(typed.typed).every((value) => stopWordPattern.test(value));
   return isExplained && (hasOnlyStopWords || cues.some((cue) => cue !== typed.action.name));

@@ -18,6 +18,7 @@ import { exactCommands } from "./names/exact-commands.ts";
 import { type Asker, findAsker, formatParsed } from "./names/resolution.ts";
 import { noMatch, type Understood, understand } from "./phrases/understand.ts";
 import { type Guess, leftOutNote, quote, replyToGuess } from "./reply.ts";
+import { refuseWish } from "./wish.ts";
 
 export async function replyToToolLine(commandDeps: CommandDeps, failed: FailedCommand): Promise<Reply | null> {
   const { verbs } = commandDeps.deps;
@@ -41,6 +42,8 @@ export async function replyToPhrase({ asker, text, known }: Line, failed: Failed
   const { commands, isSure, ifTypo, leftOut } = understood;
   const [first, ...others] = commands;
   if (ifTypo !== null) return isRefusal(parsed) ? refusal(refuseTypo(ifTypo, failed)) : null;
+  const unmet = understood.wish && refuseWish(understood.wish, failed);
+  if (unmet) return refusal(unmet);
   if (first === undefined) {
     const hasNoHint = isRefusal(parsed) && parsed.hint.startsWith("List of commands");
     return hasNoHint && / |^(?:thanks|thx|ok|okay|cool|nvm|yes|no)\W*$/i.test(text)

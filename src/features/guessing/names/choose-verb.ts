@@ -5,6 +5,7 @@ import type { AnyAction } from "../../../core/verbs/action.ts";
 import { checkEverAllowed } from "../../../dispatch/decide/ever-allowed.ts";
 import type { Parsed } from "../../../dispatch/parse/parsed.ts";
 import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
+import { isOpenValue } from "../values/open-values.ts";
 import { choicesByVerb, kindTitles, type VerbChoice } from "./by-kind.ts";
 import type { NameMatches } from "./find-named.ts";
 import type { NamedTarget } from "./name.ts";
@@ -80,7 +81,9 @@ async function candidateCommands(
       ? [{ ...parsed, typed: others }]
       : (await findRelatedTargets(asker, named, way.of)).map((related) => withName(withSwitch, key, related));
   // The verb's own form or refusal asks for what is missing.
-  const paramsToCheck = Object.entries(action.params).filter(([name]) => !isOwn || parsed.typed[name] !== undefined);
+  const paramsToCheck = Object.entries(action.params).filter(
+    ([name]) => (!isOwn || parsed.typed[name] !== undefined) && !isOpenValue(parsed, name),
+  );
   return commands
     .filter(({ typed }) => hasValidArgs({ ...action, params: Object.fromEntries(paramsToCheck) }, typed))
     .map((command) => ({ ...option, command }));

@@ -11,6 +11,7 @@ import { commandLine, parse, parseArguments, withoutProgram } from "../../../dis
 import type { Parsed, Verbs } from "../../../dispatch/parse/parsed.ts";
 import { proseParam } from "../../../dispatch/parse/prose.ts";
 import { tokenize } from "../../../dispatch/parse/tokens.ts";
+import { workOut } from "../values/work-out.ts";
 import { choicesByVerb, verbChoices } from "./by-kind.ts";
 import { chooseVerb, nameParam, type Option } from "./choose-verb.ts";
 import { withExactDurations, withFlags } from "./filler-words.ts";
@@ -37,6 +38,16 @@ interface Line {
  * Returns a refusal if the name is known but the verb can't be used on it.
  */
 export async function exactCommands(asker: Asker, text: string, use?: "for-button"): Promise<Reading | Refusal | null> {
+  const reading = await withExactNames(asker, text, use);
+  if (reading !== null) return isRefusal(reading) ? reading : workOut(asker, reading);
+  // The caller would put the line on a button as it is.
+  const parsed = use === "for-button" ? parse(text, asker.handling.deps.verbs) : null;
+  const asTyped = parsed === null || isRefusal(parsed) ? null : toReading([parsed]);
+  const workedOut = asTyped && (await workOut(asker, asTyped));
+  return workedOut === asTyped ? null : workedOut;
+}
+
+async function withExactNames(asker: Asker, text: string, use?: "for-button"): Promise<Reading | Refusal | null> {
   const typed = await readLine(asker, text);
   if (typed === null) return null;
   // A button is pressed outside the thread that may have given the target, so it must name it.

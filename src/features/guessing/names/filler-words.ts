@@ -7,8 +7,10 @@ const beforeDuration = /^(for|to|(--)?(since|every|last|past)|--for)$/i;
 
 /** `for an hour` becomes `for 1h`. The reason and quoted text stay as typed. */
 export function withExactDurations(text: string): string {
-  const words = text.match(/(?:"[^"]*"|'[^']*'|[^ ])+/g) ?? [];
-  let isChanged = false;
+  // In a schedule, “for the next week” says when it ends.
+  const plain = /["']/.test(text) ? text : text.replace(/(?<!\bbecause\b.*)\bfor the next (?=\d+ ?[mhd])/i, "for ");
+  const words = plain.match(/(?:"[^"]*"|'[^']*'|[^ ])+/g) ?? [];
+  let isChanged = plain !== text;
   for (let index = 0; index < words.length && words[index]?.toLowerCase() !== "because"; index += 1) {
     const spoken = beforeDuration.test(words[index] ?? "") ? readSpokenDuration(words.slice(index + 1)) : null;
     // `90m` is a duration already, and is not respelled.

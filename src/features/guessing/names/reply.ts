@@ -10,10 +10,11 @@ import { parse } from "../../../dispatch/parse/parse.ts";
 import type { Parsed } from "../../../dispatch/parse/parsed.ts";
 import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
 import { replyToGuess, toChoices } from "../reply.ts";
+import { workOut } from "../values/work-out.ts";
 import { exactCommands, typedVerb } from "./exact-commands.ts";
 import { withExactDurations } from "./filler-words.ts";
 import { placeFlagValue } from "./places.ts";
-import { findAsker, formatParsed, type Reading } from "./resolution.ts";
+import { findAsker, formatParsed, type Reading, toReading } from "./resolution.ts";
 import { mayBeName } from "./workload-readings.ts";
 
 /**
@@ -31,7 +32,7 @@ const maxChoices = 20;
 /** Finds commands that would be accepted as typed and then do nothing. For example, no namespace has capitals. */
 export function looksInexact(parsed: Parsed): boolean {
   // `delegate` parses its duration only while it runs, and a delivery runs only once.
-  if (parsed.action.name === "delegate")
+  if (parsed.action.name === "delegate" && parsed.typed.to?.startsWith("@"))
     return withExactDurations(parsed.typed.terms ?? "") !== (parsed.typed.terms ?? "");
   if (parsed.action.name === "silence" && mayBeName(parsed.typed.matchers)) return true;
   return /[A-Z]/.test(placeFlagValue(parsed, "namespace") ?? "");
@@ -51,17 +52,22 @@ interface FailedLine {
 export async function replyByNames(commandDeps: CommandDeps, failed: FailedLine): Promise<Reply | null> {
   const { input, parsed, code, run } = failed;
   const { verbs } = commandDeps.deps;
-  if (!mayGuess(input) || input.document !== null || !guessableCodes.has(code)) return null;
+  // A tag such as 20260105 looks like a revision.
+  const asTyped = code === "no-such-revision" && !isRefusal(parsed) ? toReading([parsed]) : null;
+  if (!mayGuess(input) || input.document !== null || (asTyped === null && !guessableCodes.has(code))) return null;
   const asker = await findAsker(commandDeps, input.origin);
-  const reading = asker === null ? null : await exactCommands(asker, input.text);
+  const reading = asker && (await (asTyped === null ? exactCommands(asker, input.text) : workOut(asker, asTyped)));
   if (reading === null) return null;
   // The first refusal is more helpful, unless it called a known name unknown.
-  if (isRefusal(reading)) return ["no-such-verb", "no-such-target"].includes(code) ? failed.refused(reading) : null;
+  if (isRefusal(reading))
+    return reading.isOffer || ["no-such-verb", "no-such-target"].includes(code) ? failed.refused(reading) : null;
   const [command, fallback] = reading.commands;
   if (!isRefusal(parsed) && command === formatParsed(parsed)) return null;
   const text = escapedText(command);
   const guessed = parse(text, verbs);
   if (isRefusal(guessed) || (isRefusal(parsed) && !hasValidWords(guessed))) return null;
+  // In `delegate my approvals for a week`, more than the length is inexact.
+  if (guessed.action.name === "delegate" && !hasValidWords(guessed)) return null;
   // In `run nightly pipeline`, the second word is not a runbook parameter.
   if (guessed.typed.values?.split(" ")[0]?.includes("=") === false) return null;
   if (reading.isMenu) return { kind: "refusal", refusal: menuRefusal(reading) };

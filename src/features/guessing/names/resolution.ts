@@ -15,8 +15,9 @@ import { lookUpNames } from "./known-names.ts";
 import type { AnyKind } from "./name.ts";
 
 export interface Asker {
-  readonly handling: Pick<CommandDeps, "deps" | "portsFor">;
+  readonly handling: Pick<CommandDeps, "deps" | "portsFor" | "reads">;
   readonly person: Person;
+  readonly channelId: string;
   /** The defaults from the thread, the incident or the channel. */
   readonly context: DefaultScope;
 }
@@ -32,6 +33,7 @@ export async function findAsker(commandDeps: Asker["handling"], origin: Origin):
   return {
     handling: commandDeps,
     person,
+    channelId: origin.channelId,
     context: await findDefaultScope(deps, origin, { channelName: channel.name, service }),
   };
 }

@@ -2,67 +2,24 @@
 
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Param } from "../../../core/verbs/params.ts";
-import type { ChosenName } from "./choose-name.ts";
+import { isOpenValue } from "../values/open-values.ts";
+import {
+  type Argument,
+  firstOfKind,
+  hasWord,
+  type PhraseInput,
+  type Reader,
+  toArgument,
+  wordAfter,
+  wordBefore,
+  wordsOfKind,
+} from "./input.ts";
+import { readRetag, readRevision, readVersion } from "./revisions.ts";
 import { type Intent, isListable } from "./samples.ts";
 import { isAlertName, type Word } from "./sentence.ts";
-import type { ValueKind } from "./values.ts";
+import { boundReader, readCount, readExecutors, readVolumeSize, resourcesReader, sparkSizeReader } from "./sizes.ts";
 import { readVariables } from "./variables.ts";
 import { fillers } from "./vocabulary.ts";
-
-interface PhraseInput {
-  /** The words that may give values, in their order. */
-  readonly words: readonly Word[];
-  readonly named: ChosenName;
-  /** The images that the target runs now. */
-  readonly images: readonly string[];
-}
-
-/** The text for a parameter, and the words that it explains. */
-type Argument = readonly [text: string, ...words: Word[]];
-type Reader = (phraseInput: PhraseInput) => Argument | undefined;
-
-const wordsOfKind = ({ words }: PhraseInput, ...kinds: ValueKind[]): readonly Word[] =>
-  words.filter(({ value }) => value !== null && kinds.includes(value.kind));
-const toArgument = (word: Word | undefined): Argument | undefined => word && [word.value?.text ?? word.text, word];
-const firstOfKind =
-  (...kinds: ValueKind[]): Reader =>
-  (input) =>
-    toArgument(wordsOfKind(input, ...kinds)[0]);
-const hasWord = ({ words }: PhraseInput, pattern: RegExp): boolean => words.some(({ text }) => pattern.test(text));
-const wordBefore = ({ words }: PhraseInput, word: Word): string => words[words.indexOf(word) - 1]?.text ?? "";
-const wordAfter = ({ words }: PhraseInput, word: Word): string => words[words.indexOf(word) + 1]?.text ?? "";
-
-/** “by 2” and “2 more” depend on a number that may change before the command runs, so the form asks for the total. */
-const readTotal: Reader = (input) => {
-  const numbers = wordsOfKind(input, "NUMBER", "STEP");
-  // The number after “from” is the present one.
-  const [chosen, ...others] = numbers.filter((word) => wordBefore(input, word) !== "from");
-  if (numbers.length === 0) return undefined;
-  const isAfterTo = chosen !== undefined && /^(?:to|too|at)$/.test(wordBefore(input, chosen));
-  const isTotal =
-    chosen?.value?.kind === "NUMBER" && others.length === 0 && (isAfterTo || !hasWord(input, relativeWords));
-  return [isTotal ? chosen.value.text : "", ...numbers];
-};
-
-const relativeWords =
-  /^(?:by|up|down|in|out|more|extra|another|additional|add|less|fewer|remove|double|times|plus|minus|from)$/;
-
-/** Tests the nearest preposition before the word. In “revert revision 42” and “from v2”, the value is the old one. */
-const isAfter = ({ words }: PhraseInput, word: Word, prepositions: RegExp): boolean =>
-  prepositions.test(
-    words.slice(0, words.indexOf(word)).findLast(({ text }) => /^(?:to|from|by|of|off)$/.test(text))?.text ?? "",
-  );
-
-const readRevision: Reader = (input) => {
-  const all = wordsOfKind(input, "NUMBER", "ID");
-  const chosen = toArgument(
-    all.findLast((word) => isAfter(input, word, /^to$/) && !/^\w+s$/.test(wordAfter(input, word))),
-  );
-  return chosen && [...chosen, ...all.filter((word) => wordBefore(input, word) === "from")];
-};
-
-const readVersion: Reader = (input) =>
-  toArgument(wordsOfKind(input, "VERSION").findLast((word) => !isAfter(input, word, /^(?:from|off)$/)));
 
 /** Reads a length of time. “in 10 minutes”, “next week” and “10 minutes ago” are points in time, and are skipped. */
 const readDuration: Reader = (input) =>
@@ -105,42 +62,6 @@ const readBranch: Reader = ({ words }) => toArgument(words.find(({ text }) => /^
 const readPerson: Reader = (input) =>
   firstOfKind("PERSON")(input) ?? (hasWord(input, /^(?:i|me|my|mine)$/) ? ["me"] : undefined);
 
-const sizeReader =
-  (...patterns: RegExp[]): Reader =>
-  (input) =>
-    patterns.every((pattern) => hasWord(input, pattern)) ? firstOfKind("SIZE")(input) : undefined;
-
-/** An amount is a limit, unless the phrase speaks of requests. “By 1Gi” is no total, so the form asks for it. */
-const resourcesReader =
-  (isRequest: boolean): Reader =>
-  (input) => {
-    const isCpu = hasWord(input, /^cpu$/);
-    // Elsewhere, `500m` is minutes.
-    const isAmount = (word: Word): boolean =>
-      word.value?.kind === "SIZE" ||
-      (word.value !== null &&
-        /^(?:to|by|from)$/.test(wordBefore(input, word)) &&
-        (isCpu ? /^\d[\d.]*m?$/ : /^\d+m$/i).test(word.typed));
-    const amounts = input.words.filter(isAmount);
-    const word = amounts.findLast((amount) => wordBefore(input, amount) !== "from");
-    if (word === undefined || hasWord(input, /^requests?$/) !== isRequest) return undefined;
-    const isWhole = word.to - word.from === word.typed.length + word.mark.length;
-    const isMixed = isCpu && (word.value?.kind === "SIZE" || hasWord(input, /^memory$/));
-    if (!isWhole || isMixed || hasWord(input, /^(?:by|more|less|extra|another)$/)) return ["", ...amounts];
-    const [, digits, unit = ""] = /^(\d+)(.)/.exec(word.typed) ?? [];
-    return [isCpu ? `cpu=${word.typed}` : `memory=${digits}${unit.toUpperCase()}i`, ...amounts];
-  };
-
-/** “min 2 max 10”, or the only total of a phrase that names one bound. */
-const boundReader =
-  (bound: "min" | "max"): Reader =>
-  (input) => {
-    const named = (["min", "max"] as const).filter((name) => hasWord(input, new RegExp(`^${name}(?:imum|replicas)?$`)));
-    if (!named.includes(bound)) return undefined;
-    if (named.length === 1) return readTotal(input);
-    return toArgument(wordsOfKind(input, "NUMBER").find((number) => wordBefore(input, number).startsWith(bound)));
-  };
-
 const readScope: Reader = (input) => {
   const { named } = input;
   const [cluster, namespace] = ["cluster", "namespace"].map((kind) =>
@@ -167,21 +88,22 @@ const readDestination: Reader = (input) => {
 /** Readers are looked up by `KEY USAGE`, or else by `USAGE`. */
 const readers: Readonly<Record<string, Reader>> = {
   N: () => undefined,
-  "replicas N": readTotal,
+  "replicas N": readCount,
   "min N": boundReader("min"),
   "max N": boundReader("max"),
   "item N": firstOfKind("NUMBER"),
   "tail N": (input) => (hasWord(input, /^(?:lines?|last|tail)$/) ? firstOfKind("NUMBER")(input) : undefined),
-  "executors N": (input) =>
-    toArgument(wordsOfKind(input, "NUMBER").find((word) => wordAfter(input, word) === "executors")),
+  "executors N": readExecutors,
   "executor ID": (input) =>
     toArgument(wordsOfKind(input, "NUMBER").find((word) => wordBefore(input, word) === "executor")),
-  "executorMemory MEMORY": (input) => (hasWord(input, /^(?:driver|overhead)$/) ? undefined : sizeReader()(input)),
-  "executorOverhead MEMORY": (input) => (hasWord(input, /^driver$/) ? undefined : sizeReader(/^overhead$/)(input)),
-  "driverMemory MEMORY": (input) => (hasWord(input, /^overhead$/) ? undefined : sizeReader(/^driver$/)(input)),
-  "driverOverhead MEMORY": sizeReader(/^driver$/, /^overhead$/),
-  "requests cpu=N,memory=SIZE": resourcesReader(true),
-  "limits cpu=N,memory=SIZE": resourcesReader(false),
+  "executorMemory MEMORY": sparkSizeReader("executor", "memory"),
+  "executorOverhead MEMORY": sparkSizeReader("executor", "overhead"),
+  "driverMemory MEMORY": sparkSizeReader("driver", "memory"),
+  "driverOverhead MEMORY": sparkSizeReader("driver", "overhead"),
+  "requests cpu=N,memory=SIZE": resourcesReader("requests"),
+  "limits cpu=N,memory=SIZE": resourcesReader("limits"),
+  "size SIZE": readVolumeSize,
+  "data KEY=VALUE": (input) => readVariables(input.words) ?? readPairs(input),
   PID: firstOfKind("NUMBER"),
   REVISION: readRevision,
   FROM: (input) => (wordsOfKind(input, "NUMBER").length > 1 ? firstOfKind("NUMBER")(input) : undefined),
@@ -244,13 +166,6 @@ const readers: Readonly<Record<string, Reader>> = {
   PLACE: readScope,
 };
 
-/** With several images, a version alone does not say which one is meant. */
-function readRetag(phraseInput: PhraseInput): Argument | undefined {
-  const [tag, word] = readVersion(phraseInput) ?? [];
-  const [image, ...others] = new Set(phraseInput.images.map((ref) => ref.replace(/(?::[^/:@]+)?(?:@.*)?$/, "")));
-  return word && [image === undefined || others.length > 0 ? "" : `${image}:${tag}`, word];
-}
-
 function readAlertName({ words }: PhraseInput): Argument | undefined {
   const word = words.find(isAlertName);
   return word && [word.typed, word];
@@ -273,7 +188,9 @@ export function readArguments({ parsed }: Intent, phraseInput: PhraseInput): Arg
       : (readers[`${key} ${param.usage}`] ?? readers[param.usage]);
     const [text, ...words] =
       reader?.({ ...phraseInput, words: phraseInput.words.filter((word) => !used.includes(word)) }) ?? [];
-    if (text === undefined || (text !== "" && !isValid(param, text))) continue;
+    if (text === undefined) continue;
+    const isOpen = isOpenValue({ action: parsed.action, typed: { [key]: text } }, key);
+    if (text !== "" && !isOpen && !isValid(param, text)) continue;
     if (text !== "") typed[key] = text;
     used.push(...words);
   }

@@ -71,7 +71,7 @@ export function isRetracted(later: readonly Word[]): boolean {
 }
 
 /** “checkout restart failed” and “rollback stuck on checkout” are reports; “restart the stuck pods” is an order. */
-function isReport(words: readonly Word[], cues: readonly Word[]): boolean {
+export function isReport(words: readonly Word[], cues: readonly Word[]): boolean {
   return words.some((word, index) => {
     const isState = ["BROKEN", "WELL"].some((name) => wordClasses.get(name)?.has(word.stem));
     const isAttribute =
@@ -89,10 +89,12 @@ function isReport(words: readonly Word[], cues: readonly Word[]): boolean {
 function beginsAsImperative(words: readonly Word[], cues: readonly Word[], mentions: readonly Mention[]): boolean {
   const [head] = words;
   if (head === undefined) return false;
+  if (head.value?.kind === "STEP" && cues.length > 0) return true;
   if (head.value?.kind === "NUMBER" && cues.length > 1) return true;
   if (head.text === "a") return beginsAsImperative(words.slice(1), cues, mentions);
   if (cues.includes(head) || imperativeStarts.has(head.text) || head.value?.kind === "SEVERITY") return true;
   const name = mentions.find((mention) => mention.words[0] === head);
   const next = words[name?.words.length ?? (head.value === null ? 0 : 1)];
+  if (next?.value?.kind === "STEP") return true;
   return next !== undefined && cues.includes(next) && !/s$/.test(next.text);
 }

@@ -1,6 +1,7 @@
 // Finds the parts of a phrase that its command leaves out, in the person's own words.
 // Names and values are looked up in the finished command, so that none is dropped unnoticed while it is built.
 
+import { stepPrefix } from "../values/step.ts";
 import type { Candidate } from "./candidate.ts";
 import { isExcepted, type Mention } from "./mentions.ts";
 import { withClasses } from "./samples.ts";
@@ -69,8 +70,11 @@ function isDropped(
     return true;
   if (match.cues.includes(word) || (mention !== undefined && commandNames(command, mention))) return false;
   if (word.value !== null)
-    return !(values.includes(word) && (hasValue(command, word.value.text) || hasAmount(command, word)));
-  if (values.includes(word)) return false;
+    return !(values.includes(word) && (hasValue(command, word.value.text) || hasAmount(command, word, phrase.words)));
+  if (values.includes(word)) return /^(?:double|twice|triple|hal[fv]e?)$/.test(word.text) && !/\d/.test(command);
+  // The form of `set env` does not know which variable holds the level.
+  if (/^set env [^=]*$/.test(command) && /^(?:debug|info|warn|warning|error|trace|verbose)$/.test(word.text))
+    return true;
   if (asked === "permission") return mention?.isAlsoWord === false;
   if (mention?.isAlsoWord === false || left.includes(word)) return !/^(?:95th|percentile)$/.test(word.text);
   const isTime = phrase.times.some(({ kind, from, to }) => kind === "time" && word.from >= from && word.from < to);
@@ -93,9 +97,16 @@ const isAfterNot = (word: Word, words: readonly Word[]): boolean =>
 const hasValue = (command: string, value: string): boolean =>
   /^\d+$/.test(value) ? command.split(/[ =]/).includes(value) : command.includes(value);
 
-/** A command spells “1GB” as `memory=1Gi`, and “500m” is no time in `cpu=500m`. */
-const hasAmount = (command: string, { typed }: Word): boolean =>
-  /^\d+[mg]/i.test(typed) && command.toLowerCase().includes(`=${typed.toLowerCase().replace(/i?b?$/, "")}`);
+/** A command spells “1GB” as `memory=1Gi` and “2 more” as `now+2`, and “500m” is no time in `cpu=500m`. */
+function hasAmount(command: string, word: Word, words: readonly Word[]): boolean {
+  if (words[words.indexOf(word) - 1]?.text === "from") return false;
+  const isSize = word.value?.kind === "SIZE" && /[ =][\d.]+(?:[MGT]i|[mg])\b/.test(command);
+  return (
+    isSize ||
+    new RegExp(`[ =]${stepPrefix}[-+*]`).test(command) ||
+    command.toLowerCase().includes(`=${word.typed.toLowerCase()}`)
+  );
+}
 
 function commandNames(command: string, { names, literal }: Mention): boolean {
   const parts = command.split(/[\s/:=",]+/);

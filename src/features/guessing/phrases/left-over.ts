@@ -76,7 +76,9 @@ export function leavesDoubt(candidate: Candidate, unexplained: readonly Word[]):
     return true;
   if (proseKey(match.intent) !== undefined) return inClause.length > 1;
   if (unexplained.some((word) => isPlace(word, phrase.words))) return true;
-  if (clause.some((word) => otherTargetWords.test(word.text) && !match.cues.includes(word))) return true;
+  const isAmount = (word: Word): boolean => word.text === "half" && !unexplained.includes(word);
+  if (clause.some((word) => otherTargetWords.test(word.text) && !match.cues.includes(word) && !isAmount(word)))
+    return true;
   const asksForInfo = ({ text, value }: Word): boolean =>
     /^(?:list|help|info|information|know|see|show|check)$/.test(text) ||
     (value?.kind === "SINCE" && !match.intent.context?.includes("SINCE"));

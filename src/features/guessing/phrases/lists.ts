@@ -31,8 +31,17 @@ export function listItems(segments: readonly Segment[]): readonly Item[] | null 
   });
   if (segments.length === 1) return items;
   // The first segment may hold only the verb, as in “scale: cart to 3”.
-  if (first.target.length === 0) return first.values.length > 0 ? null : pairValues(items.slice(1));
-  return pairValues(items);
+  if (first.target.length === 0) return first.values.length > 0 ? null : pairValues(withDirections(items.slice(1)));
+  return pairValues(withDirections(items));
+}
+
+/** In “a down by 2 and b by 1”, b goes down too. */
+function withDirections(items: readonly Item[]): readonly Item[] {
+  const findDirection = ({ after }: Item) => after.find(({ text }) => /^(?:up|down|in|out|back)$/.test(text));
+  return items.map((item, index) => {
+    const direction = items.slice(0, index).map(findDirection).findLast(Boolean);
+    return direction && item.after[0]?.text === "by" ? { ...item, after: [direction, ...item.after] } : item;
+  });
 }
 
 const hasValue = ({ value }: Word): boolean => value !== null;
@@ -112,10 +121,17 @@ function pairTargetless(withTarget: readonly Item[], targetless: readonly Item[]
       last,
       ...targetless.map((item) => ({ ...last, before: [], after: itemWords(item), segment: item.segment })),
     ];
-  const values = [value, ...targetless.flatMap(({ segment }) => segment.values)];
+  // In “a and b to 3 and 5 for 2 hours”, the length holds for both.
+  const isLength = (word: Word): boolean => word.value?.kind === "DURATION" && value?.value?.kind !== "DURATION";
+  const values = [value, ...targetless.flatMap(({ segment }) => segment.values).filter((word) => !isLength(word))];
   const hasValueForEach = more.length === 0 && values.length === list.length && targetless.length === list.length - 1;
   if (value === undefined || !hasValueForEach || !last.after.includes(value)) return null;
-  const unit = targetless.at(-1)?.after.filter((word) => !hasValue(word) && !/^(?:to|for)$/.test(word.text)) ?? [];
+  const tail = targetless.at(-1)?.after ?? [];
+  if (targetless.slice(0, -1).some(({ after }) => after.some(isLength))) return null;
+  const unit = tail.filter(
+    (word, index) =>
+      tail.slice(index, index + 2).some(isLength) || (!hasValue(word) && !/^(?:to|for)$/.test(word.text)),
+  );
   const after = (index: number) => [
     ...last.after.map((word) => (word === value ? (values[index] ?? word) : word)),
     ...unit,

@@ -17,18 +17,19 @@ const greeting =
 
 const polite = [
   "(?:can|could|would|will) (?:you|someone|somebody|anyone)(?: mind)?",
-  "(?:can|could) we|you (?:can|may)|feel free to|i am going to need you to",
+  "(?:can|could|shall) we|you (?:can|may)|feel free to|i am going to need you to",
   "(?:(?:i|we) )?(?:really )?(?:need|want|have|would like|would love)(?: you| someone)? to",
   "(?:i think )?we (?:should|must|better)",
-  "let us|go ahead and|do the needful and|(?:it is )?time to|try(?: to| and)?|help me(?: to)?|how about|any chance (?:you|to)(?: can| could)?",
+  "let us|go ahead and|do the needful and|(?:it is )?time to|try(?: to| and)?|help me(?: to)?|how about|any chance (?:you|we|someone|to)(?: can| could)?|mind|why do not (?:you|we)",
 ];
 const politeStart = new RegExp(`^${greeting}(?:(?:${polite.join("|")}) ${greeting})*`);
 
 const moodPatterns: readonly (readonly [Mood["kind"], RegExp])[] = [
   [
     "wish",
-    /^(?:(?:can|could|may) (?:i|we) (?:please )?(?:get|have)|(?:\S+ ){0,3}?(?:need|needs|want|would like|require)) /,
+    /^(?:(?:can|could|may) (?:i|we) (?:please )?(?:get|have)|(?:\S+ ){0,3}?(?:need|needs|want|wants|would like|require|requires|could (?:use|do with)|(?:should|must|has to|ought to) (?=have|get|go|run|be (?:\w+ed|at|on|running)\b)\w+)) /,
   ],
+  ["wish", /^get (?:the )?(?!pods |me )\S+ (?:\w+ed|rolled back) $/],
   [
     "permission",
     /^(?:(?:can|may|could) i|(?:am i (?:\w+ )?)?(?:allowed|able|permitted) to|do i have (?:the )?(?:permissions?|rights?)|who (?:has to|must|needs to|can|would) (?:approve|sign off)) /,
@@ -41,7 +42,7 @@ export function detectMood(clause: readonly Word[]): Mood {
   const [start = ""] = politeStart.exec(text) ?? [];
   const words = clause.slice(start.split(" ").length - 1);
   const rest = text.slice(start.length);
-  const isPolite = /\b(?:can|could|would|will|about|chance|please)\b/.test(start);
+  const isPolite = /\b(?:can|could|would|will|about|chance|please|mind|shall|why)\b/.test(start);
   const startsAsQuestion = interrogatives.has(words[0]?.text ?? "") || /^(?:do|have) (?:i|we|you|they|the) /.test(rest);
   const hasQuestionMark = !isPolite && clause.at(-1)?.mark.includes("?") === true;
   const found = moodPatterns.find(([kind, pattern]) => {

@@ -4,6 +4,7 @@ import { findException } from "../../../dispatch/parse/extra-words.ts";
 import { isOnlyTimeOrCondition } from "../../../dispatch/parse/reason-time.ts";
 import { findTimes, type TimePhrase } from "../../../dispatch/parse/times.ts";
 import { isRetracted } from "./asks-for-change.ts";
+import { withoutCourtesy } from "./courtesy.ts";
 import { type SplitLine, splitLine } from "./line.ts";
 import { auditPerPerson, findUnmentionedGrantee } from "./named-people.ts";
 import { isChange, type Part, readPart } from "./read-part.ts";
@@ -15,6 +16,8 @@ import { assignTimes } from "./times-of-each.ts";
 import { type PhraseContext, scan, understand } from "./understand.ts";
 import { hasUndo, splitUndo, withUndo } from "./undo.ts";
 import { fillers } from "./vocabulary.ts";
+import { findWay } from "./ways.ts";
+import { findWish } from "./wishes.ts";
 
 export type Parts =
   | {
@@ -35,8 +38,11 @@ export type Parts =
 const maxSegments = 20;
 
 /** Returns null for a sentence that is a single immediate command, or no command. */
-export function readParts(phrase: string, context: PhraseContext): Parts | null {
+export function readParts(typed: string, context: PhraseContext): Parts | null {
+  const phrase = withoutCourtesy(typed);
   if (phrase.startsWith(">")) return null;
+  // In “rerun it for Monday”, the day is no time to wait for.
+  if (/\bfor\b/i.test(phrase) && findWay(findWish(scan(readWords(phrase), context)) ?? [])?.overrules) return null;
   const undo = splitUndo(phrase);
   const read = undo && splitPhrase(undo.rest, context, true);
   return undo !== null && read?.kind === "parts" && read.parts.some(hasUndo)

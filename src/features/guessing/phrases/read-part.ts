@@ -30,6 +30,12 @@ export function readPart(text: string, context: PhraseContext): Command | null {
   const ends = findTimes(text).filter(({ kind }) => kind === "end");
   const withEnds = readCommand(text, context);
   if (ends.length === 0 || (isChange(withEnds) && withEnds?.leftOut.length === 0)) return withEnds;
+  // In “for 1h until the sale ends”, the command keeps its length.
+  const open = ends.filter((end) => !/^for /i.test(end.text));
+  const withLength =
+    open.length > 0 && open.length < ends.length ? readCommand(withoutTimes(text, open), context) : null;
+  if (isChange(withLength) && withLength?.leftOut.length === 0)
+    return { ...withLength, end: open.map((end) => end.text).join(" ") };
   const withoutEnds = readCommand(withoutTimes(text, ends), context);
   if (withoutEnds === null || !isChange(withoutEnds)) return withEnds;
   const droppedEnds = ends.filter(

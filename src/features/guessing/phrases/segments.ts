@@ -39,7 +39,7 @@ export function splitSegments(scanned: ScannedSentence): readonly Segment[] {
     const isInsideTime = scanned.times.some(({ from, to }) => word.from > from && word.from < to);
     // “cart: 6” is one item.
     const isNewClause = before !== undefined && before.clause !== word.clause && before.mark !== ":";
-    if (!isInsideTime && conjunction.test(word.text))
+    if (!isInsideTime && conjunction.test(word.text) && !joinsAmounts(scanned.words, index))
       joiner = joiner === "," || word.text === "then" ? word.text : joiner || word.text;
     else if (joiner !== "" || before === undefined || (isNewClause && !isInsideTime)) {
       pieces.push({ joiner: pieces.length === 0 ? "" : joiner || ",", words: [word] });
@@ -55,6 +55,19 @@ export function splitSegments(scanned: ScannedSentence): readonly Segment[] {
     ...segment,
     isItem: index > 0 && (segment.isItem || endsList(segment, segments[index - 1], scanned)),
   }));
+}
+
+/** “double the cpu and memory of cart” and “min 2 and max 8” are one change, and “cpu and memory of cart” two reads. */
+function joinsAmounts(words: readonly Word[], index: number): boolean {
+  const texts = words.map(({ text }) => text || "#");
+  const [before, after] = [texts.slice(0, index).join(" "), texts.slice(index + 1).join(" ")];
+  const isResources =
+    /\b(?:cpu|memory|requests?|limits?)$/.test(before) && /^(?:the )?(?:cpu|memory|requests?|limits?)\b/.test(after);
+  const isBounds = /\b(?:min|max)\w* (?:\w+ )?#$/.test(before) && /^(?:the |a )?(?:min|max)\w* (?:\w+ )?#/.test(after);
+  return (
+    isBounds ||
+    (isResources && /\b(?:double|triple|halve|set|raise|increase|bump|lower|reduce|more|twice)\b/.test(before))
+  );
 }
 
 /** In “why are cart and payments slow”, the words after the last name apply to both. */

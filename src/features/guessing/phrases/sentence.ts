@@ -18,6 +18,8 @@ export interface Word {
   readonly to: number;
   /** The punctuation after it. */
   readonly mark: string;
+  /** It is in capitals, and follows a word such as “unset”. */
+  readonly isKey?: true;
 }
 
 export interface Sentence {
@@ -36,8 +38,12 @@ export const isAlertName = ({ typed }: Word): boolean =>
   !/^(?:CrashLoop|ImagePull|CronJob|ConfigMap|StatefulSet|GitHub|ArgoCD|GitOps|DataOS|PagerDuty)/.test(typed);
 
 /** Environment variables are named in this style: `LOG_LEVEL`. */
-export const isVariableName = ({ typed, value }: Word): boolean =>
-  value === null && /^[A-Z][A-Z\d]*(?:_[A-Z\d]+)+$/.test(typed);
+export const isVariableName = ({ typed, value, isKey }: Word): boolean =>
+  value === null && (isKey === true || /^[A-Z][A-Z\d]*(?:_[A-Z\d]+)+$/.test(typed));
+
+const beforeKey = /\b(?:[Ss]et|[Uu]nset|[Cc]hange|[Uu]pdate|[Ff]lip|var|variable|key) $/;
+/** The exceptions name a setting of the workload itself. */
+const keyPattern = /^(?!(?:CPU|RAM|MEM|MEMORY|HPA|MIN|MAX|REPLICAS|IMAGE|TAG|PVC|DNS|THE|ALL)$)[A-Z]{3,}$/;
 
 const tokenPattern = /(?<!\S)(["'`])(.+?)\1(?![\p{L}\p{N}])|\S+/gu;
 const punctuatedWord = /^(?:(?![+\-−×]\d)[^\p{L}\p{N}@#])*(.*?)([^\p{L}\p{N}%/]*)$/su;
@@ -49,13 +55,13 @@ const literalValue = /^(no|none|never|(?:\.{0,2}\/|[a-z]+:\/\/)\S*?)([.,!]?)$/i;
 /** A new clause begins at these words, also without a comma. */
 const clauseStart = new RegExp(
   [
-    "^(?:but|so|then|before|as|since|cause|cuz|coz|bc|while|if|unless|otherwise|thanks)\\b",
+    "^(?:but|so|then|before|as(?! many| much)|since|cause|cuz|coz|bc|while|if|unless|otherwise|thanks)\\b",
     "^(?:it|they|that|which|where it|we|i|there) (?:is|are|was|were|am|has|have|keeps?|looks?|seems?|failed|died|broke)\\b",
     "^(?:instead of|rather than|in case|and (?:roll|rollback|revert|restart|scale|drain|cordon|rerun|sync|open|declare|freeze|show))\\b",
     "^(?:can|could) (?:you|we|someone)\\b",
     "^and (?:needs|please|i)\\b|^(?:would|will) you$",
     "^(?:due to|and (?:then|it|see|tell|let|i|we))\\b",
-    "^to (?:clear|fix|pick|free|flush|see|load|reload|handle|cope|save|recover|unblock|debug|investigate|test)\\b",
+    "^to (?:clear|fix|pick|free|flush|see|load|reload|handle|cope|save|recover|unblock|debug(?! (?:log|level|mode))|investigate|test)\\b",
   ].join("|"),
 );
 
@@ -114,6 +120,7 @@ function splitWords({ 0: token, 2: quoted, index: from, input }: RegExpExecArray
     typed: expanded === lower ? typed : text,
     text,
     stem: stem(text),
+    ...(keyPattern.test(typed) && beforeKey.test(input.slice(0, from)) && { isKey: true as const }),
     mark: at < parts.length - 1 ? "" : typed === "" ? token : mark,
   }));
 }
@@ -146,7 +153,10 @@ function numberClauses(words: readonly Word[]): readonly Word[] {
     const isRelative = /^(?:it|that|there|i|we|they)$/.test(word.text) && isAuxiliary(words[at - 1]);
     // In “set LOG_LEVEL to debug”, a value follows, and no purpose.
     const isValue = word.text === "to" && words.slice(0, at).some(isVariableName);
-    const isNewClause = !isRelative && !isValue && clauseStart.test(ahead.join(" "));
+    // Nor does one follow in “we need to reload it”.
+    const isWanted =
+      word.text === "to" && /^(?:needs?|wants?|ha(?:ve|s)|like|time|you|try)$/.test(words[at - 1]?.text ?? "");
+    const isNewClause = !isRelative && !isValue && !isWanted && clauseStart.test(ahead.join(" "));
     if (at > 0 && (/[,.;:!?–—-]/.test(words[at - 1]?.mark ?? "") || isNewClause)) clause += 1;
     return word.typed === "" ? [] : [{ ...word, clause }];
   });

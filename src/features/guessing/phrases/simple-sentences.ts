@@ -2,6 +2,7 @@
 
 import { verbWord } from "../../../core/verbs/verb-aliases.ts";
 import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
+import { findSteps } from "../values/open-values.ts";
 import { type Item, listItems } from "./lists.ts";
 import { isEnvironment } from "./mentions.ts";
 import { type Command, isChange, readPart } from "./read-part.ts";
@@ -83,8 +84,13 @@ function readItems(items: readonly Item[], reader: Reader): SimpleSentence[] {
         known: { ...reader.known, isOffered: (verb) => verb === firstAction.name },
       }),
     ];
+    // Without the first item's words, the 3 in “add 2 pods to a and 3 to b” would become a total.
+    const isRelative = (command: Command | null): boolean => command !== null && findSteps(command.parsed).length > 0;
     const sameVerb = attempts.find(
-      ({ command }) => command?.parsed.action === firstAction && command.leftOut.length === 0,
+      ({ command }) =>
+        command?.parsed.action === firstAction &&
+        command.leftOut.length === 0 &&
+        (isRelative(command) || !isRelative(first.command)),
     );
     const isSameKind = isChange(sentence.command) === isChange(first.command);
     sentences.push(

@@ -4,11 +4,14 @@ import type { Verbs } from "../../../dispatch/parse/parsed.ts";
 import type { KnownName } from "../names/name.ts";
 import type { Phrase } from "./candidate.ts";
 import { readConnectionQuestion } from "./connection.ts";
+import { withoutCourtesy } from "./courtesy.ts";
 import { findMentions, isExcepted } from "./mentions.ts";
 import { withPeople } from "./people.ts";
 import { listReadings, minScore, type Reading } from "./reading.ts";
 import { indexSamples, type SampleIndex } from "./samples.ts";
 import { readSentence, type Word } from "./sentence.ts";
+import { findWay, type Way } from "./ways.ts";
+import { findWish } from "./wishes.ts";
 
 export interface Understood {
   /** The likeliest first. Empty if nothing fits. */
@@ -26,6 +29,14 @@ export interface Understood {
   readonly cues: readonly string[];
   /** The change that the phrase would mean without its typo. It is shown, but never offered as a button. */
   readonly ifTypo: string | null;
+  /** The phrase asks for a change, and no command fits. */
+  readonly wish?: UnmetWish;
+}
+
+export interface UnmetWish {
+  readonly way: Way | null;
+  /** The changing verb whose samples fit best, although its command does not. */
+  readonly nearest: string | null;
 }
 
 /** Longer text was pasted, and is not a phrase. */
@@ -56,14 +67,15 @@ export interface PhraseContext {
   readonly isOffered: (verb: string) => boolean;
 }
 
-export function understand(text: string, context: PhraseContext): Understood {
+export function understand(typed: string, context: PhraseContext): Understood {
+  const text = withoutCourtesy(typed);
   // A quotation is somebody else's words.
   if (text.startsWith(">")) return noMatch;
   const reach = readConnectionQuestion(text, context.names);
   if (reach !== null) return { ...noMatch, ...plainQuestion, commands: [reach], leftOut: [[]], cues: ["reach"] };
-  const readings = rankReadings(text, context);
+  const { readings, wish } = rankReadings(text, context);
   const [best, next] = readings;
-  if (best === undefined) return noMatch;
+  if (best === undefined) return wish === null ? noMatch : { ...noMatch, wish };
   if (isTypoOfChange(best)) return { ...noMatch, ifTypo: best.isWhole && best.isComplete ? best.command : null };
   const contenders = readings.filter(
     (reading) => !isTypoOfChange(reading) && best.score - reading.score <= maxScoreGap,
@@ -110,25 +122,35 @@ export function scan(
   return { words, mentions: isSame ? mentions : findMentions(words, names, isKnownWord), isKnownWord };
 }
 
-/** Returns the readings, best first, with each command once. */
-function rankReadings(text: string, context: PhraseContext): readonly Reading[] {
+/** Returns the readings, best first, with each command once. A wish for a change has none that only reads. */
+function rankReadings(text: string, context: PhraseContext): { readings: readonly Reading[]; wish: UnmetWish | null } {
   const { verbs, imagesOf, isOffered } = context;
   const sentence = readSentence(text);
   const phrase = { ...sentence, ...scan(sentence.words, context), verbs, imagesOf };
   const included = phrase.mentions.filter(({ isExcluded }) => !isExcluded);
-  const all = cachedSampleIndex(verbs)
+  const wished = findWish(phrase);
+  const way = wished && findWay(wished);
+  const matches = cachedSampleIndex(verbs)
     .find(
       phrase.words.filter((word) => !isExcepted(word, phrase.words)),
       included,
     )
-    .filter(({ intent }) => isOffered(intent.parsed.action.name))
+    .filter(({ intent }) => isOffered(intent.parsed.action.name));
+  const all = (way?.overrules ? [] : matches)
     .flatMap((match) => listReadings(match, phrase))
+    .filter(({ isRead }) => !isRead || wished === null)
     .filter(
       ({ score, isRead }) =>
         score >= minScore && !(isRead && prohibition.test(text) && !/\b(?:just|only|instead)\b/.test(text)),
     )
     .toSorted((a, b) => Math.round((b.score - a.score) * 100) || b.rank - a.rank);
-  return all.filter((reading, index) => all.findIndex(({ command }) => command === reading.command) === index);
+  const [nearest] = matches
+    .filter(({ intent, isMisspelled }) => intent.parsed.action.kind !== "read" && !isMisspelled)
+    .toSorted((a, b) => b.weight - a.weight);
+  return {
+    readings: all.filter((reading, index) => all.findIndex(({ command }) => command === reading.command) === index),
+    wish: wished && { way, nearest: nearest?.intent.parsed.action.name ?? null },
+  };
 }
 
 const isTypoOfChange = ({ isRead, isMisspelled }: Reading): boolean => isMisspelled && !isRead;

@@ -3,6 +3,7 @@
 import { incidentIdPattern } from "../../../core/records/incident.ts";
 import { formatDuration, parseDuration } from "../../../core/time/duration.ts";
 import { readSpokenDuration, readSpokenNumber, type Spoken } from "../../../core/time/spoken.ts";
+import { readSpokenAmount } from "./spoken-amounts.ts";
 
 /**
  * Samples name these in capitals. `STEP` is a relative number, such as `+2`. `SINCE` looks back, and `DURATION` may
@@ -21,14 +22,15 @@ const patterns = [
   ["INCIDENT", incidentIdPattern],
   ["FOLLOWUP", /^inc-\d+\.\d+$/i],
   ["ID", /^(?:(?:fz|up|ar|d)-[\w-]{4,}|\d{8}_\d+_\w+|(?=.*\d)(?=.*[a-f])[0-9a-f]{7,40}(?:-[0-9a-f-]+)?)$/i],
+  ["ID", /^@?sha256:[0-9a-f]{7,64}$/i],
   ["PERSON", /^@[\w.-]+$/],
   ["PAIR", /^[\w.*-]+=~?\S+$/],
   ["IMAGE", /^[\w.-]+(?::\d+)?(?:\/[\w.-]+)*[:@](?:v?\d[\w.-]*|latest|sha256:\w+)$(?<!^\d\d?:\d\d(?:[ap]m)?)/i],
   ["VERSION", /^(?:v\d+(?:\.\d+)*|\d+\.\d+(?:\.\d+)*)(?:[-+][\w.]+)?$/i],
   ["TIME", /^(?:\d\d?:\d\d(?:[ap]m)?|\d\d?[ap]m)$/i],
   ["FILE", /^[\w./-]+\.ya?ml$/i],
-  ["SIZE", /^\d+(?:gi?b?|mi?b|mi)$/i],
-  ["STEP", /^(?:[+\-−x×]\d+|\d+[x×])$/i],
+  ["SIZE", /^\d+(?:\.\d+)?(?:gi?b?|[mt]i?b|[mt]i)$/i],
+  ["STEP", /^(?:[+\-−]\d[\d.]*(?:%|[mgt]i?b?)?|[x×]\d[\d.]*|\d[\d.]*[x×])$/i],
   ["PERCENT", /^\d+%$/],
 ] as const;
 
@@ -51,6 +53,8 @@ export function readValue(words: readonly string[]): Spoken<Value> | null {
   if (period !== undefined) return spokenValue("SINCE", period, 2);
   if (/^(?:another|next|extra) /.test(lower) && /^(?:hour|day|week)$/i.test(second))
     return spokenValue("DURATION", periods.get(second.toLowerCase()) ?? "", 2);
+  const amount = readSpokenAmount(words);
+  if (amount !== null) return amount;
   // “a second pod” and “500s” are not durations.
   if (/^[45]\d\ds$/.test(first)) return null;
   const duration = lower === "a second" ? null : (readSpokenDuration(words) ?? readLongPeriod(words));

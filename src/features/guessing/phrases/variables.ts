@@ -12,7 +12,7 @@ export function readVariables(words: readonly Word[]): readonly [text: string, .
   );
   const names = words.filter(isVariableName);
   if (pairs.length + names.length === 0) return undefined;
-  const isRemoval = words.some(({ text }) => /^(?:remove|unset|delete|drop)$/.test(text));
+  const isRemoval = words.some(({ text }) => /^(?:remove|unset|delete|drop|rid)$/.test(text));
   const isSetting = words.some(({ text }) => /^(?:set|add|change|update|put|export|to)$/.test(text));
   if (isRemoval && !isSetting && pairs.length === 0)
     return [formatKeyValues(names.map(({ typed }) => ({ key: typed, value: null }))), ...names];

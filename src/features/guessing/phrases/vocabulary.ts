@@ -2,7 +2,7 @@
 
 import { stem } from "../../../core/text/stem.ts";
 
-const wordSet = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
+export const wordSet = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
 const stems = (text: string): ReadonlySet<string> => new Set([...wordSet(text)].map(stem));
 
 /** A class word weighs less than a topic word, so that “are the backups ok” is about backups. */
@@ -16,7 +16,8 @@ export const wordClasses: ReadonlyMap<string, ReadonlySet<string>> = new Map(
       operational succeed success successful responding finish finished complete done`,
     SHOW: "show list see view display get give print check look fetch pull open read tell dump send ls find need want any",
     CHANGED: `change deploy redeploy release ship push touch modify edit update restart bounce scale roll rollback revert
-      delete remove drain cordon pause resume promote abort sync upgrade apply kill stop suspend mess trigger fiddle tweak tinker`,
+      delete remove drain cordon pause resume promote abort sync upgrade apply kill stop suspend mess trigger fiddle tweak tinker
+      raise lower bump halve expand resize`,
     START: "start run trigger kick launch fire execute begin initiate invoke dispatch",
     STOP: "stop end cancel abort kill terminate halt quit interrupt",
     REMOVE: "remove lift end clear cancel delete drop stop undo release",

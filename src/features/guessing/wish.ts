@@ -1,0 +1,24 @@
+// Answers a wish for a change that no command fits: says what can't be done, and names the way.
+
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { verbWord } from "../../core/verbs/verb-aliases.ts";
+import type { FailedCommand } from "../../dispatch/handling.ts";
+import type { UnmetWish } from "./phrases/understand.ts";
+import { toChoices } from "./reply.ts";
+
+/** Returns null for a line that begins with a changing verb and has no known way: the verb's own refusal says more. */
+export function refuseWish({ way, nearest }: UnmetWish, { code, parsed }: FailedCommand): Refusal | null {
+  const isRead = !isRefusal(parsed) && parsed.action.kind === "read";
+  if (way === null && code !== "no-such-verb" && !isRead) return null;
+  const verb = nearest === null ? null : verbWord(nearest);
+  const { cannot, hint, read } = way ?? {
+    cannot: "tell which change you mean",
+    hint:
+      verb === null
+        ? "To search the commands: `/ops help WORD`. Any field of an object can be changed with a manifest: `/ops apply`"
+        : `The nearest command is \`/ops help ${verb}\`, but it does not fit all of your words.`,
+    read: `help ${verb ?? "apply"}`,
+  };
+  const message = `The bot can't ${cannot}, so nothing was requested.`;
+  return { ...refuse(code ?? "bad-argument", message, hint, toChoices([read])), isOffer: true };
+}
