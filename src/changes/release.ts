@@ -19,16 +19,16 @@ export function releaseMeaning(change: ReleaseChange) {
 export const chartLines = ({ chart }: ReleaseChange): readonly string[] =>
   chart === undefined ? [] : [`chart ${chart.name} ${chart.version} from ${chart.repository}, ${chart.digest}`];
 
+export const chartAndHookLines = (change: ReleaseChange): readonly string[] => [
+  ...chartLines(change),
+  ...change.hooks.map(({ object, events }) => visible(`hook ${events.join(", ")}: ${fullName(object)}`)),
+];
+
 export function releaseView(change: ReleaseChange): ChangeView {
-  const { cluster, namespace, action, from, objects, hooks } = change;
+  const { cluster, namespace, action, from, objects } = change;
   const name = `Helm release ${cluster}:${namespace}/${change.name}`;
   const exactName = `${name} (revision ${from.revision})`;
   const meaning = releaseMeaning(change);
-  const lines = () => [
-    ...chartLines(change),
-    ...hooks.map(({ object, events }) => visible(`hook ${events.join(", ")}: ${fullName(object)}`)),
-    ...objects.flatMap(objectLines),
-  ];
   return {
     name,
     exactName,
@@ -36,7 +36,7 @@ export function releaseView(change: ReleaseChange): ChangeView {
     lock: name,
     typed: change.name,
     holdsSecrets: false,
-    lines,
+    lines: () => [...chartAndHookLines(change), ...objects.flatMap(objectLines)],
     call: () => ({ content: meaning, summary: `helm ${action} at revision ${from.revision}` }),
     places: ({ environmentOf }) => change.places.map((place) => ({ ...place, environment: environmentOf(cluster) })),
     content: (context) => ({ ...meaning, objects: objects.map((object) => objectView(object).content(context)) }),

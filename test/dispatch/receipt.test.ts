@@ -73,6 +73,11 @@ test("a variable names another container, and keeps its JSON where a name and a 
   assert.match(shown([a, a], [a, { ...a, value: "2" }]), /env\[1\]\.value: 1 → 2/);
 });
 
+test("a variable reads the same in a change of a Helm release", () => {
+  const release = { kind: "release", name: "it", from: { revision: 1 }, hooks: [], objects: [edit] };
+  assert.match(JSON.stringify(changeDisplay(release as never).card()), /deployment\/it"," {2}A=2 \(new\)"/);
+});
+
 test("the lines by which two plans are compared keep their paths", () => {
   assert.match(changeView(edit).lines().join(), /^spec\.template\.spec\.containers\[it\]\.env: \(absent\) → /);
 });

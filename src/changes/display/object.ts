@@ -43,3 +43,9 @@ export function objectDisplay(change: PreviewedChange): ChangeDisplay {
 
 const cardLines = (change: PreviewedChange): readonly string[] =>
   fieldLines(change, (field) => variableLines(change, field));
+
+/** The lines of one of several objects, under its name. */
+export const namedLines = (change: PreviewedChange): readonly string[] => [
+  `${operationLabel(change)} ${objectView(change).name}`,
+  ...cardLines(change).map((line) => `  ${line}`),
+];

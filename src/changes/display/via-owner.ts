@@ -4,12 +4,13 @@ import { type CommitChange, committedObjects } from "../../core/records/git.ts";
 import type { ReleaseChange } from "../../core/records/helm.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 import { commitLines, commitMeaning, commitTitle, commitView, fileLines } from "../commit.ts";
-import { chartLines, releaseMeaning, releaseView } from "../release.ts";
-import { objectDisplay } from "./object.ts";
+import { chartAndHookLines, chartLines, releaseMeaning, releaseView } from "../release.ts";
+import { namedLines, objectDisplay } from "./object.ts";
 
 export function releaseDisplay(change: ReleaseChange): ChangeDisplay {
   const { objects, hooks } = change;
-  const { exactName, lines } = releaseView(change);
+  const { exactName } = releaseView(change);
+  const lines = () => [...chartAndHookLines(change), ...objects.flatMap(namedLines)];
   const diff = () => [...objects, ...hooks].map((obj) => objectDisplay(obj).diff()).join("\n");
   return {
     diff,
