@@ -35,7 +35,10 @@ export function contextOnCard({ context, moves, state, version }: Request): Show
 }
 
 export function whyParts(request: Request, { incident, finding }: ShownContext): readonly Piece[] {
-  const lines = [whoText(request), incidentText(request, incident), findingText(finding)];
+  const [who, forIncident] = [whoText(request), incidentText(request, incident)];
+  // Without a reason, the incident takes its place in the line.
+  const isOneLine = request.reason === null && forIncident.length > 0;
+  const lines = [...(isOneLine ? [[...who, " · ", ...forIncident]] : [who, forIncident]), findingText(finding)];
   return lines.filter((text) => text.length > 0).map((text) => ({ kind: "text", text }));
 }
 
@@ -49,7 +52,7 @@ function whoText(request: Request): Text {
   const isExplained = incident !== undefined || context?.finding !== undefined;
   const noReason = isExplained ? "" : ": no reason given";
   return [
-    ...(reason === null && isExplained ? ["Requested by "] : []),
+    ...(reason === null && isExplained && incident === undefined ? ["Requested by "] : []),
     ...requesterText(requester),
     ...(beneficiary === undefined || beneficiary.userId === requester.userId
       ? []
