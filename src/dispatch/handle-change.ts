@@ -19,6 +19,7 @@ import { appendAudit } from "./append-audit.ts";
 import { plainEvent } from "./audit-events.ts";
 import { policyWithFreezes } from "./decide/decide-now.ts";
 import { lacksUndo, undoDemanded, unmetUndoRule } from "./decide/demanded-undo.ts";
+import { withSqlHint } from "./decide/denied-sql.ts";
 import { findMissingApprovals } from "./decide/eligibility.ts";
 import { withPolicyCause } from "./decide/missing-setup.ts";
 import { originOfCommand, withIncidents } from "./decide/with-incidents.ts";
@@ -111,7 +112,8 @@ export async function handleChange(
   if (parsed.dryRun && (decision.kind !== "deny" || mayDiff(policy, question)))
     return dryRun(commandDeps, resolved, { plan, decision, frozen });
   if (decision.kind === "deny") {
-    const denial = refuseDeniedCommand(commandDeps, resolved, decision, parsed.dryRun ? undefined : plan.title);
+    const about = parsed.dryRun ? undefined : plan.title;
+    const denial = withSqlHint(refuseDeniedCommand(commandDeps, resolved, decision, about), plan);
     const denied = { invoked, plan, commandContext, digestKey, dryRun: parsed.dryRun, reason: parsed.reason };
     return recordedRefusal(commandDeps, parsed, sender, await withPatchOffer(commandDeps, denial, denied), question);
   }
