@@ -39,6 +39,7 @@ test("the SQL that init prints creates logins that doctor passes, and shows no p
     env.read("countersign.yaml"),
     /db-big-one-reads.*sql: read.*\n.*db-big-one-writes.*rows: 100.*approvers/,
   );
+  assert.match(env.read("countersign.yaml"), /logins:\n +monitor: \{.*\}\n +read: /);
   const passwords = [...env.read("countersign.env").matchAll(/^DB_BIG_ONE_\w+_PASSWORD=(.{43})$/gm)];
   assert.equal(
     passwords.filter(([, password = ""]) => !`${out}${env.read("countersign.yaml")}`.includes(password)).length,

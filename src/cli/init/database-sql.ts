@@ -30,7 +30,13 @@ export function loginsSql(logins: readonly NewLogin[], scope: LoginScope): strin
     "-- Before PostgreSQL 15, everybody may create objects in the schema public, and doctor fails for that.",
     "-- Grant CREATE to the roles that need it, and then run: REVOKE CREATE ON SCHEMA public FROM PUBLIC;",
   ];
-  return [["BEGIN;"], ...sections, [...oldDefault, "COMMIT;"]].map((lines) => lines.join("\n")).join("\n\n");
+  return [
+    ["-- This creates the bot's logins. Run it in the database, as its admin.", "BEGIN;"],
+    ...sections,
+    [...oldDefault, "COMMIT;"],
+  ]
+    .map((lines) => lines.join("\n"))
+    .join("\n\n");
 }
 
 /** The role pg_read_all_data is not used, because it covers password hashes and the server's other databases. */

@@ -35,7 +35,9 @@ export async function addDatabase(questions: Questions, draft: Draft, env: NodeJ
   for (const { variable, password } of logins) addSecret(draft, variable, password);
   const written = logins.map(({ kind, user, variable }) => [kind, { user, passwordEnv: variable }]);
   config.add(["databases"], { ...entry, logins: Object.fromEntries(written) });
-  config.unfold(config.find(["databases"], entry.name) ?? []);
+  const path = config.find(["databases"], entry.name) ?? [];
+  config.unfold(path);
+  config.unfold([...path, "logins"]);
   draft.addsDatabase = true;
   const check = values === null ? formatCliCommand("doctor --unapproved", config.file, env) : null;
   draft.manualSteps.push(

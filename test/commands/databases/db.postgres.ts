@@ -78,10 +78,9 @@ test("db slow says how to turn pg_stat_statements on, and finds it in any schema
     orders.adminUrl,
     `EXISTS (SELECT FROM pg_stat_activity WHERE pid = ${report.pid} AND query_start < now() - interval '1s')`,
   );
-  assert.match(
-    await ask("db slow orders"),
-    /1 query has run.*SELECT pg_sleep\(\?\), \?.*Most time.*SELECT pg_sleep\(\$1\).*DO …/s,
-  );
+  const slow = await ask("db slow orders");
+  assert.match(slow, /1 query has run.*SELECT pg_sleep\(\?\), \?.*Most time.*SELECT pg_sleep\(\$1\).*DO …/s);
+  assert.doesNotMatch(slow, /\b0\.0\d+ %/);
   const card = await requestChange(testEnv, ana, buttons()[0]);
   await approve(testEnv, ben, card);
   await waitForCardText(testEnv, card, /is done and verified/);

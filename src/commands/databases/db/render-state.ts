@@ -18,17 +18,17 @@ export function problemsParts(problems: readonly Problem[], view: SessionView): 
   const further = problems.slice(maxProblems);
   const titles = [...new Set(further.map(({ title }) => `${capitalize(title)}.`))].slice(0, 20);
   return [
-    ...problems.slice(0, maxProblems).flatMap((problem, index) => problemParts(problem, index + 1, view)),
+    ...problems.slice(0, maxProblems).flatMap((problem) => problemParts(problem, view)),
     ...foldParts(counted(further.length, "more problem"), titles.map(small)),
   ];
 }
 
-function problemParts(problem: Problem, number: number, view: SessionView): readonly Piece[] {
+function problemParts(problem: Problem, view: SessionView): readonly Piece[] {
   const { kind, level, title, details, next, culprits = [], clients = [] } = problem;
   const owners = formatOwners(clients, view);
   const whose = kind === "connections" ? owners : owners.slice(0, 2).map((line) => `Waiting: ${line}`);
   return [
-    { kind: "text", icon: level === "outage" ? "stop" : "warn", text: [bold(`${number}. ${capitalize(title)}`)] },
+    { kind: "text", icon: level === "outage" ? "stop" : "warn", text: [bold(capitalize(title))] },
     ...(details.length + whose.length === 0 ? [] : [small([...details, ...whose].join("\n"))]),
     ...culprits.flatMap((culprit) => sessionParts(culprit, view)),
     { kind: "text", text: [next] },

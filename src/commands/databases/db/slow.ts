@@ -15,6 +15,8 @@ import { unseenParts } from "./render-state.ts";
 import { type ReadPorts, readView, refuseAllDenied } from "./state.ts";
 
 const maxRunning = 5;
+/** A query with less of the time is no cause, and its text would push the cause off a phone's screen. */
+const minShare = 0.001;
 
 export async function answerSlow(ports: ReadPorts, typed: string | undefined): Promise<Message | Refusal> {
   const chosen = chooseDatabases(ports, "db slow", typed);
@@ -79,7 +81,7 @@ function costParts(costs: QueryCosts): readonly Piece[] {
   return [
     { kind: "line" },
     { kind: "text", text: [bold("Most time"), ` ${since}:`] },
-    ...costs.top.flatMap(queryCostParts),
+    ...costs.top.filter(({ share }, index) => index === 0 || share >= minShare).flatMap(queryCostParts),
   ];
 }
 
