@@ -147,8 +147,10 @@ function isSecret(text: string, assignment: Assignment, { value, kind }: { value
   return !isPlainName(word) && !camelCase.test(word);
 }
 
-/** A keyword, the clock or a row's number, with the punctuation that follows it in SQL. */
+/** A keyword, the clock, a row's number or the same column of another table, with the punctuation that follows it in SQL. */
 function isSqlValue(name: string, written: string): boolean {
+  const column = /^[a-z_]{1,30}\d?\.(\w{1,63})\)*[,;]?$/i.exec(written)?.[1];
+  if (column === name.slice(name.lastIndexOf(".") + 1)) return true;
   const keyword = /^(?:null|true|false|now\(\)(?:[+-]interval)?)\)*[,;]?$/i;
   return keyword.test(written) || (/_id$/i.test(name) && /^\d{1,10};$/.test(written));
 }

@@ -86,7 +86,7 @@ function spellCommand(text: string): string {
 }
 
 function spellText(text: string): string {
-  const isSafe = !needsEscapes(text) && !/because|--dry-run|^\$'|^\s|\s$/i.test(text);
+  const isSafe = !needsEscapes(text) && !/because|--(?:dry-run|max-rows|timeout)|^\$'|^\s|\s$/i.test(text);
   if (isSafe) return text;
   // Redaction reads `\'` as a quote, and would take `\x27` for the start of a random value.
   const spelled = withoutEmojiNames(escaped(text).replaceAll(/\\(?:\\|x27)/g, (found) => found.replace("x27", "'")));

@@ -38,6 +38,10 @@ DELETE FROM refresh_tokens WHERE expires_at < now()
 DELETE FROM password_resets WHERE user_id = 7
 SELECT count(*) FROM users WHERE password IS NULL
 SELECT u.id FROM users u JOIN tokens t ON t.token_id = u.token_id
+SELECT a.id FROM a JOIN b ON a.api_key = b.api_key
+SELECT a.id FROM a JOIN b ON (a.token=b.token) WHERE a.password = b.password AND a.id = 1
+INSERT INTO a SELECT * FROM b ON CONFLICT (id) DO UPDATE SET api_key = EXCLUDED.api_key, n = 1
+SELECT * FROM notes WHERE body = 'use --max-rows 1'
 SELECT * FROM oauth WHERE token_type = 'bearer'
 SELECT * FROM secrets WHERE secret_name = 'stripe-live'
 SELECT * FROM settings WHERE key = 'checkout.enabled'
@@ -86,6 +90,12 @@ test("what has two meanings, or would be hidden, is not requested", () => {
     ["sql shop\n-- DELETE FROM t;\nSELECT 1", /may be the start of a comment/],
     ["sql shop -- SELECT 1 because I must", /That is my reason/],
     ["sql shop -- DELETE FROM t --timeout 1m --dry-run\nWHERE id = 1", /The bot's dry run/],
+    ["sql shop -- DELETE FROM t --max-rows 5", /The bot's limit: `\/ops sql shop --max-rows 5 -- DELETE FROM t`/],
+    ["sql shop because x -- TABLE t --timeout 2m", /limit: `\/ops sql shop --timeout 2m because x -- TABLE t`/],
+    ["sql shop ```DELETE FROM t``` WHERE id = 1", /Text follows/],
+    ["sql shop ```DELETE FROM t``` because x\nWHERE id = 1", /Text follows/],
+    ["sql shop -- SELECT 1 FROM a WHERE a.password = my.hunter2", /looks like a credential/],
+    ["sql shop -- SELECT 1 FROM a WHERE a.password = 'b.password'", /looks like a credential/],
     ["sql shop -- SELECT ‘a’", /curly quotes/],
     ["sql shop -- SELECT ':smile:'", /emoji/],
     ["sql shop -- SELECT\u00a01", /SQL has a no-break space/],
@@ -94,6 +104,22 @@ test("what has two meanings, or would be hidden, is not requested", () => {
   ] as const)
     assert.match(textIn(line), answer, line);
   assert.equal(statementParam.hide?.("SELECT crypt('hunter2', salt)"), "STATEMENT");
+  assert.equal(statementParam.hide?.("INSERT INTO t (id, api_key) VALUES (1, 'hunter2')"), "STATEMENT");
+});
+
+test("flags and the reason after a code block are the bot's", () => {
+  const whole = "sql shop --max-rows 3 --dry-run because it is old -- DELETE FROM t";
+  for (const line of [
+    "sql shop ```DELETE FROM t``` --max-rows 3 --dry-run because it is old",
+    "sql shop because it is old\n```\nDELETE FROM t\n```\n--max-rows 3 --dry-run\n",
+    "sql shop --dry-run -- `DELETE FROM t` —max-rows 3 because it is old",
+    "sql shop --max-rows 3 ```DELETE FROM t``` because it is old --dry-run",
+  ]) {
+    const [got, wanted] = [line, whole].map((text) => parse(text, verbs));
+    assert.deepEqual([got.typed, got.dryRun, got.reason], [wanted.typed, true, "it is old"], `${line}: ${got.message}`);
+  }
+  const statement = "TABLE t --max-rows 5";
+  assert.equal(textIn(escapedText(commandText(verbs.get("sql"), { database: "shop", statement }))), statement);
 });
 
 test("SQL without its verb or database gets a pointer, and no command", () => {

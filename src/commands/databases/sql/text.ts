@@ -2,6 +2,7 @@
 
 import type { SqlInput } from "../../../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { secretCertainty } from "../../../core/secrets/secret-names.ts";
 import type { AttachedValue } from "../../../core/verbs/action.ts";
 import { maxScriptLength } from "../../../core/verbs/command-checks.ts";
 import type { Param } from "../../../core/verbs/params.ts";
@@ -15,9 +16,15 @@ const exact = verbatim({ usage: "STATEMENT", summary: "one read, or statements t
 
 export const statementParam: Param<string | undefined> = {
   ...exact,
-  // Only the parser finds `crypt('…')`, and a command can be refused and recorded before it is asked.
-  hide: (text) => (/password|crypt|identified/i.test(text) ? exact.usage : (exact.hide?.(text) ?? text)),
+  hide: (text) => (mayHoldSecret(text) ? exact.usage : (exact.hide?.(text) ?? text)),
 };
+
+/** Only the parser finds `crypt('…')` or the key in an INSERT, and a command can be refused and recorded before it is asked. */
+function mayHoldSecret(text: string): boolean {
+  if (/password|crypt|identified/i.test(text)) return true;
+  const writesLiteral = /\b(?:insert|update)\b/i.test(text) && /['$]/.test(text);
+  return writesLiteral && text.split(/\W+/).some((word) => secretCertainty(word) !== "never");
+}
 
 export const sqlScriptParam: Param<string | undefined> = {
   ...scriptParam,

@@ -15,6 +15,7 @@ import { commandText } from "../command-text.ts";
 import { maxSuggestionLength } from "../fix-value.ts";
 import type { Parsed, Verbs } from "../parsed.ts";
 import { decodeWithMarks, findMarked, withoutMarks } from "../slack-markup.ts";
+import { moveWordsAfterCode } from "./after-code.ts";
 import { checkNoTerminal, withoutKubectl } from "./kubectl-exec.ts";
 import { listReadings, type Reading, straighten, withoutCode } from "./readings.ts";
 import { splitVerbatim, type VerbatimLine } from "./split.ts";
@@ -34,6 +35,8 @@ export function parseVerbatim(line: VerbatimLine, verbs: Verbs, parseHead: HeadP
   if (mistake !== null) return mistake;
   const parseLine = (other: VerbatimLine) => parseWithText(other, [], parseHead);
   if (line.tail === null) return withDashesHint(line, parseLine);
+  const moved = param?.isShell ? line : moveWordsAfterCode(line);
+  if (moved !== line) return isRefusal(moved) ? moved : parseLine(moved);
   const isNamed = line.isAfterReason && hasName(parseLine({ ...line, tail: null }));
   // A named command takes no text, so the dash is its reason's.
   if (isNamed) return parseLine({ ...line, head: `${line.head} - ${line.tail}`, tail: null });

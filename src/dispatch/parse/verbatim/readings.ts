@@ -24,6 +24,7 @@ const withChoice = (reading: Reading, doubt: string, label: string, changed: Par
 export function listReadings(typed: string, param: Param<unknown>): readonly (Reading | Refusal)[] {
   return byPunctuation({ text: typed, forBot: "", choices: [] })
     .flatMap((reading) => byBotWords(reading, param.isShell ? botWords : botWordsInSql))
+    .flatMap((reading) => (param.isShell ? [reading] : byLastLimits(reading)))
     .map((reading) => ({ ...reading, ...withoutCode(reading.text) }))
     .map(({ isCode, ...reading }) => (isCode ? reading : byEmoji(reading)))
     .flatMap(param.isShell ? byShell : asExactText);
@@ -91,6 +92,17 @@ function byBotWords(reading: Reading, words: RegExp): readonly Reading[] {
     withChoice(reading, doubt, label, { text: isCode ? `\`\`\`${rest}\`\`\`` : rest, forBot }),
     withChoice(reading, doubt, "Part of the command"),
   ];
+}
+
+/** To the server they are a comment, so the limit would be lost without a word. */
+const lastLimits = /(?:\s--(?:max-rows|timeout)[ =]\w{1,12}){1,2}$/;
+
+function byLastLimits(reading: Reading): readonly Reading[] {
+  const found = lastLimits.exec(reading.text.trimEnd());
+  if (found === null) return [reading];
+  const doubt = `At the end of the SQL, ${found[0].trim()} is a comment.`;
+  const changed = { text: reading.text.slice(0, found.index), forBot: `${found[0]} ${reading.forBot}` };
+  return [withChoice(reading, doubt, "The bot's limit", changed), withChoice(reading, doubt, "A comment")];
 }
 
 function byEmoji(reading: Reading): Reading {

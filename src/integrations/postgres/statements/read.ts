@@ -10,10 +10,12 @@ import { hasPassword, hasPasswordInBody } from "./passwords.ts";
 import { lineAt } from "./place.ts";
 import { type Refused, reasons } from "./reasons.ts";
 import { findRefused } from "./refused.ts";
+import { writesSecret } from "./secret-columns.ts";
 import { checkTokens, syntaxRefusal } from "./syntax.ts";
 import { listNodes } from "./tree.ts";
 
 const password: Refused = ["A password", reasons.password];
+const secret: Refused = ["A value for a column such as password or api_key", reasons.secret];
 
 export async function readStatements(text: string): Promise<readonly SqlStatement[] | Refusal> {
   const unreadable = checkTextLength(text) ?? checkEncoding(text);
@@ -51,7 +53,7 @@ function readStatement(raw: RawStmt, text: string, tokens: readonly Token[]): Sq
   if (visits === null || root === undefined) return tooDeep();
   const from = indexAt(text, start);
   const line = lineAt(text, from);
-  const refused = hasPasswordInBody(visits) ? password : findRefused(visits);
+  const refused = hasPasswordInBody(visits) ? password : writesSecret(visits) ? secret : findRefused(visits);
   if (refused !== null) return refusal(refused, lineAt(text, text.trimEnd().length) > 1 ? line : null);
   const end = tokens.findLast((token) => token.start < start + length)?.end;
   if (end === undefined) throw new Error("PostgreSQL's parser read a statement in which its scanner found no token");
@@ -59,7 +61,7 @@ function readStatement(raw: RawStmt, text: string, tokens: readonly Token[]): Sq
 }
 
 function refusal([what, reason]: Refused, line: number | null): Refusal {
-  const code = reason === reasons.password ? "contains-credential" : "sql-refused";
+  const code = reason === reasons.password || reason === reasons.secret ? "contains-credential" : "sql-refused";
   const where = line === null ? "" : ` in the statement at line ${line}`;
   return refuse(code, `${what} is refused${where}: it ${reason.why}.`, reason.instead);
 }

@@ -72,6 +72,10 @@ export const reasons = {
     why: "would be shown to approvers, and kept in the audit log",
     instead: "Set it outside the bot, such as with \\password in psql. If it is a real password, change it.",
   },
+  secret: {
+    why: "would be shown to approvers, and kept in the audit log",
+    instead: "Leave the column out, and let the application set it. If it is a real credential, rotate it.",
+  },
   unknown: { why: "is a kind of statement that the bot does not run", instead: elsewhere },
 } as const satisfies Readonly<Record<string, Reason>>;
 
