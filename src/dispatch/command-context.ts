@@ -14,7 +14,7 @@ import { privateRefusal } from "./privacy/messages.ts";
 
 export async function buildCommandContext(
   deps: Deps,
-  { origin, message }: CommandInput,
+  { origin, message, isFiltered }: CommandInput,
   { parsed, person, channel }: { readonly parsed: Parsed; readonly person: Person; readonly channel: Channel },
 ): Promise<CommandContext | Refusal> {
   const { channelId } = origin;
@@ -32,6 +32,7 @@ export async function buildCommandContext(
     isPressed: origin.surface === "button",
     isForProgram: origin.surface === "agent",
     withIncident: (id) => escapedText(commandText(action, { ...typed, incident: id })),
+    ...(isFiltered && { isFiltered }),
     ...(incident === null ? {} : { incident }),
     ...(message === undefined ? {} : { message }),
   };

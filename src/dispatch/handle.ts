@@ -19,7 +19,7 @@ import { runImmediate } from "./handle-own.ts";
 import { answerAs, noteRead } from "./handle-read.ts";
 import type { CommandDeps, FailedCommand, ResolvedCommand, TypedLine } from "./handling.ts";
 import { firstResult } from "./hooks.ts";
-import { withCommandShown, withoutGuessedChange } from "./inexact-text.ts";
+import { mayGuess, withCommandShown, withoutGuessedChange } from "./inexact-text.ts";
 import { findDefaultScope, withThreadRequest } from "./parse/default-scope.ts";
 import { findPairsVerb } from "./parse/escape-values.ts";
 import { manifestForm } from "./parse/forms.ts";
@@ -32,6 +32,7 @@ import { respell } from "./parse/respell.ts";
 import type { DefaultScope } from "./parse/target-query.ts";
 import { withWholeChoices } from "./parse/verbatim/choices.ts";
 import { splitVerbatim } from "./parse/verbatim/split.ts";
+import { refusePipe, splitPipe } from "./pipes/split.ts";
 import { invokeCanI } from "./planned-question.ts";
 import { findHidden, withoutDetails } from "./privacy/commands.ts";
 import { privateRefusal } from "./privacy/messages.ts";
@@ -76,6 +77,15 @@ async function replyTo(commandDeps: CommandDeps, typed: CommandInput, asTyped: P
     return clean === null ? refused : replyTo(commandDeps, clean, parse(clean.text, deps.verbs));
   }
   // From here on the text holds no credential and may be repeated. A form keeps its input and is corrected there.
+  const run = (line: CommandInput, command: Parsed | Refusal) => replyWithHints(commandDeps, line, command);
+  const piped = mayGuess(input) ? splitPipe(input.text, deps.verbs) : null;
+  const filtered = piped && (await (await import("./pipes/reply.ts")).replyWithPipe(deps, input, piped, run));
+  return filtered ?? run(input, parsed);
+}
+
+async function replyWithHints(commandDeps: CommandDeps, input: CommandInput, parsed: Parsed | Refusal): Promise<Reply> {
+  const { deps } = commandDeps;
+  const { origin } = input;
   const reply = await replyToParsed(commandDeps, input, parsed);
   if (reply.kind !== "refusal") return reply;
   const hinted = await withHints(commandDeps, { input, parsed }, refusal(withRotationHint(reply.refusal, origin)));
@@ -172,6 +182,7 @@ async function replyToPerson(commandDeps: CommandDeps, input: CommandInput, { pa
       (await forms?.askForMissing(commandDeps, partial, invoked)) ??
       refused(invoked)
     );
+  if (input.isFiltered && parsed.action.kind !== "read") return refusal(refusePipe(parsed.action));
   const command = {
     input,
     person,

@@ -1,5 +1,6 @@
 // `access review`: lists the items that wait for this reviewer, each with Keep and Revoke buttons.
 
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { code, message, type Piece, time } from "../../core/messages/message.ts";
 import { type AccessReviewItem, formatUnansweredRule, needsAnswer } from "../../core/records/access-review.ts";
 import { refuse } from "../../core/refusal.ts";
@@ -26,10 +27,10 @@ export const listAccessReview = defineRead({
           "Type `/ops access review`",
         )
       : accessReviews.waitingFor(person),
-  answer: ({ campaign, items }, { page = 1 }) => {
+  answer: ({ campaign, items }, { page = 1 }, context) => {
     const text = `Access review ${campaign.id}: ${items.length} for you to answer.`;
-    const start = (Math.min(page, Math.ceil(items.length / pageSize)) - 1) * pageSize;
-    const shown = items.slice(start, start + pageSize);
+    const start = context.isFiltered ? 0 : (Math.min(page, Math.ceil(items.length / pageSize)) - 1) * pageSize;
+    const shown = items.slice(start, start + rowLimit(context, pageSize));
     const hiddenCount = campaign.items.filter(needsAnswer).length - items.length;
     return message(text, [
       {

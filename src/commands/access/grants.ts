@@ -1,5 +1,6 @@
 // `grants`: lists who has or will have temporary access, and until when.
 
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { grantParts } from "../../changes/render/grant.ts";
 import { message } from "../../core/messages/message.ts";
 import type { Grant } from "../../core/records/access.ts";
@@ -24,7 +25,7 @@ export const grants = defineRead({
     if (isRefusal(grantee)) return grantee;
     return port.list({
       states: ["planned", "active", "ending"],
-      limit: maxGrants,
+      limit: rowLimit(commandContext, maxGrants),
       ...(grantee === null ? {} : { beneficiaryUserId: grantee.account.userId }),
     });
   },

@@ -1,5 +1,6 @@
 // `reviews`: lists uses of break-glass with their reviews, open ones first.
 
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { code, message, type Part, type Piece, personName, time } from "../../core/messages/message.ts";
 import type { Review } from "../../core/records/break-glass.ts";
 import { counted } from "../../core/text/plural.ts";
@@ -15,7 +16,7 @@ export const reviews = defineRead({
   examples: ["reviews"],
   params: {},
   needs: ["breakGlass", "clock"],
-  observe: async ({ breakGlass, clock }) => ({ all: await breakGlass.reviews(maxReviews), now: clock.now() }),
+  observe: async ({ breakGlass, clock }, _args, context) => ({ all: await breakGlass.reviews(rowLimit(context, maxReviews)), now: clock.now() }),
   answer: ({ all, now }) => {
     if (all.length === 0)
       return message("Break-glass was never used.", [

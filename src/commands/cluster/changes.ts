@@ -63,5 +63,5 @@ export const changes = defineRead({
       auditFilter: object?.name ?? namespace ?? "",
     };
   },
-  answer: (facts, _args, { isForProgram }) => render(facts, isForProgram),
+  answer: (facts, _args, { isForProgram, isFiltered }) => render(facts, isForProgram || isFiltered),
 });

@@ -13,7 +13,7 @@ import { redactObject } from "../../kubernetes/redact.ts";
 import { yamlText } from "../../kubernetes/yaml-text.ts";
 import { containerParts } from "./pages/containers.ts";
 import { renderPage } from "./pages/index.ts";
-import { type Events, eventParts, eventTable, listEvents } from "./workloads/events.ts";
+import { type Events, eventList, eventParts, eventTable, listEvents } from "./workloads/events.ts";
 
 interface Facts {
   readonly live: Live;
@@ -46,8 +46,13 @@ export const describe = defineRead({
     const page = args.yaml ? null : await renderPage(cluster, live.ref, object);
     return { live: { ...live, object }, events: { ...events, lines }, page };
   },
-  answer: ({ live, events, page }, { yaml }, { isForProgram = false }) => {
+  answer: ({ live, events, page }, { yaml }, { isForProgram = false, isFiltered }) => {
     const { lines } = events;
+    if (isFiltered) {
+      const all = page ?? objectParts(live, [], yaml);
+      const parts = [...all.map(asRow), eventList(lines)];
+      return { ...message(fullName(live.ref), parts), isCut: events.remaining > 0 };
+    }
     const lineParts: readonly Piece[] =
       lines.length === 0
         ? [{ kind: "small", text: ["No events in the last hour."] }]
@@ -64,6 +69,9 @@ export const describe = defineRead({
     return message(fullName(live.ref), parts);
   },
 });
+
+/** Makes a sentence a row, so that a pipe does not keep it as a title. */
+const asRow = (part: Part): Part => (part.kind === "text" ? { kind: "list", rows: [[part]], toSee: "" } : part);
 
 /** YAML with more lines than this does not fit a phone's screen. */
 const maxUnfoldedYamlLines = 30;

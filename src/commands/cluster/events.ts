@@ -11,7 +11,7 @@ import { onOff, parsedFlag, scope, type Target, withExample } from "../../core/v
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
-import { type Events, eventParts, eventTable, listEvents } from "./workloads/events.ts";
+import { type Events, eventList, eventParts, eventTable, listEvents } from "./workloads/events.ts";
 
 const since = { usage: "DURATION", summary: "how far back, for example 15m; Kubernetes keeps an hour" };
 
@@ -51,7 +51,7 @@ export const events = defineRead({
       gaps: coverageGaps(found, { from, askedMs: args.since }),
     };
   },
-  answer: ({ events: { lines, remaining }, where, gaps }, args, { isForProgram }) => {
+  answer: ({ events: { lines, remaining }, where, gaps }, args, { isForProgram, isFiltered }) => {
     const subject = `${plural(lines.length, args.warnings ? "warning" : "event")} for ${where}`;
     if (lines.length === 0)
       return withGapsFirst(
@@ -64,13 +64,13 @@ export const events = defineRead({
         ]),
         gaps,
       );
-    const parts: Part[] = [...(isForProgram ? eventTable : eventParts)(lines, true)];
+    const parts: Part[] = isFiltered ? [eventList(lines)] : [...(isForProgram ? eventTable : eventParts)(lines, true)];
     if (remaining > 0)
       parts.push({
         kind: "small",
         text: [`At least ${remaining} more. To see them, name a namespace or an object.`],
       });
-    return withGapsFirst(message(`${lines.length} ${subject}`, parts), gaps);
+    return withGapsFirst({ ...message(`${lines.length} ${subject}`, parts), isCut: remaining > 0 }, gaps);
   },
 });
 

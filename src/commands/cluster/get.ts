@@ -1,6 +1,7 @@
 // `get`: lists objects in the API server's table format, as kubectl does.
 // For Secrets it shows only what the server's table has, such as names and ages.
 
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 import type { Kind } from "../../core/kube/kube.ts";
 import { readSelector } from "../../core/kube/label-selector.ts";
 import { message, type Part } from "../../core/messages/message.ts";
@@ -66,7 +67,7 @@ export const get = defineRead({
       ? withKindChoices(kind, commandFormatter(args))
       : [scopeIn(cluster, chooseNamespace(kind, args))];
   },
-  observe: async ({ clusters }, args): Promise<Facts | Refusal> => {
+  observe: async ({ clusters }, args, context): Promise<Facts | Refusal> => {
     const cluster = clusterFor(clusters, args.cluster);
     if (isRefusal(cluster)) return cluster;
     const kind = await cluster.kindOf(args.kind.kind);
@@ -83,7 +84,7 @@ export const get = defineRead({
     const table = await readTable(cluster, {
       kind,
       namespace,
-      limit: args.limit ?? 100,
+      limit: args.limit ?? rowLimit(context, 100),
       ...(name === undefined ? {} : { name }),
       ...(args.selector === undefined ? {} : { labelSelector: args.selector }),
     });
@@ -94,7 +95,7 @@ export const get = defineRead({
     const what = `${name === undefined ? word : `${word} ${name}`} on ${cluster.info.name}${formatNamespace(namespace)}${formatPartial(table)}`;
     return missing ?? { table, what };
   },
-  answer: ({ table, what }, args, { isForProgram }) => {
+  answer: ({ table, what }, args, { isForProgram, isFiltered }) => {
     const notes: readonly Part[] =
       table.onlyIn === undefined ? [] : [{ kind: "small", text: [`You may list them only${formatPartial(table)}.`] }];
     if (table.rows.length === 0) {
@@ -113,13 +114,13 @@ export const get = defineRead({
     const columns = [...(showNamespace ? ["NAMESPACE"] : []), ...shown.map((column) => column.name.toUpperCase())];
     const parts: Part[] = isForProgram
       ? [{ kind: "table", columns, rows }]
-      : [...podLines(columns, rows), phoneTable({ caption: what, columns, rows }, tableLayout(columns))];
+      : [...(isFiltered ? [] : podLines(columns, rows)), phoneTable({ caption: what, columns, rows }, tableLayout(columns))];
     if (table.remaining > 0)
       parts.push({
         kind: "small",
         text: [`At least ${table.remaining} more. Filter with -n or -l, or raise --limit.`],
       });
-    return message(`${table.rows.length} ${what}`, [...parts, ...notes]);
+    return { ...message(`${table.rows.length} ${what}`, [...parts, ...notes]), isCut: table.remaining > 0 };
   },
 });
 

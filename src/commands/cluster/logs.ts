@@ -1,10 +1,13 @@
 // `logs`: shows the last log lines of a container, from a pod or from a workload's newest failing pod.
 
+import { maxFilteredRows } from "../../core/verbs/row-limit.ts";
 import { RE2JS } from "re2js";
 import { code, message, type Part } from "../../core/messages/message.ts";
 import { formatShortfall, withGapsFirst } from "../../core/messages/partial-period.ts";
 import type { LogText } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
+import { redact } from "../../core/secrets/secrets.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import { findLogError } from "../../core/text/log-error.ts";
 import { counted } from "../../core/text/plural.ts";
 import { withoutColours } from "../../core/text/without-colours.ts";
@@ -43,11 +46,13 @@ export const logs = defineRead({
     tail: parsedFlag(tailParam, wholeNumber(tailParam)),
   },
   needs: ["clusters", "systems", "policy"],
-  observe: async ({ clusters, systems, policy }, args, { person, requestedAt }): Promise<Facts | Refusal> => {
+  observe: async ({ clusters, systems, policy }, typed, context): Promise<Facts | Refusal> => {
+    const { person, requestedAt } = context;
+    const args = withWholeLog(typed, context);
     const liveLog = await readLiveLog(clusters, args);
     const isGone = isRefusal(liveLog) && (liveLog.code === "no-such-target" || liveLog.code === "no-logs");
     if (!isGone || args.previous) return liveLog;
-    const max = args.grep === undefined ? (args.tail ?? defaultTail) : 1_000;
+    const max = args.grep === undefined && !context.isFiltered ? (args.tail ?? defaultTail) : 1_000;
     const query = { object: args.target, since: args.since, max, person, requestedAt };
     const found = await readStoredLog({ clusters, systems, policy }, query);
     if (found === null) return liveLog;
@@ -60,11 +65,12 @@ export const logs = defineRead({
       kept: { why: liveLog.message, server, warnings },
     };
   },
-  answer: (facts, args, { requestedAt: now }) => {
+  answer: (facts, typed, context) => {
+    const [args, now] = [withWholeLog(typed, context), context.requestedAt];
     const { pod, others, log, kept, hasFailed } = facts;
     const lines = matchingLines(log.text, args.grep);
     if (isRefusal(lines)) return lines;
-    const focus = hasFailed && args.grep === undefined ? "error" : "end";
+    const focus = hasFailed && args.grep === undefined && !context.isFiltered ? "error" : "end";
     const shown = lines.slice(-(args.tail ?? (focus === "error" ? tailWithError(lines) : defaultTail)));
     const counts = { read: splitLines(log.text).length, matching: lines.length, shown: shown.length };
     const gaps = logGaps({ ...facts, now, counts }, args.since);
@@ -106,9 +112,15 @@ export const logs = defineRead({
         text: ["There are more lines. To choose others: --tail, --since or --grep"],
       });
     if (log.shortened !== undefined) parts.push({ kind: "small", text: [shortenedNote(log.shortened)] });
-    return withGapsFirst(message(`Log of ${pod}`, parts), gaps);
+    const isCut = log.more || shown.length < lines.length;
+    return withGapsFirst({ ...message(`Log of ${pod}`, parts), isCut }, gaps);
   },
 });
+
+/** A pipe searches as many lines as --grep does. */
+function withWholeLog<A extends { readonly tail: number | undefined }>(args: A, { isFiltered }: CommandContext): A {
+  return isFiltered ? { ...args, tail: args.tail ?? maxFilteredRows } : args;
+}
 
 const linesBeforeError = 20;
 
@@ -134,8 +146,9 @@ function splitLines(text: string): readonly string[] {
 }
 
 function matchingLines(text: string, pattern: string | undefined): readonly string[] | Refusal {
-  const lines = splitLines(text);
-  if (pattern === undefined) return lines;
+  if (pattern === undefined) return splitLines(text);
+  // Otherwise a match would tell whether a guess at a secret is right.
+  const lines = splitLines(redact(withoutColours(text)));
   try {
     const compiled = RE2JS.compile(pattern);
     return lines.filter((line) => compiled.matcher(line).find());

@@ -26,7 +26,7 @@ import {
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { readPodPattern } from "../../kubernetes/live/with-rollouts.ts";
 import type { FoundLogs } from "./logs/found-logs.ts";
-import { logMessage } from "./logs/log-answer.ts";
+import { logMessage, newestLinesMessage } from "./logs/log-answer.ts";
 import { checkLogAccess, chooseLogServer, serverClusters } from "./logs/log-server.ts";
 import { emptyStartGap, retentionProbeRange } from "./logs/period-start.ts";
 import { hasLinesIn, recentRange, searchLogs } from "./logs/search-logs.ts";
@@ -109,7 +109,7 @@ export const search = defineRead({
       zone: person.zone,
     } satisfies FoundLogs;
   },
-  answer: (found) => logMessage(found),
+  answer: (found, _args, { isFiltered }) => (isFiltered ? newestLinesMessage(found) : logMessage(found)),
 });
 
 function targetNamespace(target: Target): string | null {

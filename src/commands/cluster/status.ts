@@ -12,7 +12,7 @@ import { scope, type Target } from "../../core/verbs/params.ts";
 import { rolloutResource } from "../../kubernetes/argo-rollout.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
 import { expiriesToShow, withExpiries } from "./workloads/expiries.ts";
-import { type ClusterStatus, render } from "./workloads/status-message.ts";
+import { type ClusterStatus, render, renderAll } from "./workloads/status-message.ts";
 import { type CompletedStatus, completeFromCache, completeStatus } from "./workloads/status-unwatched.ts";
 import { workloads } from "./workloads/workloads.ts";
 
@@ -36,9 +36,10 @@ export const status = defineRead({
       ? seen
       : { ...withComponentHealth(seen, health.parts()), expiries: expiriesToShow(seen, checks) };
   },
-  answer: ({ seen, away, expiries }, _args, { isForProgram }) =>
-    withOutageWarnings(withExpiries(render(seen, isForProgram), seen, expiries), away),
+  answer: ({ seen, away, expiries }, _args, { isForProgram, isFiltered }) =>
+    withOutageWarnings(isFiltered ? renderAll(seen) : withExpiries(render(seen, isForProgram), seen, expiries), away),
   ready: ({ clusters, health, checks }, args, context) => {
+    if (context.isFiltered) return null;
     const places = clusterScopes(clusters, args.target);
     if (isRefusal(places)) return places;
     const seen = places.map((place) => {

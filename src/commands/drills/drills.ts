@@ -1,5 +1,6 @@
 // `drills`: lists the running drills and the results of recent ones.
 
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { bold, message, type Piece, time } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import { isOngoing } from "../../core/records/incident-status.ts";
@@ -19,11 +20,11 @@ export const listDrills = defineRead({
   params: {},
   needs: ["drills"],
   observe: ({ drills }) => drills.recent(),
-  answer: (recentDrills) => {
+  answer: (recentDrills, _args, context) => {
     if (recentDrills.length === 0)
       return notice("info", sentence("There are no recent drills. To start one: `/ops help drill start`"));
     const running = recentDrills.filter(isOngoing);
-    const rows = [...running, ...recentDrills.filter((drill) => !isOngoing(drill)).slice(0, maxShown)].map(
+    const rows = [...running, ...recentDrills.filter((drill) => !isOngoing(drill)).slice(0, rowLimit(context, maxShown))].map(
       (drill): Piece[] => [
         {
           kind: "text",

@@ -63,9 +63,9 @@ export const apps = defineRead({
     );
     return { lists: lists.flat().map((list) => withSuspended(list, suspended)) };
   },
-  answer: (facts) =>
+  answer: (facts, _args, context) =>
     "lists" in facts
-      ? listMessage(facts.lists)
+      ? listMessage(facts.lists, context)
       : message(`${appTitle(facts.app.object)}: ${appRow(facts.app.object).state}`, appParts(facts)),
 });
 

@@ -12,6 +12,8 @@ import { checkSecretAccess, readNeeds, readSummaries } from "./releases/reading.
 
 /** A chart's name is stored only inside the packed release, so only this many are unpacked. */
 const maxChartsRead = 30;
+/** For a pipe. */
+const maxChartsSearched = 200;
 
 const chooseNamespace = (args: { readonly namespace: string | undefined; readonly allNamespaces: boolean }) =>
   args.allNamespaces ? null : (args.namespace ?? null);
@@ -28,7 +30,7 @@ export const helmList = defineRead({
     const cluster = clusterFor(clusters, args.cluster);
     return isRefusal(cluster) ? cluster : [scopeIn(cluster, chooseNamespace(args))];
   },
-  observe: async (ports, args) => {
+  observe: async (ports, args, { isFiltered }) => {
     const cluster = clusterFor(ports.clusters, args.cluster);
     if (isRefusal(cluster)) return cluster;
     const namespace = chooseNamespace(args);
@@ -43,7 +45,7 @@ export const helmList = defineRead({
     if (isRefusal(all)) return all;
     const heads = all.toSorted((a, b) => Number(a.status === "deployed") - Number(b.status === "deployed"));
     const where = `${namespace === null ? "" : `in ${namespace} `}on ${cluster.info.name}`;
-    return { where, heads, summaries: await readSummaries(helm, heads.slice(0, maxChartsRead)) };
+    return { where, heads, summaries: await readSummaries(helm, heads.slice(0, isFiltered ? maxChartsSearched : maxChartsRead)) };
   },
   answer: ({ where, heads, summaries }, _args, { requestedAt }) => {
     const title = `${heads.length === 0 ? "No " : ""}Helm releases ${where}`;
@@ -60,8 +62,8 @@ export const helmList = defineRead({
     const isProblem = (row: readonly string[]) => row[columns.indexOf("STATUS")] !== "deployed";
     if (rows.length > 0)
       parts.push(phoneTable({ caption: title, columns, rows }, { name: "NAME", verdict: ["STATUS"], isProblem }));
-    if (rows.length > maxChartsRead)
-      parts.push({ kind: "small", text: [`Charts are shown for the first ${maxChartsRead}.`] });
+    if (rows.length > summaries.length)
+      parts.push({ kind: "small", text: [`Charts are shown for the first ${summaries.length}.`] });
     return message(title, parts);
   },
 });

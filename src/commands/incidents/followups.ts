@@ -37,7 +37,7 @@ export const listFollowUps = defineRead({
     const list = await followUps.list(which, commandContext);
     return isRefusal(list) ? list : { ...list, which, config: incidents.config() };
   },
-  answer: ({ shown, hidden, isCut, which, config }, _, { requestedAt: now, person }) => {
+  answer: ({ shown, hidden, isCut, which, config }, _, { requestedAt: now, person, isFiltered }) => {
     const lines: Text[] = [
       ...shown.map((entry) => followUpLine(entry, { now, config })),
       ...hidden.map((id) => [`${id} is private.`]),
@@ -54,12 +54,12 @@ export const listFollowUps = defineRead({
       first === undefined
         ? "To add one: `/ops followup`"
         : `To finish one: \`/ops followup done ${followUpId(first)}\``;
-    const isLong = lines.length > maxShown;
+    const isLong = !isFiltered && lines.length > maxShown;
     return message(
       title,
       [
         { kind: "text", text: [bold(title)] },
-        ...lines.slice(0, maxShown).map((text): Part => ({ kind: "text", text })),
+        ...lines.slice(0, isLong ? maxShown : undefined).map((text): Part => ({ kind: "text", text })),
         { kind: "small", text: sentence(`${isLong ? "The file has all. " : ""}${hint}`) },
       ],
       isLong ? [{ name: "follow-ups.txt", title, text: lines.map((line) => `${plainText(line)}\n`).join("") }] : [],

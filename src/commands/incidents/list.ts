@@ -48,14 +48,14 @@ export const listIncidents = defineRead({
     ...(await incidentReports.list(requestedAt - since, maxCounted)),
     zone: incidents.config().timeZone,
   }),
-  answer: ({ ongoing, declared, kept, zone }, { service, since: sinceArg }, { requestedAt }) => {
+  answer: ({ ongoing, declared, kept, zone }, { service, since: sinceArg }, { requestedAt, isFiltered }) => {
     const since = sinceArg ?? defaultSinceMs;
     const matchesFilter = (incident: Incident) =>
       service === undefined || matchesService(incident, service.toLowerCase());
     const open = ongoing.filter(matchesFilter).sort((a, b) => sortKey(a).localeCompare(sortKey(b)));
     const ended = declared
       .filter((incident) => matchesFilter(incident) && !isOngoing(incident))
-      .slice(0, maxEndedShown);
+      .slice(0, isFiltered ? undefined : maxEndedShown);
     const title = `${open.length || "No"} open ${plural(open.length, "incident")}${service === undefined ? "" : ` of ${service}`}`;
     const periodLabel = declared.length < maxCounted ? `Last ${formatDuration(since)}` : `Of the newest ${maxCounted}`;
     const { parts, plots } = renderStatistics(
@@ -64,7 +64,8 @@ export const listIncidents = defineRead({
       zone,
     );
     const rows = open.slice(0, maxOpenShown).map((incident) => [renderRow(incident, requestedAt)]);
-    const listed = message(
+    const all = (): Message => message(title, [{ kind: "list", rows: [...open, ...ended].map((incident) => [renderRow(incident, requestedAt)]), toSee: "" }]);
+    const listed = isFiltered ? all() : message(
       title,
       [
         { kind: "text", text: [bold(title)] },

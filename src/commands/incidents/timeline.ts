@@ -25,10 +25,14 @@ export const showTimeline = defineRead({
     const incident = await incidents.find(args.incident, commandContext);
     return isRefusal(incident) ? incident : { incident, entries: await incidents.timeline(incident, maxEntries) };
   },
-  answer: ({ incident, entries }, _, { person: { zone } }) => {
+  answer: ({ incident, entries }, _, { person: { zone }, isFiltered }) => {
     const title = `Timeline of ${incident.id}: ${headline(incident)}`;
     const formatEntry = (entry: TimelineEntry) =>
       `${entry.incident === incident.id ? "" : `(${entry.incident}) `}${entryText(entry)}`;
+    if (isFiltered) {
+      const rows = entries.map((entry): Piece[] => [{ kind: "text", text: [time(entry.at), ` · ${formatEntry(entry)}`] }]);
+      return { ...message(title, [{ kind: "list", rows, toSee: "" }]), isCut: entries.length >= maxEntries };
+    }
     const days = Map.groupBy(entries.slice(-maxShown), ({ at }) => momentText(at, zone).slice(0, 10));
     const parts = [...days].flatMap(([day, dayEntries]): Part[] => [
       { kind: "small", text: [`${day}, ${zone}`] },

@@ -1,5 +1,6 @@
 // `approvals`: lists open requests, starting with those that this person can approve.
 
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { formatState, requesterText, sentenceText } from "../../changes/render/request.ts";
 import { type Button, bold, code, message, type Part, type Piece, type Text } from "../../core/messages/message.ts";
 import { openStates, type Request } from "../../core/records/request.ts";
@@ -30,7 +31,7 @@ export const approvals = defineRead({
     const me = commandContext.person.account.userId;
     const open = await requests.list({
       states: openStates,
-      limit: maxRequests,
+      limit: rowLimit(commandContext, maxRequests),
       ...(args.mine ? { requesterUserId: me } : {}),
     });
     return Promise.all(

@@ -37,5 +37,5 @@ export const rollouts = defineRead({
     );
     return { items: found.flatMap(({ items }) => items), gaps: found.flatMap(({ gaps }) => gaps) };
   },
-  answer: (found: RolloutListing) => render(found),
+  answer: (found: RolloutListing, _args, context) => render(found, context),
 });

@@ -12,7 +12,9 @@ import type { ShownResult } from "../../features/runbooks/model/port.ts";
 import { resultLine, runLine, runMessage } from "../../features/runbooks/model/run-message.ts";
 import { findExitReason } from "../diagnose/log-reason.ts";
 
-const limit = 15;
+const maxShown = 15;
+/** For a pipe. */
+const maxSearched = 500;
 
 type Facts = { readonly all: readonly Run[] } | { readonly run: Run; readonly results: readonly ShownResult[] };
 
@@ -25,6 +27,7 @@ export const listRuns = defineRead({
   params: { run: optionalParsedWord({ ...runIdParam, summary: "a run or a schedule" }, readRunId) },
   needs: ["runbookService"],
   observe: async ({ runbookService }, { run: id }, commandContext): Promise<Facts | Refusal> => {
+    const limit = commandContext.isFiltered ? maxSearched : maxShown;
     if (id === undefined) return { all: await runbookService.runs.list({ limit }) };
     const run = await runbookService.runs.get(id);
     if (run !== null) return { run, results: await runbookService.results(id, commandContext) };
@@ -37,7 +40,7 @@ export const listRuns = defineRead({
       const emptyText = "Nothing has run yet.";
       return facts.all.length === 0
         ? message(emptyText, [{ kind: "text", icon: "info", text: [emptyText] }])
-        : message("The newest runs", facts.all.map(runLine));
+        : { ...message("The newest runs", facts.all.map(runLine)), isCut: facts.all.length === maxSearched };
     }
     const { summary, parts: all } = runMessage(facts.run);
     const parts = all.filter(({ kind }) => kind !== "steps");

@@ -15,6 +15,8 @@ import { runLine } from "../../features/runbooks/model/run-message.ts";
 import { nextFiveTimes } from "./schedules/repeat.ts";
 
 const maxShown = 15;
+/** For a pipe. Each one costs a query and its next times. */
+const maxSearched = 200;
 
 export const listSchedules = defineRead({
   name: "schedules",
@@ -24,11 +26,11 @@ export const listSchedules = defineRead({
   examples: ["schedules", "schedules r-4k7m2qx"],
   params: { schedule: optionalParsedWord(scheduleParam, readRequestId) },
   needs: ["runbookService"],
-  observe: async ({ runbookService }, { schedule: id }, { requestedAt }) => {
+  observe: async ({ runbookService }, { schedule: id }, { requestedAt, isFiltered }) => {
     const single = id === undefined ? null : await runbookService.schedules.get(id);
     if (id !== undefined && (single === null || single.nextAt === null)) return noSuchSchedule(id);
     const all = await mapConcurrently(
-      single === null ? await runbookService.schedules.active(maxShown) : [single],
+      single === null ? await runbookService.schedules.active(isFiltered ? maxSearched : maxShown) : [single],
       4,
       async (found) => ({
         ...found,

@@ -1,5 +1,6 @@
 // `certificates`: shows when certificates expire, the most urgent first.
 
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { gapParts } from "../../changes/render/gaps.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { message, type Piece } from "../../core/messages/message.ts";
@@ -43,13 +44,13 @@ export const certificates = defineRead({
       object.kind.group === "" ? secret === shortName(object) : fullName(ref) === fullName(object);
     return { ...found, items: found.items.filter(isTarget) };
   },
-  answer(found, _args, { requestedAt: now }) {
+  answer(found, _args, { requestedAt: now, isFiltered = false }) {
     const all = found.items
       .map((held) => ({ held, problem: findProblem(held, now), endsAt: expiryTime(held) ?? 0 }))
       .sort((a, b) => Number(a.problem === null) - Number(b.problem === null) || a.endsAt - b.endsAt);
     const problemCount = all.filter(({ problem }) => problem !== null).length;
     const title = formatSurveyTitle("Certificates", found, problemCount);
-    const rows = all.slice(0, maxRows).map(({ held, problem }) => renderRow(held, problem, now));
+    const rows = all.slice(0, rowLimit({ isFiltered }, maxRows)).map(({ held, problem }) => renderRow(held, problem, now));
     return message(title, [
       { kind: "heading", icon: problemCount + found.gaps.length > 0 ? "warn" : "ok", text: title },
       { kind: "list", rows, others: all.length - rows.length, toSee: "To see them, name a namespace." },

@@ -1,5 +1,6 @@
 // `secrets`: shows the names, ages and sync state of Secrets, or who uses one Secret. It never shows a value.
 
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { gapParts } from "../../changes/render/gaps.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { code, type Message, message, type Piece } from "../../core/messages/message.ts";
@@ -45,9 +46,9 @@ export const secrets = defineRead({
       "What you may see: `/ops secrets`",
     );
   },
-  answer({ users, ...found }, { verify }, { requestedAt: now }) {
+  answer({ users, ...found }, { verify }, { requestedAt: now, isFiltered = false }) {
     const [secretInfo] = found.items;
-    if (users === undefined || secretInfo === undefined) return renderList(found, now);
+    if (users === undefined || secretInfo === undefined) return renderList(found, now, rowLimit({ isFiltered }, maxRows));
     if (!verify) return renderSecret(secretInfo, users, { gaps: found.gaps, now });
     const text = `Verified: no pod keeps an old value of ${secretInfo.name}.`;
     return checkRotated(secretInfo, users) ?? message(text, [{ kind: "text", icon: "ok", text: [text] }]);
@@ -55,13 +56,13 @@ export const secrets = defineRead({
 });
 
 /** Failing Secrets come first, then the least recently written. */
-function renderList(found: Survey<SecretInfo>, now: number): Message {
+function renderList(found: Survey<SecretInfo>, now: number, limit: number): Message {
   const all = found.items.toSorted(
     (a, b) => Number(isFailing(b)) - Number(isFailing(a)) || (a.written ?? now) - (b.written ?? now),
   );
   const failingCount = all.filter(isFailing).length;
   const title = formatSurveyTitle("Secrets", found, failingCount);
-  const rows = all.slice(0, maxRows).map((secret) => renderRow(secret, now));
+  const rows = all.slice(0, limit).map((secret) => renderRow(secret, now));
   return message(title, [
     { kind: "heading", icon: failingCount + found.gaps.length > 0 ? "warn" : "ok", text: title },
     { kind: "list", rows, others: all.length - rows.length, toSee: "To see them, name a namespace or a Secret." },

@@ -1,5 +1,6 @@
 // `spark list`: lists Spark applications and schedules, failing ones first.
 
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { mapAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, typedName } from "../../core/kube/kube.ts";
 import { bold, type Message, message, type Piece } from "../../core/messages/message.ts";
@@ -50,7 +51,7 @@ export const sparkList = defineRead({
     ).flat();
     return { items: found.flatMap(({ items }) => items), gaps: found.flatMap(({ gaps }) => gaps), now: clock.now() };
   },
-  answer: (found) => render(found, found.now),
+  answer: (found, _args, context) => render(found, found.now, rowLimit(context, maxShown)),
 });
 
 /** Keeps only the fields that the list shows, because specs are large and there may be thousands. */
@@ -68,7 +69,7 @@ function keepShownFields(object: KubeObject): KubeObject {
 const sortRank = ({ object }: Live): number =>
   isFailing(object) ? 0 : hasEnded(object) ? 3 : isSchedule(object) ? 2 : 1;
 
-function render({ items, gaps }: Found, now: number): Message {
+function render({ items, gaps }: Found, now: number, limit: number): Message {
   const sorted = items.toSorted((a, b) => sortRank(a) - sortRank(b) || newestFirst(a.object, b.object));
   const counts = [...Map.groupBy(sorted, ({ object }) => formatSparkState(object).toLowerCase())].map(
     ([state, all]) => `${all.length} ${state}`,
@@ -76,7 +77,7 @@ function render({ items, gaps }: Found, now: number): Message {
   const emptyTitle =
     gaps.length === 0 ? "There are no Spark applications here." : "No Spark applications could be read.";
   const title = items.length === 0 ? emptyTitle : `Spark: ${counts.join(", ")}`;
-  const shown = sorted.slice(0, maxShown);
+  const shown = sorted.slice(0, limit);
   const choices = shown.map(({ ref }) => ({
     label: `${ref.namespace}/${ref.name}`,
     command: `spark status ${typedName(ref)}`,

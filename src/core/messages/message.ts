@@ -131,6 +131,8 @@ export interface Message {
   readonly repeats?: string | null;
   /** A query found nothing, so its words may have been a name. No surface shows it. */
   readonly isEmpty?: true;
+  /** The listing has more rows than the parts, so a pipe can't search all. No surface shows it. */
+  readonly isCut?: boolean;
   /** The gist of a diagnosis, for an incident's summary, for requests and for watches. No surface shows it. */
   readonly gist?: {
     readonly cause: string | null;

@@ -30,6 +30,8 @@ export interface CommandInput {
   readonly message?: ChatMessage;
   /** The name resolver has already rewritten this text, so it is not resolved again. */
   readonly isReread?: true;
+  /** A pipe followed this text, so only a read may run. */
+  readonly isFiltered?: true;
   /** The field values of a form with `byParams`. They are never parsed as a part of `text`. */
   readonly values?: FormValues;
   /** Set for a change that an agent proposes. */

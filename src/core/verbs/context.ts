@@ -65,6 +65,8 @@ export interface CommandContext {
   readonly isPressed?: boolean;
   /** An agent reads the answer. Programs parse its tables, so they keep their columns and are not laid out for a phone. */
   readonly isForProgram?: boolean;
+  /** A pipe filters the answer. It should have all rows, each of them once, and be marked `isCut` if it does not. */
+  readonly isFiltered?: boolean;
   /** The message that contains the command, or that a shortcut was used on. */
   readonly message?: ChatMessage;
   /** For a read that is a step of a run: what started the run. */

@@ -34,8 +34,9 @@ export const alerts = system.read({
     );
     return { shown, elsewhere, others: others.filter((alert) => !isElsewhere(view, alert)), view };
   },
-  answer: ({ shown, elsewhere, others, view }, { which = "" }, { name, title }) =>
+  answer: ({ shown, elsewhere, others, view }, { which = "" }, { name, title }, { isFiltered = false }) =>
     alertsMessage(shown, {
+      isFiltered,
       which,
       on: { name, title: formatServer(title, view) },
       scope: view.scope,

@@ -35,9 +35,11 @@ export interface AlertsView {
   readonly elsewhere: readonly Alert[];
   /** The alerts that the typed word left out. */
   readonly others: readonly Alert[];
+  /** Each alert gets a row of its own, for a pipe. */
+  readonly isFiltered?: boolean;
 }
 
-export function alertsMessage(found: readonly Alert[], { which, on, scope, elsewhere, others }: AlertsView): Message {
+export function alertsMessage(found: readonly Alert[], { which, on, scope, elsewhere, others, isFiltered }: AlertsView): Message {
   const { active = [], harmless = [] } = Object.groupBy(
     found
       .filter(({ state }) => state === "active")
@@ -66,7 +68,7 @@ export function alertsMessage(found: readonly Alert[], { which, on, scope, elsew
     ]);
   const keyOf = ({ labels }: Alert) =>
     JSON.stringify([labels.alertname, labels.severity, clusterOfLabels([scope], labels)]);
-  const groups = [...Map.groupBy(active, keyOf).values()];
+  const groups = isFiltered ? active.map((alert) => [alert]) : [...Map.groupBy(active, keyOf).values()];
   const count = `${counted(active.length, "alert is", "alerts are")} firing`;
   return message(`${count} on ${on.title}`, [
     { kind: "text", text: [bold(count), ...filterText, ` on ${on.title}`] },

@@ -7,6 +7,9 @@ import { readRef, readWorkflow, repoParam, safeLine, shortSha, showCommand, work
 import { hasFailed, type Run, readRuns } from "./runs.ts";
 import { system } from "./system.ts";
 
+/** The most that GitHub gives in one call. */
+const maxPageSize = 100;
+
 export const workflows = system.read({
   name: "workflows",
   usableBy: ["runbooks", "schedules"],
@@ -19,11 +22,11 @@ export const workflows = system.read({
     failed: onOff("only runs that failed"),
     repo: repoParam,
   },
-  async observe(github, { workflow, branch, failed, repo: repoName }) {
+  async observe(github, { workflow, branch, failed, repo: repoName }, { isFiltered }) {
     const repo = chooseRepository(github, repoName);
     if (isRefusal(repo)) return repo;
     const runs = await readRuns(repo, workflow, {
-      per_page: "10",
+      per_page: String(isFiltered ? maxPageSize : 10),
       ...(branch && { branch }),
       ...(failed && { status: "failure" }),
     });
@@ -36,11 +39,12 @@ export const workflows = system.read({
       label: `${id}: ${state}`,
       command: `${showCommand(name, id)} --instance ${server.name}`,
     }));
-    return message(title, [
+    const answer = message(title, [
       { kind: "text", text: [bold(title)] },
       { kind: "list", rows: runs.map(runRow), toSee: "Name a workflow to see fewer." },
       { kind: "menu", label: "Show a run", choices },
     ]);
+    return { ...answer, isCut: runs.length === maxPageSize };
   },
 });
 

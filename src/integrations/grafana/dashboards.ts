@@ -48,7 +48,7 @@ export const dashboards = system.read({
     return { linked, view, about: text ?? targetName, hasMore: found.length >= maxSearchResults };
   },
   answer: ({ linked, view, about, hasMore }, _args, { title }) =>
-    withClusterNote(answer(linked, { about, hasMore, title }), { title, view }),
+    withClusterNote({ ...answer(linked, { about, hasMore, title }), isCut: hasMore }, { title, view }),
 });
 
 interface AnswerOptions {

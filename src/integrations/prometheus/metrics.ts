@@ -88,14 +88,14 @@ export const metrics = system.read({
     if (found.series.length === 0 && isQueryName(prometheus, query)) return missingTargetRefusal(query);
     return { ...found, range: shown, named: null, limits: [], thresholds: [], place, view: port.view };
   },
-  answer: (result, { query, target, since: requestedMs }, on, { isForProgram = false }) => {
+  answer: (result, { query, target, since: requestedMs }, on, { isForProgram = false, isFiltered = false }) => {
     const { view, named } = result;
     const cluster = target === undefined ? null : targetCluster(target);
     const omitsClusters =
       view.matcher === null && (cluster === null ? view.clusters.length < 2 : !hasOtherCluster(view, cluster));
     const clusters = omitsClusters ? "" : ` (${formatClusters(view)})`;
     const withNote = withClusterNote(
-      seriesMessage({ ...result, query: named?.query ?? query, clusters, on, isForProgram }),
+      seriesMessage({ ...result, query: named?.query ?? query, clusters, on, isForProgram, isFiltered }),
       {
         title: on.title,
         view,

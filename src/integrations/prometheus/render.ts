@@ -1,5 +1,6 @@
 // Renders Prometheus series as a short table, highest first, with their shared labels shown once above it.
 
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 import type { ClusterView } from "../../core/config/cluster-scope.ts";
 import { bold, code, type Message, message, type Part, type Text } from "../../core/messages/message.ts";
 import { phoneTable } from "../../core/messages/phone-table.ts";
@@ -22,6 +23,7 @@ export interface SeriesView extends Omit<MetricsResult, "view"> {
   readonly clusters?: string;
   readonly on: { readonly title: string };
   readonly isForProgram: boolean;
+  readonly isFiltered?: boolean;
 }
 
 /** The number of rows that a phone shows without scrolling. */
@@ -63,7 +65,7 @@ export function seriesMessage(shown: SeriesView): Message {
     summary,
     [
       { kind: "text", text: [...subject, ` ${when}, ${on.title}`] },
-      ...renderTable(series, { unit, isOverTime: range !== null, isForProgram: shown.isForProgram }),
+      ...renderTable(series, { unit, isOverTime: range !== null, isForProgram: shown.isForProgram, limit: rowLimit(shown, maxRows) }),
       ...limitText(limits, unit),
       ...warningParts,
     ],
@@ -78,13 +80,14 @@ function renderTable(
     unit,
     isOverTime,
     isForProgram,
-  }: { readonly unit: Unit; readonly isOverTime: boolean; readonly isForProgram: boolean },
+    limit,
+  }: { readonly unit: Unit; readonly isOverTime: boolean; readonly isForProgram: boolean; readonly limit: number },
 ): readonly Part[] {
   const { shared, label, seriesName } = compareSeriesLabels(series);
   const labels: readonly Part[] = shared.length === 0 ? [] : [{ kind: "small", text: [labelText(shared)] }];
   const [only] = series;
   if (only !== undefined && series.length === 1 && !isForProgram) return [...labels, ...renderTrend(only, unit)];
-  const shown = series.slice(0, maxRows);
+  const shown = series.slice(0, limit);
   const rows = shown.map((row) => [seriesName(row), lastText(row, unit), ...(isOverTime ? trendCells(row, unit) : [])]);
   const columns = [label?.toUpperCase() ?? "SERIES", ...(isOverTime ? ["LAST", "HIGH", "LOW", "COURSE"] : ["VALUE"])];
   const more = series.length - shown.length;

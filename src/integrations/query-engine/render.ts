@@ -15,6 +15,8 @@ interface ListContext {
   readonly instance: string;
   /** The number of queries that `--over` and `--user` filtered out. */
   readonly leftOut: number;
+  /** A pipe gets all queries as one list. */
+  readonly isFiltered?: boolean;
 }
 
 /** How many running and how many queued queries are written out, and how many more of each are folded away. */
@@ -30,6 +32,8 @@ export function queriesMessage(queries: readonly Query[], context: ListContext):
     ...(queries.length === 0 ? [] : ["Values and comments are left out of each query's text."]),
     ...(context.leftOut === 0 ? [] : [`Not counted: ${context.leftOut} that your filter leaves out.`]),
   ];
+  if (context.isFiltered)
+    return message(title, [{ kind: "heading", text: title }, { kind: "list", rows: [...running, ...queued].map(renderQuery), toSee: "" }]);
   const shown = [...running.slice(0, maxRunning), ...queued.slice(0, maxQueued)];
   const rest = [...running.slice(maxRunning).slice(0, maxFolded), ...queued.slice(maxQueued).slice(0, maxFolded)];
   return message(title, [

@@ -23,6 +23,13 @@ import { plainLine } from "./log-text.ts";
 
 export const logMessage = (found: FoundLogs): Message => withGapsFirst(linesMessage(found), found.gaps);
 
+/** For a pipe: only the lines that were read, without the patterns and the plot of all that were found. */
+export function newestLinesMessage(found: FoundLogs): Message {
+  const isCut = (found.perMinute?.reduce((sum, count) => sum + count, 0) ?? Number.POSITIVE_INFINITY) > found.lines.length;
+  const answer = logMessage({ ...found, patterns: [] });
+  return { ...answer, attachments: [], isCut };
+}
+
 function linesMessage(found: FoundLogs): Message {
   const { lines, perMinute, query, where, server, gaps = [] } = found;
   const period = `over the last ${formatDuration(Math.floor((query.untilMs - query.fromMs) / minuteMs) * minuteMs)}`;
@@ -60,6 +67,7 @@ function formatSearchHint({ text, level }: LogSearchQuery): string {
   const intendedLevel =
     level === null ? logLevels.find((name) => name === text.toLowerCase().replace(/s$/, "")) : undefined;
   if (intendedLevel !== undefined) return `search by level with --level ${intendedLevel}`;
+  if (/["|]/.test(text)) return "put all of the text to look for in one pair of quotes";
   return text === "" ? "leave --level out" : "give fewer words, as they stand in the line";
 }
 

@@ -3,7 +3,7 @@
 import { at, type Json, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
 import { foldParts } from "../../../core/messages/folded.ts";
-import { bold, type Piece, time } from "../../../core/messages/message.ts";
+import { bold, type List, type Piece, time } from "../../../core/messages/message.ts";
 import { phoneTable } from "../../../core/messages/phone-table.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
@@ -131,17 +131,7 @@ export function eventParts(events: readonly EventLine[], withObjects: boolean): 
   const shown = (warnings.length > 0 ? warnings : other).slice(0, maxEventsShown);
   const rest = [...warnings, ...other].slice(shown.length);
   const objectCells = (event: EventLine): readonly string[] => (withObjects ? [formatObject(event)] : []);
-  const lines = shown.flatMap((event): readonly Piece[] => [
-    {
-      kind: "text",
-      ...(event.type === "Warning" ? { icon: "warn" } : {}),
-      text: [bold(formatReason(event)), `: ${event.text}`],
-    },
-    {
-      kind: "small",
-      text: [...objectCells(event).map((name) => `${name} · `), event.at === 0 ? "unknown" : time(event.at)],
-    },
-  ]);
+  const lines = shown.flatMap((event) => renderEvent(event, objectCells(event)));
   if (rest.length === 0) return lines;
   const moreWarnings = Math.max(0, warnings.length - shown.length);
   const title = `${counted(rest.length, "more event")}${moreWarnings === 0 ? "" : `, with ${counted(moreWarnings, "warning")}`}`;
@@ -149,6 +139,22 @@ export function eventParts(events: readonly EventLine[], withObjects: boolean): 
   const rows = rest.map((event) => [markedReason(event), event.text, ...objectCells(event), formatLastSeen(event)]);
   return [...lines, ...foldParts(title, [phoneTable({ caption: title, columns, rows }, { verdict: ["REASON"] })])];
 }
+
+const renderEvent = (event: EventLine, labels: readonly string[]): readonly Piece[] => [
+  {
+    kind: "text",
+    ...(event.type === "Warning" ? { icon: "warn" } : {}),
+    text: [bold(formatReason(event)), `: ${event.text}`],
+  },
+  { kind: "small", text: [...labels.map((label) => `${label} · `), event.at === 0 ? "unknown" : time(event.at)] },
+];
+
+/** Renders all events as one list, for a pipe. It names their types, for which kubectl's users grep. */
+export const eventList = (events: readonly EventLine[]): List => ({
+  kind: "list",
+  rows: events.map((event) => renderEvent(event, [event.type, formatObject(event)])),
+  toSee: "They are older.",
+});
 
 /** Renders all events in order as one table, for programs. */
 export function eventTable(events: readonly EventLine[], withObjects: boolean): readonly Piece[] {

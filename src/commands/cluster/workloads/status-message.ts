@@ -49,6 +49,26 @@ export function render(statuses: readonly ClusterStatus[], isForProgram = false)
   return fresh;
 }
 
+/** For a pipe: every workload, failed run and pod in trouble as a row of one table for each cluster. */
+export function renderAll(statuses: readonly ClusterStatus[]): Message {
+  const parts = statuses.flatMap((status): readonly Part[] => {
+    const { overview, scope, failed = [], unread = [] } = status;
+    if (overview === null) return renderUnknown(status);
+    const rows = [
+      ...[...unhealthyWorkloads(overview), ...overview.workloads.filter(isHealthy)].map((row) => renderRow(row, scope.kind)),
+      ...failed.map(({ object: { namespace, kind, name } }) => [`${namespace}/${kind.singular}/${name}`, "", "failed", ""]),
+      ...overview.troubled.map(({ namespace, name, reason }) => [`${namespace}/pod/${name}`, "", reason, ""]),
+    ];
+    return [
+      { kind: "heading", text: `${formatTitle(status)}${formatEnvironment(status)}` },
+      ...staleWarningParts(status, overview),
+      phoneTable({ caption: formatTitle(status), columns, rows }, { verdict: ["HEALTH"] }),
+      ...(unread.length > 0 ? [{ kind: "small", text: [`Not read, or not all of them: ${unread.join(", ")}.`] } as const] : []),
+    ];
+  });
+  return { ...message("Status", parts), isCut: statuses.some(({ overview }) => overview?.isPartial === true) };
+}
+
 function isSame(status: ClusterStatus, other: ClusterStatus | undefined): boolean {
   const { cluster, overview, isLoading } = status;
   return (

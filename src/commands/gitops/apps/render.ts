@@ -1,5 +1,7 @@
 // Renders GitOps apps: a list with the worst first, or the details of one app.
 
+import type { CommandContext } from "../../../core/verbs/context.ts";
+import { rowLimit } from "../../../core/verbs/row-limit.ts";
 import { type JsonObject, textAt } from "../../../core/json/json.ts";
 import { type AppRow, appStates } from "../../../core/kube/gitops-app.ts";
 import { fullName, type Locator } from "../../../core/kube/kube.ts";
@@ -55,15 +57,16 @@ const rowPart = (name: string, { state, revision, why }: AppRow): Piece => ({
   text: [bold(name), `: ${state}${revision && ` (${revision})`}${why && `\n${why}`}`],
 });
 
-export function listMessage(lists: readonly AppList[]): Message {
+export function listMessage(lists: readonly AppList[], context: Pick<CommandContext, "isFiltered"> = {}): Message {
+  const limit = rowLimit(context, maxShown);
   const all = lists.flatMap(({ of, rows }) => (of === null ? [] : rows.map((row) => ({ of, row }))));
   const gaps = [...new Set(lists.flatMap((list) => list.gaps))];
   const groups = appStates.map((state) => ({ state, found: all.filter(({ row }) => row.state === state) }));
   const counts = groups.filter(({ found }) => found.length > 0).map(({ state, found }) => `${found.length} ${state}`);
   const summary = `Apps${gaps.length > 0 ? " (incomplete)" : ""}: ${counts.join(", ") || "no Argo CD or Flux apps found"}`;
   const rows = groups
-    .flatMap(({ found }) => found.slice(0, maxShown))
-    .slice(0, maxShown)
+    .flatMap(({ found }) => found.slice(0, limit))
+    .slice(0, limit)
     .map(({ of, row }) => [rowPart(`${row.namespace}/${row.name} on ${of.cluster}`, row)]);
   return message(summary, [
     { kind: "heading", text: summary },

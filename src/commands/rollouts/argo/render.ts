@@ -1,4 +1,6 @@
 // Renders the answer of `rollouts`, starting with the Rollouts that need attention.
+import type { CommandContext } from "../../../core/verbs/context.ts";
+import { rowLimit } from "../../../core/verbs/row-limit.ts";
 import { gapParts } from "../../../changes/render/gaps.ts";
 import { mapAt } from "../../../core/json/json.ts";
 import { type KubeObject, typedName } from "../../../core/kube/kube.ts";
@@ -35,7 +37,7 @@ export function withoutLargeFields(object: KubeObject): KubeObject {
   return { ...object, metadata, spec };
 }
 
-export function render({ items, gaps }: RolloutListing): Message {
+export function render({ items, gaps }: RolloutListing, context: Pick<CommandContext, "isFiltered"> = {}): Message {
   const all = items
     .map((live) => ({ live, state: rolloutState(live.object) }))
     .sort((a, b) => stateOrder.indexOf(stateLabel(a.state)) - stateOrder.indexOf(stateLabel(b.state)));
@@ -50,7 +52,7 @@ export function render({ items, gaps }: RolloutListing): Message {
       ...parts,
       { kind: "text", text: ["This lists Argo Rollouts. For Deployments: `/ops status`"] },
     ]);
-  const rows = all.slice(0, maxRows).map(({ live, state }) => renderRow(live, state));
+  const rows = all.slice(0, rowLimit(context, maxRows)).map(({ live, state }) => renderRow(live, state));
   parts.push({ kind: "list", rows, others: all.length - rows.length, toSee: "To see one: `/ops rollouts NAME`" });
   const { steps, step } = first.state;
   if (all.length === 1 && step < steps.length)

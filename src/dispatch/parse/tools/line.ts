@@ -57,16 +57,10 @@ export function readLine(all: readonly string[], { valueFlags, verbValueFlags }:
       left.unshift(`-${joined}`);
     }
   }
-  return { words, flags: [...flags, ...pipeAsFlags(end === -1 ? [] : all.slice(end))] };
+  return { words, flags: [...flags, ...shellRest(end === -1 ? [] : all.slice(end))] };
 }
 
-/** Translates `| grep ERROR` and `| tail -20` into the flags --grep and --tail. */
-function pipeAsFlags(words: readonly string[]): Line["flags"] {
-  if (words[0] === undefined || words[0] === "--") return [];
-  const [, program = "", ...others] = words;
-  const pattern = others.find((word) => !word.startsWith("-"));
-  if (words[0] === "|" && /^e?grep$/.test(program) && pattern !== undefined && !others.includes("-v"))
-    return [["grep", pattern]];
-  const count = /\d+/.exec(others.join(" "))?.[0] ?? "10";
-  return words[0] === "|" && program === "tail" ? [["tail", count]] : [[`${words[0]} ${program}`, null]];
+/** Names what follows the command, such as `&& echo`, as a flag that no verb has. Dispatch has taken off a pipe before. */
+function shellRest([operator, program = ""]: readonly string[]): Line["flags"] {
+  return operator === undefined || operator === "--" ? [] : [[`${operator} ${program}`, null]];
 }

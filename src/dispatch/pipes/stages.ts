@@ -1,0 +1,116 @@
+// Reads the stages of a pipe: grep, head, tail and wc -l, with the options that people use on a listing.
+
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { knownStage } from "./split.ts";
+
+export interface Grep {
+  readonly kind: "grep";
+  /** A row matches if any of them does. */
+  readonly patterns: readonly string[];
+  /** Its options without a value, by their letters. */
+  readonly options: ReadonlySet<string>;
+  /** How many rows around a match are kept too. */
+  readonly before: number;
+  readonly after: number;
+}
+
+export type Stage =
+  | Grep
+  /** `from` is `tail -n +N`. */
+  | { readonly kind: "head" | "tail" | "from"; readonly count: number }
+  | { readonly kind: "count" };
+
+export interface Pipe {
+  readonly stages: readonly Stage[];
+  /** The text of these stages. */
+  readonly text: string;
+  /** The first stage that the bot can't run, and all after it. "" if there is none. */
+  readonly leftOut: string;
+}
+
+const maxStages = 5;
+const maxPipeLength = 400;
+
+/** A word with its quoted part. A bar within a word is part of it, as in `grep -E a|b`, unless a program follows. */
+const wordPattern = /\||(?:-e|--\w+=)?(["'`]).*?\1(?![^\s|])|(?:[^\s|]|(?<=\\)\||\|(?![ef]?grep\b|(?:head|tail|wc)(?!\S)|\s|$))+/g;
+
+export function readPipe(text: string): Pipe | Refusal {
+  if (text.length > maxPipeLength)
+    return refuse("too-long", `A pipe may have ${maxPipeLength} characters.`, "Use a shorter pattern.");
+  const words = [...text.matchAll(wordPattern)];
+  const starts = words.filter(([word]) => word === "|").map(({ index }) => index);
+  if (starts.length > maxStages) return refuse("too-long", `A pipe may have ${maxStages} stages.`, "Leave some out.");
+  const stages: Stage[] = [];
+  for (const [at, start] of starts.entries()) {
+    const end = starts[at + 1] ?? text.length;
+    if (!knownStage.test(text.slice(start, end)) || stages.at(-1)?.kind === "count")
+      return { stages, text: text.slice(0, start).trim(), leftOut: text.slice(start) };
+    const [program = "", ...args] = words.filter(({ index }) => index > start && index < end).map(([word]) => word);
+    const read = readStage(program.toLowerCase(), args);
+    if (isRefusal(read)) return read;
+    stages.push(...read);
+  }
+  return { stages, text, leftOut: "" };
+}
+
+function readStage(program: string, args: readonly string[]): readonly Stage[] | Refusal {
+  const typed = args.join(" ");
+  if (program === "wc")
+    return /^(?:-l|--lines|)$/.test(typed)
+      ? [{ kind: "count" }]
+      : refuse("bad-argument", `wc counts only rows here, and does not take “${typed}”.`, "Write `| wc -l`.");
+  if (program !== "head" && program !== "tail") return readGrep(program, args);
+  const [found, plus, count = "10"] = /^(?:(?:-n ?|--lines[= ]|-)?(\+)?(\d{1,6}))?$/.exec(typed) ?? [];
+  if (found === undefined || (plus !== undefined && program === "head"))
+    return refuse("bad-argument", `${program} takes a number of rows, not “${typed}”.`, `Write \`| ${program} -5\`.`);
+  return [{ kind: plus === undefined ? program : "from", count: Number(count) }];
+}
+
+const longOptions: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    "ignore-case": "i",
+    "invert-match": "v",
+    "extended-regexp": "E",
+    "fixed-strings": "F",
+    "word-regexp": "w",
+    count: "c",
+    regexp: "e",
+    context: "C",
+    "after-context": "A",
+    "before-context": "B",
+  }),
+);
+
+const grepHint = "It takes -i, -v, -E, -F, -w, -c, -e, -A, -B and -C. The command's own flags go before the |.";
+
+function readGrep(program: string, args: readonly string[]): readonly Stage[] | Refusal {
+  const options = new Set(program === "grep" ? [] : [program.charAt(0).toUpperCase()]);
+  const [patterns, words, left]: [string[], string[], string[]] = [[], [], [...args]];
+  const around = { A: 0, B: 0, C: 0 };
+  for (let word = left.shift(); word !== undefined; word = left.shift()) {
+    if (word === "--") words.push(...left.splice(0));
+    else if (!/^-./.test(word)) words.push(word);
+    else if (!/^--(?:colou?r\b|line-buffered$)/.test(word)) {
+      const short = word.replace(/^--([a-z-]+)=?/, (whole, name: string) => `-${longOptions.get(name) ?? whole}`);
+      const [found, letters = "", valued, joined] = /^-([ivEFPwc]*)(?:([eABC])(.*))?$/s.exec(short) ?? [];
+      if (found === undefined) return refuse("unknown-flag", `grep has no option ${word} here.`, grepHint);
+      for (const letter of letters) options.add(letter === "P" ? "E" : letter);
+      const value = valued === undefined ? "" : joined || (left.shift() ?? "");
+      if (valued === "e") patterns.push(value);
+      else if (valued === "A" || valued === "B" || valued === "C") around[valued] = Number(/^\d{1,3}$/.exec(value)?.[0]);
+    }
+  }
+  if (Object.values(around).some(Number.isNaN))
+    return refuse("bad-argument", "grep's -A, -B and -C take a number of rows.", "Write `| grep -A 3 WORD`.");
+  if ([...patterns, ...words].some((word) => /^["']/.test(word) && unquoted(word) === word))
+    return refuse("unclosed-quote", "A quote after grep is not closed.", "Close it, or leave the quotes out.");
+  // There are no files, so several words are one text.
+  const all = [...patterns.map(unquoted), ...(words.length === 0 ? [] : [words.map(unquoted).join(" ")])];
+  if (all.length === 0 || patterns.includes(""))
+    return refuse("missing-argument", "grep needs a text to look for.", "Write `| grep WORD`.");
+  const [before, after] = [around.B || around.C, around.A || around.C];
+  const grep: Grep = { kind: "grep", patterns: all, options, before, after };
+  return options.has("c") ? [grep, { kind: "count" }] : [grep];
+}
+
+const unquoted = (word: string): string => /^(["'`])(.*)\1$/s.exec(word)?.[2] ?? word;
