@@ -2,7 +2,7 @@
 
 import { formatLastPeriod, type Period, retentionGaps } from "../../core/messages/kept-period.ts";
 import type { Attachment, Part, Piece } from "../../core/messages/message.ts";
-import { bold, message } from "../../core/messages/message.ts";
+import { type Message, bold, message } from "../../core/messages/message.ts";
 import { withGapsFirst } from "../../core/messages/partial-period.ts";
 import type { KeptSince } from "../../core/ports/requests.ts";
 import type { Incident } from "../../core/records/incident.ts";

@@ -1,7 +1,7 @@
 // `incident timeline`: shows an incident's newest entries, and attaches the full timeline as a file.
 
 import type { Part } from "../../core/messages/message.ts";
-import { bold, code, message } from "../../core/messages/message.ts";
+import { type Piece, time, bold, code, message } from "../../core/messages/message.ts";
 import type { TimelineEntry } from "../../core/records/incident.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";

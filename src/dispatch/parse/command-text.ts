@@ -26,7 +26,7 @@ export function commandText(action: AnyAction, typed: Readonly<Record<string, st
     if (param.place === "switch") words.push(`--${flagName(key)}`);
     else if (param.place === "verbatim") last.push("--", param.spell?.(value) ?? value);
     else if (param.place === "flag" && param.after === undefined) words.push(`--${flagName(key)}`, quoted(value));
-    else if (param.place === "rest") words.push(trailingParam(action, key) === null ? value : inQuotes(value));
+    else if (param.place === "rest") words.push(needsQuotes(action, key, value) ? inQuotes(value) : value);
     else words.push(quoted(value));
   }
   const { cluster = null, namespace = null } = more.place ?? {};
@@ -72,6 +72,9 @@ function quoted(value: string): string {
 export function trailingParam({ params }: AnyAction, text: string): string | null {
   return Object.entries(params).find(([, { target }]) => target?.endsText === text)?.[0] ?? null;
 }
+
+const needsQuotes = (action: AnyAction, key: string, text: string): boolean =>
+  trailingParam(action, key) !== null || (action.params[key]?.isProse === true && /(?<!\S)--[a-z]|^inc-\d/i.test(text));
 
 /** Quotes the text, so that it is parsed as the same text again. */
 export function inQuotes(text: string): string {

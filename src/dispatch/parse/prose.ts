@@ -1,5 +1,6 @@
 // Separates a verb's own flags from free text such as a note, in which quotes and dashes are ordinary text.
 
+import { maskQuoted } from "../../core/text/quoted.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { FlagsAndText } from "./as-typed.ts";
@@ -19,8 +20,15 @@ export function splitFlagsFromProse({ params }: AnyAction, typed: readonly strin
   const flags: string[] = [];
   const text: string[] = [];
   const words = typed.filter((word) => word !== "");
+  const masked = maskQuoted(words.join(" "));
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
     const name = (word.split("=")[0] ?? "").toLowerCase();
+    const isQuoted = word.startsWith("-") && masked[masked.length - [word, ...words].join(" ").length] === "_";
+    // Even in quotes, --private never becomes a word of a public title.
+    if (isQuoted && !(known.has("--private") && resembles(name, new Map([["--private", "switch"]])))) {
+      text.push(word);
+      continue;
+    }
     const place = known.get(name);
     // A form's one field comes last, in quotes.
     if (place === "field" && text.length === 0)

@@ -1,5 +1,7 @@
 // Finds the times and the conditions in a line, so that none is taken for a reason, a number or a name.
 
+import { maskQuoted } from "../../core/text/quoted.ts";
+
 export interface TimePhrase {
   /** `time` and `condition` put off the start. `end` says how long it lasts. `other` looks back, or sets a deadline. */
   readonly kind: "time" | "condition" | "end" | "other";
@@ -73,7 +75,7 @@ export const maxLength = 400;
 /** Returns the times in order. Quoted text and flag values are skipped. */
 export function findTimes(line: string): readonly TimePhrase[] {
   const text = line.slice(0, maxLength);
-  const masked = text
+  const masked = maskQuoted(text)
     .replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase())
     .replaceAll(/"[^"]*"|(?<!\S)--(?:since|until|from|for|every|ends|due) \S+/g, (kept) => "_".repeat(kept.length));
   const found: TimePhrase[] = [];

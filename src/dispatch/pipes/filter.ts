@@ -3,6 +3,7 @@
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { mapMessage } from "../../core/messages/map-message.ts";
 import { bold, code, type Message, message, type Part, type Span } from "../../core/messages/message.ts";
+import { allButtons } from "../../core/messages/pieces.ts";
 import { plainText } from "../../core/messages/plain-text.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { redact } from "../../core/secrets/secrets.ts";
@@ -37,7 +38,7 @@ export async function filterAnswer(whole: Message, pipe: Pipe, reader: Reader): 
   const kept = new Set(isCount ? [] : selected.kept);
   let index = 0;
   const parts = keepRows(answer.parts, () => kept.has(index++));
-  const title = formatCount(selected, rows.length);
+  const title = formatCount(isCount && selected.matched !== null ? { ...selected, matched: selected.kept.length } : selected, rows.length);
   const unknown = [...names.values()].filter((name) => name === null).length;
   const files = whole.attachments.map(({ title }) => title).join(", ");
   return message(title, [
@@ -54,14 +55,20 @@ export async function filterAnswer(whole: Message, pipe: Pipe, reader: Reader): 
 const warning = (...text: readonly Span[]): Part => ({ kind: "text", icon: "warn", text });
 const small = (...text: readonly Span[]): Part => ({ kind: "small", text });
 
-const isCut = (answer: Message): boolean =>
-  answer.isCut === true || answer.parts.some((part) => part.kind === "list" && (part.others ?? 0) > 0);
+const isCut = (answer: Message): boolean => answer.isCut === true || answer.parts.some(leadsToMoreRows);
+
+function leadsToMoreRows(part: Part): boolean {
+  if (part.kind === "list") return (part.others ?? 0) > 0;
+  if (part.kind === "menu") return part.choices.some(({ command }) => command.includes("--page"));
+  const buttons = part.kind === "buttons" ? allButtons(part) : [];
+  return buttons.some(({ action, value }) => action === "next-page" || value.includes("--page"));
+}
 
 function formatCount({ kept, matched }: Selection, total: number): string {
   const all = counted(total, "row");
   if (matched === null) return kept.length === total ? all : `${kept.length} of ${all}`;
   const shown = kept.length === matched ? "" : `, ${kept.length} shown`;
-  return `${matched} of ${all} ${matched === 1 ? "matches" : "match"}${shown}`;
+  return `${matched} of ${all} ${matched === 1 || total === 1 ? "matches" : "match"}${shown}`;
 }
 
 /** A phone capitalises words, and `a|b` needs -E. */

@@ -40,7 +40,9 @@ function countTitles(parts: readonly Part[]): number {
   const first = parts[at];
   if (first === undefined) return parts.length;
   const isBold = (text: Text): boolean => text.every((span) => typeof span !== "string" && span.kind === "bold");
-  const isTitle = first.kind === "text" && (parts.length === at + 1 || first.icon !== undefined || isBold(first.text));
+  const hasIcon = (part: Part): boolean => part.kind === "text" && part.icon !== undefined;
+  const standsOut = hasIcon(first) && !parts.slice(at + 1).some(hasIcon);
+  const isTitle = first.kind === "text" && (parts.length === at + 1 || standsOut || isBold(first.text));
   return isTitle ? at + 1 : at;
 }
 

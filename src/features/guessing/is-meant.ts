@@ -1,5 +1,7 @@
 // Decides whether a line that begins with a verb is a phrase, or a mistyped command that should be refused.
 
+import { findQuotedSearch } from "./quoted-search.ts";
+import { maskQuoted } from "../../core/text/quoted.ts";
 import type { FailedCommand } from "../../dispatch/handling.ts";
 import { isQuestion } from "../../dispatch/inexact-text.ts";
 import { findException } from "../../dispatch/parse/extra-words.ts";
@@ -10,7 +12,7 @@ import type { Understood } from "./phrases/understand.ts";
 export function isCommandLine({ parsed, code }: FailedCommand, text: string): boolean {
   if (code === "no-such-verb") return false;
   const hasProse = "action" in parsed && Object.values(parsed.action.params).some(({ isProse }) => isProse);
-  return hasProse || /=|(?<!\S)--?[a-z]/i.test(text.replace(/\bbecause\b.*/is, ""));
+  return hasProse || /=|(?<!\S)--?[a-z]/i.test(maskQuoted(text).replace(/\bbecause\b.*/is, ""));
 }
 
 interface LineReadings {
@@ -32,6 +34,8 @@ export function prefersPhrase(
   { text, typed, meant, isRefused }: LineReadings,
   { isExplained, cues }: Understood,
 ): boolean {
+  const search = findQuotedSearch(typed);
+  if (search !== null) return Object.values(meant.typed).includes(search.quoted) && (isExplained || search.namesLogs);
   if (meant.action === typed.action) {
     // The phrase's reading of `status nowhere` or `grant me admin for ages` would drop exactly the word that is wrong.
     const keptText = [...Object.values(meant.typed), meant.cluster, meant.namespace].join(" ");

@@ -1,6 +1,7 @@
 // Reads a line once more after it was refused as typed: as another tool's line, with inexact names, or as a phrase.
 // An exact command never gets here, so it costs nothing and keeps its meaning.
 
+import { findQuotedSearch } from "./quoted-search.ts";
 import type { CommandInput, Reply } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { CommandDeps, FailedCommand } from "../../dispatch/handling.ts";
@@ -46,6 +47,7 @@ export async function reread(commandDeps: CommandDeps, failed: FailedCommand): P
   };
   const tryParts = async () => (mayHaveParts(failed) ? withLine(replyByParts) : null);
   const tryPhrase = async () => (isCommandLine(failed, typedPhrase(failed)) ? null : withLine(replyToPhrase));
+  if (!isRefusal(parsed) && findQuotedSearch(parsed) !== null) return withLine(replyToPhrase);
   if (code === null) {
     const skipped = findSkippedWords(input.text);
     if (skipped.length > 0)
@@ -80,7 +82,7 @@ const stopWordPattern =
 
 /** Whether the line is valid but would not do what it says. */
 export const wouldBeMisread = (parsed: Parsed, input: CommandInput): boolean =>
-  looksInexact(parsed) || hasStopWords(parsed, input) || findSkippedWords(input.text).length > 0;
+  looksInexact(parsed) || findQuotedSearch(parsed) !== null || hasStopWords(parsed, input) || findSkippedWords(input.text).length > 0;
 
 /** `alerts for checkout` would look for the word “for”. */
 function hasStopWords({ action, typed }: Parsed, { text }: CommandInput): boolean {

@@ -23,10 +23,10 @@ export const queries = system.read({
     const all = await coordinator.active();
     return isRefusal(all) ? all : { all, product: coordinator.product, cluster: coordinator.workers.name };
   },
-  answer: ({ all, ...engine }, { over = 0, user }, { name: instance }) => {
+  answer: ({ all, ...engine }, { over = 0, user }, { name: instance }, { isFiltered = false }) => {
     const matching = all.filter(
       (query) => query.elapsedMs >= over && (user === undefined || query.user.toLowerCase() === user.toLowerCase()),
     );
-    return queriesMessage(matching, { ...engine, instance, leftOut: all.length - matching.length });
+    return queriesMessage(matching, { ...engine, instance, isFiltered, leftOut: all.length - matching.length });
   },
 });

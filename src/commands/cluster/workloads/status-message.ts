@@ -64,9 +64,10 @@ export function renderAll(statuses: readonly ClusterStatus[]): Message {
       ...staleWarningParts(status, overview),
       phoneTable({ caption: formatTitle(status), columns, rows }, { verdict: ["HEALTH"] }),
       ...(unread.length > 0 ? [{ kind: "small", text: [`Not read, or not all of them: ${unread.join(", ")}.`] } as const] : []),
+      ...(overview.isPartial ? [{ kind: "small", text: ["Only what you may list on this cluster."] } as const] : []),
     ];
   });
-  return { ...message("Status", parts), isCut: statuses.some(({ overview }) => overview?.isPartial === true) };
+  return message("Status", parts);
 }
 
 function isSame(status: ClusterStatus, other: ClusterStatus | undefined): boolean {

@@ -63,6 +63,12 @@ function findFreeText({ match, phrase }: Candidate, key: string, explained: read
   const end = Math.max(...match.cues.map(({ to }) => to));
   const start = words.findIndex((word) => word.from >= end && !explained.includes(word) && !joiners.test(word.text));
   const rest = start === -1 ? [] : words.slice(/^(?:the|an?)$/.test(words[start - 1]?.text ?? "") ? start - 1 : start);
+  const [quoted, ...after] = rest;
+  const isPlace = (word: Word): boolean =>
+    joiners.test(word.text) || explained.includes(word) || phrase.mentions.some(({ words, names }) => names.length > 0 && words.includes(word));
+  // In “an incident called "x" for cart”, the words after the quotes are no part of the title.
+  if (quoted?.value?.kind === "QUOTED" && after.every(isPlace))
+    return { typed: { [key]: quoted.typed }, words: [quoted], isGuessed: false };
   const isTitle = match.intent.parsed.action.name === "incident";
   const earlierClauses = words.filter(({ clause }) => isTitle && clause < (match.cues[0]?.clause ?? 0));
   const statementWords =

@@ -1,5 +1,6 @@
 // Extracts the parts that apply to a whole sentence: its reason, its times and conditions, and a dry run.
 
+import { splitAtBecause } from "../../../core/text/quoted.ts";
 import { reasonAfter } from "../../../core/verbs/reason.ts";
 import { timeInReason } from "../../../dispatch/parse/reason-time.ts";
 import { findTimes, type TimePhrase, withoutTimes } from "../../../dispatch/parse/times.ts";
@@ -19,7 +20,7 @@ export interface SplitLine {
 }
 
 export function splitLine(phrase: string, context: PhraseContext): SplitLine {
-  const [, commandPart = "", reasonPart = ""] = /^(.*?)(?:\bbecause\b(.*))?$/is.exec(phrase) ?? [];
+  const [commandPart, reasonPart = ""] = splitAtBecause(phrase);
   const { rest, isDryRun } = splitDryRun(commandPart);
   const typedReason = reasonAfter(reasonPart.replace(/(?<!\S)--dry-run(?!\S)/i, ""));
   const timed = timeInReason(typedReason);

@@ -1,5 +1,6 @@
 // Splits a phrase into words and clauses, and sets its flags and its reason aside.
 
+import { maskQuoted, replaceUnquoted, splitAtBecause } from "../../../core/text/quoted.ts";
 import { stem } from "../../../core/text/stem.ts";
 import { findTimes, type TimePhrase } from "../../../dispatch/parse/times.ts";
 import { readValue, type Value } from "./values.ts";
@@ -69,10 +70,10 @@ const dryRunPattern =
   /\b(?:(?:just |only )?(?:as |do |in |with )?(?:an? )?(?:dry[- ]?run|test run|trial run|simulation)(?: of| mode| only| first)?|simulate|pretend to|^preview(?! (?:the |a |my )?(?:manifest|yaml)))\b/i;
 
 export function readSentence(phrase: string): Sentence {
-  const [, before = "", after] = /^(.*?)(?:\bbecause\b(.*))?$/is.exec(phrase) ?? [];
-  const flagAt = /(?<!\S)--?[a-z]/i.exec(before.replaceAll(/"[^"]*"/g, (quoted) => "_".repeat(quoted.length)))?.index;
+  const [before, after] = splitAtBecause(phrase);
+  const flagAt = /(?<!\S)--?[a-z]/i.exec(maskQuoted(before))?.index;
   const positional = before.slice(0, flagAt);
-  const words = positional.replace(dryRunPattern, (found) => " ".repeat(found.length));
+  const words = replaceUnquoted(positional, dryRunPattern, (found) => " ".repeat(found.length));
   const flags = before.slice(positional.length).trim();
   return {
     text: flagAt === undefined ? phrase : positional,
@@ -85,7 +86,7 @@ export function readSentence(phrase: string): Sentence {
 
 /** Removes the words or the flag that ask for a dry run. */
 export function splitDryRun(text: string): { readonly rest: string; readonly isDryRun: boolean } {
-  const rest = text.replace(/(?<!\S)--dry-run(?!\S)/i, "").replace(dryRunPattern, "");
+  const rest = [/(?<!\S)--dry-run(?!\S)/i, dryRunPattern].reduce((left, pattern) => replaceUnquoted(left, pattern, () => ""), text);
   return { rest, isDryRun: rest !== text };
 }
 
