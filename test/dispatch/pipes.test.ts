@@ -64,7 +64,9 @@ async function filter(text: string, answer: Message = table): Promise<string> {
   const filtered = isRefusal(pipe) ? pipe : await filterAnswer(answer, pipe, reader);
   if (isRefusal(filtered)) return `${filtered.code}: ${filtered.message}`;
   const kept = listRows([{ kind: "line" }, ...filtered.parts.filter(({ kind }) => /table|list|code/.test(kind))]);
-  const notes = filtered.parts.slice(1).flatMap((part) => (part.kind === "text" || part.kind === "small" ? plainText(part.text) : []));
+  const notes = filtered.parts
+    .slice(1)
+    .flatMap((part) => (part.kind === "text" || part.kind === "small" ? plainText(part.text) : []));
   return [filtered.summary, ...kept.map(([first = []]) => plainText(first)), ...notes].join("; ");
 }
 
@@ -86,7 +88,8 @@ test("grep, head, tail and wc keep the rows that they would in a shell", async (
     "| tail -n +4": "1 of 4 rows; search",
     "| grep Cart": "0 of 4 rows match; 1 would match with grep -i",
     "| grep cart|search": "0 of 4 rows match; 2 would match with grep -E",
-    "| grep cart | sort | head": "1 of 4 rows matches; cart-0; Left out: | sort | head. A pipe takes grep, head, tail and wc -l.",
+    "| grep cart | sort | head":
+      "1 of 4 rows matches; cart-0; Left out: | sort | head. A pipe takes grep, head, tail and wc -l.",
     "| grep": "missing-argument: grep needs a text to look for.",
     "| grep x -n shop": "unknown-flag: grep has no option -n here.",
     '| grep "x': "unclosed-quote: A quote after grep is not closed.",

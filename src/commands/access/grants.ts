@@ -1,6 +1,5 @@
 // `grants`: lists who has or will have temporary access, and until when.
 
-import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { grantParts } from "../../changes/render/grant.ts";
 import { message } from "../../core/messages/message.ts";
 import type { Grant } from "../../core/records/access.ts";
@@ -8,6 +7,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { plural } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { optionalParsedWord } from "../../core/verbs/params.ts";
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { lookUpGrantee, readPerson } from "../../features/access/model/grantee.ts";
 
 const maxGrants = 100;

@@ -1,10 +1,10 @@
 // `reviews`: lists uses of break-glass with their reviews, open ones first.
 
-import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { code, message, type Part, type Piece, personName, time } from "../../core/messages/message.ts";
 import type { Review } from "../../core/records/break-glass.ts";
 import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 
 const maxReviews = 20;
 
@@ -16,7 +16,10 @@ export const reviews = defineRead({
   examples: ["reviews"],
   params: {},
   needs: ["breakGlass", "clock"],
-  observe: async ({ breakGlass, clock }, _args, context) => ({ all: await breakGlass.reviews(rowLimit(context, maxReviews)), now: clock.now() }),
+  observe: async ({ breakGlass, clock }, _args, context) => ({
+    all: await breakGlass.reviews(rowLimit(context, maxReviews)),
+    now: clock.now(),
+  }),
   answer: ({ all, now }) => {
     if (all.length === 0)
       return message("Break-glass was never used.", [

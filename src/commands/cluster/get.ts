@@ -1,7 +1,6 @@
 // `get`: lists objects in the API server's table format, as kubectl does.
 // For Secrets it shows only what the server's table has, such as names and ages.
 
-import { rowLimit } from "../../core/verbs/row-limit.ts";
 import type { Kind } from "../../core/kube/kube.ts";
 import { readSelector } from "../../core/kube/label-selector.ts";
 import { message, type Part } from "../../core/messages/message.ts";
@@ -17,6 +16,7 @@ import {
   parsedWord,
   wholeNumber,
 } from "../../core/verbs/params.ts";
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { withKindChoices } from "../../kubernetes/kind-choices.ts";
 import { checkNamespace, clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 import { readTable, type VisibleTable } from "./rights/visible-table.ts";
@@ -114,7 +114,10 @@ export const get = defineRead({
     const columns = [...(showNamespace ? ["NAMESPACE"] : []), ...shown.map((column) => column.name.toUpperCase())];
     const parts: Part[] = isForProgram
       ? [{ kind: "table", columns, rows }]
-      : [...(isFiltered ? [] : podLines(columns, rows)), phoneTable({ caption: what, columns, rows }, tableLayout(columns))];
+      : [
+          ...(isFiltered ? [] : podLines(columns, rows)),
+          phoneTable({ caption: what, columns, rows }, tableLayout(columns)),
+        ];
     if (table.remaining > 0)
       parts.push({
         kind: "small",

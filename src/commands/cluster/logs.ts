@@ -1,20 +1,20 @@
 // `logs`: shows the last log lines of a container, from a pod or from a workload's newest failing pod.
 
-import { maxFilteredRows } from "../../core/verbs/row-limit.ts";
 import { RE2JS } from "re2js";
 import { code, message, type Part } from "../../core/messages/message.ts";
 import { formatShortfall, withGapsFirst } from "../../core/messages/partial-period.ts";
 import type { LogText } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { redact } from "../../core/secrets/secrets.ts";
-import type { CommandContext } from "../../core/verbs/context.ts";
 import { findLogError } from "../../core/text/log-error.ts";
 import { counted } from "../../core/text/plural.ts";
 import { withoutColours } from "../../core/text/without-colours.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import { flag, onOff, parsedFlag, target, wholeNumber, withExample } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
+import { maxFilteredRows } from "../../core/verbs/row-limit.ts";
 import { defaultTail, type LiveLog, readLiveLog } from "./logs/live-log.ts";
 import { readStoredLog } from "./logs/stored-log.ts";
 

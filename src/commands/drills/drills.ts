@@ -1,11 +1,11 @@
 // `drills`: lists the running drills and the results of recent ones.
 
-import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { bold, message, type Piece, time } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import { isOngoing } from "../../core/records/incident-status.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { drillParts } from "../../features/incidents/model/drill-messages.ts";
 import { headline, incidentChannelSpan } from "../../features/incidents/model/message-parts.ts";
 
@@ -24,15 +24,16 @@ export const listDrills = defineRead({
     if (recentDrills.length === 0)
       return notice("info", sentence("There are no recent drills. To start one: `/ops help drill start`"));
     const running = recentDrills.filter(isOngoing);
-    const rows = [...running, ...recentDrills.filter((drill) => !isOngoing(drill)).slice(0, rowLimit(context, maxShown))].map(
-      (drill): Piece[] => [
-        {
-          kind: "text",
-          text: [bold(headline(drill)), " · ", incidentChannelSpan(drill), " · ", time(drill.declaredAt)],
-        },
-        ...drillParts(drill),
-      ],
-    );
+    const rows = [
+      ...running,
+      ...recentDrills.filter((drill) => !isOngoing(drill)).slice(0, rowLimit(context, maxShown)),
+    ].map((drill): Piece[] => [
+      {
+        kind: "text",
+        text: [bold(headline(drill)), " · ", incidentChannelSpan(drill), " · ", time(drill.declaredAt)],
+      },
+      ...drillParts(drill),
+    ]);
     return message(`Drills: ${running.length} running, and the last ${rows.length - running.length} that ended`, [
       { kind: "list", rows, toSee: "To see one: `/ops incident show ID`" },
     ]);

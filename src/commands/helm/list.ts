@@ -45,7 +45,11 @@ export const helmList = defineRead({
     if (isRefusal(all)) return all;
     const heads = all.toSorted((a, b) => Number(a.status === "deployed") - Number(b.status === "deployed"));
     const where = `${namespace === null ? "" : `in ${namespace} `}on ${cluster.info.name}`;
-    return { where, heads, summaries: await readSummaries(helm, heads.slice(0, isFiltered ? maxChartsSearched : maxChartsRead)) };
+    return {
+      where,
+      heads,
+      summaries: await readSummaries(helm, heads.slice(0, isFiltered ? maxChartsSearched : maxChartsRead)),
+    };
   },
   answer: ({ where, heads, summaries }, _args, { requestedAt }) => {
     const title = `${heads.length === 0 ? "No " : ""}Helm releases ${where}`;

@@ -2,7 +2,7 @@
 
 import { formatLastPeriod, type Period, retentionGaps } from "../../core/messages/kept-period.ts";
 import type { Attachment, Part, Piece } from "../../core/messages/message.ts";
-import { type Message, bold, message } from "../../core/messages/message.ts";
+import { bold, type Message, message } from "../../core/messages/message.ts";
 import { withGapsFirst } from "../../core/messages/partial-period.ts";
 import type { KeptSince } from "../../core/ports/requests.ts";
 import type { Incident } from "../../core/records/incident.ts";
@@ -64,18 +64,28 @@ export const listIncidents = defineRead({
       zone,
     );
     const rows = open.slice(0, maxOpenShown).map((incident) => [renderRow(incident, requestedAt)]);
-    const all = (): Message => message(title, [{ kind: "list", rows: [...open, ...ended].map((incident) => [renderRow(incident, requestedAt)]), toSee: "" }]);
-    const listed = isFiltered ? all() : message(
-      title,
-      [
-        { kind: "text", text: [bold(title)] },
-        { kind: "list", rows, others: open.length - rows.length, toSee: "Name a service: `/ops incidents SERVICE`" },
-        ...parts,
-        ...(ended.length === 0 ? [] : [{ kind: "text", text: [bold("Newest that have ended")] } as const]),
-        ...ended.map((incident) => renderRow(incident, requestedAt)),
-      ],
-      plots,
-    );
+    const all = (): Message =>
+      message(title, [
+        { kind: "list", rows: [...open, ...ended].map((incident) => [renderRow(incident, requestedAt)]), toSee: "" },
+      ]);
+    const listed = isFiltered
+      ? all()
+      : message(
+          title,
+          [
+            { kind: "text", text: [bold(title)] },
+            {
+              kind: "list",
+              rows,
+              others: open.length - rows.length,
+              toSee: "Name a service: `/ops incidents SERVICE`",
+            },
+            ...parts,
+            ...(ended.length === 0 ? [] : [{ kind: "text", text: [bold("Newest that have ended")] } as const]),
+            ...ended.map((incident) => renderRow(incident, requestedAt)),
+          ],
+          plots,
+        );
     // Without a period, the default is the time since the bot was installed.
     const retention = sinceArg === undefined && kept?.why === "began" ? undefined : kept;
     return withGapsFirst(listed, coverageGaps(declared, retention, { now: requestedAt, askedMs: since }));

@@ -1,7 +1,7 @@
 // `incident timeline`: shows an incident's newest entries, and attaches the full timeline as a file.
 
 import type { Part } from "../../core/messages/message.ts";
-import { type Piece, time, bold, code, message } from "../../core/messages/message.ts";
+import { bold, code, message, type Piece, time } from "../../core/messages/message.ts";
 import type { TimelineEntry } from "../../core/records/incident.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
@@ -30,7 +30,9 @@ export const showTimeline = defineRead({
     const formatEntry = (entry: TimelineEntry) =>
       `${entry.incident === incident.id ? "" : `(${entry.incident}) `}${entryText(entry)}`;
     if (isFiltered) {
-      const rows = entries.map((entry): Piece[] => [{ kind: "text", text: [time(entry.at), ` · ${formatEntry(entry)}`] }]);
+      const rows = entries.map((entry): Piece[] => [
+        { kind: "text", text: [time(entry.at), ` · ${formatEntry(entry)}`] },
+      ]);
       return { ...message(title, [{ kind: "list", rows, toSee: "" }]), isCut: entries.length >= maxEntries };
     }
     const days = Map.groupBy(entries.slice(-maxShown), ({ at }) => momentText(at, zone).slice(0, 10));

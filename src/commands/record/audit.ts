@@ -17,6 +17,9 @@ const sinceParam = { usage: "DURATION", summary: "how far back, for example 2h o
 const untilParam = { usage: "DURATION", summary: "only what is older, for example 7d" };
 const limitParam = { usage: "N", summary: "how many; 20 by default", min: 1, max: 200 };
 
+/** How many entries a pipe searches. */
+const maxSearched = 1_000;
+
 type Facts =
   | (AuditAnswer & { readonly gaps?: readonly string[] })
   | { readonly kind: "verified"; readonly ok: boolean; readonly message: string };
@@ -44,7 +47,7 @@ export const audit = defineRead({
     limit: parsedFlag(limitParam, wholeNumber(limitParam)),
   },
   needs: ["audit", "requests", "clock"],
-  observe: async ({ audit: log, requests, clock }, args, { person }): Promise<Facts | Refusal> => {
+  observe: async ({ audit: log, requests, clock }, args, { person, isFiltered }): Promise<Facts | Refusal> => {
     const words = (args.filter ?? "").trim();
     if (words.toLowerCase() === "verify") {
       const verified = await log.verify();
@@ -52,7 +55,7 @@ export const audit = defineRead({
     }
     const found = await log.search({
       words: words.replace(/(^|\s)@?me(?=\s|$)/gi, `$1${person.account.userId}`),
-      limit: args.limit ?? 20,
+      limit: args.limit ?? (isFiltered ? maxSearched : 20),
       ...(args.since === undefined ? {} : { since: clock.now() - args.since }),
       ...(args.until === undefined ? {} : { until: clock.now() - args.until }),
     });
@@ -63,12 +66,19 @@ export const audit = defineRead({
     const truncation = truncationGaps(found, period);
     return { ...found, gaps: truncation.length > 0 ? truncation : retentionGaps(found.kept, "entries", period) };
   },
-  answer: (facts) => {
+  answer: (facts, _args, context) => {
     if (facts.kind === "verified")
       return message(facts.message, [{ kind: "text", icon: facts.ok ? "ok" : "stop", text: sentence(facts.message) }]);
     if (facts.kind === "nothing") {
       const text = sentence(`${facts.message} ${facts.hint}`);
       return withGapsFirst(message(facts.message, [{ kind: "text", icon: "info", text }]), facts.gaps);
+    }
+    if (context.isFiltered) {
+      const list = { kind: "list", rows: facts.rows.map((row) => [rowPiece(row)]), toSee: "" } as const;
+      return withGapsFirst(
+        { ...message("Audit log", [list]), isCut: facts.kind === "found" && facts.isMore },
+        facts.gaps,
+      );
     }
     return facts.kind === "story" ? renderHistory(facts.rows) : withGapsFirst(renderSearchResults(facts), facts.gaps);
   },

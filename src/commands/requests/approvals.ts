@@ -1,6 +1,5 @@
 // `approvals`: lists open requests, starting with those that this person can approve.
 
-import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { formatState, requesterText, sentenceText } from "../../changes/render/request.ts";
 import { type Button, bold, code, message, type Part, type Piece, type Text } from "../../core/messages/message.ts";
 import { openStates, type Request } from "../../core/records/request.ts";
@@ -8,6 +7,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { onOff } from "../../core/verbs/params.ts";
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { waitingButtons } from "./waiting-buttons.ts";
 
 /** How many open requests are checked for who can approve them. */

@@ -1,12 +1,12 @@
 // `certificates`: shows when certificates expire, the most urgent first.
 
-import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { gapParts } from "../../changes/render/gaps.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { message, type Piece } from "../../core/messages/message.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import type { Problem } from "../../core/verbs/check.ts";
 import { scope } from "../../core/verbs/params.ts";
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { certificateKind, stuckForMs } from "../../kubernetes/cert-manager.ts";
 import { isTrue } from "../../kubernetes/find-condition.ts";
 import { formatTitle, shortName } from "../checks/findings/fixes.ts";
@@ -50,7 +50,9 @@ export const certificates = defineRead({
       .sort((a, b) => Number(a.problem === null) - Number(b.problem === null) || a.endsAt - b.endsAt);
     const problemCount = all.filter(({ problem }) => problem !== null).length;
     const title = formatSurveyTitle("Certificates", found, problemCount);
-    const rows = all.slice(0, rowLimit({ isFiltered }, maxRows)).map(({ held, problem }) => renderRow(held, problem, now));
+    const rows = all
+      .slice(0, rowLimit({ isFiltered }, maxRows))
+      .map(({ held, problem }) => renderRow(held, problem, now));
     return message(title, [
       { kind: "heading", icon: problemCount + found.gaps.length > 0 ? "warn" : "ok", text: title },
       { kind: "list", rows, others: all.length - rows.length, toSee: "To see them, name a namespace." },

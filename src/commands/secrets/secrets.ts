@@ -1,6 +1,5 @@
 // `secrets`: shows the names, ages and sync state of Secrets, or who uses one Secret. It never shows a value.
 
-import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { gapParts } from "../../changes/render/gaps.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { code, type Message, message, type Piece } from "../../core/messages/message.ts";
@@ -8,6 +7,7 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { formatKubectlAge } from "../../core/time/format-age.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, scope } from "../../core/verbs/params.ts";
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { refuseGone } from "../../kubernetes/live/live.ts";
 import { checkRotated, readUsers, renderSecret, type SecretUser } from "./values/one-secret.ts";
 import { formatSyncState, isFailing, readSecretInfos, type SecretInfo } from "./values/stored.ts";
@@ -48,7 +48,8 @@ export const secrets = defineRead({
   },
   answer({ users, ...found }, { verify }, { requestedAt: now, isFiltered = false }) {
     const [secretInfo] = found.items;
-    if (users === undefined || secretInfo === undefined) return renderList(found, now, rowLimit({ isFiltered }, maxRows));
+    if (users === undefined || secretInfo === undefined)
+      return renderList(found, now, rowLimit({ isFiltered }, maxRows));
     if (!verify) return renderSecret(secretInfo, users, { gaps: found.gaps, now });
     const text = `Verified: no pod keeps an old value of ${secretInfo.name}.`;
     return checkRotated(secretInfo, users) ?? message(text, [{ kind: "text", icon: "ok", text: [text] }]);

@@ -1,6 +1,5 @@
 // `spark list`: lists Spark applications and schedules, failing ones first.
 
-import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { mapAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, typedName } from "../../core/kube/kube.ts";
 import { bold, type Message, message, type Piece } from "../../core/messages/message.ts";
@@ -8,6 +7,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { place, targetCluster } from "../../core/verbs/params.ts";
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 import { createLister, type Listed } from "../../kubernetes/live/list.ts";
 import { type Live, requireCluster } from "../../kubernetes/live/live.ts";
 import { applications, isSchedule, schedules } from "../../kubernetes/spark/application.ts";

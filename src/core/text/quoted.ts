@@ -19,5 +19,7 @@ export function splitAtBecause(text: string): readonly [before: string, reason: 
 /** Replaces the first match outside of quotes. */
 export function replaceUnquoted(text: string, pattern: RegExp, replace: (found: string) => string): string {
   const found = pattern.exec(maskQuoted(text));
-  return found === null ? text : text.slice(0, found.index) + replace(found[0]) + text.slice(found.index + found[0].length);
+  return found === null
+    ? text
+    : text.slice(0, found.index) + replace(found[0]) + text.slice(found.index + found[0].length);
 }

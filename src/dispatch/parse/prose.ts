@@ -1,7 +1,7 @@
 // Separates a verb's own flags from free text such as a note, in which quotes and dashes are ordinary text.
 
-import { maskQuoted } from "../../core/text/quoted.ts";
 import { nearest } from "../../core/text/nearest.ts";
+import { maskQuoted } from "../../core/text/quoted.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { FlagsAndText } from "./as-typed.ts";
 import { withoutQuotes } from "./as-typed.ts";

@@ -22,7 +22,9 @@ export interface Reader {
 
 export async function filterAnswer(whole: Message, pipe: Pipe, reader: Reader): Promise<Message | Refusal> {
   const leftOut: readonly Part[] =
-    pipe.leftOut === "" ? [] : [warning("Left out: ", code(pipe.leftOut), ". A pipe takes grep, head, tail and wc -l.")];
+    pipe.leftOut === ""
+      ? []
+      : [warning("Left out: ", code(pipe.leftOut), ". A pipe takes grep, head, tail and wc -l.")];
   if (pipe.stages.length === 0) return { ...whole, parts: [...leftOut, ...whole.parts] };
   // Only what the reader would see is searched. Otherwise the count would tell whether a guess at a secret is right.
   const answer = mapMessage({ ...whole, attachments: [] }, redact);
@@ -38,7 +40,10 @@ export async function filterAnswer(whole: Message, pipe: Pipe, reader: Reader): 
   const kept = new Set(isCount ? [] : selected.kept);
   let index = 0;
   const parts = keepRows(answer.parts, () => kept.has(index++));
-  const title = formatCount(isCount && selected.matched !== null ? { ...selected, matched: selected.kept.length } : selected, rows.length);
+  const title = formatCount(
+    isCount && selected.matched !== null ? { ...selected, matched: selected.kept.length } : selected,
+    rows.length,
+  );
   const unknown = [...names.values()].filter((name) => name === null).length;
   const files = whole.attachments.map(({ title }) => title).join(", ");
   return message(title, [
@@ -47,7 +52,9 @@ export async function filterAnswer(whole: Message, pipe: Pipe, reader: Reader): 
     ...leftOut,
     ...(selected.matched === 0 ? await nearMisses(texts, stages) : []),
     ...parts,
-    ...(unknown === 0 ? [] : [small(`${counted(unknown, "name")} could not be looked up. Grep for a mention of them.`)]),
+    ...(unknown === 0
+      ? []
+      : [small(`${counted(unknown, "name")} could not be looked up. Grep for a mention of them.`)]),
     ...(files === "" ? [] : [small(`Not attached, because a pipe can't filter a file: ${files}`)]),
   ]);
 }
@@ -76,7 +83,9 @@ async function nearMisses(texts: readonly string[], stages: readonly Stage[]): P
   for (const option of ["i", "E"]) {
     const selected = await selectRows(
       texts,
-      stages.map((stage) => (stage.kind === "grep" ? { ...stage, options: new Set([...stage.options, option]) } : stage)),
+      stages.map((stage) =>
+        stage.kind === "grep" ? { ...stage, options: new Set([...stage.options, option]) } : stage,
+      ),
     );
     if (!isRefusal(selected) && selected.matched)
       return [small(`${selected.matched} would match with `, code(`grep -${option}`))];

@@ -78,7 +78,11 @@ function keepInPart(part: Part, keep: KeepRow): readonly Part[] {
       const rows = part.rows.filter((row) => keep(row.map((cell) => [cell])));
       // A caption counts all rows, and gives a long table its pages.
       const { caption, ...table } = part;
-      return unlessEmpty(rows, { ...table, rows, ...(caption && rows.length > 10 ? { caption: "Matching rows" } : {}) });
+      return unlessEmpty(rows, {
+        ...table,
+        rows,
+        ...(caption && rows.length > 10 ? { caption: "Matching rows" } : {}),
+      });
     }
     case "code": {
       const lines = part.text.split("\n").filter((line) => line !== "" && keep([[line]]));

@@ -38,7 +38,10 @@ export async function selectRows(rows: readonly string[], stages: readonly Stage
 }
 
 /** A row's cells and lines are joined by line breaks, so `^` and `$` fit each of them, and `.*` runs across them. */
-export function compileGrep({ patterns, options }: Grep, texts: readonly string[]): ((text: string) => boolean) | Refusal {
+export function compileGrep(
+  { patterns, options }: Grep,
+  texts: readonly string[],
+): ((text: string) => boolean) | Refusal {
   const isPlain = options.has("F") || patterns.every((pattern) => !/[\\.*+?^$|()[\]{}]/.test(pattern));
   if (isPlain && !options.has("w")) {
     const fold = (text: string): string => (options.has("i") ? text.toLowerCase() : text);
@@ -49,7 +52,11 @@ export function compileGrep({ patterns, options }: Grep, texts: readonly string[
   if (isRefusal(compiled)) return compiled;
   const size = compiled.reduce((sum, pattern) => sum + pattern.programSize(), 0);
   if (size > maxInstructions || size * texts.reduce((sum, { length }) => sum + length, 0) > maxSteps)
-    return refuse("too-long", "That pattern would take too long.", "Use a simpler one, or grep for a plain word first.");
+    return refuse(
+      "too-long",
+      "That pattern would take too long.",
+      "Use a simpler one, or grep for a plain word first.",
+    );
   return (text) => compiled.some((pattern) => pattern.matcher(text).find());
 }
 

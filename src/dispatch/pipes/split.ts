@@ -74,7 +74,8 @@ function beginsPipe(head: string, { text, index, action: leading, verbs }: Bar):
   if (action === undefined) return true;
   const key = freeTextParam(action);
   // `incident list | grep cart` must not declare an incident with that title.
-  if (key !== undefined) return isKnown && (isRefusal(parsed) || /^(?:|list|ls|all|status)$/i.test(parsed.typed[key] ?? ""));
+  if (key !== undefined)
+    return isKnown && (isRefusal(parsed) || /^(?:|list|ls|all|status)$/i.test(parsed.typed[key] ?? ""));
   // `KEY=a|head` is one value.
   if (action.kind !== "read" && !isSpaced && /=\S*$/.test(head.slice(-500))) return false;
   const query = asTypedParam(action);

@@ -32,7 +32,8 @@ const maxStages = 5;
 const maxPipeLength = 400;
 
 /** A word with its quoted part. A bar within a word is part of it, as in `grep -E a|b`, unless a program follows. */
-const wordPattern = /\||(?:-e|--\w+=)?(["'`]).*?\1(?![^\s|])|(?:[^\s|]|(?<=\\)\||\|(?![ef]?grep\b|(?:head|tail|wc)(?!\S)|\s|$))+/g;
+const wordPattern =
+  /\||(?:-e|--\w+=)?(["'`]).*?\1(?![^\s|])|(?:[^\s|]|(?<=\\)\||\|(?![ef]?grep\b|(?:head|tail|wc)(?!\S)|\s|$))+/g;
 
 export function readPipe(text: string): Pipe | Refusal {
   if (text.length > maxPipeLength)
@@ -97,7 +98,8 @@ function readGrep(program: string, args: readonly string[]): readonly Stage[] | 
       for (const letter of letters) options.add(letter === "P" ? "E" : letter);
       const value = valued === undefined ? "" : joined || (left.shift() ?? "");
       if (valued === "e") patterns.push(value);
-      else if (valued === "A" || valued === "B" || valued === "C") around[valued] = Number(/^\d{1,3}$/.exec(value)?.[0]);
+      else if (valued === "A" || valued === "B" || valued === "C")
+        around[valued] = Number(/^\d{1,3}$/.exec(value)?.[0]);
     }
   }
   if (Object.values(around).some(Number.isNaN))

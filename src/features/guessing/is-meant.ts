@@ -1,12 +1,12 @@
 // Decides whether a line that begins with a verb is a phrase, or a mistyped command that should be refused.
 
-import { findQuotedSearch } from "./quoted-search.ts";
 import { maskQuoted } from "../../core/text/quoted.ts";
 import type { FailedCommand } from "../../dispatch/handling.ts";
 import { isQuestion } from "../../dispatch/inexact-text.ts";
 import { findException } from "../../dispatch/parse/extra-words.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import type { Understood } from "./phrases/understand.ts";
+import { findQuotedSearch } from "./quoted-search.ts";
 
 /** Flags and `KEY=VALUE` mark a command, not a sentence. So does a verb that takes free text. */
 export function isCommandLine({ parsed, code }: FailedCommand, text: string): boolean {

@@ -1,7 +1,7 @@
 // Distinguishes a single refused command, whose verb best explains the error, from a sentence with parts or a time.
 
-import { maskQuoted, splitAtBecause } from "../../core/text/quoted.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { maskQuoted, splitAtBecause } from "../../core/text/quoted.ts";
 import type { FailedCommand } from "../../dispatch/handling.ts";
 import { findException } from "../../dispatch/parse/extra-words.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
@@ -17,7 +17,11 @@ export function isOneCommand(failed: FailedCommand, text: string): boolean {
   const { parsed, code } = failed;
   if (code === null || isRefusal(parsed)) return false;
   const commandPart = splitAtBecause(text)[0].trim();
-  if (joiner.test(maskQuoted(commandPart).replaceAll(valuePattern, "_")) || findException(maskQuoted(commandPart)) !== undefined) return false;
+  if (
+    joiner.test(maskQuoted(commandPart).replaceAll(valuePattern, "_")) ||
+    findException(maskQuoted(commandPart)) !== undefined
+  )
+    return false;
   const times = findTimes(commandPart);
   const others = times.filter((time) => !isArgument(time, parsed));
   if (others.some(({ kind }) => kind === "time" || kind === "condition")) return false;

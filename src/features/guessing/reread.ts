@@ -1,7 +1,6 @@
 // Reads a line once more after it was refused as typed: as another tool's line, with inexact names, or as a phrase.
 // An exact command never gets here, so it costs nothing and keeps its meaning.
 
-import { findQuotedSearch } from "./quoted-search.ts";
 import type { CommandInput, Reply } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { CommandDeps, FailedCommand } from "../../dispatch/handling.ts";
@@ -11,6 +10,7 @@ import { findSkippedWords } from "../../dispatch/parse/skipped-words.ts";
 import { findTimes } from "../../dispatch/parse/times.ts";
 import { replyWithoutEmphasis } from "./emphasis.ts";
 import { looksInexact, replyByNames } from "./names/reply.ts";
+import { findQuotedSearch } from "./quoted-search.ts";
 import { mayHaveVerbatimText, offerOtherTarget } from "./verbatim.ts";
 
 /** Returns null if the line has no other meaning. */
@@ -82,7 +82,10 @@ const stopWordPattern =
 
 /** Whether the line is valid but would not do what it says. */
 export const wouldBeMisread = (parsed: Parsed, input: CommandInput): boolean =>
-  looksInexact(parsed) || findQuotedSearch(parsed) !== null || hasStopWords(parsed, input) || findSkippedWords(input.text).length > 0;
+  looksInexact(parsed) ||
+  findQuotedSearch(parsed) !== null ||
+  hasStopWords(parsed, input) ||
+  findSkippedWords(input.text).length > 0;
 
 /** `alerts for checkout` would look for the word “for”. */
 function hasStopWords({ action, typed }: Parsed, { text }: CommandInput): boolean {

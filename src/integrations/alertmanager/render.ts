@@ -39,7 +39,10 @@ export interface AlertsView {
   readonly isFiltered?: boolean;
 }
 
-export function alertsMessage(found: readonly Alert[], { which, on, scope, elsewhere, others, isFiltered }: AlertsView): Message {
+export function alertsMessage(
+  found: readonly Alert[],
+  { which, on, scope, elsewhere, others, isFiltered }: AlertsView,
+): Message {
   const { active = [], harmless = [] } = Object.groupBy(
     found
       .filter(({ state }) => state === "active")

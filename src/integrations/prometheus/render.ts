@@ -1,6 +1,5 @@
 // Renders Prometheus series as a short table, highest first, with their shared labels shown once above it.
 
-import { rowLimit } from "../../core/verbs/row-limit.ts";
 import type { ClusterView } from "../../core/config/cluster-scope.ts";
 import { bold, code, type Message, message, type Part, type Text } from "../../core/messages/message.ts";
 import { phoneTable } from "../../core/messages/phone-table.ts";
@@ -8,6 +7,7 @@ import type { Picture } from "../../core/messages/picture.ts";
 import { formatSparkline } from "../../core/messages/sparkline.ts";
 import { metricUnit, type Unit, valueText } from "../../core/text/value-text.ts";
 import { formatDuration } from "../../core/time/duration.ts";
+import { rowLimit } from "../../core/verbs/row-limit.ts";
 import type { NamedQuery } from "./named.ts";
 import { type Place, placeText } from "./place.ts";
 import { buildPlot } from "./plot.ts";
@@ -65,7 +65,12 @@ export function seriesMessage(shown: SeriesView): Message {
     summary,
     [
       { kind: "text", text: [...subject, ` ${when}, ${on.title}`] },
-      ...renderTable(series, { unit, isOverTime: range !== null, isForProgram: shown.isForProgram, limit: rowLimit(shown, maxRows) }),
+      ...renderTable(series, {
+        unit,
+        isOverTime: range !== null,
+        isForProgram: shown.isForProgram,
+        limit: rowLimit(shown, maxRows),
+      }),
       ...limitText(limits, unit),
       ...warningParts,
     ],

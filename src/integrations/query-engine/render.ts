@@ -33,7 +33,10 @@ export function queriesMessage(queries: readonly Query[], context: ListContext):
     ...(context.leftOut === 0 ? [] : [`Not counted: ${context.leftOut} that your filter leaves out.`]),
   ];
   if (context.isFiltered)
-    return message(title, [{ kind: "heading", text: title }, { kind: "list", rows: [...running, ...queued].map(renderQuery), toSee: "" }]);
+    return message(title, [
+      { kind: "heading", text: title },
+      { kind: "list", rows: [...running, ...queued].map(renderQuery), toSee: "" },
+    ]);
   const shown = [...running.slice(0, maxRunning), ...queued.slice(0, maxQueued)];
   const rest = [...running.slice(maxRunning).slice(0, maxFolded), ...queued.slice(maxQueued).slice(0, maxFolded)];
   return message(title, [

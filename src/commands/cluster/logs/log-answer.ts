@@ -25,7 +25,8 @@ export const logMessage = (found: FoundLogs): Message => withGapsFirst(linesMess
 
 /** For a pipe: only the lines that were read, without the patterns and the plot of all that were found. */
 export function newestLinesMessage(found: FoundLogs): Message {
-  const isCut = (found.perMinute?.reduce((sum, count) => sum + count, 0) ?? Number.POSITIVE_INFINITY) > found.lines.length;
+  const isCut =
+    (found.perMinute?.reduce((sum, count) => sum + count, 0) ?? Number.POSITIVE_INFINITY) > found.lines.length;
   const answer = logMessage({ ...found, patterns: [] });
   return { ...answer, attachments: [], isCut };
 }

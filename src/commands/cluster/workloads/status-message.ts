@@ -55,15 +55,24 @@ export function renderAll(statuses: readonly ClusterStatus[]): Message {
     const { overview, scope, failed = [], unread = [] } = status;
     if (overview === null) return renderUnknown(status);
     const rows = [
-      ...[...unhealthyWorkloads(overview), ...overview.workloads.filter(isHealthy)].map((row) => renderRow(row, scope.kind)),
-      ...failed.map(({ object: { namespace, kind, name } }) => [`${namespace}/${kind.singular}/${name}`, "", "failed", ""]),
+      ...[...unhealthyWorkloads(overview), ...overview.workloads.filter(isHealthy)].map((row) =>
+        renderRow(row, scope.kind),
+      ),
+      ...failed.map(({ object: { namespace, kind, name } }) => [
+        `${namespace}/${kind.singular}/${name}`,
+        "",
+        "failed",
+        "",
+      ]),
       ...overview.troubled.map(({ namespace, name, reason }) => [`${namespace}/pod/${name}`, "", reason, ""]),
     ];
     return [
       { kind: "heading", text: `${formatTitle(status)}${formatEnvironment(status)}` },
       ...staleWarningParts(status, overview),
       phoneTable({ caption: formatTitle(status), columns, rows }, { verdict: ["HEALTH"] }),
-      ...(unread.length > 0 ? [{ kind: "small", text: [`Not read, or not all of them: ${unread.join(", ")}.`] } as const] : []),
+      ...(unread.length > 0
+        ? [{ kind: "small", text: [`Not read, or not all of them: ${unread.join(", ")}.`] } as const]
+        : []),
       ...(overview.isPartial ? [{ kind: "small", text: ["Only what you may list on this cluster."] } as const] : []),
     ];
   });

@@ -1,7 +1,5 @@
 // Renders GitOps apps: a list with the worst first, or the details of one app.
 
-import type { CommandContext } from "../../../core/verbs/context.ts";
-import { rowLimit } from "../../../core/verbs/row-limit.ts";
 import { type JsonObject, textAt } from "../../../core/json/json.ts";
 import { type AppRow, appStates } from "../../../core/kube/gitops-app.ts";
 import { fullName, type Locator } from "../../../core/kube/kube.ts";
@@ -15,6 +13,8 @@ import {
   time,
 } from "../../../core/messages/message.ts";
 import { hourMs } from "../../../core/time/duration.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
+import { rowLimit } from "../../../core/verbs/row-limit.ts";
 import {
   appTitle,
   healsItself,

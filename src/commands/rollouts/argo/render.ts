@@ -1,10 +1,11 @@
 // Renders the answer of `rollouts`, starting with the Rollouts that need attention.
-import type { CommandContext } from "../../../core/verbs/context.ts";
-import { rowLimit } from "../../../core/verbs/row-limit.ts";
+
 import { gapParts } from "../../../changes/render/gaps.ts";
 import { mapAt } from "../../../core/json/json.ts";
 import { type KubeObject, typedName } from "../../../core/kube/kube.ts";
 import { type Button, bold, type Message, message, type Part, type Piece } from "../../../core/messages/message.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
+import { rowLimit } from "../../../core/verbs/row-limit.ts";
 import {
   analysisLines,
   formatRolloutState,

@@ -65,7 +65,9 @@ function findFreeText({ match, phrase }: Candidate, key: string, explained: read
   const rest = start === -1 ? [] : words.slice(/^(?:the|an?)$/.test(words[start - 1]?.text ?? "") ? start - 1 : start);
   const [quoted, ...after] = rest;
   const isPlace = (word: Word): boolean =>
-    joiners.test(word.text) || explained.includes(word) || phrase.mentions.some(({ words, names }) => names.length > 0 && words.includes(word));
+    joiners.test(word.text) ||
+    explained.includes(word) ||
+    phrase.mentions.some(({ words, names }) => names.length > 0 && words.includes(word));
   // In “an incident called "x" for cart”, the words after the quotes are no part of the title.
   if (quoted?.value?.kind === "QUOTED" && after.every(isPlace))
     return { typed: { [key]: quoted.typed }, words: [quoted], isGuessed: false };

@@ -94,6 +94,7 @@ function findSingleWordName(
 ): Mention | null {
   const [before, word] = [words[index - 1], words[index]];
   if (word === undefined || (word.value !== null && word.value.kind !== "QUOTED")) return null;
+  if (word.value !== null && isSought(words, index)) return null;
   const literal = word.value?.text ?? word.text;
   const mention = { ...mentionDefaults, words: [word], literal, names: [] };
   const exact = all.filter(({ name }) => withoutSeparators(name) === withoutSeparators(literal));
@@ -140,3 +141,13 @@ function findSingleWordName(
 
 const isSingularKind = (text: string): boolean =>
   isBuiltInKind(text) && !/(?<!s)s$|^(?:no|deploy|namespace|service)$/.test(text);
+
+/** In “find "cart" in the logs”, the quoted word is text, although a workload has that name. */
+function isSought(words: readonly Word[], index: number): boolean {
+  const before = words
+    .slice(0, index)
+    .map(({ text }) => text)
+    .join(" ");
+  const isAboutLogs = words.some(({ text }) => /^(?:logs?|grep)$/.test(text));
+  return isAboutLogs && /\b(?:find|search|grep|(?:search|look|grep|scan)\w* (?:.* )?for)$/.test(before);
+}

@@ -86,7 +86,10 @@ export function readSentence(phrase: string): Sentence {
 
 /** Removes the words or the flag that ask for a dry run. */
 export function splitDryRun(text: string): { readonly rest: string; readonly isDryRun: boolean } {
-  const rest = [/(?<!\S)--dry-run(?!\S)/i, dryRunPattern].reduce((left, pattern) => replaceUnquoted(left, pattern, () => ""), text);
+  const rest = [/(?<!\S)--dry-run(?!\S)/i, dryRunPattern].reduce(
+    (left, pattern) => replaceUnquoted(left, pattern, () => ""),
+    text,
+  );
   return { rest, isDryRun: rest !== text };
 }
 
