@@ -24,6 +24,7 @@ import { timedEditsFeature } from "../features/timed-edits/index.ts";
 import { trafficFeature } from "../features/traffic/index.ts";
 import { upgradesFeature } from "../features/upgrades/index.ts";
 import { watchesFeature } from "../features/watches/index.ts";
+import { workloadFreezesFeature } from "../features/workload-freezes/index.ts";
 
 export const features: readonly Feature[] = [
   accessFeature,
@@ -49,4 +50,5 @@ export const features: readonly Feature[] = [
   execFeature,
   databasesFeature,
   shortCommandsFeature,
+  workloadFreezesFeature,
 ];

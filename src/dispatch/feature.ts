@@ -8,7 +8,7 @@ import type { Json } from "../core/json/json.ts";
 import type { ObjectRef } from "../core/kube/kube.ts";
 import type { Message, Part } from "../core/messages/message.ts";
 import type { Person } from "../core/person.ts";
-import type { Question } from "../core/policy/policy.ts";
+import type { Freeze, Question } from "../core/policy/policy.ts";
 import type { Cluster, GoalOutcome } from "../core/ports/clusters.ts";
 import type { Effect, EffectSystem } from "../core/ports/effects.ts";
 import type { ChatEvent } from "../core/ports/incident-channels.ts";
@@ -20,8 +20,9 @@ import type { JobKind } from "../core/ports/stored-jobs.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import type { ExpiringItem } from "../core/records/access.ts";
 import type { AuditRecord } from "../core/records/audit.ts";
+import type { StoredFreeze } from "../core/records/freezes.ts";
 import type { Rename } from "../core/records/known-clusters.ts";
-import type { EffectChange, Goal, PlannedSetting } from "../core/records/plan.ts";
+import type { EffectChange, Goal, PlannedChange, PlannedSetting } from "../core/records/plan.ts";
 import type { RunbookChange } from "../core/records/planned-runbook.ts";
 import type { Request } from "../core/records/request.ts";
 import type { TemporaryChange } from "../core/records/temporary-change.ts";
@@ -82,6 +83,8 @@ export interface Feature {
 
   /** Adds facts that rules ask about. A missing fact never allows anything. */
   readonly facts?: (deps: Deps, question: Question) => Promise<Question>;
+  /** Narrows a freeze of one workload to what belongs to that workload. Without this, it holds the whole namespace. */
+  readonly narrowFreeze?: (deps: Deps, freeze: StoredFreeze, change: AskedChange) => Promise<Freeze>;
   /** Can only refuse. Called right before a request is claimed, and again when it resumes after a crash. */
   readonly checkStart?: (deps: Deps, request: Request) => Promise<Refusal | null>;
   /** An interrupted request can't be resumed yet, so nobody watches it. Can only keep a change from happening. */
@@ -165,6 +168,12 @@ export interface Feature {
   readonly home?: (deps: Deps, mayRead: (verb: string) => boolean) => Promise<readonly Part[]>;
   /** Lists what ends by itself, for `/ops temporary`. */
   readonly temporary?: (deps: Deps) => Promise<readonly ExpiringItem[]>;
+}
+
+export interface AskedChange {
+  readonly question: Question;
+  /** The plan's changes. Absent where there is only the question, as for `can-i`. */
+  readonly changes?: readonly PlannedChange[] | undefined;
 }
 
 type FeatureJob = (commandDeps: CommandDeps, ...job: Parameters<JobHandler>) => ReturnType<JobHandler>;

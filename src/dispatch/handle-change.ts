@@ -96,7 +96,7 @@ export async function handleChange(
     isRefusal(authors) ? undefined : originOfCommand(commandContext, invoked.action.name, authors),
   );
   if (isRefusal(question)) return recordedRefusal(commandDeps, parsed, sender, question);
-  const policy = await policyWithFreezes(deps, question);
+  const policy = await policyWithFreezes(deps, question, { changes: plan.changes });
   if (isRefusal(policy)) return recordedRefusal(commandDeps, parsed, sender, policy);
   const decision = decidePolicy(policy, question);
   const undoRule = decision.kind === "deny" ? null : unmetUndoRule(policy, question, plan);

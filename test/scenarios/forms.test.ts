@@ -158,7 +158,12 @@ test("values that look like flags, a reason or another verb are taken as they ar
 test("freeze, silence, set image and delegate ask for each part by itself", async () => {
   await openFormOf(slack, ana, "freeze for 2h");
   assert.equal(fieldsOf(slack, ana).for?.initial, "2h");
-  assert.deepEqual(await search(slack, ana, "scope", "we"), ["production/web", "we"]);
+  assert.deepEqual(await search(slack, ana, "scope", "we"), [
+    "production/web",
+    "production:marketing/deployment/website",
+    "production:web/deployment/blog",
+    "we",
+  ]);
   assert.match(await requested(ana, { scope: "production/web", reason: "audit" }), /Freeze .*web/);
   await openFormOf(slack, ana, "silence");
   assert.match(await requested(ana, { matchers: 'service="cart"', for: "30m" }), /Silence .*cart.* for 30m/);

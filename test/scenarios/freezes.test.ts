@@ -161,7 +161,7 @@ test("unfreezing needs a second person, is asked for once, and wrong words chang
     ["freeze production --verbs get", /not a command that changes something/],
     ["freeze production -n shop", /does not take --cluster or --namespace/],
     ["freeze production/shop production", /would block more than you typed/],
-    ["freeze production/shop/checkout", /not “production\/shop\/checkout”/],
+    ["freeze production/shop/nothing", /not “production\/shop\/nothing”/],
     ["unfreeze nothing", /There is no freeze “nothing”/],
   ] as const)
     assert.match(await sendCommand(testEnv, ana, words), says, words);

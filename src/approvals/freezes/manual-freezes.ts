@@ -1,4 +1,4 @@
-// Adds the freezes that people set to the policy, so the same code decides them and the configured ones.
+// Turns the freezes that people set into those of the policy, so the same code decides them and the configured ones.
 // One person can set such a freeze, so it ends by itself. It stores a calendar's days and not its name, so that editing
 // the calendar does not move it.
 
@@ -27,11 +27,6 @@ export function asFreeze({ name, scope, from, until, reason, by, window }: Store
     ...(window && { except: window.scope }),
     reason: `${window === undefined ? "" : `upgrade window for ${formatWindowScope(window.scope)}: `}${reason} (frozen by ${by.name}, until ${end})`,
   };
-}
-
-/** Keeps the policy's digest: a temporary freeze is not a policy change. */
-export function withFreezes(policy: Policy, stored: readonly StoredFreeze[]): Policy {
-  return stored.length === 0 ? policy : { ...policy, freezes: [...policy.freezes, ...stored.map(asFreeze)] };
 }
 
 /** The first freeze that blocks this question now. A dry run is treated as a real change. */

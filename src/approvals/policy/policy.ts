@@ -266,6 +266,7 @@ function formatNeedsApproval(verb: string): string {
 export function findFreeze(policy: Policy, questions: readonly Question[]): Freeze | undefined {
   return policy.freezes.find((freeze) =>
     questions
+      .map((one) => (freeze.narrow === undefined ? one : { ...one, places: freeze.narrow(one.places) }))
       .flatMap((one) => asSeenByFreeze(freeze.match, one))
       .some((one) => freezeBlocks({ ...freeze, match: withAnyName(policy, freeze.match, one) }, one)),
   );

@@ -11,7 +11,8 @@ import type { ChangeDisplay } from "../change-view.ts";
 import { moreInDiffNote } from "../format.ts";
 import { settingView } from "../setting.ts";
 
-export function settingDisplay(change: SettingChange): ChangeDisplay {
+export function settingDisplay(planned: SettingChange): ChangeDisplay {
+  const change = withoutFrozenWorkload(planned);
   const { setting, before, after } = change;
   const { name } = settingView(change);
   const isSwitch = isHalt(setting);
@@ -21,6 +22,12 @@ export function settingDisplay(change: SettingChange): ChangeDisplay {
     text: () => `${name}: ${after === null ? "off" : "on"}`,
     json: () => ({ ...change, before: shownSetting(before), after: shownSetting(after) }),
   };
+}
+
+/** A person may end a freeze without being allowed to read its workload. The title names it to all others. */
+function withoutFrozenWorkload(change: SettingChange): SettingChange {
+  const { workload, reason: _, ...before } = mapAt(change.before);
+  return workload === undefined ? change : { ...change, before: { ...before, workload: "one workload" } };
 }
 
 /** The attached diff has the full change. */

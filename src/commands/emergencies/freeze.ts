@@ -1,21 +1,22 @@
-// `freeze`: blocks changes to an environment, cluster or namespace until a given time.
+// `freeze`: blocks changes to an environment, cluster, namespace or workload until a given time.
 // The freeze applies to everybody, on every surface.
 
 import { draft } from "../../changes/drafts/change.ts";
 import { digestOf } from "../../core/json/digest.ts";
-import type { Json } from "../../core/json/json.ts";
+import type { Json, JsonObject } from "../../core/json/json.ts";
 import { plainTime } from "../../core/messages/plain-text.ts";
 import type { CalendarWindow } from "../../core/ports/freezes.ts";
-import { type FreezeScope, formatFreezeScope, type StoredFreeze } from "../../core/records/freezes.ts";
+import { formatFrozenScope, type StoredFreeze } from "../../core/records/freezes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { momentText } from "../../core/time/zone.ts";
 import { defineChange } from "../../core/verbs/action.ts";
+import type { TypedArgs } from "../../core/verbs/context.ts";
 import { flag, parsedFlag, parsedListFlag, rest } from "../../core/verbs/params.ts";
 import { checkFreezeWindow, normalizeFreezeArgs, readList } from "./restrictions/freeze-args.ts";
-import { readScope } from "./restrictions/freeze-scope.ts";
+import { type Frozen, readFrozen } from "./restrictions/frozen-workload.ts";
 
 interface Facts {
-  readonly scope: FreezeScope;
+  readonly frozen: Frozen;
   readonly set: readonly StoredFreeze[];
   /** The calendar window to freeze; null if the freeze starts at once. */
   readonly days: CalendarWindow | null;
@@ -29,17 +30,18 @@ export const freeze = defineChange({
   usableBy: ["runbooks", "schedules"],
   stops: true,
   schema: 1,
-  summary: "Block changes to an environment, cluster or namespace",
+  summary: "Block changes to an environment, cluster, namespace or workload",
   examples: [
     "freeze production for 2h because payment migration",
     "freeze production/payments --verbs apply,set-image --until 18:00 because of the audit",
     "freeze production --calendar holidays because of the season",
+    "freeze deploy/checkout for 2h because I am migrating",
     "freeze everything because we do not understand what is happening",
   ],
   params: {
     scope: rest({
       usage: "SCOPE",
-      summary: "environments or clusters, or with /NAMESPACE, and how long: for 2h (4h if left out)",
+      summary: "environments or clusters, or with /NAMESPACE, or one workload, and how long: for 2h (4h if left out)",
     }),
     until: flag({ usage: "TIME", summary: "until when: 18:00, or 2026-11-24T08:00, in your time zone" }),
     calendar: flag({ usage: "CALENDAR", summary: "on the next days of a calendar from the policy" }),
@@ -54,36 +56,36 @@ export const freeze = defineChange({
     if (isRefusal(set)) return set;
     const places = args.scope.split(" ").filter((place) => place !== "");
     const typed = { places, kinds: args.kinds ?? [], verbs: args.verbs ?? [] };
-    const scope = await readScope(clusters, catalogue, { ...typed, otherEnvironments: freezes.databaseEnvironments() });
-    if (isRefusal(scope)) return scope;
+    const frozen = await readFrozen({ freezes, clusters, catalogue }, typed, commandContext);
+    if (isRefusal(frozen)) return withEnd(frozen, args.until);
     const days = args.calendar === undefined ? null : freezes.calendar(args.calendar, commandContext.requestedAt);
-    return isRefusal(days) ? days : { scope, set, days };
+    return isRefusal(days) ? days : { frozen, set, days };
   },
-  decide: ({ scope, set, days }, args, commandContext) => {
+  decide: ({ frozen: { namespacePath, ...frozen }, set, days }, args, commandContext) => {
     const from = Math.max(commandContext.requestedAt, days?.from ?? 0);
     const until = days?.until ?? Date.parse(args.until ?? "");
     const refusal = days === null ? null : checkFreezeWindow(days, commandContext.requestedAt);
     if (refusal !== null) return refusal;
     if (Number.isNaN(until))
       return refuse("bad-argument", "The freeze has no end.", "Add how long, for example: for 2h");
-    const name = args.name ?? generateFreezeName(scope, commandContext.requestedAt);
+    const name = args.name ?? generateFreezeName(frozen, commandContext.requestedAt);
     const existing = set.find((entry) => entry.name === name);
     if (existing !== undefined && existing.until > commandContext.requestedAt)
       return refuse(
         "already-so",
-        `There is already a freeze “${name}”: ${formatFreezeScope(existing.scope)}, set by ${existing.by.name}.`,
+        `There is already a freeze “${name}”: ${existing.workload ? "one workload" : formatFrozenScope(existing)}, set by ${existing.by.name}.`,
         `Choose another --name, or end it: \`/ops unfreeze ${name}\``,
       );
     const before = existing === undefined ? null : (existing as unknown as Json);
     return draft({
-      title: `Freeze ${formatFreezeScope(scope)}${days === null ? ` until ${plainTime(until)}` : formatCalendarWindow(days, args.calendar)} (${name})`,
+      title: `Freeze ${formatFrozenScope(frozen)}${days === null ? ` until ${plainTime(until)}` : formatCalendarWindow(days, args.calendar)} (${name})`,
       changes: [
         {
           kind: "setting",
           setting: "freezes",
           item: name,
           before,
-          after: { name, scope: scopeJson(scope), from, until },
+          after: { name, ...frozenJson(frozen), from, until },
         },
       ],
       goals: [{ kind: "setting", setting: "freezes", item: name, value: true }],
@@ -92,11 +94,16 @@ export const freeze = defineChange({
         {
           kind: "stops-changes",
           level: "medium",
-          says: `Changes to ${formatFreezeScope(scope)} are refused, even approved ones.`,
+          says: `Changes to ${formatFrozenScope(frozen)} are refused, even approved ones.`,
           object: "",
         },
       ],
-      notes: ["It ends by itself. A running change stops before its next step."],
+      notes: [
+        ...(frozen.workload === undefined ? [] : [workloadNote]),
+        "It ends by itself. A running change stops before its next step.",
+      ],
+      // Rules name places in `scope`, and no spelling of a workload may get past them.
+      ...(namespacePath && { decidedAs: { verb: "freeze", args: { ...argsText(args), scope: namespacePath } } }),
     });
   },
 });
@@ -106,12 +113,25 @@ function formatCalendarWindow({ from, until, zone }: CalendarWindow, calendar = 
   return ` on ${calendar}, from ${momentText(from, zone)} until ${momentText(until, zone)} ${zone}`;
 }
 
-const scopeJson = (scope: FreezeScope): Json => ({ ...scope });
+/** A suggested scope replaces the typed one, and with it “for 2h”. */
+const withEnd = (refusal: Refusal, until: string | undefined): Refusal =>
+  refusal.instead && until ? { ...refusal, instead: refusal.instead.map((fix) => ({ ...fix, until })) } : refusal;
+
+const workloadNote =
+  "It also holds the workload's pods, autoscaler, claims, ConfigMaps, Secrets and traffic, also those that it shares.";
+
+const argsText = (args: Readonly<Record<string, string | readonly string[] | undefined>>): TypedArgs =>
+  Object.fromEntries(Object.entries(args).flatMap(([key, value]) => (value === undefined ? [] : [[key, `${value}`]])));
+
+const frozenJson = ({ scope, workload }: Frozen): JsonObject => ({
+  scope: { ...scope },
+  ...(workload && { workload }),
+});
 
 /** Derives the freeze's name from its scope and time, so that every replan gives the same name. */
-function generateFreezeName(scope: FreezeScope, at: number): string {
+function generateFreezeName(frozen: Frozen, at: number): string {
   const letters = "0123456789abcdefghjkmnpqrstvwxyz";
-  const hex = digestOf({ scope: scopeJson(scope), at }).slice("sha256:".length);
+  const hex = digestOf({ ...frozenJson(frozen), at }).slice("sha256:".length);
   const suffix = [0, 2, 4, 6].map((from) => letters[Number.parseInt(hex.slice(from, from + 2), 16) & 31] ?? "0");
   return `fz-${suffix.join("")}`;
 }

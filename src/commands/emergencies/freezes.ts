@@ -23,7 +23,9 @@ export const freezes = defineRead({
   // The full list has no scope: a person who may read it may read all of it.
   looksAt: async (_ports, { target }) => (target.kind === "everything" ? [] : [target]),
   observe: ({ freezes: port, clock }, { target }, { person }) =>
-    target.kind === "everything" ? port.overview(clock.now()) : port.overviewFor(clock.now(), { target, person }),
+    target.kind === "everything"
+      ? port.overview(clock.now(), person)
+      : port.overviewFor(clock.now(), { target, person }),
   answer: (freezeList, { target }) => {
     const where = target.kind === "everything" ? "" : ` for ${formatTarget(target)}`;
     if (freezeList.length === 0)

@@ -2,18 +2,26 @@
 
 import { draft } from "../../changes/drafts/change.ts";
 import type { Json } from "../../core/json/json.ts";
-import { formatFrozenScope, type StoredFreeze } from "../../core/records/freezes.ts";
-import type { Invocation } from "../../core/records/plan.ts";
+import {
+  formatFreezeScope,
+  formatFrozenScope,
+  formatFrozenWorkload,
+  type StoredFreeze,
+} from "../../core/records/freezes.ts";
+import { type Invocation, settingChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { parsedWord } from "../../core/verbs/params.ts";
+import { findWorkloadFreeze } from "./restrictions/frozen-workload.ts";
 
 interface Facts {
   readonly found: StoredFreeze | null;
   readonly known: readonly string[];
   readonly configured: boolean;
+  /** The freeze is of a workload that the requester may not read. */
+  readonly isHidden?: boolean;
 }
 
 export const unfreeze = defineChange({
@@ -23,34 +31,48 @@ export const unfreeze = defineChange({
   stops: false,
   schema: 1,
   summary: "End a freeze early",
-  examples: ["unfreeze fz-4k7m because the migration is done"],
-  params: { name: parsedWord({ usage: "NAME", summary: "the freeze's name, such as fz-4k7m" }, (text) => text) },
-  needs: ["freezes", "clock"],
-  observe: async ({ freezes, clock }, args): Promise<Facts | Refusal> => {
+  examples: ["unfreeze fz-4k7m because the migration is done", "unfreeze deploy/checkout"],
+  params: {
+    name: parsedWord({ usage: "NAME", summary: "the freeze's name, such as fz-4k7m, or its workload" }, (text) => text),
+  },
+  needs: ["freezes", "clock", "clusters"],
+  observe: async ({ freezes, clock, clusters }, args, { person, approved }): Promise<Facts | Refusal> => {
     const storedFreezes = await freezes.set();
     if (isRefusal(storedFreezes)) return storedFreezes;
-    const found = storedFreezes.find((freeze) => freeze.name === args.name) ?? null;
-    const all = found === null ? await freezes.overview(clock.now()) : [];
+    // The workload may have another freeze by now, which nobody has agreed to end.
+    const name = settingChanges(approved ?? [])[0]?.item ?? args.name;
+    const named = storedFreezes.find((freeze) => freeze.name === name) ?? null;
+    const all = named === null ? await freezes.overview(clock.now()) : [];
     const configured = !isRefusal(all) && all.some((freeze) => freeze.name === args.name && freeze.by === null);
-    return { found, known: storedFreezes.map((freeze) => freeze.name), configured };
+    const current = storedFreezes.filter(({ until }) => until > clock.now());
+    const mayBeWorkload = named === null && !configured && approved === undefined;
+    const found = mayBeWorkload ? await findWorkloadFreeze({ freezes, clusters }, current, { name, person }) : named;
+    if (isRefusal(found)) return found;
+    const isHidden = found !== null && !(await freezes.maySee(person, found));
+    return { found, known: storedFreezes.map((freeze) => freeze.name), configured, isHidden };
   },
-  decide: ({ found, known, configured }, args) => {
+  decide: ({ found, known, configured, isHidden }, args) => {
     if (found === null) return refuseUnknownFreeze(args.name, { known, configured });
+    // The risk is in the digest, so its words must not depend on what the requester may read.
+    const what = found.workload ? `one workload in ${formatFreezeScope(found.scope)}` : formatFrozenScope(found);
     return draft({
-      title: `End the freeze of ${formatFrozenScope(found)} (${found.name}, set by ${found.by.name}: ${found.reason})`,
+      title: isHidden
+        ? `End the freeze of ${what} (${found.name}, set by ${found.by.name})`
+        : `End the freeze of ${formatFrozenScope(found)} (${found.name}, set by ${found.by.name}: ${found.reason})`,
+      ...(found.name !== args.name && { decidedAs: { verb: "unfreeze", args: { name: found.name } } }),
       changes: [
         { kind: "setting", setting: "freezes", item: found.name, before: found as unknown as Json, after: null },
       ],
       goals: [{ kind: "setting", setting: "freezes", item: found.name, value: false }],
       undo:
-        found.window !== undefined
-          ? { kind: "none", because: "open a new window." }
+        found.window !== undefined || isHidden
+          ? { kind: "none", because: isHidden ? "you may not read the workload." : "open a new window." }
           : { kind: "command", invocation: refreezeCommand(found), says: "Freeze it again, until the same time" },
       risks: [
         {
           kind: "resumes-changes",
           level: "medium",
-          says: `Changes to ${formatFrozenScope(found)} are allowed again. Approved requests that wait for this start at once.`,
+          says: `Changes to ${what} are allowed again. Approved requests that wait for this start at once.`,
           object: "",
         },
       ],
@@ -74,7 +96,7 @@ function refuseUnknownFreeze(name: string, facts: Pick<Facts, "known" | "configu
 }
 
 /** Returns the command that would set the freeze again. */
-function refreezeCommand({ name, scope, until }: StoredFreeze): Invocation {
+function refreezeCommand({ name, scope, workload, until }: StoredFreeze): Invocation {
   const environmentsAndClusters = [...scope.environments, ...scope.clusters];
   const places = environmentsAndClusters.length === 0 ? ["everything"] : environmentsAndClusters;
   const scopeWords =
@@ -82,7 +104,7 @@ function refreezeCommand({ name, scope, until }: StoredFreeze): Invocation {
   return {
     verb: "freeze",
     args: {
-      scope: scopeWords.join(" "),
+      scope: workload === undefined ? scopeWords.join(" ") : formatFrozenWorkload(scope, workload),
       until: new Date(until).toISOString(),
       ...(scope.verbs.length === 0 ? {} : { verbs: scope.verbs.join(",") }),
       ...(scope.kinds.length === 0 ? {} : { kinds: scope.kinds.join(",") }),

@@ -140,6 +140,7 @@ export const approvalPhrases: PhraseTable = {
       "freezes|frozen|freeze",
       "can|may|ok|safe|allowed deploy|ship|release",
       `${deploys} blocked|allowed|locked`,
+      "is|who|why locked WORKLOAD|ROLLOUT",
     ],
   },
   halt: [

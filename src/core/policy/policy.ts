@@ -12,6 +12,7 @@ import type { Match, ReasonRule } from "./match.ts";
 import type { Ping } from "./pings.ts";
 import type { PodCommandsConfig } from "./pod-commands.ts";
 import type { Calendar, WeeklyWindow } from "./policy-times.ts";
+import type { Place } from "./question-types.ts";
 
 export type { ImpliedQuestion, Place, Question, StepQuestion } from "./question-types.ts";
 export type { PolicyRequester } from "./requester.ts";
@@ -226,6 +227,8 @@ export interface Freeze {
   readonly name: string;
   /** Exceptions to this freeze. Other freezes still apply to them. */
   readonly except?: WindowScope;
+  /** For a freeze of one workload: leaves out the places that are surely not its own. Absent: all places count. */
+  readonly narrow?: (places: readonly Place[]) => readonly Place[];
   readonly match: Match;
   /** Absolute, in ms; weekly hours in a zone; or the days of calendars. */
   readonly window:

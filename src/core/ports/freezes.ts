@@ -1,7 +1,7 @@
 // The port through which verbs list freezes, from the configuration and from chat, with their times.
 
 import type { Person } from "../person.ts";
-import type { FreezesSnapshot, StoredFreeze } from "../records/freezes.ts";
+import type { FreezesSnapshot, StoredFreeze, WindowScope } from "../records/freezes.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Target } from "../verbs/params.ts";
 
@@ -11,18 +11,24 @@ export type ReadFreezes = () => Promise<FreezesSnapshot>;
 export interface Freezes {
   /** Refuses with `freezes-unknown` when the list cannot be read or is too old. */
   set(): Promise<readonly StoredFreeze[] | Refusal>;
+  /** Whether the person may learn of the freeze's workload. True for any other freeze. */
+  maySee(person: Person, freeze: FreezeSubject): Promise<boolean>;
   /** The environments of the configured databases, which may have no cluster. */
   databaseEnvironments(): readonly string[];
   /** Returns the current or next window of one of the policy's calendars. Refuses an unknown name. */
   calendar(name: string, now: number): CalendarWindow | Refusal;
   /**
    * Lists the freezes from the configuration and from chat: those in force first, then by their next start. Ended ones
-   * are left out.
+   * are left out. A frozen workload is named only to a reader who may read it.
    */
-  overview(now: number): Promise<readonly FreezeTimes[] | Refusal>;
+  overview(now: number, reader?: Person): Promise<readonly FreezeTimes[] | Refusal>;
   /** Lists only the freezes that, while in force, block something for this person at this target. */
   overviewFor(now: number, query: FreezeQuery): Promise<readonly FreezeTimes[] | Refusal>;
 }
+
+/** `by` is absent for a freeze that is yet to be set. */
+export type FreezeSubject = Pick<StoredFreeze, "workload"> &
+  Partial<Pick<StoredFreeze, "by">> & { readonly scope: WindowScope };
 
 export interface FreezeQuery {
   readonly target: Target;

@@ -1,5 +1,6 @@
 // Types and formatting of the freezes that people set from chat.
 
+import { singularOf } from "../kube/kube.ts";
 import type { KnownCluster } from "./known-clusters.ts";
 
 /** The scope of a freeze. An empty list matches everything, and `*` in a name matches any text. */
@@ -21,6 +22,11 @@ export interface StoredFreeze {
   readonly scope: FreezeScope;
   /** Set for an upgrade window. An older release ignores this and freezes the window's scope too, which is safe. */
   readonly window?: { readonly scope: WindowScope; readonly channelId: string };
+  /**
+   * Set for a freeze of one workload, whose cluster and namespace are the scope. An older release ignores this and
+   * freezes the namespace, which is safe. It has no uid, so that deleting the workload does not end the freeze.
+   */
+  readonly workload?: { readonly resource: string; readonly name: string };
   /** In ms. `from` is inclusive and `until` is exclusive. */
   readonly from: number;
   readonly until: number;
@@ -41,8 +47,14 @@ export const freezesMaxAgeMs = 10_000;
 
 export const formatWindowScope = (place: WindowScope): string => formatFreezeScope({ ...place, kinds: [], verbs: [] });
 
-export function formatFrozenScope({ scope, window }: StoredFreeze): string {
-  return `${formatFreezeScope(scope)}${window === undefined ? "" : ` but ${formatWindowScope(window.scope)}`}`;
+export function formatFrozenScope({ scope, window, workload }: Pick<StoredFreeze, "scope" | "window" | "workload">) {
+  const only = workload && formatFrozenWorkload(scope, workload);
+  return `${formatFreezeScope(scope, only)}${window === undefined ? "" : ` but ${formatWindowScope(window.scope)}`}`;
+}
+
+/** As it is typed: `production:shop/deployment/checkout`. */
+export function formatFrozenWorkload(scope: WindowScope, { resource, name }: NonNullable<StoredFreeze["workload"]>) {
+  return `${scope.clusters[0]}:${scope.namespaces[0]}/${singularOf(resource).split(".")[0]}/${name}`;
 }
 
 /** An object that is in no namespace is outside a window on a namespace. */
@@ -60,7 +72,7 @@ export function isInWindow(
 }
 
 /** Formats a freeze's scope for people, such as "production/payments: only apply, set image". */
-export function formatFreezeScope(scope: FreezeScope): string {
+export function formatFreezeScope(scope: FreezeScope, workload?: string): string {
   const targets = [...scope.environments, ...scope.clusters.map((cluster) => `cluster ${cluster}`)];
   const where = targets.length === 0 ? ["everything"] : targets;
   const places = scope.namespaces.length === 0 ? where : formatPlaces(where, scope.namespaces);
@@ -68,7 +80,7 @@ export function formatFreezeScope(scope: FreezeScope): string {
     ...(scope.kinds.length === 0 ? [] : [scope.kinds.join(", ")]),
     ...(scope.verbs.length === 0 ? [] : [`only ${scope.verbs.join(", ")}`]),
   ];
-  return [places.join(", "), ...filters].join(": ");
+  return [workload ?? places.join(", "), ...filters].join(": ");
 }
 
 function formatPlaces(where: readonly string[], namespaces: readonly string[]): readonly string[] {

@@ -26,6 +26,11 @@ function readFreeze(value: Json): StoredFreeze | null {
   if (!isValid || !hasNoNull(scope)) return null;
   const by = { userId: textAt(value, "by", "userId"), name: textAt(value, "by", "name") };
   const freeze = { name, scope, from, until, reason: textAt(value, "reason"), by };
+  if (at(value, "workload") !== undefined) {
+    const workload = { resource: textAt(value, "workload", "resource"), name: textAt(value, "workload", "name") };
+    const isPlaced = scope.clusters.length === 1 && scope.namespaces.length === 1;
+    return isPlaced && workload.resource !== "" && workload.name !== "" ? { ...freeze, workload } : null;
+  }
   const window = at(value, "window");
   if (window === undefined) return freeze;
   const [environments, clusters, namespaces] = [

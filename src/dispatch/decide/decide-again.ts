@@ -44,7 +44,7 @@ export async function decideAgain(
   });
   const question = await withIncidents(deps, base, originOfRequest(request));
   if (isRefusal(question)) return question;
-  const decision = await decideNow(deps, question, options);
+  const decision = await decideNow(deps, question, { ...options, changes: plan.changes });
   if (request.undoes !== undefined) return asApprovedUndo(deps, request.undoes, decision);
   if (plan.returns !== undefined) return asApprovedReturn(deps.policy(), plan.returns, decision);
   if (isRefusal(decision) || decision.kind === "deny") return decision;

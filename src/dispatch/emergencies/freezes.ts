@@ -13,6 +13,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
 import { freezesAtTarget } from "../decide/freezes-at-target.ts";
+import { maySeeFreeze } from "../decide/may-see-freeze.ts";
 import type { Deps } from "../deps.ts";
 import { findEntry, withEntry } from "../execute/setting-entry.ts";
 import { listFreezes } from "./known-freezes.ts";
@@ -39,7 +40,8 @@ export function freezesPort(deps: Deps): Freezes {
     set: () => snapshotOrRefusal(deps).then((view) => (isRefusal(view) ? view : view.freezes)),
     databaseEnvironments: () => (deps.policy().databases ?? []).map(({ environment }) => environment),
     calendar: (name, now) => windowOfCalendar(deps.policy().calendars ?? [], name, now),
-    overview: (now) => listFreezes(deps, now),
+    maySee: (person, freeze) => maySeeFreeze(deps, person, freeze),
+    overview: (now, reader) => listFreezes(deps, now, reader && ((freeze) => maySeeFreeze(deps, reader, freeze))),
     overviewFor: (now, query) => freezesAtTarget(deps, now, query),
   };
 }

@@ -1,16 +1,17 @@
 // Checks whether a request may write right now. Called before each change, and again just before sending it.
 
 import { isInForce } from "../../approvals/freezes/freeze.ts";
-import { findBlockingFreeze } from "../../approvals/freezes/manual-freezes.ts";
+import { asFreeze, findBlockingFreeze } from "../../approvals/freezes/manual-freezes.ts";
 import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
 import { changesOnlySettings, findRunbookChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { checkUndoInTime } from "../auto-undo/check.ts";
-import { type FreezeOptions, policyWithFreezes } from "../decide/decide-now.ts";
+import { type FreezeOptions, withStoredFreezes } from "../decide/decide-now.ts";
 import { lookUpRequester } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";
+import { freezesOrRefusal } from "../emergencies/read-freezes.ts";
 import { findVerb } from "../hooks.ts";
 import { buildQuestion } from "../plan/question.ts";
 import { haltFor, haltSetting } from "../request/on-hold.ts";
@@ -43,9 +44,9 @@ async function checkStepNotOver({ store, clock }: Deps, { under }: Request): Pro
 async function checkNotFrozen(deps: Deps, request: Request): Promise<Refusal | null> {
   const action = findVerb(deps, request.invocation.verb);
   const now = deps.clock.now();
-  const policy = await policyWithFreezes(deps, { verbKind: "change", places: [nowhere] });
-  if (isRefusal(policy)) return policy;
-  const inForce = policy.freezes.filter((freeze) => isInForce(freeze.window, now));
+  const stored = await freezesOrRefusal(deps);
+  if (isRefusal(stored)) return stored;
+  const inForce = [...deps.policy().freezes, ...stored.map(asFreeze)].filter(({ window }) => isInForce(window, now));
   if (action === undefined || inForce.length === 0) return null;
   // A freeze may apply to groups, so a requester who can't be looked up is not let through.
   const person = await lookUpRequester(deps, request);
@@ -55,10 +56,9 @@ async function checkNotFrozen(deps: Deps, request: Request): Promise<Refusal | n
   if (isRefusal(question)) return question;
   // The steps of a runbook become requests of their own, and meet the freezes then.
   const scoped = findRunbookChange(request.plan) === undefined ? question : { ...question, steps: [] };
-  const freeze = findBlockingFreeze({ ...policy, freezes: inForce }, scoped);
+  const policy = await withStoredFreezes(deps, stored, { question: scoped, changes: request.plan.changes });
+  const freeze = findBlockingFreeze(policy, scoped);
   return freeze === null
     ? null
     : refuse("frozen", `Changes there are frozen (${freeze.name}): ${freeze.reason}`, "Until when: `/ops freezes`");
 }
-
-const nowhere = { cluster: "", environment: "", namespace: null, kind: "", name: "", labels: {} };

@@ -26,6 +26,7 @@ import { isSqlRead } from "../../core/records/sql.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { findMissingApprovals } from "../decide/eligibility.ts";
 import { expiredGroupsParts } from "../decide/expired-groups.ts";
+import { maySeeFreeze } from "../decide/may-see-freeze.ts";
 import type { Deps } from "../deps.ts";
 import type { CommandDeps } from "../handling.ts";
 import { idOnly } from "../privacy/messages.ts";
@@ -83,7 +84,7 @@ export async function renderHome(commandDeps: CommandDeps, person: Person): Prom
     section("info", "My requests", shownMine.flatMap(ownParts)),
     section("info", "My access", access.flatMap(grantParts)),
     section("info", "Temporary", [
-      ...(mayUse("temp") ? await haltAndFreezeParts(deps) : []),
+      ...(mayUse("temp") ? await haltAndFreezeParts(deps, (freeze) => maySeeFreeze(deps, person, freeze)) : []),
       ...expiringEditParts(timed.filter(({ id, userId }) => !hidden.has(id) && (userId === me || mayUse("temp")))),
       ...(await delegationParts(deps, me)),
     ]),

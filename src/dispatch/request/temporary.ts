@@ -11,12 +11,12 @@ import { haltTexts } from "../../core/records/halt.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Deps } from "../deps.ts";
-import { listFreezes } from "../emergencies/known-freezes.ts";
+import { listFreezes, type MaySeeFreeze } from "../emergencies/known-freezes.ts";
 import { type HaltDeps, haltSetting } from "./on-hold.ts";
 
 /** Renders the halts and freezes that apply to everybody. */
-export async function haltAndFreezeParts(deps: TemporaryView): Promise<readonly Part[]> {
-  return [...(await activeHalts(deps)).map(haltPart), ...(await activeFreezes(deps)).map(freezePart)];
+export async function haltAndFreezeParts(deps: TemporaryView, maySee: MaySeeFreeze): Promise<readonly Part[]> {
+  return [...(await activeHalts(deps)).map(haltPart), ...(await activeFreezes(deps, maySee)).map(freezePart)];
 }
 
 async function activeHalts({ store }: HaltDeps): Promise<readonly JsonObject[]> {
@@ -62,20 +62,20 @@ function haltPart(halted: JsonObject): Part {
   return { kind: "text", icon: "stop", text: [...text, code(`/ops ${unhalt} because …`)] };
 }
 
-function freezePart({ name, reason, ends }: FreezeTimes): Part {
+function freezePart({ name, scope, reason, ends }: FreezeTimes): Part {
   const until = ends === null ? [] : [" until ", time(ends)];
-  return { kind: "text", icon: "stop", text: [bold(`Freeze ${name}`), ...until, `: ${reason}`] };
+  return { kind: "text", icon: "stop", text: [bold(`Freeze ${name}`), ` of ${scope}`, ...until, `: ${reason}`] };
 }
 
 type TemporaryView = Pick<Deps, "store" | "clock" | "policy" | "freezesNow" | "log">;
 
 /** Freezes of the policy and of people. If they can't be read, this shows none; a change reports that problem. */
-async function activeFreezes(deps: TemporaryView): Promise<readonly FreezeTimes[]> {
-  return (await allFreezes(deps)).filter((freeze) => freeze.inForce);
+async function activeFreezes(deps: TemporaryView, maySee: MaySeeFreeze): Promise<readonly FreezeTimes[]> {
+  return (await allFreezes(deps, maySee)).filter((freeze) => freeze.inForce);
 }
 
-async function allFreezes(deps: TemporaryView): Promise<readonly FreezeTimes[]> {
-  const all = await listFreezes(deps, deps.clock.now());
+async function allFreezes(deps: TemporaryView, maySee?: MaySeeFreeze): Promise<readonly FreezeTimes[]> {
+  const all = await listFreezes(deps, deps.clock.now(), maySee);
   return isRefusal(all) ? [] : all;
 }
 

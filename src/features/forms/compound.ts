@@ -28,7 +28,10 @@ const compounds: ReadonlyMap<string, Compound> = new Map<string, Compound>([
     {
       key: "scope",
       parts: {
-        scope: parsedWord({ usage: "SCOPE", summary: "an environment, a cluster or a namespace" }, readNames),
+        scope: parsedWord(
+          { usage: "SCOPE", summary: "an environment, a cluster, a namespace or a workload" },
+          readNames,
+        ),
         for: optionalParsedWord({ usage: "DURATION", summary: "4h if left out" }, readDuration),
       },
       pattern: /^(?<scope>.*?)(?:(?:^| )for (?<for>.*))?$/is,

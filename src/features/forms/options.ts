@@ -70,12 +70,14 @@ async function placeOptions(
 ): Promise<readonly FieldOption[]> {
   const clusters = commandDeps.deps.clusters.all();
   const namespaces = await knownNames(commandDeps, person, ["namespace"]);
+  const workloads = name === "freeze" ? await knownNames(commandDeps, person, ["workload", "rollout"]) : [];
   const option = (value: string, detail: string): FieldOption => ({ value, label: value, detail });
   return [
     ...clusters.flatMap(({ environment }) => (environment === "" ? [] : [option(environment, "Environment")])),
     ...clusters.map((cluster) => option(cluster.name, "Cluster")),
     ...namespaces.map((namespace) => option(`${namespace.cluster}/${namespace.name}`, "Namespace")),
     ...(name === "freeze" ? [option("everything", "All clusters")] : []),
+    ...workloads.flatMap(({ object }) => (object === undefined ? [] : objectOption(object))),
   ];
 }
 

@@ -7,6 +7,7 @@ import { toZonedTime } from "../../../core/time/zone.ts";
 import type { SettleContext } from "../../../core/verbs/action.ts";
 import type { TypedArgs } from "../../../core/verbs/context.ts";
 import { readDuration } from "../../../core/verbs/read-args.ts";
+import { workloadResource } from "./workload-name.ts";
 
 /** The default duration: long enough to think, short enough not to be forgotten. */
 const defaultDurationMs = 4 * hourMs;
@@ -15,7 +16,7 @@ const maxDurationMs = 31 * dayMs;
 
 /** Turns the end into an absolute time, so that later readers need neither `for 2h` nor the requester's time zone. */
 export function normalizeFreezeArgs(args: TypedArgs, context: SettleContext): TypedArgs | Refusal {
-  if (context.namespace !== null || context.cluster !== null) return refusePlaceFlags(args, context);
+  if (context.namespace !== null || context.cluster !== null) return withPlaceFlags(args, context);
   // A missing scope is refused later. No default end is added, because it would show up in that refusal's example.
   if (args.scope === undefined && args.until === undefined) return args;
   const words = (args.scope ?? "")
@@ -38,6 +39,15 @@ export function normalizeFreezeArgs(args: TypedArgs, context: SettleContext): Ty
   return { ...args, ...scope, until: new Date(until).toISOString() };
 }
 
+/** The flags say where a `KIND/NAME` is. Any other word may be a place itself. */
+function withPlaceFlags(args: TypedArgs, context: SettleContext): TypedArgs | Refusal {
+  const { cluster, namespace } = context;
+  const [, kind = ""] = /^([^\s/:]+)\/[^\s/:]+(?: for .*)?$/i.exec(args.scope ?? "") ?? [];
+  if (workloadResource(kind) === undefined) return refusePlaceFlags(args, context);
+  const scope = `${cluster === null ? "" : `${cluster}:`}${namespace === null ? "" : `${namespace}/`}${args.scope}`;
+  return normalizeFreezeArgs({ ...args, scope }, { ...context, cluster: null, namespace: null });
+}
+
 function refusePlaceFlags({ scope = "" }: TypedArgs, { cluster, namespace }: SettleContext): Refusal {
   const [places = "", end = ""] = scope.split(/(?=\bfor )/i).map((part) => part.trim());
   const [widePlace, until] = /^for /i.test(places) ? ["", places] : [places, end];
@@ -46,7 +56,7 @@ function refusePlaceFlags({ scope = "" }: TypedArgs, { cluster, namespace }: Set
   );
   return withFixes(
     [{ scope: `${place.join("/")} ${until}`.trim(), cluster: null, namespace: null }],
-    refuse("bad-argument", "freeze does not take --cluster or --namespace.", ""),
+    refuse("bad-argument", "freeze does not take --cluster or --namespace, except with a workload as KIND/NAME.", ""),
   );
 }
 

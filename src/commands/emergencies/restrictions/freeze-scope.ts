@@ -50,7 +50,7 @@ async function readPlace(clusters: Clusters, word: string, others: readonly stri
   if (more.length > 0)
     return refuse(
       "bad-argument",
-      `A freeze takes an environment, a cluster or a namespace, not “${word}”.`,
+      `A freeze takes an environment, a cluster, a namespace or a workload, not “${word}”.`,
       `Did you mean ${environmentOrCluster}/${namespace}?`,
     );
   const all = clusters.all();
@@ -89,7 +89,7 @@ async function refuseUnknownPlace(
 }
 
 /** Returns the environments whose clusters have a namespace of that name. */
-async function environmentsWithNamespace(clusters: Clusters, namespace: string): Promise<readonly string[]> {
+export async function environmentsWithNamespace(clusters: Clusters, namespace: string): Promise<readonly string[]> {
   const found = new Set<string>();
   for (const { name, environment } of clusters.all()) {
     const namespaces = await clusters.get(name)?.namespaces();

@@ -52,7 +52,7 @@ function readCommand(spaced: string, context: PhraseContext): Command | null {
   const exact = parseExact(text, context);
   // Nobody puts flags or `KEY=VALUE` into a phrase that begins with a verb.
   if (exact !== null && /=|(?<!\S)--?[a-z]/i.test(text.replace(" --dry-run", ""))) return exact;
-  const { commands, leftOut, isAsked, ifTypo } = understand(text, context);
+  const { commands, leftOut, isAsked, ifTypo } = understand(text, { ...context, isPart: true });
   const parsed = commands[0] === undefined ? null : parse(escapedText(commands[0]), context.verbs);
   const guessed =
     parsed === null || isRefusal(parsed) ? null : { parsed, leftOut: leftOut[0] ?? [], end: null, isAsked };

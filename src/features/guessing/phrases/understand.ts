@@ -12,6 +12,7 @@ import { indexSamples, type SampleIndex } from "./samples.ts";
 import { readSentence, type Word } from "./sentence.ts";
 import { findWay, type Way } from "./ways.ts";
 import { findWish } from "./wishes.ts";
+import { readWorkloadFreeze } from "./workload-freeze.ts";
 
 export interface Understood {
   /** The likeliest first. Empty if nothing fits. */
@@ -65,6 +66,8 @@ export interface PhraseContext {
   readonly imagesOf: (name: KnownName) => readonly string[];
   /** False for a verb whose outside system is not configured. */
   readonly isOffered: (verb: string) => boolean;
+  /** The text is one part of a longer sentence. */
+  readonly isPart?: true;
 }
 
 export function understand(typed: string, context: PhraseContext): Understood {
@@ -73,6 +76,12 @@ export function understand(typed: string, context: PhraseContext): Understood {
   if (text.startsWith(">")) return noMatch;
   const reach = readConnectionQuestion(text, context.names);
   if (reach !== null) return { ...noMatch, ...plainQuestion, commands: [reach], leftOut: [[]], cues: ["reach"] };
+  const freeze = readWorkloadFreeze(text, {
+    ...context,
+    findMentions: (words) => scan(words, context).mentions,
+    understand: (part) => understand(part, context),
+  });
+  if (freeze !== null) return { ...noMatch, ...freeze, isChange: true, isAsked: true };
   const { readings, wish } = rankReadings(text, context);
   const [best, next] = readings;
   if (best === undefined) return wish === null ? noMatch : { ...noMatch, wish };

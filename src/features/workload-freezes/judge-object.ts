@@ -1,0 +1,106 @@
+// Decides whether an object in the namespace of a frozen workload belongs to that workload.
+
+import { type Json, mapAt, textAt } from "../../core/json/json.ts";
+import { type KubeObject, labelsOf, singularOf } from "../../core/kube/kube.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { controllerReference } from "../../kubernetes/gitops/claimed-owners.ts";
+import { podWorkloadKey } from "../../kubernetes/pod-workload.ts";
+import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
+import type { ObjectName } from "./read-objects.ts";
+import { backendServices, isManagedBy, isUsed, routeKinds, selectsPods, writtenSecret } from "./references.ts";
+import { free, heldIf, type Subject, strictest, unknown, type Verdict } from "./verdict.ts";
+
+const [deployment, rollout] = ["deployment.apps", "rollout.argoproj.io"];
+const workloadKinds = new Map([
+  ["Deployment", deployment],
+  ["StatefulSet", "statefulset.apps"],
+  ["DaemonSet", "daemonset.apps"],
+  ["Rollout", rollout],
+]);
+const ownedKinds = ["pod", "replicaset.apps", "controllerrevision.apps"];
+const autoscalerKinds = /^(?:horizontalpodautoscaler\.|verticalpodautoscaler\.|scaledobject\.keda\.sh$)/;
+const secretSourceKinds = ["externalsecret.external-secrets.io", "certificate.cert-manager.io"];
+
+const unreadable = unknown("it could not read the objects that tell");
+
+export async function judgeObject(subject: Subject, place: ObjectName): Promise<Verdict> {
+  const { kind, name } = place;
+  const eachState = (judge: (state: KubeObject) => Promise<Verdict>) => judgeStates(subject, place, judge);
+  const uses = (usedKind: string, usedName: string, part: string) =>
+    judgeByWorkload(subject, place, (workload) => heldIf(isUsed(workload, usedKind, usedName), part));
+  if ([...workloadKinds.values()].includes(kind)) return judgeWorkload(subject, place, "it");
+  if (ownedKinds.includes(kind)) return eachState((state) => judgeOwned(subject, place, state));
+  if (autoscalerKinds.test(kind)) return eachState((state) => judgeAutoscaler(subject, place, state));
+  if (kind === "configmap") return uses(kind, name, "a ConfigMap that it uses");
+  if (kind === "persistentvolumeclaim") return uses(kind, name, "a claim that it uses");
+  if (kind === "secret") return uses(kind, name, "a Secret that it uses");
+  if (secretSourceKinds.includes(kind))
+    return eachState((state) => uses("secret", writtenSecret(state), "a Secret that it uses"));
+  if (kind === "service" || kind === "poddisruptionbudget.policy") {
+    const part = kind === "service" ? "its traffic" : "its disruption budget";
+    return eachState((state) => judgeByWorkload(subject, place, (live) => heldIf(selectsPods(state, live), part)));
+  }
+  if (routeKinds.includes(kind))
+    return eachState(async (state) => {
+      const services = backendServices(state).map((service) => ({ ...place, kind: "service", name: service }));
+      return strictest(await Promise.all(services.map((service) => judgeObject(subject, service))));
+    });
+  return judgeByWorkload(subject, place, (workload) => heldIf(isManagedBy(workload, place), "what manages it"));
+}
+
+/** The states before and after both count, so a change can neither leave nor join the workload. */
+async function judgeStates(subject: Subject, place: ObjectName, judge: (state: KubeObject) => Promise<Verdict>) {
+  const states = await subject.reader.states(place);
+  return isRefusal(states) ? unreadable : strictest(await Promise.all(states.map(judge)));
+}
+
+/** A Rollout and the Deployment in its `workloadRef` are one workload. */
+async function judgeWorkload(subject: Subject, other: ObjectName, part: string): Promise<Verdict> {
+  const frozen = frozenName(subject, other);
+  if (other.kind === frozen.kind) return heldIf(other.name === frozen.name, part);
+  const [runner, holder] = other.kind === rollout ? [other, frozen] : [frozen, other];
+  if (runner.kind !== rollout || holder.kind !== deployment) return free;
+  return judgeStates(subject, runner, async (state) => heldIf(referredDeployment(state) === holder.name, part));
+}
+
+const frozenName = ({ workload }: Subject, { cluster, namespace }: ObjectName): ObjectName => ({
+  cluster,
+  namespace,
+  kind: singularOf(workload.resource),
+  name: workload.name,
+});
+
+const referredDeployment = (workload: Json): string => textAt(workload, "spec", "workloadRef", "name");
+
+/** Labels count only without a known owner: the selectors of two workloads may overlap. */
+function judgeOwned(subject: Subject, place: ObjectName, state: KubeObject): Promise<Verdict> {
+  const controller = controllerReference(state);
+  const [ownerKind = "", name = ""] =
+    place.kind === "pod" ? podWorkloadKey(state).split("/") : [textAt(controller, "kind"), textAt(controller, "name")];
+  const [kind, part] = [workloadKinds.get(ownerKind), "its pods"];
+  if (kind !== undefined) return judgeWorkload(subject, { ...place, kind, name }, part);
+  if (ownerKind !== "" && ownerKind !== "ReplicaSet") return Promise.resolve(free);
+  return judgeByWorkload(subject, place, (workload) =>
+    heldIf(selectorMatches(mapAt(workload, "spec").selector, labelsOf(state)), part),
+  );
+}
+
+async function judgeAutoscaler(subject: Subject, place: ObjectName, state: KubeObject): Promise<Verdict> {
+  const { scaleTargetRef, targetRef } = mapAt(state, "spec");
+  const target = scaleTargetRef ?? targetRef;
+  // KEDA's default.
+  const kind = workloadKinds.get(textAt(target, "kind") || "Deployment");
+  if (kind === undefined) return free;
+  return judgeWorkload(subject, { ...place, kind, name: textAt(target, "name") }, "its autoscaler");
+}
+
+async function judgeByWorkload(subject: Subject, place: ObjectName, judge: (workload: KubeObject) => Verdict) {
+  const name = frozenName(subject, place);
+  const live = await subject.reader.live(name);
+  if (isRefusal(live)) return unreadable;
+  const referred = live === null ? "" : referredDeployment(live);
+  const holder = referred === "" ? live : await subject.reader.live({ ...name, kind: deployment, name: referred });
+  if (isRefusal(holder)) return unreadable;
+  if (live === null || holder === null) return unknown("the workload does not exist now");
+  return strictest([...new Set([live, holder])].map(judge));
+}

@@ -1,0 +1,56 @@
+// Narrows a freeze of one workload for one change. It holds the namespace, less the places that are surely not the workload's.
+
+import { asFreeze } from "../../approvals/freezes/manual-freezes.ts";
+import { expandQuestion } from "../../approvals/policy/implied.ts";
+import { mapConcurrently } from "../../core/async/map-concurrently.ts";
+import type { Freeze, Place } from "../../core/policy/policy.ts";
+import type { FreezeScope, StoredFreeze } from "../../core/records/freezes.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import type { AskedChange } from "../../dispatch/feature.ts";
+import { judgePlace } from "./judge-place.ts";
+import { objectReader } from "./read-objects.ts";
+import type { Verdict } from "./verdict.ts";
+
+const maxReads = 8;
+
+/** The workload is read anew for each decision, so its new pods and new ConfigMaps are held too. */
+export async function narrowFreeze(deps: Deps, stored: StoredFreeze, change: AskedChange): Promise<Freeze> {
+  const { scope, workload, until } = stored;
+  const freeze = asFreeze(stored);
+  if (workload === undefined || until <= change.question.now) return freeze;
+  const questions = expandQuestion(deps.policy(), change.question);
+  const all = questions.flatMap(({ places }) => places).map((place) => asInNamespace(place, scope));
+  const places = new Map(all.filter((place) => mayBeIn(place, scope)).map((place) => [placeKey(place), place]));
+  const subject = { deps, workload, questions, changes: change.changes ?? [], reader: objectReader(deps, change) };
+  const verdicts = await mapConcurrently([...places.values()], maxReads, (place) => judgePlace(subject, place));
+  const free = new Set([...places.keys()].filter((_, index) => verdicts[index]?.kind === "free"));
+  return {
+    ...freeze,
+    reason: `${freeze.reason}. ${explain(verdicts)}`,
+    narrow: (asked) => asked.map((place) => asInNamespace(place, scope)).filter((place) => !free.has(placeKey(place))),
+  };
+}
+
+const placeKey = ({ cluster, system, namespace, kind, name }: Place): string =>
+  JSON.stringify([cluster, system, namespace, kind, name]);
+
+/** A Namespace is in no namespace, yet its deletion takes the workload with it. */
+function asInNamespace(place: Place, { namespaces }: FreezeScope): Place {
+  const isDeleted = place.kind === "namespace" && place.operation === "delete" && namespaces.includes(place.name);
+  return isDeleted ? { ...place, namespace: place.name } : place;
+}
+
+/** Only saves reads. A place that is not judged is never free. */
+function mayBeIn({ cluster, namespace, name, system }: Place, { clusters, namespaces }: FreezeScope): boolean {
+  if (cluster !== "" && !clusters.includes(cluster)) return false;
+  return namespace === null ? name === "" || system !== undefined : namespaces.includes(namespace);
+}
+
+/** It names no object: the requester of a shared ConfigMap may not be allowed to read the workload. */
+function explain(verdicts: readonly Verdict[]): string {
+  const held = verdicts.flatMap((verdict) => (verdict.kind === "held" ? verdict.part : []));
+  const [unknown] = verdicts.flatMap((verdict) => (verdict.kind === "unknown" ? verdict.why : []));
+  if (held.length === 0 && unknown !== undefined)
+    return `One workload is frozen, and the bot can't tell whether this changes it: ${unknown}.`;
+  return `One workload is frozen, and this changes ${held.includes("it") ? "it" : (held[0] ?? "it")}.`;
+}
