@@ -138,7 +138,7 @@ test("Guarantee (phrases): a relative value or a version is offered as an exact 
   for (const [phrase, command, note] of [
     ["scale recommendations +2", "scale recommendations 4", "Replicas of recommendations: 2 → 4."],
     ["double the memory of payments", "set resources payments --limits memory=512Mi", "256Mi → 512Mi"],
-    ["add a pod to payments", "scale payments 4", "autoscale payments --min 4"],
+    ["add a pod to payments", "scale payments 4", "autoscale production:shop/deployment/payments --min 4"],
     ["scale blog x2", "scale blog 4", "Helm may have another one"],
     ["rollback checkout --to v2.41.2", "rollback checkout --to 40", "Revision 40 has checkout:v2.41.2."],
   ]) {

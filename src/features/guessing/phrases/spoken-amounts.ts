@@ -1,11 +1,15 @@
 // Recognises amounts that are written as several words: “4 gigs”, “2 more GB”, “half a gig”, “50 percent”.
 
 import { readSpokenNumber, type Spoken } from "../../../core/time/spoken.ts";
-import type { Value } from "./values.ts";
+
+interface Amount {
+  readonly kind: "SIZE" | "STEP" | "PERCENT";
+  readonly text: string;
+}
 
 const unitPattern = /^(?:([mgt])(?:i|i?bs?)|(g)(?:igs?|igabytes?)?|(m)(?:egs?|egabytes?)|(t)erabytes?)$/;
 
-export function readSpokenAmount(typed: readonly string[]): Spoken<Value> | null {
+export function readSpokenAmount(typed: readonly string[]): Spoken<Amount> | null {
   const words = typed.slice(0, 5).map((word) => word.toLowerCase());
   const [, digits, joined] = /^(\d+(?:\.\d+)?)(gigs?|megs?)?$/.exec(words[0] ?? "") ?? [];
   const count =

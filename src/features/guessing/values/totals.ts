@@ -103,7 +103,7 @@ async function autoscalerNotes(asker: Asker, source: Source, { action, typed }: 
   if (form === null || isRefusal(form) || !mayShow(asker, "describe", form.readFrom ?? [])) return [];
   const { min, max } = form.texts;
   const flags = `--min ${total}${total > Number(max) ? ` --max ${total}` : ""}`;
-  const command = `autoscale ${typed.target ?? typedName(source.live.ref)} ${flags}`;
+  const command = `autoscale ${typedName(source.live.ref)} ${flags}`;
   const advice = total === Number(min) ? [] : [`To keep at least ${total}: \`/ops ${command}\``];
   return [`An autoscaler keeps it from ${min} to ${max}, and can override this.`, ...advice];
 }
