@@ -8,6 +8,9 @@ Steps. The people are ana, ben, chloe, dev, eve and finn.
   "ana: TEXT"                     types the slash command with TEXT in #general
   "ana in #payments: TEXT"        the same in another channel
   "ana: @countersign TEXT"        mentions the bot
+  "ana in #payments: reply [to WORDS] !TEXT"
+                                  types in the thread of the channel's newest message, or of the
+                                  newest one with these words in its first line
   "ana: TEXT < FILE.yaml"         pastes the file into the form that TEXT opens, or attaches it to a mention
   "ben: approve [ID] [because REASON]"
   "ben: deny [ID] [because REASON]"

@@ -43,6 +43,7 @@ export async function playStep(session: Session, step: Step): Promise<void> {
   switch (step.kind) {
     case "command":
     case "mention":
+    case "reply":
       return typeUntilLoaded(session, step);
     case "vote":
       return vote(session, step);
@@ -77,10 +78,17 @@ async function typeUntilLoaded(session: Session, step: Typed): Promise<void> {
   }
 }
 
-async function type(session: Session, { kind, user, channel, text, file }: Typed): Promise<void> {
+async function type(session: Session, { kind, user, channel, text, file, thread = "" }: Typed): Promise<void> {
   const { slack } = session;
   const person = slack.as(user.id);
   await closeForms(slack, user);
+  if (kind === "reply") {
+    const first = messagesOf(slack, channel).findLast(
+      (message) => message.threadTs === undefined && message.ephemeralTo === undefined && message.text.includes(thread),
+    );
+    if (first === undefined) throw new Error(`${channel} has no message${thread && ` with "${thread}"`} to reply to.`);
+    return waitForAnswer(session, user, await person.say(channel, text, { threadTs: first.ts }));
+  }
   if (kind === "mention") {
     const fileIds = file === null ? [] : [person.upload(basename(file.name), file.content).id];
     return waitForAnswer(session, user, await person.say(channel, `<@${slack.botUser}> ${text}`, { fileIds }));

@@ -24,7 +24,9 @@ export interface Vote extends Line {
 }
 
 export interface Typed extends Line {
-  readonly kind: "command" | "mention";
+  readonly kind: "command" | "mention" | "reply";
+  /** For a reply: a part of the text of the thread's first message. "" for the newest. */
+  readonly thread?: string;
   readonly file: InputFile | null;
 }
 
@@ -68,12 +70,19 @@ function parseLine(line: Line, readFile: (name: string) => InputFile): Step {
   }
   if (word === "press" && rest === "") throw new Error('Name the button, as in "ana: press Run again".');
   if (word === "press") return { kind: "press", user: line.user, label: rest };
+  if (word === "reply") return parseReply(line, rest);
   const isMention = word === "@countersign";
   const typed = isMention ? rest : line.text;
   // Only with such an ending, since a query may compare with "<".
   const [, text = typed, name] = /^(.*)\s<\s*(\S+\.(?:ya?ml|json))$/s.exec(typed) ?? [];
   const file = name === undefined ? null : readFile(name);
   return { ...line, kind: isMention ? "mention" : "command", text, file };
+}
+
+function parseReply(line: Line, rest: string): Typed {
+  const [, thread = "", text] = /^(?:to (.+?) )?(!.+)$/s.exec(rest) ?? [];
+  if (text === undefined) throw new Error(`Write "${line.user.name}: reply [to WORDS] !COMMAND".`);
+  return { ...line, kind: "reply", thread, text, file: null };
 }
 
 function parseVote(line: Line, choice: Vote["choice"], rest: string): Vote {

@@ -31,6 +31,7 @@ import type { AnyAction } from "../core/verbs/action.ts";
 import type { Deps } from "./deps.ts";
 import type {
   ChangeStep,
+  CheckedLine,
   CommandDeps,
   CommitOutcome,
   CommitStep,
@@ -186,6 +187,8 @@ interface PrivacyFilter {
 
 /** A command that one of these hooks finds is handled like a typed one, with all its checks. */
 interface GuessingHooks {
+  /** Gets every line and button of a person, and returns its reply. */
+  readonly converse: (commandDeps: CommandDeps, line: CheckedLine) => Promise<Reply>;
   /** Returns null where the line means nothing else. */
   readonly reread: (commandDeps: CommandDeps, failed: FailedCommand) => Promise<Reply | null>;
   /** Whether to read a valid line again, because it would not do what it says. */

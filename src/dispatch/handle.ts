@@ -19,7 +19,7 @@ import { runImmediate } from "./handle-own.ts";
 import { answerAs, noteRead } from "./handle-read.ts";
 import type { CommandDeps, FailedCommand, ResolvedCommand, TypedLine } from "./handling.ts";
 import { firstResult } from "./hooks.ts";
-import { mayGuess, withCommandShown, withoutGuessedChange } from "./inexact-text.ts";
+import { mayGuess, offerIfGuess, withCommandShown, withoutGuessedChange } from "./inexact-text.ts";
 import { findDefaultScope, withThreadRequest } from "./parse/default-scope.ts";
 import { findPairsVerb } from "./parse/escape-values.ts";
 import { manifestForm } from "./parse/forms.ts";
@@ -86,13 +86,20 @@ async function replyTo(commandDeps: CommandDeps, typed: CommandInput, asTyped: P
 async function replyWithHints(commandDeps: CommandDeps, input: CommandInput, parsed: Parsed | Refusal): Promise<Reply> {
   const { deps } = commandDeps;
   const { origin } = input;
-  const reply = await replyToParsed(commandDeps, input, parsed);
+  const reply = await converse(commandDeps, { input, parsed });
   if (reply.kind !== "refusal") return reply;
   const hinted = await withHints(commandDeps, { input, parsed }, refusal(withRotationHint(reply.refusal, origin)));
   return hinted.kind === "refusal" ? refusal(withWholeChoices(hinted.refusal, input, deps.verbs)) : hinted;
 }
 
 type ParsedInput = { readonly input: CommandInput; readonly parsed: Parsed | Refusal };
+
+function converse(commandDeps: CommandDeps, typed: ParsedInput): Promise<Reply> {
+  const asTyped = () => replyToParsed(commandDeps, typed.input, typed.parsed);
+  const run = async (input: CommandInput, parsed: Parsed | Refusal): Promise<Reply> =>
+    withHints(commandDeps, { input, parsed }, await replyToParsed(commandDeps, input, parsed));
+  return guessingHooks(commandDeps)?.converse(commandDeps, { ...typed, asTyped, run }) ?? asTyped();
+}
 
 async function withHints({ deps }: CommandDeps, { input, parsed }: ParsedInput, reply: Reply): Promise<Reply> {
   if (reply.kind !== "refusal" || input.origin.surface === "form" || input.document !== null) return reply;
@@ -135,7 +142,9 @@ async function replyToParsed(commandDeps: CommandDeps, input: CommandInput, pars
 
 /** Replies as a known person. Also used for accounts and agents, which have no Slack user. */
 export async function replyAs(commandDeps: CommandDeps, input: CommandInput, sender: Actor): Promise<Reply> {
-  return replyToSignInAgain(commandDeps.deps, sender.person, await replyToPerson(commandDeps, input, sender));
+  const reply = await replyToPerson(commandDeps, input, sender);
+  const offer = reply.kind === "form" ? offerIfGuess(input, sender.parsed) : null;
+  return offer ?? replyToSignInAgain(commandDeps.deps, sender.person, reply);
 }
 
 type Actor = Pick<ResolvedCommand, "parsed" | "person">;
@@ -183,6 +192,8 @@ async function replyToPerson(commandDeps: CommandDeps, input: CommandInput, { pa
       refused(invoked)
     );
   if (input.isFiltered && parsed.action.kind !== "read") return refusal(refusePipe(parsed.action));
+  const offer = offerIfGuess(input, parsed);
+  if (offer !== null) return offer;
   const command = {
     input,
     person,

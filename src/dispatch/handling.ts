@@ -134,6 +134,11 @@ export interface TypedLine {
   readonly run: (input: CommandInput, parsed: Parsed | Refusal) => Promise<Reply>;
 }
 
+/** A person's line that holds no credential. `run` handles another line in its place, without the rate limit. */
+export interface CheckedLine extends TypedLine {
+  readonly asTyped: () => Promise<Reply>;
+}
+
 /** A command line that can't be run as typed. */
 export interface FailedCommand {
   readonly input: CommandInput;

@@ -3,13 +3,27 @@
 import { code, type Message } from "../core/messages/message.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
-import { findCommands, orCommands } from "../core/verbs/command-text.ts";
+import { escapedText, findCommands, orCommands } from "../core/verbs/command-text.ts";
 import { commandText } from "./parse/command-text.ts";
 import type { Parsed } from "./parse/parsed.ts";
 
 /** Only what a person typed in Slack is interpreted. Runbooks, schedules and agents must be exact. */
 export const mayGuess = ({ isFromPerson, origin }: CommandInput): boolean =>
   isFromPerson === true && origin.surface !== "form";
+
+export const unconfirmedCode = "not-confirmed";
+
+/** Returns the button that takes the place of a guessed command, or null for one that the person spelled out. */
+export function offerIfGuess({ isGuess }: CommandInput, parsed: Parsed): Reply | null {
+  if (isGuess !== true) return null;
+  const command = commandText(parsed.action, parsed.typed, { ...parsed, place: parsed });
+  const choices = [{ label: command, command: escapedText(command) }];
+  const message = `Did you mean ${orCommands([command])}?`;
+  return {
+    kind: "refusal",
+    refusal: { kind: "refusal", code: unconfirmedCode, message, hint: "", choices, isOffer: true },
+  };
+}
 
 /** The parser reads some questions as commands, and uses only the first word of their subject. */
 export const isQuestion = (text: string): boolean => /^\W*(?:why|what|whats|is|are)\b/i.test(text);

@@ -1,21 +1,25 @@
-// Stores what each digest of checks has reported, and the last validations of each dataset, one row each.
+// Stores small memories, one row each: what a digest of checks has reported, a dataset's last validations, a conversation.
 
 import { type CheckMemory, checkMemoryTtlMs } from "../core/records/check-memory.ts";
+import type { Conversation } from "../core/records/conversation.ts";
 import type { QualityHistory } from "../core/records/quality.ts";
 import type { Transaction } from "./backend.ts";
 import type { Database } from "./dialect.ts";
 
-/** The limit applies separately to people, accounts and datasets, so people's runs never evict a scheduled digest. */
+/** The limit applies separately to people, accounts, datasets and conversations, so people's runs never evict a scheduled digest. */
 const maxDigests = 500;
 
-type Row = Pick<CheckMemory, "id" | "at"> & { readonly reader: CheckMemory["reader"] | "dataset" };
+type Row = Pick<CheckMemory, "id" | "at"> & { readonly reader: CheckMemory["reader"] | "dataset" | "conversation" };
 
 export const readCheckMemory = readRow<CheckMemory>;
 export const readQualityHistory = readRow<QualityHistory>;
+export const readConversation = readRow<Conversation>;
 
 export const putCheckMemory = (transaction: Transaction, memory: CheckMemory) => putRow(transaction, memory);
 export const putQualityHistory = (transaction: Transaction, history: QualityHistory) =>
   putRow(transaction, { ...history, reader: "dataset" });
+export const putConversation = (transaction: Transaction, conversation: Conversation) =>
+  putRow(transaction, { ...conversation, reader: "conversation" });
 
 async function readRow<T>(database: Database, id: string): Promise<T | null> {
   const row = await database.selectFrom("checks").select("body").where("id", "=", id).executeTakeFirst();

@@ -11,7 +11,14 @@ import type { Notice, Watch, WatchState } from "../core/records/watch.ts";
 import { append, auditReads, type HashRecord, prune } from "./audit.ts";
 import type { Transaction, Writes } from "./backend.ts";
 import { readChanges } from "./changes.ts";
-import { putCheckMemory, putQualityHistory, readCheckMemory, readQualityHistory } from "./checks.ts";
+import {
+  putCheckMemory,
+  putConversation,
+  putQualityHistory,
+  readCheckMemory,
+  readConversation,
+  readQualityHistory,
+} from "./checks.ts";
 import { cachedDelegations, endDelegation, insertDelegation } from "./delegations.ts";
 import type { Database } from "./dialect.ts";
 import { digestReads, putDigest, readDigestsIn } from "./digests.ts";
@@ -127,6 +134,7 @@ export function createStore(backend: Backend, options: StoreOptions): Store {
     reviews: reviewReads(database),
     checks: { get: (id) => readCheckMemory(database, id) },
     quality: { get: (id) => readQualityHistory(database, id) },
+    conversations: { get: (id) => readConversation(database, id) },
     runs: runReads(database),
     incidents: incidentReads(backend),
     temporaryChanges: rowReads(backend, "timed_changes"),
@@ -211,6 +219,10 @@ function createTx(transaction: Transaction, { clock, seal }: StoreOptions, conte
     quality: {
       get: (id) => readQualityHistory(transaction.database, id),
       put: (history) => putQualityHistory(transaction, history),
+    },
+    conversations: {
+      get: (id) => readConversation(transaction.database, id),
+      put: (conversation) => putConversation(transaction, conversation),
     },
     runs: runOperations(transaction),
     get temporaryChanges() {

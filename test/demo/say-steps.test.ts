@@ -13,6 +13,8 @@ test("each kind of step is read", () => {
   const cases: readonly (readonly [string, object])[] = [
     ["ana: status", { kind: "command", channel: "#general", text: "status", file: null }],
     ["Ben in #payments: @countersign status", { kind: "mention", channel: "#payments", text: "status" }],
+    ["ana in #payments: reply !restart it", { kind: "reply", channel: "#payments", thread: "", text: "!restart it" }],
+    ["ana: reply to Roll back !undo that", { kind: "reply", thread: "Roll back", text: "!undo that" }],
     ["ana: apply < own.yaml", { kind: "command", text: "apply", file: fileOf("x") }],
     ["ana: metrics up < 1", { kind: "command", text: "metrics up < 1", file: null }],
     ["ben: approve", { kind: "vote", choice: "approve", requestId: null, reason: null }],

@@ -6,6 +6,7 @@ import type { Grant, GrantState } from "../records/access.ts";
 import type { AuditEvent, AuditFilter, AuditRecord } from "../records/audit.ts";
 import type { Review, ReviewState } from "../records/break-glass.ts";
 import type { CheckMemory } from "../records/check-memory.ts";
+import type { Conversation } from "../records/conversation.ts";
 import type { Delegation } from "../records/delegation.ts";
 import type { OutboxMessage, OutboxRow, SentMessage } from "../records/outbox.ts";
 import type { PlannedSetting } from "../records/plan.ts";
@@ -40,6 +41,7 @@ export interface Store extends TableReads {
   readonly jobs: JobReads;
   readonly checks: { get(id: string): Promise<CheckMemory | null> };
   readonly quality: { get(id: string): Promise<QualityHistory | null> };
+  readonly conversations: { get(id: string): Promise<Conversation | null> };
   readonly settings: { get(name: SettingName): Promise<Json | null> };
   readonly grants: GrantReads;
   readonly grantTokens: GrantTokenReads;
@@ -115,6 +117,7 @@ export interface Tx extends TableWrites {
   };
   readonly checks: { put(memory: CheckMemory): Promise<void> };
   readonly quality: { get(id: string): Promise<QualityHistory | null>; put(history: QualityHistory): Promise<void> };
+  readonly conversations: Store["conversations"] & { put(conversation: Conversation): Promise<void> };
   readonly settings: {
     get(name: SettingName): Promise<Json | null>;
     set(name: SettingName, value: Json): Promise<void>;

@@ -32,6 +32,8 @@ export interface CommandInput {
   readonly isReread?: true;
   /** A pipe followed this text, so only a read may run. */
   readonly isFiltered?: true;
+  /** A name in this text stands for the person's “it”. Nothing runs and no form opens: the command is offered. */
+  readonly isGuess?: true;
   /** The field values of a form with `byParams`. They are never parsed as a part of `text`. */
   readonly values?: FormValues;
   /** Set for a change that an agent proposes. */

@@ -2,11 +2,15 @@
 
 import type { Feature } from "../../dispatch/feature.ts";
 import { findTimes } from "../../dispatch/parse/times.ts";
+import { converse } from "./conversation/converse.ts";
+import { rememberRead } from "./conversation/remember.ts";
 import { reread, wouldBeMisread } from "./reread.ts";
 
 export const guessingFeature: Feature = {
   name: "guessing",
+  afterRead: rememberRead,
   guessing: {
+    converse,
     reread,
     wouldBeMisread,
     async offerForLater({ parsed, when, note, ...timeContext }) {

@@ -10,7 +10,7 @@ import { type Asker, findAsker } from "./names/resolution.ts";
 import { maxPhraseLength, type PhraseContext } from "./phrases/understand.ts";
 
 /** Returns the text without a leading prompt or slash command. */
-export const typedPhrase = ({ input }: FailedCommand): string =>
+export const typedPhrase = ({ input }: Pick<FailedCommand, "input">): string =>
   withNamedBounds(plainText(input.text).replace(/^(?:(?:\$|\/[\w-]+) +)+/, ""));
 
 /** In a phrase about an autoscaler, “between 2 and 10” is neither a time nor two commands. */
@@ -27,7 +27,7 @@ export interface Line {
 }
 
 /** Returns null unless the text is a phrase typed by a member. */
-export async function readLine(commandDeps: CommandDeps, failed: FailedCommand): Promise<Line | null> {
+export async function readLine(commandDeps: CommandDeps, failed: Pick<FailedCommand, "input">): Promise<Line | null> {
   const text = typedPhrase(failed);
   const asker = text.length > maxPhraseLength ? null : await findAsker(commandDeps, failed.input.origin);
   return asker && { asker, text, known: await loadPhraseContext(asker, text) };

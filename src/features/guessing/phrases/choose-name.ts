@@ -63,7 +63,12 @@ export function chooseNames(intent: Intent, mentions: readonly Mention[]): reado
     return (distinct.length === 0 ? [null] : distinct.toReversed()).map((known) => ({
       ...(param?.target !== undefined || "namespace" in intent.parsed.action.params ? place : noPlace),
       ...(known?.kind === "release" ? { namespace: place.namespace ?? known.namespace } : {}),
-      typed: { [key]: known === null ? target.literal : formatName(known, intent) },
+      typed: {
+        [key]:
+          known === null || (param?.target && target.literal.includes(":") && known.typed === target.literal)
+            ? target.literal
+            : formatName(known, intent),
+      },
       mentions: [target, ...place.mentions],
       target,
       known,

@@ -97,7 +97,9 @@ function findSingleWordName(
   if (word.value !== null && isSought(words, index)) return null;
   const literal = word.value?.text ?? word.text;
   const mention = { ...mentionDefaults, words: [word], literal, names: [] };
-  const exact = all.filter(({ name }) => withoutSeparators(name) === withoutSeparators(literal));
+  const exact = all.filter(
+    ({ name, typed }) => typed === literal || withoutSeparators(name) === withoutSeparators(literal),
+  );
   const isNamespacePosition =
     /^(?:in|namespace|ns)$/.test(before?.text ?? "") || /^(?:namespace|ns)$/.test(words[index + 1]?.text ?? "");
   // In “scale search to 3” and “logs of search”, only a name fits that position.
