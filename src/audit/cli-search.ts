@@ -6,7 +6,8 @@ import { plainText, plainTime } from "../core/messages/plain-text.ts";
 import type { AuditAnswer, AuditQuestion } from "../core/ports/requests.ts";
 import type { AuditFilter, AuditRecord } from "../core/records/audit.ts";
 import { isRefusal } from "../core/refusal.ts";
-import { readDuration } from "../core/verbs/read-args.ts";
+import { formatPeriod, type Period } from "../core/time/period.ts";
+import { readUtcPeriod } from "../core/verbs/period-flags.ts";
 import type { CliResult } from "./cli-inputs.ts";
 import { type AuditInputs, AuditUsageError, type Flags } from "./cli-inputs.ts";
 import { searchRecords } from "./sentences/search.ts";
@@ -14,28 +15,24 @@ import { type Lines, verifyLog } from "./verify.ts";
 
 /** Verifies and searches in one pass, so the answer is about exactly the lines that were verified. */
 export async function searchLines(inputs: AuditInputs, words: string, flags: Flags): Promise<CliResult> {
-  const question = { words, ...parseLimits(flags, Date.now()) };
+  const period = readUtcPeriod(flags, Date.now());
+  if (isRefusal(period)) throw new AuditUsageError(`${period.message} ${period.hint}`);
+  const question = { words, ...parseLimits(flags, period) };
   const [checkpoints, verifier] = [await inputs.checkpoints(), await inputs.verifier()];
   const records = new RecordIndex();
   const verdict = await verifyLog({ lines: collectLines(inputs.lines(), records), checkpoints, verifier });
   const answer = formatAnswer(
     await searchRecords(async (filter) => records.list(filter), question, Number.POSITIVE_INFINITY),
   );
-  return { output: `${answer}\n${verdict.message}\n`, exitCode: verdict.ok ? 0 : 1 };
+  const dates = period.zone === null ? "" : `Period: ${formatPeriod(period)}\n`;
+  return { output: `${dates}${answer}\n${verdict.message}\n`, exitCode: verdict.ok ? 0 : 1 };
 }
 
-function parseLimits({ since, until, limit = "200" }: Flags, now: number): Omit<AuditQuestion, "words"> {
+function parseLimits({ limit = "200" }: Flags, { fromMs, untilMs, now }: Period): Omit<AuditQuestion, "words"> {
   const count = Number(limit);
   if (!Number.isSafeInteger(count) || count < 1)
     throw new AuditUsageError(`--limit must be a number from 1 up, not “${limit}”`);
-  return { limit: count, ...parseTimeFlag("since", since, now), ...parseTimeFlag("until", until, now) };
-}
-
-function parseTimeFlag(name: "since" | "until", text: string | undefined, now: number): Partial<AuditQuestion> {
-  if (text === undefined) return {};
-  const span = readDuration(text);
-  if (isRefusal(span)) throw new AuditUsageError(`--${name}: ${span.message} ${span.hint}`);
-  return { [name]: now - span };
+  return { limit: count, ...(fromMs > 0 && { since: fromMs }), ...(untilMs < now && { until: untilMs - 1 }) };
 }
 
 /** Passes the lines through and keeps only their searchable parts, because policy questions take up most of a log. */

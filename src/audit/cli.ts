@@ -26,6 +26,7 @@ countersign audit bundle       --from DAY --until DAY --out FILE [--control NAME
 countersign audit check-bundle FILE [--key VKEY|FILE]
 
 WORDS: a request, or any of namespace, object, verb, person, result and event code: audit payments --since 7d
+--since and --until take a duration, or a date or a time in UTC: --since 2026-11-01 --until 2026-11-30
 export also writes FILE.checkpoint, which stands in for --checkpoints DIR wherever FILE is read.
 `;
 

@@ -1,4 +1,4 @@
-// Gives verbs read-only access to the audit log: search and verify.
+// Gives verbs read-only access to the audit log: search, export and verify.
 
 import type { AuditView } from "../core/ports/requests.ts";
 import type { Store } from "../core/ports/store.ts";
@@ -14,13 +14,18 @@ export function auditView(input: {
   readonly checkpointStore: CheckpointStore;
   readonly verifier: Verifier;
 }): AuditView {
+  const list: ListRecords = (filter) => input.store.audit.list(filter);
   return {
     async search(question) {
-      const list: ListRecords = (filter) => input.store.audit.list(filter);
       const found = await searchRecords(list, question);
       const isPartial = found.kind !== "nothing" && (found.kind === "story" || found.isMore);
       const kept = isPartial ? null : await keptSince(list, "records", question.since);
       return kept === null ? found : { ...found, kept };
+    },
+    async exportCsv(question) {
+      const csv = await (await import("./csv/export.ts")).exportRequests(list, question);
+      const kept = await keptSince(list, "records", question.since);
+      return kept === null ? csv : { ...csv, kept };
     },
     async verify() {
       // Read the checkpoints first: one that is saved while the log is read could cover records that the read missed.

@@ -8,8 +8,9 @@ import type { Config } from "../core/config/config.ts";
 import type { AuditRecord } from "../core/records/audit.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
+import { formatPeriod } from "../core/time/period.ts";
 import { systemClock } from "../core/time/system-clock.ts";
-import { readDuration } from "../core/verbs/read-args.ts";
+import { readUtcPeriod } from "../core/verbs/period-flags.ts";
 import { UsageError } from "./args.ts";
 import { readStoredAuditLines } from "./audit.ts";
 import { configFile, readConfig } from "./settings.ts";
@@ -22,24 +23,21 @@ export async function replayPolicy(argv: readonly string[], env: NodeJS.ProcessE
   const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true });
   const file = configFile(positionals[0] ?? values.config, env);
   const config = withPins(readConfig(file), env);
-  const since = systemClock.now() - parseSinceMs(values.since ?? "30d");
+  const { since = "30d" } = values;
+  const period = readUtcPeriod({ since }, systemClock.now());
+  if (isRefusal(period)) throw new UsageError(`${period.message} ${period.hint}`);
   const replayer = new PolicyReplayer(config.policy);
   let pruned = 0;
   for await (const line of await openAuditLines(values.log, config, env)) {
     const record = prunedSeq(line) === null ? (JSON.parse(line) as AuditRecord) : null;
     if (record === null) pruned += 1;
     // Pruned entries before a record that is too old are too old as well.
-    else if (record.at < since) pruned = 0;
+    else if (record.at < period.fromMs) pruned = 0;
     else replayer.take(record);
   }
-  process.stdout.write(replayText(file, values.since ?? "30d", { ...replayer.result(), pruned }));
+  const when = period.zone === null ? `of the last ${since}` : `from ${formatPeriod(period)}`;
+  process.stdout.write(replayText(file, when, { ...replayer.result(), pruned }));
   return 0;
-}
-
-function parseSinceMs(text: string): number {
-  const duration = readDuration(text);
-  if (isRefusal(duration)) throw new UsageError(`--since: ${duration.message} ${duration.hint}`);
-  return duration;
 }
 
 async function openAuditLines(
@@ -57,9 +55,9 @@ interface Outcome extends Replay {
   readonly pruned: number;
 }
 
-function replayText(file: string, since: string, { asked, unknown, differing, pruned }: Outcome): string {
+function replayText(file: string, when: string, { asked, unknown, differing, pruned }: Outcome): string {
   const weaker = differing.filter((request) => request.isWeaker).length;
-  const head = `${asked} requests of the last ${since}, decided by ${file}: ${differing.length} differ${weaker === 0 ? "" : `, ${weaker} of them with fewer approvals`}.\n`;
+  const head = `${asked} requests ${when}, decided by ${file}: ${differing.length} differ${weaker === 0 ? "" : `, ${weaker} of them with fewer approvals`}.\n`;
   const skippedText =
     unknown === 0
       ? ""

@@ -23,10 +23,11 @@ export function incidentReads(input: { readonly database: Database }): IncidentR
       const joined = incidents().innerJoin("incident_channels", "incident", "id");
       return parseBodies<Incident>(await joined.where("channel", "=", channelId).execute())[0] ?? null;
     },
-    async list({ states, declaredSince, limit }) {
+    async list({ states, declaredSince, declaredBefore, limit }) {
       let query = incidents();
       if (states !== undefined) query = query.where("state", "in", states);
       if (declaredSince !== undefined) query = query.where("declared_at", ">=", declaredSince);
+      if (declaredBefore !== undefined) query = query.where("declared_at", "<", declaredBefore);
       return parseBodies(await query.orderBy("number", "desc").limit(limit).execute());
     },
     async timeline(ids, { kinds, limit }) {

@@ -22,10 +22,9 @@ test("a log covers less if its container is younger, or if lines were left out",
       {
         log: { container: "app", text: "", more },
         startedAt: now - startedAgo,
-        now,
         counts: { read: 5, matching: 5, shown },
       },
-      2 * hourMs,
+      { fromMs: now - 2 * hourMs, untilMs: now, now, zone: null },
     ).join();
   assert.equal(gap(false, dayMs), "");
   assert.match(gap(false, 12 * minuteMs), /only the last 12m of the 2h asked for: the container started then/);

@@ -141,8 +141,9 @@ for (const [text, says, never] of reads) {
 }
 
 test("logs advises a longer --since only if the log reaches further back", () => {
+  const period = { fromMs: startMs - 60_000, untilMs: startMs, now: startMs, zone: null };
   const hintAt = (ageMs: number) => {
-    const facts = { pod: "cart-0", log: { text: "", container: "", more: false }, startedAt: startMs - ageMs };
+    const facts = { pod: "cart-0", log: { text: "", container: "", more: false }, startedAt: startMs - ageMs, period };
     const answer = logs.answer(facts as never, { since: 60_000 } as never, { requestedAt: startMs } as never);
     return isRefusal(answer) ? answer.hint : "";
   };

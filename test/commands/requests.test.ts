@@ -281,7 +281,7 @@ test("the audit log is searched as asked; many sentences also come as a file", a
   assert.match(plainTextOf(await read("verify")), /All 7 records verify/);
   const half = { kind: "found", rows: [], isMore: false, lookedBackTo: null, without: [requestId] } as const;
   const answer = audit.answer(
-    half,
+    { ...half, period: { fromMs: 0, untilMs: 1, now: 1, zone: null } },
     { filter: "", since: undefined, until: undefined, limit: undefined },
     commandContext,
   );

@@ -54,8 +54,8 @@ const whatChanged: readonly (readonly [string, string | undefined, string | unde
   ["What has changed in shop?", "shop", undefined],
   ["what's changed with the checkout since 6h?", "checkout", "6h"],
   ["what changed since 30m", undefined, "30m"],
-  ["what changed today?", undefined, "24h"],
-  ["what changed in shop since yesterday", "shop", "24h"],
+  ["what changed today?", undefined, "today"],
+  ["what changed in shop since yesterday", "shop", "yesterday"],
 ];
 
 for (const [text, target, since] of whatChanged)

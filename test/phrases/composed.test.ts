@@ -224,12 +224,13 @@ test("Guarantee (phrases): words that no command can take are named, and give no
 test("Guarantee (phrases): a question's person, target and period are in its command, or are named as left out", () => {
   const periods = [
     ["", ""],
-    ["yesterday", "--since 48h"],
-    ["this month", "--since 30d"],
-    ["last week", "--since 7d"],
+    ["yesterday", "--since yesterday --until yesterday"],
+    ["this month", '--since "this month"'],
+    ["last week", '--since "last week" --until "last week"'],
     ["in the last 3 hours", "--since 3h"],
-    ["since Monday", "since Monday"],
-    ["before yesterday", "before yesterday"],
+    ["since Monday", "--since monday"],
+    ["before yesterday", '--until "before yesterday"'],
+    ["except yesterday", "except yesterday"],
   ];
   const questions = ["what did {p} change in {t} {w}", "did {p} restart {t} {w}", "changes to {t} by {p} {w}"];
   for (const question of questions)

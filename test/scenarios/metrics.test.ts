@@ -73,7 +73,7 @@ const named: readonly (readonly [string, RegExp])[] = [
   ["metrics errors production:shop/ --since 30d --step 15s", /\/ops metrics errors production:shop\/ --since 720h/],
   ["metrics up --step 0s", /too short for a step.*Type \/ops metrics up --step DURATION/],
   ...["metrics up", "search x", "traces checkout", "logs checkout", "events shop", "changes shop"].map(
-    (text) => [`${text} --since 5x`, new RegExp(`not a duration.*Type /ops ${text} --since DURATION`)] as const,
+    (text) => [`${text} --since 5x`, new RegExp(`not a duration.*Type /ops ${text} --since WHEN`)] as const,
   ),
   ["targets", /1 of 6 targets is down on Prometheus .* postgres : down .*context deadline exceeded/],
   ["rules", /3 rules on Prometheus: 1 failing, 2 firing .* It fails: found duplicate series/],

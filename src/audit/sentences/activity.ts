@@ -8,6 +8,7 @@ import type { RequestState } from "../../core/records/request.ts";
 import { recordedState, statePhrases } from "./of-executions.ts";
 import { joinWithAnd, lowerFirst, type Names, quoted, recordedMessage, say } from "./phrases.ts";
 import { renderClause } from "./sentence.ts";
+import { countedVotes } from "./votes.ts";
 
 /** Records that are not actions by themselves: intermediate steps and the bot's routine work. */
 const stepCodes: ReadonlySet<AuditCode> = new Set<AuditCode>([
@@ -90,16 +91,8 @@ function joinClauses(clauses: readonly Text[]): Text {
 }
 
 function approvalClauses(records: readonly AuditRecord[], names: Names): readonly Text[] {
-  const activeVotes = new Map<string, AuditRecord>();
-  for (const record of records) {
-    const voter = record.actor?.userId ?? "";
-    if (record.code === "vote.cast" && record.details.choice === "approve") activeVotes.set(voter, record);
-    if (record.code === "vote.withdrawn" && record.outcome === "ok") activeVotes.delete(voter);
-    if (record.code === "request.replanned" && record.outcome === "ok") activeVotes.clear();
-  }
-  return activeVotes.size === 0
-    ? []
-    : [say`${joinWithAnd([...activeVotes.values()].map((vote) => names.actor(vote)))} approved`];
+  const votes = countedVotes(records, "approve");
+  return votes.length === 0 ? [] : [say`${joinWithAnd(votes.map((vote) => names.actor(vote)))} approved`];
 }
 
 function breakGlassClauses(records: readonly AuditRecord[], names: Names): readonly Text[] {

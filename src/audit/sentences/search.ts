@@ -1,34 +1,25 @@
 // Searches the audit log by request, by event code, and by the names of people, verbs and objects.
 
-import { parseRequestId, type RequestId } from "../../core/ids.ts";
+import type { RequestId } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { Text } from "../../core/messages/message.ts";
 import type { AuditAnswer, AuditQuestion, AuditRow } from "../../core/ports/requests.ts";
-import { type AuditCode, type AuditFilter, type AuditRecord, auditCodes } from "../../core/records/audit.ts";
+import type { AuditFilter, AuditRecord } from "../../core/records/audit.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { type AuditActivity, activityClause, isActivity } from "./activity.ts";
 import { lowerFirst, Names, say } from "./phrases.ts";
 import { collectNames, matchesAnyName, resultKeywords } from "./search-names.ts";
 import { renderClause, sentence } from "./sentence.ts";
+import { maxRequestRecords, pageFilter, pageSize, parseTerms, type SearchTerms, timeRange } from "./terms.ts";
+import { matchesPeople } from "./votes.ts";
 
 export type ListRecords = (filter: AuditFilter) => Promise<readonly AuditRecord[]>;
 
-/** Records per page, newest first. */
-const pageSize = 500;
 /** The maximum number of records scanned for one interactive search. */
 const maxScanned = 50_000;
-/** A limit that is larger than any request's number of records. */
-const maxRequestRecords = 100_000;
 
 const searchHint =
   "Search by namespace, object, verb, person, result, request or event code; payments* also finds payments-api, and --since 30d looks at the last 30 days.";
-
-interface SearchTerms {
-  /** A record may match any of these. An empty list matches all. */
-  readonly requests: readonly RequestId[];
-  readonly codes: readonly AuditCode[];
-  readonly names: readonly string[];
-}
 
 export async function searchRecords(
   list: ListRecords,
@@ -37,22 +28,11 @@ export async function searchRecords(
 ): Promise<AuditAnswer> {
   const terms = parseTerms(question.words);
   const [request, ...others] = terms.requests;
-  const isHistory = others.length === 0 && terms.codes.length === 0 && terms.names.length === 0;
+  const isHistory =
+    others.length === 0 && terms.codes.length === 0 && terms.names.length === 0 && question.people === undefined;
   return request !== undefined && isHistory
     ? requestHistory(list, request, question)
     : new Search(list, terms, question).run(max);
-}
-
-function parseTerms(words: string): SearchTerms {
-  const all = words.split(/\s+/).filter((word) => word !== "");
-  const codes = all.filter((word) => Object.hasOwn(auditCodes, word.toLowerCase()));
-  const requests = all.flatMap((word) => (/^r-/i.test(word) ? (parseRequestId(word) ?? []) : []));
-  const names = all.filter((word) => !codes.includes(word) && !(/^r-/i.test(word) && parseRequestId(word) !== null));
-  return {
-    requests: [...new Set(requests)],
-    codes: codes.map((word) => word.toLowerCase() as AuditCode),
-    names: names.map((name) => name.replace(/^@/, "")),
-  };
 }
 
 /** Lists everything that happened to one request, in order. */
@@ -97,7 +77,7 @@ class Search {
     let beforeSeq: number | undefined;
     let lookedBackTo: number | null = null;
     for (let scanned = 0; this.#found.length <= limit; scanned += pageSize) {
-      const records = await this.#page(beforeSeq);
+      const records = await this.#list(pageFilter(this.#terms, this.#question, beforeSeq));
       await this.#collect((await this.#question.shown?.(records)) ?? records);
       const [oldest] = records;
       if (oldest === undefined || records.length < pageSize) break;
@@ -126,17 +106,6 @@ class Search {
     return codes.length > 0 || names.length > 0 ? [] : requests.filter((request) => !this.#seenRequests.has(request));
   }
 
-  #page(beforeSeq: number | undefined): Promise<readonly AuditRecord[]> {
-    const { codes, requests } = this.#terms;
-    return this.#list({
-      limit: pageSize,
-      ...timeRange(this.#question),
-      ...(codes.length === 0 ? {} : { codes }),
-      ...(requests.length === 0 ? {} : { requests }),
-      ...(beforeSeq === undefined ? {} : { beforeSeq }),
-    });
-  }
-
   /** Loads all records of a request, whichever of them matched. */
   async #collect(records: readonly AuditRecord[]): Promise<void> {
     this.#names.learn(records.toReversed());
@@ -148,22 +117,23 @@ class Search {
     const byRequest = Map.groupBy(requestRecords, ({ request }) => request);
     for (const record of records.toReversed()) {
       const { request } = record;
+      const all = byRequest.get(request) ?? [record];
       if (this.#terms.codes.length > 0)
-        this.#addIfMatching(record, [record, ...(byRequest.get(request) ?? []).slice(0, 1)]);
+        this.#addIfMatching(record, [record, ...(request === null ? [] : all.slice(0, 1))], all);
       else if (request === null) {
-        if (isActivity(record)) this.#addIfMatching(record, [record]);
+        if (isActivity(record)) this.#addIfMatching(record, all);
       } else if (!this.#seenRequests.has(request)) {
         this.#seenRequests.add(request);
-        const all = byRequest.get(request) ?? [record];
         this.#addIfMatching(all[0] ?? record, all);
       }
     }
   }
 
-  #addIfMatching(first: AuditRecord, records: readonly AuditRecord[]): void {
+  /** `all` are the records of the whole request. */
+  #addIfMatching(first: AuditRecord, records: readonly AuditRecord[], all = records): void {
     const names = collectNames(records);
     for (const name of names) this.#seenNames.add(name);
-    if (!this.#terms.names.every((word) => matchesAnyName(names, word))) return;
+    if (!this.#terms.names.every((word) => matchesAnyName(names, word)) || !matchesPeople(all, this.#question)) return;
     this.#found.push({ at: first.at, request: first.request, records });
   }
 
@@ -185,7 +155,10 @@ class Search {
     const subject = codes.length > 0 || requests.length > 0 ? "No such entry" : "No entry";
     const isKnown = (word: string) =>
       resultKeywords.includes(word.toLowerCase()) || matchesAnyName(this.#seenNames, word);
-    const unknown = names.filter((word) => !isKnown(word));
+    const people = Object.values({ ...this.#question.people }).filter(
+      (name) => !/^(?:\*|[UW][A-Z0-9]{4,})$/.test(name),
+    );
+    const unknown = [...names, ...people].filter((word) => !isKnown(word));
     const suggestions = unknown.flatMap((word) => nearest(word, [...this.#seenNames, ...resultKeywords, "verify"], 2));
     const [word] = unknown;
     const message = word !== undefined ? `${subject} is about “${word}”.` : "No entry matches.";
@@ -195,8 +168,4 @@ class Search {
       hint: suggestions.length > 0 ? `Did you mean ${suggestions.join(" or ")}?` : searchHint,
     };
   }
-}
-
-function timeRange({ since, until }: Pick<AuditQuestion, "since" | "until">): Pick<AuditFilter, "since" | "until"> {
-  return { ...(since === undefined ? {} : { since }), ...(until === undefined ? {} : { until }) };
 }

@@ -3,9 +3,10 @@
 import { recentChangesRetentionMs } from "../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { hourMs } from "../../core/time/duration.ts";
+import { readPeriod } from "../../core/time/period.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { parsedFlag, scope, withExample } from "../../core/verbs/params.ts";
-import { readDuration } from "../../core/verbs/read-args.ts";
+import { scope } from "../../core/verbs/params.ts";
+import { formatPeriodFlags, periodFlags } from "../../core/verbs/period-flags.ts";
 import { listBotChanges } from "./changes/bot-changes.ts";
 import { completeSince } from "./changes/coverage.ts";
 import type { Facts } from "./changes/facts.ts";
@@ -15,7 +16,6 @@ import { render } from "./changes/render.ts";
 import { resolveChangesScope } from "./changes/scope.ts";
 
 const defaultSinceMs = 2 * hourMs;
-const since = { usage: "DURATION", summary: "how far back: 2h by default; beyond 24h, only releases and requests" };
 
 export const changes = defineRead({
   name: "changes",
@@ -25,24 +25,30 @@ export const changes = defineRead({
   examples: ["changes checkout", "changes shop --since 6h", "changes production:", "changes node/node-1"],
   params: {
     target: scope({ otherwise: ["nodes"], summary: "a workload, a namespace, a node or a cluster" }),
-    since: parsedFlag(since, withExample("changes shop --since 2h", readDuration)),
+    ...periodFlags({
+      note: "2h by default; beyond 24h, only releases and requests",
+      example: "changes shop --since 2h",
+    }),
   },
   needs: ["clusters", "requests", "clock"],
   observe: async ({ clusters, requests, clock }, args, { person }): Promise<Facts | Refusal> => {
     const place = await resolveChangesScope(clusters, args.target);
     if (isRefusal(place)) return place;
     const { cluster, namespace, about, where } = place;
-    const until = clock.now();
-    const query = { since: until - (args.since ?? defaultSinceMs), namespace, ...(about === null ? {} : { about }) };
+    const now = clock.now();
+    const period = readPeriod(args, { now, zone: person.zone }, { defaultMs: defaultSinceMs });
+    if (isRefusal(period)) return period;
+    const isBeforeEnd = (ms: number): boolean => period.untilMs >= now || ms < period.untilMs;
+    const query = { since: period.fromMs, namespace, ...(about === null ? {} : { about }) };
     const [seen, own] = await Promise.all([
-      cluster.changes({ ...query, since: Math.max(query.since, until - recentChangesRetentionMs) }),
+      cluster.changes({ ...query, since: Math.max(query.since, now - recentChangesRetentionMs) }),
       listBotChanges({ requests, cluster }, query, { kind: "person", person, role: null }),
     ]);
     if (isRefusal(seen)) return seen;
     const changesWithImages = await withPastImages(clusters, cluster, seen.changes);
     const releaseQuery = {
       since: query.since,
-      until: completeSince(seen, until),
+      until: Math.min(period.untilMs, completeSince(seen, now)),
       seen: changesWithImages,
       own: own.requests,
     };
@@ -53,11 +59,17 @@ export const changes = defineRead({
         : await pastReleases(clusters, object, releaseQuery);
     return {
       where,
-      since: query.since,
-      until,
-      isTyped: args.since !== undefined,
-      seen: { ...seen, changes: [...changesWithImages, ...(olderReleases ?? [])] },
-      own,
+      period,
+      periodFlags: formatPeriodFlags({
+        since: args.since ?? (args.until === undefined ? defaultSinceMs : undefined),
+        until: args.until,
+      }),
+      isTyped: (args.since ?? args.until) !== undefined,
+      seen: {
+        ...seen,
+        changes: [...changesWithImages.filter(({ firstAt }) => isBeforeEnd(firstAt)), ...(olderReleases ?? [])],
+      },
+      own: { ...own, requests: own.requests.filter(({ at }) => isBeforeEnd(at)) },
       isWide: namespace === null,
       hasRevisions: olderReleases !== null,
       auditFilter: object?.name ?? namespace ?? "",

@@ -1,23 +1,23 @@
 // `events`: shows Kubernetes events, warnings first.
 
 import { message, type Part } from "../../core/messages/message.ts";
-import { withGapsFirst } from "../../core/messages/partial-period.ts";
+import { formatAsked, withGapsFirst, withPeriod } from "../../core/messages/partial-period.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { plural } from "../../core/text/plural.ts";
-import { formatDuration, hourMs } from "../../core/time/duration.ts";
+import { hourMs } from "../../core/time/duration.ts";
+import { type Period, readPeriod } from "../../core/time/period.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { onOff, parsedFlag, scope, type Target, withExample } from "../../core/verbs/params.ts";
-import { readDuration } from "../../core/verbs/read-args.ts";
+import { onOff, scope, type Target } from "../../core/verbs/params.ts";
+import { periodFlags } from "../../core/verbs/period-flags.ts";
 import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
 import { type Events, eventList, eventParts, eventTable, listEvents } from "./workloads/events.ts";
 
-const since = { usage: "DURATION", summary: "how far back, for example 15m; Kubernetes keeps an hour" };
-
 interface Facts {
   readonly events: Events;
   readonly where: string;
+  readonly period: Period;
   /** The reasons why the answer covers less than the requested period. */
   readonly gaps: readonly string[];
 }
@@ -30,11 +30,13 @@ export const events = defineRead({
   examples: ["events checkout", "events shop --warnings", "events production: --since 15m"],
   params: {
     target: scope({ otherwise: ["nodes", "pods"], summary: "a cluster, a namespace or an object" }),
-    since: parsedFlag(since, withExample("events checkout --since 30m", readDuration)),
+    ...periodFlags({ note: "Kubernetes keeps an hour", example: "events checkout --since 30m" }),
     warnings: onOff("only warnings"),
   },
   needs: ["clusters", "clock"],
-  observe: async ({ clusters, clock }, args): Promise<Facts | Refusal> => {
+  observe: async ({ clusters, clock }, args, { person }): Promise<Facts | Refusal> => {
+    const period = readPeriod(args, { now: clock.now(), zone: person.zone });
+    if (isRefusal(period)) return period;
     const place = resolvePlace(clusters, args.target);
     if (isRefusal(place)) return place;
     const found = await listEvents(place.cluster, {
@@ -43,25 +45,29 @@ export const events = defineRead({
       ...(place.involved === undefined ? {} : { involved: place.involved, withOwned: true }),
     });
     if (isRefusal(found)) return found;
-    const from = args.since === undefined ? 0 : clock.now() - args.since;
-    const lines = found.lines.filter((event) => event.at >= from);
+    const { fromMs, untilMs, now } = period;
+    const lines = found.lines.filter(({ at, firstAt }) => at >= fromMs && (untilMs >= now || firstAt < untilMs));
     return {
       events: { ...found, lines },
       where: place.where,
-      gaps: coverageGaps(found, { from, askedMs: args.since }),
+      period,
+      gaps: (args.since ?? args.until) === undefined ? [] : coverageGaps(found, period),
     };
   },
-  answer: ({ events: { lines, remaining }, where, gaps }, args, { isForProgram, isFiltered }) => {
+  answer: ({ events: { lines, remaining }, where, period, gaps }, args, { isForProgram, isFiltered }) => {
     const subject = `${plural(lines.length, args.warnings ? "warning" : "event")} for ${where}`;
     if (lines.length === 0)
       return withGapsFirst(
-        message(`No ${subject}.`, [
-          {
-            kind: "text",
-            icon: "info",
-            text: [`No ${subject}.${gaps.length > 0 ? "" : " Kubernetes keeps them for about an hour."}`],
-          },
-        ]),
+        withPeriod(
+          message(`No ${subject}.`, [
+            {
+              kind: "text",
+              icon: "info",
+              text: [`No ${subject}.${gaps.length > 0 ? "" : " Kubernetes keeps them for about an hour."}`],
+            },
+          ]),
+          period,
+        ),
         gaps,
       );
     const parts: Part[] = isFiltered ? [eventList(lines)] : [...(isForProgram ? eventTable : eventParts)(lines, true)];
@@ -70,23 +76,22 @@ export const events = defineRead({
         kind: "small",
         text: [`At least ${remaining} more. To see them, name a namespace or an object.`],
       });
-    return withGapsFirst({ ...message(`${lines.length} ${subject}`, parts), isCut: remaining > 0 }, gaps);
+    return withGapsFirst(
+      withPeriod({ ...message(`${lines.length} ${subject}`, parts), isCut: remaining > 0 }, period),
+      gaps,
+    );
   },
 });
 
 /** The default of the API server's --event-ttl. An event older than the period proves that the server keeps enough. */
 const eventTtlMs = hourMs;
 
-function coverageGaps(
-  { lines, remaining }: Events,
-  { from, askedMs }: { readonly from: number; readonly askedMs: number | undefined },
-): readonly string[] {
-  if (askedMs === undefined) return [];
-  const period = `the ${formatDuration(askedMs)} asked for`;
-  const isRetained = askedMs <= eventTtlMs || lines.some(({ at }) => at < from);
+function coverageGaps({ lines, remaining }: Events, period: Period): readonly string[] {
+  const asked = formatAsked(period);
+  const isRetained = period.now - period.fromMs <= eventTtlMs || lines.some(({ at }) => at < period.fromMs);
   return [
-    ...(isRetained ? [] : [`This may not cover ${period}: Kubernetes keeps events for about an hour.`]),
-    ...(remaining > 0 ? [`This misses events of ${period}: there are too many to read.`] : []),
+    ...(isRetained ? [] : [`This may not cover ${asked}: Kubernetes keeps events for about an hour.`]),
+    ...(remaining > 0 ? [`This misses events of ${asked}: there are too many to read.`] : []),
   ];
 }
 

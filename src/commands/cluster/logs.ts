@@ -2,26 +2,26 @@
 
 import { RE2JS } from "re2js";
 import { code, message, type Part } from "../../core/messages/message.ts";
-import { formatShortfall, withGapsFirst } from "../../core/messages/partial-period.ts";
+import { formatAsked, formatShortfall, withGapsFirst, withPeriod } from "../../core/messages/partial-period.ts";
 import type { LogText } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { findLogError } from "../../core/text/log-error.ts";
 import { counted } from "../../core/text/plural.ts";
 import { withoutColours } from "../../core/text/without-colours.ts";
-import { formatDuration } from "../../core/time/duration.ts";
+import { formatPeriod, type Period, readPeriod } from "../../core/time/period.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { flag, onOff, parsedFlag, target, wholeNumber, withExample } from "../../core/verbs/params.ts";
-import { readDuration } from "../../core/verbs/read-args.ts";
+import { flag, onOff, parsedFlag, target, wholeNumber } from "../../core/verbs/params.ts";
+import { periodFlags } from "../../core/verbs/period-flags.ts";
 import { maxFilteredRows } from "../../core/verbs/row-limit.ts";
 import { defaultTail, type LiveLog, readLiveLog } from "./logs/live-log.ts";
 import { readStoredLog } from "./logs/stored-log.ts";
 
-const sinceParam = { usage: "DURATION", summary: "how far back, for example 15m" };
 const tailParam = { usage: "N", summary: "how many lines; 200 by default", min: 1, max: 5000 };
 
 interface Facts extends LiveLog {
+  readonly period: Period;
   /** Why the cluster has no log, and which log system has one. */
   readonly kept?: { readonly why: string; readonly server: string; readonly warnings: readonly string[] };
 }
@@ -39,7 +39,7 @@ export const logs = defineRead({
       summary: "a pod or a workload",
       mayBeGone: true,
     }),
-    since: parsedFlag(sinceParam, withExample("logs checkout --since 15m", readDuration)),
+    ...periodFlags({ note: "the whole log by default", example: "logs checkout --since 15m" }),
     grep: flag({ usage: "PATTERN", summary: "only lines that match (RE2 syntax)" }),
     previous: onOff("the log before the last restart"),
     container: flag({ usage: "CONTAINER", summary: "which container" }),
@@ -49,40 +49,52 @@ export const logs = defineRead({
   observe: async ({ clusters, systems, policy }, typed, context): Promise<Facts | Refusal> => {
     const { person, requestedAt } = context;
     const args = withWholeLog(typed, context);
-    const liveLog = await readLiveLog(clusters, args);
+    const period = readPeriod(args, { now: requestedAt, zone: person.zone });
+    if (isRefusal(period)) return period;
+    const read = await readLiveLog(clusters, { ...args, period });
+    const liveLog = isRefusal(read) ? read : { ...read, period };
     const isGone = isRefusal(liveLog) && (liveLog.code === "no-such-target" || liveLog.code === "no-logs");
-    if (!isGone || args.previous) return liveLog;
+    const isTooYoung = !isRefusal(read) && period.untilMs < period.now && (read.startedAt ?? 0) >= period.untilMs;
+    if (!(isGone || isTooYoung) || args.previous) return liveLog;
     const max = args.grep === undefined && !context.isFiltered ? (args.tail ?? defaultTail) : 1_000;
-    const query = { object: args.target, since: args.since, max, person, requestedAt };
+    const query = { object: args.target, period, max, person };
     const found = await readStoredLog({ clusters, systems, policy }, query);
     if (found === null) return liveLog;
     const { pod, others, text, more, server, warnings } = found;
     return {
       pod,
       others,
+      period,
       hasFailed: false,
       log: { container: "", text, more },
-      kept: { why: liveLog.message, server, warnings },
+      kept: {
+        why: isRefusal(liveLog) ? liveLog.message : "The container started after this period.",
+        server,
+        warnings,
+      },
     };
   },
   answer: (facts, typed, context) => {
-    const [args, now] = [withWholeLog(typed, context), context.requestedAt];
-    const { pod, others, log, kept, hasFailed } = facts;
+    const args = withWholeLog(typed, context);
+    const { pod, others, log, kept, hasFailed, period } = facts;
     const lines = matchingLines(log.text, args.grep);
     if (isRefusal(lines)) return lines;
     const focus = hasFailed && args.grep === undefined && !context.isFiltered ? "error" : "end";
     const shown = lines.slice(-(args.tail ?? (focus === "error" ? tailWithError(lines) : defaultTail)));
     const counts = { read: splitLines(log.text).length, matching: lines.length, shown: shown.length };
-    const gaps = logGaps({ ...facts, now, counts }, args.since);
+    const gaps = logGaps({ ...facts, counts }, period);
     if (shown.length === 0) {
-      const isUnfiltered = args.grep === undefined && args.since === undefined;
+      const isUnfiltered = args.grep === undefined && (args.since ?? args.until) === undefined;
+      const when = period.zone === null ? "" : ` in this period: ${formatPeriod(period)}`;
       // A longer --since would not help if the log does not even cover the requested period.
       const sinceHint = args.since !== undefined && gaps.length === 0 ? "a longer --since, " : "";
       return withFixes(
-        isUnfiltered && args.previous ? [] : [isUnfiltered ? { previous: "" } : { since: null, grep: null }],
+        isUnfiltered && args.previous
+          ? []
+          : [isUnfiltered ? { previous: "" } : { since: null, until: null, grep: null }],
         refuse(
           "no-logs",
-          `${gaps.map((gap) => `${gap} `).join("")}${pod}${log.container === "" ? "" : ` (container ${log.container})`} has ${isUnfiltered ? "logged nothing yet" : "no matching lines"}.${unsearchedNote(log, args.grep)}`,
+          `${gaps.map((gap) => `${gap} `).join("")}${pod}${log.container === "" ? "" : ` (container ${log.container})`} has ${isUnfiltered ? "logged nothing yet" : "no matching lines"}${when}.${unsearchedNote(log, args.grep)}`,
           `Try ${sinceHint}another --grep, or --previous for the log before the last restart.`,
         ),
       );
@@ -113,7 +125,7 @@ export const logs = defineRead({
       });
     if (log.shortened !== undefined) parts.push({ kind: "small", text: [shortenedNote(log.shortened)] });
     const isCut = log.more || shown.length < lines.length;
-    return withGapsFirst({ ...message(`Log of ${pod}`, parts), isCut }, gaps);
+    return withGapsFirst(withPeriod({ ...message(`Log of ${pod}`, parts), isCut }, period), gaps);
   },
 });
 
@@ -162,17 +174,17 @@ function matchingLines(text: string, pattern: string | undefined): readonly stri
 }
 
 interface LogCoverage extends Pick<LiveLog, "log" | "startedAt"> {
-  readonly now: number;
   /** Numbers of lines: those that were read, those that match, and those in the answer. */
   readonly counts: { readonly read: number; readonly matching: number; readonly shown: number };
 }
 
 /** Says why the answer of `logs --since` covers less than the period that was asked for. */
-export function logGaps({ log, startedAt, now, counts }: LogCoverage, askedMs: number | undefined): readonly string[] {
-  if (askedMs === undefined) return [];
-  const gapPrefix = `This covers less than the ${formatDuration(askedMs)} asked for`;
+export function logGaps({ log, startedAt, counts }: LogCoverage, period: Period): readonly string[] {
+  if (period.fromMs === 0 && period.zone === null) return [];
+  const gapPrefix = `This covers less than ${formatAsked(period)}`;
+  if (log.endsEarly) return [`${gapPrefix}: the log is too long to read up to its end. Give a later --since.`];
   if (counts.shown < counts.matching) return [`${gapPrefix}: only the last ${counted(counts.shown, "line")} fit.`];
   if (log.more) return [`${gapPrefix}: only the last ${counted(counts.read, "line")} could be read.`];
-  if (startedAt === undefined || startedAt <= now - askedMs) return [];
-  return [`This covers ${formatShortfall(now - startedAt, askedMs)}: the container started then.`];
+  if (startedAt === undefined || startedAt <= (period.fromMs || period.untilMs)) return [];
+  return [`This covers ${formatShortfall(startedAt, period)}: the container started then.`];
 }

@@ -3,11 +3,10 @@
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { flag, parsedFlag, scope, wholeNumber, withExample } from "../../core/verbs/params.ts";
-import { readDuration } from "../../core/verbs/read-args.ts";
+import { flag, parsedFlag, scope, wholeNumber } from "../../core/verbs/params.ts";
+import { periodFlags } from "../../core/verbs/period-flags.ts";
 import { clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 
-const since = { usage: "DURATION", summary: "how much history to use, 14d by default" };
 const page = { usage: "N", summary: "which page of the corrections", min: 1, max: 100_000 };
 
 export const rightsize = defineRead({
@@ -21,7 +20,7 @@ export const rightsize = defineRead({
       summary: "a workload, a namespace or a cluster",
       kinds: ["deployments.apps", "statefulsets.apps", "daemonsets.apps", "cronjobs.batch"],
     }),
-    since: parsedFlag(since, withExample("rightsize shop --since 7d", readSince)),
+    ...periodFlags({ note: "14d by default", example: "rightsize shop --since 7d", checkDuration }),
     page: parsedFlag(page, wholeNumber(page)),
     system: flag({ usage: "NAME", summary: "ask this Prometheus, where there are several" }),
   },
@@ -36,8 +35,7 @@ export const rightsize = defineRead({
 });
 
 /** Less than a day would miss the daily peak. */
-function readSince(text: string): number | Refusal {
-  const ms = readDuration(text);
-  if (isRefusal(ms) || (ms >= dayMs && ms <= 90 * dayMs)) return ms;
+function checkDuration(ms: number, text: string): Refusal | null {
+  if (ms >= dayMs && ms <= 90 * dayMs) return null;
   return refuse("bad-argument", `rightsize can't judge by a history of “${text}”.`, "Give a time from 1d to 90d.");
 }

@@ -12,26 +12,18 @@ import { fullName } from "../../core/kube/kube.ts";
 import { logLevels } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { dayMs, hourMs } from "../../core/time/duration.ts";
+import { readPeriod } from "../../core/time/period.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import type { SystemPlace } from "../../core/verbs/context.ts";
-import {
-  flag,
-  optionalAsTyped,
-  parsedFlag,
-  scope,
-  type Target,
-  targetCluster,
-  withExample,
-} from "../../core/verbs/params.ts";
-import { readDuration } from "../../core/verbs/read-args.ts";
+import { flag, optionalAsTyped, parsedFlag, scope, type Target, targetCluster } from "../../core/verbs/params.ts";
+import { periodFlags } from "../../core/verbs/period-flags.ts";
 import { readPodPattern } from "../../kubernetes/live/with-rollouts.ts";
 import type { FoundLogs } from "./logs/found-logs.ts";
 import { logMessage, newestLinesMessage } from "./logs/log-answer.ts";
 import { checkLogAccess, chooseLogServer, serverClusters } from "./logs/log-server.ts";
 import { emptyStartGap, retentionProbeRange } from "./logs/period-start.ts";
-import { hasLinesIn, recentRange, searchLogs } from "./logs/search-logs.ts";
+import { hasLinesIn, searchLogs, toSearchRange } from "./logs/search-logs.ts";
 
-const since = { usage: "DURATION", summary: "how far to look back, 1h by default" };
 const defaultSinceMs = hourMs;
 const maxSinceMs = 7 * dayMs;
 const level = { usage: "LEVEL", summary: "error, warn or info: this level and worse" };
@@ -58,7 +50,7 @@ export const search = defineRead({
       ],
       endsText: "text",
     }),
-    since: parsedFlag(since, withExample("search timeout checkout --since 2h", readSince)),
+    ...periodFlags({ note: "1h by default", example: "search timeout checkout --since 2h", checkDuration }),
     level: parsedFlag(level, (input) => {
       const found = logLevels.find((name) => name === input.toLowerCase().replace(/^warning$/, "warn"));
       return found ?? refuse("bad-argument", `There is no level “${input}”.`, `Levels are ${logLevels.join(", ")}.`);
@@ -82,7 +74,13 @@ export const search = defineRead({
     return all.map((of): SystemPlace => ({ kind: "system", system, cluster: targetCluster(of), of }));
   },
   observe: async ({ clusters, systems }, args, { person, requestedAt }) => {
-    const { target, text = "", level = null, since: sinceMs = defaultSinceMs } = args;
+    const { target, text = "", level = null } = args;
+    const period = readPeriod(
+      args,
+      { now: requestedAt, zone: person.zone },
+      { defaultMs: defaultSinceMs, maxMs: maxSinceMs },
+    );
+    if (isRefusal(period)) return period;
     const server = chooseLogServer(systems, { cluster: targetCluster(target), named: args.system });
     if (isRefusal(server)) return server;
     const namespace = targetNamespace(target);
@@ -90,20 +88,21 @@ export const search = defineRead({
     const refused = await checkLogAccess(clusters, view, { person, namespace });
     if (refused !== null) return refused;
     const pods = target.kind === "object" ? await readPodPattern(clusters, target.object) : null;
-    const query = { text, level, namespace, cluster: view.matcher, pods, ...recentRange(sinceMs, requestedAt) };
+    const query = { text, level, namespace, cluster: view.matcher, pods, ...toSearchRange(period) };
     const found = await trackWait(server.title, searchLogs(server.logs, query));
     if (isRefusal(found)) return found;
     const warnings = [...found.warnings, mixedWarning(server.title, view) ?? []].flat();
     const where = formatWhere(target, view);
-    const start = retentionProbeRange(query);
+    const start = retentionProbeRange(query, requestedAt);
     const isRetained =
       start === null || (await trackWait(server.title, hasLinesIn(server.logs, { ...query, ...start })));
-    const retentionGaps = isRetained ? [] : [emptyStartGap(`${server.title} has no line of ${where}`, start, sinceMs)];
+    const retentionGaps = isRetained ? [] : [emptyStartGap(`${server.title} has no line of ${where}`, start, period)];
     return {
       ...found,
       warnings,
       gaps: [...found.warnings, ...retentionGaps],
       query,
+      period,
       where,
       server: server.title,
       zone: person.zone,
@@ -138,8 +137,7 @@ function whereText(target: Target): string {
   }
 }
 
-function readSince(input: string): number | Refusal {
-  const ms = readDuration(input);
-  if (isRefusal(ms) || (ms >= 60_000 && ms <= maxSinceMs)) return ms;
+function checkDuration(ms: number, input: string): Refusal | null {
+  if (ms >= 60_000 && ms <= maxSinceMs) return null;
   return refuse("bad-argument", `“${input}” can't be searched.`, "Give a time from 1m to 7d.");
 }

@@ -2,22 +2,22 @@
 
 import { trackWait } from "../../core/async/waiting.ts";
 import { formatServer, mixedWarning, narrowToCluster } from "../../core/config/cluster-scope.ts";
-import { withGapsFirst } from "../../core/messages/partial-period.ts";
+import { withGapsFirst, withPeriod } from "../../core/messages/partial-period.ts";
 import type { Systems, TraceServer } from "../../core/ports/systems.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { dayMs, hourMs } from "../../core/time/duration.ts";
+import { readPeriod } from "../../core/time/period.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import type { SystemPlace } from "../../core/verbs/context.ts";
-import { flag, parsedFlag, withExample, word } from "../../core/verbs/params.ts";
-import { readDuration } from "../../core/verbs/read-args.ts";
+import { flag, word } from "../../core/verbs/params.ts";
+import { periodFlags } from "../../core/verbs/period-flags.ts";
 import { checkLogAccess, serverClusters } from "./logs/log-server.ts";
 import { emptyStartGap, retentionProbeRange } from "./logs/period-start.ts";
 import { chooseServer } from "./logs/server-for.ts";
 import { tracesMessage } from "./logs/trace-answer.ts";
 
-const since = { usage: "DURATION", summary: "how far to look back, 1h by default" };
 const defaultSinceMs = hourMs;
 /** Few systems keep traces for longer. */
 const maxSinceMs = 30 * dayMs;
@@ -32,7 +32,7 @@ export const traces = defineRead({
   examples: ["traces checkout", 'traces checkout --since 6h --operation "POST /orders"', "traces checkout -n shop"],
   params: {
     service: word({ usage: "SERVICE", summary: "the service, as the trace system names it" }),
-    since: parsedFlag(since, withExample("traces checkout --since 1h", readSince)),
+    ...periodFlags({ note: "1h by default", example: "traces checkout --since 1h", checkDuration }),
     operation: flag({ usage: "NAME", summary: "only this operation of the service" }),
     // The channel's default namespace would hide traces that name no namespace.
     namespace: { ...flag({ usage: "NAMESPACE", summary: "only what ran in this namespace" }), isTypedOnly: true },
@@ -56,8 +56,12 @@ export const traces = defineRead({
   observe: async ({ clusters, systems }, args, { person, requestedAt }) => {
     const server = chooseTraceServer(systems, args);
     if (isRefusal(server)) return server;
-    const { operation = null, namespace = null, since: sinceMs = defaultSinceMs } = args;
-    const range = { fromMs: requestedAt - sinceMs, untilMs: requestedAt };
+    const { operation = null, namespace = null } = args;
+    // The longest month has a day more than the longest duration.
+    const lengths = { defaultMs: defaultSinceMs, maxMs: maxSinceMs + dayMs };
+    const period = readPeriod(args, { now: requestedAt, zone: person.zone }, lengths);
+    if (isRefusal(period)) return period;
+    const range = { fromMs: period.fromMs, untilMs: period.untilMs };
     const service = namespace === null ? await findService(server, args.service, range) : args.service;
     if (isRefusal(service)) return service;
     const view = narrowToCluster(server.clusterScope, args.cluster ?? null);
@@ -72,21 +76,26 @@ export const traces = defineRead({
     };
     const found = await trackWait(server.title, server.traces.find(query, maxRows));
     if (isRefusal(found)) return found;
-    const start = retentionProbeRange(range);
+    const start = retentionProbeRange(range, requestedAt);
     const earlyTraces = start && (await trackWait(server.title, server.traces.find({ ...query, ...start }, 1)));
     const isEmpty =
       start && earlyTraces && !isRefusal(earlyTraces) && earlyTraces.failed.length + earlyTraces.slow.length === 0;
-    const retentionGaps = isEmpty ? [emptyStartGap(`${server.title} has no such trace`, start, sinceMs)] : [];
+    const retentionGaps = isEmpty ? [emptyStartGap(`${server.title} has no such trace`, start, period)] : [];
     const warnings = [mixedWarning(server.title, view) ?? []].flat();
     return {
       ...found,
       warnings,
       gaps: [...found.warnings, ...retentionGaps],
       query,
+      period,
       server: formatServer(server.title, view),
     };
   },
-  answer: (found) => withGapsFirst(tracesMessage(found), found.gaps),
+  answer: (found) =>
+    withGapsFirst(
+      withPeriod(tracesMessage({ ...found, hasDates: found.period.zone !== null }), found.period),
+      found.gaps,
+    ),
 });
 
 /** Call it only for a person who may see all traces, because the refusal reveals service names. */
@@ -114,9 +123,8 @@ async function findService(
   );
 }
 
-function readSince(text: string): number | Refusal {
-  const ms = readDuration(text);
-  if (isRefusal(ms) || (ms > 0 && ms <= maxSinceMs)) return ms;
+function checkDuration(ms: number, text: string): Refusal | null {
+  if (ms > 0 && ms <= maxSinceMs) return null;
   return refuse("bad-argument", `“${text}” can't be shown.`, "Give a time up to 30d.");
 }
 

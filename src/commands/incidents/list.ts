@@ -1,17 +1,19 @@
 // `incidents`: lists open incidents, then the times to acknowledge and to resolve.
 
-import { formatLastPeriod, type Period, retentionGaps } from "../../core/messages/kept-period.ts";
+import { retentionGaps } from "../../core/messages/kept-period.ts";
 import type { Attachment, Part, Piece } from "../../core/messages/message.ts";
 import { bold, type Message, message } from "../../core/messages/message.ts";
-import { withGapsFirst } from "../../core/messages/partial-period.ts";
+import { formatShortfall, withGapsFirst, withPeriod } from "../../core/messages/partial-period.ts";
 import type { KeptSince } from "../../core/ports/requests.ts";
 import type { Incident } from "../../core/records/incident.ts";
 import { isOngoing, serviceText } from "../../core/records/incident-status.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { plural } from "../../core/text/plural.ts";
 import { dayMs, formatDuration } from "../../core/time/duration.ts";
+import { type Period, readPeriod } from "../../core/time/period.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { optionalWord, parsedFlag, withExample } from "../../core/verbs/params.ts";
-import { readDuration } from "../../core/verbs/read-args.ts";
+import { optionalWord } from "../../core/verbs/params.ts";
+import { periodFlags } from "../../core/verbs/period-flags.ts";
 import {
   countsInFigures,
   figuresPicture,
@@ -38,18 +40,15 @@ export const listIncidents = defineRead({
   examples: ["incidents", "incidents checkout --since 365d"],
   params: {
     service: optionalWord({ usage: "SERVICE", summary: "a service, a namespace or a cluster" }),
-    since: parsedFlag(
-      { usage: "DURATION", summary: "how far back; 180d by default" },
-      withExample("incidents --since 90d", readDuration),
-    ),
+    ...periodFlags({ note: "180d by default", example: "incidents --since 90d" }),
   },
   needs: ["incidents", "incidentReports"],
-  observe: async ({ incidents, incidentReports }, { since = defaultSinceMs }, { requestedAt }) => ({
-    ...(await incidentReports.list(requestedAt - since, maxCounted)),
-    zone: incidents.config().timeZone,
-  }),
-  answer: ({ ongoing, declared, kept, zone }, { service, since: sinceArg }, { requestedAt, isFiltered }) => {
-    const since = sinceArg ?? defaultSinceMs;
+  observe: async ({ incidents, incidentReports }, args, { requestedAt, person }) => {
+    const period = readPeriod(args, { now: requestedAt, zone: person.zone }, { defaultMs: defaultSinceMs });
+    if (isRefusal(period)) return period;
+    return { ...(await incidentReports.list(period, maxCounted)), period, zone: incidents.config().timeZone };
+  },
+  answer: ({ ongoing, declared, kept, period, zone }, { service, since, until }, { requestedAt, isFiltered }) => {
     const matchesFilter = (incident: Incident) =>
       service === undefined || matchesService(incident, service.toLowerCase());
     const open = ongoing.filter(matchesFilter).sort((a, b) => sortKey(a).localeCompare(sortKey(b)));
@@ -57,7 +56,8 @@ export const listIncidents = defineRead({
       .filter((incident) => matchesFilter(incident) && !isOngoing(incident))
       .slice(0, isFiltered ? undefined : maxEndedShown);
     const title = `${open.length || "No"} open ${plural(open.length, "incident")}${service === undefined ? "" : ` of ${service}`}`;
-    const periodLabel = declared.length < maxCounted ? `Last ${formatDuration(since)}` : `Of the newest ${maxCounted}`;
+    const length = period.zone === null ? `Last ${formatDuration(period.untilMs - period.fromMs)}` : "In this period";
+    const periodLabel = declared.length < maxCounted ? length : `Of the newest ${maxCounted}`;
     const { parts, plots } = renderStatistics(
       declared.filter(matchesFilter).filter(countsInFigures),
       periodLabel,
@@ -87,15 +87,15 @@ export const listIncidents = defineRead({
           plots,
         );
     // Without a period, the default is the time since the bot was installed.
-    const retention = sinceArg === undefined && kept?.why === "began" ? undefined : kept;
-    return withGapsFirst(listed, coverageGaps(declared, retention, { now: requestedAt, askedMs: since }));
+    const retention = (since ?? until) === undefined && kept?.why === "began" ? undefined : kept;
+    return withGapsFirst(withPeriod(listed, period), coverageGaps(declared, retention, period));
   },
 });
 
 function coverageGaps(declared: readonly Incident[], kept: KeptSince | undefined, period: Period): readonly string[] {
   const oldest = declared.length < maxCounted ? undefined : declared.at(-1);
   if (oldest === undefined) return retentionGaps(kept, "incidents", period);
-  return [`This covers ${formatLastPeriod(oldest.openedAt, period)}: the newest ${maxCounted} incidents.`];
+  return [`This covers ${formatShortfall(oldest.openedAt, period)}: the newest ${maxCounted} incidents.`];
 }
 
 /** A private incident's position in the list must not reveal its severity. */

@@ -5,6 +5,10 @@ import type { PhraseTable } from "../../core/verbs/phrases.ts";
 const block = "stop|block|pause|hold|halt|lock|prevent|disable|suspend|freeze";
 const deploys = "deploys|deployments|releases|changes|deploying|shipping";
 
+const decided = "approve|deny|denied|reject|decline|authorize|authorise|sign_off";
+/** These words ask about a request that still waits. */
+const undecided = "must|can|need|should|waiting|pending|open|yet|my|REQUEST";
+
 export const approvalPhrases: PhraseTable = {
   approvals: [
     {
@@ -216,10 +220,15 @@ export const approvalPhrases: PhraseTable = {
     {
       on: "workload rollout namespace cronjob node",
       synonyms: "audit",
-      context: "log trail deploy rollback restart request PERSON",
+      context: "log trail deploy rollback restart request PERSON change changes entries signed off",
       samples: [
         "audit log|trail",
-        "who approved|denied|requested|authorized|signed_off !must|can|need",
+        "who approved|denied|rejected|declined|requested|authorized|authorised|signed_off|asked_for !must|can|need",
+        `did|has|have|what|everything|anything PERSON ${decided}|request|ask_for !${undecided}`,
+        `approved|denied|rejected|declined|requested|approvals|denials|requests|signed_off by_PERSON !${undecided}`,
+        `PERSON_approvals|PERSON_denials !${undecided}`,
+        `approved|denied|rejected|approvals|denials|requests SINCE !${undecided}|to|NAME|rate`,
+        "csv|spreadsheet|export audit|approvals|requests|changes|approved|denied",
         "everything|what was_done|been_done|done_to",
         "what did|has|have PERSON do|done",
         "what|did|has|when|SHOW PERSON CHANGED",

@@ -1,27 +1,29 @@
 // `audit`: searches the audit log and shows one sentence per entry. `audit verify` checks the whole log.
 
 import { parseRequestId } from "../../core/ids.ts";
-import { formatLastPeriod, type Period, retentionGaps } from "../../core/messages/kept-period.ts";
+import { retentionGaps } from "../../core/messages/kept-period.ts";
 import { code, type Message, message, type Piece, time } from "../../core/messages/message.ts";
-import { withGapsFirst } from "../../core/messages/partial-period.ts";
+import { formatShortfall, withGapsFirst, withPeriod } from "../../core/messages/partial-period.ts";
 import { plainText } from "../../core/messages/plain-text.ts";
 import type { AuditAnswer, AuditRow } from "../../core/ports/requests.ts";
 import { prunedRefusal } from "../../core/records/pruned-refusal.ts";
-import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { type Period, readPeriod } from "../../core/time/period.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { optionalRest, parsedFlag, wholeNumber } from "../../core/verbs/params.ts";
-import { readDuration } from "../../core/verbs/read-args.ts";
+import { onOff, optionalRest, parsedFlag, wholeNumber } from "../../core/verbs/params.ts";
+import { periodFlags } from "../../core/verbs/period-flags.ts";
+import { type CsvFacts, csvButton, maxCsvRows, renderCsv, withCsvWords } from "./audit-csv.ts";
+import { personFlag, toQuestion } from "./audit-question.ts";
 
-const sinceParam = { usage: "DURATION", summary: "how far back, for example 2h or 30d" };
-const untilParam = { usage: "DURATION", summary: "only what is older, for example 7d" };
 const limitParam = { usage: "N", summary: "how many; 20 by default", min: 1, max: 200 };
 
 /** How many entries a pipe searches. */
 const maxSearched = 1_000;
 
 type Facts =
-  | (AuditAnswer & { readonly gaps?: readonly string[] })
+  | (AuditAnswer & { readonly period: Period; readonly gaps: readonly string[] })
+  | CsvFacts
   | { readonly kind: "verified"; readonly ok: boolean; readonly message: string };
 
 export const audit = defineRead({
@@ -35,6 +37,8 @@ export const audit = defineRead({
     "audit @U012AB3CD failed",
     "audit r-4k7m2qx",
     "audit vote.cast --since 30d",
+    "audit --approved-by anyone --since last-month --until last-month",
+    "audit shop --since 90d --csv",
     "audit verify",
   ],
   params: {
@@ -42,45 +46,64 @@ export const audit = defineRead({
       usage: "FILTER",
       summary: "a request, or any of: namespace, object, command, person, result, event code; or verify",
     }),
-    since: parsedFlag(sinceParam, readDuration),
-    until: parsedFlag(untilParam, readDuration),
+    approvedBy: personFlag("approved"),
+    deniedBy: personFlag("denied"),
+    requestedBy: personFlag("made"),
+    ...periodFlags({ note: "all by default", example: "audit --since 30d" }),
     limit: parsedFlag(limitParam, wholeNumber(limitParam)),
+    csv: onOff(`send a file with one row for each request, up to ${maxCsvRows}`),
   },
   needs: ["audit", "requests", "clock"],
+  settle: withCsvWords,
   observe: async ({ audit: log, requests, clock }, args, { person, isFiltered }): Promise<Facts | Refusal> => {
     const words = (args.filter ?? "").trim();
     if (words.toLowerCase() === "verify") {
       const verified = await log.verify();
       return { kind: "verified", ok: verified.ok, message: verified.message };
     }
-    const found = await log.search({
-      words: words.replace(/(^|\s)@?me(?=\s|$)/gi, `$1${person.account.userId}`),
-      limit: args.limit ?? (isFiltered ? maxSearched : 20),
-      ...(args.since === undefined ? {} : { since: clock.now() - args.since }),
-      ...(args.until === undefined ? {} : { until: clock.now() - args.until }),
-    });
+    const period = readPeriod(args, { now: clock.now(), zone: person.zone });
+    if (isRefusal(period)) return period;
+    const question = toQuestion(args, period, person.account.userId);
+    if (args.csv && isFiltered)
+      return refuse(
+        "bad-argument",
+        "A CSV can't be filtered with grep.",
+        "Search by words instead, as in `/ops audit shop restart --csv`",
+      );
+    if (args.csv)
+      return { kind: "csv", period, ...(await log.exportCsv({ ...question, limit: args.limit ?? maxCsvRows })) };
+    const found = await log.search({ ...question, limit: args.limit ?? (isFiltered ? maxSearched : 20) });
     const id = found.kind === "nothing" ? parseRequestId(words) : null;
     const prunedRequest = id === null ? null : await requests.pruned(id);
     if (prunedRequest !== null) return prunedRefusal(prunedRequest);
-    const period = { now: clock.now(), askedMs: args.since };
     const truncation = truncationGaps(found, period);
-    return { ...found, gaps: truncation.length > 0 ? truncation : retentionGaps(found.kept, "entries", period) };
+    return {
+      ...found,
+      period,
+      gaps: truncation.length > 0 ? truncation : retentionGaps(found.kept, "entries", period),
+    };
   },
-  answer: (facts, _args, context) => {
+  answer: (facts, args, context) => {
     if (facts.kind === "verified")
       return message(facts.message, [{ kind: "text", icon: facts.ok ? "ok" : "stop", text: sentence(facts.message) }]);
+    if (facts.kind === "csv") return renderCsv(facts, context);
     if (facts.kind === "nothing") {
       const text = sentence(`${facts.message} ${facts.hint}`);
-      return withGapsFirst(message(facts.message, [{ kind: "text", icon: "info", text }]), facts.gaps);
+      return withGapsFirst(
+        withPeriod(message(facts.message, [{ kind: "text", icon: "info", text }]), facts.period),
+        facts.gaps,
+      );
     }
     if (context.isFiltered) {
       const list = { kind: "list", rows: facts.rows.map((row) => [rowPiece(row)]), toSee: "" } as const;
       return withGapsFirst(
-        { ...message("Audit log", [list]), isCut: facts.kind === "found" && facts.isMore },
+        withPeriod({ ...message("Audit log", [list]), isCut: facts.kind === "found" && facts.isMore }, facts.period),
         facts.gaps,
       );
     }
-    return facts.kind === "story" ? renderHistory(facts.rows) : withGapsFirst(renderSearchResults(facts), facts.gaps);
+    if (facts.kind === "story") return withPeriod(renderHistory(facts.rows), facts.period);
+    const button = facts.rows.some(({ request }) => request !== null) ? csvButton(args) : [];
+    return withGapsFirst(withPeriod(renderSearchResults(facts, button), facts.period), facts.gaps);
   },
 });
 
@@ -88,16 +111,19 @@ export const audit = defineRead({
 function truncationGaps(found: AuditAnswer, period: Period): readonly string[] {
   const { lookedBackTo = null } = found;
   if (lookedBackTo !== null)
-    return [`The search covers ${formatLastPeriod(lookedBackTo, period)}. To search further back, add --until.`];
+    return [`The search covers ${formatShortfall(lookedBackTo, period)}. To search further back, add --until.`];
   const oldest = found.kind === "found" && found.isMore ? found.rows.at(-1) : undefined;
-  if (oldest === undefined || period.askedMs === undefined) return [];
-  return [`This covers ${formatLastPeriod(oldest.at, period)}: older entries do not fit.`];
+  if (oldest === undefined || period.fromMs === 0) return [];
+  return [`This covers ${formatShortfall(oldest.at, period)}: older entries do not fit.`];
 }
 
 /** Nobody reads more rows than this on a phone. The rest goes into a file. */
 const maxRows = 20;
 
-function renderSearchResults({ rows, isMore, without = [] }: Extract<AuditAnswer, { rows: unknown }>): Message {
+function renderSearchResults(
+  { rows, isMore, without = [] }: Extract<AuditAnswer, { rows: unknown }>,
+  buttons: readonly Piece[],
+): Message {
   const notes: Piece[] = [];
   if (isMore)
     notes.push({
@@ -108,7 +134,7 @@ function renderSearchResults({ rows, isMore, without = [] }: Extract<AuditAnswer
     notes.push({ kind: "small", text: [`The audit log has no entries about ${without.join(", ")}.`] });
   return message(
     `${rows.length} found`,
-    [{ kind: "list", rows: rows.map((row) => [rowPiece(row)]), toSee: "The file has them all." }, ...notes],
+    [{ kind: "list", rows: rows.map((row) => [rowPiece(row)]), toSee: "The file has them all." }, ...notes, ...buttons],
     overflowFile(rows),
   );
 }

@@ -13,7 +13,7 @@ import { statusHint } from "./applications/plan.ts";
 import { readRun, sparkTarget } from "./applications/read.ts";
 
 const executor = { usage: "ID", summary: "an executor instead of the driver", min: 1, max: 999_999 };
-const { since, grep, tail, container } = logs.params;
+const { since, until, grep, tail, container } = logs.params;
 
 export const sparkLogs = defineRead({
   name: "spark logs",
@@ -25,7 +25,15 @@ export const sparkLogs = defineRead({
     "spark logs orders-rollup --grep ERROR",
     "spark logs clickstream --executor 2",
   ],
-  params: { target: sparkTarget, executor: parsedFlag(executor, wholeNumber(executor)), since, grep, tail, container },
+  params: {
+    target: sparkTarget,
+    executor: parsedFlag(executor, wholeNumber(executor)),
+    since,
+    until,
+    grep,
+    tail,
+    container,
+  },
   needs: logs.needs,
   async observe(ports, args, commandContext) {
     const run = await readRun(ports.clusters, args.target);

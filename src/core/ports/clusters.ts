@@ -240,6 +240,8 @@ export interface LogQuery {
   readonly container?: string;
   readonly previous: boolean;
   readonly sinceSeconds?: number;
+  /** Only lines before this time. The log is then read from its start, or from `sinceSeconds`. */
+  readonly untilMs?: number;
   readonly tailLines: number;
   readonly limitBytes: number;
   /** Includes validation results, which hold table rows. Only for evaluation: never show or store them. */
@@ -256,6 +258,8 @@ export interface LogText {
   readonly text: string;
   /** True when `limitBytes` or `tailLines` left lines out. */
   readonly more: boolean;
+  /** With `untilMs`: the read stopped before that time, so the last lines of the period are missing. */
+  readonly endsEarly?: true;
   /** How many lines were too long, so that only their start is in the text. */
   readonly shortened?: number;
 }

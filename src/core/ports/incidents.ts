@@ -8,6 +8,7 @@ import type { IncidentState } from "../records/incident-status.ts";
 export interface IncidentFilter {
   readonly states?: readonly IncidentState[];
   readonly declaredSince?: number;
+  readonly declaredBefore?: number;
   readonly limit: number;
 }
 

@@ -91,6 +91,8 @@ export interface PolicyView {
 export interface AuditView {
   /** Returns what people did, or a request's whole history for a lone id. `kept` is set if the log begins after the asked time. */
   search(question: AuditQuestion): Promise<AuditAnswer & { readonly kept?: KeptSince }>;
+  /** Returns the requests that `search` would find, as CSV whose cells are redacted. `limit` counts its rows. */
+  exportCsv(question: AuditQuestion): Promise<AuditCsv & { readonly kept?: KeptSince }>;
   /** Verifies the whole log and its checkpoints. Returns a sentence and the counts. */
   verify(): Promise<{ readonly ok: boolean; readonly message: string; readonly records: number }>;
 }
@@ -112,9 +114,26 @@ export interface AuditQuestion {
    * all.
    */
   readonly shown?: (records: readonly AuditRecord[]) => Promise<readonly AuditRecord[]>;
+  readonly people?: AuditPeople;
+  /** In ms, and both included. */
   readonly since?: number;
   readonly until?: number;
   readonly limit: number;
+}
+
+/** Only requests to which these people did that in the period. Each is a name or a user id, or `*` for anyone. */
+export interface AuditPeople {
+  readonly approvedBy?: string;
+  readonly deniedBy?: string;
+  readonly requestedBy?: string;
+}
+
+export interface AuditCsv {
+  readonly text: string;
+  /** The number of requests. */
+  readonly count: number;
+  /** Requests up to this time (ms) are missing, because a limit was reached. null if the file has all. */
+  readonly cutAt: number | null;
 }
 
 export type AuditAnswer =

@@ -33,6 +33,8 @@ export interface Param<T> {
   readonly isAlone?: true;
   /** For a flag: a first word that matches this pattern is its value. */
   readonly bare?: RegExp;
+  /** For a flag: how many of the words after it are its value, if that can be several without quotes. */
+  readonly countValueWords?: (words: readonly string[]) => number;
   /** For a flag: its value is a comma-separated list, so repeating it adds to the list. */
   readonly isList?: true;
   /** For a list: words that no other parameter takes are added to it if they are valid, as in `watch shop problems`. */

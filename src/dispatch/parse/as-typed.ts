@@ -38,6 +38,12 @@ export function splitFlagsFromText(action: AnyAction, typed: string): FlagsAndTe
       at += phrase.length;
       continue;
     }
+    const long = matchLongValue(action, left);
+    if (long !== null) {
+      flags.push(...long.words);
+      at += long.length;
+      continue;
+    }
     const flag = /^(--[A-Za-z][^ ]*|-n(?=[ =]))/.exec(left)?.[0];
     if (flag !== undefined && (flag !== "-n" || hasTarget())) {
       const value = flagTakesValue(action, flag) ? (/^ +([^ ]+)/.exec(typed.slice(at + flag.length)) ?? []) : [];
@@ -53,6 +59,18 @@ export function splitFlagsFromText(action: AnyAction, typed: string): FlagsAndTe
     else if (char === quote) quote = "";
   }
   return { flags, text: text.trim() };
+}
+
+/** Matches a flag whose value may have several words, with or without quotes: `--since yesterday 9am`. */
+function matchLongValue({ params }: AnyAction, left: string): { words: readonly string[]; length: number } | null {
+  const [flag = "", name = ""] = /^--([a-z]+)(?:=| +)(?=[^ ])/.exec(left) ?? [];
+  const countWords = params[name]?.countValueWords;
+  if (countWords === undefined) return null;
+  const rest = left.slice(flag.length);
+  const [quoted, , inner] = /^(["'])(.*?)\1(?= |$)/.exec(rest) ?? [];
+  const words = rest.match(/ *[^ ]+/g) ?? [];
+  const value = quoted ?? words.slice(0, countWords(words.map((word) => word.trim()))).join("");
+  return { words: [`--${name}`, inner ?? value], length: flag.length + value.length };
 }
 
 /** Matches the quote in “can't”. */

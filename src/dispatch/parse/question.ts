@@ -10,8 +10,7 @@ export const diagnoseQuestions: readonly RegExp[] = [
 /** “what changed in shop since 6h” is `changes shop --since 6h`. */
 export const changesQuestion = /^what(?:'s| has|s)? changed(?: (?:with|in|on|at|to|for))?(?: |$)/;
 export const sincePattern = /(?:^| )since ((?:\d+[smhd]){1,4})$/;
-/** `changes` reaches back a day at most. */
-export const dayPattern = /(?:^| )(?:since )?(?:today|yesterday|last night)$/;
+export const dayPattern = /(?:^| )(since )?(today|yesterday|last night)$/;
 
 /** “who can delete pods in shop” is `who-can delete pods -n shop`. */
 const whoCanQuestion =
@@ -52,9 +51,11 @@ export function questionAsCommand(words: readonly string[]): readonly string[] {
   const changed = changesQuestion.exec(text)?.[0];
   if (changed !== undefined) {
     const rest = text.slice(changed.length);
-    const since = sincePattern.exec(rest)?.[1] ?? (dayPattern.test(rest) ? "24h" : undefined);
+    const [, isOpen, day] = dayPattern.exec(rest) ?? [];
+    const since = sincePattern.exec(rest)?.[1] ?? day;
+    const until = day === undefined || day === "today" || isOpen !== undefined ? [] : ["--until", day];
     const target = findTargetWords(rest.replace(sincePattern, "").replace(dayPattern, "").split(" "), positional);
-    return ["changes", ...target, ...(since === undefined ? [] : ["--since", since]), ...flags];
+    return ["changes", ...target, ...(since === undefined ? [] : ["--since", since]), ...until, ...flags];
   }
   const [first, second = "", ...others] = positional;
   // `why r-4k7m2qx` asks about a request, also where its id is mistyped.

@@ -66,8 +66,9 @@ export function readFlags(
     if (spec === null) return unknownFlag(action, word);
     let value = match[3];
     if (spec.takesValue && value === undefined) {
-      at += 1;
-      value = all[at];
+      const count = action.params[spec.key ?? ""]?.countValueWords?.(all.slice(at + 1)) ?? 1;
+      value = count === 1 ? all[at + 1] : all.slice(at + 1, at + 1 + count).join(" ");
+      at += count;
     }
     // A list of pairs may have a space after each comma.
     const isList = spec.key !== null && action.params[spec.key]?.isList === true;

@@ -30,11 +30,7 @@ export function findSkippedWords(slackText: string): readonly string[] {
     [...diagnoseQuestions, changesQuestion, /^(?:is|are|why) /]
       .map((item) => item.exec(text)?.[0])
       .find((item) => item) ?? "";
-  // A day does not reach back to the start of yesterday.
-  const subject =
-    command[0] === "changes" && !text.endsWith("yesterday")
-      ? text.replace(sincePattern, "").replace(dayPattern, "")
-      : text;
+  const subject = command[0] === "changes" ? text.replace(sincePattern, "").replace(dayPattern, "") : text;
   const kept = command.flatMap((word) => [word.toLowerCase(), ...word.toLowerCase().split("/")]);
   const rest = subject.slice(ask.length).split(" ");
   const isLost = (word: string): boolean =>

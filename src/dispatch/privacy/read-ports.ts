@@ -57,7 +57,11 @@ export function readPorts(
       reviews: async (limit) => filterHidden(await breakGlass.reviews(limit), requestId),
       reviewsOf: async (id) => filterHidden(await breakGlass.reviewsOf(id), requestId),
     },
-    audit: { ...audit, search: (question) => audit.search({ ...question, shown: (all) => visibility.records(all) }) },
+    audit: {
+      ...audit,
+      search: (question) => audit.search({ ...question, shown: (all) => visibility.records(all) }),
+      exportCsv: (question) => audit.exportCsv({ ...question, shown: (all) => visibility.records(all) }),
+    },
   };
 }
 

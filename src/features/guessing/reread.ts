@@ -10,6 +10,8 @@ import { findSkippedWords } from "../../dispatch/parse/skipped-words.ts";
 import { findTimes } from "../../dispatch/parse/times.ts";
 import { replyWithoutEmphasis } from "./emphasis.ts";
 import { looksInexact, replyByNames } from "./names/reply.ts";
+import { hasDateFlag, hasPeriodWords } from "./period-words.ts";
+import { findPeriods } from "./phrases/periods.ts";
 import { findQuotedSearch } from "./quoted-search.ts";
 import { mayHaveVerbatimText, offerOtherTarget } from "./verbatim.ts";
 
@@ -31,7 +33,8 @@ export async function reread(commandDeps: CommandDeps, failed: FailedCommand): P
     const offer = await offerEdit(commandDeps, { ...failed, code });
     if (offer !== null) return offer;
   }
-  if (code !== null && (isVerbAlone || !wordingCodes.test(code))) return replyByNames(commandDeps, { ...failed, code });
+  if (code !== null && (isVerbAlone || !wordingCodes.test(code) || hasDateFlag(failed)))
+    return replyByNames(commandDeps, { ...failed, code });
   // These modules are loaded on first use, so that startup does not wait for the index of phrases.
   const [
     { readLine, typedPhrase },
@@ -48,11 +51,18 @@ export async function reread(commandDeps: CommandDeps, failed: FailedCommand): P
   const tryParts = async () => (mayHaveParts(failed) ? withLine(replyByParts) : null);
   const tryPhrase = async () => (isCommandLine(failed, typedPhrase(failed)) ? null : withLine(replyToPhrase));
   if (!isRefusal(parsed) && findQuotedSearch(parsed) !== null) return withLine(replyToPhrase);
+  if (findPeriods(typedPhrase(failed)).length > 0) {
+    const { replyWithPeriod } = await import("./period.ts");
+    const asPhrase = async () => (await tryParts()) ?? tryPhrase();
+    const reply = await withLine((line) => replyWithPeriod(line, failed, asPhrase));
+    if (reply !== null) return reply;
+  }
   if (code === null) {
     const skipped = findSkippedWords(input.text);
     if (skipped.length > 0)
       return (await tryParts()) ?? (await tryPhrase()) ?? replyToQuestion(commandDeps, failed, skipped);
     if (!isRefusal(parsed) && hasStopWords(parsed, input)) return (await tryParts()) ?? tryPhrase();
+    if (!isRefusal(parsed) && hasPeriodWords(parsed)) return null;
     return replyByNames(commandDeps, { ...failed, code: "bad-argument" });
   }
   // “stop argo from syncing” is a phrase, although `stop` does not work on a namespace called argocd.
@@ -84,6 +94,7 @@ const stopWordPattern =
 export const wouldBeMisread = (parsed: Parsed, input: CommandInput): boolean =>
   looksInexact(parsed) ||
   findQuotedSearch(parsed) !== null ||
+  hasPeriodWords(parsed) ||
   hasStopWords(parsed, input) ||
   findSkippedWords(input.text).length > 0;
 

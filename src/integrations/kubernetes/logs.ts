@@ -8,6 +8,7 @@ import type { LogQuery, LogText } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import { LastLines } from "./last-lines.ts";
+import { linesUntil } from "./log-until.ts";
 import { toRefusal, unreachable } from "./refusals.ts";
 import { parseClusterJson, readStreamText, type Stream } from "./request.ts";
 
@@ -27,12 +28,14 @@ export async function logs(api: Api, query: LogQuery): Promise<LogText | Refusal
   for (let lines = query.tailLines; ; lines = Math.ceil(lines / 10)) {
     const read = await readTail(api, path, { ...query, container, tailLines: lines });
     if (isRefusal(read)) return read;
-    if (!read.isWhole && lines > 1) continue;
+    const hasEnd = query.untilMs !== undefined;
+    if (!read.isWhole && lines > 1 && !hasEnd) continue;
     const { text, shortened } = read.lines;
     return {
       container,
       text: query.withRows === true ? text : withoutRows(text),
       more: read.more || lines < query.tailLines,
+      ...(hasEnd && !read.isWhole ? { endsEarly: true as const } : {}),
       ...(shortened === 0 ? {} : { shortened }),
     };
   }
@@ -55,7 +58,7 @@ const maxReadBytes = 32_000_000;
  * line and would cut off the newest (kubernetes pkg/kubelet/kuberuntime/logs).
  */
 async function readTail(api: Api, path: string, query: ContainerQuery): Promise<Tail | Refusal> {
-  const { tailLines, limitBytes } = query;
+  const { tailLines, limitBytes, untilMs } = query;
   const stream = await openLog(api, path, query);
   if (isRefusal(stream)) return stream;
   // One huge line must not push out all others. A validation result with rows is useful only if it is complete.
@@ -64,9 +67,12 @@ async function readTail(api: Api, path: string, query: ContainerQuery): Promise<
     maxBytes: limitBytes,
     maxLineBytes: isResult ? limitBytes : Math.ceil(limitBytes / 4),
   });
-  const isWhole = await readInto(lines, stream);
+  const chunks = untilMs === undefined ? stream.chunks : linesUntil(stream.chunks, untilMs);
+  const isWhole = await readInto(lines, { ...stream, chunks });
+  if (untilMs !== undefined) stream.cancel();
   if (lines.count === 0 && !isWhole) return brokeOff(api);
-  const more = lines.hasDropped || lines.count >= tailLines || (isResult && lines.shortened > 0);
+  const more =
+    lines.hasDropped || (untilMs === undefined && lines.count >= tailLines) || (isResult && lines.shortened > 0);
   return { lines, more, isWhole };
 }
 
@@ -92,14 +98,15 @@ const brokeOff = (api: Api): Refusal =>
 const wholeLogMs = 120_000;
 
 async function openLog(api: Api, path: string, query: ContainerQuery): Promise<Stream | Refusal> {
-  const { container, pod, previous, sinceSeconds, tailLines, whole } = query;
+  const { container, pod, previous, sinceSeconds, tailLines, untilMs, whole } = query;
   const deadlineMs = whole === undefined ? api.timing.callMs : wholeLogMs;
   const stream = await api.open({
     method: "GET",
     path,
     query: {
       container,
-      ...(whole === undefined ? { tailLines: String(tailLines) } : {}),
+      ...(whole === undefined && untilMs === undefined ? { tailLines: String(tailLines) } : {}),
+      ...(untilMs === undefined ? {} : { timestamps: "true" }),
       ...(previous ? { previous: "true" } : {}),
       ...(sinceSeconds === undefined ? {} : { sinceSeconds: String(sinceSeconds) }),
     },

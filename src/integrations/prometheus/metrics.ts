@@ -1,10 +1,12 @@
 // `metrics`: runs PromQL, or a named query about a workload, and shows the result in few enough lines for a phone.
 
 import { formatClusters, hasOtherCluster } from "../../core/config/cluster-scope.ts";
-import { formatShortfall, withGapsFirst } from "../../core/messages/partial-period.ts";
+import { formatShortfall, withGapsFirst, withPeriod } from "../../core/messages/partial-period.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { dayMs, hourMs } from "../../core/time/duration.ts";
+import { type Period, readPeriod } from "../../core/time/period.ts";
 import { asTyped, parsedFlag, scope, targetCluster, withExample } from "../../core/verbs/params.ts";
+import { periodFlags } from "../../core/verbs/period-flags.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { withClusterNote } from "../system/cluster-note.ts";
 import { portForQuery } from "./in-view.ts";
@@ -16,7 +18,6 @@ import { system } from "./system.ts";
 import { findThreshold } from "./threshold.ts";
 import { checkPointCount, queryRangeOrSuggestStep, type TypedQuery } from "./too-many-points.ts";
 
-const since = { usage: "DURATION", summary: "over this time until now; 1h by default where the query has a name" };
 const step = { usage: "DURATION", summary: "one value in each such time" };
 
 const defaultSinceMs = hourMs;
@@ -63,21 +64,33 @@ export const metrics = system.read({
       isTypedOnly: true,
       afterName: "query",
     }),
-    since: parsedFlag(since, withExample("metrics errors checkout --since 1h", readSince)),
+    ...periodFlags({
+      note: "1h by default where the query has a name",
+      example: "metrics errors checkout --since 1h",
+      checkDuration,
+    }),
     step: parsedFlag(step, withExample("metrics errors checkout --since 1h --step 1m", readStep)),
   },
   observe: async (prometheus, typed, { requestedAt, person }) => {
-    const { query, target, since: sinceMs, step: requestedStepMs } = typed;
+    const { query, target, since, until, step: requestedStepMs } = typed;
+    // The longest quarter has two days more than the longest duration.
+    const lengths = { defaultMs: defaultSinceMs, maxMs: maxSinceMs + 2 * dayMs };
+    const period = readPeriod(typed, { now: requestedAt, zone: person.zone }, lengths);
+    if (isRefusal(period)) return period;
     const hasNoTarget = target === undefined || target.kind === "everything";
     const place = hasNoTarget ? null : toPlace(target);
     if (!hasNoTarget && place === null) return missingTargetRefusal(query);
-    const spanMs = sinceMs ?? (place === null && requestedStepMs === undefined ? null : defaultSinceMs);
+    const isInstant = place === null && (since ?? until ?? requestedStepMs) === undefined;
+    const spanMs = isInstant ? null : period.untilMs - period.fromMs;
     const stepMs = requestedStepMs ?? Math.max(minStepMs, Math.ceil((spanMs ?? 0) / maxSamples / 1_000) * 1_000);
-    const range = { fromMs: requestedAt - (spanMs ?? 0), untilMs: requestedAt, stepMs };
+    const range = { fromMs: period.untilMs - (spanMs ?? 0), untilMs: period.untilMs, stepMs };
     const tooMany = spanMs === null ? null : checkPointCount(prometheus, range, typed);
     if (tooMany !== null) return tooMany;
     const shown = spanMs === null ? null : { ...range, zone: person.zone };
-    if (place !== null) return runNamedQuery(prometheus, typed, { place, range, shown });
+    if (place !== null) {
+      const result = await runNamedQuery(prometheus, typed, { place, range, shown });
+      return isRefusal(result) ? result : { ...result, period };
+    }
     const port = portForQuery(prometheus, query);
     const found =
       spanMs === null
@@ -86,22 +99,33 @@ export const metrics = system.read({
     if (isRefusal(found)) return found;
     // A metric may have the same name as a named query.
     if (found.series.length === 0 && isQueryName(prometheus, query)) return missingTargetRefusal(query);
-    return { ...found, range: shown, named: null, limits: [], thresholds: [], place, view: port.view };
+    return { ...found, range: shown, named: null, limits: [], thresholds: [], place, view: port.view, period };
   },
-  answer: (result, { query, target, since: requestedMs }, on, { isForProgram = false, isFiltered = false }) => {
-    const { view, named } = result;
+  answer: (result, { query, target, since, until }, on, { isForProgram = false, isFiltered = false }) => {
+    const { view, named, period } = result;
     const cluster = target === undefined ? null : targetCluster(target);
     const omitsClusters =
       view.matcher === null && (cluster === null ? view.clusters.length < 2 : !hasOtherCluster(view, cluster));
     const clusters = omitsClusters ? "" : ` (${formatClusters(view)})`;
     const withNote = withClusterNote(
-      seriesMessage({ ...result, query: named?.query ?? query, clusters, on, isForProgram, isFiltered }),
+      seriesMessage({
+        ...result,
+        query: named?.query ?? query,
+        clusters,
+        on,
+        isForProgram,
+        isFiltered,
+        hasDates: period.zone !== null,
+      }),
       {
         title: on.title,
         view,
       },
     );
-    const answer = withGapsFirst(withNote, requestedMs === undefined ? [] : coverageGaps(result, on.title));
+    const answer = withGapsFirst(
+      withPeriod(withNote, period),
+      (since ?? until) === undefined ? [] : coverageGaps(result, period, on.title),
+    );
     // A lone word that is no metric may be a workload. Metrics have underscores.
     return result.series.length === 0 && named === null && !/[\s_({]/.test(query)
       ? { ...answer, isEmpty: true }
@@ -110,12 +134,14 @@ export const metrics = system.read({
 });
 
 /** A series may begin a few samples late, and a rate needs some minutes of them. */
-function coverageGaps({ series, range }: MetricsResult, title: string): readonly string[] {
+function coverageGaps({ series, range }: MetricsResult, period: Period, title: string): readonly string[] {
   const starts = series.flatMap(({ samples: [first] }) => (first === undefined ? [] : [first[0]]));
+  if (starts.length === 0 && period.zone !== null)
+    return [`This may not cover the period asked for: ${title} has no values for it, and may not keep that much.`];
   if (range === null || starts.length === 0) return [];
   const [first, requestedMs] = [starts.reduce((a, b) => Math.min(a, b)), range.untilMs - range.fromMs];
   if (first - range.fromMs <= Math.max(2 * range.stepMs, requestedMs / 20)) return [];
-  return [`This covers ${formatShortfall(range.untilMs - first, requestedMs)}: ${title} has no earlier values for it.`];
+  return [`This covers ${formatShortfall(first, period)}: ${title} has no earlier values for it.`];
 }
 
 async function runNamedQuery(
@@ -143,9 +169,8 @@ async function runNamedQuery(
   };
 }
 
-function readSince(text: string): number | Refusal {
-  const ms = readDuration(text);
-  if (isRefusal(ms) || (ms > 0 && ms <= maxSinceMs)) return ms;
+function checkDuration(ms: number, text: string): Refusal | null {
+  if (ms > 0 && ms <= maxSinceMs) return null;
   return refuse("bad-argument", `“${text}” can't be shown.`, "Give a time up to 90d.");
 }
 

@@ -24,6 +24,8 @@ export interface SeriesView extends Omit<MetricsResult, "view"> {
   readonly on: { readonly title: string };
   readonly isForProgram: boolean;
   readonly isFiltered?: boolean;
+  /** The period is stated above the answer. */
+  readonly hasDates?: boolean;
 }
 
 /** The number of rows that a phone shows without scrolling. */
@@ -33,7 +35,8 @@ const programColumnOrder = [1, 3, 2, 4];
 
 export function seriesMessage(shown: SeriesView): Message {
   const { series: unsorted, warnings, query, on, range, named, place, limits, thresholds, clusters = "" } = shown;
-  const when = range === null ? "now" : `over ${formatDuration(range.untilMs - range.fromMs)}`;
+  const length = range === null ? "now" : `over ${formatDuration(range.untilMs - range.fromMs)}`;
+  const when = shown.hasDates ? "in this period" : length;
   const title = `${named === null || place === null ? query : `${placeText(place)}: ${named.description}`}${clusters}`;
   const subject: Text = named === null ? [code(query), clusters] : [bold(title)];
   const warningParts = warnings.map(

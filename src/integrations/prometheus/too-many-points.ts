@@ -3,8 +3,10 @@
 import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDurationArg, hourMs } from "../../core/time/duration.ts";
+import type { PeriodArgs } from "../../core/time/period.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import type { Target } from "../../core/verbs/params.ts";
+import { formatPeriodFlags } from "../../core/verbs/period-flags.ts";
 import type { ServerChoice } from "../system/choose.ts";
 import { isResultTooLarge } from "./api-call.ts";
 import type { Prometheus, PromqlResult, Range } from "./port.ts";
@@ -16,8 +18,8 @@ const maxValues = 100_000;
 /** The labels of a series take as much room as this many values. */
 const labelsAsValues = 12;
 
-/** The typed arguments, without time and step. */
-export interface TypedQuery extends ServerChoice {
+/** The typed arguments, without the step. */
+export interface TypedQuery extends ServerChoice, PeriodArgs {
   readonly query: string;
 }
 
@@ -52,26 +54,25 @@ export function checkPointCount(
   const [min, longest] = [spanMs / (maxPoints - 1), (maxPoints - 1) * stepMs];
   const suggestedStepMs = roundUp(min);
   const shorter = Math.floor(longest / unitFor(longest)) * unitFor(longest);
+  const shorterCommands = hasDates(typed) ? [] : [formatMetricsCommand(typed, shorter, stepMs)];
   return refuse(
     "bad-argument",
     `This gives ${points} values of each series, and ${title} gives ${maxPoints} at most.`,
-    `Type ${orCommands([formatMetricsCommand(typed, spanMs, suggestedStepMs), formatMetricsCommand(typed, shorter, stepMs)])}`,
+    `Type ${orCommands([formatMetricsCommand(typed, spanMs, suggestedStepMs), ...shorterCommands])}`,
   );
 }
 
-function formatMetricsCommand(
-  { query, target, cluster, instance }: TypedQuery,
-  sinceMs: number,
-  stepMs: number,
-): string {
+const hasDates = ({ since, until }: PeriodArgs): boolean => typeof since === "object" || until !== undefined;
+
+function formatMetricsCommand(typed: TypedQuery, sinceMs: number, stepMs: number): string {
+  const { query, target, cluster, instance } = typed;
   const place = placeWord(target);
   return [
     // A backtick or a line break can't stand between the backticks of a command.
     "metrics",
     /[`\n]/.test(query) ? "QUERY" : query,
     ...(place === null ? [] : [place]),
-    "--since",
-    formatDurationArg(sinceMs),
+    ...(hasDates(typed) ? formatPeriodFlags(typed) : ["--since", formatDurationArg(sinceMs)]),
     "--step",
     formatDurationArg(stepMs),
     ...(cluster === undefined || place !== null ? [] : ["--cluster", cluster]),

@@ -1,14 +1,15 @@
 // Defines what `changes` has found, before it is rendered.
 
 import type { SeenChanges } from "../../../core/ports/recent-changes.ts";
+import type { Period } from "../../../core/time/period.ts";
 import type { BotChanges } from "./bot-changes.ts";
 
 export interface Facts {
   readonly where: string;
-  /** The start of the period, in ms. */
-  readonly since: number;
-  readonly until: number;
-  /** Whether the person gave the period with --since. */
+  readonly period: Period;
+  /** The flags that ask `audit` about the same period. */
+  readonly periodFlags: readonly string[];
+  /** Whether the person gave the period. */
   readonly isTyped: boolean;
   readonly seen: SeenChanges;
   readonly own: BotChanges;

@@ -13,7 +13,7 @@ import {
   type Text,
   time,
 } from "../../../core/messages/message.ts";
-import { withGapsFirst } from "../../../core/messages/partial-period.ts";
+import { withGapsFirst, withPeriod } from "../../../core/messages/partial-period.ts";
 import { type RecentChange, recentChangesRetentionMs } from "../../../core/ports/recent-changes.ts";
 import { isPodCommand } from "../../../core/records/pod-command.ts";
 import type { Refusal } from "../../../core/refusal.ts";
@@ -44,7 +44,9 @@ const changeRank = ({ what, kind }: RecentChange): number =>
   what === "deployed" && kind !== "HelmRelease" ? 0 : (ranks[what] ?? 0);
 
 export function render(facts: Facts, isForProgram = false): Message | Refusal {
-  const { where, since, until, seen, own } = facts;
+  const { where, period, seen, own } = facts;
+  const lengthMs = period.untilMs - period.fromMs;
+  const within = (length: string): string => (period.zone === null ? `in the last ${length}` : "in this period");
   const byRequest = new Map(own.requests.map((request) => [request.request.id as string, [] as RecentChange[]]));
   const others: RecentChange[] = [];
   for (const change of seen.changes) (byRequest.get(findRequest(change, own.requests) ?? "") ?? others).push(change);
@@ -63,14 +65,14 @@ export function render(facts: Facts, isForProgram = false): Message | Refusal {
     lines.length > 0,
   );
   if (lines.length === 0) {
-    const watchedPeriod = `in the last ${formatDurationArg(Math.min(until - since, recentChangesRetentionMs))}`;
+    const watchedPeriod = within(formatDurationArg(Math.min(lengthMs, recentChangesRetentionMs)));
     const noChangesPart: Part = {
       kind: "text",
       icon: "info",
       text: [`No changes to ${where} were seen ${watchedPeriod}.`],
     };
     return withGapsFirst(
-      message(`No changes to ${where} ${watchedPeriod}.`, [...stale, noChangesPart, ...notes]),
+      withPeriod(message(`No changes to ${where} ${watchedPeriod}.`, [...stale, noChangesPart, ...notes]), period),
       gaps,
     );
   }
@@ -84,16 +86,15 @@ export function render(facts: Facts, isForProgram = false): Message | Refusal {
     rest.length > maxFolded
       ? [`${counted(rest.length - maxFolded, "older change is", "older changes are")} not listed. ${toSee}`]
       : [];
-  const period =
-    until - since > recentChangesRetentionMs ? formatDuration(until - since) : formatDurationArg(until - since);
+  const length = lengthMs > recentChangesRetentionMs ? formatDuration(lengthMs) : formatDurationArg(lengthMs);
   const count = counted(lines.length, "change");
-  const listMessage = message(`${count} to ${where} in the last ${period}`, [
+  const listMessage = message(`${count} to ${where} ${within(length)}`, [
     ...stale,
     { kind: "list", rows: lines.filter((line) => unfolded.includes(line)).map((line) => [renderLine(line)]), toSee },
     ...foldParts(counted(rest.length, "more change"), rest.slice(0, maxFolded).map(renderLine)),
     ...notes,
   ]);
-  return withGapsFirst(listMessage, [...gaps, ...omittedNotes]);
+  return withGapsFirst(withPeriod(listMessage, period), [...gaps, ...omittedNotes]);
 }
 
 /** A write begins a moment after its request does, and clocks differ. */
@@ -150,22 +151,22 @@ function requestText({ request }: BotChange, changes: readonly RecentChange[]): 
 /** A shorter delay needs no warning, because a reopened watch delivers what was missed. */
 const staleAfterMs = 60_000;
 
-function staleWarning({ until, seen: { asOf } }: Facts): readonly Part[] {
-  if (asOf === null || until - asOf <= staleAfterMs) return [];
+function staleWarning({ period, seen: { asOf } }: Facts): readonly Part[] {
+  if (asOf === null || period.untilMs - asOf <= staleAfterMs) return [];
   return [
     { kind: "text", icon: "warn", text: ["The cluster does not answer: changes since ", time(asOf), " are missing."] },
   ];
 }
 
-function renderNotes({ since, until, seen }: Facts): readonly Text[] {
+function renderNotes({ period: { fromMs: since, now }, seen }: Facts): readonly Text[] {
   const { gaplessSince, droppedUntil, unwatched, hidden } = seen;
   const notes: Text[] = [];
   if (gaplessSince === null) notes.push(["The bot has just begun to watch this cluster: changes may be missing."]);
   else
     notes.push([
       "Seen without a gap since ",
-      time(completeSince(seen, until)),
-      ...(completeSince(seen, until) > since ? [". Before that, changes may be missing."] : ["."]),
+      time(completeSince(seen, now)),
+      ...(completeSince(seen, now) > since ? [". Before that, changes may be missing."] : ["."]),
     ]);
   if (droppedUntil !== null && droppedUntil > since)
     notes.push(["There were too many changes: the oldest are no longer kept."]);

@@ -1,5 +1,7 @@
 // Defines the result of a log search, before it is rendered.
+
 import type { LogLine, LogPattern, LogSearchQuery } from "../../../core/ports/log-search.ts";
+import type { Period } from "../../../core/time/period.ts";
 
 export interface FoundLogs {
   /** The newest first. */
@@ -15,6 +17,7 @@ export interface FoundLogs {
   /** Notes on what this server's search can miss. */
   readonly notes: readonly string[];
   readonly query: LogSearchQuery;
+  readonly period: Period;
   /** The scope as people see it, such as "production:shop/checkout". */
   readonly where: string;
   readonly server: string;

@@ -5,6 +5,7 @@ import { containerStatuses, listContainers } from "../../../core/kube/containers
 import { fullName, type KubeObject, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster, Clusters, LogText } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { Period } from "../../../core/time/period.ts";
 import { rolloutHash } from "../../../kubernetes/argo-rollout.ts";
 import { readLive, requireCluster } from "../../../kubernetes/live/live.ts";
 import { isRollout, readReferred } from "../../../kubernetes/live/rollouts.ts";
@@ -29,7 +30,7 @@ export interface LiveLog {
 
 interface Args {
   readonly target: ObjectRef;
-  readonly since: number | undefined;
+  readonly period: Period;
   readonly grep: string | undefined;
   readonly previous: boolean;
   readonly container: string | undefined;
@@ -64,6 +65,7 @@ export async function readLiveLog(clusters: Clusters, args: Args): Promise<LiveL
     );
   }
   const hasFailed = endedWithError(pod, container, args);
+  const { fromMs, untilMs, now } = args.period;
   const log = await cluster.logs({
     namespace: textAt(pod, "metadata", "namespace"),
     pod: textAt(pod, "metadata", "name"),
@@ -71,7 +73,8 @@ export async function readLiveLog(clusters: Clusters, args: Args): Promise<LiveL
     previous: args.previous,
     tailLines: args.grep === undefined ? (args.tail ?? (hasFailed ? tailAfterFailure : defaultTail)) : 5000,
     limitBytes,
-    ...(args.since === undefined ? {} : { sinceSeconds: Math.max(1, Math.ceil(args.since / 1000)) }),
+    ...(fromMs === 0 ? {} : { sinceSeconds: Math.max(1, Math.ceil((now - fromMs) / 1000)) }),
+    ...(untilMs < now ? { untilMs } : {}),
   });
   if (isRefusal(log)) return log;
   return {

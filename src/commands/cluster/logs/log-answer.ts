@@ -12,7 +12,7 @@ import {
   type Text,
   time,
 } from "../../../core/messages/message.ts";
-import { withGapsFirst } from "../../../core/messages/partial-period.ts";
+import { withGapsFirst, withPeriod } from "../../../core/messages/partial-period.ts";
 import { plotFile } from "../../../core/messages/plot-file.ts";
 import { formatSparkline } from "../../../core/messages/sparkline.ts";
 import { type LogSearchQuery, logLevels } from "../../../core/ports/log-search.ts";
@@ -21,7 +21,8 @@ import type { FoundLogs } from "./found-logs.ts";
 import { findRise } from "./log-rise.ts";
 import { plainLine } from "./log-text.ts";
 
-export const logMessage = (found: FoundLogs): Message => withGapsFirst(linesMessage(found), found.gaps);
+export const logMessage = (found: FoundLogs): Message =>
+  withGapsFirst(withPeriod(linesMessage(found), found.period), found.gaps);
 
 /** For a pipe: only the lines that were read, without the patterns and the plot of all that were found. */
 export function newestLinesMessage(found: FoundLogs): Message {
@@ -33,7 +34,8 @@ export function newestLinesMessage(found: FoundLogs): Message {
 
 function linesMessage(found: FoundLogs): Message {
   const { lines, perMinute, query, where, server, gaps = [] } = found;
-  const period = `over the last ${formatDuration(Math.floor((query.untilMs - query.fromMs) / minuteMs) * minuteMs)}`;
+  const length = formatDuration(Math.floor((query.untilMs - query.fromMs) / minuteMs) * minuteMs);
+  const period = found.period.zone === null ? `over the last ${length}` : "in this period";
   const level = query.level === null ? "" : ` of level ${query.level} or worse`;
   const filter: Text = [level, ...(query.text === "" ? [] : [" with ", code(query.text)]), " in ", code(where)];
   const warningParts = [
@@ -92,8 +94,8 @@ function patternParts({ patterns, patternSampleSize }: FoundLogs): readonly Part
   ];
 }
 
-function renderNewest({ lines, query }: FoundLogs, total: number): readonly Piece[] {
-  const isLong = query.untilMs - query.fromMs >= dayMs;
+function renderNewest({ lines, query, period }: FoundLogs, total: number): readonly Piece[] {
+  const isLong = period.now - query.fromMs >= dayMs;
   const formatTime = (ms: number): string =>
     new Date(ms)
       .toISOString()

@@ -1,7 +1,9 @@
 // Queries a log system for lines, counts and patterns in parallel.
+
 import type { LogSearch, LogSearchQuery } from "../../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
+import type { Period } from "../../../core/time/period.ts";
 import type { FoundLogs } from "./found-logs.ts";
 import { findPatterns } from "./log-text.ts";
 
@@ -11,9 +13,9 @@ const maxPatterns = 5;
 /** How many lines are sampled for patterns if the server finds none itself. */
 const patternSampleSize = 1_000;
 
-/** Returns the time range of the last `ms`, starting on a whole minute because servers count by minutes. */
-export function recentRange(ms: number, untilMs: number): Pick<LogSearchQuery, "fromMs" | "untilMs"> {
-  return { fromMs: Math.floor((untilMs - ms) / minuteMs) * minuteMs, untilMs };
+/** The range starts on a whole minute, because servers count by minutes. */
+export function toSearchRange({ fromMs, untilMs }: Period): Pick<LogSearchQuery, "fromMs" | "untilMs"> {
+  return { fromMs: Math.floor(fromMs / minuteMs) * minuteMs, untilMs };
 }
 
 type SearchResult = Pick<FoundLogs, "lines" | "perMinute" | "patterns" | "patternSampleSize" | "warnings" | "notes">;

@@ -8,9 +8,10 @@ import type { Person } from "../../../core/person.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { dayMs } from "../../../core/time/duration.ts";
+import type { Period } from "../../../core/time/period.ts";
 import { readPodPattern } from "../../../kubernetes/live/with-rollouts.ts";
 import { checkLogAccess, chooseLogServer, serverClusters } from "./log-server.ts";
-import { recentRange } from "./search-logs.ts";
+import { toSearchRange } from "./search-logs.ts";
 
 export interface StoredLog {
   /** The pod that wrote last. */
@@ -27,10 +28,9 @@ export interface StoredLog {
 
 export interface StoredLogQuery {
   readonly object: ObjectRef;
-  readonly since: number | undefined;
+  readonly period: Period;
   readonly max: number;
   readonly person: Person;
-  readonly requestedAt: number;
 }
 
 const defaultSinceMs = dayMs;
@@ -38,7 +38,7 @@ const defaultSinceMs = dayMs;
 /** Returns null if no log system serves this cluster alone, the person may not read it, or it has no lines. */
 export async function readStoredLog(
   { clusters, systems, policy }: Pick<Ports, "clusters" | "systems" | "policy">,
-  { object, since = defaultSinceMs, max, person, requestedAt }: StoredLogQuery,
+  { object, period, max, person }: StoredLogQuery,
 ): Promise<StoredLog | null> {
   const { cluster, namespace } = object;
   const server = chooseLogServer(systems, { cluster });
@@ -53,7 +53,7 @@ export async function readStoredLog(
     namespace,
     cluster: view.matcher,
     pods: await readPodPattern(clusters, object),
-    ...recentRange(since, requestedAt),
+    ...toSearchRange({ ...period, fromMs: period.fromMs || period.untilMs - defaultSinceMs }),
   };
   const found = await trackWait(server.title, server.logs.lines(query, max));
   if (isRefusal(found)) return null;

@@ -19,11 +19,13 @@ interface TraceResult extends FoundTraces {
   readonly query: TraceSearchQuery;
   /** The display name of the trace system. */
   readonly server: string;
+  /** The period is stated above the answer. */
+  readonly hasDates?: boolean;
 }
 
 export function tracesMessage({ failed, failedCount, slow, query, server, warnings, ...flags }: TraceResult): Message {
   const { service, operation, namespace } = query;
-  const period = `in the last ${formatDuration(query.untilMs - query.fromMs)}`;
+  const period = flags.hasDates ? "in this period" : `in the last ${formatDuration(query.untilMs - query.fromMs)}`;
   const where = namespace === null ? "" : ` in namespace ${namespace}`;
   const subject: readonly Span[] = [code(service), ...(operation === null ? [] : [", ", code(operation)]), where];
   const warningParts = warnings.map((message): Part => ({ kind: "text", icon: "warn", text: [message] }));

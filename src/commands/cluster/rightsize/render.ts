@@ -19,7 +19,8 @@ export interface Report {
   readonly place: string;
   readonly isCluster: boolean;
   readonly server: string;
-  readonly sinceMs: number;
+  /** null if the period is stated above the answer. */
+  readonly sinceMs: number | null;
   /** The command without its page. */
   readonly command: string;
   readonly page: number;
@@ -118,7 +119,7 @@ function renderTable(report: Report, findings: readonly Finding[]): Piece {
 
 function renderMethod({ server, sinceMs }: Report): readonly Piece[] {
   const lines = [
-    `From the last ${formatDuration(sinceMs)} in ${server}, by the busiest pod, including pods that are gone. The method follows Robusta's KRR.`,
+    `From ${sinceMs === null ? "this period" : `the last ${formatDuration(sinceMs)}`} in ${server}, by the busiest pod, including pods that are gone. The method follows Robusta's KRR.`,
     "Memory: the peak plus 15 %. After a kill, the limit at that time plus 25 %.",
     "CPU request: the 95th percentile. A limit that throttles is raised by half.",
     "Values are rounded up. They are raised for 10 % more, and lowered for 25 % less, if half of the period has samples.",

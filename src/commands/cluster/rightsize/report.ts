@@ -4,13 +4,16 @@ import { trackWait } from "../../../core/async/waiting.ts";
 import { formatServer, narrowToCluster } from "../../../core/config/cluster-scope.ts";
 import { typedName } from "../../../core/kube/kube.ts";
 import type { Message } from "../../../core/messages/message.ts";
+import { withPeriod } from "../../../core/messages/partial-period.ts";
 import type { UseByNamespace, UsePeriod } from "../../../core/ports/container-use.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import type { GaugeServer, SystemInstance } from "../../../core/ports/systems.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { dayMs, formatDurationArg } from "../../../core/time/duration.ts";
+import { type PeriodArgs, readPeriod } from "../../../core/time/period.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { type Target, targetCluster } from "../../../core/verbs/params.ts";
+import { formatPeriodFlags } from "../../../core/verbs/period-flags.ts";
 import { clusterFor, scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
 import { mapWithYield } from "../../../kubernetes/live/in-clusters.ts";
 import { chooseServer } from "../logs/server-for.ts";
@@ -23,17 +26,20 @@ import { listWorkloads, type SizedWorkload } from "./workloads.ts";
 
 type NeededPorts = Pick<Ports, "clusters" | "systems" | "checks">;
 
-interface Args {
+interface Args extends PeriodArgs {
   readonly target: Target;
-  readonly since: number | undefined;
   readonly page: number | undefined;
   readonly system: string | undefined;
 }
 
-const defaultSinceMs = 14 * dayMs;
+/** The longest quarter has 92 days. */
+const lengths = { defaultMs: 14 * dayMs, minMs: dayMs, maxMs: 92 * dayMs };
 
 export async function report(ports: NeededPorts, args: Args, context: CommandContext): Promise<Message | Refusal> {
-  const { target, since: sinceMs = defaultSinceMs, page = 1 } = args;
+  const { target, page = 1 } = args;
+  const asked = readPeriod(args, { now: context.requestedAt, zone: context.person.zone }, lengths);
+  if (isRefusal(asked)) return asked;
+  const sinceMs = asked.zone === null ? asked.untilMs - asked.fromMs : null;
   const cluster = clusterFor(ports.clusters, targetCluster(target) ?? undefined);
   if (isRefusal(cluster)) return cluster;
   const { name } = cluster.info;
@@ -45,7 +51,7 @@ export async function report(ports: NeededPorts, args: Args, context: CommandCon
   const here = { ports, cluster, namespace, scope: scopeIn(cluster, namespace) };
   const { workloads, gaps } = await trackWait(`the cluster ${name}`, listWorkloads(here, only));
   if (workloads.length === 0) return refuseEmpty(place, gaps);
-  const period = { cluster: name, fromMs: context.requestedAt - sinceMs, untilMs: context.requestedAt };
+  const period = { cluster: name, fromMs: asked.fromMs, untilMs: asked.untilMs };
   const namespaces = [...new Set(workloads.map((workload) => workload.namespace))];
   const narrowed = only && { namePrefixes: workloads.flatMap(({ runners }) => runners.map(({ ref }) => ref.name)) };
   const use = await trackWait(server.title, server.gauge.containerUse({ ...period, namespaces, ...narrowed }));
@@ -56,9 +62,10 @@ export async function report(ports: NeededPorts, args: Args, context: CommandCon
   const first = findings[pageStart({ findings, page })];
   const plotted = first && readPlots(server.gauge, first, { ...period, zone: context.person.zone });
   const scope = only === null ? `${name}:${namespace === null ? "" : `${namespace}/`}` : typedName(only);
-  const flags = `--since ${formatDurationArg(sinceMs)}${args.system === undefined ? "" : ` --system ${server.key}`}`;
+  const when = sinceMs === null ? formatPeriodFlags(args).join(" ") : `--since ${formatDurationArg(sinceMs)}`;
+  const flags = `${when}${args.system === undefined ? "" : ` --system ${server.key}`}`;
   const unread = failures.map(({ where, refusal }) => `${where}: ${refusal.message} ${refusal.hint}`.trim());
-  return renderReport(
+  const answer = renderReport(
     {
       findings,
       place,
@@ -71,6 +78,7 @@ export async function report(ports: NeededPorts, args: Args, context: CommandCon
     },
     plotted === undefined ? [] : await trackWait(server.title, plotted),
   );
+  return withPeriod(answer, asked);
 }
 
 const system = "prometheus";

@@ -11,7 +11,9 @@ import { counted } from "../../../core/text/plural.ts";
 import { rolloutsRunning } from "../../../kubernetes/live/with-rollouts.ts";
 
 export interface EventLine {
+  /** When it was last seen, and first, in ms. */
   readonly at: number;
+  readonly firstAt: number;
   readonly type: string;
   readonly reason: string;
   readonly object: string;
@@ -100,6 +102,7 @@ function toEventLine(event: KubeObject): EventLine {
   const involved = `${textAt(event, "involvedObject", "kind").toLowerCase()}/${textAt(event, "involvedObject", "name")}`;
   return {
     at: lastSeenAt,
+    firstAt: firstValidTime(at(event, "firstTimestamp"), at(event, "eventTime")) || lastSeenAt,
     type: textAt(event, "type"),
     reason: textAt(event, "reason"),
     object: involved,

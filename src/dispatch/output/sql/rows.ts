@@ -1,8 +1,8 @@
 // Redacts a result's rows and writes them as CSV, in batches, until the CSV has reached its limit.
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { SqlRow, SqlRows } from "../../../core/sql/output.ts";
+import { byteOrderMark, formatCsvLine } from "../../../core/text/csv.ts";
 import { createRedactor, escapeValue, isColumnClean } from "./cells.ts";
-import { byteOrderMark, formatCsvLine } from "./csv.ts";
 
 /** Redaction is slow on some texts, so other work gets a turn after this many rows. */
 const batchRows = 500;

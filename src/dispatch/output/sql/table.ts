@@ -3,9 +3,9 @@ import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { free, toText } from "../../../core/free-buffer.ts";
 import type { SavedTable, SqlRows } from "../../../core/sql/output.ts";
+import { byteOrderMark } from "../../../core/text/csv.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { typeOids } from "./cells.ts";
-import { byteOrderMark } from "./csv.ts";
 import { layOutPages } from "./pages.ts";
 import { cleanRows, type TableContext } from "./rows.ts";
 

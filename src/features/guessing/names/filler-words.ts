@@ -68,6 +68,8 @@ function parseSince(words: readonly string[]): { readonly value: string; readonl
   const rest = words.slice(length);
   const spoken = readSpokenDuration(rest);
   if (spoken !== null) return { value: spoken.value, length: length + spoken.length };
+  // “Last week” is that of the calendar, unlike “the last week”.
+  if (/^week$/i.test(rest[0] ?? "") && !/the|past/i.test(lead)) return null;
   const singleUnit = readSpokenDuration(["a", ...rest.slice(0, 1)]);
   return singleUnit === null ? null : { value: singleUnit.value, length: length + 1 };
 }

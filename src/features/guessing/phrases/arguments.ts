@@ -3,6 +3,7 @@
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Param } from "../../../core/verbs/params.ts";
 import { isOpenValue } from "../values/open-values.ts";
+import { readAuditFilter, readAuditRole, readCsvWish } from "./audit-arguments.ts";
 import {
   type Argument,
   firstOfKind,
@@ -46,16 +47,6 @@ const readContainer: Reader = (input) => {
   );
   return toArgument(neighbours.find(isName));
 };
-
-const changeVerbs = /^(?:restart|scale|rollback|drain|cordon|delete|pause|resume|promote|abort|sync|silence)/;
-
-/** `audit` takes the person, the target and the verb in one filter. */
-function readAuditFilter(filter: string | undefined, phraseInput: PhraseInput): Argument | undefined {
-  const [who, word] = firstOfKind("PERSON")(phraseInput) ?? [];
-  const action = phraseInput.words.flatMap(({ text }) => changeVerbs.exec(text)?.[0] ?? []).slice(0, 1);
-  const isRollback = action.length === 0 && hasWord(phraseInput, /^roll/) && hasWord(phraseInput, /^back$/);
-  return word && [[who, filter ?? [], action, isRollback ? "rollback" : []].flat().join(" "), word];
-}
 
 const readBranch: Reader = ({ words }) => toArgument(words.find(({ text }) => /^(?:main|master)$/.test(text)));
 
@@ -108,7 +99,11 @@ const readers: Readonly<Record<string, Reader>> = {
   REVISION: readRevision,
   FROM: (input) => (wordsOfKind(input, "NUMBER").length > 1 ? firstOfKind("NUMBER")(input) : undefined),
   TO: (input) => (hasWord(input, /^(?:last|previous)$/) ? undefined : firstOfKind("NUMBER")(input)),
-  "since DURATION": (input) =>
+  "approvedBy WHO": ({ words }) => readAuditRole("approvedBy", words),
+  "deniedBy WHO": ({ words }) => readAuditRole("deniedBy", words),
+  "requestedBy WHO": ({ words }) => readAuditRole("requestedBy", words),
+  "csv ": ({ words }) => readCsvWish(words),
+  "since WHEN": (input) =>
     toArgument(
       wordsOfKind(input, "DURATION", "SINCE").find(
         (word) => !/^(?:before|until|till|than|not|except)$/.test(wordBefore(input, word)),
@@ -184,7 +179,7 @@ export function readArguments({ parsed }: Intent, phraseInput: PhraseInput): Arg
     const isFilter = param.usage === "FILTER" && parsed.typed[key] === undefined;
     if (typed[key] !== undefined && !isFilter) continue;
     const reader: Reader | undefined = isFilter
-      ? (rest) => readAuditFilter(typed[key], rest)
+      ? (rest) => readAuditFilter(typed[key], rest.words)
       : (readers[`${key} ${param.usage}`] ?? readers[param.usage]);
     const [text, ...words] =
       reader?.({ ...phraseInput, words: phraseInput.words.filter((word) => !used.includes(word)) }) ?? [];

@@ -18,6 +18,7 @@ import { hasUndo, splitUndo, withUndo } from "./undo.ts";
 import { fillers } from "./vocabulary.ts";
 import { findWay } from "./ways.ts";
 import { findWish } from "./wishes.ts";
+import { readPartsWithPeriod } from "./with-period.ts";
 
 export type Parts =
   | {
@@ -40,6 +41,11 @@ const maxSegments = 20;
 /** Returns null for a sentence that is a single immediate command, or no command. */
 export function readParts(typed: string, context: PhraseContext): Parts | null {
   const phrase = withoutCourtesy(typed);
+  const parts = (text: string): Parts | null => readAllParts(text, context);
+  return readPartsWithPeriod(phrase, context, { parts, whole: (text) => understand(text, context) });
+}
+
+function readAllParts(phrase: string, context: PhraseContext): Parts | null {
   if (phrase.startsWith(">")) return null;
   // In “rerun it for Monday”, the day is no time to wait for.
   if (/\bfor\b/i.test(phrase) && findWay(findWish(scan(readWords(phrase), context)) ?? [])?.overrules) return null;

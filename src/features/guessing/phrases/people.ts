@@ -13,7 +13,9 @@ interface Vocabulary {
 const isActionWord = (word: Word | undefined): boolean =>
   word !== undefined &&
   (withClasses(word.stem).includes("CHANGED") ||
-    /^(?:do|did|done|made|been|run|(?:approv|request|silenc|den[iy])\w*|actions|activity)$/.test(word.text));
+    /^(?:do|did|done|made|been|run|(?:approv|request|silenc|den[iy]|reject|declin|authori[sz]|veto)\w*|actions|activity|ask|asked|sign|signed)$/.test(
+      word.text,
+    ));
 
 /** “Mark” has a capital, and “finn” only shares its stem with “fine”, so both are names. */
 const looksLikeName = ({ typed, text, stem }: Word): boolean =>

@@ -12,6 +12,7 @@ import { indexSamples, type SampleIndex } from "./samples.ts";
 import { readSentence, type Word } from "./sentence.ts";
 import { findWay, type Way } from "./ways.ts";
 import { findWish } from "./wishes.ts";
+import { understandWithPeriod } from "./with-period.ts";
 import { readWorkloadFreeze } from "./workload-freeze.ts";
 
 export interface Understood {
@@ -72,6 +73,11 @@ export interface PhraseContext {
 
 export function understand(typed: string, context: PhraseContext): Understood {
   const text = withoutCourtesy(typed);
+  const read = (sentence: string): Understood => understandWords(sentence, context);
+  return understandWithPeriod(text, context, read) ?? read(text);
+}
+
+function understandWords(text: string, context: PhraseContext): Understood {
   // A quotation is somebody else's words.
   if (text.startsWith(">")) return noMatch;
   const reach = readConnectionQuestion(text, context.names);

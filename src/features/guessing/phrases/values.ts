@@ -46,9 +46,9 @@ export function readValue(words: readonly string[]): Spoken<Value> | null {
   const spokenValue = (kind: ValueKind, text: string, length = 1): Spoken<Value> => ({ value: { kind, text }, length });
   const [severity, level] = /^(?:p|sev[- ]?|severity |priority )([0-3])(?= |$)/.exec(lower) ?? [];
   if (severity !== undefined) return spokenValue("SEVERITY", `P${level}`, severity.split(" ").length);
-  // It takes 48 hours to always reach back to the start of yesterday.
   const [day] = daysBack.exec(lower) ?? [];
-  if (day !== undefined) return spokenValue("SINCE", day === "yesterday" ? "48h" : "24h", day.split(" ").length);
+  if (day !== undefined) return spokenValue("SINCE", day, day.split(" ").length);
+  // “Last week” by the calendar is found before this, by `periods.ts`. Here it is part of “in the last week”.
   const period = /^(?:last|past|this) /.test(lower) ? periods.get(second.toLowerCase()) : undefined;
   if (period !== undefined) return spokenValue("SINCE", period, 2);
   if (/^(?:another|next|extra) /.test(lower) && /^(?:hour|day|week)$/i.test(second))

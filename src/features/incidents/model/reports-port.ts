@@ -4,6 +4,7 @@ import type { KeptSince } from "../../../core/ports/requests.ts";
 import type { Incident } from "../../../core/records/incident.ts";
 import type { Report, ReportVersion } from "../../../core/records/incident-report.ts";
 import type { Refusal } from "../../../core/refusal.ts";
+import type { Period } from "../../../core/time/period.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 
 export interface ShownReport {
@@ -29,10 +30,10 @@ export interface IncidentReports {
   draft(id: string | undefined, commandContext: CommandContext): Promise<ShownReport | Refusal>;
   save(id: string | undefined, markdown: string, commandContext: CommandContext): Promise<ShownReport | Refusal>;
   /**
-   * Lists the ongoing incidents, and the newest ones declared since then. It includes private ones, of which only the
+   * Lists the ongoing incidents, and the newest ones declared in the period. It includes private ones, of which only the
    * ids may be shown.
    */
-  list(since: number, limit: number): Promise<ListedIncidents>;
+  list(period: Period, limit: number): Promise<ListedIncidents>;
 }
 
 interface ListedIncidents extends Readonly<Record<"ongoing" | "declared", readonly Incident[]>> {

@@ -58,9 +58,13 @@ export function incidentReportsPort(commandDeps: CommandDeps): IncidentReports {
             checkReportText(found, markdown) ??
             saveReport(deps, found, { markdown, actor: commandContext.person }));
     },
-    list: async (declaredSince, limit) => ({
+    list: async ({ fromMs: declaredSince, untilMs, now }, limit) => ({
       ongoing: await ongoingIncidents(deps.store),
-      declared: await deps.store.incidents.list({ declaredSince, limit }),
+      declared: await deps.store.incidents.list({
+        declaredSince,
+        ...(untilMs < now && { declaredBefore: untilMs }),
+        limit,
+      }),
       kept: (await keptSince((filter) => deps.store.audit.list(filter), "incidents", declaredSince)) ?? undefined,
     }),
   };

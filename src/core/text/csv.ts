@@ -1,6 +1,6 @@
-// Writes a query's rows as CSV (RFC 4180) that reads back to the same values, and in which no cell is a formula.
-// As in PostgreSQL's own CSV, NULL is an empty field without quotes. The evidence's writer is lossy, and has no NULL.
-import type { SqlRow } from "../../../core/sql/output.ts";
+// Writes rows as CSV (RFC 4180) that reads back to the same values, and in which no cell is a formula.
+// As in PostgreSQL's own CSV, NULL is an empty field without quotes.
+// An evidence bundle keeps its own, lossy spelling: its verifier must compute the same bytes as when it was signed.
 
 /** It makes Excel read UTF-8. */
 export const byteOrderMark = "\ufeff";
@@ -23,7 +23,7 @@ export interface CsvLine {
   readonly isGuarded: boolean;
 }
 
-export function formatCsvLine(row: SqlRow): CsvLine {
+export function formatCsvLine(row: readonly (string | null)[]): CsvLine {
   let [text, separator, isGuarded] = ["", "", false];
   for (const value of row) {
     text += separator;

@@ -1,0 +1,62 @@
+// Renders the answer of `audit --csv`, and the button that asks for it.
+
+import { retentionGaps } from "../../core/messages/kept-period.ts";
+import { code, type Message, message, type Piece } from "../../core/messages/message.ts";
+import { formatShortfall, withGapsFirst, withPeriod } from "../../core/messages/partial-period.ts";
+import type { AuditCsv, KeptSince } from "../../core/ports/requests.ts";
+import { counted } from "../../core/text/plural.ts";
+import type { Period } from "../../core/time/period.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
+import type { CommandContext, TypedArgs } from "../../core/verbs/context.ts";
+import { type AuditArgs, formatAuditCommand } from "./audit-question.ts";
+
+/** Over a hundred requests a day, for a year. */
+export const maxCsvRows = 50_000;
+
+/** `audit export shop` and `audit shop as csv` are `audit shop --csv`. */
+export function withCsvWords(typed: TypedArgs): TypedArgs {
+  const { filter = "" } = typed;
+  const rest = filter
+    .replace(/^(?:export|csv)(?: |$)/i, "")
+    .replace(/(?:^| )(?:(?:as|in|to) (?:an? )?)?csv(?: file)?$/i, "");
+  return rest === filter ? typed : { ...typed, filter: rest, csv: "" };
+}
+
+export interface CsvFacts extends AuditCsv {
+  readonly kind: "csv";
+  readonly kept?: KeptSince;
+  readonly period: Period;
+}
+
+export function renderCsv({ text, count, cutAt, kept, period }: CsvFacts, context: CommandContext): Message {
+  const requests = counted(count, "request");
+  const cut =
+    cutAt === null
+      ? []
+      : [`The file is cut at ${requests}, and covers ${formatShortfall(cutAt, period)}. For older ones, add --until.`];
+  const isPrivate = context.isShared !== true;
+  const summary =
+    count === 0
+      ? "No request matches, so there is no file."
+      : `${requests} in audit.csv${isPrivate ? ", which follows in your direct messages" : ""}.`;
+  const note =
+    "It has one row for each request, with times in UTC. Refused commands and other entries without a request are not in it. " +
+    "It is not signed: for proof, the bot's admin runs ";
+  const parts: Piece[] = [{ kind: "text", icon: count === 0 ? "info" : "ok", text: [summary] }];
+  const file = { name: "audit.csv", title: "audit.csv", text, isVerbatim: true, isSanitized: true } as const;
+  const answer =
+    count === 0
+      ? message(summary, parts)
+      : message(summary, [...parts, { kind: "small", text: [note, code("countersign audit bundle"), "."] }], [file]);
+  return withGapsFirst(withPeriod(answer, period), cut.length > 0 ? cut : retentionGaps(kept, "entries", period));
+}
+
+export function csvButton(args: AuditArgs): readonly Piece[] {
+  const command = formatAuditCommand(args);
+  const value = escapedText(`${command} --csv`);
+  if (command === null || value.length > maxButtonLength) return [];
+  return [{ kind: "buttons", buttons: [{ action: "run-command", label: "Get as CSV", value }] }];
+}
+
+/** Slack's limit for a button's value. */
+const maxButtonLength = 2_000;
