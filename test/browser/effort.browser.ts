@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import type { Locator } from "playwright-core";
 import { requestIn } from "../support/chat.ts";
+import { readCsv } from "../support/csv.ts";
 import { waitForVote } from "./approving.ts";
 import { assertFitsScreen, countEffort, type Effort, tap } from "./effort.ts";
 import { demoOnPhones } from "./phones.ts";
@@ -19,6 +20,18 @@ function assertEffort(story: string, { words, taps }: Effort): void {
 
 const receiptIn = (phone: SlackPage, title: string): Locator => phone.message(title, "Its card is in");
 const idIn = async (message: Locator): Promise<string> => requestIn(await message.innerText());
+
+test("the card of an incident's rollback fits one screen", async (t) => {
+  const ana = await (await demoOnPhones(t, "effort-incident"))("ana", "payments");
+  await ana.type("/ops alerts");
+  await tap("Declare an incident", ana.message("HighErrorRate"));
+  await tap("#inc-1-checkout", ana.message("#inc-1-checkout", "Lead:"));
+  await tap("Roll back to 41", ana.message("shop/checkout is failing", "Roll back to 41"));
+  const id = await idIn(receiptIn(ana, "Roll back checkout"));
+  await ana.openChannel("platform-approvals");
+  const card = ana.message(id, "#inc-1-checkout", "Diagnosis", "Health:", "Review and approve");
+  t.diagnostic(`${await assertFitsScreen(ana, "the card", card)} px`);
+});
 
 test("on a phone", async (t) => {
   const phoneOf = await demoOnPhones(t, "effort");
@@ -111,6 +124,38 @@ test("on a phone", async (t) => {
       await ben.type(`/ops ${command} because the sale begins at noon`);
       await assertCardFits(title, await idIn(receiptIn(ben, title)));
     }
+  });
+
+  await t.test("the data engineer goes from the list to the re-run", async () => {
+    const dev = await phoneOf("dev", "general");
+    const effort = await countEffort(dev, async () => {
+      await dev.type("/ops spark list");
+      await dev.step("the list", () => dev.message("orders-rollup", "Why?").waitFor());
+      await tap("Why?", dev.message("orders-rollup", "Why?"));
+      await tap("Re-run with 2g overhead", dev.message("executors were killed", "Re-run with 2g overhead"));
+      await dev.step("the re-run", () => receiptIn(dev, "Re-run Spark application").waitFor());
+    });
+    assertEffort("data engineer: from a failure to the re-run", effort);
+    await dev.page.close();
+  });
+
+  await t.test("the auditor asks with dates, and gets the file", async () => {
+    const eve = await phoneOf("eve", "general");
+    // The day before is in the past in every time zone.
+    const since = new Date(Date.now() - 86_400_000).toISOString().slice(0, 10);
+    const effort = await countEffort(eve, async () => {
+      await eve.type(`/ops who approved what since ${since}`);
+      await eve.step("who approved", () => eve.message("ben and finn approved").waitFor());
+      await tap("Get as CSV", eve.message("ben and finn approved"));
+      await eve.message("audit.csv").waitFor();
+    });
+    assertEffort("auditor: who approved what, as a file", effort);
+    await eve.openDirect();
+    const link = eve.page.getByTestId("messages").getByRole("link", { name: /^Download .*\.csv$/ });
+    const url = await eve.step("the file", () => link.evaluate((anchor) => String(anchor.href)));
+    const rows = readCsv(await (await eve.page.request.get(url)).text());
+    assert.match(rows.map((row) => row.join(" ")).join("\n"), /ana .*rollback .*checkout.*ben .*finn .*done/);
+    await eve.page.close();
   });
 
   await t.test("on call hears that it is better where she asked", async () => {

@@ -41,7 +41,7 @@ export const tap = (label: string, within: Locator): Promise<void> =>
  */
 export async function assertFitsScreen(phone: SlackPage, name: string, message: Locator): Promise<number> {
   const { height, top, room } = await phone.step(name, async () => {
-    await phone.page.waitForFunction("document.getAnimations().every(({ playState }) => playState !== 'running')");
+    await phone.page.locator(".sidebar").waitFor({ state: "hidden" });
     return message.evaluate((element) => {
       const list = element.closest("[data-testid=messages]");
       element.scrollIntoView({ block: "end" });
