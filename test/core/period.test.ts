@@ -29,7 +29,7 @@ function assertTable(table: Record<string, string>): void {
   assert.deepEqual(Object.fromEntries(Object.keys(table).map((text) => [text, describe(text)])), table);
 }
 
-test("Guarantee (periods): a named day is whole, however it is spelled", () => {
+test("Guarantee (input): a named day is whole, however it is spelled", () => {
   const spellings = `2026-12-21; 2026/12/21; 21/12/2026; 12/21/2026; 21.12.2026; 21.12.; 21/12; 21 December; Dec 21; DEC. 21st, 2026;
     21-dec; 21-Dec-2026; 21dec; the 21st of December; the 21st; Monday, 21 Dec; 21\u00a0Dec`;
   assertTable(Object.fromEntries(spellings.split(/;\s+/).map((text) => [text, "all of 21 Dec"])));
@@ -87,7 +87,7 @@ test("a duration counts back from now, and needs no dates", () => {
   assert.deepEqual(read("36h.."), { fromMs: here.now - 36 * 3_600_000, untilMs: here.now, now: here.now, zone: null });
 });
 
-test("Guarantee (periods): a date that is ambiguous, impossible, in the future or reversed is refused with its cause", () => {
+test("Guarantee (input): a date that is ambiguous, impossible, in the future or reversed is refused with its cause", () => {
   for (const [text, cause] of Object.entries({
     "03/04/2026": /ambiguous: it can be 3 April 2026 or 4 March 2026/,
     "3/4": /ambiguous: it can be 3 April or 4 March/,

@@ -26,6 +26,7 @@ const topics: Readonly<Record<string, string>> = {
   clusters: "Systems that serve several clusters",
   slack: "Slack",
   phrases: "Phrases in ordinary English",
+  conversation: "“It” and “that”",
   input: "Untrusted input",
   secrets: "Secrets",
   audit: "Audit log",
