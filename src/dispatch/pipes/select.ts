@@ -38,10 +38,7 @@ export async function selectRows(rows: readonly string[], stages: readonly Stage
 }
 
 /** A row's cells and lines are joined by line breaks, so `^` and `$` fit each of them, and `.*` runs across them. */
-export function compileGrep(
-  { patterns, options }: Grep,
-  texts: readonly string[],
-): ((text: string) => boolean) | Refusal {
+function compileGrep({ patterns, options }: Grep, texts: readonly string[]): ((text: string) => boolean) | Refusal {
   const isPlain = options.has("F") || patterns.every((pattern) => !/[\\.*+?^$|()[\]{}]/.test(pattern));
   if (isPlain && !options.has("w")) {
     const fold = (text: string): string => (options.has("i") ? text.toLowerCase() : text);
