@@ -139,7 +139,7 @@ test("a freeze holds the workload in one cluster, also after the cluster is rena
   const here = await startTwoClusters(t);
   const say = (text: string) => sendCommand(here.testEnv, ana, text);
   assert.match(await say("freeze deploy/search for 2h"), /2 workloads.*east:shop\/deployment\/search --until.*west:/s);
-  await requestAndComplete(here.testEnv, ana, "freeze east/search for 8h because of the index");
+  await requestAndComplete(here.testEnv, ana, "freeze east:deploy/search for 8h because of the index");
   here.configure(["paris", "east"], ["west", "west"]);
   await requestAndComplete(here.testEnv, ana, "policy apply because of the new name");
   here.east.objects.delete({ kind: "Deployment", namespace: "shop", name: "search" });

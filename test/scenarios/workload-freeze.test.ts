@@ -58,7 +58,7 @@ test("Guarantee (emergencies): A freeze of a workload refuses new changes and ho
 });
 
 test("Guarantee (emergencies): Rules on freezing a namespace, and on ending a freeze, hold for every spelling of a workload", async () => {
-  for (const word of ["site", "web/site", "deploy/site", "production/site", "production:web/deployments.apps/site"])
+  for (const word of ["site", "web/site", "deploy/site", "production:web/site", "production:web/deployments.apps/site"])
     assert.match(await say(`freeze ${word}`), /Web is never frozen/, word);
   await done("freeze cart --name kept");
   assert.match(await say("unfreeze cart"), /That one stays/);
@@ -67,6 +67,7 @@ test("Guarantee (emergencies): Rules on freezing a namespace, and on ending a fr
 test("a name that is also a namespace keeps its meaning", async () => {
   assert.doesNotMatch(await say("freeze web --dry-run"), /deployment/);
   assert.match(await say("freeze deploy/web -n shop --dry-run"), /Freeze production:shop\/deployment\/web/);
+  assert.match(await say("freeze production/one"), /no namespace “one”/);
   assert.match(await say("freeze deploy/nothing"), /no workload “deploy\/nothing”/);
 });
 

@@ -50,6 +50,9 @@ async function findWorkload(
   [word = "", ...others]: readonly string[],
   { person, isStep }: CommandContext,
 ): Promise<Found | Refusal | null> {
+  // `production/payments` asks for a namespace. If there is none, a workload would be less than was meant.
+  const [, place] = /^([^:/]+)[:/][^:/]+$/.exec(word) ?? [];
+  if (ports.clusters.all().some(({ name, environment }) => name === place || environment === place)) return null;
   // A step must not begin to mean a workload when a namespace of that name is deleted.
   const readings = readWorkloadName(word, ports.clusters.all()).filter(({ hasKind }) => hasKind || !isStep);
   const hasKind = readings.some((reading) => reading.hasKind);
