@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import fc from "fast-check";
 import { sampleCluster, sampleLines } from "../../demo/fakes/system/sample-logs.ts";
-import { recentRange } from "../../src/commands/cluster/logs/search-logs.ts";
+import { toSearchRange } from "../../src/commands/cluster/logs/search-logs.ts";
 import type { LogSearch, LogSearchQuery, LogSearchResult } from "../../src/core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
@@ -120,7 +120,8 @@ export function logSearchContract(name: string, open: (t: TestContext) => Promis
 
   test(`${name}: the minute before a search is not counted`, async (t) => {
     const { logs, untilMs } = await open(t);
-    const sought = inShop(untilMs, { text: "panic", ...recentRange(5 * 60_000, untilMs) });
+    const range = toSearchRange({ fromMs: untilMs - 5 * 60_000, untilMs, now: untilMs, zone: null });
+    const sought = inShop(untilMs, { text: "panic", ...range });
     const minutes = given(await logs.perMinute(sought));
     const written = sampleLines(untilMs).filter(({ atMs, text }) => atMs >= sought.fromMs && text.includes("panic"));
     assert.equal(
