@@ -120,7 +120,7 @@ test("every verb that may change a cluster declares what it takes, and no other 
   );
   assert.deepEqual(
     silent.map(({ name }) => name),
-    ["rotate", "freeze", "window open", "access review start", "sql"],
+    ["rotate", "freeze", "unfreeze", "window open", "access review start", "sql"],
     "one only starts steps, one reads backups, and the others change the bot's own settings",
   );
   for (const { name, kind, access } of verbs.values())

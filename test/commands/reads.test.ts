@@ -354,7 +354,9 @@ test("the bare command has three lines, which say that changes need approval, an
 async function openHelp(verb = ""): Promise<string> {
   const catalogue = { verbs: [...verbs.values()].map(toVerbEntry) };
   const args = { verb: verb === "" ? undefined : verb };
-  return plainTextOf(await help.observe({ catalogue, policy, identity: noIdentity }, args, commandContext));
+  return plainTextOf(
+    await help.observe({ catalogue, policy, identity: noIdentity, shortCommands: () => [] }, args, commandContext),
+  );
 }
 
 test("whoami says the account, the groups and how it knows", async () => {

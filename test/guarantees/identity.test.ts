@@ -12,10 +12,13 @@ test("Guarantee (sign-in): Taking over somebody's Slack name and e-mail address 
     (message) => message.text.includes("Restart checkout") && message.text.includes("waits"),
   );
   const refused = slack.waitForMessage(
-    (message) => message.ephemeralTo === dev && JSON.stringify(message.blocks).includes("your group"),
+    (message) => message.ephemeralTo === dev && JSON.stringify(message.blocks).includes("a group that you are not in"),
   );
   await testEnv.press(dev, card, "open-approve");
-  await Promise.race([refused, slack.waitForModal(dev, (view) => JSON.stringify(view).includes("your group"))]);
+  await Promise.race([
+    refused,
+    slack.waitForModal(dev, (view) => JSON.stringify(view).includes("a group that you are not in")),
+  ]);
   await testEnv.vote(ben, card, "approve");
   await slack.waitForMessage(
     (message) => message.ts === card.ts && JSON.stringify(message.blocks).includes("approved"),

@@ -3,7 +3,7 @@
 import { type Refusal, refuse } from "../refusal.ts";
 import { weekdayNames } from "./weekdays.ts";
 
-export type CalendarUnit = "day" | "week" | "month" | "quarter" | "year";
+type CalendarUnit = "day" | "week" | "month" | "quarter" | "year";
 
 export type NamedDays =
   /** “Yesterday” is the day with the offset -1. */

@@ -6,7 +6,7 @@ import { parseNamedTime } from "../../../core/time/named-time.ts";
 import { readSpokenDuration, type Spoken } from "../../../core/time/spoken.ts";
 import { countTimeWords } from "../../../core/verbs/period-flags.ts";
 
-export interface PeriodFlags {
+interface PeriodFlags {
   readonly since?: string;
   readonly until?: string;
 }

@@ -14,7 +14,7 @@ import { sparkAmount } from "../../../kubernetes/spark/memory.ts";
 import { runSize } from "../../../kubernetes/spark/size.ts";
 import type { Unit } from "./step.ts";
 
-export interface Amount {
+interface Amount {
   /** As in “Memory limit of checkout”. */
   readonly label: string;
   readonly unit: Unit;
