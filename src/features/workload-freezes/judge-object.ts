@@ -45,7 +45,7 @@ export async function judgeObject(subject: Subject, place: ObjectName): Promise<
       const services = backendServices(state).map((service) => ({ ...place, kind: "service", name: service }));
       return strictest(await Promise.all(services.map((service) => judgeObject(subject, service))));
     });
-  return judgeByWorkload(subject, place, (workload) => heldIf(isManagedBy(workload, place), "what manages it"));
+  return judgeByWorkload(subject, place, () => free);
 }
 
 /** The states before and after both count, so a change can neither leave nor join the workload. */
@@ -94,6 +94,7 @@ async function judgeAutoscaler(subject: Subject, place: ObjectName, state: KubeO
   return judgeWorkload(subject, { ...place, kind, name: textAt(target, "name") }, "its autoscaler");
 }
 
+/** Its owner counts whatever its kind, because the deletion of an owner deletes the workload. */
 async function judgeByWorkload(subject: Subject, place: ObjectName, judge: (workload: KubeObject) => Verdict) {
   const name = frozenName(subject, place);
   const live = await subject.reader.live(name);
@@ -102,5 +103,6 @@ async function judgeByWorkload(subject: Subject, place: ObjectName, judge: (work
   const holder = referred === "" ? live : await subject.reader.live({ ...name, kind: deployment, name: referred });
   if (isRefusal(holder)) return unreadable;
   if (live === null || holder === null) return unknown("the workload does not exist now");
-  return strictest([...new Set([live, holder])].map(judge));
+  const verdicts = (workload: KubeObject) => [judge(workload), heldIf(isManagedBy(workload, place), "what manages it")];
+  return strictest([...new Set([live, holder])].flatMap(verdicts));
 }

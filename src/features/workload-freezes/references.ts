@@ -8,16 +8,16 @@ import { serviceOfHost } from "../../kubernetes/routes.ts";
 import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
 import type { ObjectName } from "./read-objects.ts";
 
-/** By kind: the fields of a pod that refer to such an object, in variables and in volumes. */
+/** By kind: the fields of a pod that refer to such an object, in variables, in volumes and for its images. */
 const referringFields: Readonly<Record<string, readonly string[]>> = {
   configmap: ["configMap", "configMapRef", "configMapKeyRef"],
-  secret: ["secret", "secretRef", "secretKeyRef", "nodePublishSecretRef"],
+  secret: ["secret", "secretRef", "secretKeyRef", "nodePublishSecretRef", "imagePullSecrets", "azureFile"],
   persistentvolumeclaim: ["persistentVolumeClaim"],
 };
 
 /** A volume that no container mounts counts too. So do the claims of a StatefulSet's pods that it has scaled away. */
 export function isUsed(workload: KubeObject, kind: string, name: string): boolean {
-  const references = findFields(at(workload, "spec", "template", "spec"), referringFields[kind] ?? []);
+  const references = findFields(at(workload, "spec", "template", "spec"), referringFields[kind] ?? []).flat();
   if (references.some((one) => ["name", "secretName", "claimName"].some((key) => at(one, key) === name))) return true;
   const prefixes = listAt(workload, "spec", "volumeClaimTemplates").map(
     (template) => `${textAt(template, "metadata", "name")}-${textAt(workload, "metadata", "name")}`,

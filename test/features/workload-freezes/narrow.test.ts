@@ -34,10 +34,14 @@ const objects = {
   "statefulset.apps/db": {
     metadata: {
       labels: { "helm.toolkit.fluxcd.io/name": "db" },
-      ownerReferences: [{ kind: "Postgres", name: "main" }],
+      ownerReferences: [
+        { kind: "Postgres", name: "main" },
+        { kind: "ConfigMap", name: "root" },
+      ],
     },
     spec: {
       ...runs("db", {
+        imagePullSecrets: [{ name: "registry" }],
         initContainers: [{ envFrom: [{ configMapRef: { name: "shared" } }] }],
         containers: [{ env: [{ name: "P", valueFrom: { secretKeyRef: { name: "password" } } }] }],
         volumes: [
@@ -127,6 +131,7 @@ test("Guarantee (emergencies): A freeze of a workload holds its pods, autoscaler
     "externalsecret.external-secrets.io/vault",
   ]);
   await assertAll("held", ["persistentvolumeclaim/dumps", "persistentvolumeclaim/data-db-12"]);
+  await assertAll("held", ["secret/registry", "configmap/root"]);
   await assertAll("held", ["service/db", "service/first", `${httpRoute}/to-db`]);
   await assertAll("held", ["postgres.example.com/main", "helmrelease.helm.toolkit.fluxcd.io/db"]);
   await assertAll("held", ["pod/web-abc-1", "replicaset.apps/web-abc", "scaledobject.keda.sh/queue"], {
