@@ -10,7 +10,7 @@ import { callTool, refusalOf, resultOf, rpc, splitUntrusted, textOf, withTasks }
 import { ana, ben, finn, writesOf } from "../support/test-env.ts";
 
 const limits = "  limits: { callsPerMinute: 10000, callsPerMinuteOfAgent: 10000 }\n";
-const testEnv = await sharedAgentTestEnv({ config: (text) => `${text}${limits}` });
+const testEnv = await sharedAgentTestEnv({ config: (text) => `${text}${limits}shortCommands: { zap: restart }\n` });
 const clients: Client[] = [];
 after(() => Promise.all(clients.map((client) => client.close())));
 
@@ -166,4 +166,12 @@ test("a token without the scope gets the challenge, and a system that is not con
   assert.match(textOf(await callTool(reader, "metrics", { query: "up" })), /No Prometheus is configured/);
   assert.match(textOf(await callTool(reader, "alerts")), /No Alertmanager is configured/);
   assert.deepEqual(testEnv.faults, []);
+});
+
+test("an agent knows no short commands", async () => {
+  assert.match(await sendCommand(testEnv, ana, "zap shop/search --dry-run"), /Restart search/);
+  const proposal = { command: "zap shop/search", reason: "it hangs", idempotency_key: "short" };
+  const answer = await (await connect(modern))("propose_change", proposal);
+  assert.equal(at(answer, "isError"), true);
+  assert.doesNotMatch(JSON.stringify(answer), /restart/i);
 });
