@@ -55,6 +55,7 @@ for (const [before, after, lines] of [
   [[a], undefined, ["A=1 (removed)"]],
   [[a], [{ ...a, value: "2" }], ["A=2 (was 1)"]],
   [[b], [b, { ...a, value: "1 (removed)\nC=3" }], ['A="1 (removed)\\nC=3" (new)']],
+  [[b], [b, { ...a, value: "1\u2800\uff08was" }], ['A="1\u2800\uff08was" (new)']],
 ] as const)
   test(`a variable reads as ${lines.join(", ")}`, () => {
     const changed = change(withEnv(before), withEnv(after));
@@ -92,4 +93,13 @@ test("a card's heading leaves out a registry only if the image stays in its repo
   const rollback = "Roll back it from revision 42 to 41 (it:v0)";
   assert.equal(heading(rollback, "r.example/shop/it:v0"), "Roll back it: revision 42 → 41");
   assert.equal(heading(rollback, "r.example/shop/it:v1"), rollback);
+});
+
+test("a rollback's heading keeps its image if the card has no room for the image's line", () => {
+  const env = [..."ABCDEFGHIJ"].map((name) => ({ name, value: "1" }));
+  const [now, old] = [{ image: "r.example/it:v1" }, { image: "r.example/it:v0", env }];
+  const changes = [change(deployment(podSpec({}, now)), deployment(podSpec({}, old)))];
+  const plan = { ...pending().plan, title: "Roll back it from revision 42 to 41 (it:v0)", changes };
+  assert.doesNotMatch(JSON.stringify(cardChangeParts(plan)), /v0/);
+  assert.equal(cardTitle(plan), plan.title);
 });

@@ -59,10 +59,11 @@ export function repeatText(
   repeat: Pick<Repeat, "timing" | "endsAt" | "missed" | "except">,
   times: readonly number[],
 ): Text {
+  // A schedule that runs once is over after that run, whatever its end.
+  const isOnce = repeat.timing.words.startsWith("once ") && times.length > 0;
   return [
     ...times.flatMap((ms, index) => [index === 0 ? "Next: " : " · ", time(ms)]),
-    times.length === 0 ? "It ends " : ". It ends ",
-    time(repeat.endsAt),
+    ...(isOnce ? [] : [times.length === 0 ? "It ends " : ". It ends ", time(repeat.endsAt)]),
     `. After an outage it ${repeat.missed === "skip" ? "skips what it missed" : "catches up once"}.`,
     repeat.except === null ? "" : ` It skips the days of the calendar ${repeat.except}.`,
     formatEarlyUndoNote(repeat.timing, times),

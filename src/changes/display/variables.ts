@@ -42,5 +42,5 @@ function assignment(item: Json): string | null {
   return isPlain && typeof value === "string" ? `${name}=${quoted(value)}` : null;
 }
 
-/** The quotes keep a value from passing for the note behind it. */
-const quoted = (value: string): string => valueText(/^[^\s"()]+$/.test(value) ? value : JSON.stringify(value));
+/** The quotes keep a value from passing for the note behind it, also with look-alikes of a space or a bracket. */
+const quoted = (value: string): string => valueText(/^[!#-'*-~]+$/.test(value) ? value : JSON.stringify(value));

@@ -350,7 +350,7 @@ export function deadlineText(request: Request): Text {
  * word keeps its case.
  */
 export function sentence(message: string): string {
-  const text = /^[a-z]+[.,]?(?: |$)/.test(message) ? message.charAt(0).toUpperCase() + message.slice(1) : message;
+  const text = message.replace(/^(?:sql(?= )|[a-z](?=[a-z]*[.,]?(?: |$)))/, (start) => start.toUpperCase());
   return /[.!?…`]$/.test(text) ? text : `${text}.`;
 }
 

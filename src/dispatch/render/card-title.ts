@@ -1,8 +1,10 @@
 // Shortens a card's heading and its undo by what the card's line about the image already says.
 
+import type { Piece } from "../../core/messages/message.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { changeSides } from "../../kubernetes/omitted-zeros.ts";
+import { cardChangeParts } from "./card-plan.ts";
 
 interface Retagged {
   /** The registry and path that the image keeps: "registry.example/shop/". */
@@ -35,6 +37,9 @@ export function withShortImages(plan: Plan, text: string): string {
 /** "Roll back checkout in shop on production: revision 42 → 41". The plan's own title also names the image. */
 export function cardTitle(plan: Plan): string {
   const [, what, from, to, image] = /^(.+) from revision (\d+) to (\d+) \((.+)\)$/.exec(plan.title) ?? [];
-  const isRepeated = image !== undefined && image === findRetagged(plan)?.after;
+  const retagged = findRetagged(plan);
+  // The card only counts its further lines, and the image's may be one of them.
+  const isShown = (part: Piece) => part.kind === "code" && part.text.includes(`image: ${retagged?.before} → `);
+  const isRepeated = image !== undefined && image === retagged?.after && cardChangeParts(plan).some(isShown);
   return isRepeated ? `${what}: revision ${from} → ${to}` : withShortImages(plan, plan.title);
 }

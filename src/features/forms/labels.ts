@@ -50,7 +50,7 @@ const labelsByParam: ReadonlyMap<string, string> = new Map([
   ["backup.target", "Backup schedule"],
 ]);
 
-export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+export const capitalize = (text: string): string => text.replace(/^(?:(?:sql|db)\b|.)/, (start) => start.toUpperCase());
 
 export function fieldLabel({ name }: AnyAction, { key, param }: Question): string {
   const [family] = name.split(" ");
