@@ -27,6 +27,10 @@ test("a phrase tells a step from a total, and leaves an unclear amount to the fo
     ["give billing 2 more gigs of memory", "set resources billing --limits memory=now+2Gi"],
     ["double the cpu and memory of billing", "set resources billing --limits cpu=now*2,memory=now*2"],
     ["grow the disk of billing by 10 GB", "expand billing now+10Gi"],
+    ["scale billing back 1", "scale billing"],
+    ["scale billing to one and a half times", "scale billing"],
+    ["set the memory request of billing to half the limit", "set resources billing"],
+    ["double the cpu request and memory limit of billing", "set resources billing"],
     ["roll billing back 2 revisions", "rollback billing --to now-2"],
     ["roll billing back from v2.0 to v1.9", "rollback billing --to v1.9"],
   ];
@@ -34,6 +38,12 @@ test("a phrase tells a step from a total, and leaves an unclear amount to the fo
     rows.map(([phrase]) => [phrase, answerTo(phrase).commands.join("; ")]),
     rows,
   );
+});
+
+test("the version to leave is never the one to go back to", () => {
+  for (const phrase of ["undo v1.9 on billing", "revert billing v1.9", "roll billing back past v1.9"])
+    assert.doesNotMatch(answerTo(phrase).commands.join("; "), /--to/, phrase);
+  assert.deepEqual(answerTo("rollback billing v1.9").commands, ["rollback billing --to v1.9"]);
 });
 
 test("a total is rounded up, and never removes a limit", () => {

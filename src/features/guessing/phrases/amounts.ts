@@ -51,6 +51,7 @@ function readChosen(input: PhraseInput, word: Word, amount: string | null): stri
   const { kind, text = "" } = word.value ?? {};
   const direction = findDirection(input);
   const isAfterTo = /\b(?:to|too|at)(?: (?:just|only|about|a total of))?$/.test(before);
+  if (/^and (?:a )?half\b/.test(after)) return null;
   if (kind === "STEP") return readSigned(input, text, amount);
   if (kind === "PERCENT" && isAfterTo) return `${stepPrefix}*${Number.parseFloat(text) / 100}`;
   if (/^times\b/.test(after)) return direction === "+" && kind === "NUMBER" ? `${stepPrefix}*${text}` : null;
@@ -64,7 +65,8 @@ function readChosen(input: PhraseInput, word: Word, amount: string | null): stri
     /^(?:\S+ )?(?:more|less|fewer|extra|additional|away|off|out of|from)\b/.test(after) ||
     (kind === "PERCENT" && hasWord(input, new RegExp(`${upWords.source}|${downWords.source}`)));
   if (isStep) return direction && `${stepPrefix}${direction}${kind === "PERCENT" ? text : amount}`;
-  // “scale up web 5” and “spin up 5” may mean either.
+  // “scale up web 5”, “spin up 5” and “scale web back 1” may mean either.
+  if (/\bback$/.test(before)) return null;
   return hasWord(input, /^(?:by|up|down|out|more|less|fewer|extra|another|from)$/) ? null : amount;
 }
 

@@ -27,10 +27,13 @@ export const readRevision: Reader = (input) => {
   const isBack = count !== undefined && (isCount(count) || /\bback by$/.test(textAround(input, count).before));
   if (isBack && others.length === 0 && count.value?.kind === "NUMBER" && wordBefore(input, count) !== "to")
     return [`${stepPrefix}-${count.value.text}`, count];
+  // “Undo v2” and “back past v2” name the version to leave.
+  const isLeft = (word: Word): boolean =>
+    /\b(?:undo|revert|past|beyond|before|behind)\b/.test(textAround(input, word).before);
   const isWanted = (word: Word): boolean =>
     isAfter(input, word, /^to$/) ||
     // A bare version may be the bad one. That one runs now, so no change is offered for it.
-    (word.value?.kind === "VERSION" && all.length === 1 && !isAfter(input, word, /./)) ||
+    (word.value?.kind === "VERSION" && all.length === 1 && !isAfter(input, word, /./) && !isLeft(word)) ||
     (word.value !== null && /\bback (?:on|onto|at)$/.test(textAround(input, word).before));
   const chosen = all.findLast((word) => isWanted(word) && !/^\w+s$/.test(wordAfter(input, word)));
   const old = all.filter((word) => wordBefore(input, word) === "from");

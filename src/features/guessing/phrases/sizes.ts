@@ -41,6 +41,12 @@ const spellSparkBytes: Spell = (word, input) => {
 
 export const readVolumeSize: Reader = (input) => readAmount(input, spellBytes);
 
+/** True for “request and limit”. In “half the limit” or “cpu request and memory limit”, one amount is not for both. */
+function joinsRequestAndLimit({ words }: PhraseInput): boolean {
+  const text = words.map((word) => word.text).join(" ");
+  return /\b(?:request|limit)s? (?:and |& |as well as )?(?:the |its )?(?:request|limit)s?\b/.test(text);
+}
+
 /** An amount is a limit, unless the phrase speaks of requests. Only a factor can hold for both CPU and memory. */
 export const resourcesReader =
   (key: "requests" | "limits"): Reader =>
@@ -53,7 +59,8 @@ export const resourcesReader =
     if (text === undefined) return undefined;
     const names = isCpu === isMemory ? ["cpu", "memory"] : [isCpu ? "cpu" : "memory"];
     const resources = /i$/.test(text) && !isCpu ? ["memory"] : names;
-    const isClear = text !== "" && (resources.length === 1 || /[*%]/.test(text));
+    const isKeyClear = !(isRequest && isLimit) || joinsRequestAndLimit(input);
+    const isClear = text !== "" && isKeyClear && (resources.length === 1 || /[*%]/.test(text));
     const list = isClear ? resources.map((name) => `${name}=${text}`).join(",") : "";
     // The words stay for the limits, which are read next.
     return key === "requests" && isLimit ? [list] : [list, ...words];
