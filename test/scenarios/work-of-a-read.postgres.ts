@@ -1,4 +1,5 @@
 // Counts the statements and calls of `status` and `diagnose` on PostgreSQL, while the bot's clock stands still.
+// The first of equal reads in a second stores the last target. Only the repeated ones are held to no statement.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { startCountingProxy } from "../postgres/counting-proxy.ts";

@@ -1,6 +1,7 @@
 // Keeps the last few lines of each conversation: in this process, or in the database if replicas share it.
 // Slack sends each line to any replica, so one that knew only its own lines would offer an outdated target.
 
+import { isDeepStrictEqual } from "node:util";
 import { BoundedMap } from "../../../core/bounded-map.ts";
 import type { Store } from "../../../core/ports/store.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
@@ -78,12 +79,27 @@ function updated(before: Conversation | null, { id, maxLines, next }: Update): C
 function add(deps: MemoryDeps, update: Update): void {
   const memory = memoryFor(deps.store);
   if (hasReplicas(deps)) {
+    if (isRepeated(memory, update)) return;
     if (memory.unwritten.push(update) > maxConversations) memory.unwritten.shift();
     memory.writing ??= writeAll(deps, memory);
     return;
   }
   const after = updated(memory.conversations.get(update.id) ?? null, update);
   if (after !== null) memory.conversations.setNewest(update.id, after);
+}
+
+/** Nobody types another line, for another replica, between two equal ones that are so close. */
+const repeatedWithinMs = 1_000;
+
+/** Notes the line that this replica writes last, so that a burst of one read costs one write. */
+function isRepeated({ conversations }: Memory, { id, next }: Update): boolean {
+  const last = conversations.get(id)?.lines[0];
+  const line = next(last);
+  if (line === null) return false;
+  if (last && Math.abs(line.at - last.at) < repeatedWithinMs && isDeepStrictEqual({ ...line, at: last.at }, last))
+    return true;
+  conversations.setNewest(id, { id, at: line.at, lines: [line] });
+  return false;
 }
 
 /** One transaction at a time, so that a slow database does not collect one for each read. */
