@@ -1,5 +1,5 @@
 // Counts the statements and calls of `status` and `diagnose` on PostgreSQL, while the bot's clock stands still.
-// The first of equal reads in a second stores the last target. Only the repeated ones are held to no statement.
+// What a timer writes later, the log of reads and the last targets, is not counted.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { startCountingProxy } from "../postgres/counting-proxy.ts";

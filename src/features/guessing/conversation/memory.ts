@@ -1,7 +1,6 @@
 // Keeps the last few lines of each conversation: in this process, or in the database if replicas share it.
 // Slack sends each line to any replica, so one that knew only its own lines would offer an outdated target.
 
-import { isDeepStrictEqual } from "node:util";
 import { BoundedMap } from "../../../core/bounded-map.ts";
 import type { Store } from "../../../core/ports/store.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
@@ -30,7 +29,8 @@ interface Update {
 interface Memory {
   readonly conversations: BoundedMap<string, Conversation>;
   readonly unwritten: Update[];
-  writing: Promise<void> | null;
+  isWriteScheduled: boolean;
+  writing: Promise<void>;
 }
 
 const memories = new WeakMap<Store, Memory>();
@@ -38,7 +38,12 @@ const memories = new WeakMap<Store, Memory>();
 function memoryFor(store: Store): Memory {
   const found = memories.get(store);
   if (found !== undefined) return found;
-  const memory: Memory = { conversations: new BoundedMap(maxConversations), unwritten: [], writing: null };
+  const memory: Memory = {
+    conversations: new BoundedMap(maxConversations),
+    unwritten: [],
+    isWriteScheduled: false,
+    writing: Promise.resolve(),
+  };
   memories.set(store, memory);
   return memory;
 }
@@ -65,7 +70,7 @@ export const recallPublicAnswers = (deps: MemoryDeps, origin: Origin): Promise<r
 
 async function recall(deps: MemoryDeps, id: string): Promise<readonly ConversationLine[]> {
   const memory = memoryFor(deps.store);
-  await memory.writing;
+  await flush(deps, memory);
   const found = hasReplicas(deps) ? await deps.store.conversations.get(id) : memory.conversations.get(id);
   return found?.lines ?? [];
 }
@@ -79,33 +84,34 @@ function updated(before: Conversation | null, { id, maxLines, next }: Update): C
 function add(deps: MemoryDeps, update: Update): void {
   const memory = memoryFor(deps.store);
   if (hasReplicas(deps)) {
-    if (isRepeated(memory, update)) return;
     if (memory.unwritten.push(update) > maxConversations) memory.unwritten.shift();
-    memory.writing ??= writeAll(deps, memory);
+    if (!memory.isWriteScheduled) void writeLater(deps, memory);
     return;
   }
   const after = updated(memory.conversations.get(update.id) ?? null, update);
   if (after !== null) memory.conversations.setNewest(update.id, after);
 }
 
-/** Nobody types another line, for another replica, between two equal ones that are so close. */
-const repeatedWithinMs = 1_000;
+/** Collects lines for a moment, so that a storm of reads does not cost a transaction each. Nobody reads and types faster. */
+const writeDelayMs = 500;
 
-/** Notes the line that this replica writes last, so that a burst of one read costs one write. */
-function isRepeated({ conversations }: Memory, { id, next }: Update): boolean {
-  const last = conversations.get(id)?.lines[0];
-  const line = next(last);
-  if (line === null) return false;
-  if (last && Math.abs(line.at - last.at) < repeatedWithinMs && isDeepStrictEqual({ ...line, at: last.at }, last))
-    return true;
-  conversations.setNewest(id, { id, at: line.at, lines: [line] });
-  return false;
+async function writeLater(deps: MemoryDeps, memory: Memory): Promise<void> {
+  memory.isWriteScheduled = true;
+  await deps.clock.wait(writeDelayMs);
+  await flush(deps, memory);
+  memory.isWriteScheduled = false;
+  if (memory.unwritten.length > 0) void writeLater(deps, memory);
 }
 
-/** One transaction at a time, so that a slow database does not collect one for each read. */
-async function writeAll({ store, log }: MemoryDeps, memory: Memory): Promise<void> {
-  while (memory.unwritten.length > 0) {
-    const updates = memory.unwritten.splice(0, maxUpdatesPerWrite);
+/** One transaction at a time, in the order of the lines. */
+function flush(deps: MemoryDeps, memory: Memory): Promise<void> {
+  memory.writing = memory.writing.then(() => writeAll(deps, memory.unwritten.splice(0)));
+  return memory.writing;
+}
+
+async function writeAll({ store, log }: MemoryDeps, unwritten: Update[]): Promise<void> {
+  while (unwritten.length > 0) {
+    const updates = unwritten.splice(0, maxUpdatesPerWrite);
     await store
       .transact(async (tx) => {
         for (const update of updates) {
@@ -115,7 +121,6 @@ async function writeAll({ store, log }: MemoryDeps, memory: Memory): Promise<voi
       })
       .catch((error: unknown) => log.debug("could not store a last target", { why: errorMessage(error) }));
   }
-  memory.writing = null;
 }
 
 /** Votes and changes wait behind this transaction. */

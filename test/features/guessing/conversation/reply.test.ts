@@ -1,6 +1,7 @@
 // Tests what “it” stands for, and for whom, on two clusters that have the same names.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { verbs as realVerbs } from "../../../../src/commands/index.ts";
 import { minuteMs } from "../../../../src/core/time/duration.ts";
 import { handle, replyAs } from "../../../../src/dispatch/handle.ts";
@@ -22,7 +23,7 @@ const verbs = new Map(
 );
 
 /** A change that got as far as its plan would be refused as “planned”. */
-function startConversation({ more = [], rules = undefined, store = {} } = {}) {
+function startConversation({ more = [], rules = undefined, store = {}, wait = undefined } = {}) {
   const base = fakeHandling(rules);
   const clusters = clustersOf(
     { cluster: "east", namespaces: ["shop"], objects: [...objects, ...more], isDefault: true },
@@ -41,7 +42,7 @@ function startConversation({ more = [], rules = undefined, store = {} } = {}) {
     ...base.deps,
     clusters,
     verbs,
-    clock: { ...base.deps.clock, now: () => time.now },
+    clock: { ...base.deps.clock, now: () => time.now, ...(wait && { wait }) },
     store: { ...base.deps.store, ...store },
     checkChangesAllowed: () => ({ kind: "refusal", code: "halted", message: "planned", hint: "" }),
   };
@@ -155,8 +156,31 @@ test("Guarantee (conversation): a replica knows the last target that another rep
   const rows = new Map();
   const conversations = { get: async (id) => rows.get(id) ?? null, put: async (row) => void rows.set(row.id, row) };
   const store = { exclusive: false, conversations, transact: (work) => work({ conversations }) };
-  const [first, second] = [startConversation({ store }), startConversation({ store })];
+  const replica = { store, wait: async () => {} };
+  const [first, second] = [startConversation(replica), startConversation(replica)];
   await first.say("status east:cart");
   await second.say("status west:web");
+  await nextTurn();
   assert.equal(await first.say("restart it"), `[restart ${web}]`);
+});
+
+test("with replicas, reads that come together cost one transaction, and none of them waits for it", async () => {
+  const rows = new Map();
+  const conversations = { get: async (id) => rows.get(id) ?? null, put: async (row) => void rows.set(row.id, row) };
+  let transactions = 0;
+  const transact = async (work) => {
+    transactions += 1;
+    await work({ conversations });
+  };
+  const delay = Promise.withResolvers();
+  const { say } = startConversation({
+    store: { exclusive: false, conversations, transact },
+    wait: () => delay.promise,
+  });
+  for (const target of ["east:cart", "west:cart", "east:web", "west:web"]) await say(`status ${target}`);
+  assert.equal(transactions, 0);
+  delay.resolve();
+  await nextTurn();
+  assert.equal(transactions, 1);
+  assert.equal(await say("restart it"), `[restart ${web}]`);
 });
