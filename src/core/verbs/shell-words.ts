@@ -51,7 +51,8 @@ export function scanShellLine(text: string): ShellLine | Refusal {
 const expansion = /`|\$(?:\w{1,40}|[{([@*#?$!\\-])/;
 const operator = new RegExp(String.raw`&&|\|\||[|&;<>()]|${expansion.source}|\$"|^#|~(?<=^~|[=:]~)`);
 const braces = /\{(?<=^[^{]*\{)(?=(?:(?!,|\.\.).)*(?:,|\.\.).*\})/;
-const glob = /[*?]|\[(?=.+\])/;
+/** Only the first bracket looks for its end, so that the time stays linear. */
+const glob = /[*?]|\[(?<=^[^[]*\[)(?=.+\])/s;
 
 function findSyntax({ bare }: ShellWord, index: number): string | null {
   if (index === 0 && /^[A-Za-z_]\w*\+?=/.test(bare)) return "a variable set before the program";
