@@ -5,12 +5,15 @@ import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
+import { splitPipe } from "../../src/dispatch/pipes/split.ts";
 
 test("every command on the page of everyday tasks parses", () => {
   const commands = [...readFileSync("docs/use/everyday.md", "utf8").matchAll(/`\/ops ([^`]+)`/g)];
   assert.ok(commands.length > 20);
   const refused = commands.flatMap(([, command = ""]) => {
-    const parsed = parse(command, verbs);
+    // A table escapes its bars.
+    const line = command.replaceAll("\\|", "|");
+    const parsed = parse(splitPipe(line, verbs)?.head ?? line, verbs);
     return isRefusal(parsed) ? [`${command}: ${parsed.message}`] : [];
   });
   assert.deepEqual(refused, []);

@@ -4,12 +4,14 @@ import { test } from "node:test";
 import { listIncidents } from "../../../src/commands/incidents/list.ts";
 import type { Incident } from "../../../src/core/records/incident.ts";
 import { isOngoing } from "../../../src/core/records/incident-status.ts";
+import { dayMs } from "../../../src/core/time/duration.ts";
 import { renderSvg } from "../../../src/integrations/pictures/svg.ts";
 import { declaredAt, owner, sampleIncident } from "../../store/incident-samples.ts";
 import { personNamed } from "../../support/scripted-adapter.ts";
 
 function answer(declared: readonly Incident[], service?: string) {
-  const facts = { declared, ongoing: declared.filter(isOngoing), zone: "Europe/Berlin" };
+  const period = { fromMs: declaredAt - 180 * dayMs, untilMs: declaredAt, now: declaredAt, zone: null };
+  const facts = { declared, ongoing: declared.filter(isOngoing), period, zone: "Europe/Berlin" };
   const said = listIncidents.answer(
     facts,
     { service, since: undefined },
