@@ -73,6 +73,7 @@ test("words name the latest such time, by the calendar", () =>
 test("an end takes its day or year from the other", () =>
   assertTable({
     "9am..5pm": "30 Dec 09:00 to now",
+    "yesterday 9am..midnight": "29 Dec 09:00 to 30 Dec 00:00",
     "22:00..02:00": "29 Dec 22:00 to 30 Dec 02:00",
     "9am..11am monday": "28 Dec 09:00 to 28 Dec 11:00",
     "thursday..monday": "24 Dec to 28 Dec",

@@ -117,3 +117,9 @@ test("no pattern can hang the bot", async () => {
   assert.match(await filter("| grep -E '(a?){999}b'", log), /^too-long/);
   assert.match(await filter("| grep -E '(a'", log), /^bad-argument: grep's pattern is not valid/);
 });
+
+test("a line full of bars is not parsed once for each", () => {
+  const line = (bars: number) => `metrics up${" |a".repeat(bars)} | grep b`;
+  assert.equal(splitPipe(line(20), verbs)?.pipe, "| grep b");
+  assert.equal(splitPipe(line(1_000), verbs), null);
+});

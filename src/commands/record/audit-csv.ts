@@ -3,7 +3,7 @@
 import { retentionGaps } from "../../core/messages/kept-period.ts";
 import { code, type Message, message, type Piece } from "../../core/messages/message.ts";
 import { formatShortfall, withGapsFirst, withPeriod } from "../../core/messages/partial-period.ts";
-import type { AuditCsv, KeptSince } from "../../core/ports/requests.ts";
+import type { AuditCsv, AuditView, KeptSince } from "../../core/ports/requests.ts";
 import { counted } from "../../core/text/plural.ts";
 import type { Period } from "../../core/time/period.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
@@ -13,13 +13,28 @@ import { type AuditArgs, formatAuditCommand } from "./audit-question.ts";
 /** Over a hundred requests a day, for a year. */
 export const maxCsvRows = 50_000;
 
-/** `audit export shop` and `audit shop as csv` are `audit shop --csv`. */
+/** `audit shop as csv` is `audit shop --csv`. */
 export function withCsvWords(typed: TypedArgs): TypedArgs {
   const { filter = "" } = typed;
-  const rest = filter
-    .replace(/^(?:export|csv)(?: |$)/i, "")
-    .replace(/(?:^| )(?:(?:as|in|to) (?:an? )?)?csv(?: file)?$/i, "");
+  const rest = filter.replace(/(?:^| )(?:as|in|to) (?:an? )?csv(?: file)?$/i, "");
   return rest === filter ? typed : { ...typed, filter: rest, csv: "" };
+}
+
+/**
+ * Reads `audit export shop` and `audit shop csv` as `audit shop --csv`. The word stays a name to search for in a step
+ * of a run, and if the log knows something of that name.
+ */
+export async function withCsvWish<A extends AuditArgs & { readonly csv: boolean }>(
+  log: Pick<AuditView, "search">,
+  args: A,
+  { stepOf }: Pick<CommandContext, "stepOf">,
+): Promise<A> {
+  const { filter = "" } = args;
+  const [found] = /^(?:export|csv)(?: |$)| csv$/i.exec(filter) ?? [];
+  if (found === undefined || stepOf !== undefined) return args;
+  const named = await log.search({ words: found.trim(), limit: 1 });
+  const rest = filter.startsWith(found) ? filter.slice(found.length) : filter.slice(0, -found.length);
+  return named.kind === "nothing" ? { ...args, filter: rest, csv: true } : args;
 }
 
 export interface CsvFacts extends AuditCsv {

@@ -13,7 +13,7 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { onOff, optionalRest, parsedFlag, wholeNumber } from "../../core/verbs/params.ts";
 import { periodFlags } from "../../core/verbs/period-flags.ts";
-import { type CsvFacts, csvButton, maxCsvRows, renderCsv, withCsvWords } from "./audit-csv.ts";
+import { type CsvFacts, csvButton, maxCsvRows, renderCsv, withCsvWish, withCsvWords } from "./audit-csv.ts";
 import { personFlag, toQuestion } from "./audit-question.ts";
 
 const limitParam = { usage: "N", summary: "how many; 20 by default", min: 1, max: 200 };
@@ -55,7 +55,9 @@ export const audit = defineRead({
   },
   needs: ["audit", "requests", "clock"],
   settle: withCsvWords,
-  observe: async ({ audit: log, requests, clock }, args, { person, isFiltered }): Promise<Facts | Refusal> => {
+  observe: async ({ audit: log, requests, clock }, typed, context): Promise<Facts | Refusal> => {
+    const { person, isFiltered } = context;
+    const args = await withCsvWish(log, typed, context);
     const words = (args.filter ?? "").trim();
     if (words.toLowerCase() === "verify") {
       const verified = await log.verify();

@@ -100,7 +100,9 @@ function findFollowing(time: NamedTime, start: TimeSpan, { now, zone }: Here): E
   const [same = null, next = null] = nextOccurrences(time, { ms: start.fromMs, zone });
   if (same === null || isRefusal(same) || same.untilMs > start.fromMs || next === null || isRefusal(next)) return same;
   const cycle = findCycle(time) ?? "year";
-  const isMeant = next.fromMs - start.fromMs <= halfCycleMs[cycle] + hourMs || (cycle !== "day" && next.fromMs <= now);
+  const isNear = next.fromMs - start.fromMs <= halfCycleMs[cycle] + hourMs;
+  // “9am to midnight” ends with the day.
+  const isMeant = isNear || (cycle === "day" ? time.hours?.until === 0 : next.fromMs <= now);
   return isMeant ? next : same;
 }
 

@@ -21,9 +21,14 @@ export function splitFlagsFromProse({ params }: AnyAction, typed: readonly strin
   const text: string[] = [];
   const words = typed.filter((word) => word !== "");
   const masked = maskQuoted(words.join(" "));
+  let next = 0;
+  const inQuotes = words.map(({ length }) => {
+    next += length + 1;
+    return masked[next - length - 1] === "_";
+  });
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
     const name = (word.split("=")[0] ?? "").toLowerCase();
-    const isQuoted = word.startsWith("-") && masked[masked.length - [word, ...words].join(" ").length] === "_";
+    const isQuoted = word.startsWith("-") && inQuotes.at(-words.length - 1);
     // Even in quotes, --private never becomes a word of a public title.
     if (isQuoted && !(known.has("--private") && resembles(name, new Map([["--private", "switch"]])))) {
       text.push(word);

@@ -29,6 +29,8 @@ const landmarks = new RegExp(`${opaque.source}|(${textStart.source})|(${grepFlag
 
 /** A longer line holds a file or a script. */
 const maxLineLength = 4_000;
+/** The line is parsed up to each place where a pipe may begin, so a line with more of them is taken as text. */
+const maxCandidates = 30;
 
 /** Returns null for a line without a pipe. `--grep X` counts as `| grep -E X` where a read has no such flag. */
 export function splitPipe(slackText: string, verbs: Verbs): PipedLine | null {
@@ -38,9 +40,12 @@ export function splitPipe(slackText: string, verbs: Verbs): PipedLine | null {
   if (action !== undefined && verbatimParam(action) !== undefined) return null;
   const flags: string[] = [];
   const withoutFlags = (head: string): string => flags.reduce((rest, flag) => rest.replace(flag, ""), head).trim();
-  let end = text.length;
+  let [end, candidates] = [text.length, 0];
   for (const { 1: stop, 2: flag, 3: bar, index } of text.matchAll(landmarks)) {
     if (stop !== undefined) break;
+    if (flag === undefined && (bar === undefined || !mayBeginStage(text, index))) continue;
+    candidates += 1;
+    if (candidates > maxCandidates) return null;
     if (flag !== undefined && takesGrepAsPipe(parse(text.slice(0, index), verbs), action)) flags.push(flag);
     if (bar !== undefined && beginsPipe(withoutFlags(text.slice(0, index)), { text, index, action, verbs })) {
       end = index;
@@ -65,10 +70,15 @@ interface Bar {
   readonly verbs: Verbs;
 }
 
+function mayBeginStage(text: string, index: number): boolean {
+  const start = text.slice(index, index + 20);
+  return knownStage.test(start) || (/\s/.test(text[index - 1] ?? "") && /^\|\s*[a-z]/i.test(start));
+}
+
 function beginsPipe(head: string, { text, index, action: leading, verbs }: Bar): boolean {
   const isKnown = knownStage.test(text.slice(index, index + 20));
   const isSpaced = /\s/.test(text[index - 1] ?? "");
-  if (head === "" || !(isKnown || (isSpaced && /^\|\s*[a-z]/i.test(text.slice(index, index + 20))))) return false;
+  if (head === "") return false;
   const parsed = parse(head, verbs);
   const action = isRefusal(parsed) ? leading : parsed.action;
   if (action === undefined) return true;

@@ -30,7 +30,17 @@ export function questionOfRead(
           clusters,
           namespace === undefined ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace },
         );
-  return toQuestion({ ...baseQuestion(invoked, context), beneficiary: null, places, risks: [] });
+  const base = baseQuestion(invoked, context);
+  return toQuestion({ ...base, args: withPeriodStart(invoked, base.args), beneficiary: null, places, risks: [] });
+}
+
+/**
+ * `--until` alone moves the start of a read back, so a rule that limits `since` must meet it. The value is no duration,
+ * so no list of allowed durations has it. Without `--since`, `audit` reads from the beginning anyway.
+ */
+export function withPeriodStart({ action }: Invoked, args: Question["args"]): Question["args"] {
+  const isMoved = "since" in action.params && action.name !== "audit" && args.since === undefined;
+  return isMoved && args.until !== undefined ? { ...args, since: `before ${args.until}` } : args;
 }
 
 function systemPlaces(clusters: Clusters, { system, cluster, of, database }: SystemPlace): readonly Place[] {
