@@ -9,6 +9,7 @@ import type { SystemPlace } from "../../core/verbs/context.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { resolvePlaces } from "../../kubernetes/live/places.ts";
 import type { Invoked } from "../parse/invoke.ts";
+import { withPeriodStart } from "./period-start.ts";
 import { baseQuestion, lookUpPolicyRequester, type QuestionContext, type QuestionDeps } from "./question.ts";
 
 /** `declared` is what the verb itself declares that it reads. It is null if its targets and flags show that. */
@@ -31,16 +32,13 @@ export function questionOfRead(
           namespace === undefined ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace },
         );
   const base = baseQuestion(invoked, context);
-  return toQuestion({ ...base, args: withPeriodStart(invoked, base.args), beneficiary: null, places, risks: [] });
-}
-
-/**
- * `--until` alone moves the start of a read back, so a rule that limits `since` must meet it. The value is no duration,
- * so no list of allowed durations has it. Without `--since`, `audit` reads from the beginning anyway.
- */
-export function withPeriodStart({ action }: Invoked, args: Question["args"]): Question["args"] {
-  const isMoved = "since" in action.params && action.name !== "audit" && args.since === undefined;
-  return isMoved && args.until !== undefined ? { ...args, since: `before ${args.until}` } : args;
+  return toQuestion({
+    ...base,
+    args: withPeriodStart(invoked, base.args, context),
+    beneficiary: null,
+    places,
+    risks: [],
+  });
 }
 
 function systemPlaces(clusters: Clusters, { system, cluster, of, database }: SystemPlace): readonly Place[] {
