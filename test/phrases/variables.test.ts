@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withNamedBounds } from "../../src/features/guessing/line.ts";
-import { answerTo } from "./known.ts";
+import { understand } from "../../src/features/guessing/phrases/understand.ts";
+import { answerTo, known } from "./known.ts";
 
 const offered = (phrase: string): string => answerTo(withNamedBounds(phrase)).commands.join("; ");
 
@@ -31,6 +32,20 @@ test("a phrase about a variable leads to set env, with the value as it was typed
   ];
   assert.deepEqual(
     rows.map(([phrase]) => [phrase, offered(phrase)]),
+    rows,
+  );
+});
+
+test("a log level goes into the workload's own variable, unless the phrase only says which level to leave", () => {
+  const levelVariables = new Map([["billing", { key: "APP_LOG_LEVEL", isUpperCase: true }]]);
+  const rows = [
+    ["change the log level of billing to debug", "set env billing APP_LOG_LEVEL=DEBUG"],
+    ["turn on debug logging for billing for 1h", "set env billing APP_LOG_LEVEL=DEBUG for 1h"],
+    ["turn off debug logging for billing", "set env billing"],
+    ["change the log level of ledger to debug", "set env ledger"],
+  ];
+  assert.deepEqual(
+    rows.map(([phrase]) => [phrase, understand(phrase, { ...known, levelVariables }).commands[0]]),
     rows,
   );
 });

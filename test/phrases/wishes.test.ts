@@ -22,6 +22,15 @@ test("Guarantee (phrases): an order for a change never leads to a read, to a com
     }
 });
 
+test("an order with a verb that no list holds gets no read, and a word that only describes or looks does", () => {
+  for (const text of ["compress the billing logs", "please benchmark ledger", "duplicate billing into staging"]) {
+    const { commands, wish } = understand(text, known);
+    assert.deepEqual([commands, wish !== undefined], [[], true], text);
+  }
+  for (const text of ["grab the billing logs", "detailed billing logs", "dispaly the billing logs"])
+    assert.equal(understand(text, known).commands[0], "logs billing", text);
+});
+
 test("a wish that no command fits names the way", () => {
   const rows = [
     ["page the on-call", "oncall"],

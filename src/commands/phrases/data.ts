@@ -26,7 +26,7 @@ export const dataPhrases: PhraseTable = {
     samples: [
       "START|rerun|retry|redo|resubmit|restart|submit SPARK",
       "rerun|retry|resubmit spark",
-      "give SPARK another_go|another_try",
+      "give SPARK another_go|another_try|another_shot",
       "give|double|triple|increase|raise|bump|set|add SPARK memory|overhead|executors",
     ],
   },

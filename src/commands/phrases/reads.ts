@@ -58,7 +58,8 @@ export const readPhrases: PhraseTable = {
       "should roll|rollback|restart|revert|scale NAME",
       "fix|repair NAME",
       "500s|5xx|502s|503s|504s",
-      "needs_attention|need_attention|worry",
+      "needs_attention|need_attention|worry|worried|concerned",
+      "anything|what should|need know|aware",
     ],
   },
   // Sentences that name both ends are read in src/features/guessing/phrases/connection.ts.
@@ -169,6 +170,7 @@ export const readPhrases: PhraseTable = {
       "who CHANGED memory|cpu limits|requests",
       "recent|recently|latest|last|any|today deploys|deployed|deployments|changes|releases",
       "what happened",
+      "what i miss",
       "what got_deployed|was_deployed|went_out|shipped|landed|rolled_out",
       "what|anything new|different",
     ],
@@ -203,7 +205,7 @@ export const readPhrases: PhraseTable = {
       "have|is_there room_for|space_for|capacity_for",
       "disk|volume full !NAME",
       "can|could lose|survive|spare|afford node",
-      "enough capacity|headroom !NAME",
+      "enough|have|any capacity|headroom !NAME",
     ],
   },
   history: {
@@ -216,6 +218,8 @@ export const readPhrases: PhraseTable = {
       `${deploys}|rollback history`,
       "deploy_log|release_log|changelog",
       "rollback|roll_back options",
+      "what|which previous|prior|earlier image|tag|version|build",
+      "look_like|run|running before NAME !log|crash",
     ],
   },
   versions: {
@@ -256,6 +260,11 @@ export const readPhrases: PhraseTable = {
   checks: [
     { synonyms: "checks checkup", samples: ["routine|daily|morning check"], context: "run daily" },
     { args: "drift", samples: ["config|configuration drift"] },
+    {
+      args: "bypass",
+      samples: ["who|anyone|which standing|permanent|direct access|rights|admin", "who has|have admin|cluster-admin"],
+      context: "admin rights access permissions",
+    },
     { args: "weekly", samples: ["weekly check"], context: "run" },
     { args: "monthly", samples: ["monthly check"], context: "run" },
   ],

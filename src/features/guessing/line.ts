@@ -4,6 +4,7 @@ import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { CommandDeps, FailedCommand } from "../../dispatch/handling.ts";
 import { plainText } from "../../dispatch/parse/tokens.ts";
+import { loadLevelVariables } from "./log-levels.ts";
 import { type KnownName, knownNames } from "./names/known-names.ts";
 import { nameKinds } from "./names/name.ts";
 import { type Asker, findAsker } from "./names/resolution.ts";
@@ -43,6 +44,7 @@ async function loadPhraseContext(asker: Asker, text: string): Promise<PhraseCont
   return {
     verbs,
     names,
+    levelVariables: await loadLevelVariables(asker, text, names),
     imagesOf: ({ object }: KnownName) => (object && images.get(fullName(object))) ?? [],
     isOffered(verb) {
       const system = verbs.get(verb)?.system;

@@ -31,7 +31,9 @@ function get(line: Line): string {
 }
 
 /** A label such as `app=checkout` nearly always has the workload's name. */
-function logs(line: Line): string {
+function logs(line: Line): string | null {
+  // In “logs cart in shop”, the second word is no container.
+  if (line.words.length > 2) return null;
   const [pod, container] = isBuiltInKind(line.words[0] ?? "") ? [target(line)] : line.words;
   const byLabel = /^(?:app|app\.kubernetes\.io\/name)=([\w.-]+)$/.exec(flagValue(line, "l", "selector") ?? "")?.[1];
   return `logs ${pod ?? byLabel ?? ""}${container === undefined ? "" : ` --container ${container}`}`;

@@ -19,7 +19,7 @@ import { readRetag, readRevision, readVersion } from "./revisions.ts";
 import { type Intent, isListable } from "./samples.ts";
 import { isAlertName, type Word } from "./sentence.ts";
 import { boundReader, readCount, readExecutors, readVolumeSize, resourcesReader, sparkSizeReader } from "./sizes.ts";
-import { readVariables } from "./variables.ts";
+import { readLogLevel, readVariables } from "./variables.ts";
 import { fillers } from "./vocabulary.ts";
 
 /** Reads a length of time. “in 10 minutes”, “next week” and “10 minutes ago” are points in time, and are skipped. */
@@ -111,7 +111,7 @@ const readers: Readonly<Record<string, Reader>> = {
     ),
   CONTAINER: readContainer,
   "container NAME": readContainer,
-  "variables KEY=VALUE KEY-": ({ words }) => readVariables(words),
+  "variables KEY=VALUE KEY-": ({ words, levelVariable }) => readVariables(words) ?? readLogLevel(words, levelVariable),
   "over DURATION": firstOfKind("DURATION"),
   "for DURATION": readDuration,
   "to DURATION": readDuration,

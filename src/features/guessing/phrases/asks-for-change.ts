@@ -80,7 +80,8 @@ export function isReport(words: readonly Word[], cues: readonly Word[]): boolean
     const isDirection =
       word.text === "down" &&
       (/^(?:to|by|a|)$/.test(words[index + 1]?.text ?? "?") || cues.some((cue) => cue === words[index - 1]));
-    if (cues.includes(word) || isDirection || (isState && isAttribute)) return false;
+    const isWish = word.text === "would" && words[index + 1]?.text === "like";
+    if (cues.includes(word) || isDirection || isWish || (isState && isAttribute)) return false;
     return isState || reportMarkers.has(word.text);
   });
 }

@@ -7,11 +7,13 @@ import type { ChosenName } from "./choose-name.ts";
 import type { Mention } from "./mentions.ts";
 import type { Match } from "./samples.ts";
 import type { Sentence, Word } from "./sentence.ts";
+import type { LevelVariable } from "./variables.ts";
 
 export interface Phrase extends Sentence {
   readonly verbs: Verbs;
   readonly mentions: readonly Mention[];
   readonly imagesOf: (name: KnownName) => readonly string[];
+  readonly levelVariables?: ReadonlyMap<string, LevelVariable> | undefined;
   readonly isKnownWord: (word: Word) => boolean;
 }
 

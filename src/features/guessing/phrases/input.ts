@@ -3,6 +3,7 @@
 import type { ChosenName } from "./choose-name.ts";
 import type { Word } from "./sentence.ts";
 import type { ValueKind } from "./values.ts";
+import type { LevelVariable } from "./variables.ts";
 
 export interface PhraseInput {
   /** The words that may give values, in their order. The names are not among them. */
@@ -10,6 +11,7 @@ export interface PhraseInput {
   readonly named: ChosenName;
   /** The images that the target runs now. */
   readonly images: readonly string[];
+  readonly levelVariable?: LevelVariable | undefined;
 }
 
 /** The text for a parameter, and the words that it explains. With "" as the text, the verb's form asks for it. */

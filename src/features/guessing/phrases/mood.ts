@@ -13,7 +13,7 @@ export interface Mood {
 }
 
 const greeting =
-  "(?:(?:hi|hey|hello|yo|ok|okay|so|and|but|then|now|just|also|please|kindly|urgent|asap|quickly|slowly|gradually|carefully|immediately|gracefully|manually|maybe|yes|yeah|oops|whoa|ugh|hmm|oh|alright|right|actually|bot|team|guys) )*";
+  "(?:(?:hi|hey|hello|yo|ok|okay|so|and|but|then|now|just|also|please|kindly|urgent|asap|quickly|slowly|gradually|carefully|immediately|gracefully|manually|maybe|yes|yeah|oops|whoa|ugh|hmm|oh|alright|right|actually|bot|team|guys|folks|dude|man|mate|well|um|sorry|btw|yep|sure|cool|great) )*";
 
 const polite = [
   "(?:can|could|would|will) (?:you|someone|somebody|anyone)(?: mind)?",

@@ -77,6 +77,7 @@ function toReading(candidate: Candidate): Reading | null {
   const values = readArguments(intent, {
     named,
     images: named.known === null ? [] : phrase.imagesOf(named.known),
+    levelVariable: phrase.levelVariables?.get(named.known?.name ?? ""),
     words: argumentTokens(candidate).filter((word) => !nameTokens.includes(word)),
   });
   const explained = [...cues, ...nameTokens, ...values.words];

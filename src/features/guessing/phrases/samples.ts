@@ -42,6 +42,8 @@ export interface Match {
 
 export interface SampleIndex {
   isKnownWord(word: Word): boolean;
+  /** It is neither a known word nor a typo of one. */
+  isForeignWord(word: Word): boolean;
   find(words: readonly Word[], mentions: readonly Mention[]): readonly Match[];
 }
 
@@ -69,6 +71,7 @@ export function indexSamples(verbs: Verbs): SampleIndex {
   const isKnownWord = (word: Word): boolean => stems.has(word.stem) || isBuiltInKind(word.text);
   return {
     isKnownWord,
+    isForeignWord: (word) => !isKnownWord(word) && ![...spellings].some((spelling) => isTypo(word.text, spelling)),
     find(words, mentions) {
       const terms = words.map((word) => {
         const isUnknown =

@@ -156,7 +156,10 @@ function numberClauses(words: readonly Word[]): readonly Word[] {
     const ahead = words.slice(at, at + 3).map(({ text }) => text);
     const isRelative = /^(?:it|that|there|i|we|they)$/.test(word.text) && isAuxiliary(words[at - 1]);
     // In “set LOG_LEVEL to debug”, a value follows, and no purpose.
-    const isValue = word.text === "to" && words.slice(0, at).some(isVariableName);
+    const isLevel = /^to debug(?: (?:for|on|in|please)|$)/.test(ahead.join(" "));
+    const takesValue = (other: Word): boolean =>
+      isVariableName(other) || (isLevel && /^(?:(?:log-?)?level|logging)$/.test(other.text));
+    const isValue = word.text === "to" && words.slice(0, at).some(takesValue);
     // Nor does one follow in “we need to reload it”.
     const isWanted =
       word.text === "to" && /^(?:needs?|wants?|ha(?:ve|s)|like|time|you|try)$/.test(words[at - 1]?.text ?? "");

@@ -65,6 +65,8 @@ export interface PhraseContext {
   readonly verbs: Verbs;
   readonly names: readonly KnownName[];
   readonly imagesOf: (name: KnownName) => readonly string[];
+  /** By the name of the workload. */
+  readonly levelVariables?: Phrase["levelVariables"];
   /** False for a verb whose outside system is not configured. */
   readonly isOffered: (verb: string) => boolean;
   /** The text is one part of a longer sentence. */
@@ -139,11 +141,11 @@ export function scan(
 
 /** Returns the readings, best first, with each command once. A wish for a change has none that only reads. */
 function rankReadings(text: string, context: PhraseContext): { readings: readonly Reading[]; wish: UnmetWish | null } {
-  const { verbs, imagesOf, isOffered } = context;
+  const { verbs, imagesOf, levelVariables, isOffered } = context;
   const sentence = readSentence(text);
-  const phrase = { ...sentence, ...scan(sentence.words, context), verbs, imagesOf };
+  const phrase = { ...sentence, ...scan(sentence.words, context), verbs, imagesOf, levelVariables };
   const included = phrase.mentions.filter(({ isExcluded }) => !isExcluded);
-  const wished = findWish(phrase);
+  const wished = findWish(phrase, cachedSampleIndex(verbs).isForeignWord);
   const way = wished && findWay(wished);
   const matches = cachedSampleIndex(verbs)
     .find(

@@ -29,6 +29,23 @@ export function readVariables(words: readonly Word[]): readonly [text: string, .
   return [isClear ? formatKeyValues(settings) : "", ...pairs, ...names, ...values];
 }
 
+/** The variable that holds a workload's log level. */
+export interface LevelVariable {
+  readonly key: string;
+  /** Its present value is written like `INFO`. */
+  readonly isUpperCase: boolean;
+}
+
+/** Reads “the log level to warn” and “turn on debug logging”. “Turn off debug logging” does not say which level is wanted. */
+export function readLogLevel(words: readonly Word[], variable?: LevelVariable): readonly [string, Word] | undefined {
+  const levels = words.filter(({ text }) => /^(?:trace|debug|info|warn|warning|error)$/.test(text));
+  const afterTo = levels.filter((word) => words[words.indexOf(word) - 1]?.text === "to");
+  const isLeaving = words.some(({ text }) => /^(?:off|disable|stop|remove|from|out|less|reduce|lower)$/.test(text));
+  const [level, ...others] = afterTo.length > 0 || isLeaving ? afterTo : levels;
+  if (variable === undefined || level === undefined || others.length > 0) return undefined;
+  return [`${variable.key}=${variable.isUpperCase ? level.text.toUpperCase() : level.text}`, level];
+}
+
 /** Splitting a sentence drops the signs around a word and joins “10 minutes”, and a value must stay what was typed. */
 function isExact({ typed, from, to, mark, value }: Word): boolean {
   if (value?.kind === "QUOTED") return true;

@@ -11,10 +11,12 @@ export const wordClasses: ReadonlyMap<string, ReadonlySet<string>> = new Map(
     BROKEN: `broken broke break fail failure down crash crashloop crashloopbackoff crash-looping loop die dying died dead
       stuck hang hung slow sluggish unhealthy degraded flap flaky wrong problem issue trouble oom oomkilled ooming red bad
       unavailable unreachable unresponsive borked busted sick sad unhappy weird odd fire imagepullbackoff misbehave toast
-      struggle choke wedged off-line offline suspect acting blew laggy lag drown flake crashy`,
+      struggle choke crawl hosed wonky janky kaput fubar tank melt explode thrash stall unstable screwed wedged off-line offline suspect acting blew laggy lag drown flake crashy`,
     WELL: `ok okay fine healthy good alive green well stable happy normal ready working work alright recover recovered
       operational succeed success successful responding finish finished complete done`,
-    SHOW: "show list see view display get give print check look fetch pull open read tell dump send ls find need want any",
+    SHOW: `show list see view display get give print check look fetch pull open read tell dump send ls find need want any
+      grab examine peek glance eyeball browse skim summarize summarise explain retrieve provide paste share enumerate
+      measure assess evaluate visualize visualise download gather collect observe lookup cat`,
     CHANGED: `change deploy redeploy release ship push touch modify edit update restart bounce scale roll rollback revert
       delete remove drain cordon pause resume promote abort sync upgrade apply kill stop suspend mess trigger fiddle tweak tinker
       raise lower bump halve expand resize`,
@@ -41,6 +43,7 @@ export const fillers: ReadonlySet<string> = stems(`
   to of in on at for from with by about into onto over under up down out off back again around through across per
   between within inside during after before since ago until and or but then also just only even still yet already
   not no yes yeah yep ok okay please kindly thanks thank hi hey hello yo hmm um oh ugh lol sorry dear sir team guys bot
+  heck hell earth wondering curious kinda sorta super pretty quite totally honestly btw fyi cheers appreciate ty
   folks morning now right currently current today tonight moment immediately asap quick quickly fast soon urgent urgently
   real really actually exactly basically maybe bit little lot ahead away first last latest recent recently lately new
   newest next same own again once manually manual properly gracefully safely simply needful damn way

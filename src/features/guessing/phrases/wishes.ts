@@ -5,12 +5,13 @@ import { isReport, isRetracted } from "./asks-for-change.ts";
 import type { Phrase } from "./candidate.ts";
 import { detectMood } from "./mood.ts";
 import type { Word } from "./sentence.ts";
-import { negations, wordSet } from "./vocabulary.ts";
+import { interrogatives, negations, reportMarkers, wordSet } from "./vocabulary.ts";
 
 /** As an order, these ask for a change whatever follows. */
-const changingVerbs = wordSet(`add allocate allow annotate apply assign attach backfill ban blacklist block boost bounce
+const changingVerbs =
+  wordSet(`add allocate allow annotate apply archive assign attach backfill ban blacklist block boost bounce
   bump cancel cap clean clear clone close configure cordon create cut decommission decrease delete destroy detach disable
-  double downgrade downsize drop edit empty enable enlarge erase evict expand expose extend failover flip flush free grow halve
+  double downgrade downsize drop edit empty enable encrypt enlarge erase evict expand expose extend failover flip flush free grow halve
   increase insert install invalidate kill lock lower migrate modify mount move nuke override page patch pin provision
   prune purge raise reboot rebuild recreate recycle redeploy redirect reduce reindex reinstall reload remove rename renew
   replace replay reprocess reroute reset resize restore resume revert revoke rotate shrink shut skip spin stop suspend swap
@@ -35,7 +36,10 @@ const comparison =
   /\b(?:more|less|fewer|bigger|larger|smaller|higher|lower|extra) (?:\w+ )?(?:memory|cpu|cores?|pods?|replicas?|disk|storage|volume|nodes?|workers?|executors?|limits?|quota|capacity|resources|connections|timeout)\b/;
 
 /** Returns the words of the first clause that asks for a change, or null. */
-export function findWish({ words, mentions }: Pick<Phrase, "words" | "mentions">): readonly Word[] | null {
+export function findWish(
+  { words, mentions }: Pick<Phrase, "words" | "mentions">,
+  isForeignWord: (word: Word) => boolean = () => false,
+): readonly Word[] | null {
   if (isRetracted(words.slice(1))) return null;
   const isName = (word: Word): boolean =>
     mentions.some((mention) => mention.names.length > 0 && mention.words[0] === word);
@@ -44,6 +48,7 @@ export function findWish({ words, mentions }: Pick<Phrase, "words" | "mentions">
     const [head] = clause;
     if (head === undefined || clause.length < 2 || clause.some(({ text }) => negations.has(text))) return false;
     if (kind === "wish") return isWishForChange(clause);
+    if (kind === "plain" && !isName(head) && isUnknownOrder(clause, isName) && isForeignWord(head)) return true;
     return (
       kind === "plain" &&
       !isName(head) &&
@@ -52,6 +57,21 @@ export function findWish({ words, mentions }: Pick<Phrase, "words" | "mentions">
     );
   });
   return found?.words ?? null;
+}
+
+/** These endings mark an adjective, an adverb or a plural: “detailed cart logs”. */
+const noVerb = /(?:[^e]ed|ing|ly|[^s]s|ful|est|ous|ic|ive|al)$|[^a-z]|^.{0,2}$/;
+
+/**
+ * No list holds all verbs, so the place of a word tells that it is one: “defrag the volume”, “encrypt cart”. The verbs that
+ * only look are few, and the class `SHOW` lists them.
+ */
+function isUnknownOrder([head, ...rest]: readonly Word[], isName: (word: Word) => boolean): boolean {
+  const [next, third] = rest;
+  if (head === undefined || next === undefined || noVerb.test(head.text) || interrogatives.has(head.text)) return false;
+  if (rest.some(({ text }) => reportMarkers.has(text)) || rest.at(-1)?.mark.includes("?")) return false;
+  if (/^(?:the|an?|all|my|our|every)$/.test(next.text)) return true;
+  return isName(next) && (third === undefined || /^(?:to|into|onto|from|with|now|please)$/.test(third.text));
 }
 
 function isOrder(verb: string, rest: readonly Word[]): boolean {
