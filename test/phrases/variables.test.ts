@@ -74,6 +74,9 @@ test("each of the other everyday changes has its phrases, and an autoscaler's bo
     ["raise the max replicas of billing by 5", "autoscale billing --max now+5"],
     ["set the hpa of billing to min 2 max 8", "autoscale billing --min 2 --max 8"],
     ["autoscale billing between 2 and 10", "autoscale billing --min 2 --max 10"],
+    ["let billing scale down to 1", "autoscale billing --min 1"],
+    ["keep billing above 3 pods", "autoscale billing --min 3"],
+    ["reduce billing 1", "scale billing"],
     ["expand the disk of billing", "expand billing"],
   ];
   assert.deepEqual(

@@ -27,8 +27,18 @@ test("an order with a verb that no list holds gets no read, and a word that only
     const { commands, wish } = understand(text, known);
     assert.deepEqual([commands, wish !== undefined], [[], true], text);
   }
-  for (const text of ["grab the billing logs", "detailed billing logs", "dispaly the billing logs"])
+  for (const text of ["grab the billing logs", "juiciest billing logs", "dispaly the billing logs"])
     assert.equal(understand(text, known).commands[0], "logs billing", text);
+});
+
+test("an order that rules out a value gets no read, and no change that may choose that value", () => {
+  for (const text of [
+    "scale search not to 4 but 6",
+    "roll billing back to 40 not 41",
+    "roll billing back, not to 41",
+    "roll billing back to the one before 41",
+  ])
+    assert.deepEqual(understand(text, known).commands, [], text);
 });
 
 test("a wish that no command fits names the way", () => {

@@ -91,6 +91,8 @@ export const changePhrases: PhraseTable = {
       `${adjust} ${bounds} POD|autoscaler|hpa|${service} !${resource}`,
       `keep|run|have|need|want at_least|at_most NUMBER POD ${service}`,
       `let|allow ${service} scale|autoscale|grow|go up_to_NUMBER`,
+      `let|allow ${service} scale|autoscale|shrink|go down_to_NUMBER`,
+      `keep ${service} above_NUMBER POD`,
       `cap ${service} NUMBER !${resource}`,
     ],
     statements: [`should|must never|not go|drop|scale below|above|beyond NUMBER ${service} !${resource}`],

@@ -67,6 +67,7 @@ function readChosen(input: PhraseInput, word: Word, amount: string | null): stri
   if (isStep) return direction && `${stepPrefix}${direction}${kind === "PERCENT" ? text : amount}`;
   // “scale up web 5”, “spin up 5” and “scale web back 1” may mean either.
   if (/\bback$/.test(before)) return null;
+  if (kind === "NUMBER" && after === "" && /\b(?:increase|decrease|reduce) NAME$/.test(before)) return null;
   return hasWord(input, /^(?:by|up|down|out|more|less|fewer|extra|another|from)$/) ? null : amount;
 }
 

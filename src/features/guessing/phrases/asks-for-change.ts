@@ -31,6 +31,7 @@ export function classifyPhrase(
   if (
     mood.kind === "question" ||
     containsAny(clause, negations) ||
+    (!isProse && rulesOutValue(words)) ||
     notNowPattern.test(words.map(({ text }) => text).join(" "))
   )
     return "nothing";
@@ -53,6 +54,12 @@ export function classifyPhrase(
     return "nothing";
   if (mood.kind === "wish") return "change";
   return !isInflected && beginsAsImperative(mood.words, cues, mentions) ? "change" : "nothing";
+}
+
+/** “roll it back, not to 41” and “to the one before 41” name only what is not wanted, which the plain command may choose. */
+function rulesOutValue(words: readonly Word[]): boolean {
+  const text = words.map(({ text, value }) => (/^v?[\d.]+$/.test(value?.text ?? "") ? "#" : text)).join(" ");
+  return /^[^#]*\b(?:not to|(?:one|revision|version|release) before) (?:revision |version |release )?#/.test(text);
 }
 
 const notNowPattern =

@@ -1,7 +1,7 @@
 // Reads the amounts of a phrase for each kind of parameter: replicas, bounds, memory, CPU, volumes and Spark's sizes.
 
 import { readAmount, type Spell, spellCount } from "./amounts.ts";
-import { hasWord, type PhraseInput, type Reader, textAround, wordsOfKind } from "./input.ts";
+import { hasWord, type PhraseInput, type Reader, textAround, toArgument, wordsOfKind } from "./input.ts";
 import type { Word } from "./sentence.ts";
 
 export const readCount: Reader = (input) => readAmount(input, spellCount);
@@ -71,10 +71,19 @@ const boundWords = {
   max: /^(?:max|maximum|maxreplicas|ceiling|cap|most|above|beyond|let|allow)$/,
 };
 
+/** “let it scale down to 1” and “keep it above 3” name a minimum in words that elsewhere name a maximum. */
+function findSpokenBound({ words }: PhraseInput): "min" | null {
+  const text = words.map((word) => word.text).join(" ");
+  if (/\b(?:min|max)/.test(text)) return null;
+  return /\b(?:let|allow) .*down to\b|\bkeep .*above\b/.test(text) ? "min" : null;
+}
+
 /** “min 2 max 10”, or the only amount of a phrase that names one bound. */
 export const boundReader =
   (bound: "min" | "max"): Reader =>
   (input) => {
+    const spoken = findSpokenBound(input);
+    if (spoken !== null) return spoken === bound ? toArgument(wordsOfKind(input, "NUMBER")[0]) : undefined;
     const start = input.words.findIndex(({ text }) => boundWords[bound].test(text));
     const other = input.words.findIndex(({ text }) => boundWords[bound === "min" ? "max" : "min"].test(text));
     if (start === -1) return undefined;

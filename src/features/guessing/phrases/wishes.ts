@@ -46,13 +46,20 @@ export function findWish(
   const clauses = [...Map.groupBy(words, ({ clause }) => clause).values()].map(detectMood);
   const found = clauses.find(({ kind, words: clause }) => {
     const [head] = clause;
-    if (head === undefined || clause.length < 2 || clause.some(({ text }) => negations.has(text))) return false;
+    // In “scale it not to 4 but 6”, only a value is negated.
+    const isNegation = ({ text }: Word, at: number): boolean =>
+      negations.has(text) && !(at > 1 && clause[at + (clause[at + 1]?.text === "to" ? 2 : 1)]?.value);
+    if (head === undefined || clause.length < 2 || clause.some(isNegation)) return false;
     if (kind === "wish") return isWishForChange(clause);
     if (kind === "plain" && !isName(head) && isUnknownOrder(clause, isName) && isForeignWord(head)) return true;
+    // In “scale search”, a name is nothing to look at.
+    const rest = clause
+      .slice(1)
+      .map((word) => (verbsOrNouns.has(head.text) && isName(word) ? { ...word, text: "" } : word));
     return (
       kind === "plain" &&
       !isName(head) &&
-      isOrder(head.text, clause.slice(1)) &&
+      isOrder(head.text, rest) &&
       !(verbsOrNouns.has(head.text) && isReport(clause, [head]))
     );
   });
