@@ -231,7 +231,10 @@ test("the approval service", async (t) => {
   await t.test(
     "Guarantee (statements): Nobody can create a caller's request from Slack, or get it signed through break-glass",
     async () => {
-      assert.match(await sendCommand(testEnv, ana, "statement gateway migrate low"), /didn.t understand that|Unknown command/i);
+      assert.match(
+        await sendCommand(testEnv, ana, "statement gateway migrate low"),
+        /didn.t understand that|Unknown command/i,
+      );
       const { id } = await gateway.ask();
       await cardOf(testEnv, id);
       assert.match(
