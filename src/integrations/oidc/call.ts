@@ -26,7 +26,7 @@ export function providerFetch(settings: ProviderSettings): CustomFetch {
   const { callMs, ca, allowsLoopbackHttp, isSlack } = settings;
   const connect = { timeout: callMs, ...(ca === null ? {} : { ca }) };
   // Sign-ins are rare, so no connection is kept open.
-  const dispatcher = openDispatcher({ connect, pipelining: 0, headersTimeout: callMs, bodyTimeout: callMs });
+  const dispatcher = openDispatcher({ connect, pipelining: 0 });
   return async (address, { method, headers, body }) => {
     const problem = addressProblem(address, allowsLoopbackHttp);
     if (problem !== null) throw new CallError(`named an address that is not called: ${problem}`);
