@@ -3,10 +3,11 @@ import { type AsyncHook, createHook } from "node:async_hooks";
 import { flushCompileCache } from "node:module";
 import { after, describe } from "node:test";
 import { pathToFileURL } from "node:url";
+import { afterRunningFor } from "../../demo/slack/running-time.ts";
 import { keepThreads } from "./kept-threads.ts";
 
-/** For what would wait for ever: it fails, and is named. */
-const timeout = 600_000;
+/** For what would wait for ever: it fails, and is named. The time in which the process waits for a CPU is left out. */
+const maxRunningMs = 600_000;
 
 /** These are about how threads start, hang and end. */
 const withOwnThreads = [
@@ -39,10 +40,13 @@ const following = hooksOf(() => after(() => undefined));
 export async function runSuite(file: string, query = ""): Promise<void> {
   keepThreads(!withOwnThreads.includes(file));
   for (const hook of following) hook.enable();
-  await describe(file, { timeout }, async () => {
+  const limit = new AbortController();
+  const cancel = afterRunningFor(maxRunningMs, () => limit.abort(new Error(`${file} ran for ${maxRunningMs} ms`)));
+  await describe(file, { signal: limit.signal }, async () => {
     await import(`${pathToFileURL(file).href}${query}`);
     for (const hook of following) hook.disable();
     // Node would write it at the end; other shards, threads and the programs that tests start need the same modules now.
     flushCompileCache();
   });
+  cancel();
 }
