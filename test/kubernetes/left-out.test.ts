@@ -38,7 +38,7 @@ const cases: readonly (readonly [JsonObject, JsonObject, string])[] = [
   [deployment({}), deployment({ paused: true }), "spec.paused: false → true"],
   [container({ stdin: true }), container({}), `${web}.stdin: true → false`],
   [mount({ readOnly: true }), mount({}), `${web}.volumeMounts[/b].readOnly: true → false`],
-  [env({ value: "fast" }), env({}), `${web}.env[MODE].value: fast → ""`],
+  [env({ value: "fast" }), env({}), 'web MODE="" (was fast)'],
   [
     { apiVersion: "v1", kind: "ConfigMap", data: { colour: "red" } },
     { apiVersion: "v1", kind: "ConfigMap", data: { colour: "" } },
