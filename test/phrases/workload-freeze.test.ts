@@ -58,7 +58,7 @@ test("a negation, a question, a report or the limit of another request freezes n
 
 test("a name that is also a namespace means the namespace, and one in two clusters offers both", () => {
   const [first] = known.names;
-  const names = [...known.names, { ...first, name: "money" }, { ...first, cluster: "eu-2" }];
+  const names = [...known.names, { ...first, name: "money", typed: "money" }, { ...first, cluster: "eu-2" }];
   const read = (text: string) => understand(text, { ...known, names }).commands;
   assert.equal(read("lock money")[0], "freeze eu-1/money");
   assert.deepEqual(read("lock the money deployment"), ["freeze eu-1:money/deployment/money"]);

@@ -171,7 +171,8 @@ export const approvalPhrases: PhraseTable = {
       "lock|lock_down|lockdown|hands_off CLUSTER|NAMESPACE",
     ],
     statements: [
-      "no_deploys|no_more_deploys|no_changes|no_more_changes|no_releases|no_deployments|nobody_deploy|not_let_anyone_deploy|not_allow_deploys",
+      "no_deploys|no_more_deploys|no_changes|no_more_changes|no_releases|no_deployments|nobody_deploy|not_let_anyone_deploy|not_allow_deploys !deployed",
+      "nobody_touch|nobody_change CLUSTER|NAMESPACE !touched|changed|WORKLOAD",
     ],
   },
   unfreeze: {

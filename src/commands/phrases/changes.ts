@@ -95,7 +95,10 @@ export const changePhrases: PhraseTable = {
       `keep ${service} above_NUMBER POD`,
       `cap ${service} NUMBER !${resource}`,
     ],
-    statements: [`should|must never|not go|drop|scale below|above|beyond NUMBER ${service} !${resource}`],
+    statements: [
+      `should|must never|not go|drop|scale below|above|beyond NUMBER ${service} !${resource}`,
+      `never_let|do_not_let ${service} go|drop|fall|scale below|under|above|beyond NUMBER !${resource}`,
+    ],
   },
   expand: {
     on: "workload",

@@ -68,7 +68,7 @@ export const deliveryPhrases: PhraseTable = {
     samples: ["pull|deploy|apply APP git", "refresh APP", "pick_up|pull APP flux|argo|argocd|commit|change"],
   },
   suspend: {
-    context: `${gitOps} overwriting reverting touching`,
+    context: `${gitOps} overwriting reverting touching hotfix`,
     samples: [
       "suspend APP",
       "pause|disable|stop|suspend|hold sync|syncing|reconciliation|reconciling|argo|argocd|flux",
@@ -136,7 +136,10 @@ export const deliveryPhrases: PhraseTable = {
     {
       args: "--failed",
       context: `${ciContext} runs`,
-      samples: [`failed|failing|failures|red|broken ${ci}|FILE !NUMBER|RUNBOOK|dataos`],
+      samples: [
+        `failed|failing|failures|red|broken ${ci}|FILE !NUMBER|RUNBOOK|dataos`,
+        "failed|failing|failures|red|broken github actions|runs !NUMBER",
+      ],
     },
   ],
   "workflow show": {

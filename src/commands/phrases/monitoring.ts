@@ -16,7 +16,7 @@ export const monitoringPhrases: PhraseTable = {
         "graph|plot|chart|metrics errors|5xx|failures",
         "how_many errors|5xx|500s",
         "share|percent|percentage|fraction|how_many requests fail",
-        "graph|plot|chart|metrics WORKLOAD|ROLLOUT !helm|RELEASE",
+        "graph|plot|chart|metrics WORKLOAD|ROLLOUT !helm|RELEASE|latency",
         "graph|plot|metrics NAME",
       ],
     },

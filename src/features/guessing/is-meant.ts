@@ -51,11 +51,12 @@ export function prefersPhrase(
     if (!isRefused && findException(text) !== undefined) return true;
     return isExplained && (isSentence || isQuestion(text) || !Object.entries(typed.typed).some(isLost));
   }
-  // A line that was not refused keeps its verb, unless it asks what a person changed, or about a connection.
+  // A line that was not refused keeps its verb, unless it asks what a person changed, what happened in a period, or about a connection.
   // In “is the disk filling up” and “why was I paged”, the parser's target is no name.
   const hasNoName = isExplained && [...cues, "i", "we"].includes(typed.typed.target?.toLowerCase() ?? "");
+  const looksBack = cues.includes("happened") && "since" in meant.typed;
   if (!isRefused && typed.action.name !== "help")
-    return isQuestion(text) && (hasNoName || /^(?:audit|reach)$/.test(meant.action.name));
+    return isQuestion(text) && (hasNoName || looksBack || /^(?:audit|reach)$/.test(meant.action.name));
   if (isQuestion(text)) return cues.length > 0;
   const hasOnlyStopWords = Object.values(typed.typed).every((value) => stopWordPattern.test(value));
   return isExplained && (hasOnlyStopWords || cues.some((cue) => cue !== typed.action.name));

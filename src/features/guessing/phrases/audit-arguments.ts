@@ -1,7 +1,8 @@
 // Reads the arguments of `audit` from a phrase: its filter, who approved, denied or requested, and the wish for a file.
 
-import type { Argument } from "./input.ts";
+import { type Argument, toArgument } from "./input.ts";
 import { isExcepted } from "./mentions.ts";
+import { withClasses } from "./samples.ts";
 import type { Word } from "./sentence.ts";
 
 const deeds = {
@@ -23,8 +24,17 @@ function findRole(person: Word, words: readonly Word[]): Role | undefined {
   return nearest.flatMap(({ text }) => roles.filter((role) => deeds[role].test(text)))[0];
 }
 
+/** In “what did ben change” and “deploys by ben”, Ben asked for the change. What he only approved is not meant. */
+function isChangedBy(person: Word, words: readonly Word[]): boolean {
+  const at = words.indexOf(person);
+  const deed = words[at - 1]?.text === "by" ? words[at - 2] : words[at + 1];
+  return findRole(person, words) === undefined && withClasses(deed?.stem ?? "").includes("CHANGED");
+}
+
 /** Without a person in that role, “who approved …” asks for what anyone approved. */
 export function readAuditRole(role: Role, words: readonly Word[]): Argument | undefined {
+  const first = findPerson(words);
+  if (role === "requestedBy" && first !== undefined && isChangedBy(first, words)) return toArgument(first);
   const person = words.find((word) => word.value?.kind === "PERSON" && findRole(word, words) === role);
   const deed = words.find((word) => deeds[role].test(word.text));
   if (deed === undefined || isNegated(deed, words)) return undefined;
@@ -45,7 +55,8 @@ const changeVerbs = /^(?:restart|scal(?=e|ing)|rollback|drain|cordon|delet|pause
 /** The filter takes the target, the verb, and a person who has no role. */
 export function readAuditFilter(filter: string | undefined, words: readonly Word[]): Argument | undefined {
   const found = findPerson(words);
-  const person = found !== undefined && findRole(found, words) === undefined ? found : undefined;
+  const person =
+    found !== undefined && findRole(found, words) === undefined && !isChangedBy(found, words) ? found : undefined;
   const texts = words.filter((word) => !isNegated(word, words)).map(({ text }) => text);
   const [stem] = texts.flatMap((text) => changeVerbs.exec(text)?.[0] ?? []);
   const isRollback = texts.some((text) => text.startsWith("roll")) && texts.includes("back");

@@ -17,6 +17,7 @@ const questions: readonly RegExp[] = [
   `(?:why )?(?:is|isn'?t) ${to}${port} (?:not )?(?:reachable|unreachable|accessible) from ${from}`,
   `(?:what|is (?:anything|something|a network ?policy)) (?:is )?(?:blocks|blocking) ${from} from (?:reaching|calling|(?:connecting|talking) to) ${to}${port}`,
   `(?:(?:check|test) (?:the )?)?(?:reach|connectivity|connection) (?:from |between )?${from} (?:to|and|->|→) ${to}${port}`,
+  `(?:why (?:is|does) )?${from} (?:(?:gets?|getting|has|sees) (?:timeouts|errors)|tim(?:es?|ing) out) (?:when )?(?:calling|reaching|(?:connecting|talking) to) ${to}${port}`,
   `reach ${to}${port} from ${from}`,
   String.raw`reach ${from} ${to}(?: on)?(?: port)? (?<port>\d{1,5}(?:/\w+)?)`,
 ].map((pattern) => new RegExp(`^${pattern}(?: (?:any ?more|now|please))?[?!.]*$`, "i"));

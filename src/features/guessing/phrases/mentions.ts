@@ -133,6 +133,8 @@ function findSingleWordName(
   const similar = literal.length < 5 ? [] : all.filter(({ name }) => isOneEditApart(literal, name));
   // `node-4` is another node, not a typo of `node-1`.
   if (similar.length > 0 && !/\d/.test(literal)) return { ...mention, names: similar, isMisspelled: true };
+  const isConfigMap = [index - 2, index + 1].some((at) => `${words[at]?.text} ${words[at + 1]?.text}` === "config map");
+  if (isConfigMap && literal.includes("-")) return { ...mention, literal: `configmap/${literal}` };
   const kind = [before, words[index + 1]].find((neighbor) => neighbor !== undefined && isSingularKind(neighbor.text));
   if (kind === undefined)
     return /^[a-z0-9]+(?:-[a-z0-9]+)+$/.test(literal) && !/-(?:off|up|in|out|back|down|to)$/.test(literal)

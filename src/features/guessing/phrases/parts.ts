@@ -4,9 +4,9 @@ import { findException } from "../../../dispatch/parse/extra-words.ts";
 import { isOnlyTimeOrCondition } from "../../../dispatch/parse/reason-time.ts";
 import { findTimes, type TimePhrase } from "../../../dispatch/parse/times.ts";
 import { isRetracted } from "./asks-for-change.ts";
-import { withoutCourtesy } from "./courtesy.ts";
 import { type SplitLine, splitLine } from "./line.ts";
 import { auditPerPerson, findUnmentionedGrantee } from "./named-people.ts";
+import { withPlainWording } from "./plain-wording.ts";
 import { isChange, type Part, readPart } from "./read-part.ts";
 import { withClasses } from "./samples.ts";
 import { type ScannedSentence, type Segment, splitSegments } from "./segments.ts";
@@ -40,7 +40,7 @@ const maxSegments = 20;
 
 /** Returns null for a sentence that is a single immediate command, or no command. */
 export function readParts(typed: string, context: PhraseContext): Parts | null {
-  const phrase = withoutCourtesy(typed);
+  const phrase = withPlainWording(typed);
   const parts = (text: string): Parts | null => readAllParts(text, context);
   return readPartsWithPeriod(phrase, context, { parts, whole: (text) => understand(text, context) });
 }

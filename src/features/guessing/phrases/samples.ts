@@ -132,7 +132,9 @@ function wordTerms(word: Word, mentions: readonly Mention[]): readonly string[] 
   const mention = mentions.find(({ words }) => words.includes(word));
   const kinds = mention?.names.map(({ kind }) => kind.toUpperCase()) ?? [];
   const isObject = mention !== undefined && !kinds.includes("CLUSTER");
-  const named = [...kinds, ...(isObject ? ["NAME"] : [])];
+  // “The configmap old-flags” names one object, although the bot lists no names of that kind.
+  const hasKind = kinds.length === 0 && /\/.+-/.test(mention?.literal ?? "");
+  const named = [...kinds, ...(isObject ? ["NAME"] : []), ...(hasKind ? ["OBJECT"] : [])];
   if (word.value !== null)
     return mention === undefined || word.value.kind === "QUOTED" ? [word.value.kind, word.value.text, ...named] : named;
   if (isAlertName(word)) return ["ALERT", ...withClasses(word.stem)];
@@ -219,6 +221,7 @@ const listNouns =
 function isInflected(used: MatchedTerm): boolean {
   const { term, word } = used;
   if (isMisspelled(used)) return false;
+  if (/^ran$/i.test(word.typed)) return true;
   if (isCapitals(term)) return /^(?:START|STOP|REMOVE)$/.test(term) && /(?:ed|ing|s)$/.test(word.text);
   const isOtherNumber =
     word.from > 0 && (term === `${word.text}s` || (word.text === `${term}s` && !listNouns.test(word.text)));

@@ -64,8 +64,10 @@ function joinsAmounts(words: readonly Word[], index: number): boolean {
   const isResources =
     /\b(?:cpu|memory|requests?|limits?)$/.test(before) && /^(?:the )?(?:cpu|memory|requests?|limits?)\b/.test(after);
   const isBounds = /\b(?:min|max)\w* (?:\w+ )?#$/.test(before) && /^(?:the |a )?(?:min|max)\w* (?:\w+ )?#/.test(after);
+  const isComparison = /\b(?:between|compare|diff)\b.* revisions? #$/.test(before) && /^(?:revision )?#/.test(after);
   return (
     isBounds ||
+    isComparison ||
     (isResources && /\b(?:double|triple|halve|set|raise|increase|bump|lower|reduce|more|twice)\b/.test(before))
   );
 }

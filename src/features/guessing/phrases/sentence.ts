@@ -121,7 +121,8 @@ function splitWords({ 0: token, 2: quoted, index: from, input }: RegExpExecArray
   const parts = expanded.split(" ");
   return parts.map((text, at) => ({
     ...word,
-    typed: expanded === lower ? typed : text,
+    // “ran” keeps its tense, as it gives no order.
+    typed: expanded === lower || lower === "ran" ? typed : text,
     text,
     stem: stem(text),
     ...(keyPattern.test(typed) && beforeKey.test(input.slice(0, from)) && { isKey: true as const }),

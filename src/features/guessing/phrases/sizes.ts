@@ -75,7 +75,9 @@ const boundWords = {
 function findSpokenBound({ words }: PhraseInput): "min" | null {
   const text = words.map((word) => word.text).join(" ");
   if (/\b(?:min|max)/.test(text)) return null;
-  return /\b(?:let|allow) .*down to\b|\bkeep .*above\b/.test(text) ? "min" : null;
+  return /\b(?:let|allow) .*down to\b|\bkeep .*above\b|\b(?:never|not) let .*(?:under|below)\b/.test(text)
+    ? "min"
+    : null;
 }
 
 /** “min 2 max 10”, or the only amount of a phrase that names one bound. */
@@ -84,8 +86,11 @@ export const boundReader =
   (input) => {
     const spoken = findSpokenBound(input);
     if (spoken !== null) return spoken === bound ? toArgument(wordsOfKind(input, "NUMBER")[0]) : undefined;
-    const start = input.words.findIndex(({ text }) => boundWords[bound].test(text));
-    const other = input.words.findIndex(({ text }) => boundWords[bound === "min" ? "max" : "min"].test(text));
+    // “Let” stands for the maximum only where no word names it.
+    const hasMax = hasWord(input, /^max/);
+    const findBound = (key: "min" | "max"): number =>
+      input.words.findIndex(({ text }) => boundWords[key].test(text) && !(hasMax && /^(?:let|allow)$/.test(text)));
+    const [start, other] = [findBound(bound), findBound(bound === "min" ? "max" : "min")];
     if (start === -1) return undefined;
     if (other === -1) return readCount(input);
     const [, first, second] = input.words.slice(start);

@@ -4,9 +4,9 @@ import type { Verbs } from "../../../dispatch/parse/parsed.ts";
 import type { KnownName } from "../names/name.ts";
 import type { Phrase } from "./candidate.ts";
 import { readConnectionQuestion } from "./connection.ts";
-import { withoutCourtesy } from "./courtesy.ts";
 import { findMentions, isExcepted } from "./mentions.ts";
 import { withPeople } from "./people.ts";
+import { withPlainWording } from "./plain-wording.ts";
 import { listReadings, minScore, type Reading } from "./reading.ts";
 import { indexSamples, type SampleIndex } from "./samples.ts";
 import { readSentence, type Word } from "./sentence.ts";
@@ -74,9 +74,13 @@ export interface PhraseContext {
 }
 
 export function understand(typed: string, context: PhraseContext): Understood {
-  const text = withoutCourtesy(typed);
+  const text = withPlainWording(typed);
   const read = (sentence: string): Understood => understandWords(sentence, context);
-  return understandWithPeriod(text, context, read) ?? read(text);
+  const withPeriod = understandWithPeriod(text, context, read);
+  if (withPeriod !== null && !/\b(?:until|till?)\b/i.test(text)) return withPeriod;
+  // In “no more deploys until 6pm”, the time is the end of a change, and no period to look back on.
+  const asTyped = read(text);
+  return asTyped.isChange && asTyped.isExplained ? asTyped : (withPeriod ?? asTyped);
 }
 
 function understandWords(text: string, context: PhraseContext): Understood {

@@ -26,6 +26,12 @@ const ways: readonly Way[] = [
     overrules: true,
   },
   {
+    pattern: /^(?:text|sms|dm|e-?mail|message|tell)\b/,
+    cannot: "pass a message on",
+    hint: "Write to them yourself. In an incident, `/ops incident update` informs the stakeholders.",
+    read: "help incident update",
+  },
+  {
     pattern:
       /^(?:backfill|reprocess|replay)\b|^(?:rerun|run|redo|retry|resubmit)\b.* (?:for|with) (?:the |a )?(?:SINCE|last|another|other|different|\w+day|dates?|args|arguments|parameters?|\d{4}-|(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)\w* (?:TIME|NUMBER|\d))|^rerun\b.* with PAIR/,
     cannot: "run a job for another date or with other arguments",

@@ -51,6 +51,7 @@ export function findWish(
       negations.has(text) && !(at > 1 && clause[at + (clause[at + 1]?.text === "to" ? 2 : 1)]?.value);
     if (head === undefined || clause.length < 2 || clause.some(isNegation)) return false;
     if (kind === "wish") return isWishForChange(clause);
+    if (kind === "plain" && !isName(head) && isMessage(clause, isName)) return true;
     if (kind === "plain" && !isName(head) && isUnknownOrder(clause, isName) && isForeignWord(head)) return true;
     // In “scale search”, a name is nothing to look at.
     const rest = clause
@@ -64,6 +65,14 @@ export function findWish(
     );
   });
   return found?.words ?? null;
+}
+
+/** “text finn that cart is down” and “email the customers” send something. “tell me …” and “email logs” don't. */
+function isMessage([head, ...rest]: readonly Word[], isName: (word: Word) => boolean): boolean {
+  const [receiver, next] = rest.filter(({ text }) => text !== "the");
+  if (receiver === undefined || !/^(?:text|sms|dm|e-?mail|message|tell)$/.test(head?.text ?? "")) return false;
+  if (isName(receiver) || views.has(receiver.text) || interrogatives.has(receiver.text)) return false;
+  return next === undefined || /^(?:that|about|to)$/.test(next.text);
 }
 
 /** These endings mark an adjective, an adverb or a plural: “detailed cart logs”. */
@@ -86,6 +95,7 @@ function isOrder(verb: string, rest: readonly Word[]): boolean {
   const isView = (word: Word | undefined): boolean =>
     word !== undefined && views.has(word.text) && !rest.some(({ text }) => /^(?:level|limit)s?$/.test(text));
   const [next] = rest;
+  if (verb === "ssh") return rest.some(({ text }) => /^(?:in|into|to|onto)$/.test(text));
   if (/^(?:me|us)$/.test(next?.text ?? "") && verb !== "add") return false;
   if (verb === "open") return rest.some(({ text }) => /^(?:ports?|firewall)$/.test(text));
   if (lightVerbs.has(verb))

@@ -1,0 +1,40 @@
+// Rewords courtesies and other turns of phrase that would read as a condition, a second command or an amount.
+
+import { stem } from "../../../core/text/stem.ts";
+
+const you = "(?:you|u|someone|somebody|we)";
+const courtesies = [
+  `(?:when(?:ever)?|if) ${you} (?:get|have|got|has|gets) (?:a |the |some )?(?:sec(?:ond)?|chance|minute|min|moment|time),?`,
+  `if ${you} (?:don'?t|wouldn'?t|do not) mind,?`,
+  `(?:i'?d|i would) (?:really )?(?:appreciate it|be grateful|love it) if ${you} (?:could|would|can)`,
+  `(?:it'?d|it would|would) be (?:great|nice|good|awesome|helpful) (?:if ${you} (?:could|would|can)|to)`,
+  `(?:i was |i'?m |just )?wondering (?:if|whether) ${you} (?:could|would|can)`,
+  `(?:would|could) you be so (?:kind|good) (?:as )?to`,
+  `(?:would it be|is it) possible (?:for you )?to(?=.*\\b(?:please|pls)\\b)|would it be possible to`,
+  `do (?:me|us) a (?:favou?r|solid)(?:,| and)`,
+  `sorry to (?:bother|bug) you,?(?: but)?`,
+];
+const courtesy = new RegExp(`(?<![\\w"'-])(?:${courtesies.join("|")})(?![\\w-])`, "gi");
+
+/** A place at the end limits the command, and is no further target: “scale cart to 3, but only in us-east”. */
+const limitToPlace =
+  /(?:,? but(?: only| just)?|(?:,|,? and) (?:only|just)|(?<!\bin .*),(?= in \w+-))(?= (?:in|on) (?:the )?[\w-]+(?: (?:cluster|namespace|region))?[.!? ]*$)/i;
+
+const whatIf = /^what (?:(?:would|will) happen|happens) if (?:i|we|you) (\w+)([^?]*)\??/i;
+const plannedVerbs = "restart scale drain cordon uncordon roll rollback revert delete pause resume promote sync".split(
+  " ",
+);
+
+/** “What would happen if I drained it” asks for a dry run. */
+const withDryRun = (text: string): string =>
+  text.replace(whatIf, (question, typed: string, rest: string) => {
+    const verb = plannedVerbs.find((base) => stem(base) === stem(typed.toLowerCase()));
+    return verb === undefined ? question : `simulate ${verb}${rest}`;
+  });
+
+/** The reason and quoted text stay as typed. */
+export function withPlainWording(text: string): string {
+  const end = /\bbecause\b|"/i.exec(text)?.index ?? text.length;
+  const start = withDryRun(text.slice(0, end)).replace(courtesy, "please").replace(limitToPlace, "");
+  return start.replace(/\b(?:double|triple)[- ](?=check\b)/gi, "") + text.slice(end);
+}
