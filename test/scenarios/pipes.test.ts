@@ -1,21 +1,12 @@
 // Tests pipes and quoted text on the whole bot: whole listings are searched, and no change runs without its pipe.
 import assert from "node:assert/strict";
-import { after, test } from "node:test";
-import { stillWaitingPrefix } from "../../src/integrations/slack/receive/still-waiting.ts";
-import { messageText } from "../support/chat.ts";
-import { startSignedInDemo } from "../support/signed-in-demo.ts";
+import { test } from "node:test";
+import { demoWithoutLimits } from "../phrases/demo.ts";
+import { sendCommand } from "../support/chat.ts";
 import { ana } from "../support/test-env.ts";
 
-const demo = await startSignedInDemo();
-after(() => demo.stop());
-const { slack } = demo;
-
-async function ask(command: string): Promise<string> {
-  const answers = () => slack.ephemerals(ana).filter(({ text }) => !text.startsWith(stillWaitingPrefix));
-  const before = answers().length;
-  await slack.as(ana).command("#general", "/ops", command);
-  return messageText(await slack.waitUntil(() => answers()[before], "an answer", 60_000));
-}
+const testEnv = await demoWithoutLimits();
+const ask = (command: string): Promise<string> => sendCommand(testEnv, ana, command);
 
 test("a pipe filters exact commands, phrases and kubectl's lines", async () => {
   for (const line of ["get pods -n shop", "show me the pods in shop", "kubectl get po -n shop"]) {
