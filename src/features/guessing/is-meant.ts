@@ -44,6 +44,10 @@ export function prefersPhrase(
     const isSentence = Object.entries(typed.typed).some(
       ([key, value]) => typed.action.params[key]?.place === "rest" && value.includes(" "),
     );
+    // The refusal of `expand data 50GB` offers both units, and the phrase would choose one.
+    const hasOtherUnit = ([key, value]: [string, string]) =>
+      /^[\d.]+[kmgtp]b$/i.test(value) && Number.parseFloat(meant.typed[key] ?? "") === Number.parseFloat(value);
+    if (isRefused && Object.entries(typed.typed).some(hasOtherUnit)) return false;
     // The rest of a question is reported as left out.
     const { target = "" } = typed.typed;
     if (isQuestion(text) && !isRefused && (keptText.includes(target) || beginsTime.test(target))) return true;
