@@ -208,6 +208,7 @@ function findVerb({ verbs }: Catalogue, input: string): VerbEntry | Refusal {
   const found = verbs[names.indexOf(withoutAlias(input.toLowerCase()))];
   if (found !== undefined) return found;
   const [suggestion] = nearest(input.toLowerCase(), names, 1);
-  const hint = suggestion === undefined ? "List of commands: `/ops help all`" : `Did you mean ${suggestion}?`;
+  const example = "Name one, as in `/ops can-i restart`. List of commands: `/ops help all`";
+  const hint = suggestion === undefined ? example : `Did you mean ${suggestion}?`;
   return refuse("no-such-verb", `Unknown command “${input}”.`, hint);
 }

@@ -95,7 +95,7 @@ function byBotWords(reading: Reading, words: RegExp): readonly Reading[] {
 }
 
 /** To the server they are a comment, so the limit would be lost without a word. */
-const lastLimits = /(?:\s--(?:max-rows|timeout)[ =]\w{1,12}){1,2}$/;
+const lastLimits = /(?:\s--(?:max-rows[ =]\d{1,9}|timeout[ =](?:\d{1,4}[smh]){1,3})){1,2}$/;
 
 function byLastLimits(reading: Reading): readonly Reading[] {
   const found = lastLimits.exec(reading.text.trimEnd());
