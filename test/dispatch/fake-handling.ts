@@ -53,7 +53,7 @@ export function fakeHandling(rules = [makeRule("all", {}, { kind: "allow" })]): 
       transact: (work: (given: object) => unknown) => work(tx),
     },
     policy: () => makePolicy(rules),
-    inForce: () => ({ runbooks: [{ name: "nightly-pipeline" }], podCommands: [] }),
+    inForce: () => ({ runbooks: [{ name: "nightly-pipeline" }], podCommands: [], access: { roles: [] } }),
     checkChangesAllowed: () => null,
   };
   return { deps, portsFor: () => ({ clusters }), commandRate: { take: async () => null } } as unknown as CommandDeps;

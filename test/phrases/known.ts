@@ -5,6 +5,7 @@ import { formatParsed } from "../../src/features/guessing/names/resolution.ts";
 import { offerParts } from "../../src/features/guessing/offer-parts.ts";
 import { readParts } from "../../src/features/guessing/phrases/parts.ts";
 import { understand } from "../../src/features/guessing/phrases/understand.ts";
+import { readPartsWithEndDate } from "../../src/features/guessing/phrases/with-end-date.ts";
 import { leftOutNote } from "../../src/features/guessing/reply.ts";
 
 const named = (kind, namespace, name, resource?, group = "") => ({
@@ -28,6 +29,7 @@ export const known = {
     named("namespace", null, "money"),
     named("cluster", null, "eu-1"),
   ],
+  roles: ["read-logs", "edit-config"],
   imagesOf: ({ name }) => [`r.example/${name}:1`],
   isOffered: () => true,
 };
@@ -37,7 +39,7 @@ export const here = { now: Date.parse("2027-03-10T13:20:30Z"), zone: "Europe/Ber
 
 /** The commands that get a button, and all that is said beside them. `workOut` stands for the bot's look at the cluster. */
 export function answerTo(text: string, workOut = (parsed) => parsed): { commands: string[]; says: string } {
-  const read = readParts(text, known);
+  const read = readPartsWithEndDate(text, known) ?? readParts(text, known);
   if (read === null) {
     const { commands, leftOut } = understand(text, known);
     const exact = commands.slice(0, 1).map((command) => {

@@ -115,6 +115,28 @@ test("one command keeps its verb's refusal, and a time or a second target after 
   assert.match(await say("restart cart,search -n shop"), /restart \S*cart.* and .*restart \S*search/);
 });
 
+test("a date as the end is offered with its moment, and the flag of a freeze takes it as it is", async () => {
+  const moment = String.raw`--until \d{4}-\d\d-\d\dT09:00`;
+  const replies = {
+    "freeze production until tomorrow 9am": `^Did you mean ./ops freeze production ${moment}`,
+    "freeze checkout till tomorrow 9am": `^Did you mean ./ops freeze \\S+/checkout ${moment}`,
+    "silence checkout until tomorrow 9am": "^Did you mean ./ops silence .*checkout.* for \\d+[dh]",
+    [`delegate <@${ben}> until tomorrow 9am because I am away`]: "^Did you mean .* for \\d+[dh]\\w* because I am away",
+    "give me access to the logs in shop until tomorrow 9am":
+      "^Did you mean ./ops grant me read-logs on \\S*shop\\S* for ",
+    "sev2: checkout is down": "^Did you mean ./ops incident checkout is down --severity P2",
+    'freeze production --until "tomorrow 9am" --dry-run because we launch': "Freeze production until ",
+    "freeze production --until yesterday": "“yesterday” is in the past",
+    "freeze production --until 2031-02-30": "February 2031 has only 28 days",
+  };
+  const wrong: string[] = [];
+  for (const [text, expected] of Object.entries(replies)) {
+    const reply = await say(text);
+    if (!new RegExp(expected).test(reply)) wrong.push(`${text} → ${reply}`);
+  }
+  assert.deepEqual(wrong, []);
+});
+
 test("an offered schedule is taken as it is, for the time that was said", async () => {
   await say("restart search because tomorrow at 4:30pm");
   const offer = slack.ephemerals(ana).at(-1);

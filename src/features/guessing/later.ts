@@ -1,5 +1,6 @@
 // Explains what the bot can do with a command that is meant for later: schedule it, or nothing. Pure.
 
+import { isRefusal } from "../../core/refusal.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import { wallTimeAt } from "../../core/time/zone.ts";
 import { hasVerbatimText } from "../../dispatch/parse/command-text.ts";
@@ -8,6 +9,7 @@ import { hasValidArgs } from "../../dispatch/parse/positional-args.ts";
 import { readLengthPhrase } from "../../dispatch/parse/reason-time.ts";
 import { type TimePhrase, zonePattern } from "../../dispatch/parse/times.ts";
 import { formatPlaceholder } from "../../dispatch/parse/usage.ts";
+import { type EndDate, withEndDate } from "./end-date.ts";
 import { formatParsed } from "./names/resolution.ts";
 import { limitFlag } from "./phrases/ranges.ts";
 import { type ScheduleTime, scheduleTimes, type TimeContext, toScheduleTime } from "./phrases/schedule-time.ts";
@@ -17,6 +19,7 @@ export interface DelayedCommand {
   readonly parsed: Parsed;
   readonly waitsFor: readonly TimePhrase[];
   readonly end: string | null;
+  readonly endDate?: EndDate;
 }
 
 export interface Answer {
@@ -30,7 +33,15 @@ export interface Answer {
 const ignoredEndNote = (end: string | null): readonly string[] =>
   end === null ? [] : [`Left out: ${quote([end])}. The bot can't wait for that, and undoes nothing then.`];
 
-export function answerDelayedCommand({ parsed, waitsFor, end }: DelayedCommand, timeContext: TimeContext): Answer {
+function answerWithEndDate({ parsed, end }: DelayedCommand, endDate: EndDate, timeContext: TimeContext): Answer {
+  const ended = withEndDate(parsed, endDate, timeContext);
+  if (isRefusal(ended)) return { commands: [], why: ended.message.replace(/\.$/, ""), notes: [ended.hint] };
+  return { commands: [formatParsed(ended.parsed)], notes: [ended.note, ...ignoredEndNote(end)] };
+}
+
+export function answerDelayedCommand(command: DelayedCommand, timeContext: TimeContext): Answer {
+  const { parsed, waitsFor, end, endDate } = command;
+  if (endDate !== undefined) return answerWithEndDate(command, endDate, timeContext);
   const length = end !== null && parsed.action.edits && "for" in parsed.action.params ? readLengthPhrase(end) : null;
   if (waitsFor.length === 0 && length !== null)
     return { commands: [formatParsed({ ...parsed, typed: { ...parsed.typed, for: length } })], notes: [] };

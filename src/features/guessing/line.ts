@@ -44,6 +44,7 @@ async function loadPhraseContext(asker: Asker, text: string): Promise<PhraseCont
   return {
     verbs,
     names,
+    roles: asker.handling.deps.inForce().access.roles.map(({ name }) => name),
     levelVariables: await loadLevelVariables(asker, text, names),
     imagesOf: ({ object }: KnownName) => (object && images.get(fullName(object))) ?? [],
     isOffered(verb) {

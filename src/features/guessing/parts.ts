@@ -16,6 +16,7 @@ import { isOneCommand } from "./one-command.ts";
 import { readConnectionQuestion } from "./phrases/connection.ts";
 import { type Parts, readParts } from "./phrases/parts.ts";
 import type { Part } from "./phrases/read-part.ts";
+import { readPartsWithEndDate } from "./phrases/with-end-date.ts";
 import { quote } from "./reply.ts";
 
 /** More buttons do not fit a phone's screen. The others are named as left out. */
@@ -50,6 +51,12 @@ export async function replyByParts({ asker, text, known }: Line, failed: FailedC
   return parts === null || verbTakesEnd ? null : replyToParts(asker, failed, parts);
 }
 
+/** Returns null unless the line is a change that ends at a date: “no deploys to prod until Friday”. */
+export async function replyWithEndDate({ asker, text, known }: Line, failed: FailedCommand): Promise<Reply | null> {
+  const parts = takesAllWords(failed) ? null : readPartsWithEndDate(text, known);
+  return parts && replyToParts(asker, failed, parts);
+}
+
 async function replyToParts(asker: Asker, failed: FailedCommand, read: Parts): Promise<Reply> {
   const code = failed.code ?? "too-many-words";
   if (read.kind !== "parts") {
@@ -79,10 +86,11 @@ function explainRefusal(read: Exclude<Parts, { readonly kind: "parts" }>): reado
     ];
   if (read.kind === "exception")
     return [`make the exception ${quote([read.said])}`, "Name each target that you mean, as in “web and api”."];
+  const forSelf = read.verb === "grant" ? " For yourself, write “give me access”." : "";
   const mention = quote([`@${read.said}`]);
   return [
     `tell who ${quote([read.said])} is`,
-    `Write a mention, such as ${mention}, and pick the person from Slack's list. For yourself, write “give me access”.`,
+    `Write a mention, such as ${mention}, and pick the person from Slack's list.${forSelf}`,
   ];
 }
 
@@ -101,5 +109,12 @@ async function resolvePart(asker: Asker, part: Part): Promise<ResolvedPart> {
     const parsed = parse(escapedText(command), asker.handling.deps.verbs);
     return isRefusal(parsed) ? [] : [{ ...part, parsed }];
   });
-  return { ways, leftOut: ways.length === 0 ? [part.said] : part.leftOut, note: reading?.note ?? "" };
+  const others = await Promise.all(
+    (part.alternatives ?? []).map((parsed) => resolvePart(asker, { ...part, parsed, alternatives: [] })),
+  );
+  return {
+    ways: [...ways, ...others.flatMap((other) => other.ways)],
+    leftOut: ways.length === 0 ? [part.said] : part.leftOut,
+    note: reading?.note ?? "",
+  };
 }

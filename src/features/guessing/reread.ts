@@ -9,6 +9,7 @@ import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { findSkippedWords } from "../../dispatch/parse/skipped-words.ts";
 import { findTimes } from "../../dispatch/parse/times.ts";
 import { replyWithoutEmphasis } from "./emphasis.ts";
+import { findEndDate, hasEndDateWords } from "./end-date.ts";
 import { looksInexact, replyByNames } from "./names/reply.ts";
 import { hasDateFlag, hasPeriodWords } from "./period-words.ts";
 import { findPeriods } from "./phrases/periods.ts";
@@ -39,7 +40,7 @@ export async function reread(commandDeps: CommandDeps, failed: FailedCommand): P
   const [
     { readLine, typedPhrase },
     { isCommandLine },
-    { mayHaveParts, replyByParts },
+    { mayHaveParts, replyByParts, replyWithEndDate },
     { replyToPhrase, replyToQuestion, replyToToolLine },
   ] = await Promise.all([import("./line.ts"), import("./is-meant.ts"), import("./parts.ts"), import("./phrase.ts")]);
   let cachedLine: ReturnType<typeof readLine> | undefined;
@@ -51,6 +52,8 @@ export async function reread(commandDeps: CommandDeps, failed: FailedCommand): P
   const tryParts = async () => (mayHaveParts(failed) ? withLine(replyByParts) : null);
   const tryPhrase = async () => (isCommandLine(failed, typedPhrase(failed)) ? null : withLine(replyToPhrase));
   if (!isRefusal(parsed) && findQuotedSearch(parsed) !== null) return withLine(replyToPhrase);
+  const ended = findEndDate(typedPhrase(failed)) === null ? null : await withLine(replyWithEndDate);
+  if (ended !== null) return ended;
   if (findPeriods(typedPhrase(failed)).length > 0) {
     const { replyWithPeriod } = await import("./period.ts");
     const asPhrase = async () => (await tryParts()) ?? tryPhrase();
@@ -95,6 +98,7 @@ export const wouldBeMisread = (parsed: Parsed, input: CommandInput): boolean =>
   looksInexact(parsed) ||
   findQuotedSearch(parsed) !== null ||
   hasPeriodWords(parsed) ||
+  hasEndDateWords(parsed) ||
   hasStopWords(parsed, input) ||
   findSkippedWords(input.text).length > 0;
 

@@ -2,7 +2,9 @@
 
 import { isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
 import { dayMs, hourMs } from "../../../core/time/duration.ts";
+import { readEndTime } from "../../../core/time/end-time.ts";
 import { localToTimestamp } from "../../../core/time/local-time.ts";
+import { parseNamedDays } from "../../../core/time/named-days.ts";
 import { toZonedTime } from "../../../core/time/zone.ts";
 import type { SettleContext } from "../../../core/verbs/action.ts";
 import type { TypedArgs } from "../../../core/verbs/context.ts";
@@ -115,8 +117,11 @@ const clockTime = /^([01]?\d|2[0-3]):([0-5]\d)$/;
 const localMoment = /^(\d{4})-(\d{2})-(\d{2})(?:T([01]\d|2[0-3]):([0-5]\d)(?::[0-5]\d)?)?$/;
 const exactMoment = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(?::\d{2}(?:\.\d{1,3})?)?(?:Z|[+-]\d{2}:\d{2})$/;
 
-/** `18:00` means the next such time in the requester's zone. A date without an offset is in that zone too. */
+/** `18:00` means the next such time in the requester's zone. A date without an offset is in that zone too, as is “tomorrow 9am”. */
 function parseUntil(text: string, { now, zone }: SettleContext): number | Refusal {
+  // `Date` would turn 30 February into a day of March.
+  const days = /^\d{4}-\d\d-\d\d/.test(text) ? parseNamedDays(text.slice(0, 10)) : null;
+  if (isRefusal(days)) return days;
   if (exactMoment.test(text)) {
     const moment = Date.parse(text);
     return Number.isNaN(moment) ? refuseMoment(text) : moment;
@@ -124,7 +129,7 @@ function parseUntil(text: string, { now, zone }: SettleContext): number | Refusa
   const clock = clockTime.exec(text);
   if (clock !== null) return nextOccurrence(Number(clock[1]) * 60 + Number(clock[2]), now, zone) ?? refuseMoment(text);
   const local = localMoment.exec(text);
-  if (local === null) return refuseMoment(text);
+  if (local === null) return readEndTime(text, { now, zone }) ?? refuseMoment(text);
   const [year, month, day, hour, minute] = local.slice(1).map((part) => Number(part ?? 0));
   const date = { year: year ?? 0, month: month ?? 0, day: day ?? 0 };
   return localToTimestamp(date, (hour ?? 0) * 60 + (minute ?? 0), zone) ?? refuseMoment(text);
@@ -142,7 +147,7 @@ function refuseMoment(text: string): Refusal {
   return refuse(
     "bad-argument",
     `“${text}” is not a valid time.`,
-    "Write it like 18:00 or 2026-11-24T08:00 (your time zone), or 2026-11-24T08:00Z.",
+    "Write it like 18:00 or 2026-11-24T08:00 (your time zone), or 2026-11-24T08:00Z. “tomorrow 9am” works too.",
   );
 }
 

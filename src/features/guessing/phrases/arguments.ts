@@ -1,6 +1,7 @@
 // Fills a verb's parameters with the values of a phrase, according to each parameter's usage text.
 
 import { isRefusal } from "../../../core/refusal.ts";
+import { stem } from "../../../core/text/stem.ts";
 import type { Param } from "../../../core/verbs/params.ts";
 import { isOpenValue } from "../values/open-values.ts";
 import { readAuditFilter, readAuditRole, readCsvWish } from "./audit-arguments.ts";
@@ -50,8 +51,26 @@ const readContainer: Reader = (input) => {
 
 const readBranch: Reader = ({ words }) => toArgument(words.find(({ text }) => /^(?:main|master)$/.test(text)));
 
+/** In “need the logs of shop”, the “I” is left out. */
 const readPerson: Reader = (input) =>
-  firstOfKind("PERSON")(input) ?? (hasWord(input, /^(?:i|me|my|mine)$/) ? ["me"] : undefined);
+  firstOfKind("PERSON")(input) ??
+  (hasWord(input, /^(?:i|me|my|mine)$/) || (input.words[0]?.from === 0 && input.words[0].text === "need")
+    ? ["me"]
+    : undefined);
+
+/** “Access to the logs” is the role `read-logs`, if only one role reads what the phrase names. No role that writes is guessed. */
+const readRole: Reader = ({ words, roles = [] }) => {
+  const typed = words.find(({ text }) => /^[a-z]+(?:-[a-z]+)+$/.test(text) && text !== "read-only");
+  if (typed !== undefined) return toArgument(typed);
+  if (words.some(({ text }) => /^(?:write|admin|full|edit|delete|exec|not|no|except|without|and)$/.test(text)))
+    return undefined;
+  const [only, other] = roles.flatMap((role): Argument[] => {
+    const [, subject] = /^(?:read|view)-([a-z]+)$/.exec(role) ?? [];
+    const word = subject && words.find((one) => one.stem === stem(subject));
+    return word ? [[role, word]] : [];
+  });
+  return other === undefined ? only : undefined;
+};
 
 const readScope: Reader = (input) => {
   const { named } = input;
@@ -132,8 +151,7 @@ const readers: Readonly<Record<string, Reader>> = {
   "P0..P3": firstOfKind("SEVERITY"),
   PERSON: readPerson,
   "@PERSON": firstOfKind("PERSON"),
-  ROLE: (input) =>
-    toArgument(input.words.find(({ text }) => /^[a-z]+(?:-[a-z]+)+$/.test(text) && text !== "read-only")),
+  ROLE: readRole,
   FILE: firstOfKind("FILE"),
   BRANCH: readBranch,
   REF: readBranch,

@@ -14,6 +14,7 @@ export interface Phrase extends Sentence {
   readonly mentions: readonly Mention[];
   readonly imagesOf: (name: KnownName) => readonly string[];
   readonly levelVariables?: ReadonlyMap<string, LevelVariable> | undefined;
+  readonly roles?: readonly string[] | undefined;
   readonly isKnownWord: (word: Word) => boolean;
 }
 

@@ -12,6 +12,7 @@ export interface PhraseInput {
   /** The images that the target runs now. */
   readonly images: readonly string[];
   readonly levelVariable?: LevelVariable | undefined;
+  readonly roles?: readonly string[] | undefined;
 }
 
 /** The text for a parameter, and the words that it explains. With "" as the text, the verb's form asks for it. */

@@ -34,12 +34,15 @@ const maxPeople = 12;
 const nonNamePattern =
   /^(?:me|my|myself|i|a|an|the|some|to|in|on|for|into|access|permissions?|rights|temporary|read|write|admin|full|logs?|debug|kubectl|\w+-[\w-]+|)$/;
 
-/** Returns the name in “give ben access”. Without a mention, the grant would go to the person who typed it. */
+/**
+ * Returns the name in “give ben access”. Without a mention, the grant would go to the person who typed it.
+ * A delegation counts only if it has a length, as its form would lose that too.
+ */
 export function findUnmentionedGrantee(
   scanned: ScannedSentence,
   segments: readonly Segment[],
   context: PhraseContext,
-): string | null {
+): { readonly said: string; readonly verb: string } | null {
   const { words, text } = scanned;
   const isForSelf = /\b(?:give|grant|let) me\b|\bgimme\b/i.test(text);
   const names = words.filter((word, index) => {
@@ -50,15 +53,17 @@ export function findUnmentionedGrantee(
     return (
       (/^(?:give|grant|allow|let)$/.test(lead) && word.text !== "us") ||
       /^(?:needs|wants|requires)$/.test(after) ||
+      (isUnknown && (/^(?:covers|approves|handles)$/.test(after) || (before === "to" && /approvals/i.test(text)))) ||
       (!isForSelf && (isUnknown || /^(?:him|her|them)$/.test(word.text)) && /^(?:for|get|can|could)$/.test(before))
     );
   });
-  const name = names.slice(0, 3).find((word) => {
+  const found = names.slice(0, 3).flatMap((word) => {
     const segmentWords = segments.find((segment) => segment.words.includes(word))?.words ?? words;
     const asMention = (from = 0, to = text.length) => `${text.slice(from, word.from)}@U000${text.slice(word.to, to)}`;
-    return [asMention(), asMention(segmentWords[0]?.from, segmentWords.at(-1)?.to)].some((sentence) =>
-      understand(sentence, context).commands[0]?.startsWith("grant "),
-    );
+    return [asMention(), asMention(segmentWords[0]?.from, segmentWords.at(-1)?.to)].flatMap((sentence) => {
+      const [verb] = /^grant(?= )|^delegate(?= @U000 for )/.exec(understand(sentence, context).commands[0] ?? "") ?? [];
+      return verb === undefined ? [] : [{ said: word.typed, verb }];
+    });
   });
-  return name?.typed ?? null;
+  return found[0] ?? null;
 }

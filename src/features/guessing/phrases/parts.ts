@@ -4,6 +4,7 @@ import { findException } from "../../../dispatch/parse/extra-words.ts";
 import { isOnlyTimeOrCondition } from "../../../dispatch/parse/reason-time.ts";
 import { findTimes, type TimePhrase } from "../../../dispatch/parse/times.ts";
 import { isRetracted } from "./asks-for-change.ts";
+import { readFixedForm } from "./fixed-forms.ts";
 import { type SplitLine, splitLine } from "./line.ts";
 import { auditPerPerson, findUnmentionedGrantee } from "./named-people.ts";
 import { withPlainWording } from "./plain-wording.ts";
@@ -32,14 +33,15 @@ export type Parts =
   | { readonly kind: "unpaired" }
   /** A change to everything except something. */
   | { readonly kind: "exception"; readonly said: string }
-  /** Access for somebody who is named without a mention. */
-  | { readonly kind: "plain-name"; readonly said: string };
+  /** Access for, or a delegation to, somebody who is named without a mention. */
+  | { readonly kind: "plain-name"; readonly said: string; readonly verb: string };
 
 /** Each segment is read several times. A longer sentence is read once, and the rest of it is reported as left out. */
 const maxSegments = 20;
 
 /** Returns null for a sentence that is a single immediate command, or no command. */
 export function readParts(typed: string, context: PhraseContext): Parts | null {
+  if (readFixedForm(typed, context, (text) => understand(text, context)) !== null) return null;
   const phrase = withPlainWording(typed);
   const parts = (text: string): Parts | null => readAllParts(text, context);
   return readPartsWithPeriod(phrase, context, { parts, whole: (text) => understand(text, context) });
@@ -65,7 +67,7 @@ function splitPhrase(phrase: string, context: PhraseContext, allowsSingle: boole
   const scanned = scanAll(text, context);
   const segments = splitSegments(scanned);
   const grantee = findUnmentionedGrantee(scanned, segments, context);
-  if (grantee !== null) return { kind: "plain-name", said: grantee };
+  if (grantee !== null) return { kind: "plain-name", ...grantee };
   // The times stay in the text, as the period of each audit.
   const audits = auditPerPerson(waits.length === 0 ? scanned : scanAll(phrase, context), context);
   if (audits.length > 0) return { kind: "parts", parts: audits, leftOut: [], isOrdered: false };

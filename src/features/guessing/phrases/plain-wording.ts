@@ -32,9 +32,22 @@ const withDryRun = (text: string): string =>
     return verb === undefined ? question : `simulate ${verb}${rest}`;
   });
 
+const sizeAfterRemark =
+  /^(?:the )?([\w-]+) ((?:is|keeps|needs|got|gets|ran|runs|was) [\w -]+)[,;.] (?:so |please |let's )?(?:make it|(?:bump|raise|set|increase) it to) ([\d.]+ ?[mg]i?b?)(?:,? please)?[.!]?( *)$/i;
+
+/** In “cart keeps getting OOM killed, make it 768Mi”, the remark says what “it” is. It must name nothing but memory. */
+function withMemoryLimit(text: string): string {
+  const [, name, remark = "", size, space] = sizeAfterRemark.exec(text) ?? [];
+  const isMemory = /\b(?:oom\w*|memory|ram)\b/i.test(remark);
+  const saysMore = /\b(?:not|no|never|in|on|at|by|for|and|but|if|when|cpu|disk|volume|heap|request\w*)\b/i.test(remark);
+  return isMemory && !saysMore ? `set the memory limit of ${name} to ${size}${space}` : text;
+}
+
 /** The reason and quoted text stay as typed. */
 export function withPlainWording(text: string): string {
   const end = /\bbecause\b|"/i.exec(text)?.index ?? text.length;
-  const start = withDryRun(text.slice(0, end)).replace(courtesy, "please").replace(limitToPlace, "");
+  const start = withMemoryLimit(withDryRun(text.slice(0, end)))
+    .replace(courtesy, "please")
+    .replace(limitToPlace, "");
   return start.replace(/\b(?:double|triple)[- ](?=check\b)/gi, "") + text.slice(end);
 }

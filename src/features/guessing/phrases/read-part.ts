@@ -8,6 +8,7 @@ import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
 import { findTimes, type TimePhrase, withoutTimes } from "../../../dispatch/parse/times.ts";
 import { tokenize } from "../../../dispatch/parse/tokens.ts";
 import { translate } from "../../../dispatch/parse/tools/translate.ts";
+import type { EndDate } from "../end-date.ts";
 import { type PhraseContext, understand } from "./understand.ts";
 
 export interface Command {
@@ -24,6 +25,10 @@ export interface Part extends Command {
   readonly said: string;
   /** The times and conditions that delay it. Empty if it is meant to run at once. */
   readonly waitsFor: readonly TimePhrase[];
+  /** The date that the command's length stands for. */
+  readonly endDate?: EndDate;
+  /** The less likely commands, such as that for a workload of the same name. */
+  readonly alternatives?: readonly Parsed[];
 }
 
 export function readPart(text: string, context: PhraseContext): Command | null {
@@ -63,7 +68,7 @@ function readCommand(spaced: string, context: PhraseContext): Command | null {
   return prefersExact ? exact : guessed;
 }
 
-function parseExact(text: string, { verbs, names }: PhraseContext): Command | null {
+export function parseExact(text: string, { verbs, names }: PhraseContext): Command | null {
   const words = tokenize(text);
   const translated = isRefusal(words) ? null : translate(words, verbs);
   // Another tool's line counts only if nothing of it is lost.

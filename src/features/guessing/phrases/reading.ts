@@ -78,6 +78,7 @@ function toReading(candidate: Candidate): Reading | null {
     named,
     images: named.known === null ? [] : phrase.imagesOf(named.known),
     levelVariable: phrase.levelVariables?.get(named.known?.name ?? ""),
+    roles: phrase.roles,
     words: argumentTokens(candidate).filter((word) => !nameTokens.includes(word)),
   });
   const explained = [...cues, ...nameTokens, ...values.words];
@@ -189,7 +190,11 @@ function formatCommand(
     ...dropAfterGap(action.params, typed),
     ...(isEverywhere && !isClusterWide ? { allNamespaces: "" } : {}),
   };
-  const takesReason = action.kind === "change" || Object.values(action.params).some(({ usage }) => usage === "REASON");
+  const takesReason =
+    action.kind === "change" ||
+    Object.entries(action.params).some(
+      ([key, { usage }]) => usage === "REASON" || (usage.endsWith(" REASON") && key in all),
+    );
   const reason = takesReason && phrase.reason !== null ? ` because ${phrase.reason}` : "";
   const command = `${commandText(action, all, { place: named })} ${phrase.flags}`.trim() + reason;
   const parsed = parse(escapedText(command), phrase.verbs);

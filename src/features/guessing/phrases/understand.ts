@@ -4,6 +4,7 @@ import type { Verbs } from "../../../dispatch/parse/parsed.ts";
 import type { KnownName } from "../names/name.ts";
 import type { Phrase } from "./candidate.ts";
 import { readConnectionQuestion } from "./connection.ts";
+import { readFixedForm } from "./fixed-forms.ts";
 import { findMentions, isExcepted } from "./mentions.ts";
 import { withPeople } from "./people.ts";
 import { withPlainWording } from "./plain-wording.ts";
@@ -67,6 +68,8 @@ export interface PhraseContext {
   readonly imagesOf: (name: KnownName) => readonly string[];
   /** By the name of the workload. */
   readonly levelVariables?: Phrase["levelVariables"];
+  /** The names of the roles for temporary access. */
+  readonly roles?: readonly string[];
   /** False for a verb whose outside system is not configured. */
   readonly isOffered: (verb: string) => boolean;
   /** The text is one part of a longer sentence. */
@@ -74,6 +77,11 @@ export interface PhraseContext {
 }
 
 export function understand(typed: string, context: PhraseContext): Understood {
+  const form = readFixedForm(typed, context, (part) => understandWords(part, context));
+  if (form !== null) {
+    const { command, isChange } = form;
+    return { ...noMatch, ...plainQuestion, commands: [command], leftOut: [[]], isChange, cues: command.split(" ", 1) };
+  }
   const text = withPlainWording(typed);
   const read = (sentence: string): Understood => understandWords(sentence, context);
   const withPeriod = understandWithPeriod(text, context, read);
@@ -145,9 +153,9 @@ export function scan(
 
 /** Returns the readings, best first, with each command once. A wish for a change has none that only reads. */
 function rankReadings(text: string, context: PhraseContext): { readings: readonly Reading[]; wish: UnmetWish | null } {
-  const { verbs, imagesOf, levelVariables, isOffered } = context;
+  const { verbs, imagesOf, levelVariables, roles, isOffered } = context;
   const sentence = readSentence(text);
-  const phrase = { ...sentence, ...scan(sentence.words, context), verbs, imagesOf, levelVariables };
+  const phrase = { ...sentence, ...scan(sentence.words, context), verbs, imagesOf, levelVariables, roles };
   const included = phrase.mentions.filter(({ isExcluded }) => !isExcluded);
   const wished = findWish(phrase, cachedSampleIndex(verbs).isForeignWord);
   const way = wished && findWay(wished);
