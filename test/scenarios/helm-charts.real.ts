@@ -80,7 +80,7 @@ test("upgrades of a chart with subcharts", async (t) => {
     assert.ok(card.includes(`chart store 1.0.0 from registry, ${first.digest}`), card);
     assert.match(card, /A checksum annotation changes with any upgrade/);
     assert.match(card, /hook pre-upgrade: \S+configmap\/shop-schema/);
-    assert.match(card, /containers\["?storefront"?\]/);
+    assert.match(card, /storefront MODE=fast \(was slow\)/);
     const sizes = await there(
       "get",
       "configmaps",
