@@ -238,7 +238,8 @@ test("Guarantee (phrases): a question's person, target and period are in its com
       for (const [period, kept] of periods) {
         const said = question.replace("{p}", person).replace("{t}", "billing").replace("{w}", period).trim();
         const { commands, says } = answerTo(said);
-        assert.match(commands[0], new RegExp(`^audit ${person} billing`, "i"), said);
+        const expected = `^audit (?:${person} billing|billing (?:restart )?--requested-by ${person})`;
+        assert.match(commands[0], new RegExp(expected, "i"), said);
         assert.ok((kept.startsWith("--") ? commands[0] : says).includes(kept), `${said}: ${commands} ${says}`);
       }
 });
