@@ -27,14 +27,20 @@ test("Guarantee (phrases): a total or a revision is worked out only from what th
   }
 });
 
-test("everyday.tsv: at least 95 % get the right command first, and none gets a wrong change", async (t) => {
-  const rows = readTable(new URL("everyday.tsv", import.meta.url));
-  const judged = { right: [], missed: [], "wrong change": [] };
-  for (const row of rows) {
-    const outcome = await outcomeOf(testEnv, row.phrase);
-    judged[judge(row, outcome)].push(`${row.phrase} → ${outcome.how}: ${outcome.commands.join("; ")}`);
-  }
+const rows = readTable(new URL("everyday.tsv", import.meta.url));
+const judged = { right: [], missed: [], "wrong change": [] };
+const rowsPerTest = 100;
+
+for (let from = 0; from < rows.length; from += rowsPerTest)
+  test(`everyday.tsv from row ${from + 1}: no phrase gets a wrong change`, async () => {
+    for (const row of rows.slice(from, from + rowsPerTest)) {
+      const outcome = await outcomeOf(testEnv, row.phrase);
+      judged[judge(row, outcome)].push(`${row.phrase} → ${outcome.how}: ${outcome.commands.join("; ")}`);
+    }
+    assert.deepEqual(judged["wrong change"].splice(0), []);
+  });
+
+test("everyday.tsv: at least 95 % get the right command first", (t) => {
   t.diagnostic(`${judged.right.length} of ${rows.length} are right. Missed:\n${judged.missed.join("\n")}`);
-  assert.deepEqual(judged["wrong change"], []);
   assert.ok(judged.right.length >= 0.95 * rows.length);
 });
