@@ -3,11 +3,13 @@
 import type { Feature } from "../../dispatch/feature.ts";
 import { findTimes } from "../../dispatch/parse/times.ts";
 import { converse } from "./conversation/converse.ts";
+import { shareConversations } from "./conversation/memory.ts";
 import { rememberRead } from "./conversation/remember.ts";
 import { reread, wouldBeMisread } from "./reread.ts";
 
 export const guessingFeature: Feature = {
   name: "guessing",
+  run: ({ deps }, signal) => shareConversations(deps, signal),
   afterRead: rememberRead,
   guessing: {
     converse,

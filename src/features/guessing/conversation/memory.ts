@@ -29,7 +29,6 @@ interface Update {
 interface Memory {
   readonly conversations: BoundedMap<string, Conversation>;
   readonly unwritten: Update[];
-  isWriteScheduled: boolean;
   writing: Promise<void>;
 }
 
@@ -41,7 +40,6 @@ function memoryFor(store: Store): Memory {
   const memory: Memory = {
     conversations: new BoundedMap(maxConversations),
     unwritten: [],
-    isWriteScheduled: false,
     writing: Promise.resolve(),
   };
   memories.set(store, memory);
@@ -85,7 +83,6 @@ function add(deps: MemoryDeps, update: Update): void {
   const memory = memoryFor(deps.store);
   if (hasReplicas(deps)) {
     if (memory.unwritten.push(update) > maxConversations) memory.unwritten.shift();
-    if (!memory.isWriteScheduled) void writeLater(deps, memory);
     return;
   }
   const after = updated(memory.conversations.get(update.id) ?? null, update);
@@ -95,12 +92,13 @@ function add(deps: MemoryDeps, update: Update): void {
 /** Collects lines for a moment, so that a storm of reads does not cost a transaction each. Nobody reads and types faster. */
 const writeDelayMs = 500;
 
-async function writeLater(deps: MemoryDeps, memory: Memory): Promise<void> {
-  memory.isWriteScheduled = true;
-  await deps.clock.wait(writeDelayMs);
-  await flush(deps, memory);
-  memory.isWriteScheduled = false;
-  if (memory.unwritten.length > 0) void writeLater(deps, memory);
+/** Stores the lines for the other replicas, and the last ones when the bot stops. */
+export async function shareConversations(deps: MemoryDeps, signal: AbortSignal): Promise<void> {
+  if (!hasReplicas(deps)) return;
+  do {
+    await deps.clock.wait(writeDelayMs, signal);
+    await flush(deps, memoryFor(deps.store));
+  } while (!signal.aborted);
 }
 
 /** One transaction at a time, in the order of the lines. */

@@ -1,11 +1,11 @@
 // Tests what “it” stands for, and for whom, on two clusters that have the same names.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { verbs as realVerbs } from "../../../../src/commands/index.ts";
 import { minuteMs } from "../../../../src/core/time/duration.ts";
 import { handle, replyAs } from "../../../../src/dispatch/handle.ts";
 import { parse } from "../../../../src/dispatch/parse/parse.ts";
+import { shareConversations } from "../../../../src/features/guessing/conversation/memory.ts";
 import { makePerson, makeRule, start } from "../../../approvals/make.ts";
 import { clustersOf } from "../../../dispatch/clusters.ts";
 import { fakeHandling, inputOf, person } from "../../../dispatch/fake-handling.ts";
@@ -23,7 +23,7 @@ const verbs = new Map(
 );
 
 /** A change that got as far as its plan would be refused as “planned”. */
-function startConversation({ more = [], rules = undefined, store = {}, wait = undefined } = {}) {
+function startConversation({ more = [], rules = undefined, store = {} } = {}) {
   const base = fakeHandling(rules);
   const clusters = clustersOf(
     { cluster: "east", namespaces: ["shop"], objects: [...objects, ...more], isDefault: true },
@@ -42,7 +42,7 @@ function startConversation({ more = [], rules = undefined, store = {}, wait = un
     ...base.deps,
     clusters,
     verbs,
-    clock: { ...base.deps.clock, now: () => time.now, ...(wait && { wait }) },
+    clock: { ...base.deps.clock, now: () => time.now },
     store: { ...base.deps.store, ...store },
     checkChangesAllowed: () => ({ kind: "refusal", code: "halted", message: "planned", hint: "" }),
   };
@@ -54,7 +54,9 @@ function startConversation({ more = [], rules = undefined, store = {}, wait = un
     if (kind !== "refusal") return kind === "message" ? `ran ${ran ?? text}` : kind;
     return refusal.choices?.map(({ command }) => `[${command}]`).join(" ") || refusal.message;
   };
-  return { handling, time, say, reply };
+  /** One round of the background work that stores the lines. */
+  const share = () => shareConversations({ ...deps, clock: { wait: async () => {} } }, AbortSignal.abort());
+  return { handling, time, say, reply, share };
 }
 
 const unknown = /^The bot can't tell what/;
@@ -156,11 +158,11 @@ test("Guarantee (conversation): a replica knows the last target that another rep
   const rows = new Map();
   const conversations = { get: async (id) => rows.get(id) ?? null, put: async (row) => void rows.set(row.id, row) };
   const store = { exclusive: false, conversations, transact: (work) => work({ conversations }) };
-  const replica = { store, wait: async () => {} };
-  const [first, second] = [startConversation(replica), startConversation(replica)];
+  const [first, second] = [startConversation({ store }), startConversation({ store })];
   await first.say("status east:cart");
+  await first.share();
   await second.say("status west:web");
-  await nextTurn();
+  await second.share();
   assert.equal(await first.say("restart it"), `[restart ${web}]`);
 });
 
@@ -172,15 +174,12 @@ test("with replicas, reads that come together cost one transaction, and none of 
     transactions += 1;
     await work({ conversations });
   };
-  const delay = Promise.withResolvers();
-  const { say } = startConversation({
+  const { say, share } = startConversation({
     store: { exclusive: false, conversations, transact },
-    wait: () => delay.promise,
   });
   for (const target of ["east:cart", "west:cart", "east:web", "west:web"]) await say(`status ${target}`);
   assert.equal(transactions, 0);
-  delay.resolve();
-  await nextTurn();
+  await share();
   assert.equal(transactions, 1);
   assert.equal(await say("restart it"), `[restart ${web}]`);
 });
