@@ -1,7 +1,7 @@
 // Normalises the arguments of `freeze`, such as “production for 2h” or “--until 18:00”.
 
 import { isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
-import { dayMs, hourMs } from "../../../core/time/duration.ts";
+import { dayMs, hourMs, parseDuration } from "../../../core/time/duration.ts";
 import { readEndTime } from "../../../core/time/end-time.ts";
 import { localToTimestamp } from "../../../core/time/local-time.ts";
 import { parseNamedDays } from "../../../core/time/named-days.ts";
@@ -26,7 +26,7 @@ export function normalizeFreezeArgs(args: TypedArgs, context: SettleContext): Ty
     .filter((word) => word !== "")
     .map(normalizeEverything);
   const forIndex = words.findIndex((word) => word.toLowerCase() === "for");
-  const duration = forIndex === -1 ? null : words.slice(forIndex + 1).join("");
+  const duration = forIndex === -1 ? null : words.slice(forIndex + 1).join(" ");
   if (duration !== null && args.until !== undefined)
     return withFixes(
       [{ until: null }, { scope: words.slice(0, forIndex).join(" ") }],
@@ -98,7 +98,8 @@ export function checkFreezeWindow({ from, until }: { from: number; until: number
 
 function endFromDuration(duration: string | null, { now }: SettleContext): number | Refusal {
   if (duration === null) return now + defaultDurationMs;
-  const ms = readDuration(duration);
+  // `1h 30m` is one length. A refusal quotes the words as they were typed.
+  const ms = parseDuration(duration.replaceAll(" ", "")) ?? readDuration(duration);
   return isRefusal(ms) ? ms : now + ms;
 }
 
