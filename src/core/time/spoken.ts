@@ -45,7 +45,11 @@ const fractions: readonly (readonly [string, number])[] = [
   ["a half", 0.5],
   ["half", 0.5],
   ["a quarter of an", 0.25],
+  ["quarter of an", 0.25],
+  ["three quarters of an", 0.75],
   ["a couple of", 2],
+  ["a couple", 2],
+  ["couple of", 2],
   ["an", 1],
   ["a", 1],
 ];

@@ -40,7 +40,7 @@ const day = anyOf(
 );
 const amount = r`(?:\d[\d.-]*|${hourWord}|[a-z]+teen|(?:twen|thir|for|fif|six|nine)ty(?:-\w+)?|an?|few|couple)`;
 const unit = "(?:s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?|w|weeks?|months?|years?)";
-const length = r`(?:(?:${amount}|\d+[dhm]|hours?|and|of|half|quarter|about|like|another|or) )*(?:\d[\d.hd-]*)?${unit}(?: and a half)?`;
+const length = r`(?:(?:${amount}|\d+[dhm]|hours?|and|of|half|quarters?|about|like|another|or) )*(?:\d[\d.hd-]*)?${unit}(?: and a half)?`;
 const shortLength = `(?:half an|(?:a )?${amount}) ?${unit}`;
 /** Each word matches in one way only: with two, the search would double with each day of a list. */
 const days = `(?:(?:${fullDay}|mon|tue|wed|thur?|fri|sat|sun)s?|weekdays?|weekends?)`;
