@@ -17,6 +17,7 @@ export const approvalPhrases: PhraseTable = {
       samples: [
         "approve|deny|reject|decline|sign_off !who|REQUEST",
         "waiting|pending|outstanding|open approval|requests|me|sign_off|review",
+        "blocked_on_me|am_i_blocking|am_i_holding",
         "needs_my|need_my approval|review|vote",
         "for_me|i|left to_review|to_approve !who|access|REQUEST",
         "what|anything need|needs approve|approval|sign_off|review|me|thumbs_up|vote|signature",
@@ -78,7 +79,7 @@ export const approvalPhrases: PhraseTable = {
     synonyms: "remind nudge chase poke",
     samples: ["ping|call|page|notify approvers|approver"],
   },
-  output: { samples: ["output|stdout|stderr REQUEST"] },
+  output: { samples: ["output|stdout|stderr|print REQUEST"] },
   "policy apply": { samples: ["apply|reload|activate policy"], context: "changed" },
   "can-i": { samples: ["can-i"] },
   whoami: {
@@ -97,11 +98,12 @@ export const approvalPhrases: PhraseTable = {
     ],
   },
   grants: {
-    context: "temporary active expire NAMESPACE CLUSTER long left",
+    context: "temporary elevated active expire NAMESPACE CLUSTER long left",
     samples: [
       "grants",
       "who has|have|got|is_granted access|read-logs",
       "do_i have read-logs",
+      "does PERSON have access|grant",
       "what|which|do|when|how_long|show|list my|i access",
       "my_access",
       "active|temporary|current access|grants",
@@ -117,6 +119,7 @@ export const approvalPhrases: PhraseTable = {
       "grant !REQUEST",
       "give|let PERSON|me into|in|read",
       "give|get|have|need|want|hook_me_up read-logs",
+      "give|need|want|hook role DURATION",
       "read-logs DURATION",
       "access me|please|DURATION|CLUSTER|NAMESPACE",
       "elevate|sudo",
@@ -130,11 +133,12 @@ export const approvalPhrases: PhraseTable = {
       "need|want|give|add my_access|my_grant DURATION",
       "need|give|add|have REQUEST DURATION",
     ],
+    statements: ["another_DURATION REQUEST"],
   },
   revoke: {
     context: "access grant temporary PERSON",
     samples: ["revoke", "REMOVE|cut_off|take_away|give_back|give_up|hand_back access|grant", "take access away"],
-    statements: ["i done|finished access|grant|REQUEST"],
+    statements: ["i done|finished access|grant|REQUEST", "do_not_need access|grant any_more|anymore|any_longer"],
   },
   shorten: { synonyms: "shorten", samples: ["cut|reduce REQUEST DURATION"], context: "request grant access" },
   kubeconfig: { synonyms: "kubeconfig", context: "send download" },
@@ -145,7 +149,7 @@ export const approvalPhrases: PhraseTable = {
       "freezes|frozen|freeze",
       "can|may|ok|safe|allowed deploy|ship|release",
       `${deploys} blocked|allowed|locked`,
-      "is|who|why locked WORKLOAD|ROLLOUT",
+      "is|who|why locked WORKLOAD|ROLLOUT|NAMESPACE|CLUSTER",
     ],
   },
   halt: [
@@ -157,10 +161,18 @@ export const approvalPhrases: PhraseTable = {
         "stop|pause|disable|block|halt bot|everything",
       ],
     },
-    { args: "agents", context: "ai", samples: ["stop|pause|disable|block|halt agents"] },
+    {
+      args: "agents",
+      context: "ai",
+      samples: ["stop|pause|disable|block|halt agents", "lock|cut|shut agents out|off"],
+    },
   ],
   unhalt: [
-    { synonyms: "unhalt", samples: ["REMOVE halt|emergency_stop", "resume|enable|unpause|unblock bot"] },
+    {
+      synonyms: "unhalt",
+      samples: ["REMOVE halt|emergency_stop", "resume|enable|unpause|unblock bot"],
+      statements: ["halt can_come_off|can_go|can_be_lifted"],
+    },
     { args: "agents", samples: ["resume|enable|allow|unblock agents"] },
   ],
   freeze: {
@@ -198,13 +210,13 @@ export const approvalPhrases: PhraseTable = {
       "pager",
     ],
   },
-  delegations: { synonyms: "delegations delegates", samples: ["who approve|approving|covering for"] },
+  delegations: { synonyms: "delegations delegates", samples: ["who approve|approving|covering for|behalf"] },
   login: {
     synonyms: "signin authenticate reauthenticate",
     samples: ["sign|log me in", "sign_in|log_in", "refresh my groups", "link account"],
   },
   logout: { synonyms: "signout logoff", samples: ["sign|log me out", "sign_out|log_out"] },
-  unlink: { samples: ["sign|log PERSON out"] },
+  unlink: { samples: ["sign|log PERSON out", "kill|end|revoke PERSON sign-in|login"] },
   delegate: {
     context: "approvals approval behalf place",
     samples: ["delegate", "let|have PERSON approve", "hand|give approvals PERSON", "let approve_for_me"],
@@ -246,7 +258,11 @@ export const approvalPhrases: PhraseTable = {
     {
       args: "verify",
       context: "log audit confirm chain",
-      samples: ["audit verify|tampered|intact|integrity", "audit log|trail verify|tampered|intact|integrity"],
+      samples: [
+        "audit verify|tampered|intact|integrity",
+        "audit log|trail verify|tampered|intact|integrity",
+        "tampered log|records",
+      ],
     },
   ],
   "access review": { samples: ["access review|reviews"] },

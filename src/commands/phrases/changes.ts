@@ -24,9 +24,11 @@ export const changePhrases: PhraseTable = {
     samples: [
       "roll back",
       "role_back",
-      "go|put|take|bring|get|move|send back_to_NUMBER !POD",
+      "go|put|take|bring|get|move|send back_to_NUMBER|back_on_NUMBER !POD",
       "go_back a_version|one_version|a_release|a_revision",
-      "back_to how_it_was|what_it_was|PREVIOUS",
+      "back_to how_it_was|what_it_was|what_we_had|whatever_we_had|PREVIOUS",
+      "ctrl-z NAME",
+      `${service} back_to_VERSION`,
       "undo NAME|it",
       "back_out NAME",
       `undo|back_out|unship|yank|yeet|pull|reverse ${deploy}`,
@@ -93,9 +95,11 @@ export const changePhrases: PhraseTable = {
       `let|allow ${service} scale|autoscale|grow|go up_to_NUMBER`,
       `let|allow ${service} scale|autoscale|shrink|go down_to_NUMBER`,
       `keep ${service} above_NUMBER POD`,
+      `keep ${service} min_NUMBER max_NUMBER`,
       `cap ${service} NUMBER !${resource}`,
     ],
     statements: [
+      `hpa_min_NUMBER|hpa_max_NUMBER ${service} !is|at|reached|hit`,
       `should|must never|not go|drop|scale below|above|beyond NUMBER ${service} !${resource}`,
       `never_let|do_not_let ${service} go|drop|fall|scale below|under|above|beyond NUMBER !${resource}`,
     ],
@@ -106,6 +110,7 @@ export const changePhrases: PhraseTable = {
     samples: [
       `expand|grow|enlarge|extend|increase|resize|bump|raise|add|double|triple ${volume}`,
       `give|need|want|make more|bigger|larger|extra|SIZE|STEP ${volume}`,
+      `make ${volume} twice_as_big|twice_as_large`,
       `expand|enlarge NAME SIZE|STEP|PERCENT !${resource}`,
       "grow|extend|resize NAME SIZE !memory",
     ],
@@ -120,7 +125,7 @@ export const changePhrases: PhraseTable = {
       "set|add|put|export|override|need|want PAIR !image|tag|label|annotation|limit|request|config|configmap|cm",
       "set|change|raise|lower|increase|reduce|switch|bump|put|turn|drop|crank log_level|loglevel|log-level|logging_level",
       "set|change|switch VARIABLE info",
-      "make|set|put|switch debug|verbose|trace level|logging",
+      "make|set|put|switch|crank|bump debug|verbose|trace level|logging",
       "enable|turn_on|disable|turn_off debug_logging|debug_logs|verbose_logging",
     ],
   },
@@ -146,7 +151,7 @@ export const changePhrases: PhraseTable = {
   "set config": {
     context: "key value entry setting",
     samples: [
-      "set|change|update|edit|patch configmap|config_map|cm",
+      "set|change|update|edit|patch|put configmap|config_map|cm",
       "set|change|update|edit config|configuration key|value|entry",
     ],
   },
@@ -157,7 +162,9 @@ export const changePhrases: PhraseTable = {
       "START|rerun|retry|redo|restart|regenerate|resubmit CRONJOB",
       "give CRONJOB another_go|another_try|another_shot",
       "START|rerun cronjob|cron_job|cron",
+      "try CRONJOB again",
     ],
+    statements: ["CRONJOB can_have|may_have another_go|another_try"],
   },
   // A command in a pod is never guessed.
   exec: {},
@@ -170,13 +177,16 @@ export const changePhrases: PhraseTable = {
       "put on_hold",
       "suspend|disable|turn_off|stop CRONJOB",
       "stop|halt WORKLOAD rollout",
+      "keep|stop|prevent CRONJOB from_running|from_starting|from_firing",
     ],
+    statements: ["do_not_let CRONJOB START", "make_sure CRONJOB does_not START"],
   },
   resume: {
     on: "workload rollout cronjob",
     synonyms: "resume unpause",
     context: "rollout deploy release schedule paused",
     samples: ["continue|carry_on|proceed WORKLOAD", "unsuspend|enable|reenable CRONJOB", "turn CRONJOB on"],
+    statements: ["CRONJOB can_go_back|can_run|may_run schedule !not"],
   },
   cordon: {
     synonyms: "cordon",
@@ -188,7 +198,7 @@ export const changePhrases: PhraseTable = {
       "fence|isolate NODE",
       "take|pull NODE out rotation|service|pool",
     ],
-    statements: ["no_new_pods|no_more_pods|no_pods|not_schedule NODE"],
+    statements: ["do_not_put anything_new|new_pods NODE", "no_new_pods|no_more_pods|no_pods|not_schedule NODE"],
   },
   uncordon: {
     synonyms: "uncordon undrain",

@@ -13,7 +13,7 @@ export const deliveryPhrases: PhraseTable = {
     samples: [
       "canary !start|stop|cancel",
       "ROLLOUT rollout|canary|step|weight|progress|analysis|waiting|paused|promoted|aborted|traffic",
-      "ROLLOUT rollout progress|status",
+      "ROLLOUT rollout progress|status|how_far",
     ],
   },
   promote: [
@@ -32,7 +32,7 @@ export const deliveryPhrases: PhraseTable = {
       samples: [
         "promote full|fully|completely|all_the_way|100%",
         "take|push|roll|go|send|ship|move|bump ROLLOUT 100%|all_the_way|fully",
-        "skip steps ROLLOUT",
+        "skip steps|the_rest_of_the_steps ROLLOUT",
         "finish|complete ROLLOUT",
       ],
     },
@@ -73,6 +73,7 @@ export const deliveryPhrases: PhraseTable = {
       "suspend APP",
       "pause|disable|stop|suspend|hold sync|syncing|reconciliation|reconciling|argo|argocd|flux",
       "turn|switch off sync|syncing",
+      "keep argo|argocd|flux off|hands_off|away APP",
     ],
   },
   unsuspend: {
@@ -131,7 +132,12 @@ export const deliveryPhrases: PhraseTable = {
   workflows: [
     {
       context: `${ciContext} runs passing pass status`,
-      samples: [`${ci} !NUMBER|RUNBOOK|dataos|WORKLOAD`, "github actions|runs", "FILE"],
+      samples: [
+        `${ci} !NUMBER|RUNBOOK|dataos|WORKLOAD`,
+        "github actions|runs",
+        "FILE",
+        "is_main|is_master red|green|passing|failing",
+      ],
     },
     {
       args: "--failed",
@@ -164,6 +170,7 @@ export const deliveryPhrases: PhraseTable = {
         "rerun_NUMBER|re_run_NUMBER",
         `rerun|retry ci|build|workflow`,
         `run|try ${ci} again`,
+        `give ${ci} NUMBER another_go|another_try|another_shot|another_whirl`,
       ],
     },
     { args: "--failed", context: ciContext, samples: ["rerun|retry failed_jobs NUMBER"] },

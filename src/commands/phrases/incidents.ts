@@ -22,7 +22,7 @@ export const incidentPhrases: PhraseTable = {
   incidents: {
     on: "workload",
     synonyms: "incidents mttr mtta",
-    samples: ["outages !NAME"],
+    samples: ["outages !NAME", "how_many outages"],
     context: "open active ongoing past going long resolve",
   },
   "incident show": {
@@ -30,7 +30,7 @@ export const incidentPhrases: PhraseTable = {
     samples: [
       "INCIDENT",
       "catch up",
-      "the_incident|this_incident",
+      "the_incident|this_incident !timeline",
       "who_is leading|in_charge|the_lead",
       "up_to_speed",
       "incident status|state|summary",
@@ -50,6 +50,8 @@ export const incidentPhrases: PhraseTable = {
         "i lead|leading|commander|ic|take_command",
         "i take_over commander|lead",
         "i take|taking incident|INCIDENT",
+        "PERSON take_over commander|lead",
+        "handing lead|command to_PERSON",
       ],
     },
     {
@@ -72,6 +74,7 @@ export const incidentPhrases: PhraseTable = {
   "incident update": {
     samples: [
       "tell|update|notify|inform stakeholders|customers|management|support|everyone|everybody",
+      "let stakeholders|customers|management|support|everyone|everybody know",
       "send|post|write|draft update",
       "status_update",
     ],
@@ -120,6 +123,7 @@ export const incidentPhrases: PhraseTable = {
     synonyms: "reopen",
     context: "incident",
     samples: [`reopen ${incident}`, "open INCIDENT again"],
+    statements: [`closed|resolved ${incident} too_early|too_soon`],
   },
   "incident merge": { context: "incident duplicate", samples: ["merge|combine INCIDENT"] },
   "drill start": { samples: ["START|do drill|gameday|game_day"], context: "fire" },

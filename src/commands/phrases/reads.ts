@@ -70,10 +70,11 @@ export const readPhrases: PhraseTable = {
   },
   get: [
     {
-      context: "exist running there many",
-      samples: ["KIND !deploy", "SHOW|what|which KIND"],
+      context: "exist running there many label labelled",
+      samples: ["KIND !deploy|OBJECT", "SHOW|what|which KIND !OBJECT"],
     },
     { args: "pods", synonyms: "ps", samples: ["SHOW|what|which|all pods !WORKLOAD"] },
+    { args: "pods --wide", samples: ["which_node|what_node|which_nodes pods !WORKLOAD|NODE"] },
     { args: "cronjobs", samples: ["cron_jobs|crons|scheduled_jobs !spark", "SHOW|what|which|when cron"] },
     { args: "pvc", samples: ["volumes|volume_claims|disks|storage", "how_big|how_large disk|volume|pvc"] },
     { args: "hpa", samples: ["autoscalers|autoscaling", "what|which min|max|minimum|maximum replicas"] },
@@ -87,6 +88,7 @@ export const readPhrases: PhraseTable = {
         "info|information|about NAME",
         "show|view|see|get|display|print OBJECT",
         "memory|cpu|resource limits|requests",
+        "limits WORKLOAD|ROLLOUT|CRONJOB !rate",
         "env|environment vars|variables",
         "env_of WORKLOAD",
         "restart_policy",
@@ -116,7 +118,7 @@ export const readPhrases: PhraseTable = {
       context: "container restart last",
       samples: [
         "log|output previous|crashed|crash|pre-crash|dead|died",
-        "log|output|print|say before crash|restart|died|die",
+        "log|output|print|say before crash|restart|died|die|exit|killed|fell_over|keeled_over|went_down",
       ],
     },
     {
@@ -136,6 +138,7 @@ export const readPhrases: PhraseTable = {
         "occurrences|mentions",
         "search_for|look_for|find|search QUOTED",
         "search_for|look_for",
+        "logged QUOTED",
         "find|search in WORKLOAD",
         "any|mention log",
       ],
@@ -156,7 +159,7 @@ export const readPhrases: PhraseTable = {
     samples: ["slow|slowest|failed requests|calls|endpoints"],
   },
   events: [
-    { synonyms: "events", samples: ["kubernetes|k8s saying|say"] },
+    { synonyms: "events", samples: ["kubernetes|k8s saying|say|complaining|whining"] },
     { args: "--warnings", samples: ["warning events", "warnings !alert"] },
   ],
   changes: {
@@ -208,6 +211,7 @@ export const readPhrases: PhraseTable = {
       "disk|volume full !NAME",
       "can|could lose|survive|spare|afford node",
       "enough|have|any capacity|headroom !NAME",
+      "enough|have headroom nodes !NAME",
     ],
   },
   history: {
@@ -232,6 +236,7 @@ export const readPhrases: PhraseTable = {
       "version live|running|deployed",
       "version|versions|image|tag",
       "compare versions",
+      "is WORKLOAD|ROLLOUT on_VERSION|at_VERSION|running_VERSION",
     ],
   },
   diff: { samples: ["diff !helm|RELEASE|APP", "preview|compare manifest|yaml"] },
@@ -239,7 +244,11 @@ export const readPhrases: PhraseTable = {
     { args: "delete", samples: ["who can|allowed|able|may|permission delete|remove KIND"], context: "allowed" },
     {
       args: "get",
-      samples: ["who can|allowed|able|may|access|permission read|see|view|get|access|list KIND", "who access KIND"],
+      samples: [
+        "who can|allowed|able|may|access|permission read|see|view|get|access|list KIND",
+        "who access KIND",
+        "people|users|individuals can|allowed|able read|see|view|access KIND",
+      ],
     },
     { args: "update", samples: ["who can|allowed|may|permission edit|change|modify|update|write KIND"] },
     { args: "create", samples: ["who can|allowed|may|permission create KIND"] },
@@ -253,7 +262,7 @@ export const readPhrases: PhraseTable = {
     synonyms: "owner ownership",
     context: "argo argocd flux helm gitops",
     samples: [
-      "who|what|team owns|manages|controls|responsible|maintains",
+      "who|what|team owns|manages|controls|controlling|responsible|maintains",
       "managed_by|owned_by",
       "who service NAME",
       "where|which defined|source|repo|repository",
@@ -267,6 +276,7 @@ export const readPhrases: PhraseTable = {
       samples: [
         "who|anyone|which standing|permanent|direct access|rights|admin",
         "who has|have admin|cluster-admin",
+        "who|anyone can|could|able change without approval",
         "who|anyone can|could|able get_around|bypass|skip|circumvent approval",
       ],
       context: "admin rights access permissions",

@@ -17,7 +17,7 @@ const whoCanQuestion =
   /^who can (get|list|watch|create|update|patch|delete) ([a-z][a-z0-9./-]*)(?: (?:in|on) (?:namespace )?([a-z0-9-]+))?$/;
 
 export const fillers: ReadonlySet<string> = new Set(
-  "the our my your a an all everything anything of it there so now still again currently please on in at with app application workload cluster namespace pods deployments services workloads".split(
+  "the our my your a an all any everything anything of it there so now still again currently please on in at with app application workload cluster namespace pods deployments services workloads".split(
     " ",
   ),
 );

@@ -5,6 +5,7 @@ import type { FailedCommand } from "../../dispatch/handling.ts";
 import { isQuestion } from "../../dispatch/inexact-text.ts";
 import { findException } from "../../dispatch/parse/extra-words.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
+import { findSkippedWords } from "../../dispatch/parse/skipped-words.ts";
 import type { Understood } from "./phrases/understand.ts";
 import { findQuotedSearch } from "./quoted-search.ts";
 
@@ -59,9 +60,13 @@ export function prefersPhrase(
   // In “is the disk filling up” and “why was I paged”, the parser's target is no name.
   const hasNoName = isExplained && [...cues, "i", "we"].includes(typed.typed.target?.toLowerCase() ?? "");
   const looksBack = cues.includes("happened") && "since" in meant.typed;
+  // In “is the orders database ok”, the parser skips the word that says what is meant.
+  const explainsMore = isExplained && meant.action.name !== "status" && findSkippedWords(text).length > 0;
   if (!isRefused && typed.action.name !== "help")
-    return isQuestion(text) && (hasNoName || looksBack || /^(?:audit|reach)$/.test(meant.action.name));
+    return isQuestion(text) && (hasNoName || looksBack || explainsMore || /^(?:audit|reach)$/.test(meant.action.name));
   if (isQuestion(text)) return cues.length > 0;
+  // In “cancel the query …” and “run the nightly …”, the parser's first argument is an article.
+  if (/^\S+ (?:just |only )?(?:the|an?) /i.test(text) && cues.some((cue) => cue !== typed.action.name)) return true;
   const hasOnlyStopWords = Object.values(typed.typed).every((value) => stopWordPattern.test(value));
   return isExplained && (hasOnlyStopWords || cues.some((cue) => cue !== typed.action.name));
 }

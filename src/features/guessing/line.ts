@@ -16,7 +16,7 @@ export const typedPhrase = ({ input }: Pick<FailedCommand, "input">): string =>
 
 /** In a phrase about an autoscaler, “between 2 and 10” is neither a time nor two commands. */
 export const withNamedBounds = (text: string): string =>
-  /autoscal|\bhpa\b/i.test(text.split(/\bbecause\b/i)[0] ?? "")
+  /autoscal|\bhpa\b|\bkeep \S+ between \d+ and \d+ (?:pods|replicas)/i.test(text.split(/\bbecause\b/i)[0] ?? "")
     ? text.replace(/(?<!because.*)\bbetween (\d+) and (\d+)(?![\d:]| ?[ap]m\b)/i, "min $1 max $2")
     : text;
 

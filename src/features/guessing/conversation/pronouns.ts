@@ -51,6 +51,7 @@ const idioms: readonly (readonly [RegExp, RegExp])[] = [
   [/\b(?:do|did|get|made|try|(?:what|who)(?: is|'?s)) $/, /^\W*$/],
   [/\b(?:is|isn't|was|would|will) $/, /^ (?:(?:\w+ ){1,3}(?:to|that|if) |(?:just )?me\b|\w+day\b|(?:too )?late\b|\d)/],
   [/\bhow (?:does|do) $/, /^ work/],
+  [/\bhow (?:to|(?:do|does|can) (?:i|we|you|one)) .* with $/, /^\W*$/],
   // These are about the incident.
   [/\b(?:resolve|mitigate|reopen|close|escalate|merge|join|lead) $/, /^/],
   [/^/, /^ (?:(?:up |down )?(?:to|as) )?(?:an? )?(?:p\d|sev ?\d|incident|outage|private|confidential)\b/],

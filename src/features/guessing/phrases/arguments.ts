@@ -62,6 +62,11 @@ const readPerson: Reader = (input) =>
 const readRole: Reader = ({ words, roles = [] }) => {
   const typed = words.find(({ text }) => /^[a-z]+(?:-[a-z]+)+$/.test(text) && text !== "read-only");
   if (typed !== undefined) return toArgument(typed);
+  // A role's name may be an ordinary word, as in “access to debug shop”.
+  const named = words.find(
+    ({ text }, at) => roles.includes(text) && [words[at - 1], words[at + 1]].some((word) => word?.text === "role"),
+  );
+  if (named !== undefined) return toArgument(named);
   if (words.some(({ text }) => /^(?:write|admin|full|edit|delete|exec|not|no|except|without|and)$/.test(text)))
     return undefined;
   const [only, other] = roles.flatMap((role): Argument[] => {
@@ -93,6 +98,12 @@ const readDestination: Reader = (input) => {
   );
   const environment = named?.names.find(({ kind }) => kind === "cluster")?.environment;
   return environment === undefined ? undefined : [environment];
+};
+
+/** The bot lists no names of this kind, so it takes the only word that is spelled like one. */
+const readUnlistedName: Reader = ({ words }) => {
+  const [only, other] = words.filter(({ text }) => /^[a-z]\w*(?:-\w+)+$/.test(text));
+  return other === undefined ? toArgument(only) : undefined;
 };
 
 /** Readers are looked up by `KEY USAGE`, or else by `USAGE`. */
@@ -144,7 +155,11 @@ const readers: Readonly<Record<string, Reader>> = {
   DATE: ({ words }) => toArgument(words.find(({ text }) => /^(?:tomorrow|[a-z]{3,6}day)$/.test(text))),
   DELEGATION: firstOfKind("ID"),
   ITEM: firstOfKind("ID"),
-  "name NAME": firstOfKind("ID"),
+  "name NAME": (input) => firstOfKind("ID")(input) ?? readUnlistedName(input),
+  "type TYPE": ({ words }) => toArgument(words.find(({ text }) => text === "workflow")),
+  "alert NAME": readAlertName,
+  FAULT: readUnlistedName,
+  SELECTOR: (input) => (hasWord(input, /^label/) ? toArgument(wordsOfKind(input, "PAIR")[0]) : undefined),
   ID: firstOfKind("FOLLOWUP", "ID"),
   "incident ID": firstOfKind("INCIDENT"),
   "into ID": (input) => toArgument(wordsOfKind(input, "INCIDENT").at(-1)),

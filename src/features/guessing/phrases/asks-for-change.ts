@@ -63,7 +63,7 @@ function rulesOutValue(words: readonly Word[]): boolean {
 }
 
 const notNowPattern =
-  /\b(?:hold off|forget (?:about|the|it)|in case|only in an?|as soon as|as long as|provided that|thinking (?:of|about)|plan to|planning to|about to|next (?:week|month|time)|how-to|(?:all|every\w*|any\w*)\b.* (?:but|except|excluding|besides|apart from|other than))\b/;
+  /\b(?:hold off|forget (?:about|the|it)|in case|only in an?|as soon as|as long as|provided that|thinking (?:of|about)|plan to|planning to|about to(?! expire| run out| fill| die| crash)|next (?:week|month|time)|how-to|(?:all|every\w*|any\w*)\b.* (?:but|except|excluding|besides|apart from|other than))\b/;
 
 const pastMarkers: ReadonlySet<string> = new Set(
   [...reportMarkers].filter((word) => !/^(?:is|are|am|has|will|done|finished|looks|seems)$/.test(word)),

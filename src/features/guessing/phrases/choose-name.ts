@@ -65,7 +65,9 @@ export function chooseNames(intent: Intent, mentions: readonly Mention[]): reado
       ...(known?.kind === "release" ? { namespace: place.namespace ?? known.namespace } : {}),
       typed: {
         [key]:
-          known === null || (param?.target && target.literal.includes(":") && known.typed === target.literal)
+          known === null ||
+          /^[^:]*\//.test(target.literal) ||
+          (param?.target && target.literal.includes(":") && known.typed === target.literal)
             ? target.literal
             : formatName(known, intent),
       },

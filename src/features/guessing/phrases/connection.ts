@@ -15,16 +15,21 @@ const questions: readonly RegExp[] = [
   `(?:why )?(?:is|isn'?t) ${from} (?:not )?(?:able|unable|allowed|failing) to ${connect} ${to}${port}`,
   `(?:why |(?:check|test|see) (?:if|whether) )?${from} (?:can|${cannot}) ${connect} ${to}${port}`,
   `(?:why )?(?:is|isn'?t) ${to}${port} (?:not )?(?:reachable|unreachable|accessible) from ${from}`,
+  `(?:why )?(?:is|isn'?t) ${to} (?:not )?(?:reachable|unreachable|accessible) from ${from}${port}`,
   `(?:what|is (?:anything|something|a network ?policy)) (?:is )?(?:blocks|blocking) ${from} from (?:reaching|calling|(?:connecting|talking) to) ${to}${port}`,
   `(?:(?:check|test) (?:the )?)?(?:reach|connectivity|connection) (?:from |between )?${from} (?:to|and|->|→) ${to}${port}`,
-  `(?:why (?:is|does) )?${from} (?:(?:gets?|getting|has|sees) (?:timeouts|errors)|tim(?:es?|ing) out) (?:when )?(?:calling|reaching|(?:connecting|talking) to) ${to}${port}`,
+  `(?:why (?:is|does) )?${from} (?:(?:gets?|getting|has|sees) (?:timeouts|errors|connection refused)|tim(?:es?|ing) out) (?:when(?:ever)? (?:it )?)?(?:call(?:s|ing)|reach(?:es|ing)|(?:connect|talk)(?:s|ing) to) ${to}${port}`,
   `reach ${to}${port} from ${from}`,
   String.raw`reach ${from} ${to}(?: on)?(?: port)? (?<port>\d{1,5}(?:/\w+)?)`,
 ].map((pattern) => new RegExp(`^${pattern}(?: (?:any ?more|now|please))?[?!.]*$`, "i"));
 
+/** `reach` answers this too. */
+const suspicion = /[,.?] (?:is|could|maybe) [\w ]*\b(?:netpol|network ?polic(?:y|ies)|firewall|dns)\b[\w ]*\??$/i;
+
 /** “can I access production” and “customers can't reach checkout” name no caller that the bot knows. */
 export function readConnectionQuestion(text: string, names: readonly KnownName[]): string | null {
-  const words = questions.map((question) => question.exec(text)?.groups).find((groups) => groups !== undefined);
+  const sentence = text.replace(suspicion, "");
+  const words = questions.map((question) => question.exec(sentence)?.groups).find((groups) => groups !== undefined);
   const { from: caller = "", to: callee = "", port: number } = words ?? {};
   const workloads = names.filter(({ kind }) => ["workload", "rollout", "job", "cronjob"].includes(kind));
   const bare = caller.toLowerCase().replace(/^.*[/:]/, "");

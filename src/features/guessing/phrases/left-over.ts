@@ -76,7 +76,10 @@ export function leavesDoubt(candidate: Candidate, unexplained: readonly Word[]):
     return true;
   if (proseKey(match.intent) !== undefined) return inClause.length > 1;
   if (unexplained.some((word) => isPlace(word, phrase.words))) return true;
-  const isAmount = (word: Word): boolean => word.text === "half" && !unexplained.includes(word);
+  // “Cut it in half”, “6 executors of 8g each”.
+  const isAmount = (word: Word): boolean =>
+    (word.text === "half" && !unexplained.includes(word)) ||
+    (word.text === "each" && word === clause.at(-1) && clause.at(-2)?.value?.kind === "SIZE");
   if (clause.some((word) => otherTargetWords.test(word.text) && !match.cues.includes(word) && !isAmount(word)))
     return true;
   const asksForInfo = ({ text, value }: Word): boolean =>

@@ -28,6 +28,7 @@ export function splitLine(phrase: string, context: PhraseContext): SplitLine {
   const line = timed === null ? start : `${start}, ${timed.when}`;
   const waits = withLimits(withDaysOfRanges(findTimes(line), line), line)
     .filter(({ kind, from }) => kind === "time" || kind === "condition" || from > start.length)
+    .filter(({ from, text }) => !(/^\d/.test(text) && tellsTheTime.test(line.slice(0, from))))
     .map((wait) => trimCondition(wait, line, context));
   return {
     text: withoutTimes(line, waits),
@@ -37,6 +38,9 @@ export function splitLine(phrase: string, context: PhraseContext): SplitLine {
     isDryRun: isDryRun || /--dry-run/i.test(reasonPart),
   };
 }
+
+/** “It's 3am” puts nothing off. */
+const tellsTheTime = /(?:^|[,;.] )(?:it'?s|it is) (?:already |almost )?$/i;
 
 /** Spells out `a,b`, `a & b` and `a -> 3`, except in a flag. Drops a leading `schedule` that has no quoted command. */
 const withPlainLists = (text: string): string =>

@@ -23,6 +23,9 @@ export interface Mention {
 const environmentPattern =
   /^(?:prod|production|stag(?:e|ing)|stg|dev|development|qa|uat|test|testing|preprod|sandbox)$/;
 
+/** In “QA signed off”, people are meant. */
+const personVerb = /^(?:signed|approved|confirmed|tested|says|said|wants|asked)$/;
+
 export const isEnvironment = ({ literal }: Mention): boolean => environmentPattern.test(literal);
 
 export function findMentions(
@@ -117,13 +120,17 @@ function findSingleWordName(
   if (word.value !== null) return null;
   if (
     environmentPattern.test(literal) &&
+    !personVerb.test(words[index + 1]?.text ?? "") &&
     (!isKnownWord(word) ||
       /^(?:in|on)$/.test(before?.text ?? "") ||
       /^(?:cluster|env|environment)$/.test(words[index + 1]?.text ?? ""))
   )
     return { ...mention, names: matchNames(all, literal).filter(({ kind }) => kind === "cluster") };
   if (isKnownWord(word) || literal.length < 3) return null;
-  if (/[/:]/.test(literal)) return { ...mention, names: literal.includes("/") ? [] : matchNames(all, literal) };
+  const isInNamespace = ({ kind, namespace, name }: KnownName): boolean =>
+    kind === "workload" && `${namespace}/${name}` === literal;
+  if (/[/:]/.test(literal))
+    return { ...mention, names: literal.includes("/") ? all.filter(isInNamespace) : matchNames(all, literal) };
   const byPrefix = literal.length < 4 ? [] : matchNames(all, literal);
   const parts = all.filter(({ name }) => name.split("-").includes(literal) || `${name}s` === literal);
   const inexact = byPrefix.length > 0 ? byPrefix : parts;

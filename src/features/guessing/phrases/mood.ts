@@ -34,7 +34,10 @@ const moodPatterns: readonly (readonly [Mood["kind"], RegExp])[] = [
     "permission",
     /^(?:(?:can|may|could) i|(?:am i (?:\w+ )?)?(?:allowed|able|permitted) to|do i have (?:the )?(?:permissions?|rights?)|who (?:has to|must|needs to|can|would(?: (?:have|need) to)?) (?:approve|sign off)) /,
   ],
-  ["how-to", /^(?:how (?:do|can|would|should) (?:i|we|you)|how to|how does .* work|what does .* (?:do|mean)) /],
+  [
+    "how-to",
+    /^(?:how (?:do|does|can|would|should) (?:i|we|you|one)|how to|how does .* work|what does .* (?:do|mean)) /,
+  ],
 ];
 
 export function detectMood(clause: readonly Word[]): Mood {

@@ -33,7 +33,15 @@ export function withPeople(words: readonly Word[], { mentions, isKnownWord }: Vo
       mentions.some((mention) => mention.words.includes(word) && mention.names.length > 0);
     const isActor = before?.text === "by" && words.slice(0, index).some(isActionWord);
     const isOwner = word.typed === word.text && word.to - word.from === word.text.length + 2 && isActionWord(after);
-    const isPerson = isQuestionSubject || isActor || isOwner || before?.text === "audit";
+    // “Every request Ben approved”.
+    const isInRelativeClause =
+      /^(?:requests?|changes?|that)$/.test(before?.text ?? "") && isActionWord(after) && /ed$/.test(after?.text ?? "");
+    const isPerson =
+      isQuestionSubject ||
+      (isInRelativeClause && /^\p{Lu}/u.test(word.typed)) ||
+      isActor ||
+      isOwner ||
+      before?.text === "audit";
     return !isNotPerson && isPerson ? asPerson(word, word.text) : word;
   });
 }

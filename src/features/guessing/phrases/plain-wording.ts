@@ -13,6 +13,7 @@ const courtesies = [
   `(?:would it be|is it) possible (?:for you )?to(?=.*\\b(?:please|pls)\\b)|would it be possible to`,
   `do (?:me|us) a (?:favou?r|solid)(?:,| and)`,
   `sorry to (?:bother|bug) you,?(?: but)?`,
+  `do one thing,`,
 ];
 const courtesy = new RegExp(`(?<![\\w"'-])(?:${courtesies.join("|")})(?![\\w-])`, "gi");
 
@@ -20,7 +21,8 @@ const courtesy = new RegExp(`(?<![\\w"'-])(?:${courtesies.join("|")})(?![\\w-])`
 const limitToPlace =
   /(?:,? but(?: only| just)?|(?:,|,? and) (?:only|just)|(?<!\bin .*),(?= in \w+-))(?= (?:in|on) (?:the )?[\w-]+(?: (?:cluster|namespace|region))?[.!? ]*$)/i;
 
-const whatIf = /^what (?:(?:would|will) happen|happens) if (?:i|we|you) (\w+)([^?]*)\??/i;
+const whatIf =
+  /^what (?:(?:would|will) happen|happens) if (?:i|we|you) (\w+)([^?]*)\??(?: (?:but )?(?:don'?t|do not) (?:actually |really )?(?:do|run) it\W*$)?/i;
 const plannedVerbs = "restart scale drain cordon uncordon roll rollback revert delete pause resume promote sync".split(
   " ",
 );
@@ -43,11 +45,43 @@ function withMemoryLimit(text: string): string {
   return isMemory && !saysMore ? `set the memory limit of ${name} to ${size}${space}` : text;
 }
 
+const setting = String.raw`[A-Z][A-Z\d]*_[A-Z\d_]+|(?:[Tt]he )?(?:[\w'-]+ ){0,2}(?:level|limit|replicas|image|tag|min|max)`;
+
+/** Each pair is a turn of phrase, and what the samples call it. */
+const plainerWords: readonly (readonly [RegExp, string])[] = [
+  [/\b(?:double|triple)[- ](?=check\b)/gi, ""],
+  // In Indian English, this asks for an answer.
+  [/\b(check|look into (?:it|this)|confirm) and revert(?: back)?(?: to (?:me|us))?(?=[.!]?\s*$)/i, "$1"],
+  [
+    /(?<=\w )the same(?=(?: at the earliest| asap| please)?[.!]?\s*$)(?<!\b(?:do|is|are|stays?|keep \S+|it) the same)/i,
+    "it",
+  ],
+  [/\bat (?:the earliest|once)\b(?=[,.!]|\s*$)/gi, "asap"],
+  [/(?<=\w) (?:instead|once)(?=[,.!]|\s*$)/gi, ""],
+  [/(?<=\w),? and after that,? (?=\w)/gi, " and then "],
+  [/\bhalf a (?:cpu core|core|v?cpu)\b/gi, "0.5 cpu"],
+  [/\b(difference between [a-z-]+) and (?=[a-z])/i, "$1 vs "],
+  [/^(?:don'?t|do not|no need to) wait (?:for|until|till) [\w: ]+[,;] /i, ""],
+  [/\b(i|we)(?:'ll| will|'m going to|'re going to) need\b(?! (?:you )?to\b)/i, "$1 need"],
+  [/^((?:please )?(?:what|which|who|list|show)\b.*) turn(ed)? down\b(?! to\b)/i, "$1 reject$2"],
+  [/\bi want that ((?:the )?[\w/-]+) (?:has|runs)\b/i, "$1 should have"],
+  [
+    /^(?:hypothetically,? )?if i (?:wanted|want|were) to ([^,]+), (?:who|whose)\b.*\b(?:ok|approv\w+|sign.off)\b.*/i,
+    "can I $1?",
+  ],
+  [
+    new RegExp(
+      String.raw`(?<=^|[,;.] )((?:${setting})(?: (?:of|for|on|in) [\w/-]+)?) (?:should|must|needs to|has to) be (?=[\w.:/-]+(?: instead of \S+| please)?[.!]?\s*$)(?![a-z]+(?:ed|er)\b|fine|ok|enough|right)`,
+    ),
+    "set $1 to ",
+  ],
+];
+
 /** The reason and quoted text stay as typed. */
 export function withPlainWording(text: string): string {
   const end = /\bbecause\b|"/i.exec(text)?.index ?? text.length;
   const start = withMemoryLimit(withDryRun(text.slice(0, end)))
     .replace(courtesy, "please")
     .replace(limitToPlace, "");
-  return start.replace(/\b(?:double|triple)[- ](?=check\b)/gi, "") + text.slice(end);
+  return plainerWords.reduce((words, [turn, plain]) => words.replace(turn, plain), start) + text.slice(end);
 }

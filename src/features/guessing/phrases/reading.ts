@@ -17,6 +17,7 @@ import type { Mention } from "./mentions.ts";
 import { detectMood } from "./mood.ts";
 import { isListable, type Match, withClasses } from "./samples.ts";
 import type { Word } from "./sentence.ts";
+import { isGivenByRemark } from "./subject.ts";
 import { negations, reportMarkers } from "./vocabulary.ts";
 
 export interface Reading {
@@ -44,7 +45,8 @@ export function listReadings(match: Match, phrase: Phrase): readonly Reading[] {
   const { action } = match.intent.parsed;
   const isProse = proseKey(match.intent) !== undefined;
   const asked = action.kind === "read" ? "read" : classifyPhrase(match, { ...phrase, isProse });
-  if (asked === "nothing" || isVerbUsedAsName(action.name, phrase)) return [];
+  if (asked === "nothing" || (asked === "read" && isProhibited(match, phrase)) || isVerbUsedAsName(action.name, phrase))
+    return [];
   const clause = match.cues[0]?.clause;
   const isInClause = ({ words }: Mention): boolean => words[0]?.clause === clause;
   const isExcluded = ({ words, isExcluded }: Mention): boolean =>
@@ -58,6 +60,13 @@ export function listReadings(match: Match, phrase: Phrase): readonly Reading[] {
   );
   const mentions = isProse ? [] : [...usable.filter(isInClause), ...usable.filter((mention) => !isInClause(mention))];
   return chooseNames(match.intent, mentions).flatMap((named) => toReading({ match, phrase, named, asked }) ?? []);
+}
+
+/** In “what does it do? don't run it”, the second clause asks for no list of runs. */
+function isProhibited({ cues }: Match, { words }: Phrase): boolean {
+  const clause = words.filter((word) => word.clause === cues[0]?.clause && word.clause > 0);
+  const [first, second, verb] = detectMood(clause).words;
+  return first?.text === "do" && second?.text === "not" && verb !== undefined && cues.includes(verb);
 }
 
 /** In “logs of search”, the workload is meant, and not the verb that has its name. */
@@ -124,7 +133,7 @@ function toReading(candidate: Candidate): Reading | null {
 /** True for “show the logs” and “is cart up?”, false for “cart is down”. */
 function asksToSee({ phrase, match, named }: Candidate): boolean {
   const { kind, words } = detectMood(phrase.words);
-  const isStatement = words.some(({ text }) => reportMarkers.has(text) || negations.has(text));
+  const isStatement = words.some(({ text }) => reportMarkers.has(text) || negations.has(text) || text === "got");
   const [first] = words;
   const isOrder = first !== undefined && withClasses(first.stem).includes("SHOW");
   const start = words.find((word) => !/^(?:the|its|their)$/.test(word.text) && !named.target?.words.includes(word));
@@ -154,7 +163,10 @@ function argumentTokens({ match, phrase, asked, named }: Candidate): readonly Wo
   const isAlone = (word: Word): boolean =>
     phrase.words.every((other) => other === word || other.clause !== word.clause);
   const isUsableValue = (word: Word): boolean =>
-    word.clause === match.cues[0]?.clause || isId(word) || (word.value !== null && isAlone(word));
+    word.clause === match.cues[0]?.clause ||
+    isId(word) ||
+    (word.value !== null && isAlone(word)) ||
+    isGivenByRemark(word, phrase, match);
   // It also ignores the values of another target that follows “and”.
   const andWord = phrase.words.find(
     ({ text, from }) => text === "and" && from > (named.target?.words[0]?.from ?? Infinity),

@@ -23,7 +23,7 @@ interface Sample {
   readonly intent: Intent;
   /** Each group needs one of its choices. A choice is one term, or several that follow each other. */
   readonly groups: readonly (readonly (readonly string[])[])[];
-  readonly excluded: readonly string[];
+  readonly excluded: readonly (readonly string[])[];
   readonly isStatement: boolean;
 }
 
@@ -89,8 +89,7 @@ export function indexSamples(verbs: Verbs): SampleIndex {
       const query = terms.flatMap(({ sure, meant }) => [...sure, ...meant]).join(" ");
       return index.search(query).flatMap(({ id, score }) => {
         const sample = samples[id as number];
-        const match = sample === undefined ? null : matchSample(sample, terms);
-        return match === null ? [] : [{ ...match, rank: score }];
+        return sample === undefined ? [] : listMatches(sample, terms).map((match) => ({ ...match, rank: score }));
       });
     },
   };
@@ -113,7 +112,10 @@ function buildSamples(verbs: Verbs, command: string, declared: Phrases): readonl
       intent,
       isStatement,
       groups: groups.map((group) => group.split("|").map((choice) => choice.split("_"))),
-      excluded: words.filter((word) => word.startsWith("!")).flatMap((word) => word.slice(1).split("|").map(toTerm)),
+      excluded: words
+        .filter((word) => word.startsWith("!"))
+        .flatMap((word) => word.slice(1).split("|"))
+        .map((choice) => choice.split("_").map(toTerm)),
     };
   };
   return [
@@ -170,11 +172,25 @@ function termWeight(term: string): number {
   return fillers.has(stem(term)) ? 0.4 : 1;
 }
 
-function matchSample(
-  { intent, groups, excluded, isStatement }: Sample,
-  terms: readonly Terms[],
-): Omit<Match, "rank"> | null {
-  if (terms.some(({ sure }) => sure.some((term) => excluded.includes(term)))) return null;
+/** An order stands in one clause, and a remark may repeat its words: “the node is back, put it back in the pool”. */
+function listMatches(sample: Sample, terms: readonly Terms[]): readonly Omit<Match, "rank">[] {
+  const hasRun = (run: readonly string[]): boolean =>
+    terms.some((_, start) => run.every((term, offset) => terms[start + offset]?.sure.includes(term)));
+  const first = sample.excluded.some(hasRun) ? null : matchSample(sample, terms);
+  if (first === null) return [];
+  if (sample.intent.parsed.action.kind === "read") return [first];
+  const others = [...new Set(terms.map(({ word }) => word.clause))]
+    .filter((clause) => !first.cues.every((cue) => cue.clause === clause))
+    .flatMap((clause) => matchSample(sample, withCuesOfClause(terms, clause)) ?? []);
+  return [first, ...others];
+}
+
+const withCuesOfClause = (terms: readonly Terms[], clause: number): readonly Terms[] =>
+  terms.map((entry) =>
+    entry.word.clause === clause ? entry : { ...entry, sure: entry.sure.filter((term) => !isCue(term)), meant: [] },
+  );
+
+function matchSample({ intent, groups, isStatement }: Sample, terms: readonly Terms[]): Omit<Match, "rank"> | null {
   const used: (Terms & { readonly term: string })[] = [];
   let weight = isStatement ? -0.3 : 0;
   for (const group of groups) {

@@ -6,11 +6,14 @@ import type { Phrase } from "./candidate.ts";
 import { readConnectionQuestion } from "./connection.ts";
 import { readFixedForm } from "./fixed-forms.ts";
 import { findMentions, isExcepted } from "./mentions.ts";
+import { detectMood } from "./mood.ts";
 import { withPeople } from "./people.ts";
 import { withPlainWording } from "./plain-wording.ts";
 import { listReadings, minScore, type Reading } from "./reading.ts";
-import { indexSamples, type SampleIndex } from "./samples.ts";
+import { indexSamples, type Match, type SampleIndex } from "./samples.ts";
 import { readSentence, type Word } from "./sentence.ts";
+import { withSubjectForPronoun } from "./subject.ts";
+import { interrogatives } from "./vocabulary.ts";
 import { findWay, type Way } from "./ways.ts";
 import { findWish } from "./wishes.ts";
 import { understandWithPeriod } from "./with-period.ts";
@@ -83,12 +86,21 @@ export function understand(typed: string, context: PhraseContext): Understood {
     return { ...noMatch, ...plainQuestion, commands: [command], leftOut: [[]], isChange, cues: command.split(" ", 1) };
   }
   const text = withPlainWording(typed);
-  const read = (sentence: string): Understood => understandWords(sentence, context);
+  const read = (sentence: string): Understood => understandWithSubject(sentence, context);
   const withPeriod = understandWithPeriod(text, context, read);
   if (withPeriod !== null && !/\b(?:until|till?)\b/i.test(text)) return withPeriod;
   // In “no more deploys until 6pm”, the time is the end of a change, and no period to look back on.
   const asTyped = read(text);
-  return asTyped.isChange && asTyped.isExplained ? asTyped : (withPeriod ?? asTyped);
+  const hasEnd = asTyped.isExplained || asTyped.commands[0]?.includes(" --until ") === true;
+  return asTyped.isChange && hasEnd ? asTyped : (withPeriod ?? asTyped);
+}
+
+/** In “run 102 is flaky, rerun it”, only the remark says what kind of thing the order is about. */
+function understandWithSubject(text: string, context: PhraseContext): Understood {
+  const asTyped = understandWords(text, context);
+  const spelled = asTyped.isChange ? null : withSubjectForPronoun(text);
+  const meant = spelled === null ? null : understandWords(spelled, context);
+  return meant?.isChange === true ? meant : asTyped;
 }
 
 function understandWords(text: string, context: PhraseContext): Understood {
@@ -166,8 +178,11 @@ function rankReadings(text: string, context: PhraseContext): { readings: readonl
     )
     .filter(({ intent }) => isOffered(intent.parsed.action.name));
   const all = (way?.overrules ? [] : matches)
-    .flatMap((match) => listReadings(match, phrase))
-    .filter(({ isRead }) => !isRead || wished === null)
+    .flatMap((match) =>
+      listReadings(match, phrase).filter(
+        ({ isRead }) => !isRead || wished === null || isInQuestion(match, phrase.words),
+      ),
+    )
     .filter(
       ({ score, isRead }) =>
         score >= minScore && !(isRead && prohibition.test(text) && !/\b(?:just|only|instead)\b/.test(text)),
@@ -180,6 +195,14 @@ function rankReadings(text: string, context: PhraseContext): { readings: readonl
     readings: all.filter((reading, index) => all.findIndex(({ command }) => command === reading.command) === index),
     wish: wished && { way, nearest: nearest?.intent.parsed.action.name ?? null },
   };
+}
+
+/** In “I'd like to ship today, is shop still frozen?”, the wish only explains the question. */
+function isInQuestion({ cues }: Match, words: readonly Word[]): boolean {
+  const last = words.filter(({ clause }) => clause === words.at(-1)?.clause);
+  const { kind, words: question } = detectMood(last);
+  const isAsked = kind === "question" && interrogatives.has(question[0]?.text ?? "");
+  return isAsked && cues.length > 0 && cues.every((cue) => last.includes(cue));
 }
 
 const isTypoOfChange = ({ isRead, isMisspelled }: Reading): boolean => isMisspelled && !isRead;

@@ -49,6 +49,9 @@ export function readValue(words: readonly string[]): Spoken<Value> | null {
   const [day] = daysBack.exec(lower) ?? [];
   if (day !== undefined) return spokenValue("SINCE", day, day.split(" ").length);
   // “Last week” by the calendar is found before this, by `periods.ts`. Here it is part of “in the last week”.
+  const longerThanUnit = /^(?:last|past) /.test(lower) ? readSpokenDuration(["a", ...words.slice(1)]) : null;
+  if (longerThanUnit !== null && longerThanUnit.length > 2)
+    return spokenValue("SINCE", longerThanUnit.value, longerThanUnit.length);
   const period = /^(?:last|past|this) /.test(lower) ? periods.get(second.toLowerCase()) : undefined;
   if (period !== undefined) return spokenValue("SINCE", period, 2);
   if (/^(?:another|next|extra) /.test(lower) && /^(?:hour|day|week)$/i.test(second))
@@ -61,6 +64,8 @@ export function readValue(words: readonly string[]): Spoken<Value> | null {
   if (duration !== null) return spokenValue("DURATION", duration.value, duration.length);
   const longer = /^(?:more|extra)$/i.test(second) ? readSpokenDuration([first, ...words.slice(2)]) : null;
   if (longer !== null) return spokenValue("DURATION", longer.value, longer.length + 1);
+  const [dozen] = /^(?:half )?a dozen\b/i.exec(words.slice(0, 3).join(" ")) ?? [];
+  if (dozen !== undefined) return spokenValue("NUMBER", /^half/i.test(dozen) ? "6" : "12", dozen.split(" ").length);
   const number = readSpokenNumber([first.replace(/^#(?=\d)/, ""), second]);
   // A number such as “two hundred” is not converted, so that a form asks for it.
   if (number !== null && /^(?:hundred|thousand|dozen|k)$/i.test(words[number.length] ?? ""))

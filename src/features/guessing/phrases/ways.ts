@@ -73,7 +73,8 @@ const ways: readonly Way[] = [
     read: "help sql",
   },
   {
-    pattern: /\b(?:flush|purge|invalidate|caches?|redis|queues?|shell|ssh|script|command|files?|tmp|dump|process)\b/,
+    pattern:
+      /\b(?:flush|purge|invalidate|caches?|redis|queues?|shell|ssh|script|command|files?|tmp|dump|process|inside)\b/,
     cannot: "write a command for a pod from your words",
     hint: "Type the command yourself, or use one that your team has named: `/ops help exec`",
     read: "help exec",
