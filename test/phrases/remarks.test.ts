@@ -9,7 +9,8 @@ function assertOffers(rows: Record<string, string>): void {
 }
 
 function assertNoChange(phrases: readonly string[]): void {
-  const change = /(?:^|; )(?:restart|rollback|scale|drain|cordon|uncordon|set|silence|delegate|workflow rerun)\b/;
+  const change =
+    /(?:^|; )(?:restart|rollback|scale|drain|cordon|uncordon|set|silence|delegate|delete|unhalt|confirm|workflow rerun)\b/;
   const found = phrases.map((text) => [text, answerTo(text).commands.join("; ")]);
   assert.deepEqual(
     found.filter(([, offer]) => change.test(offer)),
@@ -29,10 +30,16 @@ test("an order takes its subject from the remark before it", () => {
     "CI run 102 is flaky, rerun it": "workflow rerun 102",
     "we know about DiskFilling, mute it for 2 hours": "silence alertname=DiskFilling for 2h",
     "I'm away for a week, @U024BE7LH covers my approvals": "delegate @U024BE7LH for 7d",
+    "I was off for a week, @U024BE7LH covers my approvals": "delegate @U024BE7LH",
     "I waited for a week, @U024BE7LH covers my approvals": "delegate @U024BE7LH",
     "money/billing is OOMing, double its memory": "set resources money/billing --limits memory=now*2",
   });
+  assertOffers({ "worker-7 is fine but worker-8 is bad, drain it": "drain worker-8" });
   assertNoChange([
+    "run 102 is green but run 103 failed, rerun it",
+    "billing has a lock, remove it",
+    "the cordon on worker-7 is stale, remove it",
+    "don't restart billing in staging, restart ledger",
     "CI run 102 is flaky, don't rerun it",
     "CI run 102 is flaky, I will rerun it",
     "CI run 102 is flaky, should we rerun it?",
@@ -48,13 +55,31 @@ test("a fraction of an hour is read whole", () => {
   });
 });
 
+test("a statement with further words is no order", () => {
+  assertNoChange(["the halt can go on until morning", "r-4k7m2qx can continue to wait"]);
+  assert.doesNotMatch(answerTo("I take over from @U024BE7LH as lead").commands.join(), /U024BE7LH/);
+});
+
+test("the place in a remark stays, and no unknown word becomes the name of a freeze", () => {
+  assert.match(answerTo("billing in staging says OOM, restart it").commands.join(), /--cluster staging/);
+  assert.doesNotMatch(answerTo("hold all deploys in us-east-1").commands.join(), /--name/);
+});
+
+test("all alerts of a namespace are matched by its label", () => {
+  assertOffers({
+    "mute all alerts in money for 1h": "silence namespace=money for 1h",
+    "mute all alerts in money in eu-1 for 1h": "silence namespace=money for 1h --cluster eu-1",
+    "mute DiskFilling in staging for 1h": "silence alertname=DiskFilling for 1h --cluster staging",
+  });
+});
+
 test("a severity after “to” opens no new incident", () => {
   assertOffers({ "raise the incident to P0": "incident severity P0" });
 });
 
 test("a value that a setting should have is a wish, and a judgement of it is none", () => {
   assertOffers({ "LOG_LEVEL of billing should be warn": "set env billing LOG_LEVEL=warn" });
-  assertNoChange(["LOG_LEVEL of billing should be fine", "LOG_LEVEL of billing should be documented"]);
+  assertNoChange(["LOG_LEVEL of billing should be fine", "LOG_LEVEL of billing must be missing"]);
 });
 
 test("a verb that asks for an answer, or is only talked about, is no order", () => {

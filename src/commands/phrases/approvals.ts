@@ -52,7 +52,7 @@ export const approvalPhrases: PhraseTable = {
     samples: [
       "who approve|sign_off|needed REQUEST",
       "who can|must|has_to|needs_to|left_to approve|sign_off",
-      "why REQUEST",
+      "why|how_come REQUEST",
       "what|who blocking|holding|waiting REQUEST",
     ],
   },
@@ -119,7 +119,8 @@ export const approvalPhrases: PhraseTable = {
       "grant !REQUEST",
       "give|let PERSON|me into|in|read",
       "give|get|have|need|want|hook_me_up read-logs",
-      "give|need|want|hook role DURATION",
+      "give|request|need|want role DURATION",
+      "hook PERSON|me up access",
       "read-logs DURATION",
       "access me|please|DURATION|CLUSTER|NAMESPACE",
       "elevate|sudo",
@@ -133,12 +134,14 @@ export const approvalPhrases: PhraseTable = {
       "need|want|give|add my_access|my_grant DURATION",
       "need|give|add|have REQUEST DURATION",
     ],
-    statements: ["another_DURATION REQUEST"],
   },
   revoke: {
     context: "access grant temporary PERSON",
     samples: ["revoke", "REMOVE|cut_off|take_away|give_back|give_up|hand_back access|grant", "take access away"],
-    statements: ["i done|finished access|grant|REQUEST", "do_not_need access|grant any_more|anymore|any_longer"],
+    statements: [
+      "i done|finished access|grant|REQUEST",
+      "do_not_need access|grant REQUEST any_more|anymore|any_longer",
+    ],
   },
   shorten: { synonyms: "shorten", samples: ["cut|reduce REQUEST DURATION"], context: "request grant access" },
   kubeconfig: { synonyms: "kubeconfig", context: "send download" },
@@ -170,8 +173,8 @@ export const approvalPhrases: PhraseTable = {
   unhalt: [
     {
       synonyms: "unhalt",
-      samples: ["REMOVE halt|emergency_stop", "resume|enable|unpause|unblock bot"],
-      statements: ["halt can_come_off|can_go|can_be_lifted"],
+      samples: ["REMOVE halt|emergency_stop", "resume|enable|unpause|unblock bot", "let bot changes again"],
+      statements: ["halt can_come_off|can_be_lifted"],
     },
     { args: "agents", samples: ["resume|enable|allow|unblock agents"] },
   ],
@@ -207,10 +210,14 @@ export const approvalPhrases: PhraseTable = {
     samples: [
       "on_call|on_duty|pagerduty|rota|rotation !NODE",
       "who pager|page|wake|paged|contact|secondary|primary|ping|call|phone|shift|duty",
+      "who_do_i call|ping|page|contact",
       "pager",
     ],
   },
-  delegations: { synonyms: "delegations delegates", samples: ["who approve|approving|covering for|behalf"] },
+  delegations: {
+    synonyms: "delegations delegates",
+    samples: ["who approve|approving|covering|standing_in for|behalf"],
+  },
   login: {
     synonyms: "signin authenticate reauthenticate",
     samples: ["sign|log me in", "sign_in|log_in", "refresh my groups", "link account"],
@@ -251,6 +258,7 @@ export const approvalPhrases: PhraseTable = {
         "what did|has|have PERSON do|done",
         "what|did|has|when|SHOW PERSON CHANGED",
         "changes|deploys|restarts|rollbacks PERSON",
+        "requests PERSON_made",
         "activity|actions|who_did_what",
         "all|list|which|past rollbacks|restarts|deletes|deletions !keep|POD",
       ],

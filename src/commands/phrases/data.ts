@@ -15,7 +15,11 @@ export const dataPhrases: PhraseTable = {
     context: "status state cost",
     samples: ["spark SPARK !why|BROKEN", "SPARK status|state|WELL|running"],
   },
-  "spark logs": { context: "spark output", samples: ["driver|executor log", "SPARK log|output"] },
+  "spark logs": {
+    context: "spark output",
+    text: "grep",
+    samples: ["driver|executor log", "executor_NUMBER say|print", "SPARK log|output"],
+  },
   "spark executors": { context: "spark", samples: ["executors !log|memory"] },
   "spark size": {
     context: "spark executor right",
@@ -34,7 +38,7 @@ export const dataPhrases: PhraseTable = {
   "spark suspend": { samples: ["suspend|pause|hold|disable|park SPARK", "put SPARK on_hold", "turn_off SPARK"] },
   "spark resume": {
     samples: ["resume|unpause|unsuspend|enable|continue|wake SPARK", "turn|switch SPARK on"],
-    statements: ["SPARK can_go_back|can_run|may_run schedule !not"],
+    statements: ["SPARK can_run|may_run on_its_schedule_again"],
   },
   "spark kill": { samples: ["kill|terminate|axe|nuke SPARK"], context: "running" },
   "query clusters": {
@@ -63,6 +67,7 @@ export const dataPhrases: PhraseTable = {
       `${databases} BROKEN|WELL|up|status|health|reachable|read-only !slow|sluggish|backup|backed_up|snapshot`,
       `${databases} lock|locked|blocked|blocking|deadlock|connection|client|replication|wraparound|transaction`,
       "what|who blocking|locking DATABASE|WORKLOAD !REQUEST|network_policy|netpol",
+      `how_is|how_are ${databases} !backup`,
       "replication|replica|standby lag",
       "blocked|blocking|idle session|transaction",
       "too_many connection|client",
@@ -75,7 +80,7 @@ export const dataPhrases: PhraseTable = {
       "slow|slowest|expensive|costly query|statement !trino|presto",
       `${databases} slow|sluggish`,
       `${databases} running|long|top query`,
-      "DATABASE slow|slowest|long|expensive query",
+      "DATABASE slow|slowest|long|expensive|hammering|hogging query",
     ],
   },
   "db cancel": {
@@ -86,7 +91,7 @@ export const dataPhrases: PhraseTable = {
   "db kill": {
     on: "database",
     context: "postgres postgresql database idle blocking transaction",
-    samples: ["kill|terminate session|pid|backend"],
+    samples: ["kill|terminate|nuke session|pid|backend"],
   },
   quality: {
     synonyms: "quality datasets dq quarantined",
@@ -119,7 +124,7 @@ export const dataPhrases: PhraseTable = {
   backup: {
     context: "fresh database run",
     samples: [
-      "back_up !scale|bring",
+      "back_up !scale|bring|it_back_up",
       "take|make|create|run|START|do backup|snapshot",
       "backup|snapshot CRONJOB",
       "back CRONJOB up",

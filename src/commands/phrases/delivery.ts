@@ -114,7 +114,7 @@ export const deliveryPhrases: PhraseTable = {
   "helm values": {
     synonyms: "values",
     context: "helm chart running set",
-    samples: ["helm|chart config|settings|values"],
+    samples: ["helm|chart config|settings|values", "what_values RELEASE"],
   },
   "helm diff": {
     context: "helm chart revision",

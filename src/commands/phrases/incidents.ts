@@ -10,11 +10,12 @@ export const incidentPhrases: PhraseTable = {
     {
       synonyms: "declare",
       samples: [
-        "declare|open|start|create|raise|file|call|new|report|log|spin_up incident|outage|war_room|SEVERITY !INCIDENT|to_SEVERITY|this|lead",
+        "declare|open|start|create|raise|file|call|new|report|log|spin_up incident|outage|war_room|SEVERITY !INCIDENT|to_SEVERITY|this|lead|incident_report",
       ],
       statements: [
         "SEVERITY BROKEN NAME !new",
         "i_am_declaring incident|SEVERITY",
+        "we_need_a war_room",
         "we_have|we_got|this_is|there_is outage|incident|SEVERITY !INCIDENT",
       ],
     },
@@ -47,10 +48,10 @@ export const incidentPhrases: PhraseTable = {
       context: "incident role over",
       samples: ["make|assign|hand|set|give|take lead|commander|ic", "take_command"],
       statements: [
-        "i lead|leading|commander|ic|take_command",
-        "i take_over commander|lead",
-        "i take|taking incident|INCIDENT",
-        "PERSON take_over commander|lead",
+        "i lead|leading|commander|ic|take_command !PERSON",
+        "i take_over commander|lead !PERSON",
+        "i take|taking incident|INCIDENT !PERSON",
+        "PERSON_takes_over|PERSON_is_taking_over commander|lead",
         "handing lead|command to_PERSON",
       ],
     },
@@ -117,13 +118,12 @@ export const incidentPhrases: PhraseTable = {
   "incident mitigate": { samples: ["mitigate|mitigated"], statements: ["mitigated !NAME"], context: "incident mark" },
   "incident resolve": {
     samples: ["resolve !NAME", `resolve|close|end|finish|wrap_up ${incident}`, "mark resolved"],
-    statements: [`${incident} over|resolved|fixed`, "all_clear"],
+    statements: [`${incident} over|resolved|fixed`, "all_clear !bot|halt|freeze|deploys"],
   },
   "incident reopen": {
     synonyms: "reopen",
     context: "incident",
     samples: [`reopen ${incident}`, "open INCIDENT again"],
-    statements: [`closed|resolved ${incident} too_early|too_soon`],
   },
   "incident merge": { context: "incident duplicate", samples: ["merge|combine INCIDENT"] },
   "drill start": { samples: ["START|do drill|gameday|game_day"], context: "fire" },

@@ -73,7 +73,7 @@ export const monitoringPhrases: PhraseTable = {
         "why paged|pager",
         "pager going_off|going_nuts|going_crazy|blowing_up",
         "ack|acknowledge",
-        "what|which|any firing|pages",
+        "what|which|any firing|pages|going_off",
       ],
     },
     { args: "severity=critical", samples: ["critical alerts|alarms|firing"] },
@@ -82,17 +82,20 @@ export const monitoringPhrases: PhraseTable = {
     context: "alerts active",
     samples: ["silences", "what|which|who|any|is|are|show|list silenced|muted|snoozed|suppressed|silence|mute"],
   },
-  silence: {
-    on: "workload rollout",
-    context: "alerts alert alarm pager noise noisy notifications",
-    samples: [
-      mute,
-      "mute_NAME",
-      "make alert stop",
-      "shut ALERT up",
-      "stop|disable|turn_off|pause alerts|alerting|paging|alarms",
-    ],
-  },
+  silence: [
+    {
+      on: "workload rollout",
+      context: "alerts alert alarm pager noise noisy notifications",
+      samples: [
+        mute,
+        "mute_NAME",
+        "make alert stop",
+        "shut ALERT|alerts up",
+        "stop|disable|turn_off|pause alerts|alerting|paging|alarms",
+      ],
+    },
+    { on: "namespace", samples: [`${mute} all_alerts|all_the_alerts NAMESPACE !ALERT|WORKLOAD|ROLLOUT|PAIR`] },
+  ],
   unsilence: {
     synonyms: "unsilence unmute unsnooze",
     context: "alerts alert NAME WORKLOAD",

@@ -71,7 +71,7 @@ export const readPhrases: PhraseTable = {
   get: [
     {
       context: "exist running there many label labelled",
-      samples: ["KIND !deploy|OBJECT", "SHOW|what|which KIND !OBJECT"],
+      samples: ["KIND !deploy", "SHOW|what|which KIND"],
     },
     { args: "pods", synonyms: "ps", samples: ["SHOW|what|which|all pods !WORKLOAD"] },
     { args: "pods --wide", samples: ["which_node|what_node|which_nodes pods !WORKLOAD|NODE"] },
@@ -86,7 +86,7 @@ export const readPhrases: PhraseTable = {
       synonyms: "describe details detail spec config configuration settings",
       samples: [
         "info|information|about NAME",
-        "show|view|see|get|display|print OBJECT",
+        "show|view|see|get|display|print|what_is_in OBJECT",
         "memory|cpu|resource limits|requests",
         "limits WORKLOAD|ROLLOUT|CRONJOB !rate",
         "env|environment vars|variables",
@@ -118,7 +118,7 @@ export const readPhrases: PhraseTable = {
       context: "container restart last",
       samples: [
         "log|output previous|crashed|crash|pre-crash|dead|died",
-        "log|output|print|say before crash|restart|died|die|exit|killed|fell_over|keeled_over|went_down",
+        "log|output|print|say|spit_out before crash|restart|died|die|exit|killed|fell_over|keeled_over|went_down",
       ],
     },
     {
@@ -137,7 +137,7 @@ export const readPhrases: PhraseTable = {
         "search|find|look_for|looking_for|scan log",
         "occurrences|mentions",
         "search_for|look_for|find|search QUOTED",
-        "search_for|look_for",
+        "search_for|look_for|hunt_for",
         "logged QUOTED",
         "find|search in WORKLOAD",
         "any|mention log",
@@ -151,6 +151,7 @@ export const readPhrases: PhraseTable = {
         "errors|exceptions log|lines NAMESPACE",
       ],
     },
+    { args: "--level warn", context: "log logs lines messages", samples: ["warnings logged|log WORKLOAD"] },
   ],
   traces: {
     on: "workload rollout",
@@ -207,6 +208,7 @@ export const readPhrases: PhraseTable = {
       "capacity review|report|planning|forecast",
       "volume|disk|quota|storage run_out|runs_out|running_out|fill_up|filling_up",
       "how_much room|headroom",
+      "room_left|headroom_left !NAME",
       "have|is_there room_for|space_for|capacity_for",
       "disk|volume full !NAME",
       "can|could lose|survive|spare|afford node",
@@ -224,6 +226,7 @@ export const readPhrases: PhraseTable = {
       `${deploys}|rollback history`,
       "deploy_log|release_log|changelog",
       "rollback|roll_back options",
+      "what can|could roll|rollback back_to|to",
       "what|which previous|prior|earlier image|tag|version|build",
       "look_like|run|running before NAME !log|crash",
     ],
@@ -276,7 +279,7 @@ export const readPhrases: PhraseTable = {
       samples: [
         "who|anyone|which standing|permanent|direct access|rights|admin",
         "who has|have admin|cluster-admin",
-        "who|anyone can|could|able change without approval",
+        "who|anyone can|could|able change without",
         "who|anyone can|could|able get_around|bypass|skip|circumvent approval",
       ],
       context: "admin rights access permissions",

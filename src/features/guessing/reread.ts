@@ -91,7 +91,7 @@ const wordingCodes =
   /^(?:no-such-.*|missing-argument|bad-argument|unknown-flag|too-many-words|wrong-kind|unclosed-quote)$/;
 
 const stopWordPattern =
-  /^(?:for|of|in|on|about|from|with|the|my|this|last|today|now|please|pls|except|firing|log|logs|trail)(?: |$)| (?:the|please|pls|alerts?|in|logs|and|except|last|this|past|since|today|yesterday)(?: |$)|^yesterday$|\?$/i;
+  /^(?:for|of|in|on|about|from|with|the|my|me(?= )|this|last|today|now|please|pls|except|firing|log|logs|trail)(?: |$)| (?:the|please|pls|alerts?|in|logs|and|except|last|this|past|since|today|yesterday)(?: |$)|^yesterday$|\?$/i;
 
 /** Whether the line is valid but would not do what it says. */
 export const wouldBeMisread = (parsed: Parsed, input: CommandInput): boolean =>

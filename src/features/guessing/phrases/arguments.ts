@@ -54,7 +54,8 @@ const readBranch: Reader = ({ words }) => toArgument(words.find(({ text }) => /^
 /** In “need the logs of shop”, the “I” is left out. */
 const readPerson: Reader = (input) =>
   firstOfKind("PERSON")(input) ??
-  (hasWord(input, /^(?:i|me|my|mine)$/) || (input.words[0]?.from === 0 && input.words[0].text === "need")
+  (hasWord(input, /^(?:i|me|my|mine)$/) ||
+  (input.words[0]?.from === 0 && /^(?:need|request)$/.test(input.words[0].text))
     ? ["me"]
     : undefined);
 
@@ -64,7 +65,8 @@ const readRole: Reader = ({ words, roles = [] }) => {
   if (typed !== undefined) return toArgument(typed);
   // A role's name may be an ordinary word, as in “access to debug shop”.
   const named = words.find(
-    ({ text }, at) => roles.includes(text) && [words[at - 1], words[at + 1]].some((word) => word?.text === "role"),
+    ({ text }, at) =>
+      roles.includes(text) && (words[at - 1]?.text === "role" || /^(?:role|access)$/.test(words[at + 1]?.text ?? "")),
   );
   if (named !== undefined) return toArgument(named);
   if (words.some(({ text }) => /^(?:write|admin|full|edit|delete|exec|not|no|except|without|and)$/.test(text)))
@@ -101,9 +103,18 @@ const readDestination: Reader = (input) => {
 };
 
 /** The bot lists no names of this kind, so it takes the only word that is spelled like one. */
-const readUnlistedName: Reader = ({ words }) => {
-  const [only, other] = words.filter(({ text }) => /^[a-z]\w*(?:-\w+)+$/.test(text));
-  return other === undefined ? toArgument(only) : undefined;
+const readUnlistedName: Reader = (input) => {
+  const [only, other] = input.words.filter(({ text }) => /^[a-z]\w*(?:-\w+)+$/.test(text));
+  const isPlace = only !== undefined && /^(?:in|on|to|for)$/.test(wordBefore(input, only));
+  return other === undefined && !isPlace ? toArgument(only) : undefined;
+};
+
+/** These come first. They are looked up by the verb's first word and the parameter's key. */
+const readersOfVerbs: Readonly<Record<string, Reader>> = {
+  "dataos name": readUnlistedName,
+  "dataos type": ({ words }) => toArgument(words.find(({ text }) => text === "workflow")),
+  "resource name": readUnlistedName,
+  "drill fault": readUnlistedName,
 };
 
 /** Readers are looked up by `KEY USAGE`, or else by `USAGE`. */
@@ -155,10 +166,8 @@ const readers: Readonly<Record<string, Reader>> = {
   DATE: ({ words }) => toArgument(words.find(({ text }) => /^(?:tomorrow|[a-z]{3,6}day)$/.test(text))),
   DELEGATION: firstOfKind("ID"),
   ITEM: firstOfKind("ID"),
-  "name NAME": (input) => firstOfKind("ID")(input) ?? readUnlistedName(input),
-  "type TYPE": ({ words }) => toArgument(words.find(({ text }) => text === "workflow")),
+  "name NAME": firstOfKind("ID"),
   "alert NAME": readAlertName,
-  FAULT: readUnlistedName,
   SELECTOR: (input) => (hasWord(input, /^label/) ? toArgument(wordsOfKind(input, "PAIR")[0]) : undefined),
   ID: firstOfKind("FOLLOWUP", "ID"),
   "incident ID": firstOfKind("INCIDENT"),
@@ -213,7 +222,9 @@ export function readArguments({ parsed }: Intent, phraseInput: PhraseInput): Arg
     if (typed[key] !== undefined && !isFilter) continue;
     const reader: Reader | undefined = isFilter
       ? (rest) => readAuditFilter(typed[key], rest.words)
-      : (readers[`${key} ${param.usage}`] ?? readers[param.usage]);
+      : (readersOfVerbs[`${parsed.action.name.split(" ")[0]} ${key}`] ??
+        readers[`${key} ${param.usage}`] ??
+        readers[param.usage]);
     const [text, ...words] =
       reader?.({ ...phraseInput, words: phraseInput.words.filter((word) => !used.includes(word)) }) ?? [];
     if (text === undefined) continue;

@@ -132,8 +132,11 @@ function chooseOnlyPlace(intent: Intent, mentions: readonly Mention[]): ChosenNa
         ? param.target?.scope !== "object"
         : place.names.some((name) => acceptsName(name, intent, param));
     const qualifiedPlace = cluster === null ? namespace : `${cluster}:${namespace === null ? "" : `${namespace}/`}`;
-    const text = param.target === undefined ? (namespace ?? cluster) : qualifiedPlace;
-    if (acceptsPlace && text !== null) return { ...named, typed: { [key]: text }, target: place };
+    // As a matcher, a word alone is the name of an alert.
+    const word = param.usage === "MATCHERS" ? namespace && `namespace=${namespace}` : (namespace ?? cluster);
+    const text = param.target === undefined ? word : qualifiedPlace;
+    const inCluster = param.usage === "MATCHERS" ? { cluster } : {};
+    if (acceptsPlace && text !== null) return { ...named, ...inCluster, typed: { [key]: text }, target: place };
   }
   if ("namespace" in params || param?.target !== undefined) return { ...named, cluster, namespace };
   if (Object.values(params).some(isScope)) return named;

@@ -18,7 +18,7 @@ const questions: readonly RegExp[] = [
   `(?:why )?(?:is|isn'?t) ${to} (?:not )?(?:reachable|unreachable|accessible) from ${from}${port}`,
   `(?:what|is (?:anything|something|a network ?policy)) (?:is )?(?:blocks|blocking) ${from} from (?:reaching|calling|(?:connecting|talking) to) ${to}${port}`,
   `(?:(?:check|test) (?:the )?)?(?:reach|connectivity|connection) (?:from |between )?${from} (?:to|and|->|→) ${to}${port}`,
-  `(?:why (?:is|does) )?${from} (?:(?:gets?|getting|has|sees) (?:timeouts|errors|connection refused)|tim(?:es?|ing) out) (?:when(?:ever)? (?:it )?)?(?:call(?:s|ing)|reach(?:es|ing)|(?:connect|talk)(?:s|ing) to) ${to}${port}`,
+  `(?:why (?:is|does) )?${from} (?:(?:gets?|getting|has|sees) (?:connection )?(?:timeouts|errors|refused)|tim(?:es?|ing) out) (?:when(?:ever)? (?:it )?)?(?:call(?:s|ing)|reach(?:es|ing)|(?:connect|talk)(?:s|ing) to) ${to}${port}`,
   `reach ${to}${port} from ${from}`,
   String.raw`reach ${from} ${to}(?: on)?(?: port)? (?<port>\d{1,5}(?:/\w+)?)`,
 ].map((pattern) => new RegExp(`^${pattern}(?: (?:any ?more|now|please))?[?!.]*$`, "i"));

@@ -5,6 +5,7 @@ import { isBuiltInKind } from "../../../dispatch/parse/kind-names.ts";
 import type { Candidate } from "./candidate.ts";
 import { nameParam, proseKey } from "./choose-name.ts";
 import { detectMood } from "./mood.ts";
+import { saidAbout } from "./remarks.ts";
 import { withClasses } from "./samples.ts";
 import type { Word } from "./sentence.ts";
 import { fillers, imperativeStarts } from "./vocabulary.ts";
@@ -72,9 +73,18 @@ export function leavesDoubt(candidate: Candidate, unexplained: readonly Word[]):
   const { phrase, named, match } = candidate;
   const clause = detectMood(phrase.words.filter((word) => word.clause === match.cues[0]?.clause)).order;
   const inClause = unexplained.filter((word) => clause.includes(word));
-  if (match.intent.parsed.action.name === "delete" && (inClause.length > 0 || namesOtherKind(candidate, clause)))
+  if (
+    match.intent.parsed.action.name === "delete" &&
+    (inClause.length > 0 || namesOtherKind(candidate, clause) || mayMeanOther(candidate, clause))
+  )
     return true;
   if (proseKey(match.intent) !== undefined) return inClause.length > 1;
+  // Only its exact words make a statement an order: “don't let it run”, but not “don't let it run twice”.
+  if (match.isStatement && inClause.some((word) => word !== clause[0])) return true;
+  // A chart and its Deployment count their revisions differently.
+  const isRelease = named.target?.names.some(({ kind }) => kind === "release") === true;
+  if (match.intent.parsed.action.name === "rollback" && isRelease && unexplained.some(({ text }) => text === "helm"))
+    return true;
   if (unexplained.some((word) => isPlace(word, phrase.words))) return true;
   // “Cut it in half”, “6 executors of 8g each”.
   const isAmount = (word: Word): boolean =>
@@ -162,4 +172,14 @@ function namesOtherKind({ named }: Candidate, clause: readonly Word[]): boolean 
     (word) =>
       (isBuiltInKind(word.text) || word.text === "my" || withClasses(word.stem).includes("POD")) && !isTargetKind(word),
   );
+}
+
+/** In “cart has a lock, remove it” and “the cordon on node-1 is stale, remove it”, the name is not what is to go. */
+function mayMeanOther({ named: { target }, phrase: { words } }: Candidate, clause: readonly Word[]): boolean {
+  const [name] = target?.words ?? [];
+  if (target === null || name === undefined || clause.includes(name)) return false;
+  const isSubject = words.every(
+    (word) => word.clause !== name.clause || word.from >= name.from || word.text === "the" || isBuiltInKind(word.text),
+  );
+  return !isSubject || !/^(?:\w+ )?is \w+$/.test(saidAbout(target, words));
 }

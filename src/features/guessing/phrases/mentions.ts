@@ -24,7 +24,7 @@ const environmentPattern =
   /^(?:prod|production|stag(?:e|ing)|stg|dev|development|qa|uat|test|testing|preprod|sandbox)$/;
 
 /** In “QA signed off”, people are meant. */
-const personVerb = /^(?:signed|approved|confirmed|tested|says|said|wants|asked)$/;
+const signOff = /^qa (?:signed|approved)$/;
 
 export const isEnvironment = ({ literal }: Mention): boolean => environmentPattern.test(literal);
 
@@ -120,7 +120,7 @@ function findSingleWordName(
   if (word.value !== null) return null;
   if (
     environmentPattern.test(literal) &&
-    !personVerb.test(words[index + 1]?.text ?? "") &&
+    !(before?.clause !== word.clause && signOff.test(`${literal} ${words[index + 1]?.text}`)) &&
     (!isKnownWord(word) ||
       /^(?:in|on)$/.test(before?.text ?? "") ||
       /^(?:cluster|env|environment)$/.test(words[index + 1]?.text ?? ""))
@@ -132,7 +132,9 @@ function findSingleWordName(
   if (/[/:]/.test(literal))
     return { ...mention, names: literal.includes("/") ? all.filter(isInNamespace) : matchNames(all, literal) };
   const byPrefix = literal.length < 4 ? [] : matchNames(all, literal);
-  const parts = all.filter(({ name }) => name.split("-").includes(literal) || `${name}s` === literal);
+  const parts = all.filter(
+    ({ name, kind }) => name.split("-").includes(literal) || (kind !== "namespace" && `${name}s` === literal),
+  );
   const inexact = byPrefix.length > 0 ? byPrefix : parts;
   // A CronJob's Jobs begin with its name.
   const names = inexact.some(({ kind }) => kind !== "job") ? inexact.filter(({ kind }) => kind !== "job") : inexact;

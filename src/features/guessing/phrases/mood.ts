@@ -32,7 +32,7 @@ const moodPatterns: readonly (readonly [Mood["kind"], RegExp])[] = [
   ["wish", /^get (?:the )?(?!pods |me )\S+ (?:\w+ed|rolled back) $/],
   [
     "permission",
-    /^(?:(?:can|may|could) i|(?:am i (?:\w+ )?)?(?:allowed|able|permitted) to|do i have (?:the )?(?:permissions?|rights?)|who (?:has to|must|needs to|can|would(?: (?:have|need) to)?) (?:approve|sign off)) /,
+    /^(?:(?:can|may|could) i|(?:am i (?:\w+ )?)?(?:allowed|able|permitted) to|(?:do|would) i need (?:\w+ )?(?:ok|approvals?|sign off) (?:to|for)|do i have (?:the )?(?:permissions?|rights?)|who (?:has to|must|needs to|can|would(?: (?:have|need) to)?) (?:approve|sign off)) /,
   ],
   [
     "how-to",

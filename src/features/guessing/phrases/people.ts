@@ -35,7 +35,9 @@ export function withPeople(words: readonly Word[], { mentions, isKnownWord }: Vo
     const isOwner = word.typed === word.text && word.to - word.from === word.text.length + 2 && isActionWord(after);
     // “Every request Ben approved”.
     const isInRelativeClause =
-      /^(?:requests?|changes?|that)$/.test(before?.text ?? "") && isActionWord(after) && /ed$/.test(after?.text ?? "");
+      /^(?:requests?|changes?|that)$/.test(before?.text ?? "") &&
+      isActionWord(after) &&
+      /(?:ed|made)$/.test(after?.text ?? "");
     const isPerson =
       isQuestionSubject ||
       (isInRelativeClause && /^\p{Lu}/u.test(word.typed)) ||

@@ -51,7 +51,9 @@ export function findPeriods(
     if (period === null || first === undefined || last === undefined) continue;
     const [from, to] = [first.index, last.index + last[0].replace(/[,;:?!.]+$/, "").length];
     // “The last week” is seven days, and “except Monday” is no period.
-    const isOther = /^(?:the|not|except|excluding|than|but|next)$/.test(words[at - 1] ?? "");
+    const isOther =
+      /^(?:the|not|except|excluding|than|but|next)$/.test(words[at - 1] ?? "") ||
+      /^ of an hour/i.test(sentence.slice(to));
     if (!isOther) found.push({ flags: period.value, text: sentence.slice(from, to), from, to });
     at += period.length - 1;
   }

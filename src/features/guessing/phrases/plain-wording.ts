@@ -45,36 +45,37 @@ function withMemoryLimit(text: string): string {
   return isMemory && !saysMore ? `set the memory limit of ${name} to ${size}${space}` : text;
 }
 
-const setting = String.raw`[A-Z][A-Z\d]*_[A-Z\d_]+|(?:[Tt]he )?(?:[\w'-]+ ){0,2}(?:level|limit|replicas|image|tag|min|max)`;
+const wantedValue = String.raw`(?:\d[\w.]*|trace|debug|info|warn|warning|error|true|false)`;
+const wantedVariable = new RegExp(
+  String.raw`^([A-Z][A-Z\d]*_[A-Z\d_]+ (?:of|for|on|in) [\w/-]+) (?:should|needs to|has to) be (?=${wantedValue}(?: please)?[.!]?\s*$)`,
+);
 
-/** Each pair is a turn of phrase, and what the samples call it. */
+/**
+ * Each pair is a turn of phrase, and what the samples call it. The answer can't name a word that is removed here as left out,
+ * so a pattern must hold no name, place or value.
+ */
 const plainerWords: readonly (readonly [RegExp, string])[] = [
   [/\b(?:double|triple)[- ](?=check\b)/gi, ""],
-  // In Indian English, this asks for an answer.
-  [/\b(check|look into (?:it|this)|confirm) and revert(?: back)?(?: to (?:me|us))?(?=[.!]?\s*$)/i, "$1"],
-  [
-    /(?<=\w )the same(?=(?: at the earliest| asap| please)?[.!]?\s*$)(?<!\b(?:do|is|are|stays?|keep \S+|it) the same)/i,
-    "it",
-  ],
+  // In Indian English, “revert” asks for an answer, and “the same” is “it”.
+  [/\b(kindly check) and revert(?: back)?(?: to (?:me|us))?(?=[.!]?\s*$)/i, "$1"],
+  [/\b(restart|rollback|roll back|check) the same(?=(?: at the earliest| asap| please)?[.!]?\s*$)/i, "$1 it"],
   [/\bat (?:the earliest|once)\b(?=[,.!]|\s*$)/gi, "asap"],
+  // At the end of a clause, these are neither an exception nor a condition.
   [/(?<=\w) (?:instead|once)(?=[,.!]|\s*$)/gi, ""],
   [/(?<=\w),? and after that,? (?=\w)/gi, " and then "],
   [/\bhalf a (?:cpu core|core|v?cpu)\b/gi, "0.5 cpu"],
+  // The second word may be a verb, and is no order.
   [/\b(difference between [a-z-]+) and (?=[a-z])/i, "$1 vs "],
-  [/^(?:don'?t|do not|no need to) wait (?:for|until|till) [\w: ]+[,;] /i, ""],
-  [/\b(i|we)(?:'ll| will|'m going to|'re going to) need\b(?! (?:you )?to\b)/i, "$1 need"],
-  [/^((?:please )?(?:what|which|who|list|show)\b.*) turn(ed)? down\b(?! to\b)/i, "$1 reject$2"],
+  [
+    /^((?:please )?(?:what|which|list)\b[^,;]*) turn(ed)? down(?= (?:in the|last|this|since|yesterday|today)\b|\W*$)/i,
+    "$1 reject$2",
+  ],
   [/\bi want that ((?:the )?[\w/-]+) (?:has|runs)\b/i, "$1 should have"],
   [
     /^(?:hypothetically,? )?if i (?:wanted|want|were) to ([^,]+), (?:who|whose)\b.*\b(?:ok|approv\w+|sign.off)\b.*/i,
     "can I $1?",
   ],
-  [
-    new RegExp(
-      String.raw`(?<=^|[,;.] )((?:${setting})(?: (?:of|for|on|in) [\w/-]+)?) (?:should|must|needs to|has to) be (?=[\w.:/-]+(?: instead of \S+| please)?[.!]?\s*$)(?![a-z]+(?:ed|er)\b|fine|ok|enough|right)`,
-    ),
-    "set $1 to ",
-  ],
+  [wantedVariable, "set $1 to "],
 ];
 
 /** The reason and quoted text stay as typed. */

@@ -15,9 +15,9 @@ import { findLeftOut } from "./left-out.ts";
 import { findUnexplainedWords, leavesDoubt } from "./left-over.ts";
 import type { Mention } from "./mentions.ts";
 import { detectMood } from "./mood.ts";
+import { isMeantByPronoun, isOwnAbsence, withoutHealthy } from "./remarks.ts";
 import { isListable, type Match, withClasses } from "./samples.ts";
 import type { Word } from "./sentence.ts";
-import { isGivenByRemark } from "./subject.ts";
 import { negations, reportMarkers } from "./vocabulary.ts";
 
 export interface Reading {
@@ -58,7 +58,8 @@ export function listReadings(match: Match, phrase: Phrase): readonly Reading[] {
     (mention) =>
       !isExcluded(mention) && (mention.words.length > 1 || !mention.words.some((word) => match.cues.includes(word))),
   );
-  const mentions = isProse ? [] : [...usable.filter(isInClause), ...usable.filter((mention) => !isInClause(mention))];
+  const inRemarks = usable.filter((mention) => !isInClause(mention));
+  const mentions = isProse ? [] : [...usable.filter(isInClause), ...withoutHealthy(inRemarks, phrase.words)];
   return chooseNames(match.intent, mentions).flatMap((named) => toReading({ match, phrase, named, asked }) ?? []);
 }
 
@@ -161,12 +162,20 @@ const isTopic = (word: Word, { isKnownWord, mentions }: Phrase): boolean =>
 /** A change takes numbers and times only from its own clause: in “31 errors, scale up checkout”, 31 is not a size. */
 function argumentTokens({ match, phrase, asked, named }: Candidate): readonly Word[] {
   const isAlone = (word: Word): boolean =>
-    phrase.words.every((other) => other === word || other.clause !== word.clause);
+    phrase.words.every(
+      (other) =>
+        other === word ||
+        other.clause !== word.clause ||
+        (word.value?.kind === "DURATION" &&
+          word.clause > (match.cues[0]?.clause ?? 0) &&
+          /^(?:just|only|for)$/.test(other.text)),
+    );
   const isUsableValue = (word: Word): boolean =>
     word.clause === match.cues[0]?.clause ||
     isId(word) ||
     (word.value !== null && isAlone(word)) ||
-    isGivenByRemark(word, phrase, match);
+    isMeantByPronoun(word, phrase, match) ||
+    (match.intent.parsed.action.name === "delegate" && isOwnAbsence(word, phrase));
   // It also ignores the values of another target that follows “and”.
   const andWord = phrase.words.find(
     ({ text, from }) => text === "and" && from > (named.target?.words[0]?.from ?? Infinity),
@@ -175,10 +184,19 @@ function argumentTokens({ match, phrase, asked, named }: Candidate): readonly Wo
     (word.value === null && !phrase.isKnownWord(word)) || phrase.mentions.some(({ words }) => words.includes(word));
   const hasOtherTarget =
     andWord !== undefined &&
+    !joinsPairs(andWord, phrase) &&
     phrase.words.some((word) => word.clause === andWord.clause && word.from > andWord.from && isTarget(word));
   return asked === "read"
     ? phrase.words
     : phrase.words.filter((word) => isUsableValue(word) && !(hasOtherTarget && word.from > andWord.from));
+}
+
+/** “A=1 and B=2” are for one target, unless a name follows. */
+function joinsPairs(and: Word, { words, mentions }: Phrase): boolean {
+  const at = words.indexOf(and);
+  const isBetweenPairs = [words[at - 1], words[at + 1]].every((word) => word?.value?.kind === "PAIR");
+  const isPlaced = words.slice(at).some(({ text }) => /^(?:on|in|to)$/.test(text));
+  return isBetweenPairs && !isPlaced && !mentions.some(({ words: [word] }) => (word?.from ?? 0) > and.from);
 }
 
 function formatCommand(

@@ -10,7 +10,7 @@ import { parse } from "../../../dispatch/parse/parse.ts";
 import type { Parsed, Verbs } from "../../../dispatch/parse/parsed.ts";
 import type { Mention } from "./mentions.ts";
 import { isAlertName, isVariableName, type Word } from "./sentence.ts";
-import { fillers, wordClasses } from "./vocabulary.ts";
+import { fillers, negations, wordClasses } from "./vocabulary.ts";
 
 export interface Intent extends Phrases {
   /** The verb, with the arguments that its key gives. */
@@ -178,7 +178,9 @@ function listMatches(sample: Sample, terms: readonly Terms[]): readonly Omit<Mat
     terms.some((_, start) => run.every((term, offset) => terms[start + offset]?.sure.includes(term)));
   const first = sample.excluded.some(hasRun) ? null : matchSample(sample, terms);
   if (first === null) return [];
-  if (sample.intent.parsed.action.kind === "read") return [first];
+  // After “don't restart a in staging”, it is open where the next order is meant.
+  const isNegated = terms.some(({ word }) => word.clause === first.cues[0]?.clause && negations.has(word.text));
+  if (sample.intent.parsed.action.kind === "read" || isNegated) return [first];
   const others = [...new Set(terms.map(({ word }) => word.clause))]
     .filter((clause) => !first.cues.every((cue) => cue.clause === clause))
     .flatMap((clause) => matchSample(sample, withCuesOfClause(terms, clause)) ?? []);

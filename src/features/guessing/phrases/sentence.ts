@@ -36,6 +36,7 @@ export interface Sentence {
 export const isAlertName = ({ typed }: Word): boolean =>
   /^[A-Z]\w*$/.test(typed) &&
   /[a-z][A-Z]/.test(typed) &&
+  !/Exception$|^OutOfSync$/.test(typed) &&
   !/^(?:CrashLoop|ImagePull|CronJob|ConfigMap|StatefulSet|GitHub|ArgoCD|GitOps|DataOS|PagerDuty)/.test(typed);
 
 /** Environment variables are named in this style: `LOG_LEVEL`. */
@@ -56,7 +57,7 @@ const literalValue = /^(no|none|never|(?:\.{0,2}\/|[a-z]+:\/\/)\S*?)([.,!]?)$/i;
 /** A new clause begins at these words, also without a comma. */
 const clauseStart = new RegExp(
   [
-    "^(?:but|so|then|before|as(?! many| much| big| large| high| (?:incident |the )?(?:lead|commander|scribe|ic)\\b)|since|cause|cuz|coz|bc|while|if|unless|otherwise|thanks)\\b",
+    "^(?:but|so|then|before|as(?! many| much| big| large| high| (?:incident |the )?(?:lead|commander|scribe|ic|resolved|mitigated|done)\\b)|since|cause|cuz|coz|bc|while|if|unless|otherwise|thanks)\\b",
     "^(?:it|they|that|which|where it|we|i|there) (?:is|are|was|were|am|has|have|keeps?|looks?|seems?|failed|died|broke)\\b",
     "^(?:instead of|rather than|in case|and (?:roll|rollback|revert|restart|scale|drain|cordon|rerun|sync|open|declare|freeze|show))\\b",
     "^(?:can|could) (?:you|we|someone)\\b",

@@ -12,7 +12,7 @@ import { withPlainWording } from "./plain-wording.ts";
 import { listReadings, minScore, type Reading } from "./reading.ts";
 import { indexSamples, type Match, type SampleIndex } from "./samples.ts";
 import { readSentence, type Word } from "./sentence.ts";
-import { withSubjectForPronoun } from "./subject.ts";
+import { moveSubjectToOrder } from "./subject.ts";
 import { interrogatives } from "./vocabulary.ts";
 import { findWay, type Way } from "./ways.ts";
 import { findWish } from "./wishes.ts";
@@ -98,9 +98,10 @@ export function understand(typed: string, context: PhraseContext): Understood {
 /** In “run 102 is flaky, rerun it”, only the remark says what kind of thing the order is about. */
 function understandWithSubject(text: string, context: PhraseContext): Understood {
   const asTyped = understandWords(text, context);
-  const spelled = asTyped.isChange ? null : withSubjectForPronoun(text);
-  const meant = spelled === null ? null : understandWords(spelled, context);
-  return meant?.isChange === true ? meant : asTyped;
+  const moved = asTyped.isChange ? null : moveSubjectToOrder(text);
+  const meant = moved && understandWords(moved.text, context);
+  if (moved === null || meant?.isChange !== true) return asTyped;
+  return { ...meant, leftOut: meant.leftOut.map((parts) => parts.map(moved.asTyped)) };
 }
 
 function understandWords(text: string, context: PhraseContext): Understood {

@@ -48,10 +48,10 @@ export function readValue(words: readonly string[]): Spoken<Value> | null {
   if (severity !== undefined) return spokenValue("SEVERITY", `P${level}`, severity.split(" ").length);
   const [day] = daysBack.exec(lower) ?? [];
   if (day !== undefined) return spokenValue("SINCE", day, day.split(" ").length);
-  // “Last week” by the calendar is found before this, by `periods.ts`. Here it is part of “in the last week”.
   const longerThanUnit = /^(?:last|past) /.test(lower) ? readSpokenDuration(["a", ...words.slice(1)]) : null;
   if (longerThanUnit !== null && longerThanUnit.length > 2)
     return spokenValue("SINCE", longerThanUnit.value, longerThanUnit.length);
+  // “Last week” by the calendar is found before this, by `periods.ts`. Here it is part of “in the last week”.
   const period = /^(?:last|past|this) /.test(lower) ? periods.get(second.toLowerCase()) : undefined;
   if (period !== undefined) return spokenValue("SINCE", period, 2);
   if (/^(?:another|next|extra) /.test(lower) && /^(?:hour|day|week)$/i.test(second))

@@ -12,7 +12,11 @@ export function readVariables(words: readonly Word[]): readonly [text: string, .
   );
   const names = words.filter(isVariableName);
   if (pairs.length + names.length === 0) return undefined;
-  const isRemoval = words.some(({ text }) => /^(?:remove|unset|delete|drop|rid)$/.test(text));
+  // “Drop LOG_LEVEL to error” lowers it.
+  const hasValue = words.some(({ text }) => text === "to");
+  const isRemoval = words.some(
+    ({ text }) => /^(?:remove|unset|delete|rid)$/.test(text) || (text === "drop" && !hasValue),
+  );
   const isSetting = words.some(({ text }) => /^(?:set|add|change|update|put|export|to)$/.test(text));
   if (isRemoval && !isSetting && pairs.length === 0)
     return [formatKeyValues(names.map(({ typed }) => ({ key: typed, value: null }))), ...names];

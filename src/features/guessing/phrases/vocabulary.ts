@@ -84,7 +84,7 @@ export const expansions: ReadonlyMap<string, string> = new Map(
   on-call:on+call oncall:on+call re-run:rerun re-start:restart re-deploy:redeploy roll-back:rollback re-sync:resync
   auto-sync:auto+sync autosync:auto+sync sign-off:sign+off signoff:sign+off post-mortem:postmortem follow-up:followup follow-ups:followups
   break-glass:breakglass un-pause:unpause re-enable:enable re-open:reopen re-check:recheck re-validate:revalidate
-  ran:run whose:who froze:frozen criticals:critical+alerts cert:certificate certs:certificates mem:memory ram:memory db:database ppl:people rev:revision`
+  ran:run whose:who froze:frozen criticals:critical+alerts crits:critical+alerts cpus:cpu cert:certificate certs:certificates mem:memory ram:memory db:database ppl:people rev:revision`
     .split(/\s+/)
     .map((pair) => [pair.split(":")[0] ?? "", (pair.split(":")[1] ?? "").replaceAll("+", " ")]),
 );
