@@ -38,6 +38,7 @@ test("an order takes its subject from the remark before it", () => {
   assertNoChange([
     "run 102 is green but run 103 failed, rerun it",
     "billing has a lock, remove it",
+    "someone pasted the money database secret in a public channel, cycle it asap",
     "the cordon on worker-7 is stale, remove it",
     "don't restart billing in staging, restart ledger",
     "CI run 102 is flaky, don't rerun it",

@@ -30,6 +30,7 @@ export const approvalPhrases: PhraseTable = {
       samples: [
         "my requests",
         "my_request",
+        "requests i_have open|pending|waiting",
         "request_status !REQUEST",
         "my pending|open|waiting requests",
         "my|mine approved|denied|go_through",

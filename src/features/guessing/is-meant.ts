@@ -66,7 +66,8 @@ export function prefersPhrase(
     return isQuestion(text) && (hasNoName || looksBack || explainsMore || /^(?:audit|reach)$/.test(meant.action.name));
   if (isQuestion(text)) return cues.length > 0;
   // In “cancel the query …” and “run the nightly …”, the parser's first argument is an article.
-  if (/^\S+ (?:just |only )?(?:the|an?) /i.test(text) && cues.some((cue) => cue !== typed.action.name)) return true;
+  if (/^\S+ (?:just |only )?(?:the|an?) /i.test(text) && (isExplained || cues.some((cue) => cue !== typed.action.name)))
+    return true;
   const hasOnlyStopWords = Object.values(typed.typed).every((value) => stopWordPattern.test(value));
   return isExplained && (hasOnlyStopWords || cues.some((cue) => cue !== typed.action.name));
 }

@@ -134,6 +134,8 @@ export function leavesDoubt(candidate: Candidate, unexplained: readonly Word[]):
     match.intent.parsed.action.params.target
   )
     return true;
+  // In “the portal secret leaked, cycle it”, the pronoun is no workload of that namespace.
+  if (target.length === 0 && named.namespace !== null && clause.some(({ text }) => text === "it")) return true;
   if (!target.some((word) => clause.includes(word))) return inClause.length > 0;
   return inClause.length > 2 || inClause.some((word) => isBesideTarget(word, target, clause));
 }

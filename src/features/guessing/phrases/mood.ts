@@ -27,7 +27,7 @@ const politeStart = new RegExp(`^${greeting}(?:(?:${polite.join("|")}) ${greetin
 const moodPatterns: readonly (readonly [Mood["kind"], RegExp])[] = [
   [
     "wish",
-    /^(?:(?:can|could|may) (?:i|we) (?:please )?(?:get|have)|(?:\S+ ){0,3}?(?:need|needs|want|wants|would like|require|requires|could (?:use|do with)|(?:should|must|has to|ought to) (?=have|get|go|run|be (?:\w+ed|at|on|running)\b)\w+)) /,
+    /^(?:(?:can|could|may) (?:i|we) (?:please )?(?:get|have)|(?:\S+ ){0,3}?(?:need|needs|want|wants|would like|require|requires|could use|(?:can|could) do with|(?:should|must|has to|ought to) (?=have|get|go|run|be (?:\w+ed|at|on|running)\b)\w+)) /,
   ],
   ["wish", /^get (?:the )?(?!pods |me )\S+ (?:\w+ed|rolled back) $/],
   [

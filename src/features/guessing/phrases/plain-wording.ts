@@ -67,7 +67,7 @@ const plainerWords: readonly (readonly [RegExp, string])[] = [
   // The second word may be a verb, and is no order.
   [/\b(difference between [a-z-]+) and (?=[a-z])/i, "$1 vs "],
   [
-    /^((?:please )?(?:what|which|list)\b[^,;]*) turn(ed)? down(?= (?:in the|last|this|since|yesterday|today)\b|\W*$)/i,
+    /^((?:please )?(?:what|which|list)\b[^,;]*) turn(ed)? down(?= (?:in|last|this|since|yesterday|today)\b|\W*$)/i,
     "$1 reject$2",
   ],
   [/\bi want that ((?:the )?[\w/-]+) (?:has|runs)\b/i, "$1 should have"],

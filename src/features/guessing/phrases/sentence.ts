@@ -57,7 +57,7 @@ const literalValue = /^(no|none|never|(?:\.{0,2}\/|[a-z]+:\/\/)\S*?)([.,!]?)$/i;
 /** A new clause begins at these words, also without a comma. */
 const clauseStart = new RegExp(
   [
-    "^(?:but|so|then|before|as(?! many| much| big| large| high| (?:incident |the )?(?:lead|commander|scribe|ic|resolved|mitigated|done)\\b)|since|cause|cuz|coz|bc|while|if|unless|otherwise|thanks)\\b",
+    "^(?:but|so|then|before|as(?! many| much| big| large| high| (?:incident |the )?(?:lead|commander|scribe|ic|resolved|mitigated|done|(?:un)?schedulable)\\b)|since|cause|cuz|coz|bc|while|if|unless|otherwise|thanks)\\b",
     "^(?:it|they|that|which|where it|we|i|there) (?:is|are|was|were|am|has|have|keeps?|looks?|seems?|failed|died|broke)\\b",
     "^(?:instead of|rather than|in case|and (?:roll|rollback|revert|restart|scale|drain|cordon|rerun|sync|open|declare|freeze|show))\\b",
     "^(?:can|could) (?:you|we|someone)\\b",
