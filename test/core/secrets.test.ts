@@ -107,6 +107,14 @@ test("a log line or a message loses its passwords", () => {
   }
 });
 
+test("white space around the colon of JSON hides no password", () => {
+  for (const colon of [":\n    ", " :\r\n", "\n  : ", ":\t", "   :   "]) {
+    const text = `{"password"${colon}"pear", "user": "ana"}`;
+    assert.equal(masked(text), text.replace("pear", "***"));
+    assert.equal(redact(text), text.replace("pear", "[redacted: assigned secret]"));
+  }
+});
+
 test("sentences about secrets stay as they are", () => {
   for (const text of [
     'password authentication failed for user "shop"',

@@ -21,7 +21,9 @@ type Form = "equals" | "colon" | "flag" | "pair" | "element" | "space";
 /** The separators between a name and its value. The first match wins. */
 const separators: readonly (readonly [Form, RegExp])[] = [
   ["equals", /=(?![=~>])/y],
-  ["colon", /\\{0,3}["'] ?: {0,40}|[ \t]{0,40}(?::|=>?|:=)(?:[ \t]{1,40}|(?=\r?\n))/y],
+  // JSON allows any white space around the colon. A string on the next line is the value, unless it is a key.
+  ["colon", /["']\s{0,80}:\s{0,200}(?=")(?!"[^"\n]{0,200}"\s{0,80}:)/y],
+  ["colon", /\\{0,3}["'][ \t]{0,40}: {0,40}|[ \t]{0,40}(?::|=>?|:=)(?:[ \t]{1,40}|(?=\r?\n))/y],
   // `name: DB_PASSWORD` and then `value: X`, in YAML, JSON or Hadoop's XML.
   ["pair", /(?:\\[n"]|[\s"',]|<\/name>){1,120}<?value\\?["']? ?[:=>] {0,40}/y],
   ["element", />(?=[^<\n]{1,500}<\/)/y],
