@@ -44,10 +44,15 @@ function readBuildInfo(): BuildInfo | null {
   return import.meta.url.endsWith(".js") && existsSync(file) ? (readOwnJson(file) as BuildInfo) : null;
 }
 
+/** Git compares every file of a checkout, and the code that runs stays the same. */
+let detectedCommit: string | null | undefined;
+
 /** A built program keeps the commit that it was built from, also in a checkout that has moved on. */
 export function readCommit(): string | null {
   const built = readBuildInfo();
-  return built === null ? detectCommit(packageFile("")) : built.commit;
+  if (built !== null) return built.commit;
+  if (detectedCommit === undefined) detectedCommit = detectCommit(packageFile(""));
+  return detectedCommit;
 }
 
 /** The tag for a self-built image. It differs for each commit, so that `helm upgrade` rolls out. */
