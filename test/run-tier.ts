@@ -5,6 +5,7 @@ import { join, relative } from "node:path";
 import { runChild, stopChildrenOnExit } from "./runner/children.ts";
 import { logFailures } from "./runner/failure-log.ts";
 import { formatFailures, formatTotal, print } from "./runner/format.ts";
+import { compileCache, memoryFlags } from "./runner/node-settings.ts";
 import { checkAllRan, hasPassed, mergeResults, type Result, readResult, reporterFlags } from "./runner/result.ts";
 import { childEnvironment, formatFlaky, retryFailedFiles } from "./runner/retry.ts";
 import { findTierFiles, type Tier, tierFlags, tiers } from "./runner/tiers.ts";
@@ -18,8 +19,9 @@ function refuse(message: string): never {
 async function runFiles(tier: Tier, files: readonly string[], scratch: string): Promise<Result> {
   const report = join(mkdtempSync(join(scratch, "try-")), "report");
   const reporters = ["--test-reporter=spec", "--test-reporter-destination=stdout", ...reporterFlags(report)];
-  const args = ["--test", ...tierFlags(tier), ...reporters, ...files];
-  const exitCode = await runChild(process.execPath, args, { env: childEnvironment(process.env) });
+  const args = [...memoryFlags, "--test", ...tierFlags(tier), ...reporters, ...files];
+  const env = { ...childEnvironment(process.env), ...(!tier.runsOnlyPackage && compileCache) };
+  const exitCode = await runChild(process.execPath, args, { env });
   // Node has printed the failures.
   return { ...checkAllRan(readResult(report, files, exitCode), files), failures: [] };
 }

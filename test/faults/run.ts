@@ -8,6 +8,7 @@ import { parseArgs } from "node:util";
 import { bundle, workers } from "../../deploy/bundle.ts";
 import { startServer } from "../postgres/server.ts";
 import { logFailures } from "../runner/failure-log.ts";
+import { memoryFlags } from "../runner/node-settings.ts";
 import { readResult, reporterFlags } from "../runner/result.ts";
 import { givenSeed } from "./history/random.ts";
 import { reportsIn, tableOf } from "./history/report.ts";
@@ -99,7 +100,7 @@ async function tests(
   env: Readonly<Record<string, string>>,
 ): Promise<number> {
   const reporters = ["--test-reporter=spec", "--test-reporter-destination=stdout", ...reporterFlags(results)];
-  const run = spawn(process.execPath, ["--test", "--test-concurrency=2", ...reporters, ...files], {
+  const run = spawn(process.execPath, [...memoryFlags, "--test", "--test-concurrency=2", ...reporters, ...files], {
     stdio: "inherit",
     env: { ...process.env, ...env },
   });

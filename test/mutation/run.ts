@@ -1,8 +1,9 @@
 // The program behind `npm run test:mutation`: disables each guard of the auditor's list in turn, and looks for a test that fails.
 import { mkdtempSync, rmSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { readArguments } from "../runner/arguments.ts";
 import { formatCount, print } from "../runner/format.ts";
+import { compileCache } from "../runner/node-settings.ts";
 import { makeScratch } from "../support/scratch.ts";
 import { coverageFolder, measureCoverage } from "./coverage.ts";
 import { auditedFiles, type Guard } from "./guards.ts";
@@ -21,7 +22,7 @@ const { all, guards, reasons, testFiles, maxTests, workers } = plan;
 if (plan.isFresh) rmSync(coverageFolder, { recursive: true, force: true });
 
 const scratch = makeScratch();
-const env = { ...process.env, TMPDIR: scratch, NODE_COMPILE_CACHE: resolve("node_modules/.cache/compile") };
+const env = { ...process.env, TMPDIR: scratch, ...compileCache };
 const runners = Array.from({ length: workers }, () => new Runner(auditedFiles(), env));
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => process.exit(130));
 process.on("exit", () => {

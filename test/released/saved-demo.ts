@@ -11,6 +11,7 @@ import type { AppChange } from "../../demo/slack/local-slack.ts";
 import { startDemoSystems } from "../../demo/systems.ts";
 import type { Bot, BotOptions } from "../../src/app/bot.ts";
 import type { Config } from "../../src/core/config/config.ts";
+import { fakeHelmScript } from "../support/helm-release.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { scriptedProvider } from "../support/scripted-provider.ts";
@@ -24,7 +25,6 @@ const stoodIn = "/var/lib/countersign-demo/.countersign";
 const clusterEveryMs = 10;
 /** Living through each CronJob and crash loop of a week would take the cluster minutes. */
 const longestStepMs = 60_000;
-const fakeHelm = join(import.meta.dirname, "../support/fake-helm.ts");
 
 export interface SavedDemo extends TestEnv {
   /** Of the bot, the cluster and Slack alike. */
@@ -110,8 +110,7 @@ function stoppedAt(directory: string): number {
 
 /** The bot looks for it on this process's PATH, and runs it with an environment that has none. */
 function putHelmOnPath(directory: string, program: string | undefined): () => void {
-  const command = program === undefined ? [process.execPath, fakeHelm] : [program];
-  const script = `#!/bin/sh\nexec ${command.map((word) => `'${word}'`).join(" ")} "$@"\n`;
+  const script = program === undefined ? fakeHelmScript : `#!/bin/sh\nexec '${program}' "$@"\n`;
   writeFileSync(join(directory, "helm"), script, { mode: 0o700 });
   const entry = `${directory}${delimiter}`;
   process.env.PATH = `${entry}${process.env.PATH}`;

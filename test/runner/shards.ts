@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runChild } from "./children.ts";
+import { memoryFlags } from "./node-settings.ts";
 import { checkAllRan, hasPassed, mergeResults, type Result, readResult, reporterFlags, withProblem } from "./result.ts";
 import type { Group } from "./selection.ts";
 
@@ -14,9 +15,6 @@ export interface ShardSettings {
 }
 
 const shardProgram = fileURLToPath(new URL("../support/shard.ts", import.meta.url));
-
-/** With a small heap, garbage collection takes a quarter of a shard's time. */
-const memoryFlags = ["--initial-heap-size=1000", "--min-semi-space-size=16", "--max-semi-space-size=64"];
 
 /** A shard prints this before a failure that belongs to no test, such as an uncaught error. */
 const problemMark = "✖ failing tests:";

@@ -7,13 +7,15 @@ export interface Tier {
   readonly globalSetup?: string;
   /** How many files run at once. */
   readonly concurrency: number;
+  /** The installed package keeps a compile cache of its own, as it does for users. */
+  readonly runsOnlyPackage?: true;
   /** These start the same servers for themselves, so they run after the shared ones have stopped. */
   readonly withOwnServers?: readonly string[];
 }
 
 export const tiers: Readonly<Record<string, Tier>> = {
   // A story mostly waits for the page, and keeps less than one core busy.
-  browser: { timeoutMs: 600_000, globalSetup: "test/browser/global.ts", concurrency: 2 },
+  browser: { timeoutMs: 600_000, globalSetup: "test/browser/global.ts", concurrency: 2, runsOnlyPackage: true },
   postgres: { timeoutMs: 300_000, globalSetup: "test/postgres/global.ts", concurrency: 1 },
   queues: { timeoutMs: 300_000, globalSetup: "test/queues/global.ts", concurrency: 1 },
   real: {

@@ -1,8 +1,7 @@
 // Tests the ways that are no plain write, while a gateway leads to a copy of the cluster that differs only in its identity.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
-import { chmodSync } from "node:fs";
-import { delimiter, dirname, join } from "node:path";
+import { join } from "node:path";
 import { test } from "node:test";
 import { startSampleCluster } from "../../demo/cluster/cluster.ts";
 import { demoTokens } from "../../demo/cluster/seed/demo.ts";
@@ -19,22 +18,17 @@ import {
 import { waitFor } from "../support/commit-runs.ts";
 import { startGateway } from "../support/gateway.ts";
 import { startGitTestEnv } from "../support/git.ts";
+import { useFakeHelm } from "../support/helm-release.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { advanceTime, withFastTime } from "../support/scenario-steps.ts";
-import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { ana, ben, writesOf } from "../support/test-env.ts";
 import { makeBotAdmin, rollOut, workload } from "./ways/stage.ts";
 
 const another = /Another cluster answers as production/;
 
 test("a cluster is replaced while the bot runs", async (t) => {
-  const fakeHelm = join(import.meta.dirname, "../support/fake-helm.ts");
-  const helm = writeTemporaryFile(t, "helm", `#!/bin/sh\nexec '${process.execPath}' '${fakeHelm}' "$@"\n`);
-  chmodSync(helm, 0o700);
-  const { PATH } = process.env;
-  process.env.PATH = `${dirname(helm)}${delimiter}${PATH}`;
-  t.after(() => Object.assign(process.env, { PATH }));
+  useFakeHelm(t);
   const testEnv = await startGitTestEnv(t, { config: oneApproval });
   const { cluster } = testEnv;
   makeBotAdmin(testEnv);

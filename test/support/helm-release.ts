@@ -5,14 +5,19 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import type { JsonObject } from "../../demo/cluster/json.ts";
 import { revisionSecret } from "../../demo/cluster/seed/helm.ts";
 import { textAt } from "../../src/core/json/json.ts";
+import { compileCache } from "../runner/node-settings.ts";
 import { renderChart } from "./fake-helm-render.ts";
 import { writeTemporaryFile } from "./temporary-file.ts";
 import type { Teardown, TestEnv } from "./test-env.ts";
 
+/** The bot gives `helm` none of its environment. Without the cache, each start takes three times as long. */
+export const fakeHelmScript = `#!/bin/sh
+NODE_COMPILE_CACHE='${compileCache.NODE_COMPILE_CACHE}' exec '${process.execPath}' '${join(import.meta.dirname, "fake-helm.ts")}' "$@"
+`;
+
 /** Call it before the bot starts. */
 export function useFakeHelm(t: Teardown): void {
-  const fake = join(import.meta.dirname, "fake-helm.ts");
-  const program = writeTemporaryFile(t, "helm", `#!/bin/sh\nexec '${process.execPath}' '${fake}' "$@"\n`);
+  const program = writeTemporaryFile(t, "helm", fakeHelmScript);
   chmodSync(program, 0o700);
   const { PATH } = process.env;
   process.env.PATH = `${dirname(program)}${delimiter}${PATH}`;
