@@ -155,7 +155,7 @@ test("unfreezing needs a second person, is asked for once, and wrong words chang
     ["freeze prodction", /no environment or cluster is named “prodction”.*\/ops freeze production$/s],
     ["freeze production/shp for 2h", /no namespace “shp”.*shop/s],
     ["freeze production for later", /“later” is not a duration/],
-    ["freeze production for 1h or so", /“1h or so” is not a duration/],
+    ["freeze production for very long", /“very long” is not a duration/],
     ["freeze production for 90d", /31 days at most/],
     ["freeze production --until 2020-01-01T00:00Z", /in the past/],
     ["freeze production --until soon", /“soon” is not a valid time/],
