@@ -54,7 +54,7 @@ const wantedVariable = new RegExp(
  * Each pair is a turn of phrase, and what the samples call it. The answer can't name a word that is removed here as left out,
  * so a pattern must hold no name, place or value.
  */
-const plainerWords: readonly (readonly [RegExp, string])[] = [
+const rewrites: readonly (readonly [RegExp, string])[] = [
   [/\b(?:double|triple)[- ](?=check\b)/gi, ""],
   // In Indian English, “revert” asks for an answer, and “the same” is “it”.
   [/\b(kindly check) and revert(?: back)?(?: to (?:me|us))?(?=[.!]?\s*$)/i, "$1"],
@@ -84,5 +84,5 @@ export function withPlainWording(text: string): string {
   const start = withMemoryLimit(withDryRun(text.slice(0, end)))
     .replace(courtesy, "please")
     .replace(limitToPlace, "");
-  return plainerWords.reduce((words, [turn, plain]) => words.replace(turn, plain), start) + text.slice(end);
+  return rewrites.reduce((words, [turn, plain]) => words.replace(turn, plain), start) + text.slice(end);
 }

@@ -80,7 +80,7 @@ export interface PhraseContext {
 }
 
 export function understand(typed: string, context: PhraseContext): Understood {
-  const form = readFixedForm(typed, context, (part) => understandWords(part, context));
+  const form = readFixedForm(typed, context, (part) => understandSentence(part, context));
   if (form !== null) {
     const { command, isChange } = form;
     return { ...noMatch, ...plainQuestion, commands: [command], leftOut: [[]], isChange, cues: command.split(" ", 1) };
@@ -97,14 +97,14 @@ export function understand(typed: string, context: PhraseContext): Understood {
 
 /** In “run 102 is flaky, rerun it”, only the remark says what kind of thing the order is about. */
 function understandWithSubject(text: string, context: PhraseContext): Understood {
-  const asTyped = understandWords(text, context);
+  const asTyped = understandSentence(text, context);
   const moved = asTyped.isChange ? null : moveSubjectToOrder(text);
-  const meant = moved && understandWords(moved.text, context);
+  const meant = moved && understandSentence(moved.text, context);
   if (moved === null || meant?.isChange !== true) return asTyped;
   return { ...meant, leftOut: meant.leftOut.map((parts) => parts.map(moved.asTyped)) };
 }
 
-function understandWords(text: string, context: PhraseContext): Understood {
+function understandSentence(text: string, context: PhraseContext): Understood {
   // A quotation is somebody else's words.
   if (text.startsWith(">")) return noMatch;
   const reach = readConnectionQuestion(text, context.names);

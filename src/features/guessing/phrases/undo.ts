@@ -2,10 +2,10 @@
 
 import type { Part } from "./read-part.ts";
 
-const undoWords = `(?:auto(?:matically)?[- ])?(?:undo|revert|rollback|(?:roll|scale|go|put|change)(?: it| that| them)?[- ]back|back (?:it|that) out)(?: it| that| them| the change)?(?: automatically| again| by (?:yourself|itself))?`;
+const undoVerbPattern = `(?:auto(?:matically)?[- ])?(?:undo|revert|rollback|(?:roll|scale|go|put|change)(?: it| that| them)?[- ]back|back (?:it|that) out)(?: it| that| them| the change)?(?: automatically| again| by (?:yourself|itself))?`;
 const ifWorse = `(?:if|when|in case) (?:(?:it|that|things|anything|something|they|errors|latency)(?:'s)? )?(?:(?:(?:gets?|is|are|looks?|becomes?|makes (?:it|things)) )?(?:any )?worse|worsens?|go(?:es)? (?:wrong|bad|south|sideways)|(?<=(?:errors|latency) )(?:go(?:es)? up|rises?|spikes?)|breaks?|fails?)`;
 const undoPattern = new RegExp(
-  `(?:[,;.]? (?:and then|and|but|then)|[,;.]) (${undoWords} ${ifWorse}|${ifWorse},? (?:then )?${undoWords})(?= *(?:$|[,;.!?]|because |please|--))`,
+  `(?:[,;.]? (?:and then|and|but|then)|[,;.]) (${undoVerbPattern} ${ifWorse}|${ifWorse},? (?:then )?${undoVerbPattern})(?= *(?:$|[,;.!?]|because |please|--))`,
   "i",
 );
 
