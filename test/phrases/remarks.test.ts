@@ -74,6 +74,15 @@ test("all alerts of a namespace are matched by its label", () => {
   });
 });
 
+test("an order that ends a hold may mean the healthy name", () => {
+  assertOffers({ "worker-7 is fine again but worker-8 is bad, uncordon it": "uncordon worker-7" });
+});
+
+test("a purpose after “drop” is no value", () => {
+  assertOffers({ "drop LOG_LEVEL on billing to error": "set env billing LOG_LEVEL=error" });
+  assert.doesNotMatch(answerTo("drop OLD_FLAG from billing to test").commands.join(), /OLD_FLAG=/);
+});
+
 test("a severity after “to” opens no new incident", () => {
   assertOffers({ "raise the incident to P0": "incident severity P0" });
 });

@@ -59,7 +59,10 @@ export function listReadings(match: Match, phrase: Phrase): readonly Reading[] {
       !isExcluded(mention) && (mention.words.length > 1 || !mention.words.some((word) => match.cues.includes(word))),
   );
   const inRemarks = usable.filter((mention) => !isInClause(mention));
-  const mentions = isProse ? [] : [...usable.filter(isInClause), ...withoutHealthy(inRemarks, phrase.words)];
+  // In “node-1 is fine again but node-2 is bad, uncordon it”, the healthy one is meant.
+  const endsHold = /^un(?!do)|resume$|^promote$/.test(action.name);
+  const others = endsHold ? inRemarks : withoutHealthy(inRemarks, phrase.words);
+  const mentions = isProse ? [] : [...usable.filter(isInClause), ...others];
   return chooseNames(match.intent, mentions).flatMap((named) => toReading({ match, phrase, named, asked }) ?? []);
 }
 

@@ -13,7 +13,10 @@ export function readVariables(words: readonly Word[]): readonly [text: string, .
   const names = words.filter(isVariableName);
   if (pairs.length + names.length === 0) return undefined;
   // “Drop LOG_LEVEL to error” lowers it.
-  const hasValue = words.some(({ text }) => text === "to");
+  const hasValue = words.some(
+    ({ text, value }, at) =>
+      words[at - 1]?.text === "to" && (value !== null || /^(?:info|warn|warning|error)$/.test(text)),
+  );
   const isRemoval = words.some(
     ({ text }) => /^(?:remove|unset|delete|rid)$/.test(text) || (text === "drop" && !hasValue),
   );
