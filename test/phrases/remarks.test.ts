@@ -10,7 +10,7 @@ function assertOffers(rows: Record<string, string>): void {
 
 function assertNoChange(phrases: readonly string[]): void {
   const change =
-    /(?:^|; )(?:restart|rollback|scale|drain|cordon|uncordon|set|silence|delegate|delete|unhalt|confirm|workflow rerun)\b/;
+    /(?:^|; )(?:restart|rollback|scale|drain|cordon|uncordon|set|silence|delegate|delete|halt|unhalt|autoscale|confirm|workflow rerun)\b/;
   const found = phrases.map((text) => [text, answerTo(text).commands.join("; ")]);
   assert.deepEqual(
     found.filter(([, offer]) => change.test(offer)),
@@ -34,7 +34,6 @@ test("an order takes its subject from the remark before it", () => {
     "I waited for a week, @U024BE7LH covers my approvals": "delegate @U024BE7LH",
     "money/billing is OOMing, double its memory": "set resources money/billing --limits memory=now*2",
   });
-  assertOffers({ "worker-7 is fine but worker-8 is bad, drain it": "drain worker-8" });
   assertNoChange([
     "run 102 is green but run 103 failed, rerun it",
     "billing has a lock, remove it",
@@ -74,8 +73,92 @@ test("all alerts of a namespace are matched by its label", () => {
   });
 });
 
-test("an order that ends a hold may mean the healthy name", () => {
-  assertOffers({ "worker-7 is fine again but worker-8 is bad, uncordon it": "uncordon worker-7" });
+test("“it” is no target where the remarks name two", () => {
+  assertOffers({ "worker-7 is fine again, uncordon it": "uncordon worker-7" });
+  assertNoChange([
+    "worker-7 is fine but worker-8 is bad, drain it",
+    "worker-7 is fine again but worker-8 is bad, uncordon it",
+    "we rolled back billing, ledger is still broken, roll it back",
+    "billing looks healthy but ledger gets 500s from it, roll it back",
+    "billing is fine but redis is down, restart it",
+  ]);
+});
+
+test("a place that is healthy, or is another target's, is not the order's", () => {
+  assertOffers({ "billing is not working in staging, restart it": "restart billing --cluster staging" });
+  assertNoChange([
+    "it works in staging, roll back billing",
+    "staging is down and prod is slow, restart billing",
+    "we scaled billing to 5 in staging, scale ledger to 3",
+  ]);
+});
+
+test("“delete it” needs a remark that names the object with its kind, and calls it broken", () => {
+  assertOffers({ "the billing deployment is obsolete, delete it": "delete billing" });
+  assertNoChange([
+    "the billing pod is stuck, delete it",
+    "billing is stuck, remove it",
+    "billing pvc is full, delete it",
+    "the billing freeze is over, remove it",
+    "node worker-7 is cordoned, remove it",
+  ]);
+});
+
+test("“instead” takes back the change before it", () => {
+  assertOffers({
+    "drain worker-7? cordon it instead": "cordon worker-7",
+    "scale billing to 5, actually scale it to 3 instead": "scale billing 3",
+    "restart billing and ledger instead": "restart billing; restart ledger",
+  });
+  assert.match(answerTo("drain worker-7? cordon it instead").says, /Left out: “drain worker-7/);
+});
+
+test("a length after a comma limits the order", () => {
+  assertOffers({ "scale billing to 5, just for 2 hours": "scale billing 5 for 2h" });
+});
+
+test("the person in a remark gets nothing of their own", () => {
+  for (const text of [
+    "@U024BE7LH is away, delegate his approvals to me",
+    "@U024BE7LH is offline, take over her lead",
+    "@U024BE7LH is out, I need his access to money for 1h",
+  ])
+    assert.doesNotMatch(answerTo(text).commands.join(), /U024BE7LH/, text);
+  assertOffers({ "need access to money for the next 2 hours": "grant me on money for 2h" });
+  assert.doesNotMatch(answerTo("request access to money for the contractor").commands.join(), /\bme\b/);
+});
+
+test("only an absence that begins now gives a delegation its length, and the order's own length wins", () => {
+  assertOffers({
+    "I'm on vacation in July for 2 weeks, delegate my approvals to @U024BE7LH": "delegate @U024BE7LH",
+    "I'm off for 2 weeks, delegate my approvals to @U024BE7LH for 3 days": "delegate @U024BE7LH for 3d",
+  });
+});
+
+test("a change is never wider than the words", () => {
+  assertNoChange(["mute all alerts in money, not the critical ones", "shut the datadog agents off"]);
+  for (const text of ["DiskFilling on worker-7 is expected, silence it for 2h", "MongoDB is upgraded, mute it for 2h"])
+    assert.doesNotMatch(answerTo(text).commands.join(), /alertname/, text);
+});
+
+test("a value that is searched for, or complained about, is no new value", () => {
+  assertOffers({ "give me logs for billing REQUEST_ID=42": "logs billing --grep REQUEST_ID=42" });
+  assertNoChange([
+    "billing memory limit 512Mi is too low, bump it",
+    "billing max replicas 10 is too low, raise it",
+    "I scaled billing to 10, put it back to what we had",
+    "put billing back on 2 cpu",
+  ]);
+  for (const text of ["drop OLD_FLAG from billing prior to 5pm", "drop POOL_SIZE on billing to five"])
+    assert.doesNotMatch(answerTo(text).commands.join(), /=/, text);
+});
+
+test("a change that waits for other work, or is only hoped for, is not offered now", () => {
+  assertNoChange([
+    "let the migration finish and after that restart billing",
+    "I will drain worker-7 and then restart billing",
+    "hopefully the halt can be lifted",
+  ]);
 });
 
 test("a purpose after “drop” is no value", () => {
@@ -100,6 +183,9 @@ test("a verb that asks for an answer, or is only talked about, is no order", () 
   ]);
 });
 
-test("“it's 3am” puts nothing off", () => {
-  assertOffers({ "it's 3am and billing hangs, restart billing": "restart billing" });
+test("“it's 3am” puts nothing off, nor does a remark's time if the order says “now”", () => {
+  assertOffers({
+    "it's 3am and billing hangs, restart billing": "restart billing",
+    "the sale starts at 6pm, scale billing to 5 now": "scale billing 5",
+  });
 });

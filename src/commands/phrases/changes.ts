@@ -14,6 +14,10 @@ const resource = "memory|cpu|core|vcpu|resources";
 const volume = "volume|disk|pvc|claim|storage";
 /** A phrase with one of these is about another amount than the replicas. */
 const notReplicas = `${bounds}|${resource}|${volume}|SIZE|workers|executors`;
+/** With one of these, `A=1` is another kind of setting, or a text to search for. */
+const notVariables = "image|tag|label|annotation|limit|request|config|configmap|cm|logs|errors|lines|traces";
+/** With one of these, “back” is about an amount and not about a revision. */
+const notRevisions = `POD|scale|SIZE|${resource}`;
 
 export const changePhrases: PhraseTable = {
   rollback: {
@@ -24,9 +28,10 @@ export const changePhrases: PhraseTable = {
     samples: [
       "roll back",
       "role_back",
-      "go|put|take|bring|get|move|send back_to_NUMBER|back_on_NUMBER !POD",
+      `go|put|take|bring|get|move|send back_to_NUMBER|back_on_NUMBER !${notRevisions}`,
       "go_back a_version|one_version|a_release|a_revision",
-      "back_to how_it_was|what_it_was|what_we_had|whatever_we_had|PREVIOUS",
+      `back_to how_it_was|what_it_was|what_we_had|whatever_we_had !${notRevisions}`,
+      "back_to PREVIOUS",
       "ctrl-z NAME",
       "undo NAME|it",
       "back_out NAME",
@@ -120,7 +125,8 @@ export const changePhrases: PhraseTable = {
       "set|change|update|add|edit|remove|unset|delete|drop env_var|env_vars|envvar|variable|environment_variable",
       "set|change|update|edit env_of",
       "set|change|update|add|put|export|override|switch|flip|raise|lower|increase|bump|remove|unset|delete|drop|get_rid_of VARIABLE !configmap|cm",
-      "set|add|put|give|export|override|need|want PAIR !image|tag|label|annotation|limit|request|config|configmap|cm",
+      `set|add|put|export|override|need|want PAIR !${notVariables}`,
+      `give_WORKLOAD PAIR !${notVariables}`,
       "set|change|raise|lower|increase|reduce|switch|bump|put|turn|drop|crank log_level|loglevel|log-level|logging_level",
       "set|change|switch VARIABLE info",
       "make|set|put|switch|crank|bump debug|verbose|trace level|logging",
@@ -161,7 +167,7 @@ export const changePhrases: PhraseTable = {
       "START|rerun|retry|redo|restart|regenerate|resubmit CRONJOB !deployment|statefulset|daemonset",
       "give CRONJOB another_go|another_try|another_shot",
       "START|rerun cronjob|cron_job|cron",
-      "try CRONJOB again",
+      "try_CRONJOB_again",
     ],
     statements: ["CRONJOB can_have|may_have another_go|another_try"],
   },

@@ -30,7 +30,7 @@ export const dataPhrases: PhraseTable = {
     samples: [
       "START|rerun|retry|redo|resubmit|restart|submit SPARK",
       "rerun|retry|resubmit spark",
-      "try SPARK again",
+      "try_SPARK_again",
       "give SPARK another_go|another_try|another_shot",
       "give|double|triple|increase|raise|bump|set|add SPARK memory|overhead|executors",
     ],

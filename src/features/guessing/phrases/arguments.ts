@@ -52,15 +52,23 @@ const readContainer: Reader = (input) => {
 const readBranch: Reader = ({ words }) => toArgument(words.find(({ text }) => /^(?:main|master)$/.test(text)));
 
 /** In “need the logs of shop”, the “I” is left out. */
+/** True for “for the contractor”, and false for “for an hour”. */
+const isForAnother = (words: readonly Word[]): boolean =>
+  words.some(
+    ({ text }, at) =>
+      text === "for" && words.slice(at + 1).find((word) => !/^(?:the|next|another)$/.test(word.text))?.value === null,
+  );
+
 const readPerson: Reader = (input) =>
   firstOfKind("PERSON")(input) ??
   (hasWord(input, /^(?:i|me|my|mine)$/) ||
-  (input.words[0]?.from === 0 && /^(?:need|request)$/.test(input.words[0].text))
+  (input.words[0]?.from === 0 && /^(?:need|request)$/.test(input.words[0].text) && !isForAnother(input.words))
     ? ["me"]
     : undefined);
 
 /** “Access to the logs” is the role `read-logs`, if only one role reads what the phrase names. No role that writes is guessed. */
 const readRole: Reader = ({ words, roles = [] }) => {
+  if (words.some(({ text }) => /^(?:non|non-.*|less|than)$/.test(text))) return undefined;
   const typed = words.find(({ text }) => /^[a-z]+(?:-[a-z]+)+$/.test(text) && text !== "read-only");
   if (typed !== undefined) return toArgument(typed);
   // A role's name may be an ordinary word, as in “access to debug shop”.

@@ -133,9 +133,10 @@ function chooseOnlyPlace(intent: Intent, mentions: readonly Mention[]): ChosenNa
         : place.names.some((name) => acceptsName(name, intent, param));
     const qualifiedPlace = cluster === null ? namespace : `${cluster}:${namespace === null ? "" : `${namespace}/`}`;
     // As a matcher, a word alone is the name of an alert.
-    const word = param.usage === "MATCHERS" ? namespace && `namespace=${namespace}` : (namespace ?? cluster);
+    const isMatcher = param.usage === "MATCHERS";
+    const word = isMatcher ? namespace && `namespace=${namespace}` : (namespace ?? cluster);
     const text = param.target === undefined ? word : qualifiedPlace;
-    const inCluster = param.usage === "MATCHERS" ? { cluster } : {};
+    const inCluster = isMatcher ? { cluster } : {};
     if (acceptsPlace && text !== null) return { ...named, ...inCluster, typed: { [key]: text }, target: place };
   }
   if ("namespace" in params || param?.target !== undefined) return { ...named, cluster, namespace };

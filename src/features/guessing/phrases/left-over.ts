@@ -5,7 +5,6 @@ import { isBuiltInKind } from "../../../dispatch/parse/kind-names.ts";
 import type { Candidate } from "./candidate.ts";
 import { nameParam, proseKey } from "./choose-name.ts";
 import { detectMood } from "./mood.ts";
-import { saidAbout } from "./remarks.ts";
 import { withClasses } from "./samples.ts";
 import type { Word } from "./sentence.ts";
 import { fillers, imperativeStarts } from "./vocabulary.ts";
@@ -79,8 +78,8 @@ export function leavesDoubt(candidate: Candidate, unexplained: readonly Word[]):
   )
     return true;
   if (proseKey(match.intent) !== undefined) return inClause.length > 1;
-  // Only its exact words make a statement an order: “don't let it run”, but not “don't let it run twice”.
-  if (match.isStatement && inClause.some((word) => word !== clause[0])) return true;
+  if (match.isStatement && saysMore(candidate, inClause, clause)) return true;
+  if (isWiderThanAsked(candidate, unexplained)) return true;
   // A chart and its Deployment count their revisions differently.
   const isRelease = named.target?.names.some(({ kind }) => kind === "release") === true;
   if (match.intent.parsed.action.name === "rollback" && isRelease && unexplained.some(({ text }) => text === "helm"))
@@ -140,6 +139,21 @@ export function leavesDoubt(candidate: Candidate, unexplained: readonly Word[]):
   return inClause.length > 2 || inClause.some((word) => isBesideTarget(word, target, clause));
 }
 
+/** Only its exact words make a statement an order: “don't let it run”, but not “don't let it run twice”. */
+function saysMore({ phrase, match }: Candidate, unexplained: readonly Word[], clause: readonly Word[]): boolean {
+  const isHedge = ({ text }: Word): boolean => /^(?:hope|doubt|unsure|unclear|wonder|perhaps)/.test(text);
+  const hasLimit = /\b(?:before|while)\b/i.test(phrase.text.slice(match.cues[0]?.from ?? 0));
+  return hasLimit || unexplained.some((word) => word !== clause[0] || isHedge(word));
+}
+
+/** A silence of a namespace can't spare “the critical ones”, and a halt of all agents can't be for “the datadog agents”. */
+function isWiderThanAsked({ phrase: { words }, match, named }: Candidate, unexplained: readonly Word[]): boolean {
+  const { name } = match.intent.parsed.action;
+  if (name === "halt") return unexplained.some((word) => words[words.indexOf(word) + 1]?.stem === stem("agents"));
+  const isOfNamespace = name === "silence" && named.target?.names[0]?.kind === "namespace";
+  return isOfNamespace && unexplained.some(({ from }) => from > (match.cues[0]?.from ?? 0));
+}
+
 /** Whether the word is a place that the command leaves out, in any clause: “on eu-west, roll it back”, “cluster europe”. */
 function isPlace(word: Word, words: readonly Word[]): boolean {
   const clause = words.filter(({ clause, text }) => clause === word.clause && !/^(?:the|our)$/.test(text));
@@ -166,22 +180,30 @@ function isBesideTarget(word: Word, target: readonly Word[], clause: readonly Wo
   );
 }
 
-/** Deleting “the checkout pod” must not delete the Deployment. */
-function namesOtherKind({ named }: Candidate, clause: readonly Word[]): boolean {
-  const isTargetKind = ({ text }: Word): boolean =>
-    named.target?.literal.startsWith(`${text}/`) === true || text === named.known?.object?.kind.kind.toLowerCase();
-  return clause.some(
-    (word) =>
-      (isBuiltInKind(word.text) || word.text === "my" || withClasses(word.stem).includes("POD")) && !isTargetKind(word),
-  );
-}
+const isTargetKind = ({ text }: Word, { named }: Candidate): boolean =>
+  named.target?.literal.startsWith(`${text}/`) === true || text === named.known?.object?.kind.kind.toLowerCase();
 
-/** In “cart has a lock, remove it” and “the cordon on node-1 is stale, remove it”, the name is not what is to go. */
-function mayMeanOther({ named: { target }, phrase: { words } }: Candidate, clause: readonly Word[]): boolean {
+/** Deleting “the checkout pod” must not delete the Deployment. */
+const namesOtherKind = (candidate: Candidate, clause: readonly Word[]): boolean =>
+  clause.some(
+    (word) =>
+      (isBuiltInKind(word.text) || word.text === "my" || withClasses(word.stem).includes("POD")) &&
+      !isTargetKind(word, candidate),
+  );
+
+/**
+ * In “cart has a lock, remove it” and “node-1 is cordoned, remove it”, the name is not what is to go.
+ * So a remark must name the object with its own kind, and say only that it is broken or not needed.
+ */
+function mayMeanOther(candidate: Candidate, clause: readonly Word[]): boolean {
+  const { target } = candidate.named;
   const [name] = target?.words ?? [];
   if (target === null || name === undefined || clause.includes(name)) return false;
-  const isSubject = words.every(
-    (word) => word.clause !== name.clause || word.from >= name.from || word.text === "the" || isBuiltInKind(word.text),
+  const remark = candidate.phrase.words.filter((word) => word.clause === name.clause);
+  const [verb, state, ...more] = remark.filter(
+    (word) => word.text !== "the" && !target.words.includes(word) && !isTargetKind(word, candidate),
   );
-  return !isSubject || !/^(?:\w+ )?is \w+$/.test(saidAbout(target, words));
+  if (verb?.text !== "is" || state === undefined || more.length > 0) return true;
+  const isUnwanted = withClasses(state.stem).includes("BROKEN") || /^(?:unused|obsolete|stale)$/.test(state.text);
+  return !isUnwanted || !remark.some((word) => isTargetKind(word, candidate));
 }

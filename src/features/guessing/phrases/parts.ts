@@ -43,8 +43,19 @@ const maxSegments = 20;
 export function readParts(typed: string, context: PhraseContext): Parts | null {
   if (readFixedForm(typed, context, (text) => understand(text, context)) !== null) return null;
   const phrase = withPlainWording(typed);
-  const parts = (text: string): Parts | null => readAllParts(text, context);
+  const parts = (text: string): Parts | null => withoutReplaced(readAllParts(text, context), typed);
   return readPartsWithPeriod(phrase, context, { parts, whole: (text) => understand(text, context) });
+}
+
+/** “Drain node-1? Cordon it instead” asks only for its last change. A list such as “restart a and b instead” stays whole. */
+function withoutReplaced(read: Parts | null, typed: string): Parts | null {
+  if (read?.kind !== "parts" || !/[,;?.-] .*\binstead[.!]?\s*$/i.test(typed)) return read;
+  const replaced = read.parts.filter(isChange).slice(0, -1);
+  return {
+    ...read,
+    parts: read.parts.filter((part) => !replaced.includes(part)),
+    leftOut: [...replaced.map(({ said }) => said), ...read.leftOut],
+  };
 }
 
 function readAllParts(phrase: string, context: PhraseContext): Parts | null {

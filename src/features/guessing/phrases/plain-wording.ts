@@ -52,7 +52,7 @@ const wantedVariable = new RegExp(
 
 /**
  * Each pair is a turn of phrase, and what the samples call it. The answer can't name a word that is removed here as left out,
- * so a pattern must hold no name, place or value.
+ * so a pattern must remove no name, place or value of a change.
  */
 const rewrites: readonly (readonly [RegExp, string])[] = [
   [/\b(?:double|triple)[- ](?=check\b)/gi, ""],
@@ -60,9 +60,11 @@ const rewrites: readonly (readonly [RegExp, string])[] = [
   [/\b(kindly check) and revert(?: back)?(?: to (?:me|us))?(?=[.!]?\s*$)/i, "$1"],
   [/\b(restart|rollback|roll back|check) the same(?=(?: at the earliest| asap| please)?[.!]?\s*$)/i, "$1 it"],
   [/\bat (?:the earliest|once)\b(?=[,.!]|\s*$)/gi, "asap"],
-  // At the end of a clause, these are neither an exception nor a condition.
+  // At the end of a clause, these are neither an exception nor a condition. `readParts` drops what “instead” replaces.
   [/(?<=\w) (?:instead|once)(?=[,.!]|\s*$)/gi, ""],
   [/(?<=\w),? and after that,? (?=\w)/gi, " and then "],
+  // A length at the end limits the order, and is no order of its own.
+  [/,(?: but)?(?: just| only)?(?= for (?:\d+ ?|an? |half an )(?:m|min\w*|h|hours?|d|days?|weeks?)[.!]?\s*$)/i, ""],
   [/\bhalf a (?:cpu core|core|v?cpu)\b/gi, "0.5 cpu"],
   // The second word may be a verb, and is no order.
   [/\b(difference between [a-z-]+) and (?=[a-z])/i, "$1 vs "],

@@ -15,7 +15,7 @@ import { findLeftOut } from "./left-out.ts";
 import { findUnexplainedWords, leavesDoubt } from "./left-over.ts";
 import type { Mention } from "./mentions.ts";
 import { detectMood } from "./mood.ts";
-import { isMeantByPronoun, isOwnAbsence, withoutHealthy } from "./remarks.ts";
+import { isMeantByPronoun, isOwnAbsence, restsOnUnclearRemark } from "./remarks.ts";
 import { isListable, type Match, withClasses } from "./samples.ts";
 import type { Word } from "./sentence.ts";
 import { negations, reportMarkers } from "./vocabulary.ts";
@@ -58,11 +58,7 @@ export function listReadings(match: Match, phrase: Phrase): readonly Reading[] {
     (mention) =>
       !isExcluded(mention) && (mention.words.length > 1 || !mention.words.some((word) => match.cues.includes(word))),
   );
-  const inRemarks = usable.filter((mention) => !isInClause(mention));
-  // In “node-1 is fine again but node-2 is bad, uncordon it”, the healthy one is meant.
-  const endsHold = /^un(?!do)|resume$|^promote$/.test(action.name);
-  const others = endsHold ? inRemarks : withoutHealthy(inRemarks, phrase.words);
-  const mentions = isProse ? [] : [...usable.filter(isInClause), ...others];
+  const mentions = isProse ? [] : [...usable.filter(isInClause), ...usable.filter((mention) => !isInClause(mention))];
   return chooseNames(match.intent, mentions).flatMap((named) => toReading({ match, phrase, named, asked }) ?? []);
 }
 
@@ -97,7 +93,7 @@ function toReading(candidate: Candidate): Reading | null {
   const explained = [...cues, ...nameTokens, ...values.words];
   const text = chooseFreeText(candidate, explained);
   const left = findUnexplainedWords(candidate, [...explained, ...text.words]);
-  if (asked === "change" && leavesDoubt(candidate, left)) return null;
+  if (asked === "change" && (leavesDoubt(candidate, left) || restsOnUnclearRemark(candidate))) return null;
   const typed = { ...values.typed, ...text.typed };
   const command = formatCommand(candidate, typed);
   if (command === null) return null;
@@ -165,14 +161,7 @@ const isTopic = (word: Word, { isKnownWord, mentions }: Phrase): boolean =>
 /** A change takes numbers and times only from its own clause: in “31 errors, scale up checkout”, 31 is not a size. */
 function argumentTokens({ match, phrase, asked, named }: Candidate): readonly Word[] {
   const isAlone = (word: Word): boolean =>
-    phrase.words.every(
-      (other) =>
-        other === word ||
-        other.clause !== word.clause ||
-        (word.value?.kind === "DURATION" &&
-          word.clause > (match.cues[0]?.clause ?? 0) &&
-          /^(?:just|only|for)$/.test(other.text)),
-    );
+    phrase.words.every((other) => other === word || other.clause !== word.clause);
   const isUsableValue = (word: Word): boolean =>
     word.clause === match.cues[0]?.clause ||
     isId(word) ||

@@ -36,8 +36,8 @@ export interface Sentence {
 export const isAlertName = ({ typed }: Word): boolean =>
   /^[A-Z]\w*$/.test(typed) &&
   /[a-z][A-Z]/.test(typed) &&
-  !/Exception$|^OutOfSync$/.test(typed) &&
-  !/^(?:CrashLoop|ImagePull|CronJob|ConfigMap|StatefulSet|GitHub|ArgoCD|GitOps|DataOS|PagerDuty)/.test(typed);
+  !/Exception$|^OutOfSync$|^[A-Z][a-z]+(?:DB|MQ|SQL)$/.test(typed) &&
+  !/^(?:CrashLoop|ImagePull|CronJob|ConfigMap|StatefulSet|GitHub|ArgoCD|GitOps|DataOS|PagerDuty|OpsGenie)/.test(typed);
 
 /** Environment variables are named in this style: `LOG_LEVEL`. */
 export const isVariableName = ({ typed, value, isKey }: Word): boolean =>

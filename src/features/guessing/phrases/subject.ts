@@ -2,7 +2,7 @@
 // With a second clause or a second number in the remark, “it” may be something else.
 
 const remarkAndOrder =
-  /^(?<subject>(?:[a-z]+ ){1,3}\d\w*) (?:is|was|keeps|looks|failed|flaked|hangs)\b(?:(?! but | and )[a-z '-])*[,;.] (?:[a-z]+ ){1,2}(?<pronoun>it)(?![\w'-])/di;
+  /^(?<subject>(?:[a-z]+ ){0,2}(?:run|build|workflow|pipeline|pid|session|query) \d\w*) (?:is|was|keeps|looks|failed|flaked|hangs)\b(?:(?! but | and )[a-z '-])*[,;.] (?:[a-z]+ ){1,2}(?<pronoun>it)(?![\w'-])/di;
 
 export interface WithSubject {
   /** “it is flaky, rerun run 102”. */

@@ -69,7 +69,10 @@ function findOwnerIndex(time: TimePhrase, segments: readonly Segment[], ordered:
   const isCount = /^at \w+$/i.test(time.text) && !/\d[ap]m|noon|night/i.test(time.text) && time.from > segment.from;
   if (!isOwnClause && (isReport(segment) || (isCount && keepsValue(verb)))) return -1;
   const owner = ordered.findLastIndex(({ from }) => from < segment.from);
-  return Math.max(owner, 0);
+  // In “the sale starts at 6pm, scale cart to 5 now”, the time is only the cause.
+  const saysNow = ordered[0]?.words.some(({ text }) => text === "now") === true;
+  const isCause = owner === -1 && !isOwnClause && segment.from < time.from && saysNow;
+  return isCause ? -1 : Math.max(owner, 0);
 }
 
 /** In “leave cart at 3”, the number counts pods. */

@@ -3,6 +3,9 @@
 import { formatKeyValues, type KeyValue } from "../../../core/verbs/key-values.ts";
 import { isVariableName, type Word } from "./sentence.ts";
 
+/** `trace` and `debug` are not among them, since “to debug” may be a purpose. */
+const isLevel = (text: string): boolean => /^(?:info|warn|warning|error)$/.test(text);
+
 /** Returns the parameter's text and the words that it explains. The text is "" where the form must ask for a value. */
 export function readVariables(words: readonly Word[]): readonly [text: string, ...words: Word[]] | undefined {
   const speaksOfVariables = words.some(({ text }) => /^(?:env|envvars?|vars?|variables?)$/.test(text));
@@ -15,7 +18,7 @@ export function readVariables(words: readonly Word[]): readonly [text: string, .
   // “Drop LOG_LEVEL to error” lowers it.
   const hasValue = words.some(
     ({ text, value }, at) =>
-      words[at - 1]?.text === "to" && (value !== null || /^(?:info|warn|warning|error)$/.test(text)),
+      words[at - 1]?.text === "to" && (value === null ? isLevel(text) : words[at - 2]?.text !== "prior"),
   );
   const isRemoval = words.some(
     ({ text }) => /^(?:remove|unset|delete|rid)$/.test(text) || (text === "drop" && !hasValue),
@@ -45,7 +48,7 @@ export interface LevelVariable {
 
 /** Reads “the log level to warn” and “turn on debug logging”. “Turn off debug logging” does not say which level is wanted. */
 export function readLogLevel(words: readonly Word[], variable?: LevelVariable): readonly [string, Word] | undefined {
-  const levels = words.filter(({ text }) => /^(?:trace|debug|info|warn|warning|error)$/.test(text));
+  const levels = words.filter(({ text }) => isLevel(text) || /^(?:trace|debug)$/.test(text));
   const afterTo = levels.filter((word) => words[words.indexOf(word) - 1]?.text === "to");
   const isLeaving = words.some(({ text }) => /^(?:off|disable|stop|remove|from|out|less|reduce|lower)$/.test(text));
   const [level, ...others] = afterTo.length > 0 || isLeaving ? afterTo : levels;
@@ -56,5 +59,7 @@ export function readLogLevel(words: readonly Word[], variable?: LevelVariable): 
 /** Splitting a sentence drops the signs around a word and joins “10 minutes”, and a value must stay what was typed. */
 function isExact({ typed, from, to, mark, value }: Word): boolean {
   if (value?.kind === "QUOTED") return true;
+  // No program reads “five” as a number.
+  if (value?.kind === "NUMBER" && !/\d/.test(typed)) return false;
   return /^[.,?!]?$/.test(mark) && to - from === typed.length + mark.length && !/["'`“”‘’]|^(?:an?|the)$/.test(typed);
 }
