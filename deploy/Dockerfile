@@ -30,7 +30,7 @@ WORKDIR /src
 RUN apt-get update && apt-get install -y --no-install-recommends tini && rm -rf /var/lib/apt/lists/*
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci
-COPY tsconfig.json tsconfig.build.json manifest.json countersign.schema.json ./
+COPY tsconfig.json manifest.json countersign.schema.json ./
 COPY deploy/ascii.ts deploy/build.ts deploy/bundle.ts deploy/compact.ts deploy/compiled-schema.ts deploy/late-libraries.ts deploy/
 COPY deploy/image-cache.ts deploy/image-sbom.ts deploy/notices.ts deploy/sbom.ts deploy/up-to-date.ts deploy/
 COPY deploy/libpg-query-notices.txt deploy/

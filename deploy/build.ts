@@ -9,7 +9,7 @@ import { type BuildInfo, buildInfoName } from "../src/app/version.ts";
 import { bundle, workers } from "./bundle.ts";
 import { noticesOf } from "./notices.ts";
 import { sbomOf } from "./sbom.ts";
-import { lastBuilt, markAs } from "./up-to-date.ts";
+import { lastBuilt, markAs, typeCheckFlags } from "./up-to-date.ts";
 
 const repository = fileURLToPath(new URL("..", import.meta.url));
 
@@ -27,7 +27,7 @@ export async function build(dist: string, commit = detectCommit(repository)): Pr
   if (isPacked) markAs("unbuilt", repository);
   rmSync(dist, { recursive: true, force: true });
   const compiler = join(repository, "node_modules", ".bin", "tsc");
-  execFileSync(compiler, ["-p", join(repository, "tsconfig.build.json"), "--noEmit"], { stdio: "inherit" });
+  execFileSync(compiler, typeCheckFlags, { cwd: repository, stdio: "inherit" });
   const types = [kit.in, "--ignoreConfig", ...declaring.split(" "), "--outDir", join(dist, "types")];
   execFileSync(compiler, types, { cwd: repository, stdio: "inherit" });
   const files = await bundle([{ in: "src/cli.ts", out: "src/cli" }, kit, ...workers, demoDatabase], dist);

@@ -5,6 +5,9 @@ import { join } from "node:path";
 /** The file that a build writes last, so that an interrupted one does not count. */
 export const lastBuilt = "sbom.cdx.json";
 
+/** The build and `npm test` share the compiler's cache, so that only the first of them checks every file. */
+export const typeCheckFlags = ["--incremental", "--tsBuildInfoFile", "node_modules/.cache/types.tsbuildinfo"];
+
 /** `built` is a path from `root`. Folders count too: a deleted file shows only there. */
 export function isUpToDate(root: string, built: string, more: readonly string[] = []): boolean {
   const changedAt = (file: string) => statSync(join(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;

@@ -1,6 +1,7 @@
 // The program behind `npm test` and `npm run test:full`. `--help` lists its arguments.
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { typeCheckFlags } from "../deploy/up-to-date.ts";
 import { readArguments } from "./runner/arguments.ts";
 import { runChild, stopChildrenOnExit } from "./runner/children.ts";
 import { cpuSeconds, readCpu } from "./runner/claims.ts";
@@ -14,7 +15,7 @@ import { makeScratch } from "./support/scratch.ts";
 
 /** Programs of node_modules/.bin with their arguments. */
 const checks: Readonly<Record<string, readonly string[]>> = {
-  types: ["tsc", "--incremental", "--tsBuildInfoFile", "node_modules/.cache/types.tsbuildinfo"],
+  types: ["tsc", ...typeCheckFlags],
   lint: ["biome", "check", "."],
 };
 
