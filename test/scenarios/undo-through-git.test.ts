@@ -26,7 +26,10 @@ const env = await startCommitRuns({
     ...Object.fromEntries(names.map((name) => [manifestPath(name), manifestOf(name, "v1")])),
     [hookPath]: hook("one"),
   },
-  imageTrouble: Object.fromEntries(names.map((name) => [imageOf(name, "bad"), "missing"])),
+  // The test of `field` waits for the bot before it acts, so it decides itself when the pods fail.
+  imageTrouble: Object.fromEntries(
+    names.filter((name) => name !== "field").map((name) => [imageOf(name, "bad"), "missing"]),
+  ),
 });
 const { repository, clock } = env;
 await env.start();
@@ -125,12 +128,13 @@ test("Guarantee (git): A commit is not undone after somebody has changed the sam
 
 test("Guarantee (git): A commit is not undone after somebody has changed the workload in Git, even if that is not deployed yet", async (t) => {
   const card = await release("field");
-  await cardSaying(env, card, /Synced/);
+  await cardSaying(env, card, /Done and verified/);
   await env.idle();
   t.after(await env.holdArgo());
   repository.push("main", {
     [manifestPath("field")]: manifestOf("field", "bad").replace("replicas: 2", "replicas: 3"),
   });
+  crashOnePod(env, "field", "marketing");
   await assertNotUndone("field", card, /Somebody has changed the workload in Git/);
 });
 
