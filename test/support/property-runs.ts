@@ -1,3 +1,4 @@
 // The number of runs of a property test: a fifth in `npm test`, and all of them with PROPERTY_RUNS=full.
 import "./property-seed.ts";
-export const runs = (full: number): number => (process.env.PROPERTY_RUNS === "full" ? full : Math.ceil(full / 5));
+export const isFullRun = process.env.PROPERTY_RUNS === "full";
+export const runs = (full: number): number => (isFullRun ? full : Math.ceil(full / 5));

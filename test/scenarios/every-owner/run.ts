@@ -17,6 +17,7 @@ import { approve, requestChange } from "../../support/chat.ts";
 import { startCommitRuns, waitFor } from "../../support/commit-runs.ts";
 import { installRelease, storedRelease, useFakeHelm } from "../../support/helm-release.ts";
 import { startStaging } from "../../support/promotion.ts";
+import { isFullRun } from "../../support/property-runs.ts";
 import { withFastTime } from "../../support/scenario-steps.ts";
 import { ana, ben } from "../../support/test-env.ts";
 import { cardSaying, crashOnePod } from "../../support/undo-if-worse.ts";
@@ -63,6 +64,9 @@ function typed({ name, kind, owner }: Case, command: string): string {
   const via = owner === "Helm" && viaParam in (action?.params ?? {}) ? " --via helm" : "";
   return `${command.replace("NAME", `${command.startsWith("promote") ? "" : "production:"}shop/${kind ? "rollout/" : ""}${name}`)}${via}`;
 }
+
+/** A change through Helm or Git takes seconds, so only a full run tries every verb there. */
+const mainVerbs = ["set image", "set config"];
 
 export async function testEveryVerb(owner: Case["owner"]): Promise<void> {
   const cases = Object.entries(rows)
@@ -149,7 +153,7 @@ export async function testEveryVerb(owner: Case["owner"]): Promise<void> {
     return env.slack.messages(card.channel).find(({ ts }) => ts === card.ts) ?? card;
   }
 
-  for (const one of cases)
+  for (const one of cases.filter(({ verb }) => isFullRun || owner === "cluster" || mainVerbs.includes(verb)))
     test(`${one.command}, and its undo, where the owner is ${owner}`, async (t) => {
       await install(one);
       // Each app that stays costs the fake Argo CD time in every round.
