@@ -78,6 +78,8 @@ export interface SampleCluster {
   /** Breaks the connections of the watches. */
   dropWatches(): void;
   readonly openWatches: number;
+  /** The resourceVersion of the last change. */
+  readonly revision: number;
   /** The commands in pods: which were started, and how to play them. */
   readonly execs: Pick<PodExecs, "runs" | "play" | "openStreams">;
   /** Adds a line to the log of a container's current run. */
@@ -161,6 +163,9 @@ export async function startSampleCluster(options: SampleClusterOptions): Promise
     dropWatches: () => backend.watchers.dropAll(),
     get openWatches() {
       return backend.watchers.count;
+    },
+    get revision() {
+      return storage.revision;
     },
     writeLog({ namespace, name: pod, container }, text) {
       const found = objects.get({ kind: "Pod", namespace, name: pod });

@@ -37,17 +37,22 @@ function saveSnapshot(path: string, snapshot: Snapshot): void {
 }
 
 const GATHER_MS = 200;
+/** A save writes the whole workspace. So that a large one does not slow the demo, the next waits this many times as long as it took. */
+const PAUSE_FACTOR = 50;
 
 /** Saves shortly after changes, several together; the returned function saves what is left and stops. */
 export function keepSaved(path: string, hub: Hub, snapshot: () => Snapshot): () => void {
   let timer: NodeJS.Timeout | undefined;
+  let pauseMs = GATHER_MS;
   const save = () => {
     timer = undefined;
+    const began = performance.now();
     saveSnapshot(path, snapshot());
+    pauseMs = Math.min(Math.max(GATHER_MS, PAUSE_FACTOR * (performance.now() - began)), 5_000);
   };
   const stop = hub.listen((change) => {
     if (change.kind === "log" || change.kind === "app") return;
-    timer ??= setTimeout(save, GATHER_MS).unref();
+    timer ??= setTimeout(save, pauseMs).unref();
   });
   return () => {
     stop();

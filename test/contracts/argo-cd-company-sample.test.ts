@@ -21,6 +21,7 @@ import { oneApproval } from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { grantPrinted, startLinkedTestEnv } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
+import { whenChanged } from "../support/when-changed.ts";
 import { companyContract } from "./argo-cd-company.ts";
 
 const repoURL = "https://git.acme.example/retail.git";
@@ -73,7 +74,8 @@ test("an ordinary company on the fake Argo CD", async (t) => {
       argoRound(world, { namespace: namespaces.legacy, trackingLabel, repository }),
       setsRound(world, namespaces.argo),
     ]).catch((error) => errors.push(error));
-  const controllers = await startRounds(world, round, 150);
+  const readState = () => [place.cluster.revision, Object.values(repository).flat().length];
+  const controllers = await startRounds(world, whenChanged(round, readState), 150);
   try {
     const revisions = await deployReleases(admin, first);
     const clock = new JumpClock();

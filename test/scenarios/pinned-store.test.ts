@@ -8,6 +8,7 @@ import { checkPins } from "../../src/cli/doctor/pins.ts";
 import { withPinFlags, withPins } from "../../src/cli/store-pins.ts";
 import { isConfigErrors, withPolicy } from "../../src/config/load.ts";
 import { configWith } from "../integrations/system/open-server.ts";
+import { compileCache } from "../runner/node-settings.ts";
 import { sendCommand } from "../support/chat.ts";
 import { startProgram } from "../support/program.ts";
 import { ana, startTestEnv } from "../support/test-env.ts";
@@ -26,6 +27,7 @@ test("Guarantee (policy): A file that names an empty store does not escape the a
   const text = readFileSync(configFile, "utf8").replace("count: 2", "count: 1");
   writeFileSync(configFile, text.replace(/(dataDirectory|checkpoints): .*/g, `$1: ${join(directory, "empty")}-$1`));
   const bot = await startProgram(t, testEnv, "src/cli.ts", {
+    ...compileCache,
     COUNTERSIGN_DATA_DIRECTORY: join(directory, "data"),
     COUNTERSIGN_CHECKPOINTS: join(directory, "checkpoints"),
   });

@@ -20,6 +20,7 @@ import { noRateLimit } from "./runbooks.ts";
 import { writeTemporaryFile } from "./temporary-file.ts";
 import { ana, ben, chloe, dev, finn, startTestEnv, type Teardown, type TestEnvOptions } from "./test-env.ts";
 import { startTlsApi } from "./tls-api.ts";
+import { whenChanged } from "./when-changed.ts";
 
 /** Chloe may read only in the hub, and Dev only in the workload's cluster. */
 export const hubLinks: Links = new Map([
@@ -104,8 +105,12 @@ export async function startHubTestEnv(t: Teardown, options: HubOptions) {
   const inHub = await openGitOpsContext(kubeconfigOf(hub, "admin"), {});
   const production = await openGitOpsContext(kubeconfigOf(env.cluster, "admin"), {});
   const argo = { namespace: appsNamespace, repository: {}, hosted: hostedFrom(repository) };
-  const round = () => argoRound(inHub, argo, { prod: production, [productionServer]: production }).catch(() => {});
-  const rounds = await startRounds(inHub, round, 150);
+  const destinations = { prod: production, [productionServer]: production };
+  const round = whenChanged(
+    () => argoRound(inHub, argo, destinations),
+    () => [hub.revision, env.cluster.revision, ...repository.branches],
+  );
+  const rounds = await startRounds(inHub, () => round().catch(() => {}), 150);
   const stopArgo = () => rounds.stop().then(production.close);
   stops.push(stopArgo);
 

@@ -2,9 +2,9 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { compileCache } from "../runner/node-settings.ts";
 import type { ChildOrders, CrashPoint } from "./bot-child.ts";
 import type { TestEnv } from "./test-env.ts";
 
@@ -131,7 +131,7 @@ function load(more: Readonly<Record<string, string>>): {
   readonly loaded: Promise<void>;
 } {
   // The package is started without one.
-  const cache = built === null ? { NODE_COMPILE_CACHE: join(tmpdir(), "countersign-compile-cache") } : {};
+  const cache = built === null ? compileCache : {};
   const env = { ...process.env, ...cache, ...more };
   const child = fork(program, [], { env, stdio: ["ignore", "inherit", "inherit", "ipc"] });
   const loaded = said(child, "loaded");

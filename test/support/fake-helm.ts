@@ -1,6 +1,9 @@
 // A fake `helm` for `rollback` and `upgrade`. It sends Helm's writes, in Helm's order, to its kubeconfig's server.
 // It stores hooks and does not run them.
+import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
+import { type IncomingMessage, request } from "node:http";
+import { json } from "node:stream/consumers";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import { renderFolder } from "./fake-helm-render.ts";
@@ -20,12 +23,18 @@ const server = textAt(kubeconfig, "clusters", 0, "cluster", "server");
 const secrets = `/api/v1/namespaces/${namespace}/secrets`;
 const secretName = (revision: number): string => `sh.helm.release.v1.${name}.v${revision}`;
 
-async function send(method: string, path: string, body?: JsonObject): Promise<JsonObject> {
+/** `fetch` would take most of this program's time to load. */
+async function call(method: string, path: string, body?: JsonObject): Promise<{ isOk: boolean; answer: JsonObject }> {
   const headers = { "content-type": method === "PATCH" ? "application/merge-patch+json" : "application/json" };
   const url = `${server}${path}${body ? "?fieldManager=helm" : ""}`;
-  const response = await fetch(url, { method, headers, body: body ? JSON.stringify(body) : null });
-  const answer = mapAt((await response.json()) as Json);
-  if (!response.ok) throw new Error(textAt(answer, "message"));
+  const sent = request(url, { method, headers }).end(body && JSON.stringify(body));
+  const [response] = (await once(sent, "response")) as [IncomingMessage];
+  return { isOk: (response.statusCode ?? 500) < 300, answer: mapAt((await json(response)) as Json) };
+}
+
+async function send(method: string, path: string, body?: JsonObject): Promise<JsonObject> {
+  const { isOk, answer } = await call(method, path, body);
+  if (!isOk) throw new Error(textAt(answer, "message"));
   return answer;
 }
 
@@ -65,7 +74,7 @@ const objectsOf = (release: JsonObject | undefined): readonly JsonObject[] =>
 async function applyObjects(): Promise<void> {
   for (const object of objectsOf(next)) {
     const path = pathOf(object);
-    const exists = (await fetch(`${server}${path}`)).ok;
+    const exists = (await call("GET", path)).isOk;
     await send(exists ? "PATCH" : "POST", exists ? path : path.replace(/\/[^/]+$/, ""), object);
   }
   const kept = objectsOf(next).map(pathOf);

@@ -28,6 +28,7 @@ import { until } from "../cluster/until.ts";
 import { writeTemporaryFile } from "./temporary-file.ts";
 import { startTestEnv, type Teardown, type TestEnv, type TestEnvOptions } from "./test-env.ts";
 import { startTlsApi, type TlsApi } from "./tls-api.ts";
+import { whenChanged } from "./when-changed.ts";
 
 export interface GitTestEnvOptions extends TestEnvOptions {
   /** The section of the configuration, and its fake. Default: Gitea. */
@@ -100,7 +101,7 @@ export async function startGitTestEnv(t: Teardown, options: GitTestEnvOptions = 
   for (const app of apps) objects.put({ ...app, operation: { sync: { revision: repository.get("main").id } } });
   const plain = hostedFrom(repository);
   const hosted = { ...plain, filesAt: (id: string) => options.build?.(plain.filesAt(id)) ?? plain.filesAt(id) };
-  const argo = await startArgo(testEnv, hasWebhook ? hosted : withoutWebhook(hosted));
+  const argo = await startArgo(testEnv, repository, hasWebhook ? hosted : withoutWebhook(hosted));
   stopArgo = argo.stop;
 
   const app = (name = "coupons") => objects.get({ kind: "Application", namespace: appsNamespace, name }) ?? {};
@@ -136,13 +137,18 @@ export const runs = (app: JsonObject, commit: string): boolean =>
   textAt(app, "status", "health", "status") === "Healthy";
 
 /** It calls the cluster as `admin`. A round that fails, as at a fault that a test has ordered, is made again. */
-async function startArgo({ cluster, directory }: TestEnv, hosted: HostedRepository) {
+async function startArgo({ cluster, directory }: TestEnv, repository: FakeRepository, hosted: HostedRepository) {
   const kubeconfig = `${directory}/argo.kubeconfig`;
   cluster.kubeconfig("admin", kubeconfig);
   const world = await openGitOpsContext(kubeconfig, {});
   let [holds, current] = [0, Promise.resolve()];
+  const argo = { namespace: appsNamespace, repository: {}, hosted };
+  const reconcile = whenChanged(
+    () => argoRound(world, argo),
+    () => [cluster.revision, ...repository.branches],
+  );
   const round = () => {
-    if (holds === 0) current = argoRound(world, { namespace: appsNamespace, repository: {}, hosted }).catch(() => {});
+    if (holds === 0) current = reconcile().catch(() => {});
     return current;
   };
   const hold = async () => {

@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { compileCache } from "../../runner/node-settings.ts";
 import { entriesOf, restoredOf } from "./contract.ts";
 import { installation } from "./installation.ts";
 
@@ -11,7 +12,7 @@ test("a backup goes through the standard output and input, without a temporary d
   const [from, to] = [installation(t), installation(t)];
   await from.live(2_000);
   const run = (argv: readonly string[], input?: Buffer) =>
-    spawnSync(process.execPath, ["src/cli.ts", ...argv], { env: { TMPDIR: "/nowhere" }, input });
+    spawnSync(process.execPath, ["src/cli.ts", ...argv], { env: { ...compileCache, TMPDIR: "/nowhere" }, input });
   const taken = run(["backup", "-", "--config", from.config]);
   assert.equal(taken.status, 0, String(taken.stderr));
   assert.match(String(taken.stderr), /2000 entries.*These keys are not in the backup/s);
