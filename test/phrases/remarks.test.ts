@@ -10,7 +10,7 @@ function assertOffers(rows: Record<string, string>): void {
 
 function assertNoChange(phrases: readonly string[]): void {
   const change =
-    /(?:^|; )(?:restart|rollback|scale|drain|cordon|uncordon|set|silence|delegate|delete|halt|unhalt|autoscale|confirm|workflow rerun)\b/;
+    /(?:^|; )(?:schedule|restart|rollback|scale|drain|cordon|uncordon|set|silence|delegate|delete|halt|unhalt|autoscale|confirm|workflow rerun)\b/;
   const found = phrases.map((text) => [text, answerTo(text).commands.join("; ")]);
   assert.deepEqual(
     found.filter(([, offer]) => change.test(offer)),
@@ -81,13 +81,22 @@ test("“it” is no target where the remarks name two", () => {
     "we rolled back billing, ledger is still broken, roll it back",
     "billing looks healthy but ledger gets 500s from it, roll it back",
     "billing is fine but redis is down, restart it",
+    "billing is fine but ledger pods are down, restart them",
+    "billing is healthy, search is down, restart it",
+    "drain it, worker-7 is fine but worker-8 is bad",
+    "billing is fine but redis is down, restart it at 6pm",
   ]);
 });
 
 test("a place that is healthy, or is another target's, is not the order's", () => {
-  assertOffers({ "billing is not working in staging, restart it": "restart billing --cluster staging" });
+  assertOffers({
+    "billing is not working in staging, restart it": "restart billing --cluster staging",
+    "billing stopped responding in staging, restart it": "restart billing --cluster staging",
+    "worker-7 in staging is fine again, uncordon it": "uncordon worker-7 --cluster staging",
+  });
   assertNoChange([
     "it works in staging, roll back billing",
+    "it works in staging, roll back billing and ledger",
     "staging is down and prod is slow, restart billing",
     "we scaled billing to 5 in staging, scale ledger to 3",
   ]);
@@ -108,13 +117,18 @@ test("“instead” takes back the change before it", () => {
   assertOffers({
     "drain worker-7? cordon it instead": "cordon worker-7",
     "scale billing to 5, actually scale it to 3 instead": "scale billing 3",
-    "restart billing and ledger instead": "restart billing; restart ledger",
+    "drain worker-7? cordon it instead, thanks": "cordon worker-7",
+    "no, restart billing and ledger instead": "restart billing; restart ledger",
+    "restart billing, ledger and search instead": "restart billing; restart ledger; restart search",
   });
   assert.match(answerTo("drain worker-7? cordon it instead").says, /Left out: “drain worker-7/);
 });
 
 test("a length after a comma limits the order", () => {
-  assertOffers({ "scale billing to 5, just for 2 hours": "scale billing 5 for 2h" });
+  assertOffers({
+    "scale billing to 5, just for 2 hours": "scale billing 5 for 2h",
+    "give me access to money, just 15 minutes": "grant me on money for 15m",
+  });
 });
 
 test("the person in a remark gets nothing of their own", () => {
@@ -136,7 +150,11 @@ test("only an absence that begins now gives a delegation its length, and the ord
 });
 
 test("a change is never wider than the words", () => {
-  assertNoChange(["mute all alerts in money, not the critical ones", "shut the datadog agents off"]);
+  assertNoChange([
+    "mute all alerts in money, not the critical ones",
+    "mute all the alerts in money that are warnings",
+    "shut the datadog agents off",
+  ]);
   for (const text of ["DiskFilling on worker-7 is expected, silence it for 2h", "MongoDB is upgraded, mute it for 2h"])
     assert.doesNotMatch(answerTo(text).commands.join(), /alertname/, text);
 });
@@ -188,4 +206,6 @@ test("“it's 3am” puts nothing off, nor does a remark's time if the order say
     "it's 3am and billing hangs, restart billing": "restart billing",
     "the sale starts at 6pm, scale billing to 5 now": "scale billing 5",
   });
+  const { commands } = answerTo("the window opens at 10pm, cordon worker-7 now and drain it then");
+  assert.ok(!commands.includes("drain worker-7"), commands.join());
 });

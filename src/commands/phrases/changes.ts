@@ -14,8 +14,8 @@ const resource = "memory|cpu|core|vcpu|resources";
 const volume = "volume|disk|pvc|claim|storage";
 /** A phrase with one of these is about another amount than the replicas. */
 const notReplicas = `${bounds}|${resource}|${volume}|SIZE|workers|executors`;
-/** With one of these, `A=1` is another kind of setting, or a text to search for. */
-const notVariables = "image|tag|label|annotation|limit|request|config|configmap|cm|logs|errors|lines|traces";
+/** With one of these, `A=1` is another kind of setting. */
+const notVariables = "image|tag|label|annotation|limit|request|config|configmap|cm";
 /** With one of these, “back” is about an amount and not about a revision. */
 const notRevisions = `POD|scale|SIZE|${resource}`;
 
@@ -125,8 +125,8 @@ export const changePhrases: PhraseTable = {
       "set|change|update|add|edit|remove|unset|delete|drop env_var|env_vars|envvar|variable|environment_variable",
       "set|change|update|edit env_of",
       "set|change|update|add|put|export|override|switch|flip|raise|lower|increase|bump|remove|unset|delete|drop|get_rid_of VARIABLE !configmap|cm",
-      `set|add|put|export|override|need|want PAIR !${notVariables}`,
-      `give_WORKLOAD PAIR !${notVariables}`,
+      `set|add|put|export|override PAIR !${notVariables}`,
+      `give_WORKLOAD|need|want PAIR !${notVariables}|logs|errors|lines|traces`,
       "set|change|raise|lower|increase|reduce|switch|bump|put|turn|drop|crank log_level|loglevel|log-level|logging_level",
       "set|change|switch VARIABLE info",
       "make|set|put|switch|crank|bump debug|verbose|trace level|logging",

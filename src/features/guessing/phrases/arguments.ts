@@ -51,18 +51,13 @@ const readContainer: Reader = (input) => {
 
 const readBranch: Reader = ({ words }) => toArgument(words.find(({ text }) => /^(?:main|master)$/.test(text)));
 
-/** In “need the logs of shop”, the “I” is left out. */
-/** True for “for the contractor”, and false for “for an hour”. */
-const isForAnother = (words: readonly Word[]): boolean =>
-  words.some(
-    ({ text }, at) =>
-      text === "for" && words.slice(at + 1).find((word) => !/^(?:the|next|another)$/.test(word.text))?.value === null,
-  );
+const otherPeople = /^(?:(?:contractor|consultant|vendor|intern|hire|colleague|teammate|team)s?|him|her|them|someone)$/;
 
+/** In “need the logs of shop”, the “I” is left out. */
 const readPerson: Reader = (input) =>
   firstOfKind("PERSON")(input) ??
   (hasWord(input, /^(?:i|me|my|mine)$/) ||
-  (input.words[0]?.from === 0 && /^(?:need|request)$/.test(input.words[0].text) && !isForAnother(input.words))
+  (input.words[0]?.from === 0 && /^(?:need|request)$/.test(input.words[0].text) && !hasWord(input, otherPeople))
     ? ["me"]
     : undefined);
 

@@ -151,7 +151,10 @@ function isWiderThanAsked({ phrase: { words }, match, named }: Candidate, unexpl
   const { name } = match.intent.parsed.action;
   if (name === "halt") return unexplained.some((word) => words[words.indexOf(word) + 1]?.stem === stem("agents"));
   const isOfNamespace = name === "silence" && named.target?.names[0]?.kind === "namespace";
-  return isOfNamespace && unexplained.some(({ from }) => from > (match.cues[0]?.from ?? 0));
+  const limits = ({ clause }: Word): boolean =>
+    clause === match.cues[0]?.clause ||
+    words.some((word) => word.clause === clause && /^(?:not|only|just|except|but|that|which)$/.test(word.text));
+  return isOfNamespace && unexplained.some(limits);
 }
 
 /** Whether the word is a place that the command leaves out, in any clause: “on eu-west, roll it back”, “cluster europe”. */

@@ -164,3 +164,6 @@ function isSought(words: readonly Word[], index: number): boolean {
   const isAboutLogs = words.some(({ text }) => /^(?:logs?|grep)$/.test(text));
   return isAboutLogs && /\b(?:find|search|grep|(?:search|look|grep|scan)\w* (?:.* )?for)$/.test(before);
 }
+
+export const isCluster = (mention: Mention): boolean =>
+  isEnvironment(mention) || mention.names.some(({ kind }) => kind === "cluster");

@@ -4,6 +4,7 @@ import { findException } from "../../../dispatch/parse/extra-words.ts";
 import { isOnlyTimeOrCondition } from "../../../dispatch/parse/reason-time.ts";
 import { findTimes, type TimePhrase } from "../../../dispatch/parse/times.ts";
 import { isRetracted } from "./asks-for-change.ts";
+import { restsOnRemark, withoutReplaced } from "./dropped-orders.ts";
 import { readFixedForm } from "./fixed-forms.ts";
 import { type SplitLine, splitLine } from "./line.ts";
 import { auditPerPerson, findUnmentionedGrantee } from "./named-people.ts";
@@ -43,22 +44,17 @@ const maxSegments = 20;
 export function readParts(typed: string, context: PhraseContext): Parts | null {
   if (readFixedForm(typed, context, (text) => understand(text, context)) !== null) return null;
   const phrase = withPlainWording(typed);
-  const parts = (text: string): Parts | null => withoutReplaced(readAllParts(text, context), typed);
+  const isCorrection = /\binstead(?=[,.!]|\s*$)/i.test(typed);
+  const parts = (text: string): Parts | null => readAllParts(text, { ...context, isCorrection });
   return readPartsWithPeriod(phrase, context, { parts, whole: (text) => understand(text, context) });
 }
 
-/** “Drain node-1? Cordon it instead” asks only for its last change. A list such as “restart a and b instead” stays whole. */
-function withoutReplaced(read: Parts | null, typed: string): Parts | null {
-  if (read?.kind !== "parts" || !/[,;?.-] .*\binstead[.!]?\s*$/i.test(typed)) return read;
-  const replaced = read.parts.filter(isChange).slice(0, -1);
-  return {
-    ...read,
-    parts: read.parts.filter((part) => !replaced.includes(part)),
-    leftOut: [...replaced.map(({ said }) => said), ...read.leftOut],
-  };
+interface SentenceContext extends PhraseContext {
+  /** An order in it ended in “instead”. */
+  readonly isCorrection: boolean;
 }
 
-function readAllParts(phrase: string, context: PhraseContext): Parts | null {
+function readAllParts(phrase: string, context: SentenceContext): Parts | null {
   if (phrase.startsWith(">")) return null;
   // In “rerun it for Monday”, the day is no time to wait for.
   if (/\bfor\b/i.test(phrase) && findWay(findWish(scan(readWords(phrase), context)) ?? [])?.overrules) return null;
@@ -70,7 +66,7 @@ function readAllParts(phrase: string, context: PhraseContext): Parts | null {
 }
 
 /** With `allowsSingle`, even a single immediate command is returned as parts. */
-function splitPhrase(phrase: string, context: PhraseContext, allowsSingle: boolean): Parts | null {
+function splitPhrase(phrase: string, context: SentenceContext, allowsSingle: boolean): Parts | null {
   const split = splitLine(phrase, context);
   const { text, waits } = split;
   const exception = findExceptionToAll(text, context);
@@ -88,7 +84,9 @@ function splitPhrase(phrase: string, context: PhraseContext, allowsSingle: boole
   const lists = simpleSentences(segments, scanned, context);
   if (lists === null)
     return isChange(readPart(joinWords(segments[0]?.words ?? [], scanned), context)) ? { kind: "unpaired" } : null;
-  const requests = findRequests(lists);
+  const asked = findRequests(lists);
+  if (asked.some((sentence) => restsOnRemark(sentence, asked, scanned))) return null;
+  const requests = context.isCorrection ? withoutReplaced(asked, segments) : asked;
   const findWaits = assignTimes(waits, segments, requests);
   const parts = distinctParts(requests.flatMap((sentence) => toParts(sentence, findWaits(sentence), context)));
   const isList = lists.some((list) => list.length > 1 && list.some((sentence) => requests.includes(sentence)));
@@ -97,7 +95,11 @@ function splitPhrase(phrase: string, context: PhraseContext, allowsSingle: boole
   const keepsOther =
     parts.length > 0 && segments.some(({ words: [first] }) => /^(?:keep|leave)$/.test(first?.text ?? ""));
   const isSingleCommand =
-    parts.length < 2 && !isList && !allowsSingle && !(keepsOther && waits.length > 0 && !isDelayed);
+    asked.length === requests.length &&
+    parts.length < 2 &&
+    !isList &&
+    !allowsSingle &&
+    !(keepsOther && waits.length > 0 && !isDelayed);
   if (isSingleCommand && (!isDelayed || (!split.isReasonTimed && usesTimeAsArgument(phrase, context)))) return null;
   const unused = waits.filter(
     (wait) => !requests.some((sentence) => findWaits(sentence).some(({ from }) => from === wait.from)),

@@ -64,7 +64,10 @@ const rewrites: readonly (readonly [RegExp, string])[] = [
   [/(?<=\w) (?:instead|once)(?=[,.!]|\s*$)/gi, ""],
   [/(?<=\w),? and after that,? (?=\w)/gi, " and then "],
   // A length at the end limits the order, and is no order of its own.
-  [/,(?: but)?(?: just| only)?(?= for (?:\d+ ?|an? |half an )(?:m|min\w*|h|hours?|d|days?|weeks?)[.!]?\s*$)/i, ""],
+  [
+    /(?<=^[^,;.]*|[,;.] (?:\w+ ){1,2}it\b[^,;.]*),(?: but)?(?: just| only)?(?= for (?:\d[\d.]* ?|\w+ |half an )(?:m|min\w*|h|hrs?|hours?|d|days?|weeks?)[.!]?\s*$)/i,
+    "",
+  ],
   [/\bhalf a (?:cpu core|core|v?cpu)\b/gi, "0.5 cpu"],
   // The second word may be a verb, and is no order.
   [/\b(difference between [a-z-]+) and (?=[a-z])/i, "$1 vs "],

@@ -162,10 +162,18 @@ const isTopic = (word: Word, { isKnownWord, mentions }: Phrase): boolean =>
 function argumentTokens({ match, phrase, asked, named }: Candidate): readonly Word[] {
   const isAlone = (word: Word): boolean =>
     phrase.words.every((other) => other === word || other.clause !== word.clause);
+  // “Freeze shop, just for two hours”.
+  const isTrailingLength = (word: Word): boolean =>
+    word.value?.kind === "DURATION" &&
+    word.clause > (match.cues[0]?.clause ?? 0) &&
+    phrase.words.every(
+      (other) => other === word || other.clause !== word.clause || /^(?:just|only|for)$/.test(other.text),
+    );
   const isUsableValue = (word: Word): boolean =>
     word.clause === match.cues[0]?.clause ||
     isId(word) ||
     (word.value !== null && isAlone(word)) ||
+    isTrailingLength(word) ||
     isMeantByPronoun(word, phrase, match) ||
     (match.intent.parsed.action.name === "delegate" && isOwnAbsence(word, phrase));
   // It also ignores the values of another target that follows “and”.

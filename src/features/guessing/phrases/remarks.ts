@@ -1,7 +1,7 @@
 // Decides what a change may take from the other clauses of its sentence.
 
 import type { Candidate, Phrase } from "./candidate.ts";
-import { isEnvironment, type Mention } from "./mentions.ts";
+import { isCluster, type Mention } from "./mentions.ts";
 import { type Match, withClasses } from "./samples.ts";
 import { isAlertName, type Word } from "./sentence.ts";
 import { negations } from "./vocabulary.ts";
@@ -27,50 +27,70 @@ export function isMeantByPronoun(word: Word, { words, mentions }: Phrase, { cues
 
 const clauseOf = ({ words }: Mention): number | undefined => words[0]?.clause;
 
-const isCluster = (mention: Mention): boolean =>
-  isEnvironment(mention) || mention.names.some(({ kind }) => kind === "cluster");
-
-/** Whether the remarks leave open where, when or to what a change is meant. */
-export const restsOnUnclearRemark = (candidate: Candidate): boolean =>
-  hasUnclearTarget(candidate) || hasUnclearPlace(candidate) || followsOtherWork(candidate);
-
-/** In “we rolled back cart, search is still broken, roll it back”, no grammar knows which is meant. */
-function hasUnclearTarget({ named: { target }, match: { cues }, phrase: { words, mentions } }: Candidate): boolean {
-  const order = cues[0]?.clause;
-  if (target === null || order === undefined || clauseOf(target) === order) return false;
-  if (words.some(({ clause, text }) => clause === order && /^(?:them|both|their|those|these)$/.test(text)))
-    return false;
-  const isRival = (other: Mention): boolean =>
-    other.literal !== target.literal &&
-    !other.isAlsoWord &&
-    !other.isExcluded &&
-    (clauseOf(other) ?? order) < order &&
-    other.names.some(({ kind }) => kind === target.names[0]?.kind);
-  // In “cart is fine but redis is down”, the bot may not know the other name.
-  const remark = words.filter(({ clause }) => clause === clauseOf(target));
-  const goesOn = words.some(
-    ({ text, from, clause }) => text === "but" && from > (remark[0]?.from ?? 0) && clause < order,
-  );
-  return mentions.some(isRival) || (goesOn && saysWell(remark));
+/** A change in its sentence. */
+export interface Order extends Pick<Phrase, "words" | "mentions"> {
+  readonly verb: string;
+  readonly clause: number;
+  readonly target: Mention | null;
+  /** The command would run in the cluster that the sentence names. */
+  readonly takesCluster: boolean;
 }
 
-/** “It works in staging” and “we restarted cart in staging” do not say where the next order is meant. */
-function hasUnclearPlace({ named, match: { cues }, phrase: { words, mentions } }: Candidate): boolean {
-  const order = cues[0]?.clause;
-  const place = named.mentions.find((mention) => isCluster(mention) && clauseOf(mention) !== order);
-  if (place === undefined || order === undefined) return false;
+/** Whether the remarks leave open where, or to what, a change is meant. */
+export const isUnclear = (order: Order): boolean => hasUnclearTarget(order) || hasUnclearPlace(order);
+
+export function restsOnUnclearRemark(candidate: Candidate): boolean {
+  const { named, match, phrase } = candidate;
+  const clause = match.cues[0]?.clause;
+  if (clause === undefined) return false;
+  const order = { verb: match.intent.parsed.action.name, clause, takesCluster: named.mentions.some(isCluster) };
+  return isUnclear({ ...phrase, ...order, target: named.target }) || followsOtherWork(candidate);
+}
+
+/** In “we rolled back cart, search is still broken, roll it back”, no grammar knows which is meant. */
+function hasUnclearTarget({ target, clause: order, words, mentions }: Order): boolean {
+  const at = target && clauseOf(target);
+  if (target === null || at === order || at == null) return false;
+  const remark = words.filter(({ clause }) => clause === at);
+  const isPlural = words.some(({ clause, text }) => clause === order && /^(?:them|both|their|those|these)$/.test(text));
+  if (isPlural && !saysWell(remark)) return false;
   const isRival = (other: Mention): boolean =>
-    isCluster(other)
-      ? other.literal !== place.literal
-      : clauseOf(other) === clauseOf(place) &&
-        other.literal !== named.target?.literal &&
-        !other.isAlsoWord &&
-        other.names.some(({ kind }) => kind !== "namespace");
-  return mentions.some(isRival) || saysWell(words.filter(({ clause }) => clause === clauseOf(place)));
+    other.literal !== target.literal &&
+    !other.isExcluded &&
+    (!other.isAlsoWord || /^(?:is|keeps|has)$/.test(wordAfter(other.words.at(-1), words))) &&
+    (clauseOf(other) ?? order) < order === at < order &&
+    other.names.some(({ kind }) => kind === target.names[0]?.kind);
+  // In “cart is fine but redis is down”, the bot may not know the other name.
+  const turnsToOther = (word: Word): boolean =>
+    word.text === "but" && word.clause >= at && word.clause < order && !/^its?$/.test(wordAfter(word, words));
+  return mentions.some(isRival) || (words.some(turnsToOther) && saysWell(remark));
+}
+
+const wordAfter = (word: Word | undefined, words: readonly Word[]): string =>
+  words.find(({ from }) => from > (word?.from ?? Infinity))?.text ?? "";
+
+/** That all is well again is the usual reason for these. */
+const endsHold = /^(?:uncordon|unfreeze|unhalt|unsilence|promote)$|resume$/;
+
+/** “It works in staging” and “we restarted cart in staging” do not say where the next order is meant. */
+function hasUnclearPlace({ verb, target, clause: order, takesCluster, words, mentions }: Order): boolean {
+  const clusters = mentions.filter(isCluster);
+  const [place] = clusters;
+  if (!takesCluster || place === undefined || clusters.some((one) => clauseOf(one) === order)) return false;
+  const names = mentions.filter(
+    (other) =>
+      clauseOf(other) === clauseOf(place) &&
+      !other.isAlsoWord &&
+      other.names.some(({ kind }) => kind !== "namespace" && kind !== "cluster"),
+  );
+  const isOfOther = names.length > 0 && names.every(({ literal }) => literal !== target?.literal);
+  const isHealthy = !endsHold.test(verb) && saysWell(words.filter(({ clause }) => clause === clauseOf(place)));
+  return isOfOther || isHealthy || clusters.some(({ literal }) => literal !== place.literal);
 }
 
 const saysWell = (clause: readonly Word[]): boolean =>
-  clause.some(({ stem }) => withClasses(stem).includes("WELL")) && !clause.some(({ text }) => negations.has(text));
+  clause.some(({ stem }) => withClasses(stem).includes("WELL")) &&
+  !clause.some(({ text }) => negations.has(text) || /^(?:stopped|barely|hardly)$/.test(text));
 
 /** In “let the migration finish and then restart cart”, the restart waits for something that the bot can't see. */
 function followsOtherWork({ match: { cues }, phrase: { text } }: Candidate): boolean {

@@ -4,7 +4,7 @@ import { verbWord } from "../../../core/verbs/verb-aliases.ts";
 import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
 import { findSteps } from "../values/open-values.ts";
 import { type Item, listItems } from "./lists.ts";
-import { isEnvironment } from "./mentions.ts";
+import { isCluster } from "./mentions.ts";
 import { type Command, isChange, readPart } from "./read-part.ts";
 import type { ScannedSentence, Segment } from "./segments.ts";
 import type { Word } from "./sentence.ts";
@@ -132,10 +132,7 @@ function withInheritedTargets(
 
 function readWords(item: Item, words: readonly Word[], { scanned, known, mark }: Reader, verb = ""): SimpleSentence {
   // If a sentence names one cluster, all its commands use it: none may run in another by default.
-  const clusters = scanned.mentions.filter(
-    (mention) =>
-      !mention.isExcluded && (isEnvironment(mention) || mention.names.some(({ kind }) => kind === "cluster")),
-  );
+  const clusters = scanned.mentions.filter((mention) => !mention.isExcluded && isCluster(mention));
   const [onlyCluster] = new Set(clusters.map(({ literal }) => literal)).size === 1 ? clusters : [];
   const lacksCluster =
     onlyCluster !== undefined &&

@@ -70,8 +70,9 @@ function findOwnerIndex(time: TimePhrase, segments: readonly Segment[], ordered:
   if (!isOwnClause && (isReport(segment) || (isCount && keepsValue(verb)))) return -1;
   const owner = ordered.findLastIndex(({ from }) => from < segment.from);
   // In “the sale starts at 6pm, scale cart to 5 now”, the time is only the cause.
-  const saysNow = ordered[0]?.words.some(({ text }) => text === "now") === true;
-  const isCause = owner === -1 && !isOwnClause && segment.from < time.from && saysNow;
+  const [before, end] = ordered[0]?.words.slice(-2) ?? [];
+  const endsInNow = ordered.length === 1 && end?.text === "now" && !/^(?:for|not|than|of)$/.test(before?.text ?? "");
+  const isCause = owner === -1 && !isOwnClause && segment.from < time.from && segment.words.length > 1 && endsInNow;
   return isCause ? -1 : Math.max(owner, 0);
 }
 
