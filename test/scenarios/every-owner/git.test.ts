@@ -1,4 +1,4 @@
-// Tries every verb that edits through Git.
+// Tries the verbs that edit through Git: two, or all with PROPERTY_RUNS=full.
 
 import { testEveryVerb } from "./run.ts";
 

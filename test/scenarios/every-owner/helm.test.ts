@@ -1,4 +1,4 @@
-// Tries every verb that edits through Helm.
+// Tries the verbs that edit through Helm: two, or all with PROPERTY_RUNS=full.
 
 import { testEveryVerb } from "./run.ts";
 

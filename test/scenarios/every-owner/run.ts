@@ -67,6 +67,7 @@ function typed({ name, kind, owner }: Case, command: string): string {
 
 /** A change through Helm or Git takes seconds, so only a full run tries every verb there. */
 const mainVerbs = ["set image", "set config"];
+for (const verb of mainVerbs) assert.ok(verb in rows, `${verb} has no row`);
 
 export async function testEveryVerb(owner: Case["owner"]): Promise<void> {
   const cases = Object.entries(rows)
