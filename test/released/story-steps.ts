@@ -64,6 +64,8 @@ export async function finish(demo: SavedDemo, id: string, { voter = chloe, end =
 
 /** With the bot stopped meanwhile: a call that the clock jumps over would time out. */
 export async function jumpTo(demo: SavedDemo, time: string): Promise<void> {
+  // A stop gives messages 10 s. One that takes longer meets a closed store, which is logged as an error.
+  if (demo.databaseUrl === null) await demo.idle();
   await demo.stopBot();
   demo.clock.jump(Date.parse(time) - demo.clock.now());
   await demo.open();
