@@ -90,7 +90,7 @@ test("outside systems answer in the demo, and its cluster over TLS, without whic
   await act(demo, "/ops workflow show 102 --share");
   await until(demo, (state) => JSON.stringify(state.messages).includes("expected 19.99, got 20.01"));
   // The demo runs on real time, and a check waits only a few seconds for the caches.
-  await sendCommandUntilSettled(demo, "U0ANA0001", "diagnose shop", /has not answered yet/);
+  await sendCommandUntilSettled(demo, "U0ANA0001", "checks health production:", /has not answered yet|no current view/);
   await act(demo, "/ops checks monthly production: --share");
   const { messages } = await until(demo, (state) => state.messages.some((one) => one.text.includes("Monthly check")));
   const digest = JSON.stringify(messages.find((one) => one.text.includes("Monthly check")));
