@@ -49,16 +49,17 @@ export function restsOnUnclearRemark(candidate: Candidate): boolean {
 
 /** In “we rolled back cart, search is still broken, roll it back”, no grammar knows which is meant. */
 function hasUnclearTarget({ target, clause: order, words, mentions }: Order): boolean {
-  const at = target && clauseOf(target);
-  if (target === null || at === order || at == null) return false;
+  const at = (target && clauseOf(target)) ?? order;
+  if (target === null || at === order) return false;
   const remark = words.filter(({ clause }) => clause === at);
   const isPlural = words.some(({ clause, text }) => clause === order && /^(?:them|both|their|those|these)$/.test(text));
   if (isPlural && !saysWell(remark)) return false;
+  const isBeforeOrder = (mention: Mention): boolean => (clauseOf(mention) ?? order) < order;
   const isRival = (other: Mention): boolean =>
     other.literal !== target.literal &&
     !other.isExcluded &&
     (!other.isAlsoWord || /^(?:is|keeps|has)$/.test(wordAfter(other.words.at(-1), words))) &&
-    (clauseOf(other) ?? order) < order === at < order &&
+    isBeforeOrder(other) === isBeforeOrder(target) &&
     other.names.some(({ kind }) => kind === target.names[0]?.kind);
   // In “cart is fine but redis is down”, the bot may not know the other name.
   const turnsToOther = (word: Word): boolean =>
