@@ -24,6 +24,11 @@ test("npm test and --skip-quick together run every test file once, and npm test 
   assert.ok(planRun([]).hasChecks);
 });
 
+test("a long scenario starts before the others, which keep their order", () => {
+  const [votes, say, denied] = ["votes", "say", "denied"].map((name) => `test/scenarios/${name}.test.ts`);
+  assert.deepEqual(groupFiles([votes, say, denied])[0].files, [say, votes, denied]);
+});
+
 test("a new file is quick in a unit folder, and slow among the scenarios", () => {
   assert.deepEqual(["test/core/new.test.ts", "test/new/new.test.ts", "test/scenarios/new.test.ts"].map(isQuick), [
     true,

@@ -14,6 +14,16 @@ const botFolders = ["test/scenarios/", "test/guarantees/", "test/cli/", "test/re
 /** Their tests run against fake servers. */
 const serverFolders = ["test/commands/", "test/contracts/", "test/demo/", "test/integrations/"];
 
+/** They start first. A shard that came to one of them last would run on alone, and leave a core idle. */
+const longFiles = [
+  "test/scenarios/say.test.ts",
+  "test/scenarios/slack-fails.test.ts",
+  "test/scenarios/undo-if-worse.test.ts",
+  "test/scenarios/undo-through-git.test.ts",
+  "test/scenarios/undo-through-helm.test.ts",
+  "test/scenarios/ways/properties.test.ts",
+];
+
 const isIn = (folders: readonly string[], file: string): boolean => folders.some((folder) => file.startsWith(folder));
 
 export const findTestFiles = (): readonly string[] => globSync("test/**/*.test.ts").toSorted();
@@ -25,13 +35,15 @@ export function isQuick(file: string): boolean {
 
 /** The listed files and folders that are not there, as after a rename. */
 export function findMissingPaths(): readonly string[] {
-  const listed = new Set([...mainFiles, ...slowFiles, ...slowFolders, ...botFolders, ...serverFolders]);
+  const listed = new Set([...mainFiles, ...slowFiles, ...slowFolders, ...botFolders, ...serverFolders, ...longFiles]);
   return [...listed].filter((path) => !existsSync(path));
 }
 
 /** Each file is in exactly one group. Empty groups are left out. */
 export function groupFiles(files: readonly string[]): readonly Group[] {
-  const bots = files.filter((file) => isIn(botFolders, file));
+  const bots = files
+    .filter((file) => isIn(botFolders, file))
+    .toSorted((a, b) => Number(longFiles.includes(b)) - Number(longFiles.includes(a)));
   const servers = files.filter((file) => isIn(serverFolders, file));
   const units = files.filter((file) => !isIn([...botFolders, ...serverFolders], file));
   const groups: readonly Group[] = [
