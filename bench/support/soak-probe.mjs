@@ -13,6 +13,17 @@ globalThis.soakLimit = (name, size, limit) => {
   return limit;
 };
 
+/** It puts this call around a new BoundedMap. */
+globalThis.soakMap = (name, map) => {
+  const set = map.set.bind(map);
+  map.set = (key, value) => {
+    set(key, value);
+    globalThis.soakLimit(name, map.size);
+    return map;
+  };
+  return map;
+};
+
 function heap() {
   globalThis.gc();
   globalThis.gc();

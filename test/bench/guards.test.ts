@@ -1,12 +1,13 @@
 // Tests that only counts and memory can fail the benchmarks in CI, and that no benchmark gets a second try.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { parseBenchArgs } from "../../bench/asked.ts";
 import { benchmarks, soakMinutes } from "../../bench/benchmark.ts";
 import { atMost, type Figure, isMet } from "../../bench/figure.ts";
 import { readResults } from "../../bench/quotes.ts";
 import { type Outcome, runAll } from "../../bench/run-all.ts";
-import { soakCaches } from "../../bench/soak-caches.ts";
+import { soakCaches, soakEdits } from "../../bench/soak-caches.ts";
 import { soakFigures } from "../../bench/soak-figures.ts";
 
 const inCi = ["--quick", "--guards"];
@@ -90,6 +91,11 @@ test("the soak fails above 50 kB a minute, and when a cache is not full", () => 
   assert.deepEqual(failed(50_000), []);
   assert.deepEqual(failed(51_000), ["soak.heap-growth"]);
   assert.deepEqual(failed(0, { ...full, notices: 0 }), ["soak.full.notices"]);
+});
+
+test("the source has each limit that the soak lowers", () => {
+  const missing = soakEdits.filter(({ file, pattern }) => !pattern.test(readFileSync(file, "utf8")));
+  assert.deepEqual(missing, [], "Update bench/soak-caches.ts.");
 });
 
 test("a short soak and a profiled run save no results", () => {
