@@ -19,6 +19,14 @@ export interface BenchArgs {
   readonly keptIn: "results.json" | "soak.json" | null;
 }
 
+export const usage = `npm run bench                every benchmark
+--only NAME        only this one; may be repeated
+--keep             saves the figures of --only
+--quick            fewer rounds
+--guards           only counts and memory, as in CI
+--soak [MINUTES]   memory over time, with --speed N for its clock
+--profile FOLDER   CPU profiles of the end-to-end load, or heap snapshots of the soak`;
+
 export function parseBenchArgs(args: readonly string[]): BenchArgs {
   const { values, positionals } = parseArgs({
     args: [...args],

@@ -1,14 +1,15 @@
 // `npm run bench`: runs each benchmark in its own process, prints the figures and writes bench/results.json.
 import { fork } from "node:child_process";
 import { join } from "node:path";
-import { parseBenchArgs } from "./asked.ts";
+import { readArguments } from "../test/runner/arguments.ts";
+import { parseBenchArgs, usage } from "./asked.ts";
 import type { BenchOptions } from "./benchmark.ts";
 import { machine } from "./machine.ts";
 import { writePlots } from "./plots.ts";
 import { saveResults } from "./results.ts";
 import { type Outcome, runAll } from "./run-all.ts";
 
-const { chosen, pace, keptIn } = parseBenchArgs(process.argv.slice(2));
+const { chosen, pace, keptIn } = readArguments(parseBenchArgs, usage);
 const started = machine();
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const { figures, failures } = await runAll(chosen, pace, { run: runInProcess, print });
