@@ -38,6 +38,10 @@ async function runTier(tier: Tier, files: readonly string[], scratch: string): P
 
 const [name = "", ...given] = process.argv.slice(2);
 const tier = tiers[name] ?? refuse(`There is no tier "${name}". The tiers are ${Object.keys(tiers).join(", ")}.`);
+if (given.includes("--help")) {
+  print(`npm run test:${name} [-- FILE...]   every file test/**/*.${name}.ts, or only the given ones`);
+  process.exit(0);
+}
 const all = findTierFiles(name);
 const files = given.length === 0 ? all : given.map((file) => relative(".", file));
 if (files.length === 0) refuse(`There is no file test/**/*.${name}.ts.`);

@@ -1,10 +1,13 @@
 // What `.ci/run` runs and leaves out, and how it ends.
 import assert from "node:assert/strict";
-import { globSync, readFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { chmodSync, globSync, readFileSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { parse } from "yaml";
 import { findTierFiles } from "../runner/tiers.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { executeCi, hasPassed, type Machine } from "./execute.ts";
 import { planCi, tierNames } from "./plan.ts";
 import { shortRun } from "./short-run.ts";
@@ -53,6 +56,14 @@ test("the short run has the README's command, all other default tests, and the l
     for (const file of files) assert.ok(findTierFiles(tier).includes(file), `${file} is no file of ${tier}`);
   }
   assert.equal(hasPassed, true);
+});
+
+test("--help and a wrong argument end the script before it installs", (t) => {
+  const bin = dirname(writeTemporaryFile(t, "npm", "#!/bin/sh\nexit 77\n"));
+  chmodSync(join(bin, "npm"), 0o755);
+  const env = { ...process.env, PATH: `${bin}${delimiter}${process.env.PATH}` };
+  const exitCodeOf = (...args) => spawnSync("bash", [".ci/run", ...args], { env }).status;
+  assert.deepEqual([exitCodeOf("--all", "--help"), exitCodeOf("--al"), exitCodeOf("real")], [0, 2, 77]);
 });
 
 test("the short run has every test of what was released", () => {

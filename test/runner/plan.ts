@@ -18,7 +18,8 @@ export const usage = `npm test                            types, lint, the fast 
 npm test -- PATH...                 only these test files, or all those in these folders
 npm run test:full                   types, lint and all test files
 npm run test:full -- --skip-quick   only what npm test leaves out
---costs                             also lists the CPU seconds of each file`;
+--costs                             also lists the CPU seconds of each file
+TEST_RETRY=1 npm test               runs a failed file once more, as CI does`;
 
 /** Throws a sentence for the user on a wrong argument or a stale list. */
 export function planRun(args: readonly string[]): Plan {
