@@ -26,6 +26,13 @@ test("a namespace is refused if a Rollout's workloadRef is no Deployment", async
   assert.match(refusedAs(listed), /^unsupported-strategy: .* Rollout canary uses: its workloadRef is no Deployment/);
 });
 
+test("a pod's own workloadRef does not make it a Rollout", async () => {
+  // Kubernetes 1.35 has this field for gang scheduling (KEP-4671).
+  const pod = user("worker", { pod: { workloadRef: { name: "training", podGroup: "workers" } } }, { kind: "Pod" });
+  const [owner] = await ownersOf(pod);
+  assert.deepEqual(owner.template, pod);
+});
+
 test("a pod is listed only if no listed workload stands for it", async () => {
   const hashed = { "pod-template-hash": "5d8f" };
   for (const [apiVersion, kind, labels, isListed] of [
