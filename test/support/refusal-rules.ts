@@ -11,7 +11,7 @@ const names = [...verbs.keys()].join("|");
 
 const forbidden: readonly (readonly [RegExp, string])[] = [
   [
-    new RegExp(`(?<!--)\\b[Tt]ype(?:: (?!\`)| (?:${names})\\b)`, "u"),
+    new RegExp(`(?<!--|its )\\b[Tt]ype(?:: (?!\`)| (?:${names})\\b)`, "u"),
     "a command stands in backticks with its prefix: `/ops …`",
   ],
   [/\banew\b/iu, "“anew” says nothing: name the command to type again"],

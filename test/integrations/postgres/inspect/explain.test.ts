@@ -5,7 +5,7 @@ import { estimateRows } from "../../../../src/integrations/postgres/inspect/expl
 import { QueryError } from "../../../../src/integrations/postgres/query-error.ts";
 import { scriptedConnector } from "../scripted-connector.ts";
 
-const text = "UPDATE orders SET total = 0";
+const text = "UPDATE orders SET total = 'many'";
 const sent = `/* countersign r-4k7m2qx */ EXPLAIN (FORMAT JSON) ${text}`;
 
 function estimateFailing(error) {
@@ -31,6 +31,14 @@ test("a wrong name is refused with its place", async () => {
   assert.deepEqual(
     [refusal?.code, refusal?.message],
     ["sql-invalid", "There is no such column: line 1, column 19 (SQLSTATE 42703)."],
+  );
+});
+
+test("a literal of the wrong type is refused with its place", async () => {
+  const refusal = await estimateFailing(serverError("22P02", "'many'"));
+  assert.deepEqual(
+    [refusal?.code, refusal?.message],
+    ["sql-invalid", "The value does not fit its type: line 1, column 27 (SQLSTATE 22P02)."],
   );
 });
 
