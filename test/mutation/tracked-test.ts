@@ -40,7 +40,8 @@ export function beginJob(next: Job): readonly TestRun[] {
 
 /** Each guard's condition goes through this. */
 export function evaluateGuard(id: string, disabled: boolean | null, value: unknown): unknown {
-  if (value instanceof Promise && disabled === null) return value.then((one) => evaluateGuard(id, disabled, one));
+  // An async function may return its last operand without `await`.
+  if (value instanceof Promise) return value.then((one) => evaluateGuard(id, disabled, one));
   if (disabled === null ? value === null || value === undefined : Boolean(value) === disabled) return value;
   fired.add(id);
   return id === job.mutant ? disabled : value;
