@@ -9,7 +9,7 @@ import type { CommandContext } from "../../core/verbs/context.ts";
 import { requestEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
 import { recordAudit } from "../record-audit.ts";
-import { outputTotals } from "./save.ts";
+import { outputTotals, wasOutputSaved } from "./save.ts";
 
 /**
  * A request that was made after a sign-in needs that sign-in: the Slack account may have gone to somebody else. An agent
@@ -49,13 +49,12 @@ function checkPrivateAnswer(id: RequestId, { isShared, isPressed }: CommandConte
   return isPressed === true ? refuse("forged-vote", "A button can't show output.", `Type \`/ops output ${id}\``) : null;
 }
 
-async function refuseMissing({ store }: Deps, id: RequestId): Promise<Refusal> {
-  const [record] = await store.audit.list({ request: id, code: "output.saved", limit: 1 });
-  return record === undefined
-    ? refuse("no-output", `${id} has no output. A command has output once it has ended.`, `See \`/ops request ${id}\``)
-    : refuse(
+async function refuseMissing(deps: Deps, id: RequestId): Promise<Refusal> {
+  return (await wasOutputSaved(deps, id))
+    ? refuse(
         "no-output",
         `The output of ${id} has expired. It is kept for ${formatDuration(outputLifetimeMs)}, and is not in backups.`,
         "Look for it in your direct messages with the bot.",
-      );
+      )
+    : refuse("no-output", `${id} has no output. A command has output once it has ended.`, `See \`/ops request ${id}\``);
 }

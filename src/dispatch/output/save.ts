@@ -51,6 +51,11 @@ export async function readSavedResult(deps: Pick<Deps, "store">, id: RequestId):
   return (await deps.store.outputs.get(id))?.result ?? null;
 }
 
+/** Stays true after the output has been erased. */
+export async function wasOutputSaved({ store }: Pick<Deps, "store">, id: RequestId): Promise<boolean> {
+  return (await store.audit.list({ request: id, code: "output.saved", limit: 1 })).length > 0;
+}
+
 export async function eraseOutput({ store }: Pick<Deps, "store">, { request }: Job): Promise<undefined> {
   await store.transact((tx) => tx.outputs.erase(request));
 }

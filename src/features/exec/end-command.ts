@@ -13,7 +13,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { dayMs, minuteMs } from "../../core/time/duration.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { writeDeadlineMs } from "../../dispatch/execute/context.ts";
-import { readSavedResult, saveOutput } from "../../dispatch/output/save.ts";
+import { readSavedResult, saveOutput, wasOutputSaved } from "../../dispatch/output/save.ts";
 import { notifyOfStop, recordStop, withStopHistory } from "../../dispatch/syncs/record.ts";
 import { stopClaim } from "../../dispatch/syncs/started.ts";
 import { clusterAsStarter } from "../../dispatch/syncs/stop.ts";
@@ -64,6 +64,8 @@ const mustStop = ({ state, says }: Request, hasResult: boolean): boolean =>
   says.includes(jobIsBeingDeleted) || (state === "failed" && !hasResult);
 
 async function saveOutputSoFar(deps: Deps, cluster: Cluster, run: ContainerRun): Promise<void> {
+  // This job repeats for longer than output is kept.
+  if (await wasOutputSaved(deps, run.request.id)) return;
   const pods = await readRunPods(cluster, run);
   const pod = isRefusal(pods) ? undefined : pods[0];
   if (pod === undefined) return;

@@ -49,12 +49,13 @@ function stage(request = {}, more = {}) {
   const tx = {
     audit: { append: async (event) => ({ ...event, seq: at.codes.push(event.code), at: at.now, hash: "" }) },
     outbox: { put: async ({ lane, to }) => lane === "audit" || at.told.push(to.channelId) },
-    outputs: { insert: async () => false },
+    outputs: { insert: async () => true },
+    jobs: { put() {} },
   };
   const store = {
     requests: { get: async () => ({ ...ended, ...request }) },
     outputs: { get: async () => at.result && { result: at.result } },
-    audit: { list: async () => at.codes.map((code) => ({ code })) },
+    audit: { list: async (only) => at.codes.filter((code) => code === (only.code ?? code)).map((code) => ({ code })) },
     transact: (work) => work(tx),
   };
   const clock = { now: () => at.now, wait: () => new Promise(() => undefined) };
@@ -63,6 +64,7 @@ function stage(request = {}, more = {}) {
     clock,
     clusters: { as: () => ({ get: () => cluster }) },
     channels: { audit: "C3" },
+    messages: { auditLine: () => ({}) },
     nudge() {},
   };
   return Object.assign(at, { run: () => endCommand(deps, { request: id }) });
@@ -148,4 +150,15 @@ test("the bot gives up on a Job after two days", async () => {
   assert.deepEqual(await at.run(), { againAt: at.now + minuteMs });
   at.now += 1;
   assert.equal(await at.run(), undefined);
+});
+
+test("the output so far is saved, but not again after it has been erased", async () => {
+  const at = stage(cancelled, { result: null });
+  await at.run();
+  at.now += dayMs;
+  await at.run();
+  assert.deepEqual(
+    [at.codes, at.deletedAt.length],
+    [["output.saved", "termination.intended", "termination.delayed"], 2],
+  );
 });
