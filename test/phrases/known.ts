@@ -8,7 +8,7 @@ import { understand } from "../../src/features/guessing/phrases/understand.ts";
 import { readPartsWithEndDate } from "../../src/features/guessing/phrases/with-end-date.ts";
 import { leftOutNote } from "../../src/features/guessing/reply.ts";
 
-const named = (kind, namespace, name, resource?, group = "") => ({
+export const named = (kind, namespace, name, resource?, group = "") => ({
   kind,
   name,
   namespace,

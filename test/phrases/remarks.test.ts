@@ -1,7 +1,8 @@
 // Tests orders that follow a remark, and words that mean something else beside others.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { answerTo } from "./known.ts";
+import { understand } from "../../src/features/guessing/phrases/understand.ts";
+import { answerTo, known, named } from "./known.ts";
 
 function assertOffers(rows: Record<string, string>): void {
   const found = Object.keys(rows).map((text) => [text, answerTo(text).commands.join("; ")]);
@@ -208,4 +209,33 @@ test("“it's 3am” puts nothing off, nor does a remark's time if the order say
   });
   const { commands } = answerTo("the window opens at 10pm, cordon worker-7 now and drain it then");
   assert.ok(!commands.includes("drain worker-7"), commands.join());
+});
+
+const withJobs = {
+  ...known,
+  names: [
+    named("cronjob", "money", "nightly-load", "cronjobs", "batch"),
+    named("spark", "money", "etl", "sparkapplications", "sparkoperator.k8s.io"),
+    ...known.names,
+  ],
+  roles: ["admin", ...known.roles],
+};
+const firstOffer = (text: string) => understand(text, withJobs).commands[0];
+
+test("“try again” starts a job only if the job stands between the two words", () => {
+  assert.equal(firstOffer("try nightly-load again"), "run cronjob/nightly-load");
+  assert.equal(firstOffer("nightly-load has finished, try again now"), "status nightly-load");
+  assert.equal(firstOffer("try etl again"), "spark rerun etl");
+  assert.equal(firstOffer("etl has finished, try again now"), "spark status etl");
+});
+
+test("a job that must not start before something else is not paused for good", () => {
+  assert.equal(firstOffer("don't let nightly-load start"), "pause nightly-load");
+  assert.equal(firstOffer("don't let nightly-load start before 6"), undefined);
+});
+
+test("a role that is ruled out is not offered", () => {
+  assert.equal(firstOffer("give me admin access to money for 1h"), "grant me admin on money for 1h");
+  for (const access of ["non admin", "less than admin"])
+    assert.equal(firstOffer(`give me ${access} access to money for 1h`), "grant me on money for 1h");
 });
