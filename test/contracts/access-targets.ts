@@ -1,6 +1,6 @@
 // The contract tests that every access target must pass.
 import assert from "node:assert/strict";
-import { type TestContext, test } from "node:test";
+import { mock, type TestContext, test } from "node:test";
 import { asHumanId } from "../../src/core/ids.ts";
 import type { Link, Person } from "../../src/core/person.ts";
 import type { AccessTarget, Member, OpenedTarget } from "../../src/core/ports/access-targets.ts";
@@ -127,7 +127,9 @@ export function accessTargetContract(system: string, open: (t: TestContext) => P
 
   rule("a call that has no time left is not sent", async ({ target, api, role }, ana) => {
     const before = api.calls.length;
-    const late = await target.add(ana, role, 0);
+    // A timer may come after the call has been sent.
+    const timers = mock.method(AbortSignal, "timeout", () => new AbortController().signal);
+    const late = await target.add(ana, role, 0).finally(() => timers.mock.restore());
     assert.notEqual(late.kind, "done");
     assert.equal(api.calls.slice(before).filter(({ method }) => method !== "GET").length, 0);
     assert.equal(await observed(target, ana, role), "no member");

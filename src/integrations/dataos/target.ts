@@ -8,6 +8,7 @@ import type { Person } from "../../core/person.ts";
 import type { Member, Membership, MembershipOutcome, OpenedTarget } from "../../core/ports/access-targets.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { idFromClaim } from "../https/claimed-id.ts";
+import { deadlineSignal } from "../https/deadline.ts";
 import type { JsonApi } from "../https/json.ts";
 
 export interface DataosSettings {
@@ -32,7 +33,7 @@ export function dataosTarget(api: JsonApi, settings: DataosSettings): OpenedTarg
       if (useCase === undefined)
         return { kind: "refused", refusal: api.notNamed(`use case ${role}`, useCases.map(useCaseName)) };
       const body = grantResource(grantName(member, role), member, useCase);
-      const signal = AbortSignal.timeout(deadlineMs);
+      const signal = deadlineSignal(deadlineMs);
       const answer = await api.send({ method: "POST", path: "/poros/api/v1/resources", body, signal });
       if (answer.kind !== "answer") return answer;
       return answer.status === 404
@@ -41,7 +42,7 @@ export function dataosTarget(api: JsonApi, settings: DataosSettings): OpenedTarg
     },
     async remove(member, role, deadlineMs): Promise<MembershipOutcome> {
       const path = `${grantsPath}/${grantName(member, role)}`;
-      const answer = await api.send({ method: "DELETE", path, signal: AbortSignal.timeout(deadlineMs) });
+      const answer = await api.send({ method: "DELETE", path, signal: deadlineSignal(deadlineMs) });
       return answer.kind === "answer" ? { kind: "done" } : answer;
     },
     async examine() {

@@ -5,6 +5,7 @@ import type { Person } from "../../core/person.ts";
 import type { Member, MembershipOutcome, OpenedTarget } from "../../core/ports/access-targets.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { idFromClaim } from "../https/claimed-id.ts";
+import { deadlineSignal } from "../https/deadline.ts";
 import type { JsonApi } from "../https/json.ts";
 import { Team } from "./team.ts";
 
@@ -30,12 +31,12 @@ export function gitHubTarget(api: JsonApi, settings: GitHubSettings): OpenedTarg
     },
     async add(member, slug, deadlineMs): Promise<MembershipOutcome> {
       if (!teams.includes(slug)) return { kind: "refused", refusal: api.notNamed(`team ${slug}`, teams) };
-      const signal = AbortSignal.timeout(deadlineMs);
+      const signal = deadlineSignal(deadlineMs);
       const account = await lookUpAccount(api, member.id, signal);
       return isRefusal(account) ? { kind: "refused", refusal: account } : team(slug).add(account.name, signal);
     },
     async remove(member, slug, deadlineMs): Promise<MembershipOutcome> {
-      const signal = AbortSignal.timeout(deadlineMs);
+      const signal = deadlineSignal(deadlineMs);
       const account = await lookUpAccount(api, member.id, signal);
       return isRefusal(account) ? { kind: "refused", refusal: account } : team(slug).remove(account.name, signal);
     },

@@ -4,6 +4,7 @@ import type { Person } from "../../core/person.ts";
 import type { Member, Membership, MembershipOutcome, OpenedTarget } from "../../core/ports/access-targets.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { idFromClaim } from "../https/claimed-id.ts";
+import { deadlineSignal } from "../https/deadline.ts";
 import type { JsonApi } from "../https/json.ts";
 
 export interface ScimSettings {
@@ -25,7 +26,7 @@ export function scimTarget(api: JsonApi, settings: ScimSettings): OpenedTarget {
       method: "PATCH",
       path: groupPath(group),
       body: { schemas: [patchOp], Operations: [operation] },
-      signal: AbortSignal.timeout(deadlineMs),
+      signal: deadlineSignal(deadlineMs),
     });
     if (answer.kind !== "answer") return answer;
     return answer.status === 404 ? { kind: "refused", refusal: api.hasNo(`group ${group}`) } : { kind: "done" };
