@@ -114,6 +114,8 @@ export async function serve(
       response.end(bytes ?? text);
     });
   });
+  // On a busy machine, the end of an idle connection would reset a request that has just reused it.
+  server.keepAliveTimeout = 0;
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   return server;
 }

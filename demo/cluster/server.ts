@@ -27,6 +27,8 @@ export function makeServer(parts: ServerParts): Server {
     });
   };
   const server = parts.tls === undefined ? createServer(listener) : createTlsServer(parts.tls, listener);
+  // On a busy machine, the end of an idle connection would reset a request that has just reused it.
+  server.keepAliveTimeout = 0;
   // An upgrade is logged, authorized and refused like any other request. Its endpoint takes the socket over.
   return server.on("upgrade", (request: IncomingMessage, socket: Socket) => {
     const response = new ServerResponse(request);

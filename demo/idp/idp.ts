@@ -51,6 +51,8 @@ export async function startLocalIdp(options: LocalIdpOptions): Promise<LocalIdp>
   };
   let issuer = "";
   const server = createServer((request, response) => void route({ ...parts, issuer }, { request, response }));
+  // On a busy machine, the end of an idle connection would reset a request that has just reused it.
+  server.keepAliveTimeout = 0;
   issuer = await listen(server, port);
   return {
     issuer,

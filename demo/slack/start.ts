@@ -98,6 +98,8 @@ export async function startLocalSlack(options: LocalSlackOptions): Promise<Local
   for (const user of state.users.values()) if (user.onPage && !user.deleted) directChannel(inside, user.id);
   const page = { greeting: options.greeting ?? [], completions: options.completions ?? [] };
   const server = createServer((request, response) => void route(inside, page, request, response));
+  // On a busy machine, the end of an idle connection would reset a request that has just reused it.
+  server.keepAliveTimeout = 0;
   server.on("upgrade", sockets.upgrade);
   url = `http://${options.host ?? "127.0.0.1"}:${await listen(server, options.port)}`;
   const stopSaving = dataFile === undefined ? () => {} : keepSaved(dataFile, hub, state.snapshot);
