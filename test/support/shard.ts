@@ -4,6 +4,7 @@
 import "./refusal-words.ts";
 import "./property-seed.ts";
 import "./running-timeouts.ts";
+import "./idle-connections.ts";
 import { inspect } from "node:util";
 import { claimFile, cpuSeconds, recordCpu } from "../runner/claims.ts";
 import { runSuite } from "./run-suite.ts";
