@@ -19,6 +19,9 @@ const files: Readonly<Record<string, string>> = {
   "wrong.yaml": "policy: { rules: 7 }",
 };
 
+/** Its time-outs leave out the wait for a CPU, as those of this process do. */
+const program = ["--import", resolve("test/support/running-timeouts.ts"), resolve("demo/say/main.ts")];
+
 function say(t: TestContext, args: readonly string[], onOutput?: (child: ChildProcess) => void): Promise<Said> {
   const cwd = mkdtempSync(join(tmpdir(), "say-"));
   t.after(() => rmSync(cwd, { recursive: true }));
@@ -28,7 +31,7 @@ function say(t: TestContext, args: readonly string[], onOutput?: (child: ChildPr
     writeFileSync(join(cwd, name), name === "objects.yaml" ? Buffer.from(`\ufeff${content}`, "utf16le") : content);
   const options = { cwd, env: { ...process.env, TMPDIR: temporary } };
   return new Promise((done) => {
-    const child = execFile(process.execPath, [resolve("demo/say/main.ts"), ...args], options, (_, out, err) => {
+    const child = execFile(process.execPath, [...program, ...args], options, (_, out, err) => {
       const beside = readdirSync(cwd).filter((name) => name !== "t" && files[name] === undefined);
       done({ code: child.exitCode, out, err, leftovers: [...readdirSync(temporary), ...beside] });
     });

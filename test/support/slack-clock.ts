@@ -1,5 +1,6 @@
-// The clock of the local Slack in tests. In a `*.test.ts`, a busy machine makes no acknowledgement late.
+// The clock of the local Slack in tests. In a `*.test.ts`, a busy machine makes no acknowledgement late and no trigger expire.
 import { systemClock as realSlackClock, type Clock as SlackClock } from "../../demo/slack/clock.ts";
+import { afterRunningFor } from "../../demo/slack/running-time.ts";
 import { isDefaultSuite, untilTimersFired } from "./jump-clock.ts";
 
 /** Slack gives up on an acknowledgement only once the bot has nothing left to do. */
@@ -7,7 +8,7 @@ const idleSlackClock: SlackClock = {
   now: realSlackClock.now,
   after(delayMs, run) {
     let isCancelled = false;
-    const cancel = realSlackClock.after(delayMs, () => void untilTimersFired().then(() => isCancelled || run()));
+    const cancel = afterRunningFor(delayMs, () => void untilTimersFired().then(() => isCancelled || run()));
     return () => {
       isCancelled = true;
       cancel();
