@@ -49,8 +49,12 @@ test("Guarantee (execution): A ConfigMap's user is not restarted while another r
   const scaling = holdWrite(isWriteTo("locked-a"));
   await start("scale shop/locked-a 2");
   await scaling.arrived;
-  await approve(testEnv, ben, card);
-  await testEnv.card(({ ts, blocks }) => ts === card.ts && /Another request is changing/.test(JSON.stringify(blocks)));
+  await clock.slowDuring(async () => {
+    await approve(testEnv, ben, card);
+    await testEnv.card(
+      ({ ts, blocks }) => ts === card.ts && /Another request is changing/.test(JSON.stringify(blocks)),
+    );
+  });
   assert.deepEqual(written(card), ["locked"]);
   scaling.release();
   await soon(card, /Done and verified/);
@@ -62,7 +66,7 @@ test("a freeze of restarts holds the next one, and a later process names only th
   const first = holdWrite(isWriteTo("frozen-a"));
   const card = await start("set config frozen MODE=new");
   await first.arrived;
-  await run("freeze production/shop --verbs restart --name calm because of the sale");
+  await clock.slowDuring(() => run("freeze production/shop --verbs restart --name calm because of the sale"));
   first.release();
   await soon(card, /The restarts wait: .*frozen/);
   await testEnv.stopBot();

@@ -18,7 +18,7 @@ import { JumpClock } from "../support/jump-clock.ts";
 import {
   advanceTime,
   errorsOf,
-  faultOnce,
+  holdDuring,
   isWriteTo,
   seedDeployment,
   waitForFirstRevision,
@@ -47,6 +47,11 @@ async function done(testEnv: TestEnv, text: string): Promise<string> {
   const id = requestIn(await sendCommand(testEnv, eve, text));
   await testEnv.slack.waitForMessage(saysOf(id, "is done and verified"), 60_000);
   return id;
+}
+
+/** Eve's command takes effect while the cluster holds that request back. */
+function interrupt(testEnv: TestEnv, clock: JumpClock, isIt: (entry: RequestEntry) => boolean, text: string) {
+  return holdDuring({ cluster: testEnv.cluster, clock }, isIt, () => done(testEnv, text));
 }
 
 const minute = 60_000;
@@ -93,7 +98,7 @@ test("Guarantee (emergencies): A freeze refuses new changes, holds approved ones
 });
 
 test("a freeze that comes in the middle stops the next write, and says what was done and what was not", async (t) => {
-  const { testEnv } = await arrive(t, ["one"]);
+  const { testEnv, clock } = await arrive(t, ["one"]);
   const manifest = ["first", "second"]
     .map((name) => `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: ${name}, namespace: shop }\ndata: { a: "1" }`)
     .join("\n---\n");
@@ -101,15 +106,17 @@ test("a freeze that comes in the middle stops the next write, and says what was 
   await testEnv.slack.waitForModal(ana);
   await testEnv.slack.as(ana).submit({ manifest, cluster: "production", reason: "config" });
   const card = await testEnv.card((message) => message.text.includes("waits to be approved"));
-  const frozen: Promise<string>[] = [];
-  faultOnce(testEnv.cluster, isWriteTo("configmaps"), { slowMs: 1_500 }, () => {
-    frozen.push(done(testEnv, "freeze production/shop because something is wrong"));
-  });
+  const frozen = interrupt(
+    testEnv,
+    clock,
+    isWriteTo("configmaps"),
+    "freeze production/shop because something is wrong",
+  );
   await approve(testEnv, ben, card);
   const end = await waitForCardText(testEnv, card, /failed/);
   assert.match(end, /1 of 2 changes were written, 1 were not.*frozen \(fz-.*something is wrong/s);
   assert.match(end, /first.*was written.*second.*was (refused|not touched)/s);
-  await Promise.all(frozen);
+  await frozen;
   assert.equal(writesFor(testEnv.cluster, idOf(card)).length, 1);
 });
 
@@ -118,19 +125,18 @@ test("Guarantee (emergencies): A freeze or halt stops even a change that is abou
     ["freeze production because stop", /Nothing was written.*are frozen/s],
     ["halt because stop", /Nothing was written.*halted/s],
   ] as const) {
-    const { testEnv } = await arrive(t, ["late"]);
+    const { testEnv, clock } = await arrive(t, ["late"]);
     const card = await requestChange(testEnv, ana, "restart shop/late");
     let reads = 0;
-    const stopped: Promise<string>[] = [];
     // The last look before the write: the claim's own comes first.
     const isLast = (entry: RequestEntry): boolean => {
       if (entry.method === "GET" && entry.path.endsWith("/deployments/late")) reads += 1;
-      return reads === lookOfTheWrite && stopped.length === 0;
+      return reads === lookOfTheWrite;
     };
-    faultOnce(testEnv.cluster, isLast, { slowMs: 1_500 }, () => stopped.push(done(testEnv, command)));
+    const stopped = interrupt(testEnv, clock, isLast, command);
     await approve(testEnv, ben, card);
     assert.match(await waitForCardText(testEnv, card, /failed/), says);
-    await Promise.all(stopped);
+    await stopped;
     assert.equal(writesFor(testEnv.cluster, idOf(card)).length, 0);
     await testEnv.stopBot();
     const codes = (await testEnv.records()).filter(({ request }) => request === idOf(card)).map(({ code }) => code);

@@ -21,8 +21,9 @@ import {
   waitForCardText,
 } from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { faultOnce } from "../support/scenario-steps.ts";
+import { faultOnce, holdDuring } from "../support/scenario-steps.ts";
 import { ana, ben, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
+import { untilQuiet } from "../support/work-in-flight.ts";
 
 const settings = (name: string) =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, namespace: shop}\ndata: {value: x}\n`;
@@ -62,13 +63,18 @@ test("an execution that takes longer than the stop waits is handed over between 
   const clock = new JumpClock();
   const bot = await testEnv.startBot({ clock });
   const card = await cardOf(testEnv, requestIn(await asked(testEnv)));
-  const first = Promise.withResolvers<void>();
-  faultOnce(testEnv.cluster, isCreation, { slowMs: 1_500 }, first.resolve);
+  const approved = Promise.withResolvers<void>();
+  const first = holdDuring({ cluster: testEnv.cluster, clock }, isCreation, async () => {
+    await approved.promise;
+    const stopped = bot.stop();
+    await untilQuiet(1_000);
+    // By the time that the second one arrives the bot has long been stopping.
+    faultOnce(testEnv.cluster, isCreation, { slowMs: 1 }, () => clock.jump(6_000));
+    return { stopped };
+  });
   await approve(testEnv, ben, card);
-  await first.promise;
-  // By the time that the second one arrives the bot has long been stopping.
-  faultOnce(testEnv.cluster, isCreation, { slowMs: 1 }, () => clock.jump(6_000));
-  await bot.stop();
+  approved.resolve();
+  await (await first).stopped;
   assert.equal(writesOf(testEnv.cluster).length, 2);
   const { request, due } = await left(testEnv, idOf(card));
   assert.equal(request.state, "executing");

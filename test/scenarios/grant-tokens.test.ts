@@ -14,7 +14,7 @@ import {
   mayReadPods,
   startGrantsEnv,
 } from "../support/grants.ts";
-import { advanceTime, faultOnce, isWriteTo, rateLimitRefillMs, withFastTime } from "../support/scenario-steps.ts";
+import { advanceTime, holdDuring, isWriteTo, rateLimitRefillMs, withFastTime } from "../support/scenario-steps.ts";
 import { storeFilesWithToken, tokenPattern } from "../support/stored-tokens.ts";
 import { ana, ben, chloe, dev, eve, writesOf } from "../support/test-env.ts";
 
@@ -133,22 +133,21 @@ test("a freeze that comes right before the token is asked for stops it, and what
   await approve(testEnv, ben, card);
   clock.jump(rateLimitRefillMs);
   const secret = `/secrets/countersign-grant-${idOf(card)}`;
-  const frozen: Promise<string>[] = [];
   let isMade = false;
   const isAnchorRead = (entry: RequestEntry): boolean => {
     isMade ||= isWriteTo("secrets")(entry);
     return isMade && entry.method === "GET" && entry.path.endsWith(secret);
   };
-  faultOnce(testEnv.cluster, isAnchorRead, { slowMs: 1_500 }, () => {
-    frozen.push(sendCommand(testEnv, eve, "freeze production/shop because something is wrong"));
+  const frozen = holdDuring({ cluster: testEnv.cluster, clock }, isAnchorRead, async () => {
+    await sendCommand(testEnv, eve, "freeze production/shop because something is wrong");
+    await testEnv.idle();
   });
   await approve(testEnv, chloe, card);
   assert.match(
     await waitForCardText(testEnv, card, /failed/),
     /No token was made: Changes there are frozen \(fz-.*something is wrong/,
   );
-  await Promise.all(frozen);
-  assert.equal(frozen.length, 1);
+  await frozen;
   assert.deepEqual(
     writesOf(testEnv.cluster).filter(({ path }) => path.endsWith("/token")),
     [],

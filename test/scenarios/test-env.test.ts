@@ -51,8 +51,10 @@ test("idle waits until the bot has caught up", async (t) => {
     const held = Promise.withResolvers<void>();
     faultOnce(cluster, ({ path }) => path.endsWith("/shop/configmaps"), { heldUntil: held.promise });
     const before = slack.ephemerals(ana).length;
-    await slack.as(ana).command("#general", "/ops", "get configmaps -n shop");
-    await testEnv.idle();
+    await clock.slowDuring(async () => {
+      await slack.as(ana).command("#general", "/ops", "get configmaps -n shop");
+      await testEnv.idle();
+    });
     assert.equal(slack.ephemerals(ana).length, before);
     held.resolve();
     await testEnv.idle();

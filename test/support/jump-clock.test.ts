@@ -32,6 +32,19 @@ for (const [time, first] of [
     await late;
   });
 
+test("while time is slow, a stall ends no time-out, and shorter waits still end", async (t) => {
+  const clock = new JumpClock("idle");
+  const order: string[] = [];
+  const late = clock.wait(5_000, stopSignal(t)).then(() => order.push("time-out"));
+  await clock.slowDuring(async () => {
+    stall(t, 60_000);
+    await clock.wait(200);
+    order.push("work");
+  });
+  await late;
+  assert.deepEqual(order, ["work", "time-out"]);
+});
+
 test("a lease that is renewed in time outlasts a stall, and the clock catches up", async (t) => {
   const [clock, signal] = [new JumpClock(), stopSignal(t)];
   const over = clock.wait(60_000, signal);

@@ -1,5 +1,6 @@
 // The default clock of a whole bot. Its timers fire only while the process is idle, and a test can move it forward.
 // It shows real time, as the sample cluster, the local Slack and tokens do. After a stall it is behind, and catches up timer by timer.
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Clock } from "../../src/core/ports/clock.ts";
 import { backgroundWork, beginWork, trackWork, untilQuiet } from "./work-in-flight.ts";
 
@@ -12,6 +13,7 @@ const heldFromMs = 200;
 const maxLateMs = 5_000;
 /** A test that keeps the process busy until a timer has fired would otherwise never end. */
 const maxHeldLooks = 300;
+const slowStepMs = 10;
 const dueTimer = "a timer that is due";
 
 /** For a deadline outside the bot. After a stall it is overdue together with the bot's timers, which must fire first. */
@@ -38,6 +40,8 @@ export class JumpClock implements Clock {
   #isCatchingUp = false;
   /** After a stall: when the timers were due whose work is under way. It holds the time back until they are set again. */
   #firedDueAt = Infinity;
+  /** How far the time has come in `slowDuring`, without the jumps. */
+  #slowTime: number | null = null;
 
   /** With "real", timers fire on time whatever the process does. */
   constructor(time: "idle" | "real" = isDefaultSuite ? "idle" : "real") {
@@ -69,6 +73,21 @@ export class JumpClock implements Clock {
     for (const one of [...this.#waiting]) if (one.ms === ms) one.done();
   }
 
+  /**
+   * Until `work` has ended, time passes only while the process is idle. A call that a test holds back for that work is then as
+   * far from its time-out on a busy machine as on a quiet one.
+   */
+  async slowDuring<T>(work: () => Promise<T>): Promise<T> {
+    this.#slowTime = this.now() - this.#ahead;
+    void this.#tickWhileSlow();
+    try {
+      return await work();
+    } finally {
+      this.#slowTime = null;
+      for (const one of [...this.#waiting]) this.#arm(one);
+    }
+  }
+
   wait(ms: number, signal?: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
       if (signal?.aborted === true) return resolve();
@@ -80,7 +99,7 @@ export class JumpClock implements Clock {
         resolve();
       };
       const isHeld = !this.#isReal && ms >= heldFromMs;
-      const one: Waiting = { ms, dueAt: (isHeld ? this.now() : this.#real()) + ms, isHeld, done };
+      const one: Waiting = { ms, dueAt: (isHeld ? this.now() : this.#wall()) + ms, isHeld, done };
       if (isHeld) this.#firstDueAt = Math.min(this.#firstDue(), one.dueAt);
       this.#waiting.add(one);
       signal?.addEventListener("abort", done, { once: true });
@@ -88,8 +107,20 @@ export class JumpClock implements Clock {
     });
   }
 
-  #real(): number {
+  #wall(): number {
     return Date.now() + this.#ahead;
+  }
+
+  #real(): number {
+    return this.#slowTime === null ? this.#wall() : this.#slowTime + this.#ahead;
+  }
+
+  async #tickWhileSlow(): Promise<void> {
+    while (this.#slowTime !== null) {
+      await sleep(slowStepMs);
+      await untilQuiet(maxHeldLooks);
+      if (this.#slowTime !== null) this.#slowTime += slowStepMs;
+    }
   }
 
   #firstDue(): number {
@@ -103,7 +134,7 @@ export class JumpClock implements Clock {
 
   #arm(one: Waiting): void {
     clearTimeout(one.timer);
-    const left = one.dueAt - this.#real();
+    const left = one.dueAt - (one.isHeld ? this.#real() : this.#wall());
     if (left > 0) one.timer = setTimeout(() => this.#arm(one), Math.min(left, 2_147_483_647));
     else if (!one.isHeld) one.done();
     else if (!this.#isCatchingUp) void this.#catchUp();

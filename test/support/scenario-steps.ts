@@ -152,6 +152,19 @@ export function faultOnce(
   cluster.failNext(it, fault);
 }
 
+/** Answers the first request that is so only after `work`, and resolves to the result of `work`. */
+export function holdDuring<T>(
+  { cluster, clock }: { readonly cluster: SampleCluster; readonly clock: JumpClock },
+  isIt: (entry: RequestEntry) => boolean,
+  work: () => Promise<T>,
+): Promise<T> {
+  const [result, released] = [Promise.withResolvers<T>(), Promise.withResolvers<void>()];
+  faultOnce(cluster, isIt, { heldUntil: released.promise }, () =>
+    result.resolve(clock.slowDuring(work).finally(released.resolve)),
+  );
+  return result.promise;
+}
+
 export const isWriteTo =
   (name: string) =>
   ({ method, path, query }: RequestEntry): boolean =>
