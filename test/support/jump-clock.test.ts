@@ -45,6 +45,13 @@ test("while time is slow, a stall ends no time-out, and shorter waits still end"
   assert.deepEqual(order, ["work", "time-out"]);
 });
 
+test("the time is a whole number, also when it stops at a wait with a fraction", (t) => {
+  const clock = new JumpClock("idle");
+  void clock.wait(250.5, stopSignal(t));
+  stall(t, 60_000);
+  assert.equal(clock.now() % 1, 0);
+});
+
 test("a lease that is renewed in time outlasts a stall, and the clock catches up", async (t) => {
   const [clock, signal] = [new JumpClock(), stopSignal(t)];
   const over = clock.wait(60_000, signal);

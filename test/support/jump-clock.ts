@@ -99,7 +99,9 @@ export class JumpClock implements Clock {
         resolve();
       };
       const isHeld = !this.#isReal && ms >= heldFromMs;
-      const one: Waiting = { ms, dueAt: (isHeld ? this.now() : this.#wall()) + ms, isHeld, done };
+      // `now` can stop at this time, and must be whole like the system's: a vote's token is invalid otherwise.
+      const dueAt = (isHeld ? this.now() : this.#wall()) + Math.ceil(ms);
+      const one: Waiting = { ms, dueAt, isHeld, done };
       if (isHeld) this.#firstDueAt = Math.min(this.#firstDue(), one.dueAt);
       this.#waiting.add(one);
       signal?.addEventListener("abort", done, { once: true });
