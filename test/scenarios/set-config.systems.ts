@@ -18,7 +18,15 @@ import { startCommitRuns, waitFor } from "../support/commit-runs.ts";
 import { byEnv, byEnvFrom, byVolume, configMap, user } from "../support/config-maps.ts";
 import { installRelease, storedRelease, useFakeHelm } from "../support/helm-release.ts";
 import { renderingPath } from "../support/real-renderer.ts";
-import { errorsOf, faultOnce, isWriteTo, nextCard, withFastTime, writesFor } from "../support/scenario-steps.ts";
+import {
+  errorsOf,
+  faultOnce,
+  holdDuring,
+  isWriteTo,
+  nextCard,
+  withFastTime,
+  writesFor,
+} from "../support/scenario-steps.ts";
 import { ana, ben } from "../support/test-env.ts";
 import { cardSaying, withRules } from "../support/undo-if-worse.ts";
 import { makeBotAdmin } from "./ways/stage.ts";
@@ -150,11 +158,8 @@ test("restarts wait for a halt, go on in the next process, and are not repeated"
   await seed("halted");
   objects.put(user("halted-too", byEnvFrom("halted")));
   const card = await requestChange(env, ana, "set config halted MODE=new");
-  let halting: Promise<string> | undefined;
   const isRestart = (entry) => isWriteTo("halted")(entry) && entry.path.includes("deployments");
-  faultOnce(env.cluster, isRestart, { slowMs: 1_500 }, () => {
-    halting = sendCommand(env, ana, "halt because of a test");
-  });
+  const halting = holdDuring(env, isRestart, () => sendCommand(env, ana, "halt because of a test"));
   await approve(env, ben, card);
   await cardSaying(env, card, /The restarts wait/);
   await halting;
