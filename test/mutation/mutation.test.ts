@@ -79,3 +79,20 @@ test("a guard counts as noticed only if a test fails without it and passes with 
   const reworded = await start("test/mutation/run.ts", ["src/vote.ts:3", "--workers", "1"]).ended;
   assert.match(reworded.output, /1 guard: 1 noticed by a test/);
 });
+
+test("a guard that an async function returns without await is disabled too", async (t) => {
+  const { start } = makeProject(t, {
+    ...project,
+    "src/vote.ts": `export async function mayVote(isMember: boolean, isOnCall: () => Promise<boolean>): Promise<boolean> {
+      return isMember && isOnCall();
+    }`,
+    "test/mutation/reasons/vote.yaml": "{}",
+    "test/vote.test.ts": `import assert from "node:assert/strict";
+      import { test } from "node:test";
+      import { mayVote } from "../src/vote.ts";
+      test("no member", async () => assert.equal(await mayVote(false, async () => true), false));
+      test("not on call", async () => assert.equal(await mayVote(true, async () => false), false));`,
+  });
+  const { output } = await start("test/mutation/run.ts", ["--workers", "1"]).ended;
+  assert.match(output, /2 guards: 2 noticed by a test/);
+});
