@@ -7,7 +7,15 @@ import { listAt, numberAt, textAt } from "../../../src/core/json/json.ts";
 import { output } from "../../cluster/test-cluster.ts";
 import { until } from "../../cluster/until.ts";
 import { sql } from "../../postgres/fresh.ts";
-import { approve, idOf, messageText, requestAndComplete, requestChange, sendCommand } from "../../support/chat.ts";
+import {
+  approve,
+  idOf,
+  messageText,
+  requestAndComplete,
+  requestChange,
+  sendCommand,
+  waitForCardText,
+} from "../../support/chat.ts";
 import { ana, ben } from "../../support/test-env.ts";
 import { dataOf, runPendingPods } from "./local-pods.ts";
 import { firstPassword, namespace, openShop } from "./shop.ts";
@@ -51,6 +59,8 @@ async function run(words: string, end: "is done" | "failed", beforeApproval?: ()
   }).then(messageText, String);
   const said = `${ended}\n${await sendCommand(place, ana, `runs ${id}`)}`;
   assert.ok(said.includes(`${end} (run ${id})`), [said, ...place.faults].join("\n"));
+  // The request ends a moment after its run. Until then, the same command counts as typed twice.
+  await waitForCardText(place, card, /is done|failed/);
   return said;
 }
 
