@@ -148,7 +148,7 @@ export const refusalCodes = {
   "audit-unavailable": "The audit log can't be written, so all changes are refused.",
   "store-unavailable": "The database does not answer.",
   "clock-differs": "The clocks of the bot and its database differ.",
-  busy: "Too many requests at once.",
+  busy: "Too many requests at once, or something changed just now. It may work in a moment.",
   internal: "An internal error. Its id finds it in the bot's log.",
 } as const;
 

@@ -25,7 +25,7 @@ import { startLinkedTestEnv } from "../support/linked.ts";
 import { callTool } from "../support/mcp.ts";
 import { longPause, pause } from "../support/pause.ts";
 import { noRateLimit } from "../support/runbooks.ts";
-import { advanceTime, errorsOf, shop, withFastTime } from "../support/scenario-steps.ts";
+import { advanceTime, errorsOf, faultOnce, shop, withFastTime } from "../support/scenario-steps.ts";
 import { ana, ben, dev, eve, finn, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 import {
   cardSaying,
@@ -112,6 +112,30 @@ test("Guarantee (execution): A change that makes things worse is undone once, as
     ["write.intended", "write.done", "undo.intended", "write.intended", "write.done", "undo.ended"],
   );
   assert.deepEqual(errorsOf(testEnv), []);
+});
+
+test("an autoscaler's write between the read and the dry run of a plan is in no plan, and ends no approval or undo", async (t) => {
+  const { testEnv, soon, later } = await arrive(t, "one");
+  const { cluster } = testEnv;
+  const scaleAtNextDryRun = (replicas: number) =>
+    faultOnce(
+      cluster,
+      ({ path, query }) => query.has("dryRun") && path.endsWith("/one"),
+      {},
+      () => cluster.objects.edit(shop("one"), { spec: { replicas } }, "kube-controller-manager"),
+    );
+  const command = `${setImage("one", "missing")} --undo-if-worse`;
+  scaleAtNextDryRun(3);
+  assert.match(await sendCommand(testEnv, ana, command), /one changed while the bot planned/);
+  const card = await requestChange(testEnv, ana, command);
+  scaleAtNextDryRun(4);
+  await approve(testEnv, ben, card);
+  assert.match(await soon(card, /Stop watching|Failed/), /Stop watching/);
+  scaleAtNextDryRun(5);
+  await later(20_000);
+  assert.match(await soon(card, /Undone and verified|NOT undone/), /Undone and verified/);
+  assert.deepEqual(writtenTo(testEnv, "one"), ["missing", "v1"]);
+  assert.match(JSON.stringify(cluster.objects.get(shop("one"))?.spec), /"replicas":5/);
 });
 
 test("Guarantee (execution): The bot does not undo a change after somebody else's, or to a revision whose pods fail too", async (t) => {
