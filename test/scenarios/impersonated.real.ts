@@ -180,8 +180,11 @@ test("Guarantee (kubernetes): The cluster's audit log names the person behind ea
       ]);
     else await requestAndComplete(place, ana, changeBy(verb));
   const everywhere = await sendCommand(place, ana, "get pods -A");
-  // Other files on the shared cluster give the same person their namespaces.
-  assert.match(everywhere, new RegExp(`api-[\\s\\S]*You may list them only in [\\w, -]*${namespace}[,.]`));
+  // Other files on the shared cluster give the same person their namespaces, and many are counted, not named.
+  assert.match(
+    everywhere,
+    new RegExp(`api-.*You may list them only in ([\\w, -]*${namespace}[,.]|\\d+ namespaces)`, "s"),
+  );
   const refused = await sendCommand(place, ana, "restart kube-system/nothing");
   assert.match(refused, /There is no namespace|no permission to list/);
   await place.stopBot();
