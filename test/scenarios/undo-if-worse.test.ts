@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { type TestContext, test } from "node:test";
 import type { Message } from "../../demo/slack/records.ts";
-import { textAt } from "../../src/core/json/json.ts";
+import { numberAt, textAt } from "../../src/core/json/json.ts";
 import { minuteMs } from "../../src/core/time/duration.ts";
 import { startAgentTestEnv } from "../support/agents.ts";
 import { breakGlass, breakGlassSection } from "../support/break-glass.ts";
@@ -117,25 +117,29 @@ test("Guarantee (execution): A change that makes things worse is undone once, as
 test("an autoscaler's write between the read and the dry run of a plan is in no plan, and ends no approval or undo", async (t) => {
   const { testEnv, soon, later } = await arrive(t, "one");
   const { cluster } = testEnv;
-  const scaleAtNextDryRun = (replicas: number) =>
+  let replicas = 2;
+  const scaleAtDryRuns = (times: number) =>
     faultOnce(
       cluster,
       ({ path, query }) => query.has("dryRun") && path.endsWith("/one"),
-      {},
-      () => cluster.objects.edit(shop("one"), { spec: { replicas } }, "kube-controller-manager"),
+      { times },
+      () => cluster.objects.edit(shop("one"), { spec: { replicas: ++replicas } }, "kube-controller-manager"),
     );
   const command = `${setImage("one", "missing")} --undo-if-worse`;
-  scaleAtNextDryRun(3);
-  assert.match(await sendCommand(testEnv, ana, command), /one changed while the bot planned/);
+  // Each of the three attempts makes two dry runs.
+  scaleAtDryRuns(6);
+  assert.match(await sendCommand(testEnv, ana, command), /one kept changing while the bot planned/);
+  scaleAtDryRuns(1);
   const card = await requestChange(testEnv, ana, command);
-  scaleAtNextDryRun(4);
+  assert.doesNotMatch(lineOf(card), /replicas/);
+  scaleAtDryRuns(1);
   await approve(testEnv, ben, card);
-  assert.match(await soon(card, /Stop watching|Failed/), /Stop watching/);
-  scaleAtNextDryRun(5);
+  assert.match(await cardSaying(testEnv, card, /Stop watching|Failed|on hold/), /Stop watching/);
+  scaleAtDryRuns(1);
   await later(20_000);
   assert.match(await soon(card, /Undone and verified|NOT undone/), /Undone and verified/);
   assert.deepEqual(writtenTo(testEnv, "one"), ["missing", "v1"]);
-  assert.match(JSON.stringify(cluster.objects.get(shop("one"))?.spec), /"replicas":5/);
+  assert.equal(numberAt(cluster.objects.get(shop("one")), 0, "spec", "replicas"), 2 + 6 + 3);
 });
 
 test("Guarantee (execution): The bot does not undo a change after somebody else's, or to a revision whose pods fail too", async (t) => {

@@ -38,21 +38,29 @@ export type { PlanInput };
 
 type PlanContext = Pick<Deps, "config" | "spans" | "effects">;
 
+/** A plan is made anew if its object changes between the read and the dry run. */
+const maxAttempts = 3;
+
 /**
  * The same state, arguments and request time give the same plan in Slack, the CLI and the executor. The ports act as the
  * requester, so the plan is refused if its calls need rights that the requester would lack even after approval.
  */
 export function preparePlan(deps: PlanContext, given: Ports, input: PlanInput): Promise<Plan | Refusal> {
-  const ports = new ReadsOnce().through(given);
   const about = { "countersign.verb": input.action.name };
   return (deps.spans ?? noSpans).within({ name: "plan", request: null, about }, async () => {
-    const build = (scoped: Ports, next: PlanInput) => buildPlan(deps, scoped, next);
-    const plan = await (input.action.edits === undefined ? build(ports, input) : planEdit({ ports, input, build }));
-    if (isRefusal(plan) || (input.args as Readonly<Record<string, unknown>>)[undoIfWorseParam] !== true)
-      return withoutEdits(plan);
-    const { config, effects } = deps;
-    return withoutEdits(await withUndo({ config, effects, ports, plan: build }, input, plan));
+    for (let attempt = 1; ; attempt += 1) {
+      const reads = new ReadsOnce();
+      const plan = await planOnce(deps, reads.through(given), input);
+      if (!reads.wasCleared || attempt === maxAttempts) return withoutEdits(plan);
+    }
   });
+}
+
+async function planOnce(deps: PlanContext, ports: Ports, input: PlanInput): Promise<Plan | Refusal> {
+  const build = (scoped: Ports, next: PlanInput) => buildPlan(deps, scoped, next);
+  const plan = await (input.action.edits === undefined ? build(ports, input) : planEdit({ ports, input, build }));
+  if (isRefusal(plan) || (input.args as Readonly<Record<string, unknown>>)[undoIfWorseParam] !== true) return plan;
+  return withUndo({ config: deps.config, effects: deps.effects, ports, plan: build }, input, plan);
 }
 
 async function planEdit(planning: EditPlanning): Promise<Plan | Refusal> {

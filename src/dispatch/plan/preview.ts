@@ -55,8 +55,11 @@ async function preview(context: PreviewContext, change: ObjectChange): Promise<P
   if (second === null) return { ...change, after: null };
   const secondAfter = second === undefined ? after : normalizeForChange(change, second);
   const unstable = secondAfter === after ? [] : fieldDifferences(after, secondAfter).map((field) => field.path);
-  if ((hasOtherValues || unstable.length > 0) && (await hasChangedSinceRead(cluster, change, [first, second ?? first])))
-    return refuse("busy", `${fullName(change.object)} changed while the bot planned.`, "Try again.");
+  const isSuspect = hasOtherValues || unstable.length > 0;
+  if (isSuspect && (await hasChangedSinceRead(cluster, change, [first, second ?? first]))) {
+    clusters.clearCache?.();
+    return refuse("busy", `${fullName(change.object)} kept changing while the bot planned.`, "Try again.");
+  }
   const surprising = unstable.filter((path) => !allowed.includes(path));
   if (surprising.length > 0) return unstableRefusal(change, surprising);
   const steady = unstable.length === 0 ? after : withoutPaths(after, secondAfter, change.before);

@@ -6,10 +6,19 @@ import type { Cluster, KubeList } from "../../core/ports/clusters.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 
+declare module "../../core/ports/clusters.ts" {
+  interface Clusters {
+    /** Drops the reads of this cache and of those behind it. It is absent where nothing is cached. */
+    readonly clearCache?: () => void;
+  }
+}
+
 /** Create one for each caller and planning. Code that needs fresh data reads through the original ports. */
 export class ReadsOnce {
   readonly #objects = new Map<string, Promise<KubeObject | null | Refusal>>();
   readonly #lists = new Map<string, Promise<KubeList | Refusal>>();
+  /** An object has changed since it was read, so what was planned from the earlier reads is outdated. */
+  wasCleared = false;
 
   through(ports: Ports): Ports {
     const { clusters } = ports;
@@ -17,7 +26,13 @@ export class ReadsOnce {
       const cluster = clusters.get(name);
       return cluster && this.#withCache(name, cluster);
     };
-    return { ...ports, clusters: { ...clusters, get } };
+    const clearCache = (): void => {
+      this.wasCleared = true;
+      this.#objects.clear();
+      this.#lists.clear();
+      clusters.clearCache?.();
+    };
+    return { ...ports, clusters: { ...clusters, get, clearCache } };
   }
 
   /** The resourceVersion that the planning saw; empty if it did not read or find the object. */
