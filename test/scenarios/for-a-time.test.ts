@@ -11,7 +11,7 @@ import { messageText, oneApproval, requestChange } from "../support/chat.ts";
 import { ownId, timedSteps } from "../support/for-a-time.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { noRateLimit } from "../support/runbooks.ts";
-import { errorsOf, faultOnce, shop } from "../support/scenario-steps.ts";
+import { errorsOf, faultOnce, holdDuring, shop } from "../support/scenario-steps.ts";
 import { ana, ben, eve, startTestEnv, withStore } from "../support/test-env.ts";
 import { imageOf, seedHealthy, withRules, writtenTo } from "../support/undo-if-worse.ts";
 
@@ -169,4 +169,19 @@ test("a time that an older replica has not begun still ends, and an error in the
   clock.jump(8 * minuteMs);
   await testEnv.startBot({ clock, pace: noRateLimit });
   await heard(/older in shop.*NOT returned yet\. The bot has an error/s);
+});
+
+test("a time that is ended while the bot reads the workload does not wait for the next minute's read", async () => {
+  await seedHealthy(testEnv, "ended");
+  const card = await run("scale shop/ended 3 for 1h");
+  // The check after the change reads the workload too.
+  await pass(15 * minuteMs);
+  await testEnv.idle();
+  const isRead = ({ method, path }: RequestEntry) => method === "GET" && path.endsWith("/ended");
+  const cancelled = holdDuring({ cluster: testEnv.cluster, clock }, isRead, () => say(`cancel ${ownId(card)}`));
+  clock.jump(minuteMs);
+  assert.match(await cancelled, /ends now/);
+  await pass(10_000);
+  await testEnv.idle();
+  assert.deepEqual(writtenTo(testEnv, "ended"), ["3", "2"]);
 });

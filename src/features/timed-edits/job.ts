@@ -34,7 +34,11 @@ export async function advanceTimedEdit(
   const [edit, change] = [await store.timedEdits.get(id), await store.requests.get(id)];
   if (edit === null || change === null) return undefined;
   const waitMs = await advance(commandDeps, edit, change).catch((error) => callAndThrow(commandDeps.deps, edit, error));
-  return (await store.timedEdits.get(id)) === null ? undefined : { againAt: clock.now() + waitMs };
+  const stored = await store.timedEdits.get(id);
+  if (stored === null) return undefined;
+  // `cancel` can't wake a job that is running.
+  const wasEndedEarly = (stored.endsAt ?? Infinity) < (edit.endsAt ?? 0);
+  return { againAt: clock.now() + (wasEndedEarly ? 0 : waitMs) };
 }
 
 /** Returns the time until the next step. */
