@@ -100,16 +100,23 @@ test("on a phone", async (t) => {
     assertEffort("developer: one variable", effort);
     const id = await idIn(receiptIn(dev, "PAYMENTS_API_VERSION=2"));
     await assertCardFits("set env", id, "PAYMENTS_API_VERSION=2 (new)");
-    await finn.openDirect();
-    const denial = await countEffort(finn, async () => {
-      await tap("Deny", finn.message(id, "Review and approve"));
-      await finn.modal.locator("textarea").click();
-      await finn.step("the denial", () => finn.page.keyboard.type("not now"));
-      await finn.page.getByTestId("modal-submit").click();
-      await dev.step("the denial is told", () => dev.message(id, "Denied by finn", "not now").waitFor());
+    // Three of the four approvers get a direct message, and who they are changes daily.
+    await Promise.all([ben.openDirect(), finn.openDirect()]);
+    const [name, approver] = await Promise.any(
+      Object.entries({ ben, finn }).map(async ([name, phone]) => {
+        await phone.message(id, "Review and approve").waitFor();
+        return [name, phone] as const;
+      }),
+    );
+    const denial = await countEffort(approver, async () => {
+      await tap("Deny", approver.message(id, "Review and approve"));
+      await approver.modal.locator("textarea").click();
+      await approver.step("the denial", () => approver.page.keyboard.type("not now"));
+      await approver.page.getByTestId("modal-submit").click();
+      await dev.step("the denial is told", () => dev.message(id, `Denied by ${name}`, "not now").waitFor());
     });
     assertEffort("approver: deny", denial);
-    await waitForVote(finn);
+    await waitForVote(approver);
     await finn.openChannel("platform-approvals");
     await dev.page.close();
   });
