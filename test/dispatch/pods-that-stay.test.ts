@@ -28,6 +28,7 @@ const replicaSet = (revision: string, image: string, readyReplicas: number): Kub
 async function planned(ready: number, risks: Draft["risks"] = []): Promise<Plan> {
   const cluster: Partial<Cluster> = {
     mayWrite: async () => null,
+    read: async () => object("Deployment"),
     preview: async () => after,
     identity: async () => "cluster-1",
     kinds: async () => [],
