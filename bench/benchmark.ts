@@ -64,6 +64,12 @@ export const benchmarks: readonly Benchmark[] = [
     load: async () => (await import("./rightsize.ts")).measure,
   },
   {
+    name: "affected",
+    guards: ["affected.calls.against"],
+    summary: "deciding the deletion of a namespace with 5,000 objects against 500: calls to the API server, and CPU",
+    load: async () => (await import("./affected.ts")).measure,
+  },
+  {
     name: "reach",
     guards: ["reach.calls.against"],
     summary: "reach with 500 NetworkPolicies at each end against 50: calls to the API server, and CPU",

@@ -15,6 +15,8 @@ import type { PolicyView, Requests } from "../core/ports/requests.ts";
 import type { Tx } from "../core/ports/store.ts";
 import { isApprovedWithRun, isOver, type Request } from "../core/records/request.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
+import { nameCheck } from "../dispatch/affected/may-name.ts";
+import { affectedPort } from "../dispatch/affected/port.ts";
 import { verdictTextFor } from "../dispatch/after-change/readers.ts";
 import { callOffUndo } from "../dispatch/auto-undo/call-off.ts";
 import { decideAgain } from "../dispatch/decide/decide-again.ts";
@@ -72,6 +74,7 @@ export function actionPorts(commandDeps: CommandDeps): PortsFor {
     const clusters = limitedClusters(deps, deps.clusters.as({ kind: "person", person, role }), person);
     const ports: Partial<Ports> = {
       ...shared,
+      withAffected: (plan) => affectedPort(clusters, nameCheck(deps, person))(plan),
       systems: readableSystems(deps, person, { kind, name }),
       clusters: shows.length === 0 ? clusters : readableClusters(deps, clusters, person),
     };

@@ -50,7 +50,7 @@ export function withoutSecrets(change: RunbookChange): RunbookChange {
 
 /** Leaves out what changes by itself: what the steps would do today, and whether a disruption budget blocks them. */
 export function approvedContent({ steps, ...change }: RunbookChange): JsonObject {
-  const stableSteps = steps.map(({ today: _, asks: __, alsoAsks: ___, risks, ...step }) => ({
+  const stableSteps = steps.map(({ today: _, asks: __, alsoAsks: ___, affects: ____, risks, ...step }) => ({
     ...step,
     risks: risks.filter((risk) => risk !== "pdb-blocks"),
   }));

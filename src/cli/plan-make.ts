@@ -17,6 +17,7 @@ import type { Plan } from "../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
+import { affectedPort } from "../dispatch/affected/port.ts";
 import { invoke } from "../dispatch/parse/invoke.ts";
 import type { Parsed } from "../dispatch/parse/parsed.ts";
 import { preparePlan } from "../dispatch/plan/prepare.ts";
@@ -73,6 +74,7 @@ export async function makePlan(config: Config, input: PlanInput): Promise<PlanRe
         systems,
         namedCommands,
         pastChanges: noPastChanges,
+        withAffected: affectedPort(clusters, () => true),
       };
       const result = await planAndDecide(config, ports, { parsed, person });
       if (isRefusal(result)) return result;

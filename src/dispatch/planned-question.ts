@@ -27,14 +27,15 @@ export async function plannedQuestion(
 ): Promise<Question | Refusal | null> {
   const { deps, portsFor } = planner;
   const { person, requestedAt: now } = commandContext;
-  if (target.kind !== "object" || (kind ?? waiting ?? sets) !== undefined) return null;
+  const object = typedObject({ verb, target, ...(kind && { kind }) });
+  if (object === null || (waiting ?? sets) !== undefined) return null;
   if (verb !== promotionVerb && verb !== execVerb && Object.keys(args).length > 0) return null;
   if (!/^\w[\w.-]*$/.test(args.name ?? "free")) return null;
-  const environment = args.to ?? deps.clusters.get(target.object.cluster)?.info.environment;
+  const environment = args.to ?? deps.clusters.get(object.cluster)?.info.environment;
   const to = verb === promotionVerb ? ` to ${environment}` : "";
   // No rule sees a free command's text, so any text gets the same answer.
   const text = verb === execVerb ? ` ${args.name ?? "-- true"}` : "";
-  const parsed = parse(`${verb} ${exactName(target.object)}${to}${text}`, deps.verbs);
+  const parsed = parse(`${verb} ${object.name}${to}${text}`, deps.verbs);
   if (isRefusal(parsed) || parsed.action.kind !== "change" || parsed.typed.target === undefined) return null;
   if (checkEverAllowed(deps, parsed.action, person) !== null) return null;
   const context = { objects: [], cluster: null, namespace: null };
@@ -46,6 +47,12 @@ export async function plannedQuestion(
   };
   const { invoked, plan } = await planTyped(planner, typed, actionContext);
   return isRefusal(plan) ? null : buildQuestion(deps, invoked, plan, { person, now, dryRun: false });
+}
+
+function typedObject({ verb, target, kind }: Pick<SimulatedCommand, "verb" | "target" | "kind">) {
+  if (target.kind === "namespace" && verb === "delete" && kind === "namespaces")
+    return { cluster: target.cluster, name: `${target.cluster}:namespaces/${target.namespace}` };
+  return target.kind === "object" && !kind ? { cluster: target.object.cluster, name: exactName(target.object) } : null;
 }
 
 interface CanIQuery {

@@ -15,6 +15,7 @@ import { noSystems } from "../../src/core/ports/systems.ts";
 import type { Plan } from "../../src/core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
+import { affectedPort } from "../../src/dispatch/affected/port.ts";
 import { invoke } from "../../src/dispatch/parse/invoke.ts";
 import { invokeAgain } from "../../src/dispatch/parse/invoke-again.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
@@ -108,12 +109,16 @@ export async function openVerbHarness(
   ): Promise<Plan | Refusal> => {
     if (isRefusal(one)) return one;
     const { action, args } = one;
-    return preparePlan(deps, all, {
-      action,
-      args,
-      commandContext: { ...commandContext, ...(approved && { approved }) },
-      digestKey: "key",
-    });
+    return preparePlan(
+      deps,
+      { ...all, withAffected: affectedPort(all.clusters, () => true) },
+      {
+        action,
+        args,
+        commandContext: { ...commandContext, ...(approved && { approved }) },
+        digestKey: "key",
+      },
+    );
   };
   return {
     sample,

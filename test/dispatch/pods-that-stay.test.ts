@@ -52,7 +52,7 @@ async function planned(ready: number, risks: Draft["risks"] = []): Promise<Plan>
   };
   const made = await preparePlan(
     { config: { clusters: [] } } as unknown as Parameters<typeof preparePlan>[0],
-    { clusters: { get: () => cluster } } as unknown as Ports,
+    { clusters: { get: () => cluster }, withAffected: async (plan) => plan } as unknown as Ports,
     { action: action as unknown as AnyAction, args: {}, commandContext: commandContext, digestKey: "key" },
   );
   assert.ok(!isRefusal(made), JSON.stringify(made));

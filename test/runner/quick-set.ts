@@ -133,6 +133,7 @@ export const slowFiles: readonly string[] = [
   "test/deploy/bundle.test.ts",
   "test/deploy/lazy-imports.test.ts",
   "test/deploy/package.test.ts",
+  "test/dispatch/affected/find.test.ts",
   "test/dispatch/after-change/stories.test.ts",
   "test/dispatch/effects.test.ts",
   "test/dispatch/first-limits.test.ts",

@@ -30,7 +30,10 @@ import { tallyVotes } from "./tally.ts";
 export function claim(request: Request, event: EventOfKind<"claim">, context: LifecycleContext): Applied | Refusal {
   const refusal = checkClaimable(request, event, context);
   if (refusal !== null) return refusal;
-  const current = requireBothPolicies(request, event.decision);
+  const current = requireBothPolicies(
+    event.affected ? { ...request, plan: { ...request.plan, ...event.affected } } : request,
+    event.decision,
+  );
   const powers = changedPowers(request, event.decision);
   if (isDenied(current, context.eligibilities)) return tallyVotes(current, [], context);
   if (!solveQuorum(current, context.eligibilities).met && !isCoveredByBreakGlass(current, event))

@@ -113,6 +113,8 @@ export type ExecutorEvent =
       readonly afterChange?: AfterChange;
       /** The changes that were just decided, where the same digest may stand for another pod. They replace the stored ones. */
       readonly changes?: Plan["changes"];
+      /** What the writes affect now. It replaces what is stored. */
+      readonly affected?: Partial<Pick<Plan, "affects" | "risks" | "highlights" | "notes">>;
       /** For a plan with an undo: the workload as the change will leave it, by the plan that was just made. */
       readonly left?: WorkloadState;
     }

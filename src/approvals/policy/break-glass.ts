@@ -2,6 +2,7 @@
 
 import { objectPlace } from "../../changes/object-places.ts";
 import { assurances, type Person } from "../../core/person.ts";
+import { describeAffected } from "../../core/policy/affected.ts";
 import type { Match } from "../../core/policy/match.ts";
 import { execTraits, execVerb } from "../../core/policy/pod-commands.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
@@ -13,6 +14,7 @@ import { sqlTraits, sqlVerb } from "../../core/records/sql.ts";
 import { findStatementChange } from "../../core/records/statement.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDuration } from "../../core/time/duration.ts";
+import { affectedPlaces } from "./affected.ts";
 import { mayBeWorkload, sameApply, spellsOut } from "./like-apply.ts";
 import { matchQuestion } from "./match.ts";
 import { checkReason } from "./reason.ts";
@@ -199,8 +201,17 @@ export function checkBreakGlassScope(rule: BreakGlass, question: Question, title
   const isLikeApply = question.sets !== undefined && !spellsOut(rule.match, question.verb);
   const others = isLikeApply ? [sameApply(question), ...(question.implied ?? []).filter((q) => q.needsRule)] : [];
   const all = [question, ...others.map((other) => ({ ...question, ...other, typed: other.verb }))];
-  if (all.every((one) => matchesAllPlaces(rule.match, one))) return null;
+  if (all.every((one) => matchesAllPlaces(rule.match, one))) return checkAffected(rule, question);
   return forbidden(`The policy does not allow break-glass for this: ${title}.`, "Wait for its approvals.");
+}
+
+/** Break-glass for one namespace must not skip the approvals of another through an app that deploys there. */
+function checkAffected({ match }: BreakGlass, question: Question): Refusal | null {
+  const where: Match = { ...match, kinds: [], names: [] };
+  const outside = affectedPlaces(question).find((place) => !matchesAllPlaces(where, { ...question, places: [place] }));
+  if (outside === undefined) return null;
+  const message = `This also affects ${describeAffected(outside)}, and the policy does not allow break-glass there.`;
+  return forbidden(message, "Wait for its approvals.");
 }
 
 /** Limits unapproved access to the policy's maximum duration. Without a maximum, break-glass gives no access. */

@@ -9,14 +9,17 @@ import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { resolveVerbName, typedVerbWord } from "../../core/verbs/verb-aliases.ts";
 import type { VerbTraits } from "../../core/verbs/verb-traits.ts";
 import { readExpression } from "../cel/expression.ts";
+import { affectedQuestions } from "./affected.ts";
 import { restartQuestions, sameApply } from "./like-apply.ts";
 import { stepQuestions } from "./steps.ts";
 
 type Verbs = Pick<Policy, "verbs">;
 
-/** The question, its steps, and all that they imply. */
+/** The question, its steps, all that they imply, and each of these about the objects that it affects. */
 export function expandQuestion(policy: Verbs, question: Question): readonly Question[] {
-  return [question, ...stepQuestions(question)].flatMap((q) => [withIntent(policy, q), ...impliedQuestions(policy, q)]);
+  return [question, ...stepQuestions(question)]
+    .flatMap((q) => [withIntent(policy, q), ...impliedQuestions(policy, q)])
+    .flatMap((q) => [q, ...affectedQuestions(q)]);
 }
 
 /** Adds the verb's intent, unless the verb is also decided as that intent: then a step covers it, with the rules that relax it. */

@@ -37,14 +37,22 @@ export function commandConditions(match: Match, question: Question): readonly Co
   }
   for (const [argument, values] of Object.entries(match.args)) {
     const actual = getOwn(question.args, argument);
-    add(
-      `argument ${argument}`,
-      actual ?? "not given",
-      values,
-      actual !== undefined && matchesArgument(argument, values, actual),
-    );
+    if (argument === "target" && mayStartWith(values, question.targetStart))
+      conditions.push(makeCondition("argument target", "any", values, "open"));
+    else
+      add(
+        `argument ${argument}`,
+        actual ?? "not given",
+        values,
+        actual !== undefined && matchesArgument(argument, values, actual),
+      );
   }
   return conditions;
+}
+
+function mayStartWith(patterns: readonly string[], start: string | undefined): boolean {
+  const fixed = patterns.map((pattern) => pattern.split("*")[0] ?? "");
+  return start !== undefined && fixed.some((text) => text.startsWith(start) || start.startsWith(text));
 }
 
 function matchesArgument(argument: string, values: readonly string[], actual: string): boolean {

@@ -1,12 +1,13 @@
 // The policy engine: decides a question as allow, deny or approvals, with a tree of reasons.
 
-import type { Because, Decision, Freeze, Policy, Question, Requirement, Rule } from "../../core/policy/policy.ts";
+import type { Because, Decision, Freeze, Policy, Question, Rule } from "../../core/policy/policy.ts";
 import { replacesRule } from "../../core/policy/replaces.ts";
 import { drillVerb } from "../../core/records/drill.ts";
 import { isInWindow } from "../../core/records/freezes.ts";
 import { statementVerb } from "../../core/records/statement.ts";
 import { isInForce } from "../freezes/freeze.ts";
 import { withBreakGlass } from "./break-glass-decision.ts";
+import { withAffected } from "./decide-affected.ts";
 import { dependsOnExpiredGroups } from "./expired-groups.ts";
 import { decideForAgent } from "./for-agents.ts";
 import { impliedQuestions, ruleAppliesTo, withIntent } from "./implied.ts";
@@ -23,7 +24,7 @@ import { formatUncertainDenial, type MatchedRule, noRuleDenial } from "./no-rule
 import { findRunsText, findTextBar, readsOfFreeText, withAnyName } from "./runs-text.ts";
 import { mergeDecisionPart, mergeStepDecision, stepQuestions } from "./steps.ts";
 import { stricterDecision } from "./stricter-decision.ts";
-import { stricterRequirement } from "./strictest.ts";
+import { combinedRequirement } from "./strictest.ts";
 
 /** Every member may see help, their own identity and output, and sign in and out. Otherwise nobody could link an account. */
 const selfVerbs: ReadonlySet<string> = new Set(["help", "login", "logout", "whoami", "output"]);
@@ -103,12 +104,17 @@ function decideWithImplied(policy: Policy, question: Question): Decision {
   const reason = findTextBar(policy, question);
   if (reason !== null)
     return { kind: "deny", code: "denied-by-policy", rule: "", reason, because: [], policy: policy.digest };
-  const combined = withDeniedReads(policy, question, decideByRules(policy, withIntent(policy, question)));
+  const combined = withDeniedReads(policy, question, decideWithAffected(policy, withIntent(policy, question)));
   return impliedQuestions(policy, question).reduce((combined, part) => {
     if (combined.kind === "deny" || !(part.needsRule || isRestricted(policy, part))) return combined;
     const prefix = formatCountsAs(question, part);
-    return mergeDecisionPart(combined, decideByRules(policy, part, question), prefix);
+    return mergeDecisionPart(combined, decideWithAffected(policy, part, question), prefix);
   }, combined);
+}
+
+function decideWithAffected(policy: Policy, question: Question, origin?: Question): Decision {
+  const own = decideByRules(policy, question, origin);
+  return withAffected(policy, question, own, (unlimited, part) => decideByRules(unlimited, part, origin ?? question));
 }
 
 /** What a person is denied they must not get through free text or other SQL, unless a rule for that text replaces the denial. */
@@ -334,15 +340,6 @@ function findUncoveredPlace(
 
 function rulePlaces(rule: Rule, inForce: readonly ReadonlySet<Rule>[], question: Question) {
   return question.places.filter((_, place) => inForce[place]?.has(rule) === true);
-}
-
-function combinedRequirement(rules: readonly Rule[]): Requirement | null {
-  let requirement: Requirement | null = null;
-  for (const { effect } of rules) {
-    if (effect.kind !== "approvals") continue;
-    requirement = requirement === null ? effect.requirement : stricterRequirement(requirement, effect.requirement);
-  }
-  return requirement;
 }
 
 function ruleNode(

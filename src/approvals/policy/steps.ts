@@ -18,6 +18,7 @@ export function stepQuestions({
   gates,
   repository,
   healthyMs,
+  affects,
 }: Question): readonly (Question & StepQuestion)[] {
   return steps.map((step) => ({
     ...step,
@@ -25,6 +26,7 @@ export function stepQuestions({
     dryRun,
     now: step.at ?? now,
     ...(incidents === undefined ? {} : { incidents }),
+    ...(affects && { affects }),
     ...(ci === undefined ? {} : { ci }),
     ...(gates === undefined ? {} : { gates }),
     ...(repository === undefined ? {} : { repository }),

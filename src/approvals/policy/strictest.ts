@@ -1,7 +1,7 @@
 // Merges several approval requirements into one that satisfies each of them.
 
 import type { ReasonRule } from "../../core/policy/match.ts";
-import type { Defaulted, Need, Requirement, VoteConditions } from "../../core/policy/policy.ts";
+import type { Defaulted, Need, Requirement, Rule, VoteConditions } from "../../core/policy/policy.ts";
 import { bothNeeds } from "../quorum/both-needs.ts";
 import { eachNeed } from "../quorum/each-need.ts";
 import {
@@ -132,4 +132,13 @@ function mergeOptionalLists(
     ...(a.tellGroups || b.tellGroups ? { tellGroups: union(a.tellGroups ?? [], b.tellGroups ?? []) } : {}),
     ...(byKey.size > 0 ? { tickets: [...byKey.values()] } : {}),
   };
+}
+
+export function combinedRequirement(rules: readonly Rule[]): Requirement | null {
+  let requirement: Requirement | null = null;
+  for (const { effect } of rules) {
+    if (effect.kind !== "approvals") continue;
+    requirement = requirement === null ? effect.requirement : stricterRequirement(requirement, effect.requirement);
+  }
+  return requirement;
 }

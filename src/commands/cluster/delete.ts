@@ -2,16 +2,19 @@
 
 import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
-import { fullName, type KubeObject, kindTitle, pathOf } from "../../core/kube/kube.ts";
+import { fullName, type KubeObject, kindTitle, pathOf, resourceName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
+import { deployingResources } from "../../kubernetes/affected/apps.ts";
+import { deletesDeployed } from "../../kubernetes/gitops/cascade.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { noNeighbours } from "../../kubernetes/live/neighbours.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { ownershipFacts } from "../../kubernetes/ownership.ts";
 
+const containerKinds = ["Namespace", "CustomResourceDefinition"];
 const deletionWithinMs = 10 * minuteMs;
 
 export const deleteObject = defineChange({
@@ -39,6 +42,8 @@ export const deleteObject = defineChange({
         `Details: \`/ops describe ${name}\``,
       );
     }
+    const isApp = deployingResources.includes(resourceName(live.ref));
+    const takesOthers = isApp ? deletesDeployed(live.object) : containerKinds.includes(live.ref.kind.kind);
     return draft({
       title: `Delete ${kindTitle(live.ref.kind)} ${formatObjectInProse(live.ref)}`,
       changes: [
@@ -58,9 +63,13 @@ export const deleteObject = defineChange({
         },
       ],
       goals: [{ kind: "gone", object: live.ref }],
-      undo: { kind: "none", because: "apply the object's manifest again." },
+      undo: {
+        kind: "none",
+        because: `apply the object's manifest again.${takesOthers ? " That restores no data." : ""}`,
+      },
       risks: ownershipFacts(live.object, name, noNeighbours),
-      notes: ["Objects that it owns are deleted too."],
+      notes: isApp || takesOthers ? [] : ["Objects that it owns are deleted too."],
+      ...(isApp && !takesOthers && { highlights: ["What it deploys is not deleted, and stops following its source."] }),
       verifyWithinMs: deletionWithinMs,
     });
   },

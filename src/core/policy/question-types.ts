@@ -38,6 +38,10 @@ export interface Question {
   readonly steps?: readonly StepQuestion[];
   /** The plan's effects, expressed as other verbs or as changes to typed objects. Only restricting rules apply to these. */
   readonly implied?: readonly ImpliedQuestion[];
+  /** What its writes, and those of its steps, affect besides. They need no permitting rule, and count in no limit. */
+  readonly affects?: Affects;
+  /** For affected objects that can't be listed: all that is known of the argument `target`. */
+  readonly targetStart?: string;
   /** The verb that was typed, even if the bot chose another. Absent if `verb` is checked for a part of another answer. */
   readonly typed?: string;
   /** Set by `approvals`: rules that restrict this verb match too. */
@@ -103,3 +107,17 @@ export interface Place {
   /** For the verb `sql`. It comes from the plan. */
   readonly sql?: SqlFacts;
 }
+
+/** An object that a write affects besides its own. Without a name it stands for any object of its kind and namespace. */
+export interface AffectedPlace extends Place {
+  readonly operation: "update" | "delete";
+  /** As in the argument `target`: `deployments.apps`. Empty if the kind is open. */
+  readonly resource: string;
+  /** A controller creates and removes such objects by itself, so a new one voids no vote. */
+  readonly isTransient?: true;
+  /** The requester may not read it. No message and no audit record names it. */
+  readonly isHidden?: true;
+}
+
+/** By the `placeKey` of the object that is written. */
+export type Affects = Readonly<Record<string, readonly AffectedPlace[]>>;

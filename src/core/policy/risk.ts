@@ -82,4 +82,6 @@ export interface RiskFact {
    * decision stricter.
    */
   readonly catalogued?: boolean;
+  /** It comes from an object that is deleted with the written one, and enters no digest. */
+  readonly isIndirect?: true;
 }

@@ -3,6 +3,7 @@
 import type { PriceList } from "../config/prices.ts";
 import type { NamedCommand } from "../named/command.ts";
 import type { NamedQuery } from "../named/query.ts";
+import type { Plan } from "../records/plan.ts";
 import type { BreakGlassPort } from "./break-glass.ts";
 import type { Checks } from "./checks.ts";
 import type { Clock } from "./clock.ts";
@@ -47,6 +48,8 @@ export interface Ports {
   /** Those of the accepted configuration. */
   readonly namedCommands: () => readonly NamedCommand[];
   readonly namedQueries: () => readonly NamedQuery[];
+  /** The planner uses this, not verbs. It reads what the plan's writes affect besides their own objects, and adds that. */
+  readonly withAffected: (plan: Plan) => Promise<Plan>;
   /** The planner uses this, not verbs. If it is absent, no change is made by a commit. */
   readonly gitOwner?: Owner;
   /** The planner uses this, not verbs. If it is absent, no edit is made by a Helm upgrade. */

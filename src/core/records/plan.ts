@@ -4,6 +4,7 @@ import type { Digest } from "../json/digest.ts";
 import type { Json, JsonObject } from "../json/json.ts";
 import type { Access, ClusterNames } from "../kube/access.ts";
 import type { ObjectRef } from "../kube/kube.ts";
+import type { Affects } from "../policy/affected.ts";
 import type { AffectedWorkload, Assignment } from "../policy/edited.ts";
 import type { StepQuestion } from "../policy/policy.ts";
 import type { RiskFact } from "../policy/risk.ts";
@@ -276,6 +277,9 @@ export interface Plan extends Omit<Draft, "changes" | "restores">, Restoration {
   readonly typedWord?: string;
   /** The objects that the command names. Rules about them restrict the plan. They are outside the digest. */
   readonly typedObjects?: readonly TypedObject[];
+  /** What its writes affect besides their own objects. `timesGrown` stands for them in the digest. */
+  readonly affects?: Affects;
+  readonly timesGrown?: number;
   /** The approvals cover this undo too, and so does the digest. */
   readonly undoIfWorse?: PlannedUndo;
   readonly timed?: PlannedTiming;

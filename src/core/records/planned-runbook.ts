@@ -1,5 +1,6 @@
 // Types for a runbook or schedule in a plan: steps that people approve once and the bot runs one by one.
 import type { RequestId } from "../ids.ts";
+import type { Affects } from "../policy/affected.ts";
 import type { StepQuestion } from "../policy/policy.ts";
 import type { RiskKind } from "../policy/risk.ts";
 import type { Objectives, Pause, Runbook, RunbookStep } from "../runbooks/runbook.ts";
@@ -68,6 +69,8 @@ export interface ApprovedStep extends Step {
   readonly asks: StepQuestion | null;
   /** The same question under the other verbs whose rules apply to it. */
   readonly alsoAsks?: readonly StepQuestion[];
+  /** What its writes would affect today. It is outside the digest. */
+  readonly affects?: Affects;
 }
 
 /** The label on everything that a run creates. Its undo deletes nothing else. */

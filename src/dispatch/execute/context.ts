@@ -13,6 +13,7 @@ import { checkSamePerson, lookUpRequester } from "../decide/requester.ts";
 import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { findVerb } from "../hooks.ts";
 import { invokeAgain } from "../parse/invoke-again.ts";
+import { boundToDeleted } from "../plan/newly-deleted.ts";
 import { preparePlan } from "../plan/prepare.ts";
 import { ReadsOnce } from "../plan/reads-once.ts";
 
@@ -90,7 +91,8 @@ export async function planAgain(
     },
     digestKey: request.digestKey,
   });
-  return checkUndoAgain({ store: deps.store, ports, clusters: execution.clusters }, request, plan);
+  const bound = isRefusal(plan) ? plan : boundToDeleted(request.plan, plan);
+  return checkUndoAgain({ store: deps.store, ports, clusters: execution.clusters }, request, bound);
 }
 
 /** Returns why nothing more may be sent for this request, or null. Called before each unsent change. */

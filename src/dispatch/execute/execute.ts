@@ -25,6 +25,7 @@ import { checkStart } from "../hooks.ts";
 import { versionMismatch } from "../known-version.ts";
 import { planChanges, planDrift } from "../plan/drift.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
+import { affectedUpdate } from "../plan/newly-deleted.ts";
 import { ReadsOnce } from "../plan/reads-once.ts";
 import { recordAudit } from "../record-audit.ts";
 import { currentHaltText } from "../request/on-hold.ts";
@@ -181,6 +182,7 @@ async function replanAndClaim(
       ...(breakGlass === undefined ? {} : { breakGlass }),
       ...(afterChange && { afterChange }),
       ...(plan.changes.some(isPodCommand) && { changes: plan.changes }),
+      ...(plan.affects && { affected: affectedUpdate(request.plan, plan) }),
       ...(plannedSync(plan) === null && findPodCommand(plan.changes)?.mode !== "job" ? {} : { as: requester }),
       ...(plan.undoIfWorse === undefined ? {} : { left: plan.undoIfWorse.left }),
     },

@@ -6,12 +6,14 @@ import { digestOf } from "../../core/json/digest.ts";
 import { mapAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { ruleJson } from "../../core/kube/rights.ts";
+import { describeAffected } from "../../core/policy/affected.ts";
 import { findCommit } from "../../core/records/git.ts";
 import { type EffectChange, objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
 import { findSql } from "../../core/records/sql.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { changeSides } from "../../kubernetes/omitted-zeros.ts";
+import { newlyDeleted } from "./newly-deleted.ts";
 import { riskContent } from "./plan-digest.ts";
 
 const maxLines = 30;
@@ -32,6 +34,8 @@ export function planChanges(before: Plan, after: Plan): readonly string[] {
   const reached = new Set(before.affected?.map(({ object }) => fullName(object)));
   for (const { object } of after.affected ?? [])
     if (!reached.has(fullName(object))) lines.push(`${fullName(object)} would be affected too`);
+  for (const text of new Set(newlyDeleted(before, after).map(describeAffected)))
+    lines.push(`it would also delete ${text}`);
   lines.push(...riskLines(before, after), ...otherLines(before, after));
   if (lines.length === 0) lines.push("the exact calls changed");
   return lines.length <= maxLines

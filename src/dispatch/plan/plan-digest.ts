@@ -61,8 +61,8 @@ const podRiskKinds: ReadonlySet<RiskFact["kind"]> = new Set(["pod-privileged", "
  * Whether a disruption budget blocks depends on which pods are ready, which changes by itself. What is known against a
  * revision depends on what is still stored and who may read it, and the revision itself is in the digest.
  */
-function entersDigest({ kind, level, catalogued }: RiskFact): boolean {
-  if (kind === "pdb-blocks" || kind === "bad-revision") return false;
+function entersDigest({ kind, level, catalogued, isIndirect }: RiskFact): boolean {
+  if (isIndirect || kind === "pdb-blocks" || kind === "bad-revision") return false;
   return catalogued !== true || level === "high" || podRiskKinds.has(kind);
 }
 

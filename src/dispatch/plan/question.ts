@@ -7,6 +7,7 @@ import { addTypedObjectQuestions, impliedByPlan } from "../../changes/implied-ve
 import { changeView } from "../../changes/view.ts";
 import { exactName } from "../../core/kube/kube.ts";
 import { isHuman, type Person } from "../../core/person.ts";
+import { mergeAffects } from "../../core/policy/affected.ts";
 import type { PolicyRequester, Question, StepQuestion } from "../../core/policy/policy.ts";
 import { toPolicyRequester } from "../../core/policy/question.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
@@ -107,6 +108,7 @@ export async function buildQuestion(
     ...scope,
     ...(steps.length === 0 ? {} : { steps }),
     ...(implied.length === 0 ? {} : { implied }),
+    ...mergeAffects([plan, ...(procedure?.steps ?? [])].map(({ affects }) => affects)),
     ...(plan.commit === undefined ? {} : { commit: plan.commit }),
   });
   return withEdits(edit, question);

@@ -24,7 +24,7 @@ export async function withHealth(deps: HealthDeps, question: Question): Promise<
   if (person === null || isRefusal(person)) return question;
   const clusters = deps.clusters.as({ kind: "person", person, role: null });
   const imagesSetBy = (part: Question) =>
-    expandQuestion(deps.policy(), part).filter(({ verb }) => verb === "set image");
+    expandQuestion(deps.policy(), { ...part, affects: {} }).filter(({ verb }) => verb === "set image");
   const { steps = [] } = question;
   const requested = imagesSetBy({ ...question, steps: steps.filter(({ sideEffect }) => sideEffect === undefined) });
   const isCommit = question.repository !== undefined;

@@ -302,7 +302,7 @@ async function currentUndoRisks(
 
 type ChangingStep = Pick<
   Plan,
-  "changes" | "risks" | "alsoDecidedAs" | "typedAs" | "typedObjects" | "sets" | "affected"
+  "changes" | "risks" | "alsoDecidedAs" | "typedAs" | "typedObjects" | "sets" | "affected" | "affects"
 >;
 
 /** The policy is asked about the risks that the runbook permits as if the step had them. */
@@ -341,8 +341,10 @@ function dryRunChangingStep(
       .map((question) => ({ ...question, typed })),
     ...asTypedUpgrade(plan, [asks, ...others]),
   ].map((question) => withEdits(edit, { ...question, step: asks.step }));
+  const approved = new Set(risks.flatMap(({ kind, isIndirect }) => (isIndirect ? [] : kind)));
+  const further = { ...(alsoAsks.length > 0 && { alsoAsks }), ...(plan.affects && { affects: plan.affects }) };
   return {
-    step: { ...step, risks: planFacts.risks.toSorted(), asks, ...(alsoAsks.length === 0 ? {} : { alsoAsks }) },
+    step: { ...step, risks: [...approved].sort(), asks, ...further },
     risks,
     plan: null,
   };

@@ -193,7 +193,9 @@ async function findApprovalExcess(
   // undo of a rollback always goes to a revision that was rolled back. A commit gets here only in a run that needs no approval,
   // and a mark in its file must not stop such a run.
   const risk = risks.find(
-    ({ kind, level }) =>
+    ({ kind, level, isIndirect }) =>
+      // Steps that an older version approved list no affected objects, and go on.
+      !(isIndirect && (step.affects === undefined || step.asks?.risks.includes(kind))) &&
       kind !== "tool-owns-file" &&
       !step.risks.includes(kind) &&
       (undone === undefined || (level === "high" && kind !== "bad-revision")),

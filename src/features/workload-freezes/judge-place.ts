@@ -3,12 +3,12 @@
 import { readRoleRules } from "../../changes/grants/catalogue-role.ts";
 import { objectPlace } from "../../changes/object-places.ts";
 import { streamingResources } from "../../core/kube/rights.ts";
+import { placeKey } from "../../core/policy/affected.ts";
 import type { Place } from "../../core/policy/policy.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { sqlTraits } from "../../core/records/sql.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { judgeObject } from "./judge-object.ts";
-import { objectKey } from "./read-objects.ts";
 import { free, heldIf, type Subject, strictest, unknown, type Verdict } from "./verdict.ts";
 
 export async function judgePlace(subject: Subject, place: Place): Promise<Verdict> {
@@ -16,6 +16,8 @@ export async function judgePlace(subject: Subject, place: Place): Promise<Verdic
   const roles = subject.questions.filter(({ verb }) => verb === "grant").map(({ args }) => args.role);
   if (roles.length > 0 && place.kind === "rolebinding.rbac.authorization.k8s.io")
     return strictest(await Promise.all([...new Set(roles)].map((role) => judgeGrant(subject, place, role))));
+  // Somebody who changes a NetworkPolicy may be unable to list these, and they are no frozen workload's.
+  if (place.name === "" && ["job.batch", "cronjob.batch"].includes(place.kind)) return free;
   if (place.name === "" || place.cluster === "") return unknown("it may reach anything in the namespace");
   if (place.kind === "namespace") return heldIf(true, "its namespace");
   return isLeftAloneByHelm(subject, place) ? free : judgeObject(subject, place);
@@ -48,5 +50,5 @@ async function judgeGrant({ deps }: Subject, place: Place, name: string | undefi
 function isLeftAloneByHelm({ changes }: Subject, place: Place): boolean {
   const release = releaseIn(changes);
   if (release === undefined || release === null || release.hooks.length > 0) return false;
-  return release.unchanged.some((object) => objectKey(objectPlace({ ...object, uid: "" })) === objectKey(place));
+  return release.unchanged.some((object) => placeKey(objectPlace({ ...object, uid: "" })) === placeKey(place));
 }

@@ -19,26 +19,22 @@ export async function narrowFreeze(deps: Deps, stored: StoredFreeze, change: Ask
   const freeze = asFreeze(stored);
   if (workload === undefined || until <= change.question.now) return freeze;
   const questions = expandQuestion(deps.policy(), change.question);
-  const all = questions.flatMap(({ places }) => places).map((place) => asInNamespace(place, scope));
-  const places = new Map(all.filter((place) => mayBeIn(place, scope)).map((place) => [placeKey(place), place]));
+  const all = questions.flatMap(({ places }) => places).filter((place) => mayBeIn(place, scope));
+  // The deletion of its namespace is held whatever is in it.
+  const whole = all.find(({ kind, name }) => kind === "namespace" && name !== "");
+  const places = new Map((whole === undefined ? all : [whole]).map((place) => [placeKey(place), place]));
   const subject = { deps, workload, questions, changes: change.changes ?? [], reader: objectReader(deps, change) };
   const verdicts = await mapConcurrently([...places.values()], maxReads, (place) => judgePlace(subject, place));
   const free = new Set([...places.keys()].filter((_, index) => verdicts[index]?.kind === "free"));
   return {
     ...freeze,
     reason: `${freeze.reason}. ${explain(verdicts)}`,
-    narrow: (asked) => asked.map((place) => asInNamespace(place, scope)).filter((place) => !free.has(placeKey(place))),
+    narrow: (asked) => asked.filter((place) => !free.has(placeKey(place))),
   };
 }
 
 const placeKey = ({ cluster, system, namespace, kind, name }: Place): string =>
   JSON.stringify([cluster, system, namespace, kind, name]);
-
-/** A Namespace is in no namespace, yet its deletion takes the workload with it. */
-function asInNamespace(place: Place, { namespaces }: FreezeScope): Place {
-  const isDeleted = place.kind === "namespace" && place.operation === "delete" && namespaces.includes(place.name);
-  return isDeleted ? { ...place, namespace: place.name } : place;
-}
 
 /** Only saves reads. A place that is not judged is never free. */
 function mayBeIn({ cluster, namespace, name, system }: Place, { clusters, namespaces }: FreezeScope): boolean {

@@ -3,6 +3,7 @@
 import { objectPlace } from "../../changes/object-places.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
+import { placeKey } from "../../core/policy/affected.ts";
 import type { Place } from "../../core/policy/policy.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { allObjectChanges } from "../../core/records/plan.ts";
@@ -21,23 +22,18 @@ export interface ObjectReader {
   states(name: ObjectName): Promise<readonly KubeObject[] | Refusal>;
 }
 
-export const objectKey = ({ cluster, namespace, kind, name }: ObjectName): string =>
-  [cluster, namespace, kind, name].join("/");
-
 export function objectReader(deps: Pick<Deps, "clusters" | "people">, change: AskedChange): ObjectReader {
-  const planned = Map.groupBy(allObjectChanges(change.changes ?? []), ({ object }) => objectKey(objectPlace(object)));
+  const planned = Map.groupBy(allObjectChanges(change.changes ?? []), ({ object }) => placeKey(objectPlace(object)));
   const reads = new Map<string, ReturnType<ObjectReader["live"]>>();
   const live: ObjectReader["live"] = (name) => {
-    const read = reads.get(objectKey(name)) ?? readObject(deps, name, change.question.who.userId);
-    reads.set(objectKey(name), read);
+    const read = reads.get(placeKey(name)) ?? readObject(deps, name, change.question.who.userId);
+    reads.set(placeKey(name), read);
     return read;
   };
   return {
     live,
     async states(name) {
-      const states = planned.get(objectKey(name))?.flatMap(({ before, after }) => [before, after]) ?? [
-        await live(name),
-      ];
+      const states = planned.get(placeKey(name))?.flatMap(({ before, after }) => [before, after]) ?? [await live(name)];
       return states.find(isRefusal) ?? states.flatMap((state) => (state === null || isRefusal(state) ? [] : [state]));
     },
   };

@@ -20,7 +20,10 @@ export function destinationKey(app: JsonObject): string {
   return JSON.stringify([controllerNamespace(app), server, name]);
 }
 
-function whereDeployed(app: JsonObject, destinations?: Destinations): Omit<Deployed, "namespace" | "kind" | "name"> {
+export function whereDeployed(
+  app: JsonObject,
+  destinations?: Destinations,
+): Omit<Deployed, "namespace" | "kind" | "name"> {
   return isRemote(app) ? (destinations?.get(destinationKey(app)) ?? { isRemote: true }) : {};
 }
 

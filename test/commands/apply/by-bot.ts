@@ -42,7 +42,7 @@ export async function openByBot(kubeconfig: string): Promise<ByBot> {
   const cluster = clusters.get("one");
   assert.ok(action !== undefined && cluster !== null);
   const deps = { config: { clusters: [] } } as unknown as Parameters<typeof preparePlan>[0];
-  const ports = { clusters, manifests } as unknown as Ports;
+  const ports = { clusters, manifests, withAffected: async (plan) => plan } as unknown as Ports;
   return {
     async apply({ name, applied, force }, namespace, beforeSent) {
       const args = { manifest: JSON.stringify(named(applied, name, namespace)), forceConflicts: force === true };

@@ -50,7 +50,7 @@ async function armed(over: Partial<Request> = {}, { deps: more = {}, live = work
   const deps = jobDeps(store, { clusters, verbs: new Map([["scale", action]]), ...more });
   const done = verifying();
   const input = { action, args: {}, commandContext: commandContextOfRequest(done, asker), digestKey: done.digestKey };
-  const undo = await preparePlan(deps, { clusters } as never, input as never);
+  const undo = await preparePlan(deps, { clusters, withAffected: async (plan) => plan } as never, input as never);
   assert.ok(!isRefusal(undo));
   const { title, digest } = undo;
   const undoIfWorse = { verb: "scale", args: {}, title, digest, risks: [], questions: [], windowMs: minute, left };
@@ -65,7 +65,10 @@ async function armed(over: Partial<Request> = {}, { deps: more = {}, live = work
     ...over,
   };
   await store.transact((tx) => tx.requests.insert(change));
-  const handling = { deps, portsFor: () => ({ clusters }) } as unknown as CommandDeps;
+  const handling = {
+    deps,
+    portsFor: () => ({ clusters, withAffected: async (plan) => plan }),
+  } as unknown as CommandDeps;
   const autoUndo = async () => (await store.requests.get(id))?.autoUndo;
   return {
     id,

@@ -73,7 +73,11 @@ test("a grant of a token is planned only if the requester may create the token",
       mayWrite,
     });
     const input = { action, args: {}, commandContext, digestKey: "key" };
-    return preparePlan({ config, effects: noEffects }, { clusters } as never, input);
+    return preparePlan(
+      { config, effects: noEffects },
+      { clusters, withAffected: async (plan) => plan } as never,
+      input,
+    );
   };
   const forbidden = refuse("cluster-forbids", "Ana may not create tokens.", "Ask for the role.");
   const tokenPath = "/api/v1/namespaces/shop/serviceaccounts/grant/token";

@@ -20,7 +20,11 @@ test("outside the running bot, an edit is planned only without a length", async 
   };
   const deps = { config: { clusters: [] }, effects: noEffects };
   const plan = (args) =>
-    preparePlan(deps, { clusters: clustersOf() }, { action, args, commandContext, digestKey: "key" });
+    preparePlan(
+      deps,
+      { clusters: clustersOf(), withAffected: async (plan) => plan },
+      { action, args, commandContext, digestKey: "key" },
+    );
   assert.equal(codeOf(await plan({})), "not refused");
   assert.match(
     refusedAs(await plan({ for: 3_600_000 })),

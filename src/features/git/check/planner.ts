@@ -10,6 +10,7 @@ import type { Owner, OwnerInput } from "../../../core/ports/owner.ts";
 import { noPastChanges } from "../../../core/ports/past-changes.ts";
 import type { Plan } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { affectedPort } from "../../../dispatch/affected/port.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { readInvocation } from "../../../dispatch/parse/invoke-again.ts";
 import { preparePlan } from "../../../dispatch/plan/prepare.ts";
@@ -66,7 +67,14 @@ export function openPlanner(given: CheckDeps, account: AccountConfig | null): Pl
     },
     async planSetImage(view, object, images) {
       const gitOwner: Owner = (input) => routeViaGit(depsFor(view), input);
-      const ports: Partial<Ports> = { clock, clusters: view.clusters, manifests, pastChanges: noPastChanges, gitOwner };
+      const ports: Partial<Ports> = {
+        clock,
+        clusters: view.clusters,
+        manifests,
+        pastChanges: noPastChanges,
+        gitOwner,
+        withAffected: affectedPort(view.clusters, () => true),
+      };
       const invoked = readInvocation(
         action,
         { target: exactName(object), images },

@@ -1,0 +1,49 @@
+// Repeats a question for each object that its writes affect. These questions can only restrict.
+
+import { type AffectedPlace, placeKey } from "../../core/policy/affected.ts";
+import type { Place, Policy, Question } from "../../core/policy/policy.ts";
+import { matchesAnyWildcard } from "../../core/text/glob.ts";
+
+export function affectedPlaces({ verbKind, places, affects }: Question): readonly AffectedPlace[] {
+  if (verbKind !== "change") return [];
+  const listed = affects === undefined ? [] : [...new Set(places.map(placeKey))].flatMap((key) => affects[key] ?? []);
+  return [...[...places, ...listed].flatMap(asInOwnNamespace), ...listed];
+}
+
+/** A Namespace is in no namespace. Rules on `namespaces` must hold for its deletion even if nobody has listed its contents. */
+function asInOwnNamespace(place: Place): readonly AffectedPlace[] {
+  const { kind, operation, name, system } = place;
+  if (kind !== "namespace" || operation !== "delete" || system !== undefined) return [];
+  return [{ ...place, operation, namespace: name, resource: "namespaces" }];
+}
+
+/** The command as if it had been typed for that one object, so that nothing else in the plan relaxes it. */
+export function askAbout(question: Question, place: AffectedPlace): Question {
+  const { steps: _steps, implied: _implied, affects: _affects, needsRule: _needsRule, ...shared } = question;
+  const { cluster, namespace, kind, resource, name } = place;
+  const { target, ...args }: Record<string, string> = question.args;
+  const start = `${cluster}:${namespace === null || kind === "namespace" ? "" : `${namespace}/`}`;
+  const path = `${start}${resource && `${resource}/`}${name}`;
+  if (args.cluster !== undefined && cluster !== "") args.cluster = cluster;
+  if (args.namespace !== undefined && namespace !== null) args.namespace = namespace;
+  if (target !== undefined && name !== "") args.target = path;
+  const targetStart = cluster && (namespace === null ? start : path);
+  return { ...shared, args, places: [place], ...(target !== undefined && name === "" && { targetStart }) };
+}
+
+export const affectedQuestions = (question: Question): readonly Question[] =>
+  affectedPlaces(question).map((place) => askAbout(question, place));
+
+/** Keeps the first of the places that no rule or freeze tells apart, since a namespace holds thousands that are alike. */
+export function distinctPlaces({ rules, freezes }: Policy, places: readonly AffectedPlace[]): readonly AffectedPlace[] {
+  const matches = [...rules, ...freezes].map(({ match }) => match);
+  const seesAll = matches.some((match) => match.args.target || /\b(?:places?|args)\b/.test(match.if?.expression ?? ""));
+  if (seesAll || freezes.some(({ narrow }) => narrow !== undefined)) return places;
+  const keys = [...new Set(matches.flatMap((match) => [...Object.keys(match.labels), ...(match.withoutLabels ?? [])]))];
+  const patterns = matches.map(({ names }) => names).filter((names) => names.length > 0);
+  const groups = Map.groupBy(places, ({ name, labels, ...rest }) => {
+    const fits = name && patterns.map((names) => matchesAnyWildcard(names, name));
+    return JSON.stringify([rest, fits, keys.map((key) => labels[key])]);
+  });
+  return [...groups.values()].flatMap((group) => group.slice(0, 1));
+}

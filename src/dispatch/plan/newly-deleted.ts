@@ -1,0 +1,29 @@
+// Voids an approval if the plan has come to delete more with it, such as a new claim in a namespace.
+
+import { digestOf } from "../../core/json/digest.ts";
+import { type AffectedPlace, placeKey } from "../../core/policy/affected.ts";
+import type { Plan } from "../../core/records/plan.ts";
+
+const deletedWith = ({ affects = {} }: Plan): readonly AffectedPlace[] =>
+  Object.values(affects).flatMap((places) => places.filter(({ operation }) => operation === "delete"));
+
+/** Empty if an older version made the approved plan, and so listed nothing. */
+export function newlyDeleted(approved: Plan, fresh: Plan): readonly AffectedPlace[] {
+  if (approved.affects === undefined) return [];
+  const known = new Set(deletedWith(approved).map(placeKey));
+  const wider = [{}, { name: "" }, { name: "", kind: "" }, { name: "", namespace: null }];
+  return deletedWith(fresh).filter(
+    (place) => !place.isTransient && !wider.some((open) => known.has(placeKey({ ...place, ...open }))),
+  );
+}
+
+/** The digest counts how often the list grew. The list itself would also void votes when an object goes away. */
+export function boundToDeleted(approved: Plan, fresh: Plan): Plan {
+  const timesGrown = (approved.timesGrown ?? 0) + Number(newlyDeleted(approved, fresh).length > 0);
+  return timesGrown === 0 ? fresh : { ...fresh, timesGrown, digest: digestOf({ plan: fresh.digest, timesGrown }) };
+}
+
+/** Freezes are checked on the stored plan before each write. An older version's plan also gets the lines for its card. */
+export function affectedUpdate(approved: Plan, { affects = {}, risks, highlights = [], notes }: Plan) {
+  return approved.affects === undefined ? { affects, risks, highlights, notes } : { affects };
+}

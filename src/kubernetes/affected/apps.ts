@@ -1,0 +1,73 @@
+// Finds what a write of an Argo CD or Flux app, or of a Flux source, affects.
+
+import { mapConcurrently } from "../../core/async/map-concurrently.ts";
+import type { JsonObject } from "../../core/json/json.ts";
+import { appKinds, appResources, type Deployed } from "../../core/kube/gitops-app.ts";
+import { resourceName } from "../../core/kube/kube.ts";
+import { deletesDeployed, outlivesApp } from "../gitops/cascade.ts";
+import { deployedThrough, whereDeployed } from "../gitops/deployed.ts";
+import { appsFedBy, fetchedKinds, sourceGroup } from "../gitops/flux-source.ts";
+import { inventory, kindWord } from "../gitops/inventory.ts";
+import { confirmDestinations } from "../live/destinations.ts";
+import { type Affected, type Found, maxConcurrentLists, type Reader } from "./reader.ts";
+
+export const deployingResources = [...appResources, `applicationsets.${appKinds.argo.group}`];
+export const sourceResources = Object.values(fetchedKinds).map((resource) => `${resource}.${sourceGroup}`);
+
+/** `app` has its status. `cause` is what happens to the app itself. */
+export async function deployedObjects(
+  reader: Reader,
+  app: JsonObject,
+  { cluster: home, effect: cause }: Pick<Affected, "cluster" | "effect">,
+): Promise<readonly Affected[]> {
+  const effect = cause === "delete" && !deletesDeployed(app) ? "touch" : cause;
+  const destinations = await confirmDestinations(reader.clusters, home, [app]);
+  const clusterOf = ({ isRemote, cluster = home }: Partial<Deployed>): string => (isRemote ? "" : cluster);
+  const [cluster, listed] = [clusterOf(whereDeployed(app, destinations)), inventory(app)];
+  const objects = await readListed(reader, cluster, listed);
+  // Another spec may bring any object into its namespaces, and some controllers keep no list.
+  const isOpen = effect === "redeploy" || listed.length === 0;
+  const scopes = isOpen ? deployedThrough({ apps: [app], unread: [], destinations }) : [];
+  const isKept = ({ live, kind }: Found): boolean => outlivesApp(app, live?.object ?? { kind: kind?.kind ?? "" });
+  return [
+    ...objects.map(
+      (found): Affected => ({ ...found, effect: effect === "delete" && isKept(found) ? "touch" : effect }),
+    ),
+    ...scopes
+      .filter(({ name }) => name === "")
+      .map((scope) => ({ cluster: clusterOf(scope), namespace: scope.namespace, kind: null, name: "", effect })),
+  ];
+}
+
+/** An app's list has no labels, and may name objects that are gone. */
+async function readListed(reader: Reader, cluster: string, listed: readonly Deployed[]): Promise<readonly Found[]> {
+  const kinds = await reader.kinds(cluster);
+  const groups = [...Map.groupBy(listed, ({ kind, namespace }) => `${kind} ${namespace}`).values()];
+  const found = await mapConcurrently(groups, maxConcurrentLists, async (group): Promise<readonly Found[]> => {
+    const kind = kinds?.find((served) => kindWord(served.kind, served.group) === group[0]?.kind);
+    const namespace = kind?.namespaced === false ? null : (group[0]?.namespace ?? null);
+    if (kind === undefined) return [{ cluster, namespace, kind: null, name: "" }];
+    const [all, names] = [await reader.list(cluster, kind, namespace), new Set(group.map(({ name }) => name))];
+    if (all[0]?.name === "") return [...names].map((name) => ({ cluster, namespace, kind, name, isHidden: true }));
+    return all.filter(({ name }) => names.has(name));
+  });
+  return found.flat();
+}
+
+/** An app in any namespace may use a source, also through a chart or another repository. */
+export async function appsOfSource(
+  reader: Reader,
+  source: JsonObject,
+  { cluster, effect: cause }: Pick<Affected, "cluster" | "effect">,
+): Promise<readonly Affected[]> {
+  const effect = cause === "delete" ? "touch" : cause;
+  const users = ["Kustomization", "HelmRelease", "HelmChart", "GitRepository"];
+  const kinds = (await reader.kinds(cluster))?.filter(
+    (kind) => users.includes(kind.kind) && [...appResources, ...sourceResources].includes(resourceName({ kind })),
+  );
+  if (kinds === undefined) return [{ cluster, namespace: null, kind: null, name: "", effect }];
+  const all = (await Promise.all(kinds.map((kind) => reader.list(cluster, kind, null)))).flat();
+  const objects = all.flatMap(({ live }) => (live === undefined ? [] : [live.object]));
+  const fed = new Set(appsFedBy([source], objects));
+  return all.filter(({ live }) => live === undefined || fed.has(live.object)).map((found) => ({ ...found, effect }));
+}

@@ -1,0 +1,85 @@
+// Lists the objects that a write may affect, each kind and namespace once.
+
+import { mapAt } from "../../core/json/json.ts";
+import { type Kind, type KubeObject, resourceName } from "../../core/kube/kube.ts";
+import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { readPages } from "../live/list.ts";
+import type { Live } from "../live/live.ts";
+
+/** What is known of an affected object. Without a name it is any object of its kind, and without a kind any at all. */
+export interface Found {
+  /** Empty if the bot can't tell which. */
+  readonly cluster: string;
+  readonly namespace: string | null;
+  readonly kind: Kind | null;
+  readonly name: string;
+  /** Absent if it could not be read. */
+  readonly live?: Live;
+  /** The cluster does not let the requester list it. */
+  readonly isHidden?: boolean;
+}
+
+export interface Affected extends Found {
+  /** `redeploy`: an app may give it any other content. */
+  readonly effect: "touch" | "redeploy" | "delete";
+}
+
+export interface Reader {
+  /** With the requester's own rights. */
+  readonly clusters: Clusters;
+  /** null if the cluster does not say. */
+  kinds(cluster: string): Promise<readonly Kind[] | null>;
+  /** A kind that can't be listed whole gives one entry without a name. */
+  list(cluster: string, kind: Kind, namespace: string | null): Promise<readonly Found[]>;
+}
+
+/** A kind with more than 20,000 objects in one list counts as one that can't be listed. */
+const paging = { limit: 500, maxPages: 40 };
+export const maxConcurrentLists = 8;
+
+/** The bot lists these for its caches. So rules on a workload hold exactly, also for somebody who can't see it. */
+const watchedResources = [
+  ...["deployments", "statefulsets", "daemonsets"].map((resource) => `${resource}.apps`),
+  ...["rollouts.argoproj.io", "pods", "configmaps"],
+];
+
+export function createReader(clusters: Clusters): Reader {
+  const cache = new Map<string, Promise<readonly Found[]>>();
+  const list: Reader["list"] = async (cluster, kind, namespace) => {
+    const own = await listWhole(clusters.get(cluster), kind, namespace);
+    const isForBot = own === null && watchedResources.includes(resourceName({ kind }));
+    const items = isForBot ? await listWhole(clusters.as({ kind: "bot" }).get(cluster), kind, namespace) : own;
+    return (
+      items?.map((live) => ({ ...live.ref, live, isHidden: isForBot })) ?? [{ cluster, namespace, kind, name: "" }]
+    );
+  };
+  return {
+    clusters,
+    async kinds(cluster) {
+      const kinds = (await clusters.get(cluster)?.kinds()) ?? null;
+      return isRefusal(kinds) ? null : kinds;
+    },
+    list(cluster, kind, namespace) {
+      const key = [cluster, resourceName({ kind }), namespace].join("/");
+      const found = cache.get(key) ?? list(cluster, kind, namespace);
+      cache.set(key, found);
+      return found;
+    },
+  };
+}
+
+async function listWhole(cluster: Cluster | null, kind: Kind, namespace: string | null) {
+  if (cluster === null) return null;
+  const isSecret = resourceName({ kind }) === "secrets";
+  // A denied read of Secrets would alarm the cluster's auditors.
+  if (isSecret && (await cluster.mayRead({ verb: "list", group: "", resource: "secrets", namespace })) !== true)
+    return null;
+  const listed = await readPages(cluster, { kind, namespace, ...paging, keep, ...(isSecret && { outline: "names" }) });
+  return isRefusal(listed) || listed.gaps.length > 0 ? null : listed.items;
+}
+
+function keep({ data: _data, binaryData: _binaryData, ...object }: KubeObject): KubeObject {
+  const { managedFields: _, ...metadata } = mapAt(object, "metadata");
+  return { ...object, metadata };
+}

@@ -1,0 +1,47 @@
+// Finds the workloads whose pods run as a ServiceAccount, or are selected by a NetworkPolicy.
+
+import { at, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
+import { type KubeObject, type Locator, labelsOf, resourceName } from "../../core/kube/kube.ts";
+import { podWorkloadKey } from "../pod-workload.ts";
+import { selectorMatches } from "../selectors/matches.ts";
+import type { Affected, Found, Reader } from "./reader.ts";
+
+export const workloadResources = [
+  ...["deployments", "statefulsets", "daemonsets"].map((resource) => `${resource}.apps`),
+  ...["rollouts.argoproj.io", "cronjobs.batch"],
+];
+
+/** It gets a pod or a pod's template. */
+type PodTest = (pod: JsonObject) => boolean;
+
+export const runsAs =
+  (account: string): PodTest =>
+  (pod) =>
+    (textAt(pod, "spec", "serviceAccountName") || textAt(pod, "spec", "serviceAccount") || "default") === account;
+
+export const isSelectedBy =
+  (policies: readonly KubeObject[]): PodTest =>
+  (pod) =>
+    policies.some((policy) => selectorMatches(mapAt(policy, "spec", "podSelector"), labelsOf(pod)));
+
+/** Running pods count beside templates: they may be of an older revision, and controllers add labels to them. */
+export async function workloadsWith(reader: Reader, beside: Locator, test: PodTest): Promise<readonly Affected[]> {
+  const { cluster, namespace } = beside;
+  const resources = [...workloadResources, "jobs.batch", "pods"];
+  const kinds = (await reader.kinds(cluster))?.filter((kind) => resources.includes(resourceName({ kind })));
+  if (kinds === undefined) return [{ cluster, namespace, kind: null, name: "", effect: "touch" }];
+  const all = (await Promise.all(kinds.map((kind) => reader.list(cluster, kind, namespace)))).flat();
+  const byKey = new Map(all.map((found) => [`${found.kind?.kind}/${found.name}`, found]));
+  const owner = (found: Found): Found => byKey.get(podWorkloadKey(found.live?.object ?? {})) ?? found;
+  const matching = all.filter(({ live }) => {
+    if (live === undefined) return true;
+    const referred = byKey.get(`Deployment/${textAt(live.object, "spec", "workloadRef", "name")}`)?.live;
+    return test(podOf((referred ?? live).object));
+  });
+  // A pod belongs to a Job, and that to a CronJob.
+  return [...new Set(matching.map(owner).map(owner))].map((found) => ({ ...found, effect: "touch" }));
+}
+
+function podOf(object: KubeObject): JsonObject {
+  return object.kind === "Pod" ? object : mapAt(at(object, "spec", "jobTemplate") ?? object, "spec", "template");
+}

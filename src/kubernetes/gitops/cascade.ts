@@ -1,0 +1,34 @@
+// Says what a GitOps controller deletes when its app is deleted.
+// Sources: Argo CD's `shouldBeDeleted`, and `finalizerShouldDeleteResources` of Flux's kustomize-controller.
+
+import { type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { isArgo } from "./app.ts";
+import { isAppSet } from "./inventory.ts";
+
+export function deletesDeployed(app: JsonObject): boolean {
+  // It owns its Applications. Each of them decides about its own objects.
+  if (isAppSet(app)) return true;
+  if (isArgo(app))
+    return listAt(app, "metadata", "finalizers").some((name) =>
+      String(name).startsWith("resources-finalizer.argocd.argoproj.io"),
+    );
+  const { suspend, prune, deletionPolicy = "MirrorPrune" } = mapAt(app, "spec");
+  if (suspend === true) return false;
+  return (
+    app.kind === "HelmRelease" || (deletionPolicy === "MirrorPrune" ? prune === true : deletionPolicy !== "Orphan")
+  );
+}
+
+/** Whether the object stays although its app deletes what it deploys. */
+export function outlivesApp(app: JsonObject, object: JsonObject): boolean {
+  const annotation = (key: string): string => textAt(object, "metadata", "annotations", key);
+  if (app.kind === "Kustomization")
+    return ["prune", "reconcile"]
+      .map((name) => `kustomize.toolkit.fluxcd.io/${name}`)
+      .some((key) => [annotation(key), textAt(object, "metadata", "labels", key)].includes("disabled"));
+  // Helm reads its annotation from the release's manifest, so the live object proves nothing.
+  if (!isArgo(app)) return false;
+  const options = annotation("argocd.argoproj.io/sync-options").split(/\s*,\s*/);
+  const isKept = options.includes("Delete=false") || annotation("helm.sh/resource-policy") === "keep";
+  return isKept || object.kind === "CustomResourceDefinition";
+}
