@@ -42,6 +42,22 @@ test("a configured response time takes the place of the default", async (t) => {
   await until(testEnv, () => testEnv.slack.directMessages(ben).length === 1);
   await jumpWhenIdle(testEnv, testEnv.clock, () => 10 * minuteMs);
   await waitForPost(testEnv, room, /Nobody leads after 10m\. Asking finn/);
+
+  await t.test("a new title is in the summary, the topic and the audit channel, unless it is private", async () => {
+    const { slack } = testEnv;
+    await sendCommand(testEnv, ana, "incident rename inc-1 to cards are declined");
+    await waitForPost(testEnv, room, /P2 cards are declined.*Lead:/);
+    await waitForPost(testEnv, "#countersign-audit", /from “checkout is down” to “cards are declined”/);
+    await until(testEnv, () => slack.channel(room).topic.includes("cards are declined"));
+    const hidden = await declareIncident(testEnv, "create a laptop is missing --private");
+    assert.match(await sendCommand(testEnv, dev, "incident rename inc-2 nothing"), /inc-2 is private/);
+    await slack.as(ana).command(hidden.room, "/ops", "incident rename");
+    await slack.waitForModal(ana);
+    await slack.as(ana).submit({ what: "a laptop was stolen" });
+    await waitForPost(testEnv, hidden.room, /from “a laptop is missing” to “a laptop was stolen”/);
+    await waitForPost(testEnv, "#countersign-audit", /incident.changed · private incident inc-2/);
+    assert.doesNotMatch(JSON.stringify(["#general", "#countersign-audit"].map(slack.messages)), /laptop/);
+  });
 });
 
 test("other ways in, and bad days", async (t) => {
@@ -54,7 +70,7 @@ test("other ways in, and bad days", async (t) => {
   };
 
   await t.test("a slip of the finger declares nothing", async () => {
-    for (const words of ["resovle", "close inc-3", "status", "inc-3", `lead <@${ben}>`])
+    for (const words of ["resovle", "close inc-3", "status", "list all open", "who leads?", "inc-3", `lead <@${ben}>`])
       assert.match(
         await sendCommand(testEnv, ana, `incident ${words}`),
         /no command|Did you mean|\/ops incident/,

@@ -2,10 +2,8 @@
 
 import { bold } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
-import { incidentIdPattern } from "../../core/records/incident.ts";
 import { severities } from "../../core/records/incident-status.ts";
-import { isRefusal, refuse } from "../../core/refusal.ts";
-import { nearest } from "../../core/text/nearest.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
@@ -19,6 +17,7 @@ import {
 } from "../../features/incidents/model/message-parts.ts";
 import { maxIncidentTitleLength } from "../../features/incidents/model/open.ts";
 import { proseField, proseParam, readSeverity, textField } from "./params.ts";
+import { classifyTitle, withoutDeclaringWord } from "./title.ts";
 
 const params = {
   title: proseParam("what is wrong; a workload that it names becomes the incident's service", maxIncidentTitleLength),
@@ -37,7 +36,7 @@ export const declare = defineOwn({
   params,
   needs: ["incidents", "catalogue"],
   form: async (_, args, { message: source }) => {
-    if (args.title !== "") return null;
+    if (withoutDeclaringWord(args.title) !== "") return null;
     const initial = oneLine(
       source?.text
         .trim()
@@ -74,20 +73,11 @@ export const declare = defineOwn({
     };
   },
   run: async ({ incidents, catalogue }, args, commandContext) => {
-    const title = args.title || args.what;
+    const title = withoutDeclaringWord(args.title) || args.what;
     const forceCommand = `incident "${title.replaceAll(/["`]/g, "'")}"${formatFlags({ ...args, new: true })}`;
-    if (
-      !args.new &&
-      looksLikeCommand(
-        args.title,
-        catalogue.verbs.map(({ name }) => name),
-      )
-    )
-      return refuse(
-        "no-such-verb",
-        `There is no command “incident ${title}”.`,
-        `${/^list\b/i.test(title) ? "List of incidents: `/ops incidents`" : "List of commands: `/ops help`"}. If it is a title: \`/ops ${forceCommand}\``,
-      );
+    const verbs = catalogue.verbs.map(({ name }) => name);
+    const kind = args.new || args.title === "" ? "title" : classifyTitle(title, verbs);
+    if (kind !== "title") return askFirst(kind, { typed: args.title, forceCommand });
     const declaration = await incidents.declare(
       { title, on: args.on, severity: args.severity, isPrivate: args.private, isNew: args.new },
       commandContext,
@@ -125,45 +115,20 @@ function formatFlags({ on, severity, private: isPrivate, new: isNew }: ArgsOf<ty
     .join("");
 }
 
-/** Detects guessed or mistyped commands: `incident close` and `incident resovle inc-3` must not page anybody. */
-function looksLikeCommand(title: string, verbs: readonly string[]): boolean {
-  const [first = "", ...others] = title.toLowerCase().split(" ");
-  const subcommands = verbs
-    .filter((name) => name.startsWith("incident "))
-    .map((name) => name.slice("incident ".length));
-  const commonGuesses = [
-    "help",
-    "--help",
-    "list",
-    "status",
-    "close",
-    "end",
-    "open",
-    "create",
-    "new",
-    "declare",
-    "start",
-    "ack",
-    "lead",
-    "summary",
-    "history",
-    "info",
-    "details",
-    "postmortem",
+/** After `no-such-verb`, the line is read again as a phrase. A possible title is not, so its button is always shown. */
+function askFirst(
+  kind: "command" | "doubtful",
+  { typed, forceCommand }: Record<"typed" | "forceCommand", string>,
+): Refusal {
+  const hint = "One incident, with its lead: `/ops incident show`. List of commands: `/ops help`";
+  const choices = [
+    { label: "List incidents", command: "incidents" },
+    { label: "Declare it", command: escapedText(forceCommand) },
   ];
-  if (first === "" || others.length > 1) return false;
-  if (
-    incidentIdPattern.test(first) ||
-    others.some(
-      (word) =>
-        incidentIdPattern.test(word) ||
-        (/^(@|p\d$)/.test(word) && nearest(first, [...subcommands, ...commonGuesses], 1).length > 0),
-    )
-  )
-    return true;
-  return (
-    others.length === 0 &&
-    (commonGuesses.includes(first) ||
-      subcommands.some((word) => Math.abs(word.length - first.length) < 2 && nearest(first, [word], 1).length > 0))
-  );
+  // As a phrase, “incident list open” would mean to open one.
+  const refusal =
+    kind === "command" && !/\b(?:open|new)/i.test(typed)
+      ? refuse("no-such-verb", `There is no command “incident ${typed}”, and nothing was declared.`, hint, choices)
+      : refuse("not-confirmed", `Nothing was declared yet. Is “${typed}” a new incident?`, hint, choices);
+  return { ...refusal, isOffer: true };
 }

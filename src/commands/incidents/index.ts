@@ -7,6 +7,7 @@ import { listFollowUps } from "./followups.ts";
 import { listIncidents } from "./list.ts";
 import { markMessage, note } from "./note.ts";
 import { makePrivate } from "./private.ts";
+import { renameIncident } from "./rename.ts";
 import { redraftReport, reportVersions, saveReport, showReport } from "./report.ts";
 import { giveRole, joinIncident } from "./role.ts";
 import { setService } from "./service.ts";
@@ -26,6 +27,7 @@ export const incidentVerbs = {
     giveRole,
     setSeverity,
     setService,
+    renameIncident,
     makePrivate,
     updateIncident,
     note,

@@ -71,6 +71,7 @@ export const incidentPhrases: PhraseTable = {
     ],
   },
   "incident service": { on: "workload rollout", statements: [`${incident} about|service WORKLOAD`] },
+  "incident rename": { samples: [`rename|retitle ${incident}`, `change|edit ${incident} title`] },
   "incident private": { samples: [`make|move|turn ${incident}|this private|confidential`], context: "channel" },
   "incident update": {
     samples: [

@@ -24,6 +24,7 @@ export function applyAct(incident: Incident, act: IncidentAct, context: Incident
       "For real trouble, type `/ops incident`",
     );
   if (act.kind === "reopen") return reopenStep(incident, act.text, context);
+  if (act.kind === "rename") return renameStep(incident, act.title, context);
   if (!isOngoing(incident)) return refuseEndedIncident(incident);
   const { by, now } = context;
   switch (act.kind) {
@@ -81,6 +82,14 @@ export function applyAct(incident: Incident, act: IncidentAct, context: Incident
       return { incident: withPeople({ ...incident, room }, [by.userId]) };
     }
   }
+}
+
+/** A resolved incident can be renamed for its report, until its channel is archived. */
+function renameStep(incident: Incident, title: string, { by }: IncidentActionContext): IncidentStep | Refusal {
+  if (incident.state === "merged" || incident.room.isArchived) return refuseEndedIncident(incident);
+  if (title === incident.title) return refuse("already-so", `${incident.id} already has this title.`, "");
+  const text = `${by.name} renamed it from “${incident.title}” to “${title}”.`;
+  return { incident: { ...incident, title }, happened: [{ kind: "setting", text }], says: [notice("info", [text])] };
 }
 
 /** Restarts the escalation at its first schedule if the escalation path changed. */

@@ -21,6 +21,7 @@ export type IncidentAct =
   | { readonly kind: "role"; readonly role: IncidentRole; readonly to: PersonRef }
   | { readonly kind: "severity"; readonly severity: Severity }
   | { readonly kind: "service"; readonly service: Service }
+  | { readonly kind: "rename"; readonly title: string }
   | { readonly kind: "mitigate" | "resolve" | "reopen"; readonly text: string }
   | { readonly kind: "checklist"; readonly name: string }
   | { readonly kind: "tick"; readonly item: number }

@@ -1,0 +1,40 @@
+// `incident rename`: gives an incident another title. Its channel keeps its name.
+
+import { isRefusal, refuse } from "../../core/refusal.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { maxIncidentTitleLength } from "../../features/incidents/model/open.ts";
+import { announcedReply, incidentParam, proseField, proseParam, textField } from "./params.ts";
+
+export const renameIncident = defineOwn({
+  name: "incident rename",
+  stops: false,
+  summary: "Change an incident's title",
+  examples: ["incident rename card payments time out", "incident rename inc-12 card payments time out"],
+  params: {
+    title: proseParam("default: a form with the present title", maxIncidentTitleLength),
+    incident: incidentParam,
+    what: proseField("the title", maxIncidentTitleLength),
+  },
+  needs: ["incidents"],
+  form: async ({ incidents }, args, commandContext) => {
+    if (args.title !== "") return null;
+    const incident = await incidents.find(args.incident, commandContext);
+    if (isRefusal(incident)) return incident;
+    return {
+      title: "Rename the incident",
+      submit: "Rename",
+      intro: `The channel of ${incident.id} keeps its name.`,
+      text: `incident rename ${incident.id}`,
+      fields: [textField("what", "Title", incident.title)],
+    };
+  },
+  run: async ({ incidents }, args, commandContext) => {
+    const title = args.title.replace(/^to (?:"(.*)"$)?/, "$1") || args.what;
+    if (title.trim() === "")
+      return refuse("bad-argument", "The title is empty.", "Example: `/ops incident rename card payments time out`");
+    return announcedReply(
+      await incidents.act(args.incident, { kind: "rename", title }, commandContext),
+      ({ id }) => `${id} is renamed: ${title}`,
+    );
+  },
+});
