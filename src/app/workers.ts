@@ -4,6 +4,7 @@ import type { Jobs } from "../core/ports/jobs.ts";
 import { deliveryMessage } from "../dispatch/output/deliver.ts";
 import { isOutdatedAsk } from "../dispatch/request/outdated-asks.ts";
 import { withRestoreHold } from "../dispatch/restore/jobs.ts";
+import { holdListener } from "../dispatch/undelivered/held.ts";
 import type { Pace } from "../integrations/slack/outbox/pace.ts";
 import { startOutbox } from "../integrations/slack/outbox/run.ts";
 import type { OutboxStore } from "../integrations/slack/outbox/sender.ts";
@@ -35,6 +36,7 @@ export function startWorkers(
   const outboxStore: OutboxStore = {
     ...store.outbox,
     ...dispatch.outbox,
+    ...holdListener(dispatch.handling.deps),
     isOutdated: (row) => isOutdatedAsk(store, row, clock.now()),
     messageFor: (row) => deliveryMessage(dispatch.handling.deps, row),
     // A process that is alone with the store need not record its claims.

@@ -55,7 +55,7 @@ export const refusalCodes = {
   "cannot-render": "The bot can't render an app of Argo CD or Flux as its controller would.",
   // Identity
   "not-a-member": "Guests, bots, deactivated and foreign accounts can't request or approve.",
-  "shared-channel": "The bot does nothing in channels that are shared with other organisations.",
+  "shared-channel": "In a channel shared with other organisations, the bot refuses commands and holds messages.",
   "missing-scope": "The Slack app lacks a scope. Update its manifest and reinstall it.",
   "slack-rejects": "Slack rejected a call for an incident's channel, for example because of a workspace setting.",
   "identity-unknown": "It could not be found out who is asking.",

@@ -20,6 +20,7 @@ import { answerAs, noteRead } from "./handle-read.ts";
 import type { CommandDeps, FailedCommand, ResolvedCommand, TypedLine } from "./handling.ts";
 import { firstResult } from "./hooks.ts";
 import { mayGuess, offerIfGuess, withCommandShown, withoutGuessedChange } from "./inexact-text.ts";
+import { offerIfLate } from "./late-command.ts";
 import { findDefaultScope, withThreadRequest } from "./parse/default-scope.ts";
 import { findPairsVerb } from "./parse/escape-values.ts";
 import { manifestForm } from "./parse/forms.ts";
@@ -192,7 +193,7 @@ async function replyToPerson(commandDeps: CommandDeps, input: CommandInput, { pa
       refused(invoked)
     );
   if (input.isFiltered && parsed.action.kind !== "read") return refusal(refusePipe(parsed.action));
-  const offer = offerIfGuess(input, parsed);
+  const offer = offerIfGuess(input, parsed) ?? (await offerIfLate(deps, input, parsed));
   if (offer !== null) return offer;
   const command = {
     input,

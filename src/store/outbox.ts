@@ -116,6 +116,7 @@ export function createOutboxStore(database: Database, writer: Writes, options: O
         .select(({ fn }) => [fn.countAll<number>().as("count"), fn.min("created_at").as("oldest")])
         .where("dropped", "is", null)
         .where("created_at", "<=", now())
+        .where(sql<boolean>`NOT EXISTS (SELECT 1 FROM seen WHERE seen.key = 'held:' || outbox.channel || ':')`)
         .executeTakeFirstOrThrow();
       return { count: Number(row.count), oldestCreatedAt: row.oldest };
     },

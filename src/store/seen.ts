@@ -14,3 +14,9 @@ export async function markSeen(
   transaction.later({ sql: "DELETE FROM seen WHERE until <= ?", params: [input.now], writes: "seen" });
   return changes === 1;
 }
+
+/** Removes the unexpired marks whose keys begin with `prefix`. Returns whether there was one. */
+export async function forgetSeen(transaction: Transaction, prefix: string, now: number): Promise<boolean> {
+  const sql = "DELETE FROM seen WHERE substr(key, 1, CAST(? AS INTEGER)) = ? AND until > ?";
+  return (await transaction.ask({ sql, params: [prefix.length, prefix, now] })).changes > 0;
+}

@@ -41,7 +41,7 @@ import { insertRequest, readRequestIn, replaceRequest, requestReader, requestSea
 import { insertReview, replaceReview, reviewReads } from "./reviews.ts";
 import { rowOperations, rowReads } from "./rows.ts";
 import { runOperations, runReads, scheduleOperations, scheduleReads } from "./runs.ts";
-import { markSeen } from "./seen.ts";
+import { forgetSeen, markSeen } from "./seen.ts";
 import { readSettingIn, settingReader, writeSetting } from "./settings.ts";
 import { eraseExpiredSecrets, insertSignIn, removeSignIns, replaceSignIn, signInReads } from "./sign-ins.ts";
 
@@ -202,7 +202,10 @@ function createTx(transaction: Transaction, { clock, seal }: StoreOptions, conte
       drop: async (request, kinds) => dropJobs(transaction, request, kinds),
       release: async () => releaseJobs(transaction),
     },
-    seen: { mark: (key, until) => markSeen(transaction, { key, until, now: clock.now() }) },
+    seen: {
+      mark: (key, until) => markSeen(transaction, { key, until, now: clock.now() }),
+      forget: (prefix) => forgetSeen(transaction, prefix, clock.now()),
+    },
     settings: {
       get: (name) => readSettingIn(transaction, name),
       set: async (name, value) => writeSetting(transaction, name, value),

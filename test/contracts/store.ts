@@ -8,6 +8,7 @@ import type { PrunedRequest } from "../../src/core/ports/pruning.ts";
 import type { ReviewFilter, SentDigest, Store, Tx } from "../../src/core/ports/store.ts";
 import type { Review } from "../../src/core/records/break-glass.ts";
 import type { Delegation } from "../../src/core/records/delegation.ts";
+import { postTo } from "../../src/core/records/outbox.ts";
 import type { SavedOutput } from "../../src/core/records/output.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import type { Run, Schedule, StepResult } from "../../src/core/records/run.ts";
@@ -731,6 +732,23 @@ export function storeContract(name: string, open: OpenForTest): void {
     assert.equal(await store.transact((tx) => tx.seen.mark("event", now + 100)), false);
     clock.set(now + 10);
     assert.equal(await mark(), true);
+  });
+
+  rule("marks are forgotten by the start of their keys, unless they have run out", async (store, clock) => {
+    const forget = (prefix: string) => store.transact((tx) => tx.seen.forget(prefix));
+    for (const key of ["a:", "a:1", "ab:", "c:"]) await store.transact((tx) => tx.seen.mark(key, now + 10));
+    assert.deepEqual([await forget("a:"), await forget("a:1"), await forget("ab:")], [true, false, true]);
+    clock.set(now + 10);
+    assert.equal(await forget("c:"), false);
+  });
+
+  rule("the messages of a held channel are no backlog", async (store) => {
+    await store.transact(async (tx) => {
+      for (const channel of ["C1", "C2"])
+        await tx.outbox.put(postTo(channel, channel, { summary: "a", parts: [], attachments: [] }));
+      await tx.seen.mark("held:C1:", Number.MAX_SAFE_INTEGER);
+    });
+    assert.equal((await store.outbox.backlog()).count, 1);
   });
 
   rule("of many who mark one key at once, one is first", async (store) => {

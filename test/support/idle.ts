@@ -13,8 +13,9 @@ export interface RunningBot {
 const withinMs = 60_000;
 const maxLooks = 1_000;
 
-/** A channel keeps its order, so what stands behind a message that has failed or is postponed is not due either. */
+/** A channel keeps its order, so what stands behind a message that has failed or is postponed is not due either. Nor is what is held. */
 const dueMessages = `SELECT channel FROM outbox WHERE dropped IS NULL AND json_extract(body, '$.lane') IS NOT 'audit'
+  AND NOT EXISTS (SELECT 1 FROM seen WHERE seen.key LIKE 'held:' || channel || ':%')
   GROUP BY channel HAVING max(attempts) = 0 AND max(due_at) <= ?`;
 
 /** `running` gives null while there is no bot. Throws after a minute, and names what is left. */

@@ -39,6 +39,7 @@ type ButtonAction =
   | "open-form"
   | "undo"
   | "ask-anyway"
+  | "run-late"
   | "next-page";
 
 export interface Step {

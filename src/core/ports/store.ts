@@ -114,6 +114,8 @@ export interface Tx extends TableWrites {
   readonly seen: {
     /** True the first time; false for a key already marked and not yet past `until`. */
     mark(key: string, until: number): Promise<boolean>;
+    /** Removes the marks whose keys begin so. Returns whether there was one. */
+    forget(prefix: string): Promise<boolean>;
   };
   readonly checks: { put(memory: CheckMemory): Promise<void> };
   readonly quality: { get(id: string): Promise<QualityHistory | null>; put(history: QualityHistory): Promise<void> };
@@ -356,7 +358,7 @@ export interface OutboxReads {
   ): Promise<void>;
   /** Gives up on a row, with the reason kept. */
   markDropped(id: number, reason: string): Promise<void>;
-  /** Counts the waiting messages. The age of a row that only resends a posted message counts from its due time. */
+  /** Counts the waiting messages, but not those of a held channel. The age of a row that only resends a posted message counts from its due time. */
   backlog(): Promise<{ readonly count: number; readonly oldestCreatedAt: number | null }>;
 }
 

@@ -18,6 +18,16 @@ export interface Origin {
    * `view:ID:HASH:TRIGGER`, … A second delivery with the same key does nothing and returns `{ kind: "nothing" }`.
    */
   readonly deliveryKey: string;
+  /** Set for a message that Slack delivered late. It has the `token` of its offer once its author confirms it. */
+  readonly late?: LateMessage | { readonly token: string };
+}
+
+interface LateMessage {
+  /** When it was sent, or last edited. */
+  readonly sentAt: number;
+  readonly ageMs: number;
+  /** What the surface needs to read it again. */
+  readonly messageId: string;
 }
 
 export interface CommandInput {

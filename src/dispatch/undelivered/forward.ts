@@ -20,7 +20,7 @@ export interface DroppedMessage {
   readonly incident: Incident | null;
 }
 
-const isDirect = (channelId: string): boolean => /^[UWD]/.test(channelId);
+export const isDirect = (channelId: string): boolean => /^[UWD]/.test(channelId);
 
 /** Copies keep the row's request, so the outbox's guard hides a private one from outsiders. Throws `TryLater`. */
 export async function forward(deps: Deps, tx: Tx, dropped: DroppedMessage): Promise<void> {
@@ -64,8 +64,11 @@ function findRecipients({ row, incident }: DroppedMessage, request: Request | nu
     // An account has no direct messages.
     return all.filter(isDirect);
   }
-  if (incident === null) return [];
-  const { roles, people } = incident;
+  return incident === null ? [] : leadOf(incident);
+}
+
+/** The lead, or else the incident's first member. Empty if it has no members. */
+export function leadOf({ roles, people }: Incident): readonly string[] {
   return [roles.lead?.userId ?? "", ...people].filter((userId) => people.includes(userId)).slice(0, 1);
 }
 

@@ -4,6 +4,7 @@ import { code, personName, type Span } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import { TryLater } from "../../core/ports/incident-channels.ts";
 import { StoreUnavailable, type Tx } from "../../core/ports/store.ts";
+import type { Incident } from "../../core/records/incident.ts";
 import {
   filesAsTextKey,
   type OutboxListener,
@@ -45,12 +46,15 @@ export function outboxListener(deps: Deps): OutboxListener {
   };
 }
 
+/** An incident without a channel of its own posts in another one. */
+export const incidentOfRow = (row: OutboxRow, ofChannel: Incident | null): string | undefined =>
+  ofChannel?.id ?? /^inc-\d+(?=:)/.exec(row.key)?.[0];
+
 async function reroute(deps: Deps, row: OutboxRow, reason: string): Promise<void> {
   const { incidents } = deps.store;
   const channelIncident = await incidents.inChannel(row.to.channelId);
   for (const feature of deps.features) await feature.onUndelivered?.(deps, row.to.channelId, reason);
-  // An incident without a channel of its own posts in another one.
-  const incident = channelIncident?.id ?? /^inc-\d+(?=:)/.exec(row.key)?.[0];
+  const incident = incidentOfRow(row, channelIncident);
   await deps.store.transact(async (tx) =>
     forward(deps, tx, { row, reason, incident: incident === undefined ? null : await tx.incidents.get(incident) }),
   );
@@ -103,7 +107,7 @@ async function notifyAdmins(deps: Deps, row: OutboxRow, reason: string): Promise
 }
 
 /** The first channel gets the notices about all others. A notice about one of these goes to the next. */
-async function adminChannels({ config, channels, channelId }: Deps): Promise<readonly string[]> {
+export async function adminChannels({ config, channels, channelId }: Deps): Promise<readonly string[]> {
   const { notifyChannel } = config.operations;
   const id = notifyChannel === null ? null : await channelId(notifyChannel).catch(() => null);
   return [...new Set([...(id === null || isRefusal(id) ? [] : [id]), channels.audit, channels.approvals])];

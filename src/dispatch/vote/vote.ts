@@ -84,7 +84,8 @@ interface OpenVoteInput {
 
 async function checkMayOpenVote(deps: Deps, input: OpenVoteInput): Promise<Refusal | null> {
   const { voter, request, choice, version, card } = input;
-  if (request.state === "planned" || (await isBeingPosted(deps, request, { voter, card }))) return notPosted(request);
+  if (request.state === "planned" || (await isBeingPosted(deps, request, { voter, card })))
+    return notPosted(deps, request);
   if (request.state !== "pending" && request.state !== "approved") {
     return refuse(
       "request-over",
@@ -112,15 +113,23 @@ async function checkMayOpenVote(deps: Deps, input: OpenVoteInput): Promise<Refus
 async function checkAwayFromCard(deps: Deps, { voter, request, token, card }: OpenVoteInput): Promise<Refusal | null> {
   if (!(await isOwnButton(deps, request, { userId: voter.account.userId, token, card })))
     return forgedRefusal(request.id);
-  if (request.card.ts === null) return notPosted(request);
+  if (request.card.ts === null) return notPosted(deps, request);
   if (request.incident === undefined) return null;
   // The button may be older than the incident's privacy, or than the person's removal from it.
   const [hidden] = await new Visibility(deps, { person: voter, channelId: "" }).hidden([request.id]);
   return hidden === undefined ? null : privateRefusal(belongsTo(...hidden));
 }
 
-const notPosted = ({ id }: Request): Refusal =>
-  refuse("request-not-posted", `The card of ${id} is still being posted.`, "Try again in a moment.");
+async function notPosted({ people }: Deps, { id, card }: Request): Promise<Refusal> {
+  const channel = await people.channel(card.channelId);
+  return isRefusal(channel) && channel.code === "shared-channel"
+    ? refuse(
+        "request-not-posted",
+        `The card of ${id} is held: ${channel.message}`,
+        "Ask a Slack admin to end the sharing.",
+      )
+    : refuse("request-not-posted", `The card of ${id} is still being posted.`, "Try again in a moment.");
+}
 
 /** A copy or a moved card shows its buttons a moment before the store has recorded it. */
 async function isBeingPosted(

@@ -67,9 +67,7 @@ export async function runReadStep(context: StepContext, command: Command): Promi
   const stepOf = context.procedure.repeat === null ? "runbook" : "schedule";
   const channelId = (await findPrivateIncident(handling.deps.store, context.approved))?.room.channelId ?? run.channelId;
   const commandContext = { person, requestedAt: now, channelId, stepOf, isShared: true } as const;
-  // The channel may have been shared with another company since the approval.
-  const channel = await handling.deps.people.channel(channelId);
-  const found = isRefusal(channel) ? channel : await invokeStep(handling, command, commandContext);
+  const found = await invokeStep(handling, command, commandContext);
   const answer = isRefusal(found) ? found : await readAs(handling, { ...found, person, commandContext });
   if (isRefusal(answer)) return handleStepRefusal(context, answer);
   // Anyone who may list runs sees the results, but only this channel sees the answer.

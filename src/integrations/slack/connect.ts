@@ -7,6 +7,7 @@ import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import type { Surface } from "../../core/ports/surface.ts";
 import { hourMs } from "../../core/time/duration.ts";
+import { systemClock } from "../../core/time/system-clock.ts";
 import { makeBackgroundTasks } from "./background-tasks.ts";
 import { respondWithFallback, withBlockFallback } from "./block-fallback.ts";
 import { type BlockStyle, BlockSupport } from "./block-support.ts";
@@ -23,6 +24,7 @@ import type { SlackContext } from "./receive/context.ts";
 import { handle } from "./receive/handle.ts";
 import { makeSeen } from "./seen.ts";
 import { selectSupport } from "./select-support.ts";
+import { makeSharingGuard, type SharingGuard } from "./sharing-guard.ts";
 import { type SocketSettings, socketReceiver } from "./socket-receiver.ts";
 import { tokenRefused, watchToken } from "./token-watch.ts";
 import { retryUntilAnswered, type WaitListener } from "./until-answered.ts";
@@ -52,6 +54,7 @@ export interface SlackSession {
   readonly mode: Connection["mode"];
   readonly settings: SlackSettings;
   readonly clients: Clients;
+  readonly sharing: SharingGuard;
   /** Why Slack rejects the bot's token, as text for people; null while it accepts it. */
   readonly tokenRefusal: () => Promise<string | null>;
   readonly home: SlackWorkspace;
@@ -101,14 +104,17 @@ export async function openSlackSession(
   const { clock, log } = ports;
   const token = watchToken({ clock, log });
   const blockSupport = new BlockSupport(clock, settings.blocks ?? "auto");
-  const clients = makeClients({ ...settings, log, token: token.heard }, (api) =>
+  const { urgent, outbox, lookup } = makeClients({ ...settings, log, token: token.heard }, (api) =>
     withBlockFallback(api, { support: blockSupport, clock, log }),
   );
-  const home = await retryUntilAnswered(ports, () => fetchWorkspace(clients.lookup));
+  const home = await retryUntilAnswered(ports, () => fetchWorkspace(lookup));
+  const sharing = makeSharingGuard(lookup, home, clock);
+  const clients = { urgent: sharing.wrap(urgent), outbox: sharing.wrap(outbox), lookup: sharing.wrap(lookup) };
   return {
     settings,
     mode: (settings.appToken ?? "") === "" ? "http" : "socket",
     clients,
+    sharing,
     tokenRefusal: async () => {
       const code = await token.refusedWith(clients.lookup);
       return code === null ? null : Object.values(tokenRefused(code)).join(" ");
@@ -212,6 +218,8 @@ function makeSlackContext(slackSession: SlackSession, surface: Surface): Omit<Sl
     log,
     ownPosts,
     naming: slackSession.naming,
+    sharing: slackSession.sharing,
+    machineClock: systemClock,
     blockSupport,
     selects: selectSupport(slackSession.mode, clock),
     peopleFirst,

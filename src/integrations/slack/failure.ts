@@ -44,7 +44,25 @@ export class SlowListing extends Error {
   }
 }
 
+/** The bot's own code for a channel that another organisation can read. */
+export const sharedCode = "shared_channel";
+
+/** A write that was not sent, because its channel is shared or Slack did not say. */
+export class ChannelHeld extends Error {
+  override readonly name = "ChannelHeld";
+  readonly failure: Failure;
+  constructor(failure: Failure) {
+    super(`nothing is written to the channel: ${failureText(failure)}`);
+    this.failure = failure;
+  }
+}
+
+/** Whether Slack would refuse the write too, so that holding it is of no use. */
+export const isGone = (failure: Failure): boolean =>
+  failure.kind === "refused" && (failure.code === "channel_not_found" || failure.code === "is_archived");
+
 export function toFailure(error: unknown): Failure {
+  if (error instanceof ChannelHeld) return error.failure;
   if (error instanceof SlowListing) return { kind: "unknown", message: error.message };
   if (error instanceof UploadRejected) {
     if (error.status === 429) return { kind: "rate-limited", afterMs: Math.max(1, error.retryAfter ?? 5) * 1000 };

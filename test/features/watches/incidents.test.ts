@@ -110,7 +110,7 @@ test("an incident gets no update once it may not see it, or its channel is share
     await channel.see([saying("first")]);
     close(channel);
     await channel.see([saying("second")]);
-    assert.match(channel.texts("INC")[0], shared.length === 0 ? /Continues in the channel/ : /first/);
+    assert.match(channel.texts("INC")[0], /Continues in the channel/);
     assert.match(channel.texts()[0], /second/);
   }
 });

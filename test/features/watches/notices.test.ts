@@ -206,16 +206,3 @@ test("a superseded release stays while its digest has an open row, however many 
   assert.deepEqual(noticesToRemove(all, later), [all[0]]);
   assert.deepEqual(noticesToRemove([...all, { ...all[0], state: "open", endedAt: null }], later), []);
 });
-
-test("the end of a watch edits nothing in a channel that is shared outside", async (t) => {
-  const shared = [];
-  const channel = await startChannel(t, { shared, limit: 1 });
-  await channel.see([open("checkout"), open("search")]);
-  shared.push("C1");
-  await channel.watch([watchOf("C2")]);
-  assert.equal(channel.sends(), 2);
-  assert.deepEqual(
-    (await channel.store.watchNotices.all()).map(({ state }) => state),
-    ["unwatched", "unwatched"],
-  );
-});

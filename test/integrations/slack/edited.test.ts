@@ -22,7 +22,7 @@ test("an edit by the writer is a command of its own delivery, which remembers th
   assert.equal(incoming.origin.deliveryKey, `message:T1:C1:${ts}:edited:${later(60)}`);
   assert.deepEqual(parseDeliveryKey(incoming.origin.deliveryKey), {
     deliveryKey: `message:T1:C1:${ts}`,
-    isEdited: true,
+    editedTs: later(60),
   });
   const mention = { ...before, text: "<@UBOT> status", edited: { user: "U1", ts: later(60) }, type: "app_mention" };
   const twice = decode({ type: "event_callback", team_id: "T1", event: { ...mention, channel: "C1" } }, home);

@@ -12,8 +12,6 @@ import type { NoticeDraft } from "./next.ts";
 export interface Audience {
   /** Returns `unknown` for an incident that began or changed after the check. */
   accessFor(incident: Incident, draft: NoticeDraft): Access;
-  /** The channels that other organisations may read. */
-  readonly shared: ReadonlySet<string>;
 }
 
 export interface Question {
@@ -40,13 +38,10 @@ export async function checkAudience(
   questions: readonly Question[],
   checkAccess: (incident: Incident, scopes: readonly WatchScope[]) => Promise<Access>,
 ): Promise<Audience> {
-  const channelIds = questions.flatMap(({ draft: { place, state, channelId }, incidents }) => [
-    ...incidents.map((incident) => channelOf(incident) ?? ""),
-    // For a continuing watch, its own channel is checked together with its rights.
-    place?.kind === "incident" ? place.channelId : state === "unwatched" ? channelId : "",
-  ]);
+  // A notice stays in its own channel rather than move to one where it would be held.
+  const channelIds = questions.flatMap(({ incidents }) => incidents.flatMap((incident) => channelOf(incident) ?? []));
   const refusedChannels = new Map<string, Access>();
-  for (const id of new Set(channelIds.filter((channelId) => channelId !== ""))) {
+  for (const id of new Set(channelIds)) {
     const channel = await people.channel(id);
     if (isRefusal(channel)) refusedChannels.set(id, channel.code === "shared-channel" ? "wrong-channel" : "unknown");
   }
@@ -60,7 +55,6 @@ export async function checkAudience(
     }
   return {
     accessFor: (incident, draft) => answers.get(incidentKey(incident, draft)) ?? "unknown",
-    shared: new Set([...refusedChannels].flatMap(([id, access]) => (access === "wrong-channel" ? id : []))),
   };
 }
 

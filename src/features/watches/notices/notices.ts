@@ -230,12 +230,7 @@ export class Notices {
         const notice = placeNotice(draft, before, { ...placing, posted, others: [...notices.values()] });
         notices.set(id, notice);
         for (const { place } of before?.state === "open" ? [before, notice] : [notice])
-          if (place.kind === "incident" && !audience.shared.has(place.channelId))
-            inIncidents.set(place.key, place.channelId);
-        if (audience.shared.has(channelId)) {
-          await tx.watchNotices.put(notice);
-          continue;
-        }
+          if (place.kind === "incident") inIncidents.set(place.key, place.channelId);
         await putNotice(tx, notice, before, now);
         const vacated = before?.state === "open" && before.place.key !== notice.place.key ? before : null;
         if (vacated?.place.kind === "channel")

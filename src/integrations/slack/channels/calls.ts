@@ -4,7 +4,7 @@ import type { Json, JsonObject } from "../../../core/json/json.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import { TryLater } from "../../../core/ports/incident-channels.ts";
 import type { Api } from "../clients.ts";
-import { isOutage, isTokenFailure, toFailure } from "../failure.ts";
+import { ChannelHeld, isGone, isOutage, isTokenFailure, toFailure } from "../failure.ts";
 import { allItems } from "../pages.ts";
 import type { Method } from "../scopes.ts";
 import { Rejected } from "./rejected.ts";
@@ -26,6 +26,7 @@ export interface Calls {
 const noAnswerMs = 2_000;
 /** The admin has to replace the token. The work is still wanted after that. */
 const badTokenMs = 60_000;
+const heldMs = 60_000;
 
 export function makeCalls(api: Api, clock: Clock, botUserId: string): Calls {
   const pausedUntil = new Map<Method, number>();
@@ -46,6 +47,7 @@ export function makeCalls(api: Api, clock: Clock, botUserId: string): Calls {
     if (isTokenFailure(failure.code))
       return new TryLater(`Slack rejected the bot's token (${failure.code})`, badTokenMs);
     if (isOutage(failure)) return new TryLater(`Slack shuts the bot out (${failure.code})`, badTokenMs);
+    if (error instanceof ChannelHeld && !isGone(failure)) return new TryLater(error.message, heldMs);
     if (failure.code === "canvas_editing_locked")
       return new TryLater("The canvas is locked by another edit", noAnswerMs);
     const needed = error instanceof WebAPIPlatformError && "needed" in error.data ? String(error.data.needed) : "";

@@ -7,7 +7,12 @@ export async function writeCanvas(calls: Calls, channelId: string, markdown: str
   const content = { document_content: { type: "markdown", markdown: sanitizeText(markdown) } };
   const id = await findCanvasId(calls, channelId);
   if (id === null) await calls.call("conversations.canvases.create", { channel_id: channelId, ...content });
-  else await calls.call("canvases.edit", { canvas_id: id, changes: [{ operation: "replace", ...content }] });
+  else
+    await calls.call("canvases.edit", {
+      channel_id: channelId,
+      canvas_id: id,
+      changes: [{ operation: "replace", ...content }],
+    });
   return null;
 }
 

@@ -1,5 +1,5 @@
 // Implements the port for incident channels on Slack.
-import { listAt, textAt } from "../../../core/json/json.ts";
+import { type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { ChatMessage, IncidentChannels } from "../../../core/ports/incident-channels.ts";
 import type { SlackSession } from "../connect.ts";
 import { chatMessage } from "../receive/chat-message.ts";
@@ -28,8 +28,13 @@ export function slackIncidentChannels({ clients, clock, home }: SlackSession): I
   };
 }
 
-/** The history has no replies, and a thread's answer may start with its parent. */
 async function readMessage(calls: Calls, channel: string, ts: string): Promise<ChatMessage | null> {
+  const found = await fetchMessage(calls, channel, ts);
+  return found === null ? null : chatMessage(channel, found);
+}
+
+/** The history has no replies, and a thread's answer may start with its parent. */
+export async function fetchMessage(calls: Calls, channel: string, ts: string): Promise<Json> {
   if (!/^\d+\.\d+$/.test(ts)) return null;
   const query = { channel, oldest: ts, latest: ts, inclusive: true, limit: 2 };
   for (const [method, args] of [
@@ -38,7 +43,7 @@ async function readMessage(calls: Calls, channel: string, ts: string): Promise<C
   ] as const) {
     const answer = await calls.unless(["thread_not_found"], method, args);
     const found = listAt(answer, "messages").find((entry) => textAt(entry, "ts") === ts);
-    if (found !== undefined) return textAt(found, "subtype") === "tombstone" ? null : chatMessage(channel, found);
+    if (found !== undefined) return textAt(found, "subtype") === "tombstone" ? null : found;
   }
   return null;
 }

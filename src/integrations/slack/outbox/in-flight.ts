@@ -9,6 +9,12 @@ const maxPerChannel = 8;
 export class InFlight {
   readonly #byQueue = new Map<string, OutboxRow>();
   readonly #pausedUntil = new Map<string, number>();
+  readonly #draining = new Set<string>();
+
+  /** Until nothing waits for the channel, its messages start one at a time, the oldest first. */
+  drainInOrder(channelId: string): void {
+    this.#draining.add(channelId);
+  }
 
   /** Pauses the channel until then. */
   rest(channelId: string, until: number): void {
@@ -26,11 +32,16 @@ export class InFlight {
     now: number,
     { stands, ...holding }: HoldContext & { readonly stands: (key: string) => boolean },
   ): readonly OutgoingMessage[] {
+    for (const channelId of this.#draining)
+      if (!this.#pausedUntil.has(channelId) && !rows.some(({ to }) => to.channelId === channelId))
+        this.#draining.delete(channelId);
     const pendingKeys = new Set([...rows, ...this.#byQueue.values()].map(({ key }) => key));
     const slots = new Map<string, number>();
     for (const { to } of this.#byQueue.values()) slots.set(to.channelId, this.#freeSlots(slots, to.channelId) - 1);
     const ready = nextMessages(rows, (queue, key) => !this.#byQueue.has(key) && sendableAt(queue, holding) <= now);
-    return ready.filter((outgoing) => {
+    // An updated card has a new id, but keeps its age.
+    const ordered = this.#draining.size === 0 ? ready : ready.toSorted((a, b) => a.row.createdAt - b.row.createdAt);
+    return ordered.filter((outgoing) => {
       const { to } = outgoing.row;
       // The thread's first message is still to be sent. The reply is considered again after it.
       const parentKey = to.thread !== null && "key" in to.thread ? to.thread.key : null;
@@ -43,7 +54,7 @@ export class InFlight {
   }
 
   #freeSlots(slots: ReadonlyMap<string, number>, channelId: string): number {
-    return slots.get(channelId) ?? maxPerChannel;
+    return slots.get(channelId) ?? (this.#draining.has(channelId) ? 1 : maxPerChannel);
   }
 
   /** Resolves as the work does. Until then, nothing else in its queue starts. */

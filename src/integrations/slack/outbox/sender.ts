@@ -1,13 +1,15 @@
 // Sends outbox rows in order within Slack's rate limits. It retries during an outage, and reports dropped rows.
 
 import type { Message } from "../../../core/messages/message.ts";
+import type { HoldListener } from "../../../core/ports/held-messages.ts";
 import type { OutboxReads } from "../../../core/ports/store.ts";
 import type { OutboxListener, OutboxRow, SentMessage } from "../../../core/records/outbox.ts";
 import type { SlackSession } from "../connect.ts";
-import { type Failure, failureText, isOutage, toFailure } from "../failure.ts";
+import { ChannelHeld, type Failure, failureText, isGone, isOutage, toFailure } from "../failure.ts";
 import { decideRetry, resendAfterMs } from "./after-failure.ts";
 import { claimMs, startAttempt } from "./attempt.ts";
 import { type OutgoingMessage, upToLine } from "./batch.ts";
+import { HeldChannels } from "./held-channels.ts";
 import { InFlight } from "./in-flight.ts";
 import { makePace, type Pace, type PaceKey } from "./pace.ts";
 import { MessageOverLimit, send } from "./send.ts";
@@ -29,7 +31,7 @@ export interface SenderLease {
   heldSince(): number | null;
 }
 
-export interface OutboxStore extends OutboxReads, OutboxListener {
+export interface OutboxStore extends OutboxReads, OutboxListener, Partial<HoldListener> {
   /** Whether the row has waited for so long that it must not be sent. */
   isOutdated?(row: OutboxRow): Promise<boolean>;
   /** Returns what to send in place of the stored message, or null. If it throws, the row is tried again. */
@@ -64,11 +66,13 @@ export function makeSender(
   const context = { reached: slackSession, fileRefused: store.fileRefused };
   let cacheLeaseStart: number | null = null;
   const inFlight = new InFlight();
+  const held = new HeldChannels(slackSession, store, inFlight);
   const waiting = new WaitingRows(store);
   slackSession.ownPosts.follow(lease);
 
   async function sendOne(outgoing: OutgoingMessage): Promise<boolean> {
     const { row } = outgoing;
+    if (await held.mustWait(row, lease.heldSince() ?? 0)) return false;
     if (await store.isOutdated?.(row)) {
       await thenReload(store.markDropped(row.id, "request_expired"));
       return false;
@@ -130,6 +134,8 @@ export function makeSender(
     const { row } = outgoing;
     if (error instanceof MessageOverLimit) return drop(outgoing, `over Slack's limits: ${error.message}`);
     const failure = toFailure(error);
+    // The channel was closed during this attempt. The row stays due, and the next round holds it.
+    if (error instanceof ChannelHeld && !isGone(failure)) return store.markLater(row, { dueAt: row.dueAt });
     const count = (refusals.get(rowName(row)) ?? 0) + (isOutage(failure) ? 0 : 1);
     if (count > 0) refusals.set(rowName(row), count);
     const next = await decideRetry(slackSession, row, { failure, refusals: count });

@@ -6,7 +6,7 @@ import type { Attachment } from "../../../core/messages/message.ts";
 import type { OutboxListener, OutboxRow } from "../../../core/records/outbox.ts";
 import type { Api } from "../clients.ts";
 import type { SlackSession } from "../connect.ts";
-import { failureText, isOutage, toFailure } from "../failure.ts";
+import { ChannelHeld, failureText, isOutage, toFailure } from "../failure.ts";
 import { shareFile, toUpload } from "../files.ts";
 import { fileAsText } from "../render/file-as-text.ts";
 import type { Attempt } from "./attempt.ts";
@@ -47,6 +47,7 @@ export async function shareMissing(
     return null;
   };
   const describeRefusal = (error: unknown): string => {
+    if (error instanceof ChannelHeld) throw error;
     const failure = toFailure(error);
     if (isOutage(failure) && !(isLast && failure.kind === "unknown")) throw error;
     return failureText(failure);

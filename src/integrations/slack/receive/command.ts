@@ -32,7 +32,9 @@ export async function handleCommand(
       : ((await valueIfReady(ready)) ?? (await withTimeout(slack.clock, readyWithinMs, ready, () => null)));
   const ackPayload = earlyReply === null || trigger.isMoved === true ? null : ackBody(earlyReply);
   const blocks = ackPayload === null ? null : slack.blockSupport.forAck(ackPayload.rest.blocks);
-  if (ackPayload !== null && blocks !== null) {
+  // An acknowledgement passes through no client, so it can't wait for the guard's lookup.
+  const needsGuard = ackPayload?.body.response_type === "in_channel" && !slack.sharing.isKnownOpen(origin.channelId);
+  if (ackPayload !== null && blocks !== null && !needsGuard) {
     await ack({ ...ackPayload.body, blocks });
     if (ackPayload.rest.attachments.length > 0) works.start("files", () => sendFiles(slack, ackPayload.rest, origin));
     return;

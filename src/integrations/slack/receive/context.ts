@@ -13,6 +13,7 @@ import type { ReplyPriority } from "../priority.ts";
 import type { RespondOutcome } from "../respond.ts";
 import type { Seen } from "../seen.ts";
 import type { SelectSupport } from "../select-support.ts";
+import type { SharingGuard } from "../sharing-guard.ts";
 import type { SlackWorkspace } from "../workspace.ts";
 
 export interface SlackContext {
@@ -20,8 +21,11 @@ export interface SlackContext {
   readonly leaving: AbortSignal;
   readonly surface: Surface;
   readonly clients: Clients;
+  readonly sharing: SharingGuard;
   readonly home: SlackWorkspace;
   readonly clock: Clock;
+  /** With PostgreSQL, `clock` has the database's time instead. */
+  readonly machineClock: Pick<Clock, "now">;
   readonly log: Log;
   readonly files: FileAccess;
   /** The slash command without its slash. */

@@ -46,8 +46,8 @@ const freeTextVerb = /^(?:note|follow-?up|incident(?!\s+report\s+save))\s/i;
 /** The subtypes that people send: plain, with a file, with “Also send to channel”, and with `/me`. */
 const typedSubtypes = ["", "file_share", "thread_broadcast", "me_message"];
 
-/** Accepts only what a member of this workspace has just typed. It ignores bots, edits, joins and other subtypes. */
-function decodeMessage(event: Json, home: SlackWorkspace): Incoming {
+/** Accepts only what a member of this workspace has typed. It ignores bots, edits, joins and other subtypes. */
+export function decodeMessage(event: Json, home: SlackWorkspace): Incoming {
   const subtype = textAt(event, "subtype");
   const userId = textAt(event, "user");
   const channelId = textAt(event, "channel");

@@ -75,10 +75,10 @@ function decodeEdited(body: Json, home: SlackWorkspace): Incoming | null {
   return { ...decoded, origin: { ...decoded.origin, deliveryKey } };
 }
 
-/** Returns the delivery key of the original message, and whether this key is of an edit. */
-export function parseDeliveryKey(key: string): { readonly deliveryKey: string; readonly isEdited: boolean } {
-  const [deliveryKey = key, edit] = key.split(editMark);
-  return { deliveryKey, isEdited: edit !== undefined };
+/** Returns the delivery key of the original message, and the time of the edit if this key is of one. */
+export function parseDeliveryKey(key: string): { readonly deliveryKey: string; readonly editedTs: string | null } {
+  const [deliveryKey = key, editedTs = null] = key.split(editMark);
+  return { deliveryKey, editedTs };
 }
 
 function decodeCommand(body: Json, home: SlackWorkspace): Incoming {

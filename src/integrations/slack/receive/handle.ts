@@ -16,6 +16,7 @@ import { handleSuggestion, reloadForm } from "./form-pickers.ts";
 import { checkGroupShortcut, isInDirectMessage, moveToBotChannel } from "./group-direct-messages.ts";
 import { handleHome } from "./home-tab.ts";
 import type { Incoming, Trigger } from "./incoming.ts";
+import { runLateMessage } from "./late-message.ts";
 import { handleAboutMessage, handleApplyMessage, handleMessage } from "./message.ts";
 import { overloadRefusal } from "./reply-timeout.ts";
 import { handleSubmission } from "./submission.ts";
@@ -23,6 +24,7 @@ import { handleSubmission } from "./submission.ts";
 /** Handles one payload. It is always acknowledged, even if its type is unknown. */
 export async function handle(receiveContext: InboundService, body: Json, ack: Ack): Promise<void> {
   const { slack } = receiveContext;
+  slack.sharing.heard(body);
   forwardTimelineEvent(receiveContext, body);
   const decoded = decode(body, slack.home);
   if (decoded.kind === "ignored") {
@@ -89,7 +91,7 @@ async function handleAfterAck(receiveContext: InboundService, incoming: HandledA
     case "form-change":
       return reloadForm(slack, incoming);
     case "button":
-      return handleButton(slack, incoming);
+      return incoming.action === "run-late" ? runLateMessage(slack, incoming) : handleButton(slack, incoming);
     case "home":
       return handleHome(slack, incoming.userId);
     case "altered": {

@@ -19,20 +19,32 @@ const noTrigger = { triggerId: "", responseUrl: "" } as const;
 
 export async function handleMessage(slack: SlackContext, incoming: Message): Promise<void> {
   const { origin, files, message } = incoming;
-  const { deliveryKey, isEdited } = parseDeliveryKey(origin.deliveryKey);
+  const { deliveryKey, editedTs } = parseDeliveryKey(origin.deliveryKey);
+  const late = origin.late ?? findLateness(slack, incoming, editedTs);
   const { text, fenced } = extractCommand(incoming);
   const document = await readDocument(slack, { text: fenced, files, authorUserId: origin.account.userId }, text);
   if (isRefusal(document)) return answer(slack, { kind: "refusal", refusal: document }, origin, noTrigger);
-  const ask = () => slack.surface.command({ origin: { ...origin, deliveryKey }, text, document, message });
+  const ask = () =>
+    slack.surface.command({ origin: { ...origin, deliveryKey, ...(late && { late }) }, text, document, message });
   const reply = await withThreadStatus(slack, origin, askWithTimeout(slack, { origin, trigger: noTrigger }, ask));
   // The command ran under the original message's key, so what it did before the edit is not repeated.
-  const wasHandled = isEdited && reply.kind === "nothing" && reply.isAnnounced !== true;
+  const wasHandled = editedTs !== null && reply.kind === "nothing" && reply.isAnnounced !== true;
   await answer(
     slack,
     wasHandled ? { kind: "refusal", refusal: alreadyHandled(reply.waiting) } : reply,
     origin,
     noTrigger,
   );
+}
+
+/** Slack repeats an event at once, after a minute, and after five more: docs.slack.dev/apis/events-api#retries */
+const lateAfterMs = 45_000;
+
+function findLateness(slack: SlackContext, { message }: Message, editedTs: string | null): Origin["late"] {
+  const sentAt = Math.floor(Number(editedTs ?? message.ts) * 1_000);
+  // One clock that is ahead of Slack's must not make every command late.
+  const ageMs = Math.min(slack.clock.now(), slack.machineClock.now()) - sentAt;
+  return ageMs > lateAfterMs ? { sentAt, ageMs, messageId: `${message.channelId}:${message.ts}` } : undefined;
 }
 
 function alreadyHandled(waiting: RequestId | undefined): Refusal {

@@ -5,7 +5,7 @@ import type { RequestId } from "../../../core/ids.ts";
 import { code, type Message, type Span, type Text } from "../../../core/messages/message.ts";
 import { voteButtonValues, withoutButtonTokens } from "../../../core/messages/vote-buttons.ts";
 import type { CardOrigin, Origin } from "../../../core/ports/surface.ts";
-import { failureText, toFailure } from "../failure.ts";
+import { ChannelHeld, failureText, sharedCode, toFailure } from "../failure.ts";
 import { withNames } from "../names.ts";
 import { directMessageRetryMs, ephemeralArguments, openDirectChannel, postOnce, retryOptions } from "../post.ts";
 import { checkBlocks } from "../render/check.ts";
@@ -161,6 +161,7 @@ export async function sendToAll(
   } catch (error) {
     const failure = toFailure(error);
     slack.log.warn("slack rejected a public answer", { channel: channelId, why: failureText(failure) });
+    if (failureText(failure) === sharedCode) return sendToRequester(slack, withNote(message, [sharedNote]), target);
     const why: Text =
       failure.kind === "unknown"
         ? [
@@ -170,8 +171,15 @@ export async function sendToAll(
     return sendToRequester(slack, withNote(message, why), target);
   }
   await reportVoteButtons(slack, message, { channelId, ts }, announces);
-  await shareFiles(slack, fitted, { channelId, threadTs: isInChannel ? null : (threadTs ?? ts), deliveryKey });
+  try {
+    await shareFiles(slack, fitted, { channelId, threadTs: isInChannel ? null : (threadTs ?? ts), deliveryKey });
+  } catch (error) {
+    if (!(error instanceof ChannelHeld)) throw error;
+    await sendFiles(slack, fitted, target.origin);
+  }
 }
+
+const sharedNote = "Only you see this, because the channel is shared with another organisation.";
 
 const hasPlot = ({ attachments }: Message): boolean => attachments.some(({ picture }) => picture !== undefined);
 
