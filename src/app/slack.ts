@@ -2,6 +2,7 @@
 import { restrictingGroups } from "../approvals/policy/restricting-groups.ts";
 import { withNestedGroups } from "../core/policy/groups.ts";
 import type { Store } from "../core/ports/store.ts";
+import { systemClock } from "../core/time/system-clock.ts";
 import { openPictures, type Pictures } from "../integrations/pictures/open.ts";
 import { openSlackSession, type SlackSession, type SlackSettings } from "../integrations/slack/connect.ts";
 import { directChannels } from "../integrations/slack/direct-channels.ts";
@@ -69,6 +70,7 @@ function slackSettings({ config, secrets }: AppContext, pictures: Pictures): Sla
     host: config.http.host,
     command: config.command,
     blocks: config.slackBlocks,
+    machineClock: systemClock,
     maxFileBytes: config.limits.manifestBytes,
     draw: (picture) => pictures.draw(picture),
   };

@@ -7,7 +7,6 @@ import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import type { Surface } from "../../core/ports/surface.ts";
 import { hourMs } from "../../core/time/duration.ts";
-import { systemClock } from "../../core/time/system-clock.ts";
 import { makeBackgroundTasks } from "./background-tasks.ts";
 import { respondWithFallback, withBlockFallback } from "./block-fallback.ts";
 import { type BlockStyle, BlockSupport } from "./block-support.ts";
@@ -45,6 +44,8 @@ export interface SlackSettings {
   readonly command: string;
   /** "auto" when left out. */
   readonly blocks?: BlockStyle;
+  /** The session's clock when left out. */
+  readonly machineClock?: Clock;
   readonly maxFileBytes: number;
   readonly draw: (picture: Picture) => Promise<Uint8Array>;
 }
@@ -219,7 +220,7 @@ function makeSlackContext(slackSession: SlackSession, surface: Surface): Omit<Sl
     ownPosts,
     naming: slackSession.naming,
     sharing: slackSession.sharing,
-    machineClock: systemClock,
+    machineClock: settings.machineClock ?? clock,
     blockSupport,
     selects: selectSupport(slackSession.mode, clock),
     peopleFirst,

@@ -40,6 +40,8 @@ for (const mode of ["socket", "http"] as const) {
       });
       const bench = await startSlackHarness(mode, surface);
       try {
+        // Dispatch looks the channel up before it answers.
+        await bench.reached.clients.lookup.call("conversations.info", { channel: "C0PAYMENT" });
         await bench.slack.as(ANA).command("#payments", "/ops", "status");
         const shown = await bench.slack.waitForMessage(({ text }) => text === "all well");
         assert.equal(shown.ephemeralTo, undefined);
@@ -49,6 +51,9 @@ for (const mode of ["socket", "http"] as const) {
           called.filter((method) => method.startsWith("chat.") || method === "response_url"),
           [],
         );
+        await bench.slack.as(ANA).command("#ext-partner", "/ops", "status");
+        const kept = await bench.slack.waitForMessage(({ text, ts }) => text === "all well" && ts !== shown.ts);
+        assert.equal(kept.ephemeralTo, ANA, "in a shared channel, only the asker sees it");
       } finally {
         await bench.stop();
       }

@@ -1,12 +1,11 @@
 // Implements the port for incident channels on Slack.
-import { type Json, listAt, textAt } from "../../../core/json/json.ts";
-import type { ChatMessage, IncidentChannels } from "../../../core/ports/incident-channels.ts";
+import type { IncidentChannels } from "../../../core/ports/incident-channels.ts";
 import type { SlackSession } from "../connect.ts";
-import { chatMessage } from "../receive/chat-message.ts";
-import { type Calls, makeCalls } from "./calls.ts";
+import { makeCalls } from "./calls.ts";
 import { readCanvas, writeCanvas } from "./canvas.ts";
 import { archive, create, invite, members, state } from "./channel.ts";
 import { bookmark, pin, setTopic } from "./header.ts";
+import { readMessage } from "./message.ts";
 import { orRefusal } from "./rejected.ts";
 
 /** Open it once per process, because it remembers how long each method has to wait. */
@@ -26,24 +25,4 @@ export function slackIncidentChannels({ clients, clock, home }: SlackSession): I
     writeCanvas: (...args) => orRefusal("write the canvas", writeCanvas(calls, ...args)),
     readCanvas: (channelId) => orRefusal("read the canvas", readCanvas(calls, channelId)),
   };
-}
-
-async function readMessage(calls: Calls, channel: string, ts: string): Promise<ChatMessage | null> {
-  const found = await fetchMessage(calls, channel, ts);
-  return found === null ? null : chatMessage(channel, found);
-}
-
-/** The history has no replies, and a thread's answer may start with its parent. */
-export async function fetchMessage(calls: Calls, channel: string, ts: string): Promise<Json> {
-  if (!/^\d+\.\d+$/.test(ts)) return null;
-  const query = { channel, oldest: ts, latest: ts, inclusive: true, limit: 2 };
-  for (const [method, args] of [
-    ["conversations.history", query],
-    ["conversations.replies", { ...query, ts }],
-  ] as const) {
-    const answer = await calls.unless(["thread_not_found"], method, args);
-    const found = listAt(answer, "messages").find((entry) => textAt(entry, "ts") === ts);
-    if (found !== undefined) return textAt(found, "subtype") === "tombstone" ? null : found;
-  }
-  return null;
 }

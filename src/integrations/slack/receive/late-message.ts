@@ -2,7 +2,7 @@
 import { isJsonObject } from "../../../core/json/json.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { makeCalls } from "../channels/calls.ts";
-import { fetchMessage } from "../channels/open.ts";
+import { fetchMessage } from "../channels/message.ts";
 import { answer } from "./answer.ts";
 import type { SlackContext } from "./context.ts";
 import { decodeMessage } from "./decode-event.ts";
