@@ -37,9 +37,9 @@ export async function offerIfLate(deps: Deps, input: CommandInput, parsed: Parse
   if (!isFirst) return { kind: "nothing" };
   const age = formatDuration(Math.round(late.ageMs / minuteMs) * minuteMs);
   const text = [
-    "Nothing was done: Slack delivered ",
+    `Nothing was done, because Slack delivered this ${age} late: `,
     code(oneLine(withoutMarks(decodeWithMarks(input.text)), maxShownLength)),
-    `${input.document === null ? "" : " and its attachment"} ${age} late. Sent: `,
+    `${input.document === null ? "" : " and its attachment"}. Sent: `,
     time(late.sentAt),
     ". Do you still want it?",
   ];

@@ -49,8 +49,10 @@ test("commands that come late", async (t) => {
     async () => {
       for (const text of ["scale cart 7", "grow 8", "incident the cart is down", "unhalt because it is over"])
         await mention(text);
-      await told(/scale cart 9 4m late/, () => slack.as(ana).say("@countersign", "scale cart 9"));
-      await told(/scale cart 1 4m late/, () => slack.as(ana).say("#payments", "!scale cart 1", { threadTs: lastTs() }));
+      await told(/4m late: scale cart 9/, () => slack.as(ana).say("@countersign", "scale cart 9"));
+      await told(/4m late: scale cart 1/, () =>
+        slack.as(ana).say("#payments", "!scale cart 1", { threadTs: lastTs() }),
+      );
       for (const text of ["status cart", "scale cart 7 --dry-run"])
         assert.doesNotMatch(lineOf(await mention(text, /cart/)), /4m late/);
       await testEnv.idle();
@@ -82,7 +84,7 @@ test("commands that come late", async (t) => {
       data: { a: "b" },
     };
     const fileIds = [slack.as(ana).upload("banner.yaml", stringify(manifest)).id];
-    await press(await mention("apply", /apply and its attachment 4m late/, { fileIds }), /banner/);
+    await press(await mention("apply", /4m late: apply and its attachment/, { fileIds }), /banner/);
     await until(testEnv, () => writesOf(cluster).some(({ path }) => path.includes("configmaps")));
   });
 

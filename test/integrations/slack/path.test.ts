@@ -51,7 +51,8 @@ for (const mode of ["socket", "http"] as const) {
           called.filter((method) => method.startsWith("chat.") || method === "response_url"),
           [],
         );
-        await bench.slack.as(ANA).command("#ext-partner", "/ops", "status");
+        bench.slack.setChannel("#general", { extShared: true });
+        await bench.slack.as(ANA).command("#general", "/ops", "status");
         const kept = await bench.slack.waitForMessage(({ text, ts }) => text === "all well" && ts !== shown.ts);
         assert.equal(kept.ephemeralTo, ANA, "in a shared channel, only the asker sees it");
       } finally {
