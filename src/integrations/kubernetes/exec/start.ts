@@ -6,8 +6,9 @@ import type { Clock } from "../../../core/ports/clock.ts";
 import type { ExecCall, ExecStart } from "../../../core/ports/pod-exec.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Api } from "../api.ts";
-import { isRejection, statusSentence, toRefusal, unreachable } from "../refusals.ts";
+import { unreachable } from "../refusals.ts";
 import type { ApiRequest } from "../request.ts";
+import { findNotStarted, formatCause } from "./failure.ts";
 import { openSpdy } from "./spdy.ts";
 import { readExecStream } from "./stream.ts";
 import type { OpenTransport } from "./transport.ts";
@@ -68,10 +69,9 @@ export async function startExec({ api, clock, random }: ExecDeps, call: ExecCall
       ? unknown(`cluster ${api.cluster} did not answer (${answer.message})`)
       : refused(unreachable(api.cluster, answer));
   if (answer.kind === "answer") {
-    // A gateway gives a 408 or a 5xx also after it has passed the call on.
-    const isDefinite = (answer.status >= 400 && answer.status < 500 && answer.status !== 408) || isRejection(answer);
-    if (isDefinite) return refused(toRefusal(api.cluster, answer, path));
-    return unknown(`cluster ${api.cluster} answered ${answer.status} (${statusSentence(answer, path)})`);
+    const refusal = findNotStarted(api.cluster, answer, path);
+    if (refusal !== null) return refused(refusal);
+    return unknown(`cluster ${api.cluster} answered ${answer.status} (${formatCause(answer, path)})`);
   }
   if (answer.header(answeredIn) === protocol)
     return readExecStream(answer.socket, { clock, openTransport, onOutput: call.onOutput });
