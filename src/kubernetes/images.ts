@@ -38,3 +38,25 @@ export function formatVersion(image: string): string {
   const { repository, tag, digest } = parseImage(shortImage(image));
   return tag === "" && digest !== "" ? `${repository}@${digest.slice(0, 19)}` : `${repository}${tag && `:${tag}`}`;
 }
+
+/** A prefix such as `v` or `release-`, the numbers, and a suffix. Seven digits may be a commit or a date. */
+const versionTag = /^((?:[a-z]+[-_])*v?)(\d+(?:\.\d+)+|\d{1,6})([-_][\w.-]+)?$/i;
+const preRelease = /^[-_](?:alpha|beta|rc|pre|preview|dev|snapshot|hotfix)(?:[.-]?\d+)?(?=$|[-_])/i;
+const variant =
+  /^(?:-(?:alpine|slim|distroless|debian|ubuntu|ubi|bookworm|bullseye|trixie|jammy|noble|jre|jdk|fpm|amd|arm)[\d.]*)*$/;
+
+/**
+ * Spells a version as the running tag is: `3.3` after `v3.2-alpine` is `v3.3-alpine`. It is not sure if the running tag
+ * has another suffix, such as a commit, which the new tag may have with another value.
+ */
+export function spellLikeTag(typed: string, running: string): { readonly tag: string; readonly isSure: boolean } {
+  const [, prefix, old = "", suffix = ""] = versionTag.exec(running) ?? [];
+  const [, ownPrefix = "", numbers, ownSuffix] = versionTag.exec(typed) ?? [];
+  if (prefix === undefined || numbers === undefined || ownPrefix.length > 1) return { tag: typed, isSure: true };
+  // A build number or a date says nothing about how a version is spelled, nor the other way round.
+  if (old.includes(".") !== numbers.includes(".") && (prefix !== "v" || !numbers.includes(".")))
+    return { tag: typed, isSure: true };
+  const rest = suffix.replace(preRelease, "");
+  const end = ownSuffix ?? (variant.test(rest) ? rest : null);
+  return { tag: `${prefix}${numbers}${end ?? ""}`, isSure: end !== null };
+}

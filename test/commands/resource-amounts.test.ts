@@ -8,6 +8,7 @@ import { spellStored } from "../../src/commands/cluster/resources/slips.ts";
 import { findLikelyImage } from "../../src/commands/cluster/workloads/bare-tag.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { withStoredAmounts } from "../../src/dispatch/auto-undo/stored-amounts.ts";
+import { spellLikeTag } from "../../src/kubernetes/images.ts";
 import { parseQuantity } from "../../src/kubernetes/quantity.ts";
 
 test("amounts stay as they were typed, and names take any case", () => {
@@ -130,4 +131,20 @@ test("a bare tag or digest is completed from the image that runs, and an image i
   assert.equal(likely(`v2@sha256:${hex}`), `cart:v2@sha256:${hex}`);
   for (const image of ["nginx", "redis:7", "neo4j", "389ds", "acme/1.5", "v2ray", `nginx@sha256:${hex}`])
     assert.equal(likely(image), undefined, image);
+});
+
+test("a version is offered as the running tag is spelled, and is not sure where that has a commit", () => {
+  for (const [typed, running, tag, isSure] of [
+    ["2.1", "v2.0", "v2.1", true],
+    ["v2.1", "2.0", "2.1", true],
+    ["2.1", "release-2.0-rc.1", "release-2.1", true],
+    ["2.1", "2.0-alpine3.20", "2.1-alpine3.20", true],
+    ["2.1-slim", "v2.0-alpine", "v2.1-slim", true],
+    ["2.1", "v2.0-9be01aa", "v2.1", false],
+    ["v2.1", "main-412", "v2.1", true],
+    ["2026-12-01", "v2.0", "2026-12-01", true],
+  ] as const) {
+    assert.deepEqual(spellLikeTag(typed, running), { tag, isSure });
+    assert.equal(findLikelyImage(typed, `shop/web:${running}`), `shop/web:${tag}`);
+  }
 });

@@ -1,7 +1,7 @@
 // Recognizes a tag or a digest that was typed in place of a whole image, and completes it from the image that runs.
 
 import type { RiskFact } from "../../../core/policy/risk.ts";
-import { parseImage } from "../../../kubernetes/images.ts";
+import { parseImage, spellLikeTag } from "../../../kubernetes/images.ts";
 
 /** Versions, dates, build numbers, commits, and the usual names of moving tags. No image on Docker Hub's top level looks so. */
 const tagPattern =
@@ -16,7 +16,9 @@ export function findLikelyImage(typed: string, running: string): string | null {
   const [name = ""] = typed.split("@");
   const isTag = /^:\w[\w.-]*$/.test(name) || tagPattern.test(name) || name === tag;
   // After a bare tag, the image that runs is no guide either.
-  return isTag && !tagPattern.test(repository) ? `${repository}:${typed.replace(/^:/, "")}` : null;
+  return isTag && !tagPattern.test(repository)
+    ? `${repository}:${spellLikeTag(typed.replace(/^:/, ""), tag).tag}`
+    : null;
 }
 
 /** As a catalogued risk it stays outside the digest, so a request that an earlier release left waiting still runs. */

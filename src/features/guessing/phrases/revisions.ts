@@ -1,5 +1,6 @@
 // Reads which revision or image a phrase asks for.
 
+import { parseImage, spellLikeTag } from "../../../kubernetes/images.ts";
 import { stepPrefix } from "../values/step.ts";
 import {
   type Argument,
@@ -43,9 +44,14 @@ export const readRevision: Reader = (input) => {
 export const readVersion: Reader = (input) =>
   toArgument(wordsOfKind(input, "VERSION").findLast((word) => !isAfter(input, word, /^(?:from|off)$/)));
 
-/** With several images, a version alone does not say which one is meant. */
+/** With several images, or a tag that can't be completed, a version alone does not say which image is meant. */
 export function readRetag(phraseInput: PhraseInput): Argument | undefined {
-  const [tag, word] = readVersion(phraseInput) ?? [];
-  const [image, ...others] = new Set(phraseInput.images.map((ref) => ref.replace(/(?::[^/:@]+)?(?:@.*)?$/, "")));
-  return word && [image === undefined || others.length > 0 ? "" : `${image}:${tag}`, word];
+  const [version = "", word] = readVersion(phraseInput) ?? [];
+  const [image = "", ...others] = new Set(
+    phraseInput.images.map(parseImage).map((running) => {
+      const { tag, isSure } = spellLikeTag(version, running.tag);
+      return isSure ? `${running.repository}:${tag}` : "";
+    }),
+  );
+  return word && [others.length > 0 ? "" : image, word];
 }
