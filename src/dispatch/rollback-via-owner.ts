@@ -98,7 +98,7 @@ async function planWithoutWaiting(
   const withNow = { ...invocation, args: { ...invocation.args, now: "" } };
   const invoked = { ...committed.invoked, args: { ...(args as object), now: true }, invocation: withNow };
   const plan = await planVerb(rollback.planner, invoked, withOwner(rollback.context, "git"));
-  const why = `No commit: it would wait for somebody at ${wait}.`;
+  const why = `No commit: it may have to wait for somebody at ${wait}.`;
   const atOnce = isRefusal(plan) || plan.end === undefined ? null : await assess(rollback, { invoked, plan });
   if (atOnce !== null && !isRefusal(atOnce)) {
     // The suspension is in the app's namespace or in a hub, which break-glass for the workload may not cover.

@@ -118,7 +118,7 @@ test("under a required review, an app without automatic sync is rolled back by a
   env.cluster.objects.put({ ...env.app(), spec: { ...spec, syncPolicy: {} } });
   t.after(() => void env.cluster.objects.put({ ...env.app(), spec }));
   const answer = await sendCommand(env, ana, "rollback marketing/coupons --dry-run");
-  assert.match(answer, /by sync.*No commit: it would wait for somebody.*requires a review/s);
+  assert.match(answer, /by sync.*No commit: it may have to wait for somebody.*requires a review/s);
 });
 
 test("a rollback does not wait for the host's review, and its pull request does", async () => {

@@ -46,5 +46,5 @@ test("so it does where the pull request would also wait for a review", async (t)
 
 test("a rollback is not turned into one with --now if break-glass does not cover the suspension", async (t) => {
   const answer = await planRollback(t, withoutHook, { when: { verbs: "rollback", namespaces: "marketing" } }, true);
-  assert.match(answer, /by sync.*No commit: it would wait for somebody/s);
+  assert.match(answer, /by sync.*No commit: it may have to wait for somebody/s);
 });

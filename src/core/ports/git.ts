@@ -91,7 +91,7 @@ export interface PullRequest {
 
 /** What stands between a new commit and its branch. */
 export interface Obstacle {
-  /** `wait` and `queue` pass with time, `person` needs somebody on the host, and `blocked` needs other settings. */
+  /** `wait` and `queue` pass with time, `person` needs or may need somebody on the host, and `blocked` needs other settings. */
   readonly kind: "wait" | "queue" | "person" | "unknown" | "blocked";
   /** A clause, such as "the branch requires a review". */
   readonly message: string;
@@ -101,9 +101,9 @@ export interface Obstacle {
 
 /** What a host's rules about names, messages and paths are applied to. */
 export interface CommitPreview {
-  /** The branch of the pull request. */
-  readonly ownBranch: string;
-  readonly message: string;
+  /** The branch of the pull request. An undo has neither that nor a message yet. */
+  readonly ownBranch?: string;
+  readonly message?: string;
   readonly paths: readonly string[];
 }
 
@@ -157,7 +157,7 @@ export interface GitRepository {
    * Returns why the bot could not merge a pull request into the branch in this time without a person, or why it can't tell.
    * Returns null if only checks could block the merge.
    */
-  mergeObstacle(branch: string, withinMs: number): Promise<string | null | Refusal>;
+  mergeObstacle(branch: string, withinMs: number, paths?: readonly string[]): Promise<string | null | Refusal>;
 
   /** If the host can't enforce the parent, a concurrent push shows in the answer's `parents`. */
   commit(commit: NewCommit, deadlineMs: number): Promise<HostAnswer<CommitInfo>>;

@@ -13,7 +13,7 @@ export function giteaHost(connection: Connection): Host {
   const { api, name } = connection;
   const calls = new Calls(connection, `/api/v1/repos/${name}`, { limit: "50" });
   const list: Host["list"] = (_commit, folder) => listEntries(calls, folder);
-  return {
+  const host: Host = {
     ...pullRequests(calls, list),
     calls,
     list,
@@ -44,7 +44,7 @@ export function giteaHost(connection: Connection): Host {
       const hasRules = numberAt(found, 0, "required_approvals") > 0 || at(found, "enable_status_check") === true;
       return at(found, "protected") === true && (hasRules || at(found, "user_can_push") !== true);
     },
-    obstacles: async (branch, preview) => (await import("./obstacles.ts")).listObstacles(calls, branch, preview),
+    obstacles: async (branch, preview) => (await import("./obstacles.ts")).listObstacles(host, branch, preview),
     // Gitea merges the base branch's present head into the branch.
     updateBranch: ({ number }) =>
       calls.write({ method: "POST", path: `/pulls/${number}/update?style=merge`, moved: /^409/, value: () => true }),
@@ -52,6 +52,7 @@ export function giteaHost(connection: Connection): Host {
     deleteBranch: (branch) =>
       calls.write({ method: "DELETE", path: `/branches/${encodePath(branch)}`, value: () => true }),
   };
+  return host;
 }
 
 async function listEntries(calls: Calls, folder: TreeEntry): Promise<readonly TreeEntry[]> {

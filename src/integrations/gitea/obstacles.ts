@@ -3,16 +3,22 @@
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { CommitPreview, Obstacle } from "../../core/ports/git.ts";
 import { type Calls, encodePath, Refused } from "../system/git/calls.ts";
+import { readCodeOwners, splitEntry } from "../system/git/code-owners.ts";
+import type { Host } from "../system/git/host.ts";
 import {
   archived,
   blocked,
+  dependsOnFiles,
+  mayNeedReview,
   mayNotMerge,
   needsReview,
   protectedPaths,
   readOnly,
   requiredChecks,
+  unclearOwners,
   waitsFor,
 } from "../system/git/obstacles.ts";
+import { matches } from "../system/git/text-rules.ts";
 
 const mirror = blocked("the repository is a mirror", "The admin of the bot lists the repository that it mirrors.");
 const unsigned = blocked(
@@ -20,7 +26,8 @@ const unsigned = blocked(
   "The server's admin sets `SIGNING_KEY`, and `CRUD_ACTIONS` and `MERGES` to `always`.",
 );
 
-export async function listObstacles(calls: Calls, name: string, preview?: CommitPreview): Promise<readonly Obstacle[]> {
+export async function listObstacles(host: Host, name: string, preview?: CommitPreview): Promise<readonly Obstacle[]> {
+  const { calls } = host;
   const [repository, branch] = await Promise.all([calls.read(""), calls.read(`/branches/${encodePath(name)}`)]);
   if (at(repository, "archived") === true) return [archived];
   if (at(repository, "mirror") === true) return [mirror];
@@ -28,11 +35,30 @@ export async function listObstacles(calls: Calls, name: string, preview?: Commit
   if (at(branch, "protected") === false) return [];
   const rule = await readAdminRule(calls, branch);
   const patterns = textAt(rule, "protected_file_patterns").split(";");
+  const waitsForOwners =
+    at(rule, "block_on_official_review_requests") === true && at(branch, "required_approvals") === 0;
   return [
     ...(at(rule, "require_signed_commits") === true && !(await hasSigningKey(calls)) ? [unsigned] : []),
     ...protectedPaths(preview?.paths.filter((path) => patterns.some((one) => matchesFilePattern(one, path))) ?? []),
     ...(calls.settings.delivery === "commit" ? [] : mergeObstacles(calls, branch)),
+    ...(calls.settings.delivery !== "commit" && waitsForOwners
+      ? await listOwnerReviews(host, repository, preview)
+      : []),
   ];
+}
+
+/** A pattern is a regular expression for the whole path, and `!` negates it. Only an official reviewer's request blocks. */
+async function listOwnerReviews(host: Host, repository: Json, preview?: CommitPreview): Promise<readonly Obstacle[]> {
+  const files = ["CODEOWNERS", "docs/CODEOWNERS", ".gitea/CODEOWNERS", ".forgejo/CODEOWNERS"];
+  const lines = await readCodeOwners(host, textAt(repository, "default_branch"), files);
+  if (lines === null) return [unclearOwners];
+  for (const { pattern } of lines.map(splitEntry).filter(({ words }) => words.length > 0)) {
+    if (preview === undefined) return [dependsOnFiles];
+    const rule = { operator: "regex", pattern: `^${pattern.replace(/^!?\/?/, "").replaceAll("\\\\", "\\")}$` };
+    for (const path of preview.paths)
+      if ((await matches(rule, path)) !== pattern.startsWith("!")) return [mayNeedReview("CODEOWNERS covers a file")];
+  }
+  return [];
 }
 
 /** Only an admin of the repository is told the rule's name, and may read all of it. */

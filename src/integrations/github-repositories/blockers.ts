@@ -70,8 +70,9 @@ async function findOutsideQueue(github: Github, pull: Json, protection: Protecti
 }
 
 /** `behind` hides a missing review. Until the review is there, each update would be outdated again. */
-async function awaitsReview({ graphql }: Github, pull: Json, { needsReview }: Protection): Promise<boolean> {
-  const found = needsReview ? await graphql.find(reviewQuery, { number: numberAt(pull, 0, "number") }) : null;
+async function awaitsReview({ graphql }: Github, pull: Json, { reviewRules }: Protection): Promise<boolean> {
+  const found =
+    reviewRules.length > 0 ? await graphql.find(reviewQuery, { number: numberAt(pull, 0, "number") }) : null;
   return ["REVIEW_REQUIRED", "CHANGES_REQUESTED"].includes(textAt(found, "pullRequest", "reviewDecision"));
 }
 

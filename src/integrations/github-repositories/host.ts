@@ -14,7 +14,7 @@ export function githubHost(connection: Connection, authKind: "app" | "token"): H
   const { api, name } = connection;
   const calls = new Calls(connection, `/repos/${name}`);
   const github = { calls, graphql: new Graphql(connection) };
-  return {
+  const host: Host = {
     ...pullRequests(github),
     queue: {
       add: async (pull) => (await import("./queue.ts")).addToQueue(github, pull),
@@ -47,7 +47,14 @@ export function githubHost(connection: Connection, authKind: "app" | "token"): H
     },
     needsPullRequest: (branch) => needsPullRequest(calls, branch),
     async obstacles(branch, preview) {
-      const write = { branch, preview, authKind, isInstalled: (found: Json) => isInstalled(connection, found) };
+      const write = {
+        host,
+        connection,
+        branch,
+        preview,
+        authKind,
+        isInstalled: (found: Json) => isInstalled(connection, found),
+      };
       return (await import("./obstacles.ts")).listObstacles(github, write);
     },
     // GitHub's own call for this would take whatever the base branch has by then, and write its own message.
@@ -57,6 +64,7 @@ export function githubHost(connection: Connection, authKind: "app" | "token"): H
     deleteBranch: (branch) =>
       calls.write({ method: "DELETE", path: `/git/refs/heads/${encodePath(branch)}`, value: () => true }),
   };
+  return host;
 }
 
 /** An App can read any public repository, and `permissions` does not describe its token. */

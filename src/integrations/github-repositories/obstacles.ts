@@ -4,24 +4,29 @@ import { posix } from "node:path";
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { CommitPreview, Obstacle } from "../../core/ports/git.ts";
 import { oneLine } from "../../core/text/one-line.ts";
-import { encodePath } from "../system/git/calls.ts";
+import { type Connection, encodePath } from "../system/git/calls.ts";
+import type { Host } from "../system/git/host.ts";
 import {
   archived,
   blocked,
   mayNotMerge,
-  needsReview,
   protectedPaths,
   queueObstacle,
   readOnly,
   requiredChecks,
+  unknownMergeRight,
   unknownRule,
   waitsFor,
 } from "../system/git/obstacles.ts";
 import { checkText } from "../system/git/text-rules.ts";
+import { listMissingRights } from "./check-rights.ts";
 import type { Github } from "./graphql.ts";
 import { chooseMethod, harmlessRules, type Protection, readProtection } from "./protection.ts";
+import { listReviews, mayBypass } from "./reviews.ts";
 
 interface Write {
+  readonly host: Host;
+  readonly connection: Connection;
   readonly branch: string;
   readonly authKind: "app" | "token";
   readonly isInstalled: (repository: Json) => Promise<boolean>;
@@ -76,24 +81,31 @@ export async function listObstacles(github: Github, write: Write): Promise<reado
     ...(needsSignatures && !isApp ? [unsigned] : []),
     ...ofContent.flat(),
     ...ofName.flat(),
-    ...(protection === null ? [] : mergeObstacles(github, protection, repository)),
+    ...(protection === null ? [] : await mergeObstacles(write, protection, repository)),
   ];
 }
 
 const isOfType = (rule: Json, type: string): boolean => at(rule, "type") === type;
 
-function mergeObstacles({ calls }: Github, protection: Protection, repository: Json): readonly Obstacle[] {
-  const { hasMergeQueue, isClassic, rules } = protection;
+async function mergeObstacles(write: Write, protection: Protection, repository: Json): Promise<readonly Obstacle[]> {
+  const { calls } = write.host;
+  const { hasMergeQueue, mayHideReview, rules } = protection;
+  const [missingRights, reviews, bypasses] = await Promise.all([
+    listMissingRights(write.host, write.branch),
+    listReviews({ ...write, paths: write.preview?.paths }, protection.reviewRules),
+    Promise.all(rules.filter((rule) => isOfType(rule, "update")).map((rule) => mayBypass(calls, rule))),
+  ]);
   return [
+    ...missingRights,
     ...requiredChecks(protection.checks),
-    ...(protection.needsReview ? [needsReview] : isClassic ? [classicRule] : []),
+    ...(reviews.length === 0 && mayHideReview ? [classicRule] : reviews),
     ...(hasMergeQueue ? [queueObstacle(calls.settings, "the branch has a merge queue")] : []),
     ...(protection.queueDoubt === null ? [] : [unknownRule(protection.queueDoubt)]),
     ...(!hasMergeQueue && chooseMethod(protection, repository) === undefined ? [noMethod] : []),
     ...rules.flatMap((rule) => {
       const type = textAt(rule, "type");
       if (type === "workflows") return [waitsFor("workflows that pass")];
-      if (type === "update") return [mayNotMerge];
+      if (type === "update") return [bypasses.includes(false) ? mayNotMerge : unknownMergeRight];
       if (coveredRules.includes(type)) return [];
       return [unknownRule(`the bot can't tell what the branch's rule “${oneLine(type, 60)}” requires`)];
     }),

@@ -7,12 +7,14 @@ import type { Github } from "./graphql.ts";
 export interface Protection {
   /** The rules of all rulesets. */
   readonly rules: readonly Json[];
-  readonly isClassic: boolean;
   readonly checks: readonly string[];
   readonly hasMergeQueue: boolean;
   /** Says that GitHub has failed to tell whether there is a queue. A plain merge might pass it by. */
   readonly queueDoubt: string | null;
-  readonly needsReview: boolean;
+  /** The rules that ask for a review of some or all files. A classic one has the shape of a ruleset's here. */
+  readonly reviewRules: readonly Json[];
+  /** A classic rule that shows the bot no review may still require one. */
+  readonly mayHideReview: boolean;
   readonly needsSignatures: boolean;
   readonly hasMessageRule: boolean;
   /** The merge methods that the rules allow, in order of preference. */
@@ -54,6 +56,13 @@ export async function readProtection({ calls, graphql }: Github, branch: string)
   const hasMergeQueue = types.includes("merge_queue") || textAt(classic, "mergeQueue", "id") !== "";
   const failure = hasMergeQueue ? null : (answer?.failure("mergeQueue") ?? null);
   const classicRule = at(classic, "ref", "refUpdateRule");
+  const classicReview = {
+    type: "pull_request",
+    parameters: {
+      required_approving_review_count: numberAt(classicRule, 0, "requiredApprovingReviewCount"),
+      require_code_owner_review: at(classicRule, "requiresCodeOwnerReviews") === true,
+    },
+  };
   const required = rules.flatMap((rule) => listAt(rule, "parameters", "required_status_checks"));
   const limits = rules.map((rule) => listAt(rule, "parameters", "allowed_merge_methods"));
   const needsSignatures = types.includes("required_signatures") || at(classicRule, "requiresSignatures") === true;
@@ -62,17 +71,14 @@ export async function readProtection({ calls, graphql }: Github, branch: string)
   const methods = isClassic || hasMessageRule ? ["squash", "rebase", "merge"] : ["merge", "squash", "rebase"];
   return {
     rules,
-    isClassic,
     checks: [
       ...listAt(found, "protection", "required_status_checks", "contexts").map((check) => textAt(check)),
       ...required.map((check) => textAt(check, "context")),
     ],
     hasMergeQueue,
     queueDoubt: failure === null ? null : `GitHub does not say whether the branch has a merge queue (${failure})`,
-    needsReview:
-      rules.some(asksForReview) ||
-      numberAt(classicRule, 0, "requiredApprovingReviewCount") > 0 ||
-      at(classicRule, "requiresCodeOwnerReviews") === true,
+    reviewRules: [...rules, classicReview].filter(asksForReview),
+    mayHideReview: isClassic && !asksForReview(classicReview),
     needsSignatures,
     hasMessageRule,
     methods: methods

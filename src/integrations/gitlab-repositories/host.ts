@@ -6,19 +6,20 @@ import { toTreeEntry, validCommitOrNull } from "../system/git/answers.ts";
 import { Calls, type Connection } from "../system/git/calls.ts";
 import type { CheckedCommit, Host } from "../system/git/host.ts";
 import { mergeRequests, mergeTrain } from "./merge-requests.ts";
-import { botAccessLevel, branchPath, developer, needsMergeRequest } from "./protection.ts";
+import { botAccessLevel, branchPath, developer, needsMergeRequest, readBot } from "./protection.ts";
 
 export function gitlabHost(connection: Connection): Host {
   const { api, name } = connection;
   const calls = new Calls(connection, `/api/v4/projects/${encodeURIComponent(name)}`);
-  return {
+  const host: Host = {
     ...mergeRequests(calls),
     calls,
     web: api.base.href,
     commitPath: "/-/commit/",
     async checkWritable() {
       const found = await calls.read("");
-      const isWritable = botAccessLevel(found) >= developer && at(found, "archived") !== true;
+      const level = botAccessLevel(found) || (await readBot(connection, calls, found)).level;
+      const isWritable = level >= developer && at(found, "archived") !== true;
       return isWritable ? null : api.message(`the bot can't write to ${name}`);
     },
     async branchHead(branch) {
@@ -42,7 +43,7 @@ export function gitlabHost(connection: Connection): Host {
     },
     needsPullRequest: (branch) => needsMergeRequest(calls, branch),
     obstacles: async (branch, preview) =>
-      (await import("./obstacles.ts")).listObstacles(connection, calls, { branch, preview }),
+      (await import("./obstacles.ts")).listObstacles(connection, host, { branch, preview }),
     queue: mergeTrain(calls),
     // GitLab has no call that merges the base into a branch. It rebases in the background.
     updateBranch: async ({ number }) =>
@@ -52,6 +53,7 @@ export function gitlabHost(connection: Connection): Host {
     commit: (input) => commit(calls, input),
     deleteBranch: (branch) => calls.write({ method: "DELETE", path: branchPath(branch), value: () => true }),
   };
+  return host;
 }
 
 function toCommitInfo(commit: Json): CommitInfo {

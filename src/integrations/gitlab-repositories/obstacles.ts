@@ -3,9 +3,12 @@
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import type { CommitPreview, Obstacle } from "../../core/ports/git.ts";
 import { Calls, type Connection } from "../system/git/calls.ts";
+import type { Host } from "../system/git/host.ts";
 import * as obstacles from "../system/git/obstacles.ts";
 import { checkText, matches } from "../system/git/text-rules.ts";
-import { botAccessLevel, branchPath, developer, maintainer, needsReview, readPushRule } from "./protection.ts";
+import { listMergeRight } from "./merge-right.ts";
+import { botAccessLevel, branchPath, developer, readBranchRules, readPushRule } from "./protection.ts";
+import { listReviews } from "./reviews.ts";
 
 const wrongScope = obstacles.blocked(
   "the bot's token lacks the scope `api`",
@@ -24,9 +27,10 @@ const needsRebase: Obstacle = {
 /** GitLab exempts the commits that it makes itself, such as the bot's, from the rule that rejects unsigned ones. */
 export async function listObstacles(
   connection: Connection,
-  calls: Calls,
+  host: Host,
   { branch, preview }: { readonly branch: string; readonly preview: CommitPreview | undefined },
 ): Promise<readonly Obstacle[]> {
+  const { calls } = host;
   if (await lacksScope(connection)) return [wrongScope];
   const [project, pushRule] = await Promise.all([calls.read(""), readPushRule(calls)]);
   if (at(project, "archived") === true) return [obstacles.archived];
@@ -50,7 +54,7 @@ export async function listObstacles(
     ...ofTexts.flat(),
     ...obstacles.protectedPaths(forbidden),
     ...(at(pushRule, "reject_non_dco_commits") === true ? [needsSignOff] : []),
-    ...(isDirect ? [] : await mergeObstacles(calls, project, branch)),
+    ...(isDirect ? [] : await mergeObstacles(connection, host, { project, branch, paths: preview?.paths })),
   ];
 }
 
@@ -61,16 +65,24 @@ async function lacksScope(connection: Connection): Promise<boolean> {
   return Array.isArray(scopes) && scopes.includes("read_api") && !scopes.includes("api");
 }
 
-async function mergeObstacles(calls: Calls, project: Json, branch: string): Promise<readonly Obstacle[]> {
+interface Merge {
+  readonly project: Json;
+  readonly branch: string;
+  readonly paths: readonly string[] | undefined;
+}
+
+async function mergeObstacles(connection: Connection, host: Host, merge: Merge): Promise<readonly Obstacle[]> {
+  const { calls } = host;
+  const { project, branch } = merge;
   const found = await calls.read(branchPath(branch));
   const isOn = (key: string) => at(project, key) === true;
-  const isForMaintainers = at(found, "protected") === true && at(found, "developers_can_merge") === false;
+  const rules = await readBranchRules(calls, branch, found);
   const isLinear = ["ff", "rebase_merge"].includes(textAt(project, "merge_method"));
   return [
     ...(isOn("only_allow_merge_if_pipeline_succeeds") ? [obstacles.waitsFor("a pipeline that passes")] : []),
     ...(isOn("only_allow_merge_if_all_status_checks_passed") ? [obstacles.waitsFor("its external status checks")] : []),
-    ...((await needsReview(calls, branch)) ? [obstacles.needsReview] : []),
-    ...(isForMaintainers && botAccessLevel(project) < maintainer ? [obstacles.mayNotMerge] : []),
+    ...(await listReviews(host, rules, merge)),
+    ...(await listMergeRight(connection, calls, { ...rules, project, branch: found })),
     ...(isOn("merge_trains_enabled") ? [obstacles.queueObstacle(calls.settings, "the project has merge trains")] : []),
     ...(isLinear && !isOn("merge_trains_enabled") && calls.settings.rebase !== true ? [needsRebase] : []),
   ];

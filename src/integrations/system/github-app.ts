@@ -98,6 +98,10 @@ async function installationApi(asApp: JsonApi, { installation, permissions }: Ap
     isRead: true,
     ...(permissions && { body: { permissions } }),
   });
+  if (answer.kind === "refused" && permissions && /permissions requested are not granted/i.test(answer.says ?? "")) {
+    const names = Object.entries(permissions).map(([name, level]) => `${name}: ${level}`);
+    return asApp.message(`the App's installation lacks one of the permissions ${names.join(", ")}`);
+  }
   if (answer.kind === "refused") return answer.refusal;
   if (answer.status === 404) return asApp.message(`the App has no installation ${installation}`);
   const token = answer.kind === "answer" ? textAt(answer.body, "token") : "";

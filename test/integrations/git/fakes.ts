@@ -47,7 +47,7 @@ export async function fakeBed(t: Teardown, system: AnySystem, fake: FakeGitHost)
 
 export type Patches = Readonly<Record<string, object>>;
 
-/** A fake whose answers to reads, by the end of their paths, are replaced by a list or get further fields. */
+/** A fake whose answers to reads, by the end of their paths, are replaced by a list or get further fields, or fail. */
 export async function patched(t: Teardown, host: string, patches: Patches, settings: JsonObject = {}) {
   const [system, fakeOf] = hosts.find(([{ name }]) => name.startsWith(host)) ?? assert.fail(host);
   const fake = fakeOf(contractRepository());
@@ -55,6 +55,7 @@ export async function patched(t: Teardown, host: string, patches: Patches, setti
     const usual = fake.answer(call);
     const [, patch] = Object.entries(patches).find(([end]) => call.path.endsWith(end)) ?? [];
     if (patch === undefined || call.method !== "GET" || Number(call.query.get("page")) > 1) return usual;
+    if ("failsWith" in patch) return { status: Number(patch.failsWith), body: patch };
     return { status: 200, body: Array.isArray(patch) ? patch : { ...(usual.body as object), ...patch } };
   };
   return { git: fake.repository, port: (await openFake(t, system, { ...fake, answer }, settings)).repository };

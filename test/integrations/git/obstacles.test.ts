@@ -26,8 +26,33 @@ const asAdmin = (rule: object) => ({
 });
 const classic = { "deploy/branches/main": { protected: true, protection: { enabled: true } } };
 
+const denied = (message: string) => ({ failsWith: 403, message });
+const bypassing = (mode: string) => ({
+  ...ruled(""),
+  "/rules/branches/main": [{ type: "pull_request", ruleset_id: 7 }],
+  "/rulesets/7": { current_user_can_bypass: mode },
+});
+const reviewed = (parameters: object) => ruled("pull_request", { required_approving_review_count: 0, ...parameters });
+const byTeam = (minimum_approvals: number, ...file_patterns: string[]) =>
+  reviewed({ required_reviewers: [{ minimum_approvals, file_patterns }] });
+const mergedBy = (access_level: number, ...merge_access_levels: object[]) => ({
+  ...permitted({ project_access: { access_level } }),
+  "/branches/main": { protected: true, can_push: false, developers_can_merge: false },
+  "/protected_branches": [{ name: "m*", merge_access_levels }],
+  "/user": { id: 5 },
+});
+const approvedBy = (rule: object) => ({ "/approval_rules": [{ approvals_required: 1, ...rule }] });
+
 const cases: Record<string, readonly (readonly [Patches, RegExp])[]> = {
   github: [
+    [{ "/check-runs": denied("Resource not accessible") }, /^blocked: .*“Checks: read”.*fine-grained/],
+    [{ "/status": denied("Resource not accessible") }, /^blocked: .*“Commit statuses: read”/],
+    [{ "/check-runs": denied("API rate limit exceeded") }, /^$/],
+    [bypassing("exempt"), /may need a review.*bypass/],
+    [bypassing("never"), /must also approve/],
+    [byTeam(1, "apps/**/*.yaml"), /must also approve/],
+    [byTeam(1, "*", "!apps/**"), /^$/],
+    [byTeam(0, "*"), /^$/],
     [permitted({ pull: true, push: false }), /^blocked: .*may not write/],
     [{ ...ruled("required_signatures"), ...permitted({ pull: false, push: false }) }, /^$/],
     [ruled("required_signatures"), /^blocked: .*signed.*`app`/],
@@ -49,6 +74,16 @@ const cases: Record<string, readonly (readonly [Patches, RegExp])[]> = {
     [classic, /^unknown: .*classic protection rule/],
   ],
   gitlab: [
+    [mergedBy(30, { access_level: 40 }), /may not merge/],
+    [mergedBy(40, { access_level: 0 }, { access_level: 40, user_id: 6 }), /may not merge/],
+    [mergedBy(30, { access_level: 40, user_id: 5 }), /^$/],
+    [mergedBy(0, { access_level: 40 }), /can't tell whether it may merge/],
+    [{ ...mergedBy(0, { access_level: 40 }), "/members/all/5": { access_level: 40 } }, /^$/],
+    [mergedBy(30, { group_id: 9 }), /can't tell whether it may merge/],
+    [{ ...mergedBy(30, { group_id: 9 }), "/groups/9/members/5": {} }, /^$/],
+    [approvedBy({ rule_type: "report_approver" }), /may need a review/],
+    [approvedBy({ rule_type: "regular", eligible_approvers: [] }), /may need a review/],
+    [approvedBy({ applies_to_all_protected_branches: true }), /^$/],
     [permitted({ project_access: { access_level: 20 } }), /^blocked: .*may not write/],
     [permitted({ project_access: null }), /^$/],
     [{ "/personal_access_tokens/self": { scopes: ["read_api"] } }, /^blocked: .*scope `api`/],
@@ -91,6 +126,44 @@ for (const [host, rows] of Object.entries(cases))
       );
     }
   });
+
+const codeOwners = {
+  github: {
+    rule: {
+      ...reviewed({ require_code_owner_review: true }),
+      "/user": { login: "bot" },
+      "/errors": { errors: [{ line: 3 }] },
+    },
+    must: ["* @a", "\uFEFF*.yaml @a # all\r\n", "Shop/ @a", "/apps @a @bot", "apps/**/v?lues.* a@b.example"],
+    may: ["* @Bot", "\n\n* @gone"],
+    none: ["/Shop/ @a\napps/* @a\nshop/ @a\nShop/values.yaml @a", "* @a\n/apps/Shop  # @b", "# * @a"],
+  },
+  gitlab: {
+    rule: { "/protected_branches": [{ name: "main", code_owner_approval_required: true }] },
+    must: ["Shop/values.yaml @a", "[Apps][2] @a\n/apps/", "* @a\n[Other]\n!*.yaml"],
+    may: ["/apps/[A-Z]hop/ @a"],
+    none: ["/apps @a\n/apps/* @a", "^[Apps]\n* @a", "!*.yaml\n* @a"],
+  },
+  gitea: {
+    rule: asAdmin({ block_on_official_review_requests: true }),
+    must: [],
+    may: ["apps/.* @a"],
+    none: ["!apps/.* @a"],
+  },
+};
+
+test("Guarantee (git): A plan promises a code owner's review only for files with an owner, and the automatic undo agrees", async (t) => {
+  for (const [host, { rule, ...files }] of Object.entries(codeOwners)) {
+    const { port, git } = await patched(t, host, rule);
+    for (const [expected, texts] of Object.entries(files))
+      for (const text of texts) {
+        git.push("main", { CODEOWNERS: text });
+        const [found] = given(await port.obstacles("main", preview));
+        assert.equal(found ? /must|may/.exec(found.message + found.hint)?.[0] : "none", expected, `${host}: ${text}`);
+        assert.equal(await port.mergeObstacle("main", 600_000, preview.paths), found?.message ?? null);
+      }
+  }
+});
 
 test("github: the review and the merge queue of a classic rule are known", async (t) => {
   const { port, git } = await patched(t, "github", { ...classic, "/rules/branches/main": [] });

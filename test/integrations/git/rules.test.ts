@@ -75,23 +75,23 @@ const reviewed = (parameters: object) => ({
   ...ruled(""),
   "/rules/branches/main": [{ type: "pull_request", parameters: { required_approving_review_count: 0, ...parameters } }],
 });
-const guarded = (more: object) => ({ "/branches/main": { protected: true, ...more } });
+const guarded = (more: object) => ({ "/branches/main": { protected: true, can_push: false, ...more } });
 const asDeveloper = { "acme/deploy": { permissions: { project_access: { access_level: 30 } } } };
 
 for (const [host, what, patches, expected] of [
   ["github", "a pull request without reviews", reviewed({}), null],
   ["github", "required checks", ruled("required_status_checks"), null],
   ["github", "a required review", reviewed({ required_approving_review_count: 1 }), /requires a review/],
-  ["github", "code owners", reviewed({ require_code_owner_review: true }), /requires a review/],
+  ["github", "no file of code owners", reviewed({ require_code_owner_review: true }), null],
   ["github", "a review of the last push", reviewed({ require_last_push_approval: true }), /requires a review/],
-  ["github", "a team's review", reviewed({ required_reviewers: [{}] }), /requires a review/],
+  ["github", "a team's review", reviewed({ required_reviewers: [{}] }), /may need a review/],
   ["github", "a merge queue", ruled("merge_queue"), /merge queue/],
   ["github", "an unknown rule", ruled("new_rule"), /can't tell what the branch's rule “new_rule” requires/],
   ["github", "a classic rule", { "deploy/branches/main": classic }, /only an admin can read/],
   ["gitlab", "no rule", {}, null],
   ["gitlab", "a merge train", { "acme/deploy": { merge_trains_enabled: true } }, /merge trains/],
   ["gitlab", "an approval rule", { "/approval_rules": [{ approvals_required: 1 }] }, /requires a review/],
-  ["gitlab", "code owners", { "/protected_branches": owners }, /requires a review/],
+  ["gitlab", "no file of code owners", { "/protected_branches": owners }, null],
   ["gitlab", "maintainers only", { ...asDeveloper, ...guarded({ developers_can_merge: false }) }, /may not merge/],
   ["gitea", "required checks", guarded(pattern), null],
   ["gitea", "a required review", guarded({ required_approvals: 1 }), /requires a review/],

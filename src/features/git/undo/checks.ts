@@ -24,7 +24,9 @@ export function commitUndos(repositories: readonly GitRepository[]): CommitUndos
     async checkPossible(clusters, change, windowMs) {
       const repository = findRepository(change);
       if (isRefusal(repository)) return repository;
-      const obstacle = change.delivery === "commit" ? null : await repository.mergeObstacle(change.branch, windowMs);
+      const paths = change.files.map(({ path }) => path);
+      const obstacle =
+        change.delivery === "commit" ? null : await repository.mergeObstacle(change.branch, windowMs, paths);
       const where = `${change.branch} of ${change.repository}`;
       if (isRefusal(obstacle))
         return {

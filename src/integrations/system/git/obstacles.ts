@@ -27,6 +27,25 @@ export const needsReview: Obstacle = {
   hint: "Somebody must also approve the pull request on the Git host.",
 };
 
+/** Its kind keeps a rollback and an automatic undo from counting on the merge. */
+export const mayNeedReview = (why: string): Obstacle => ({
+  kind: "person",
+  message: `the pull request may need a review (${why})`,
+  hint: "If the Git host asks for none, the bot merges it without one.",
+});
+
+export const dependsOnFiles = mayNeedReview("the branch requires one for some files");
+export const unclearOwners = mayNeedReview("the bot can't tell whether its files have a valid code owner");
+
+/** The card names one review: a sure one, if there is any. */
+export const surestReview = (all: readonly Obstacle[]): readonly Obstacle[] =>
+  all.includes(needsReview) ? [needsReview] : all.slice(0, 1);
+
+export const unknownMergeRight: Obstacle = {
+  ...unknownRule("the bot can't tell whether it may merge into the branch"),
+  kind: "person",
+};
+
 export const mayNotMerge: Obstacle = {
   kind: "person",
   message: "the bot may not merge into the branch",

@@ -80,10 +80,13 @@ function createRepository(settings: HostedSettings, openHost: (deadlineMs?: numb
     changedFiles: (from, to) =>
       catchRefusal(async () => (await import("./compare-trees.ts")).compareTrees(host, from, to)),
     obstacles: (branch, preview) => catchRefusal(() => listObstacles(branch, preview)),
-    mergeObstacle: async (branch, withinMs) =>
+    mergeObstacle: async (branch, withinMs, paths) =>
       settings.checksStartWithinMs >= withinMs
         ? `a pull request waits ${formatDuration(settings.checksStartWithinMs)} for its checks to start (checksStartWithin)`
-        : catchRefusal(async () => (await listObstacles(branch)).find(({ kind }) => kind !== "wait")?.message ?? null),
+        : catchRefusal(
+            async () =>
+              (await listObstacles(branch, paths && { paths })).find(({ kind }) => kind !== "wait")?.message ?? null,
+          ),
     commit: (request, deadlineMs) => toHostAnswer(() => commit(openHost(deadlineMs), settings, request)),
     deleteBranch: (branch) => toHostAnswer(() => deleteBranch(host, settings, branch)),
     openPullRequest: (request, deadlineMs) =>

@@ -23,10 +23,11 @@ const verbs: Readonly<Record<string, string>> = {
 };
 
 export async function checkText(rule: TextRule, preview: CommitPreview | undefined): Promise<readonly Obstacle[]> {
-  if (preview === undefined) return [];
+  const text = preview?.[rule.of];
+  if (text === undefined) return [];
   const { name, setting } = subjects[rule.of];
   const demand = `must ${rule.isNegated ? "not " : ""}${verbs[rule.operator] ?? "match"} “${oneLine(rule.pattern, 120)}”`;
-  const isMatch = await matches(rule, preview[rule.of]);
+  const isMatch = await matches(rule, text);
   if (isMatch === null) return [unknownRule(`the bot can't apply the rule that ${name} ${demand}`)];
   if (isMatch !== rule.isNegated) return [];
   const orReason = rule.of === "message" ? " The message also has your reason." : "";

@@ -93,3 +93,9 @@ test("another object that is in sync does not stop an undo", async () => {
   const synced = clustersWith([outOfSync("ConfigMap", { status: "Synced" })]);
   assert.equal(await checks.checkUntouched(synced, commit(), landed), null);
 });
+
+test("the host's rules for an undo are those for the commit's files", async () => {
+  const undos = commitUndos([{ ...host, mergeObstacle: async (_branch, _ms, paths) => `${paths} has an owner` }]);
+  const change = { ...commit(), files: [{ path: "web.yaml" }] } as unknown as CommitChange;
+  assert.match(JSON.stringify(await undos.checkPossible(clustersWith([]), change, 600_000)), /web.yaml has an owner/);
+});
