@@ -17,6 +17,7 @@ import type { Plan } from "../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
+import { withPlainSpaces } from "../core/verbs/slack-formats.ts";
 import { invoke } from "../dispatch/parse/invoke.ts";
 import type { Parsed } from "../dispatch/parse/parsed.ts";
 import { preparePlan } from "../dispatch/plan/prepare.ts";
@@ -145,8 +146,9 @@ function withManifest({ parsed, manifest }: PlanInput): Parsed | Refusal {
         .join(", ")}.`,
     );
   const key = Object.entries(action.params).find(([, param]) => param.place === "document")?.[0];
-  const attached =
-    manifest !== null && "script" in action.params ? action.attachment?.insert(typed, manifest) : undefined;
+  const { plainSpaces, ...given } = typed;
+  const script = manifest !== null && plainSpaces !== undefined ? withPlainSpaces(manifest) : manifest;
+  const attached = script !== null && "script" in action.params ? action.attachment?.insert(given, script) : undefined;
   if (attached !== undefined) return isRefusal(attached) ? attached : { ...parsed, typed: attached };
   if (key === undefined && manifest !== null)
     return refuse("bad-argument", `${action.name} takes no manifest.`, "Leave out -f, or plan an apply.");

@@ -1,11 +1,12 @@
 // Puts an attachment into the arguments of a verb that takes one as a value, or asks for it in a form.
 
 import type { Person } from "../core/person.ts";
-import type { CommandInput, Reply } from "../core/ports/surface.ts";
+import type { CommandInput, Origin, Reply } from "../core/ports/surface.ts";
 import { isRefusal, refuse } from "../core/refusal.ts";
 import { credentialRefusal } from "../core/secrets/credentials.ts";
 import type { AttachedValue } from "../core/verbs/action.ts";
 import { escapedText } from "../core/verbs/command-text.ts";
+import { withPlainSpaces } from "../core/verbs/slack-formats.ts";
 import { reportCredential } from "./credentials.ts";
 import type { CommandDeps } from "./handling.ts";
 import { commandText, verbatimParam } from "./parse/command-text.ts";
@@ -34,11 +35,35 @@ export async function readAttachedValue(
     const hint = "Shorten it, or mention the bot in a message with the command and the file.";
     return { kind: "refusal", refusal: refuse("too-long", "The command is too long for a form to carry.", hint) };
   }
-  const typed =
-    credentialRefusal("attachment", await credentialsIn(document.text)) ??
-    attachment.insert(parsed.typed, document.text);
-  if (!isRefusal(typed)) return { kind: "parsed", parsed: { ...parsed, typed } };
-  return typed.code === "contains-credential"
-    ? reportCredential(deps, origin, { command: verb, refusal: typed, by: person })
-    : { kind: "refusal", refusal: typed };
+  const { plainSpaces, ...given } = parsed.typed;
+  const text = "plainSpaces" in parsed.action.params ? withPlainSpaces(document.text) : document.text;
+  const typed = credentialRefusal("attachment", await credentialsIn(text)) ?? attachment.insert(given, text);
+  if (isRefusal(typed))
+    return typed.code === "contains-credential"
+      ? reportCredential(deps, origin, { command: verb, refusal: typed, by: person })
+      : { kind: "refusal", refusal: typed };
+  const isMeant = text === document.text || plainSpaces !== undefined;
+  return isMeant ? { kind: "parsed", parsed: { ...parsed, typed } } : offerPlainSpaces(parsed, document.text, origin);
+}
+
+/** Slack's limit for a text field. */
+const maxFieldLength = 3_000;
+
+/** A form has no buttons to ask with, so it comes back to be submitted again. */
+function offerPlainSpaces(parsed: Parsed, script: string, { surface }: Origin): WithValue {
+  const { action } = parsed;
+  const typed = { ...parsed.typed, script: "", plainSpaces: "" };
+  const text = escapedText(commandText(action, typed, { ...parsed, place: parsed }));
+  const line = script.split("\n").findIndex((one) => withPlainSpaces(one) !== one) + 1;
+  const message = `Nothing was requested yet. Line ${line} has a no-break space or another special space, which Slack may have put there.`;
+  const form = surface === "form" ? action.attachment?.form(typed) : null;
+  if (!form) {
+    const hint = "To make all of them plain spaces, add --plain-spaces after the verb.";
+    const choices = [{ label: "Plain characters", command: text }];
+    return { kind: "refusal", refusal: { ...refuse("bad-value", message, hint, choices), isOffer: true } };
+  }
+  const initial = script.length > maxFieldLength ? "" : withPlainSpaces(script);
+  const fields = form.fields.map((field) => (field.kind === "manifest" ? { ...field, initial } : field));
+  const intro = `${message} To make all of them plain spaces, submit it again.`;
+  return { kind: "form", form: { ...form, intro, fields, verb: action.name, text } };
 }

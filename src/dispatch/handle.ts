@@ -20,6 +20,7 @@ import { answerAs, noteRead } from "./handle-read.ts";
 import type { CommandDeps, FailedCommand, ResolvedCommand, TypedLine } from "./handling.ts";
 import { firstResult } from "./hooks.ts";
 import { mayGuess, offerIfGuess, withCommandShown, withoutGuessedChange } from "./inexact-text.ts";
+import { readAroundDocument } from "./parse/around-document.ts";
 import { findDefaultScope, withThreadRequest } from "./parse/default-scope.ts";
 import { findPairsVerb } from "./parse/escape-values.ts";
 import { manifestForm } from "./parse/forms.ts";
@@ -78,6 +79,9 @@ async function replyTo(commandDeps: CommandDeps, typed: CommandInput, asTyped: P
   }
   // From here on the text holds no credential and may be repeated. A form keeps its input and is corrected there.
   const run = (line: CommandInput, command: Parsed | Refusal) => replyWithHints(commandDeps, line, command);
+  const text = readAroundDocument(input, deps.verbs);
+  if (isRefusal(text)) return refusal(text);
+  if (text !== input.text) return run({ ...input, text }, parse(text, deps.verbs));
   const piped = mayGuess(input) ? splitPipe(input.text, deps.verbs) : null;
   const filtered = piped && (await (await import("./pipes/reply.ts")).replyWithPipe(deps, input, piped, run));
   return filtered ?? run(input, parsed);

@@ -86,11 +86,20 @@ test("Guarantee (input): a text after -- with several meanings is not requested,
       "exec cart — ls —all": ["exec cart -- ls --all", "exec cart -- ls $'\\u2014all'"],
       "exec cart -- ls –l": ["exec cart -- ls --l", "exec cart -- ls -l", "exec cart -- ls $'\\u2013l'"],
       "exec cart -- sh -c ‘app --token=“$TOKEN”’": [`exec cart -- sh -c 'app --token="$TOKEN"'`],
+      "exec cart --\u00a0du\u2009-s\u202f/var": ["exec cart -- du -s /var"],
+      "query shop -- select\u00a01": ["query shop -- select 1"],
+      "exec cart -- drop _old_items_": ["exec cart -- drop old_items", "exec cart -- drop '_old_items_'"],
+      "exec cart -- _du -s_": ["exec cart -- du -s", "exec cart -- '_du' '-s_'"],
+      "query shop -- select *id* from `t`": [
+        "query shop -- select id from t",
+        "query shop -- $'select *id* from \\x60t\\x60'",
+      ],
       "exec cart -- echo :tada:": ["exec cart -- echo $'\\x3atada\\x3a'"],
       "exec cart -- ls because slow": ["exec cart because slow -- ls", "exec cart -- ls 'because' slow"],
       "exec cart -- ls because it's slow": ["exec cart because it's slow -- ls"],
       "`exec cart -- ls` because slow": [
         "exec cart because slow -- ls",
+        "exec cart -- ls 'because' slow",
         "exec cart -- sh -c $'\\x60ls\\x60 because slow'",
         "exec cart -- $'\\x60ls\\x60' 'because' slow",
       ],
@@ -114,6 +123,24 @@ test("Guarantee (input): a text after -- with several meanings is not requested,
     },
   ));
 
+test("the first button for Slack's formats has the plain text, and what only looks like one is taken as it is", () => {
+  for (const text of [
+    "du `/var`",
+    "du */var*",
+    "du ~/var~",
+    "*_du_* /var",
+    "`du` `/var`",
+    'du "`/var`"',
+    "du ```/var```",
+  ])
+    assert.equal(refusalOf(`exec cart -- ${text}`).choices?.[0]?.command, "exec cart -- du /var", text);
+  for (const line of [
+    "exec cart -- ls __pycache__ _build a_b_c '*a*'",
+    "query shop -- select *, count(*), t.*, a * b * c, a*b*c from t where a ~ b and c like '_a_'",
+  ])
+    assert.equal(spelled(line), line);
+});
+
 test("what only a shell acts on is never passed on in silence", () => {
   const lines = [
     "a;b",
@@ -124,7 +151,7 @@ test("what only a shell acts on is never passed on in silence", () => {
     "a $B",
     'a "$B"',
     "a $(b)",
-    "a `b` c",
+    "a `b c",
     "a *.log",
     "a b?",
     "a [bc]",
@@ -213,7 +240,7 @@ test("a code block is a script only after a whole command", () =>
   ));
 
 test("the longest message is read at once", async () => {
-  for (const part of ["{,", "[", "“ ", "—job ", "a=~", "'a' "])
+  for (const part of ["{,", "[", "“ ", "—job ", "a=~", "_a ", "'a' "])
     for (const line of [
       `exec cart ${part.repeat(39_000 / part.length)}`,
       `exec cart -- a ${part.repeat(20_000 / part.length)}`,
@@ -228,6 +255,8 @@ const special = [
   "&amp;",
   "<http://x|y>",
   " :tada: ",
+  "_",
+  "_a_",
   "because",
   "--dry-run",
 ];

@@ -115,6 +115,18 @@ test("a button never drops the script in silence", async () => {
   ]);
 });
 
+test("a script with special spaces is offered with plain ones, by a button or in its form", async () => {
+  const [script, offered] = [attached("if a:\n\u00a0\u2003b"), "exec checkout --script --plain-spaces -- python -"];
+  const asked = await send("exec checkout -- python -", script);
+  assert.deepEqual([asked.buttons, asked.observed], [[offered], []]);
+  const { form } = await send("exec checkout -- python -", {
+    ...script,
+    origin: { ...inputOf("").origin, surface: "form" },
+  });
+  assert.deepEqual([form?.text, form?.fields[0]?.initial], [offered, "if a:\n  b"]);
+  assert.deepEqual((await send(offered, script)).observed, [{ command: ["python", "-"], script: "if a:\n  b\n" }]);
+});
+
 test("--script, or a shell alone, opens the form for a script", async () => {
   assert.equal((await send("kubectl exec checkout --script -- psql")).form?.text, "exec checkout --script -- psql");
   assert.match((await send("exec checkout -- sh")).form?.intro ?? "", /no terminal/);

@@ -6,7 +6,7 @@ import { execTraits } from "../../src/core/policy/pod-commands.ts";
 import { isRefusal, type Refusal, refuse } from "../../src/core/refusal.ts";
 import { defineChange } from "../../src/core/verbs/action.ts";
 import { flag, onOff, optionalWord, target, word } from "../../src/core/verbs/params.ts";
-import { attachedScript, scriptParam } from "../../src/core/verbs/script.ts";
+import { attachedScript, plainSpacesFlag, scriptParam } from "../../src/core/verbs/script.ts";
 import { shellCommand, verbatim } from "../../src/core/verbs/verbatim.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import type { Parsed } from "../../src/dispatch/parse/parsed.ts";
@@ -27,6 +27,7 @@ const exec = defineChange({
     job: onOff("in a Job"),
     command: shellCommand({ usage: "COMMAND", summary: "the program and its arguments" }),
     script: scriptParam,
+    plainSpaces: plainSpacesFlag,
   },
   attachment: attachedScript,
   needs: [],

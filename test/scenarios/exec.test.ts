@@ -63,6 +63,36 @@ test("Guarantee (approvals): A command in a pod runs once, after its approval, e
     assert.doesNotMatch(JSON.stringify(slack.messages(channel)), /for her eyes/);
 });
 
+test("Guarantee (input): Lines around a code block never become arguments, and are not dropped in silence", async () => {
+  const [script, manifest] = [
+    "```date\nid```",
+    (name: string) => `\`\`\`apiVersion: v1\nkind: ConfigMap\nmetadata: { name: ${name} }\`\`\``,
+  ];
+  const [sh, other] = ["exec checkout --dry-run -- sh", /has other text beside/];
+  const fileIds = [slack.as(chloe).upload("a.sh", "date\n").id];
+  for (const [text, expected, options] of [
+    [`${sh}\n${script}\ncheers`, other],
+    [`${sh}\nlike so:\n${script}`, other],
+    [`${sh}\n${script}\nbecause it hangs -- reboot`, other],
+    [`${sh} like so: ${script}`, /“like so:” would be passed to the program/],
+    [`${sh}\n${script}\n${script}`, /2 code blocks, and exec takes one/],
+    [`${sh}\n${script}\n--timeout 7m because it hangs`, /standard input.*date\nid.*7m/s],
+    [`${sh}\n\`\`\`uptime\`\`\``, /standard input.*uptime/s],
+    ["exec checkout -- ```uptime``` cheers", /Text follows the command/],
+    [`${sh}\ncheers`, other, { fileIds }],
+    [`${sh}\n${script}`, /a code block and a file/, { fileIds }],
+    ["set config flags please", other, { fileIds }],
+    [`exec checkout -- psql -q here it is: ${script}`, /“here it is:” would be/],
+    [`set config flags\n${script}\ncheers`, other],
+    [`apply -n shop\n${manifest("one")}\nor else\n${manifest("two")}`, /text between the code blocks/],
+    [`apply -n shop\n${manifest("one")}\nand\n${manifest("two")}\n--dry-run`, /one.*two/s],
+  ] as const) {
+    const before = slack.ephemerals(chloe).length;
+    await slack.as(chloe).say("#general", `@countersign ${text}`, options);
+    assert.match(messageText(await slack.waitUntil(() => slack.ephemerals(chloe)[before], text)), expected);
+  }
+});
+
 test("another exit code and a missing program are failures", async () => {
   assert.match(await run(await ask("sts/cart -- sh -c 'exit 3'"), /failed/), /Exit code 3 after/);
   assert.match(await run(await ask("checkout -- dig cart"), /failed/), /did not start.*no such program.*--image/s);

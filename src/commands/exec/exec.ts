@@ -7,7 +7,7 @@ import { formatDuration, parseDuration } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { optionalKeyValues } from "../../core/verbs/key-values.ts";
 import { flag, onOff, optionalWord, parsedFlag, target } from "../../core/verbs/params.ts";
-import { attachedScript, scriptParam } from "../../core/verbs/script.ts";
+import { attachedScript, plainSpacesFlag, scriptParam } from "../../core/verbs/script.ts";
 import { shellCommand } from "../../core/verbs/verbatim.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
 import { workloads } from "../cluster/workloads/workloads.ts";
@@ -44,6 +44,7 @@ export const exec = defineChange({
       readTimeout,
     ),
     script: scriptParam,
+    plainSpaces: plainSpacesFlag,
     command: shellCommand({ usage: "COMMAND", summary: "the program and its arguments; no shell reads them" }),
   },
   attachment: attachedScript,

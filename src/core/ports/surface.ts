@@ -46,6 +46,18 @@ export interface Document {
   readonly text: string;
   /** Everybody who may have written the message or the file in it. None of them may approve it. */
   readonly authorUserIds: readonly string[];
+  /** Set if it came in one message with the command. */
+  readonly layout?: Layout;
+}
+
+/** What a message has beside its command and its document, as Slack sent it. */
+export interface Layout {
+  /** The text between each two code blocks. The document has `---` in its place. */
+  readonly between: readonly string[];
+  /** The end of the command's text, which stood after the last code block. */
+  readonly after: string;
+  /** The document is the file. */
+  readonly hasBlockAndFile: boolean;
 }
 
 export type Reply =

@@ -3,7 +3,7 @@
 import { isRefusal, type Refusal, refuse } from "../refusal.ts";
 import type { AttachedValue } from "./action.ts";
 import { checkCommandText, checkLength, maxScriptLength } from "./command-checks.ts";
-import type { Param } from "./params.ts";
+import { onOff, type Param } from "./params.ts";
 
 /**
  * `--script` alone is "", and opens the form. The attachment then puts its text there. So a button or a hint spells only
@@ -16,6 +16,8 @@ export const scriptParam: Param<string | undefined> = {
   summary: "open a form for a script, which the command gets on standard input; an attached file does the same",
   read: (text) => (text === undefined || text === "" ? undefined : readScript(text)),
 };
+
+export const plainSpacesFlag = onOff("replace no-break and other special spaces in the script with plain ones");
 
 /** Without a terminal, such a command does nothing unless it gets a script. */
 export const isShellAlone = (command: string): boolean =>

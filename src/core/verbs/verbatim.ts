@@ -11,6 +11,7 @@ import {
 } from "./command-checks.ts";
 import type { Param } from "./params.ts";
 import { formatShellWord, formatShellWords, scanShellLine } from "./shell-words.ts";
+import { hasFormats } from "./slack-formats.ts";
 import { emojiName, isFragile, withEscapes } from "./value-quoting.ts";
 
 type Help = Pick<Param<unknown>, "usage" | "summary">;
@@ -77,8 +78,11 @@ const withoutEmojiNames = (text: string): string =>
 const escaped = (text: string): string => withoutEmojiNames(withEscapes(text)).replaceAll("…", "\\u2026");
 
 /** For a button or a hint: one line without backticks, which Slack and the parser leave as it is. */
-export const spellShellWords = (words: readonly string[]): string =>
-  words.map((word, at) => (needsEscapes(word) ? escaped(word) : formatShellWord(word, at))).join(" ");
+export function spellShellWords(words: readonly string[]): string {
+  const spelled = words.map((word, at) => (needsEscapes(word) ? escaped(word) : formatShellWord(word, at)));
+  if (!hasFormats(spelled.join(" "))) return spelled.join(" ");
+  return spelled.map((word, at) => (word === words[at] && word.includes("_") ? `'${word}'` : word)).join(" ");
+}
 
 function spellCommand(text: string): string {
   const line = scanShellLine(text);
@@ -87,7 +91,7 @@ function spellCommand(text: string): string {
 
 function spellText(text: string): string {
   const isSafe = !needsEscapes(text) && !/because|--(?:dry-run|max-rows|timeout)|^\$'|^\s|\s$/i.test(text);
-  if (isSafe) return text;
+  if (isSafe && !hasFormats(text)) return text;
   // Redaction reads `\'` as a quote, and would take `\x27` for the start of a random value.
   const spelled = withoutEmojiNames(escaped(text).replaceAll(/\\(?:\\|x27)/g, (found) => found.replace("x27", "'")));
   // In `token = b.token;\n` the escape makes the semicolon a part of the value. A secret must stay where redaction finds it.

@@ -98,7 +98,7 @@ test("what has two meanings, or would be hidden, is not requested", () => {
     ["sql shop -- SELECT 1 FROM a WHERE a.password = 'b.password'", /looks like a credential/],
     ["sql shop -- SELECT ‘a’", /curly quotes/],
     ["sql shop -- SELECT ':smile:'", /emoji/],
-    ["sql shop -- SELECT\u00a01", /SQL has a no-break space/],
+    ["sql shop -- SELECT\u00a01", /has a no-break space/],
     ["sql shop -- UPDATE users SET password = 'hunter2-x9'", /SQL looks like a credential.*IN \(/],
     ["sql shop select id from t", /needs -- .*`\/ops sql shop -- select id from t`/],
   ] as const)

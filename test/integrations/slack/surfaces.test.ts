@@ -46,6 +46,8 @@ const form: Form = {
   ],
 };
 
+const layout = { between: [], after: "", hasBlockAndFile: false };
+
 describe("messages", () => {
   it("what comes while 500 others are under way is refused aloud, not dropped", async () => {
     const { promise: released, resolve: release } = Promise.withResolvers<void>();
@@ -120,8 +122,8 @@ describe("messages", () => {
       assert.deepEqual(
         surface.asked.commands.map(({ text, document }) => [text, document]),
         [
-          ["apply", { text: manifest, authorUserIds: [ANA] }],
-          ["apply --dry-run", { text: manifest, authorUserIds: [ANA] }],
+          ["apply", { text: manifest, authorUserIds: [ANA], layout }],
+          ["apply --dry-run", { text: manifest, authorUserIds: [ANA], layout }],
         ],
       );
     }));
@@ -132,11 +134,12 @@ describe("messages", () => {
       await slack.as(BEN).say("#payments", "look at this", { fileIds: [file.id] });
       await slack.as(ANA).say("#payments", `${BOT} apply`, { fileIds: [file.id] });
       await slack.waitUntil(() => surface.asked.commands[0], "the command");
-      assert.deepEqual(surface.asked.commands[0]?.document, { text: manifest, authorUserIds: [ANA, BEN] });
+      assert.deepEqual(surface.asked.commands[0]?.document, { text: manifest, authorUserIds: [ANA, BEN], layout });
       const said = slack.messages("C0PAYMENT").find(({ user }) => user === ANA);
       await slack.as("U0FINN001").messageShortcut("apply_manifest", { channel: "C0PAYMENT", ts: said?.ts ?? "" });
       await slack.waitUntil(() => surface.asked.commands[1], "the shortcut's command");
       assert.deepEqual(surface.asked.commands[1]?.document?.authorUserIds, [ANA, BEN]);
+      await slack.waitForMessage(({ blocks }) => JSON.stringify(blocks).includes("read only the message's file"));
     }));
 
   it("a file that is too large or not text is refused with its name", () =>

@@ -8,6 +8,7 @@ import { defineChange } from "../../../core/verbs/action.ts";
 import { optionalKeyValues } from "../../../core/verbs/key-values.ts";
 import { optionalWord, parsedFlag, wholeNumber, word } from "../../../core/verbs/params.ts";
 import { readDuration } from "../../../core/verbs/read-args.ts";
+import { plainSpacesFlag } from "../../../core/verbs/script.ts";
 import { attachedSql, sqlScriptParam, statementParam } from "./text.ts";
 
 export const sql = defineChange({
@@ -26,6 +27,7 @@ export const sql = defineChange({
     query: optionalWord({ usage: "NAME", summary: "a query that the configuration names" }),
     values: optionalKeyValues({ usage: "KEY=VALUE", summary: "its parameters; a form asks for missing ones" }),
     script: sqlScriptParam,
+    plainSpaces: plainSpacesFlag,
     statement: statementParam,
     maxRows: parsedFlag(
       { usage: "N", summary: "the most rows that a write may change in all tables, or that a read returns" },

@@ -11,6 +11,7 @@ import {
 } from "../../../core/verbs/command-checks.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
 import type { Param } from "../../../core/verbs/params.ts";
+import { withPlainSpaces } from "../../../core/verbs/slack-formats.ts";
 import { commandText } from "../command-text.ts";
 import { maxSuggestionLength } from "../fix-value.ts";
 import type { Parsed, Verbs } from "../parsed.ts";
@@ -35,7 +36,7 @@ export function parseVerbatim(line: VerbatimLine, verbs: Verbs, parseHead: HeadP
   if (mistake !== null) return mistake;
   const parseLine = (other: VerbatimLine) => parseWithText(other, [], parseHead);
   if (line.tail === null) return withDashesHint(line, parseLine);
-  const moved = param?.isShell ? line : moveWordsAfterCode(line);
+  const moved = moveWordsAfterCode(line);
   if (moved !== line) return isRefusal(moved) ? moved : parseLine(moved);
   const isNamed = line.isAfterReason && hasName(parseLine({ ...line, tail: null }));
   // A named command takes no text, so the dash is its reason's.
@@ -98,7 +99,7 @@ function listMeanings({ action, key, head: typedHead, tail }: VerbatimLine, pars
 
 function checkedReadings(marked: string, param: Param<unknown>): readonly (Reading | Refusal)[] {
   const typed = withoutMarks(marked).trim();
-  const { text } = withoutCode(typed);
+  const { text } = withoutCode(withPlainSpaces(typed));
   const mistake =
     checkNothingHidden([straighten(text)], noun(param)) ?? checkNoMarkup(marked) ?? checkCharacters(text, noun(param));
   return mistake === null ? listReadings(typed, param) : [mistake];

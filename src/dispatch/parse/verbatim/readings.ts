@@ -3,6 +3,7 @@
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Param } from "../../../core/verbs/params.ts";
 import { formatShellWords, readEscapes, scanShellLine } from "../../../core/verbs/shell-words.ts";
+import { withoutFormats, withPlainSpaces } from "../../../core/verbs/slack-formats.ts";
 import { emojiName } from "../../../core/verbs/value-quoting.ts";
 
 export interface Reading {
@@ -22,11 +23,11 @@ const withChoice = (reading: Reading, doubt: string, label: string, changed: Par
 
 /** `typed` is without Slack's escapes. A reading that is not valid is a refusal. */
 export function listReadings(typed: string, param: Param<unknown>): readonly (Reading | Refusal)[] {
-  return byPunctuation({ text: typed, forBot: "", choices: [] })
+  return byPunctuation(bySpaces({ text: typed, forBot: "", choices: [] }))
     .flatMap((reading) => byBotWords(reading, param.isShell ? botWords : botWordsInSql))
     .flatMap((reading) => (param.isShell ? [reading] : byLastLimits(reading)))
     .map((reading) => ({ ...reading, ...withoutCode(reading.text) }))
-    .map(({ isCode, ...reading }) => (isCode ? reading : byEmoji(reading)))
+    .flatMap(({ isCode, ...reading }) => (isCode ? [reading] : byFormats(byEmoji(reading))))
     .flatMap(param.isShell ? byShell : asExactText);
 }
 
@@ -51,6 +52,20 @@ export const straighten = (text: string): string =>
     .replaceAll(/[‘’‚‛]/g, "'")
     .replaceAll("…", "...")
     .replaceAll(/[—―–‒−]/g, "--");
+
+/** Approvers could not see a special space, so no reading keeps it. */
+function bySpaces(reading: Reading): Reading {
+  const text = withPlainSpaces(reading.text);
+  const doubt = "It has a no-break space or another special space, which Slack may have put there.";
+  return text === reading.text ? reading : withChoice(reading, doubt, "Plain characters", { text });
+}
+
+function byFormats(reading: Reading): readonly Reading[] {
+  const text = withoutFormats(reading.text);
+  if (text === reading.text) return [reading];
+  const doubt = "It has the marks that Slack sends for italic, bold, strikethrough or code.";
+  return [withChoice(reading, doubt, "Plain text", { text }), withChoice(reading, doubt, "With the marks")];
+}
 
 function byPunctuation(reading: Reading): readonly Reading[] {
   const found = findRewritten(reading.text);

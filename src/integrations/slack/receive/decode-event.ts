@@ -8,6 +8,7 @@ import { chatMessage } from "./chat-message.ts";
 import { comparableText } from "./comparable-text.ts";
 import {
   decodeFile,
+  decodeLayout,
   fencedText,
   hasVerbatimFence,
   hasWordsInFence,
@@ -82,6 +83,7 @@ function decodeMessage(event: Json, home: SlackWorkspace): Incoming {
     text: usesWholeText ? command.text.trim() : textOutsideFence(command.text),
     message: chatMessage(channelId, event),
     fenced: usesWholeText ? null : fencedText(event),
+    ...(!usesWholeText && { layout: decodeLayout(event, command.text) }),
     files: isFreeText ? [] : listAt(event, "files").flatMap(decodeFile),
   };
 }

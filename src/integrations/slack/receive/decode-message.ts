@@ -1,13 +1,19 @@
 // Extracts the typed text, code blocks and files from a Slack message.
 import type { Json } from "../../../core/json/json.ts";
 import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
+import type { Layout } from "../../../core/ports/surface.ts";
+import { isShellAlone } from "../../../core/verbs/script.ts";
 import type { FileRef, SourceMessage } from "./incoming.ts";
 
 export function sourceMessage(message: Json): SourceMessage {
+  const files = listAt(message, "files").flatMap(decodeFile);
+  const parts = textAt(message, "text").split("```");
+  const outside = parts.filter((_, index) => index % 2 === 0);
   return {
     authorUserId: textAt(message, "user") || textAt(message, "bot_id"),
     text: codeBlockText(message) ?? stripFence(unescapeText(textAt(message, "text"))),
-    files: listAt(message, "files").flatMap(decodeFile),
+    files,
+    hasOtherText: files.length > 0 ? parts.join("") !== "" : parts.length > 1 && outside.join("").trim() !== "",
   };
 }
 
@@ -21,12 +27,16 @@ export function decodeFile(file: Json): FileRef[] {
 
 /** Returns the message's code blocks, which Slack keeps exactly as typed, or null if it has none. */
 function codeBlockText(message: Json): string | null {
-  const texts = listAt(message, "blocks")
+  const texts = listCodeBlocks(message);
+  return texts.length === 0 ? null : texts.join("\n---\n");
+}
+
+function listCodeBlocks(message: Json): readonly string[] {
+  return listAt(message, "blocks")
     .filter((block) => textAt(block, "type") === "rich_text")
     .flatMap((block) => listAt(block, "elements"))
     .filter((element) => textAt(element, "type") === "rich_text_preformatted")
     .map((element) => listAt(element, "elements").map(leafText).join(""));
-  return texts.length === 0 ? null : texts.join("\n---\n");
 }
 
 /** Links that Slack found in code keep their address; mentions and emoji have no place in a manifest and stay visible. */
@@ -65,10 +75,22 @@ function splitFence(text: string): { readonly before: string; readonly fenced: s
 
 /** The command around a manifest's code block. A flag such as `--dry-run` may follow the block. */
 export function textOutsideFence(text: string): string {
-  const { before, fenced } = splitFence(text);
+  return `${splitFence(text).before.trim()} ${textAfterFence(text)}`.trim();
+}
+
+function textAfterFence(text: string): string {
   const end = text.lastIndexOf("```");
-  const after = fenced === null || end === before.length ? "" : text.slice(end + 3);
-  return `${before.trim()} ${after.trim()}`.trim();
+  return end === text.indexOf("```") ? "" : text.slice(end + 3).trim();
+}
+
+/** `command` is the message's text from the mention on. A code block may also stand before that. */
+export function decodeLayout(message: Json, command: string): Omit<Layout, "hasBlockAndFile"> {
+  const parts = textAt(message, "text").split("```");
+  // Slack's own blocks tell two code blocks from one with backticks in it.
+  const [block = "", ...others] = listCodeBlocks(message);
+  const isOne = others.length === 0 && block.includes("```");
+  const between = isOne ? [] : parts.slice(1, -1).filter((_, index) => index % 2 === 1);
+  return { between, after: splitFence(command).before.trim() === "" ? "" : textAfterFence(command) };
 }
 
 /** Tells a command from a manifest, which has keys or more than one line. */
@@ -79,7 +101,8 @@ export const isCommandText = (line: string): boolean =>
 export function hasWordsInFence(text: string): boolean {
   const { before, fenced } = splitFence(text);
   const isAlone = before.trim() === "" && text.trimEnd().endsWith("```");
-  return fenced !== null && !isAlone && isCommandText(fenced.trim()) && !takesDocument.test(before);
+  const isDocument = takesDocument.test(before) || !isCommandText(fenced?.trim() ?? "") || hasScript(text);
+  return !isAlone && !isDocument;
 }
 
 const verbatimVerb = /^[`\s]*(?:(?:\$|\/[\w-]+)\s+)?(?:(?:kubectl|kc?|oc)\s(?:.{0,200}?\s)?)?exec\s/i;
@@ -89,12 +112,19 @@ const sqlVerb = /^[`\s]*(?:\/[\w-]+\s+)?sql\s/i;
 /** Whether the line's verb takes the text after `--` exactly. */
 export const takesVerbatimText = (text: string): boolean => verbatimVerb.test(text) || sqlVerb.test(text);
 
-/** A code block of several lines after the whole command is its script. Any other block, and SQL, is part of the line. */
-export function hasVerbatimFence(text: string): boolean {
-  if (!verbatimVerb.test(text)) return sqlVerb.test(text);
+/** Whether a code block is a part of the text after `--`, as SQL always is. */
+export const hasVerbatimFence = (text: string): boolean => takesVerbatimText(text) && !hasScript(text);
+
+/** A code block after the whole command is its script. One of a single line may be an argument, as after `sh -c`. */
+function hasScript(text: string): boolean {
   const { before, fenced } = splitFence(text);
-  const isScript = /(?:\s--\s|[—–―])\s*\S.*\s$/s.test(before.slice(0, 4_000)) && fenced?.trim().includes("\n") === true;
-  return !isScript;
+  if (fenced === null || !verbatimVerb.test(text)) return false;
+  const start = before.slice(0, 4_000);
+  const [, command] = /\s(?:--|[—–―])\s(.*)$/s.exec(start) ?? /[—–―](.*)$/s.exec(start) ?? [];
+  if (command === undefined || command.trim() === "") return false;
+  if (isShellAlone(command.trim())) return true;
+  if (fenced.trim().includes("\n")) return /\s$/.test(command);
+  return /\n *$/.test(command) && !/(?:\s-[ce]|\\)$/.test(command.trimEnd());
 }
 
 /** The verbs for which even one line without keys is a document. */

@@ -1,7 +1,7 @@
 // The types of decoded Slack payloads. Anything else is `ignored`, with a reason.
 import type { Json } from "../../../core/json/json.ts";
 import type { ChatMessage } from "../../../core/ports/incident-channels.ts";
-import type { CardOrigin, Origin } from "../../../core/ports/surface.ts";
+import type { CardOrigin, Layout, Origin } from "../../../core/ports/surface.ts";
 
 export interface FileRef {
   readonly id: string;
@@ -14,6 +14,8 @@ export interface FileRef {
 
 /** The message that a shortcut was used on, or that contained a command. */
 export interface SourceMessage {
+  /** It has text beside its file or its code blocks. */
+  readonly hasOtherText: boolean;
   readonly authorUserId: string;
   /** The text as typed, from Slack's rich text where possible, without entities and code fences. */
   readonly text: string;
@@ -45,6 +47,7 @@ export type Incoming =
       readonly message: ChatMessage;
       /** A manifest between fences in the message itself. */
       readonly fenced: string | null;
+      readonly layout?: Omit<Layout, "hasBlockAndFile">;
       readonly files: readonly FileRef[];
     }
   | {

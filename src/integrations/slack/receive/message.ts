@@ -1,7 +1,7 @@
 // Handles commands in Slack messages and message shortcuts, with manifests from code blocks, snippets and files.
 import { withTimeout } from "../../../core/async/timeout.ts";
 import type { RequestId } from "../../../core/ids.ts";
-import type { CommandInput, Document, Origin } from "../../../core/ports/surface.ts";
+import type { CommandInput, Document, Origin, Reply } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
 import { failureText, toFailure } from "../failure.ts";
@@ -21,8 +21,10 @@ export async function handleMessage(slack: SlackContext, incoming: Message): Pro
   const { origin, files, message } = incoming;
   const { deliveryKey, isEdited } = parseDeliveryKey(origin.deliveryKey);
   const { text, fenced } = extractCommand(incoming);
-  const document = await readDocument(slack, { text: fenced, files, authorUserId: origin.account.userId }, text);
-  if (isRefusal(document)) return answer(slack, { kind: "refusal", refusal: document }, origin, noTrigger);
+  const read = await readDocument(slack, { text: fenced, files, authorUserId: origin.account.userId }, text);
+  if (isRefusal(read)) return answer(slack, { kind: "refusal", refusal: read }, origin, noTrigger);
+  const layout = { between: [], after: "", ...incoming.layout, hasBlockAndFile: fenced !== null && files.length > 0 };
+  const document = read && { ...read, layout };
   const ask = () => slack.surface.command({ origin: { ...origin, deliveryKey }, text, document, message });
   const reply = await withThreadStatus(slack, origin, askWithTimeout(slack, { origin, trigger: noTrigger }, ask));
   // The command ran under the original message's key, so what it did before the edit is not repeated.
@@ -63,7 +65,15 @@ export async function handleApplyMessage(
   const document = found ?? emptyMessageRefusal;
   if (isRefusal(document)) return answer(slack, { kind: "refusal", refusal: document }, origin, trigger);
   const input: CommandInput = { origin, text: "apply", document };
-  await answer(slack, await withReplyTimeout(slack, slack.surface.command(input)), origin, trigger);
+  const reply = await withReplyTimeout(slack, slack.surface.command(input));
+  await answer(slack, source.hasOtherText ? withOtherTextNote(reply, source.files) : reply, origin, trigger);
+}
+
+/** The message may be somebody else's, which the person can't correct. */
+function withOtherTextNote(reply: Reply, files: readonly FileRef[]): Reply {
+  if (reply.kind !== "message") return reply;
+  const text = [`The bot read only the message's ${files.length > 0 ? "file" : "code"}, and none of its other text.`];
+  return { ...reply, message: { ...reply.message, parts: [...reply.message.parts, { kind: "small", text }] } };
 }
 
 export async function handleAboutMessage(
