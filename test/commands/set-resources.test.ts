@@ -313,7 +313,7 @@ test("a bare tag gets a risk and the likely image as an offer, and the digest of
   const identities = new Map([["production", "uid"]]);
   const withoutRisk = { ...bare, risks: bare.risks.filter((one) => one !== risk) };
   assert.equal(planDigest(bare, "key", identities), planDigest(withoutRisk, "key", identities));
-  assert.match((await planned("*=v2", "set image")).offer?.command ?? "", /web app=registry.example\/web:v2$/);
+  assert.match((await planned("*=v2", "set image")).offer?.command ?? "", /web app=registry.example\/web:2$/);
   assert.equal((await planned("app=nginx", "set image")).offer, undefined);
   const colon = await plan("app=:v1.5.0", "set image");
   assert.deepEqual(isRefusal(colon) && colon.instead, [{ images: "app=registry.example/web:v1.5.0" }]);
