@@ -9,7 +9,7 @@ import { findSql } from "../core/records/sql.ts";
 import { isStatement } from "../core/records/statement.ts";
 import { visible } from "../core/text/visible.ts";
 import { secretTag } from "../kubernetes/redact.ts";
-import { redactSide } from "../kubernetes/redact-diff.ts";
+import { redactSides } from "../kubernetes/redact-diff.ts";
 import type { EffectView } from "./change-view.ts";
 import { databasePlaces, sqlPlaces } from "./database-places.ts";
 import { briefValue, type valueText } from "./format.ts";
@@ -26,8 +26,8 @@ export const effectName = ({ effect, on, system, objects, database }: EffectChan
   visible((objects ?? database) === undefined ? `${effect} of ${on} on ${system}` : `${effect} in ${on}`);
 
 export function redactedSides(change: EffectChange) {
-  const name = effectName(change);
-  return { input: redactSide(name, change.input), before: redactSide(name, change.before) };
+  const { before, after } = redactSides(effectName(change), change.before, change.input);
+  return { input: after, before };
 }
 
 export function effectView(change: EffectChange): EffectView {

@@ -29,11 +29,13 @@ export function invertChange(change: PlannedChange): Inverse | string {
   return "Its owner has no exact undo for it.";
 }
 
+const asCopy = (change: PreviewedChange): PreviewedChange => ({ ...change, isCopy: true });
+
 /** Helm rendered `inverse` in advance against the current revision, so this sets the revision after the change. */
 function invertUpgrade(change: ReleaseChange, inverse: ReleaseChange): Inverse {
   const from = { revision: revisionAfter(change), uid: "" };
   const title = `Helm release ${change.name}, only while it is at revision ${from.revision}`;
-  const lines = [visible(title), ...releaseView(inverse).lines()];
+  const lines = [visible(title), ...releaseView({ ...inverse, objects: inverse.objects.map(asCopy) }).lines()];
   return { change: { ...inverse, from }, owner: "helm", by: "by helm upgrade", lines };
 }
 
@@ -58,7 +60,7 @@ function invertCommit(change: CommitChange, { before, after, hooks }: RenderedPa
       `${commitTitle(change)}: ${visible(change.files.map(({ path }) => path).join(", "))}`,
       ...synced.map((name) => `sync ${name}, only if that deploys nothing else`),
       ...hooks.names.map((name) => visible(`hook ${name} runs again`)),
-      ...objects.flatMap(objectLines),
+      ...objects.map(asCopy).flatMap(objectLines),
     ],
   };
 }

@@ -5,7 +5,7 @@ import { fullName } from "../core/kube/kube.ts";
 import { isBuiltInGroup } from "../core/policy/built-in-groups.ts";
 import type { PreviewedChange, RedactedChange } from "../core/records/object-change.ts";
 import { displayedChange } from "../core/records/plan.ts";
-import { redactSide } from "./redact-diff.ts";
+import { redactSides, redactStored } from "./redact-diff.ts";
 
 /** These numbers and booleans of built-in kinds are `omitempty` and not pointers in Go, so absent means 0 or false. */
 const leftOutWhenZero: ReadonlySet<string> = new Set([
@@ -29,7 +29,7 @@ const leftOutWhenZero: ReadonlySet<string> = new Set([
 export function changeSides(change: PreviewedChange): RedactedChange {
   const { before, after } = withZeros(displayedChange(change));
   const name = fullName(change.object);
-  return { before: redactSide(name, before), after: redactSide(name, after) };
+  return change.isCopy ? redactStored(name, { before, after }) : redactSides(name, before, after);
 }
 
 /** Adds to each side the zeros that it omits, where the other side has a value. */

@@ -1,7 +1,9 @@
 // Replaces secrets with tags on both sides of a diff, for display only. Stored, hashed and sent data stays exact.
+
 import { randomBytes } from "node:crypto";
 import type { Json, JsonObject } from "../core/json/json.ts";
-import { tagFields, tagSecret } from "./redact.ts";
+import { maskSides, maskStored } from "../core/secrets/mask-by-origin.ts";
+import { tagMask, tagSecret } from "./redact.ts";
 
 /** Each process has one key, so that no code can show a diff without it. It is random until the bot sets its own. */
 let processKey: Uint8Array | null = null;
@@ -11,10 +13,19 @@ export function setDiffTagKey(key: Uint8Array): void {
   processKey = key;
 }
 
-/** Redacts one side of the named thing. A secret that changes gets a different tag on the other side. */
-export function redactSide<T extends Json>(name: string, side: T): T {
-  return tagFields(side, tagKey(), `diff of ${name}`);
+export const diffMask = (name: string) => tagMask(tagKey(), `diff of ${name}`);
+
+/** Redacts the named thing as it is, and as a requester wants it. A secret that changes gets a different tag. */
+export function redactSides<B extends Json, A extends Json>(name: string, stored: B, wanted: A) {
+  const { before, after } = maskSides(stored, wanted, diffMask(name));
+  return { before, after };
 }
+
+/** Redacts what a requester wrote. */
+export const redactSide = <T extends Json>(name: string, side: T): T => redactSides(name, null, side).after;
+
+/** Redacts what no requester wrote. */
+export const redactStored = <T extends Json>(name: string, side: T): T => maskStored(side, diffMask(name));
 
 /** The same for a manifest that no cluster has returned: a Secret in it still has its values. */
 export function redactManifest(name: string, manifest: JsonObject): JsonObject {

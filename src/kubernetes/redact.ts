@@ -1,7 +1,9 @@
 // Replaces the secret values in Kubernetes objects with tags, which still show whether a value changed.
+
 import { createHmac } from "node:crypto";
 import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
-import { maskFields } from "../core/secrets/secret-fields.ts";
+import { maskStored } from "../core/secrets/mask-by-origin.ts";
+import type { Mask } from "../core/secrets/secret-names.ts";
 import { lastAppliedAnnotation } from "./normalise.ts";
 
 /**
@@ -35,13 +37,13 @@ export function tagSecret(object: JsonObject, key: Uint8Array): JsonObject {
 }
 
 /** The object as people may see it: without last-applied, and with tags for a Secret's values and for all other secrets. */
-export function redactObject(object: JsonObject, key: Uint8Array): JsonObject {
-  return tagFields(mapAt(withoutLastApplied(tagSecret(object, key))), key, "");
+export function redactObject(object: JsonObject, key: Uint8Array, maskAll = maskStored): JsonObject {
+  return maskAll(mapAt(withoutLastApplied(tagSecret(object, key))), tagMask(key, ""));
 }
 
 /** Tags in place of secrets. Tags of different scopes can't be compared, so nobody can test a guess on an object of their own. */
-export function tagFields<T extends Json>(value: T, key: Uint8Array, scope: string): T {
-  return maskFields(value, (secret) => secretTag(key, scope, Buffer.from(secret, "utf8")));
+export function tagMask(key: Uint8Array, scope: string): Mask {
+  return (secret) => secretTag(key, scope, Buffer.from(secret, "utf8"));
 }
 
 function tagValues(values: JsonObject, key: Uint8Array, encoding: "base64" | "utf8"): JsonObject {

@@ -1,7 +1,7 @@
 // Renders a unified YAML diff of two objects, for people to read as an attachment.
 import { createTwoFilesPatch } from "diff";
 import type { JsonObject } from "../core/json/json.ts";
-import { redactSide } from "./redact-diff.ts";
+import { redactSides } from "./redact-diff.ts";
 import { exactYaml } from "./yaml-text.ts";
 
 /** Beyond these limits lines are not matched one by one, because that time grows with size times differences. */
@@ -11,7 +11,8 @@ const context = 3;
 
 /** A unified diff with tags for secrets; "" when both are the same. */
 export function textDiff(name: string, before: JsonObject | null, after: JsonObject | null): string {
-  return exactDiff(name, redactSide(name, before), redactSide(name, after));
+  const sides = redactSides(name, before, after);
+  return exactDiff(name, sides.before, sides.after);
 }
 
 /** Hides nothing. If the texts are too large to compare, it returns everything between the first and last difference. */

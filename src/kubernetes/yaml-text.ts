@@ -1,15 +1,16 @@
 // Renders an object as YAML for people to read and compare. The text is never parsed or sent.
+
 import { isJsonObject, type Json, type JsonObject, listAt } from "../core/json/json.ts";
-import { maskFields } from "../core/secrets/secret-fields.ts";
+import { maskStored } from "../core/secrets/mask-by-origin.ts";
 import { visible, visibleLines } from "../core/text/visible.ts";
 
 // A scalar that every YAML reads as this very string, so that it needs no quotes.
 const plain = /^(?!.*: )[A-Za-z_/][A-Za-z0-9_./@:%+-]*(?: [A-Za-z0-9_./@:%+()-]+)*$/;
 const yamlKeywords: ReadonlySet<string> = new Set(["null", "true", "false", "yes", "no", "on", "off", "y", "n"]);
 
-/** YAML with `***` for every secret that is not masked yet. */
+/** YAML of a stored object, with `***` for every secret that is not masked yet. */
 export function yamlText(value: Json): string {
-  return exactYaml(maskFields(value, () => "***"));
+  return exactYaml(maskStored(value, () => "***"));
 }
 
 /** Renders YAML with sorted keys, escaped invisible characters, multi-line strings as blocks and a final newline. Hides nothing. */

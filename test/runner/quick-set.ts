@@ -124,6 +124,7 @@ export const slowFiles: readonly string[] = [
   "test/core/cron/read-timing.test.ts",
   "test/core/digest.test.ts",
   "test/core/route.test.ts",
+  "test/core/secrets-in-files.test.ts",
   "test/core/secrets.test.ts",
   "test/demo/argo-follows.test.ts",
   "test/demo/cluster/demo-seed.test.ts",

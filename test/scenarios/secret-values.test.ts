@@ -42,6 +42,9 @@ const worker = (password: string) => ({
   data: { url: `amqp://worker:${password}@queue`, mode: "steady" },
 });
 for (const object of [login(old), worker(old)]) testEnv.cluster.objects.put(object);
+const [stored, typed] = ["p4Xw9KcT2mQz7Rvb", "N6gYt3LhV8dWq1Zs"];
+const files = { PARTNER: stored, "users.acl": "user shop on >greengage ~*\n" };
+testEnv.cluster.objects.put({ ...worker(""), metadata: { name: "mounted", namespace: "shop" }, data: files });
 await testEnv.startBot();
 
 /** Whatever a person can read: answers, cards, threads, forms, and every attached file. */
@@ -110,4 +113,17 @@ test("nothing of it lies on the disk", async () => {
   );
   for (const file of files) hidesAll(readFileSync(file, "latin1"));
   hidesAll(testEnv.faults.join("\n"));
+});
+
+test("a stored random value is in no answer, card or undo, also when it comes back, and a typed one is shown", async () => {
+  await sendCommand(testEnv, ana, "describe configmap/mounted -n shop");
+  for (const flags of ["", "for 1h"])
+    assert.match(await sendCommand(testEnv, ana, `set config shop/mounted PARTNER=a ${flags} --dry-run`), /Dry run/);
+  const card = await requestChange(testEnv, ana, `set config shop/mounted PARTNER=${typed} users.acl-`);
+  assert.match(messageText(card), new RegExp(`\\) → ${typed}`));
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
+  const undo = await requestChange(testEnv, ana, `set config shop/mounted --undo ${requestIn(card.text)}`);
+  assert.match(messageText(undo), /user shop on (?:>|&gt;)\*\*\*/);
+  assert.doesNotMatch(readable(), new RegExp(`${stored}|greengage`));
 });

@@ -81,7 +81,7 @@ function decideEnv(facts: EnvFacts, args: EnvArgs, context: CommandContext): Dra
     title: (edits) => formatTitle(facts, changesAnywhere(edits)),
     risks: (edits) => envRisks(changesAnywhere(edits), envFrom, fullName(holder.ref)),
     undo: (inverse) =>
-      spellUndo(facts, listChanges(facts, present, invertEdits(inverse)), { needsOrder: args.undoIfWorse }),
+      spellUndo(facts, listChanges(facts, present, invertEdits(inverse)), { ...context, needsOrder: args.undoIfWorse }),
     alreadySo: describeAlreadySo(facts, asked),
   };
   const paths = wanted.map(({ path }) => path);

@@ -7,6 +7,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { optionalParsedWord } from "../../core/verbs/params.ts";
 import { findRevision, readRevision, releaseParams } from "../../features/helm/model/release.ts";
+import { redactStored } from "../../kubernetes/redact-diff.ts";
 import { textDiff } from "../../kubernetes/text-diff.ts";
 import { findReadableRelease, looksAtRelease, readNeeds, textMessage } from "./releases/reading.ts";
 
@@ -47,7 +48,7 @@ async function formatReleaseDiff(helm: Helm, old: ReleaseContent, next: ReleaseC
   const formatObject = (object: KubeObject | undefined) => (object === undefined ? null : helm.show(object));
   const objects = [...new Set([...before.keys(), ...after.keys()])]
     .filter((name) => JSON.stringify(before.get(name)) !== JSON.stringify(after.get(name)))
-    .map((name) => textDiff(name, formatObject(before.get(name)), formatObject(after.get(name))));
+    .map((name) => textDiff(name, formatObject(before.get(name)), redactStored(name, formatObject(after.get(name)))));
   const values = textDiff("values", await helm.showValues(old.values), await helm.showValues(next.values));
   return [values, ...objects].filter((text) => text !== "").join("\n");
 }

@@ -1,7 +1,8 @@
 // Finds the values that follow a secret's name in a text.
 // It covers flags, variables, ini, properties, YAML, JSON, XML and query strings. The text is read once, word by word.
 // Lookaround is bounded, and a match is not read again.
-import { blockEnd, type Extent, findValue, type TextKind } from "./secret-extent.ts";
+import { commandStart, isMessage } from "./readable-values.ts";
+import { blockEnd, type Extent, type ExtentOptions, findValue, type TextKind } from "./secret-extent.ts";
 import {
   isHarmless,
   isPlainName,
@@ -14,7 +15,7 @@ import {
   secretCertainty,
   secretHint,
 } from "./secret-names.ts";
-import { matchAt, nextMatch, type Span } from "./secret-spans.ts";
+import { matchAt, matchFinder, nextMatch, type Span } from "./secret-spans.ts";
 
 type Form = "equals" | "colon" | "flag" | "pair" | "element" | "space";
 
@@ -44,14 +45,19 @@ interface Assignment {
 
 type NamedSpan = Span & { readonly name: string; readonly isAfterSpace: boolean };
 
-export function assignmentSpans(text: string, kind: TextKind): Iterable<NamedSpan> {
+/** `display` reads the text as `config` does. Like `prose`, it leaves out messages, commands and the names in XML. */
+export function assignmentSpans(text: string, kind: TextKind | "display"): Iterable<NamedSpan> {
   return secretHint.test(text) ? findSpans(text, kind) : [];
 }
 
-function* findSpans(text: string, kind: TextKind): Iterable<NamedSpan> {
+function* findSpans(text: string, purpose: TextKind | "display"): Iterable<NamedSpan> {
+  const kind = purpose === "prose" ? "prose" : "config";
+  // A command is read again for its own secrets. The limit keeps the time linear.
+  let rereadable = purpose === "config" ? 0 : 20 * text.length;
   const words = /[\w.-]+/g;
   // Up to here the text is inside a map of secrets, such as `credentials:`.
   let mapEnd = 0;
+  const findNext = matchFinder(text);
   for (let word = words.exec(text); word !== null; word = words.exec(text)) {
     const isInMap = word.index < mapEnd;
     if (!isInMap && !secretHint.test(word[0])) continue;
@@ -60,10 +66,14 @@ function* findSpans(text: string, kind: TextKind): Iterable<NamedSpan> {
     const end = kind === "config" ? nestedMapEnd(text, assignment, mapEnd) : null;
     mapEnd = end ?? mapEnd;
     if (end !== null || !isCandidate(assignment, kind, isInMap ? "in-map" : "alone")) continue;
-    for (const value of findValues(text, assignment, kind)) {
+    for (const value of findValues(text, assignment, { kind, findNext })) {
       if (!isSecret(text, assignment, { value, kind })) continue;
-      yield { ...value, name: assignment.name, isAfterSpace: assignment.form === "space" };
-      words.lastIndex = value.end;
+      if (purpose !== "config" && isReadable(text, assignment, value)) continue;
+      const command = rereadable > 0 ? commandStart(text.slice(value.start, value.end)) : -1;
+      const end = command === -1 ? value.end : value.start + command;
+      rereadable -= value.end - end;
+      yield { start: value.start, end, name: assignment.name, isAfterSpace: assignment.form === "space" };
+      words.lastIndex = end;
     }
   }
 }
@@ -113,7 +123,11 @@ function isCandidate({ name, form }: Assignment, kind: TextKind, place: "in-map"
 }
 
 /** Finds up to two values, because a card's line has the form `password: OLD → NEW`. */
-function findValues(text: string, { name, form, index, start }: Assignment, kind: TextKind): readonly Extent[] {
+function findValues(
+  text: string,
+  { name, form, index, start }: Assignment,
+  { kind, findNext }: Pick<ExtentOptions, "kind" | "findNext">,
+): readonly Extent[] {
   const indent = form === "flag" || name.startsWith("-") ? null : indentOf(text, index);
   // `PGPASSWORD=X psql` is a command, and `db.password=X Y` a line of a properties file.
   const isProperty =
@@ -121,10 +135,12 @@ function findValues(text: string, { name, form, index, start }: Assignment, kind
   const isLine = indent !== null && (form === "colon" || (form === "equals" && isProperty));
   const isElement = text[start - 1] === ">" && form !== "colon";
   const reach = isElement ? "element" : isLine || (form === "pair" && kind === "config") ? "line" : "word";
-  const first = findValue(text, start, { kind, reach, indent });
+  const first = findValue(text, start, { kind, reach, indent, findNext });
   const arrow = first === null ? "" : matchAt(/["']? → /y, text, first.end);
   const second =
-    first === null || arrow === "" ? null : findValue(text, first.end + arrow.length, { kind, reach, indent });
+    first === null || arrow === ""
+      ? null
+      : findValue(text, first.end + arrow.length, { kind, reach, indent, findNext });
   return [first, second].filter((value) => value !== null);
 }
 
@@ -147,6 +163,23 @@ function isSecret(text: string, assignment: Assignment, { value, kind }: { value
     return !isSentence(text, value);
   const word = written.split(" ", 1)[0]?.replace(/[,!?)}\]]$/, "") ?? "";
   return !isPlainName(word) && !camelCase.test(word);
+}
+
+function isReadable(text: string, { name, form, index }: Assignment, value: Extent): boolean {
+  const written = text.slice(value.start, value.end);
+  if (form === "flag" || written.length > 600) return false;
+  const before = text.slice(Math.max(0, index - 200), index);
+  const lead = before.split(/\n|\\n/).at(-1) ?? "";
+  if (name === "key" && /<(?:add|remove|entry|prop)\s[^<>]*$/.test(before)) return true;
+  if (name === "key" && /<\w[^<>]*$/.test(before)) return written.split(/ |(?=[A-Z][a-z])/).every(isPlainName);
+  if (value.isQuoted || form === "element") return isMessage(name, written);
+  const rest = text.slice(value.start, value.start + 601).split(/[\r\n]|\\[rn]| → |(?<=”) in /, 1)[0] ?? "";
+  // The name is itself a word of a message: `hint=Choose a password: at least 8 letters`.
+  const [, key, opening] = /^[\s+-]*(\w[\w.-]*) ?[=:] ?"?(\p{Lu}.* )$/u.exec(lead) ?? [];
+  if (key !== undefined && (form === "space" || isSentence(text, value)))
+    return isMessage(key, `${opening}${name} ${rest}`);
+  // In the middle of a log line, the words after a password are not a part of it.
+  return (/^[\s#+-]*$|["'`]$/.test(lead) || rest.startsWith("“")) && isMessage(name, rest);
 }
 
 /** A keyword, the clock, a row's number or the same column of another table, with the punctuation that follows it in SQL. */

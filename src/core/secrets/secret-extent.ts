@@ -9,7 +9,8 @@ export interface Extent extends Span {
   readonly isQuoted: boolean;
 }
 
-interface ExtentOptions {
+export interface ExtentOptions {
+  readonly findNext: (pattern: RegExp, from: number) => number;
   readonly kind: TextKind;
   readonly reach: "word" | "line" | "element";
   /** The name's column, where it begins its line. */
@@ -23,19 +24,19 @@ const proseWordEnd = new RegExp(`${wordEnd.source}|\\\\n`, "g");
 const scheme = /(?:bearer|basic|token|apikey) (?=\S)/iy;
 
 /** Returns null if there is no single value, or only a mask. */
-export function findValue(text: string, from: number, { kind, reach, indent }: ExtentOptions): Extent | null {
+export function findValue(text: string, from: number, { kind, reach, indent, findNext }: ExtentOptions): Extent | null {
   const quote = matchAt(/\\{0,3}["']/y, text, from);
   const start = from + quote.length + matchAt(scheme, text, from + quote.length).length;
   const plain = (end: number): Extent => ({ start, end, isQuoted: false });
   if (maskStart.test(text.slice(start, start + 12))) return null;
   if (quote !== "") return { start, end: closingQuote(text, start, quote), isQuoted: true };
-  if (reach === "element") return plain(nextMatch(/</g, text, start));
+  if (reach === "element") return plain(findNext(/</g, start));
   const block = matchAt(kind === "config" ? /(?:[|>][+\d-]{0,2})?\r?\n/y : /[|>][+\d-]{0,2}\r?\n/y, text, from);
   if (block !== "") return findBlock(text, from + block.length, indent);
   if (matchAt(/\{["'\s}]|\[[{\s\]]|\["/y, text, start) !== "")
-    return kind === "config" && text[start] === "[" ? plain(nextMatch(/(?<=\])/g, text, start + 1)) : null;
-  if (reach === "line") return plain(nextMatch(/\r?\n| → | #|(?<=\S)["'],?$|, ?["']?\w{1,40}["']?: /g, text, start));
-  return plain(nextMatch(kind === "prose" ? proseWordEnd : wordEnd, text, start));
+    return kind === "config" && text[start] === "[" ? plain(findNext(/(?<=\])/g, start + 1)) : null;
+  if (reach === "line") return plain(findNext(/\r?\n| → | #|(?<=\S)["'],?$|, ?["']?\w{1,40}["']?: /g, start));
+  return plain(findNext(kind === "prose" ? proseWordEnd : wordEnd, start));
 }
 
 /** Returns the offset of the closing quote, or the line's end if there is none. */

@@ -13,24 +13,33 @@ import {
 import { optionReader } from "./secret-options.ts";
 import { maskText } from "./secrets.ts";
 
+export type MaskLeaf = (text: string, place: { readonly name: string; readonly hasSecretName: boolean }) => string;
+
 interface Place {
   readonly name: string;
   /** `secrets`: below `credentials` or the like. `reference`: directly in `secretKeyRef` or the like. */
   readonly within: "plain" | "secrets" | "reference";
-  readonly mask: Mask;
+  readonly mask: MaskLeaf;
 }
 
-/** Keeps the structure. Idempotent. */
-export function maskFields<T extends Json>(value: T, mask: Mask): T {
-  return maskValue(value, { name: "", within: "plain", mask }) as T;
+/**
+ * Keeps the structure. Idempotent. Refusals and the digests of Helm undos depend on the exact result without `maskLeaf`,
+ * so rules for display belong in `mask-by-origin.ts`.
+ */
+export function maskFields<T extends Json>(value: T, mask: Mask, maskLeaf?: MaskLeaf): T {
+  const byName: MaskLeaf = (text, { hasSecretName }) =>
+    hasSecretName ? mask(text, "assigned secret") : maskText(text, "config", mask);
+  return maskValue(value, { name: "", within: "plain", mask: maskLeaf ?? byName }) as T;
 }
 
 function maskValue(value: Json, place: Place): Json {
   if (Array.isArray(value)) return maskList(listAt(value), place, []);
   if (isJsonObject(value)) return maskMap(value, place);
   if (typeof value !== "string" && typeof value !== "number") return value;
-  if (isSecret(value, place)) return place.mask(String(value), "assigned secret");
-  return typeof value === "string" ? maskText(value, "config", place.mask) : value;
+  const hasSecretName = isSecret(value, place);
+  return hasSecretName || typeof value === "string"
+    ? place.mask(String(value), { name: place.name, hasSecretName })
+    : value;
 }
 
 function isSecret(value: string | number, { name, within }: Place): boolean {
@@ -95,7 +104,7 @@ function maskList(items: readonly Json[], place: Place, command: readonly Json[]
     const inOption = read(word);
     const offset = inOption === -1 ? secretOffset(word, textAt(items[index - 1] ?? command.at(-1))) : inOption;
     if (offset === -1 || isHarmless(word.slice(offset))) return maskValue(item, place);
-    return word.slice(0, offset) + place.mask(word.slice(offset), "assigned secret");
+    return word.slice(0, offset) + place.mask(word.slice(offset), { name: "", hasSecretName: true });
   });
 }
 

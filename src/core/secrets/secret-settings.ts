@@ -1,9 +1,10 @@
 // Decides by a setting's name and value whether it is a secret: `DB_PASSWORD=pear` is one, and `TOKEN_TTL=300` is not.
 
+import { isMessage } from "./readable-values.ts";
 import { isHarmless, isSecretName, secretCertainty, toSnakeCase } from "./secret-names.ts";
 
 export function isSecretSetting(name: string, value: string): boolean {
-  if (isHarmless(value) || /^[01]$/.test(value)) return false;
+  if (isHarmless(value) || /^[01]$/.test(value) || isMessage(name, value)) return false;
   const words = toSnakeCase(name).replace(variant, "");
   // A plural with a small number is a count: `NUM_TOKENS=10`.
   if (/s_$/.test(words) && !/pass_$/.test(words) && /^\d{1,5}$/.test(value)) return false;

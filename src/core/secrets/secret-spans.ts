@@ -28,3 +28,15 @@ export function nextMatch(pattern: RegExp, text: string, from: number): number {
   pattern.lastIndex = from;
   return pattern.exec(text)?.index ?? text.length;
 }
+
+/** `nextMatch` with a cache, so that many values on one long line don't each search for its end. */
+export function matchFinder(text: string): (pattern: RegExp, from: number) => number {
+  const searched = new Map<string, Span>();
+  return (pattern, start) => {
+    const last = searched.get(pattern.source);
+    if (last !== undefined && last.start <= start && start <= last.end) return last.end;
+    const end = nextMatch(pattern, text, start);
+    searched.set(pattern.source, { start, end });
+    return end;
+  };
+}

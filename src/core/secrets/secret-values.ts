@@ -50,7 +50,9 @@ const tokenLike = /^(?=\D*\d)(?=\d*[A-Za-z])[A-Za-z0-9]{16,200}={0,2}$/;
 /** Finds secrets in JSON, YAML, properties, XML, query strings and command lines. */
 export function findNamedSecrets(text: string): readonly { readonly name: string; readonly start: number }[] {
   const found = [];
+  const hidden = new Set(Array.from(assignmentSpans(text, "display"), ({ start }) => start));
   for (const { name, start, end, isAfterSpace } of assignmentSpans(text, "config")) {
+    if (!hidden.has(start)) continue;
     // `requirepass X` is a line of a file, and “your password expired” a sentence.
     const isSentence = isAfterSpace && !/[\d'\n]/.test(text.slice(start - 1, end + 1)) && !/^requirepass$/.test(name);
     const value = text.slice(start, end).trim();

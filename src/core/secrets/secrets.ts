@@ -1,6 +1,8 @@
 // Redacts secrets in any text that is stored or leaves the process.
 // `secret-fields.ts` does the same for objects.
+
 import { isJsonObject, type Json } from "../json/json.ts";
+import { commandStart } from "./readable-values.ts";
 import { addressSpans } from "./secret-addresses.ts";
 import { assignmentSpans } from "./secret-assignments.ts";
 import type { TextKind } from "./secret-extent.ts";
@@ -17,9 +19,14 @@ export function redact(text: string): string {
 }
 
 /** Takes time in proportion to the text's length. */
-export function maskText(text: string, kind: TextKind, mask: Mask): string {
+export function maskText(text: string, kind: TextKind | "display", mask: Mask): string {
   const credentials = (secret: string) => mask(secret, "credentials");
-  const shaped = maskShapes(maskSpans(text, addressSpans(text), credentials), mask);
+  // A script may stand between a key's first and last line.
+  const maskShape: Mask = (secret, shape) =>
+    kind !== "config" && shape === "private key" && commandStart(secret) !== -1
+      ? secret.replace(/[A-Za-z\d+/]{20,}=*/g, (line) => mask(line, shape))
+      : mask(secret, shape);
+  const shaped = maskShapes(maskSpans(text, addressSpans(text), credentials), maskShape);
   const named = maskSpans(shaped, assignmentSpans(shaped, kind), (secret) => mask(secret, "assigned secret"));
   return maskSpans(named, optionSpans(named), credentials);
 }

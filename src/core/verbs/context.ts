@@ -5,7 +5,7 @@ import type { Person } from "../person.ts";
 import type { ChatMessage } from "../ports/incident-channels.ts";
 import type { Declared, Edit } from "../records/edit.ts";
 import type { Incident } from "../records/incident.ts";
-import type { Change } from "../records/plan.ts";
+import type { Change, Undo } from "../records/plan.ts";
 import type { Restores } from "../records/restored.ts";
 import type { DatabaseScope } from "../sql/input.ts";
 import type { Target } from "./params.ts";
@@ -33,6 +33,7 @@ export interface CommandContext {
   readonly reason?: string | null;
   /** The approved changes, when the plan is made again right before it runs. */
   readonly approved?: readonly Change[];
+  readonly approvedUndo?: Undo;
   /** For the first plan of an automatic undo: the changes that it undoes. */
   readonly undoes?: readonly Change[];
   /** The plan is the return of this timed edit. */

@@ -7,12 +7,14 @@ import type { Ports } from "../../core/ports/index.ts";
 import type { PlannedUndo } from "../../core/records/auto-undo.ts";
 import { ownerRisks } from "../../core/records/git.ts";
 import type { PreviewedChange, RedactedChange } from "../../core/records/object-change.ts";
-import { type Invocation, objectChanges, type Plan } from "../../core/records/plan.ts";
+import { displayedChange, type Invocation, objectChanges, type Plan } from "../../core/records/plan.ts";
 import type { Refusal } from "../../core/refusal.ts";
+import { maskFields } from "../../core/secrets/secret-fields.ts";
 import { noExactUndo } from "../../core/verbs/undo-if-worse.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { editsBetween, valueAt } from "../../kubernetes/edits.ts";
-import { changeSides } from "../../kubernetes/omitted-zeros.ts";
+import { withZeros } from "../../kubernetes/omitted-zeros.ts";
+import { diffMask } from "../../kubernetes/redact-diff.ts";
 
 interface OwnedChange {
   readonly plan: Plan;
@@ -33,7 +35,7 @@ export async function undoByOwner(
   if (typeof inverse === "string") return noExactUndo(inverse);
   const [reverse] = objectChanges(direct.changes);
   // The owner's change may also set what follows from the edits, such as a label with the version.
-  if (reverse?.object.uid !== change.object.uid || !onlyReverts(changeSides(reverse), changeSides(change)))
+  if (reverse?.object.uid !== change.object.uid || !onlyReverts(comparableSides(reverse), comparableSides(change)))
     return noExactUndo("The undo would not restore the same fields.");
   if (forward?.kind === "commit") {
     if (commitUndos === undefined) return noExactUndo("Nothing can check the repository for it.");
@@ -54,6 +56,10 @@ export async function undoByOwner(
     byOwner: { owner: inverse.owner, lines: inverse.lines },
   };
 }
+
+/** Masks both sides by the same rules, whoever wrote them. */
+const comparableSides = (change: PreviewedChange): RedactedChange =>
+  maskFields({ ...withZeros(displayedChange(change)) }, diffMask(""));
 
 /** Whether each field that `undo` changes goes back to its value before `forward`. An empty list or map may be left out. */
 export function onlyReverts(undo: RedactedChange, forward: RedactedChange): boolean {

@@ -85,6 +85,7 @@ export async function planAgain(
     commandContext: {
       ...commandContextOfRequest(request, requester),
       approved: request.plan.changes,
+      approvedUndo: request.plan.undo,
       approvedLengthMs: request.plan.access?.lengthMs,
       ...(request.plan.returns && { returns: request.plan.returns.request }),
     },

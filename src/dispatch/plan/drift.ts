@@ -104,7 +104,7 @@ export function planDrift(before: Plan, after: Plan): readonly string[] {
     if (newer === undefined) return [];
     // If a plan was made before its objects were redacted, its values are not known to be harmless.
     const hides = change.shown !== undefined || newer.shown !== undefined;
-    const then = changeSides({ ...change, shown: { before: change.before, after: newer.before } });
+    const then = changeSides({ ...change, isCopy: true, shown: { before: change.before, after: newer.before } });
     return fieldDifferences(then.before, then.after).map((field) =>
       hides
         ? `${changeName(change)} ${field.path} changed`

@@ -21,6 +21,7 @@ import type { Deps } from "../deps.ts";
 import { planSchema } from "../known-version.ts";
 import { checkVia } from "./check-via.ts";
 import { keptPodNotes, withoutPodCounts, withoutSparedBudgets } from "./kept-pods.ts";
+import { markCopies } from "./mark-copies.ts";
 import { askOwners } from "./owners.ts";
 import { planDigest } from "./plan-digest.ts";
 import type { EditPlanning, PlanInput } from "./plan-input.ts";
@@ -121,7 +122,8 @@ async function buildPlan(deps: PlanContext, ports: Ports, input: PlanInput): Pro
   const plan = await withRestoration(ports.clusters, whole, restores);
   const typed = await readTypedObjects(ports.clusters, input, plan);
   const lines = owners.highlights.length > 0 && { highlights: [...(plan.highlights ?? []), ...owners.highlights] };
-  return withoutSecrets({ ...plan, ...typed, ...lines, notes: [...plan.notes, ...owners.notes] }, ports.clusters);
+  const notes = [...plan.notes, ...owners.notes];
+  return markCopies(withoutSecrets({ ...plan, ...typed, ...lines, notes }, ports.clusters), input);
 }
 
 interface Parts {

@@ -13,6 +13,8 @@ import { postTo } from "../../core/records/outbox.ts";
 import { approvingUsers } from "../../core/records/request.ts";
 import type { TimedEdit } from "../../core/records/timed-edit.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { maskStored } from "../../core/secrets/mask-by-origin.ts";
+import { redactedMask } from "../../core/secrets/secrets.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { requestEvent } from "../../dispatch/audit-events.ts";
 import type { Deps } from "../../dispatch/deps.ts";
@@ -130,6 +132,8 @@ export function formatByHand({ verbs }: Deps, { id, invocation, isSpelled, field
   const steps = fields.map((field) => {
     const [name, value] = [formatFields([field]), JSON.stringify(field.before)];
     if (field.before === undefined) return `remove ${name}`;
+    if (JSON.stringify(maskStored(field.before, redactedMask)) !== value)
+      return `restore ${name}, whose value is hidden`;
     return value.length > maxValueLength ? `restore ${name} from the diff of ${id}` : `set ${name} to ${value}`;
   });
   return `To do it by hand, in ${fullName(object)}: ${steps.join("; ")}.`;

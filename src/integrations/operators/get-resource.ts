@@ -3,7 +3,7 @@
 import { type Button, type Message, message, type Part } from "../../core/messages/message.ts";
 import { phoneTable, type TableLayout } from "../../core/messages/phone-table.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { maskFields } from "../../core/secrets/secret-fields.ts";
+import { maskStored } from "../../core/secrets/mask-by-origin.ts";
 import { redactedMask } from "../../core/secrets/secrets.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { counted } from "../../core/text/plural.ts";
@@ -116,7 +116,7 @@ function renderDetails(found: FoundResource, instance: string): Message | Refusa
     run.says !== "" && { kind: "quote", by: operator.name, text: oneLine(run.says, 500) },
     { kind: "fields", fields },
     metadata.length > 0 && { kind: "code", text: metadata.join("\n") },
-    { kind: "code", text: `spec: ${JSON.stringify(maskFields(resource.spec, redactedMask), null, 2)}` },
+    { kind: "code", text: `spec: ${JSON.stringify(maskStored(resource.spec, redactedMask), null, 2)}` },
     type.isRunnable && { kind: "buttons", buttons: [button] },
   ];
   return message(

@@ -8,6 +8,7 @@ import type { ConfigGoal } from "../../../core/records/config-users.ts";
 import type { Edit } from "../../../core/records/edit.ts";
 import { allObjectChanges, type Goal, type Invocation, type Undo } from "../../../core/records/plan.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { isHiddenValue } from "../../../core/secrets/hidden-value.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { canSpell, formatKeyValues, type KeyValue } from "../../../core/verbs/key-values.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
@@ -31,8 +32,8 @@ export function undoByCommand(
 ): { readonly invocation: Invocation; readonly says: string } {
   const pairs = inverse.map((edit) => toPair(editedKey(edit), edit.after));
   const data = formatKeyValues(pairs);
-  const isSpelled =
-    data.length <= maxSpelledLength && pairs.every(({ value }) => !value?.includes("\n")) && canSpell(pairs);
+  const isPlain = ({ key, value }: KeyValue) => value === null || !(value.includes("\n") || isHiddenValue(key, value));
+  const isSpelled = data.length <= maxSpelledLength && pairs.every(isPlain) && canSpell(pairs);
   const args = { target: fullName(ref), ...(isSpelled ? { data } : { undo: request }), ...(restart && { restart }) };
   const says = isSpelled
     ? `${formatSetting(inverse)} again`

@@ -3,7 +3,7 @@
 import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { isHiddenValue } from "../../../core/secrets/hidden-value.ts";
+import { isNamedSecret } from "../../../core/secrets/hidden-value.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import type { Revision } from "../../../kubernetes/history.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
@@ -58,7 +58,7 @@ export async function observeEnv(ports: EnvPorts, args: EnvArgs): Promise<EnvFac
   ]);
   if (isRefusal(revisions)) return revisions;
   const cluster = ports.clusters.get(live.ref.cluster);
-  const isSecret = (name: string, value: string) => isHiddenValue(name, value) || cluster?.hide(value) !== value;
+  const isSecret = (name: string, value: string) => isNamedSecret(name, value) || cluster?.hide(value) !== value;
   return { live, holder, containers, wanted, envFrom, revisions, isUnchecked: imported === null, isSecret };
 }
 

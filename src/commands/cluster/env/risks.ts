@@ -2,7 +2,7 @@
 
 import { at } from "../../../core/json/json.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
-import { isHiddenValue } from "../../../core/secrets/hidden-value.ts";
+import { isNamedSecret } from "../../../core/secrets/hidden-value.ts";
 import type { EnvChange } from "./changes.ts";
 import { isLoader, loadsNewCode } from "./loaders.ts";
 import type { KeysBySource } from "./observe.ts";
@@ -37,7 +37,7 @@ function describeSecretUses(change: EnvChange, known: KeysBySource): readonly st
     const [name, text] = [variableName(variable), variableText(variable) ?? ""];
     const isReference = Boolean(at(variable, "valueFrom", "secretKeyRef"));
     const copied = referencesIn(text).filter(mayBeSecret);
-    if (isReference || copied.length > 0 || isHiddenValue(name, text)) secret.add(name);
+    if (isReference || copied.length > 0 || isNamedSecret(name, text)) secret.add(name);
     if (!changed.includes(name)) return [];
     if (isReference) return [`${name} (from ${formatValueFrom(variable)})`];
     return copied.length === 0 ? [] : [`${name} (a copy of ${formatNames([...new Set(copied)])})`];

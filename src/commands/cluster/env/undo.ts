@@ -3,7 +3,9 @@
 import { at } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Undo } from "../../../core/records/plan.ts";
+import { isHiddenValue } from "../../../core/secrets/hidden-value.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 import { canSpell, formatKeyValues, type KeyValue } from "../../../core/verbs/key-values.ts";
 import { listTemplateContainers } from "../edits/containers.ts";
 import { type EnvChange, envInRevision } from "./changes.ts";
@@ -20,7 +22,7 @@ const maxArgumentChars = 1_000;
 export function spellUndo(
   facts: EnvFacts,
   all: readonly EnvChange[],
-  { needsOrder }: { readonly needsOrder: boolean },
+  { needsOrder, approvedUndo, isStep }: CommandContext & { readonly needsOrder: boolean },
 ): Undo {
   const changes = all.filter(({ changed }) => changed.length > 0);
   const names = [...new Set(changes.flatMap(({ changed }) => changed))];
@@ -37,7 +39,10 @@ export function spellUndo(
   const pairs = spellPairs(facts, changes, names);
   const byValues = pairs && command({ variables: formatKeyValues(pairs) }, describePairs(pairs));
   const keepsOrder = pairs && changes.every(({ before, after }) => isSameEnv(applyPairs(after, pairs), before));
-  if (byValues && (keepsOrder || !needsOrder)) return byValues;
+  // The digest covers an automatic undo, so one that was approved with its values keeps them.
+  const wasSpelled = approvedUndo?.kind === "command" && "variables" in approvedUndo.invocation.args;
+  const isHidden = !(needsOrder && wasSpelled) && pairs?.some(({ key, value }) => isHiddenValue(key, value ?? ""));
+  if (byValues && !isHidden && (keepsOrder || !needsOrder)) return byValues;
   const revision = findRevision(facts, changes, names);
   if (revision !== undefined)
     return command(
@@ -46,7 +51,8 @@ export function spellUndo(
     );
   const because =
     "no command can hold the old values, and no stored revision has them. Apply the old manifest instead.";
-  return byValues ?? { kind: "none", because };
+  // An automatic undo and a runbook would be refused without a command.
+  return byValues && (needsOrder || isStep) ? byValues : { kind: "none", because };
 }
 
 /** Returns null if an old value is a secret or a reference, differs between containers, or is too long. */

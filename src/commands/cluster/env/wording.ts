@@ -1,6 +1,7 @@
 // Words the title of `set env`, and lists of names.
 
 import { formatObjectInProse } from "../../../changes/drafts/change.ts";
+import { isHiddenValue } from "../../../core/secrets/hidden-value.ts";
 import { formatList } from "../../../core/text/format-list.ts";
 import { plural } from "../../../core/text/plural.ts";
 import { visible } from "../../../core/text/visible.ts";
@@ -13,9 +14,9 @@ const maxValueChars = 40;
 
 export const formatNames = (names: readonly string[]): string => formatList(names, maxNames);
 
-/** The diff has the values that are too long for a sentence. */
+/** The diff has the values that are too long for a sentence, and those that it shows only if they were typed. */
 export function formatAssignment(name: string, value: string): string {
-  if (value.length > maxValueChars) return name;
+  if (value.length > maxValueChars || isHiddenValue(name, value)) return name;
   return `${name}=${/^[^\s,]+$/.test(value) ? visible(value) : `“${visible(value)}”`}`;
 }
 

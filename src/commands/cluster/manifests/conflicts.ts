@@ -6,7 +6,7 @@ import { type FieldConflict, type Refusal, refuse } from "../../../core/refusal.
 import { visible } from "../../../core/text/visible.ts";
 import { formatFieldManager } from "../../../kubernetes/field-managers.ts";
 import { fieldAt } from "../../../kubernetes/field-path.ts";
-import { redactSide } from "../../../kubernetes/redact-diff.ts";
+import { redactSides } from "../../../kubernetes/redact-diff.ts";
 import type { ConflictingDocument } from "./apply-object.ts";
 
 const maxValueLength = 100;
@@ -15,7 +15,7 @@ const maxValueLength = 100;
 export function conflictRefusal(cluster: Cluster, documents: readonly ConflictingDocument[]): Refusal {
   const shown = cluster.hide(documents.flatMap(({ live, body }) => [live, body]));
   const described = documents.map((document, index) =>
-    withValues(document, redactSide(fullName(document.ref), shown.slice(2 * index, 2 * index + 2))),
+    withValues(document, redactSides(fullName(document.ref), shown[2 * index] ?? null, shown[2 * index + 1] ?? null)),
   );
   const objects = described.map(
     (conflicts) => `${conflicts[0]?.object ?? ""}: ${conflicts.map(formatConflict).join("; ")}.`,
@@ -32,7 +32,7 @@ export function conflictRefusal(cluster: Cluster, documents: readonly Conflictin
 
 function withValues(
   { ref, conflicts }: ConflictingDocument,
-  [live, body]: readonly unknown[],
+  { before: live, after: body }: { readonly before: unknown; readonly after: unknown },
 ): readonly FieldConflict[] {
   const object = fullName(ref);
   const isSecret = ref.kind.group === "" && ref.kind.kind === "Secret";

@@ -13,10 +13,12 @@ import {
   revisionAfter,
 } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { maskStored } from "../../../core/secrets/mask-by-origin.ts";
+import { maskFields } from "../../../core/secrets/secret-fields.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { assignedValues } from "../../../kubernetes/helm-values.ts";
-import { redactObject, tagFields } from "../../../kubernetes/redact.ts";
+import { redactObject, tagMask } from "../../../kubernetes/redact.ts";
 import type { Api } from "../api.ts";
 import { approvedWrites } from "./approved-writes.ts";
 import { pinnedChart, resolveCharts, type Sources, storedChart } from "./chart-source.ts";
@@ -55,11 +57,12 @@ export function openHelm(parts: HelmParts): Helm {
       const release = await storedRelease(reader, head);
       return isRefusal(release) ? release : releaseContent(release, parts);
     },
-    show: (object) => known.hide(redactObject(object, key)),
+    // Diffs hide the rest, since they know what was typed.
+    show: (object) => known.hide(redactObject(object, key, maskFields)),
     async showValues(values) {
       // Each of these steps walks all values.
       await yieldToEventLoop();
-      const tagged = tagFields(values, key, "");
+      const tagged = maskStored(values, tagMask(key, ""));
       await yieldToEventLoop();
       return known.hide(tagged);
     },

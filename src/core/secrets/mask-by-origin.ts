@@ -1,0 +1,68 @@
+// Masks objects for display. It hides more of what a cluster stores than of what a requester wrote, which approvers must read.
+import type { Json } from "../json/json.ts";
+import { formatSpans } from "./file-formats.ts";
+import { isRandom, randomSpans } from "./random-values.ts";
+import { commandStart, isMessage } from "./readable-values.ts";
+import { type MaskLeaf, maskFields } from "./secret-fields.ts";
+import { isPlainName, type Mask } from "./secret-names.ts";
+import { maskSpans, type Span } from "./secret-spans.ts";
+import { maskText } from "./secrets.ts";
+
+/** Decides on a secret that is hidden only if it is stored. `place` is its name, and the text before it. */
+type IsStored = (secret: string, place: string) => boolean;
+
+export const maskStored = <T extends Json>(value: T, mask: Mask): T => maskByOrigin(value, mask, () => true);
+
+/** `after` counts as the requester's, apart from the secrets that `before` has in the same place. */
+export function maskSides<B extends Json, A extends Json>(before: B, after: A, mask: Mask) {
+  const stored = new Set<string>();
+  /** What `after` shows only because it counts as the requester's. */
+  const revealed: string[] = [];
+  return {
+    before: maskByOrigin(before, mask, (secret, place) => {
+      stored.add(place + secret);
+      return true;
+    }),
+    after: maskByOrigin(after, mask, (secret, place) => {
+      if (stored.has(place + secret)) return true;
+      revealed.push(secret);
+      return false;
+    }),
+    revealed,
+  };
+}
+
+function maskByOrigin<T extends Json>(value: T, mask: Mask, isStored: IsStored): T {
+  const hide = (secret: string) => mask(secret, "assigned secret");
+  const maskLeaf: MaskLeaf = (whole, { name, hasSecretName }) => {
+    if (hasSecretName && !isMessage(name, whole) && (!isScript(name, whole) || isStored(whole, name)))
+      return hide(whole);
+    const text = maskText(whole, "display", mask);
+    const secretAt = ({ start, end }: Span) => text.slice(start, end);
+    const isStoredAt = (span: Span) => {
+      const lead = text.slice(Math.max(0, span.start - 20), span.start);
+      return isStored(secretAt(span), `${name.slice(-253)}\n${lead.slice(lead.lastIndexOf("\n") + 1).trimStart()}`);
+    };
+    const spans = [
+      ...[...formatSpans(text)].filter((span) => isInert(secretAt(span)) || isStoredAt(span)),
+      ...[...randomSpans(text, name)].filter(isStoredAt),
+    ];
+    return maskSpans(
+      text,
+      spans.sort((a, b) => a.start - b.start || b.end - a.end),
+      hide,
+    );
+  };
+  return maskFields(value, mask, maskLeaf);
+}
+
+const isScript = (name: string, text: string): boolean =>
+  /\.(?:(?:ba)?sh|py|[cm]?js|rb|pl|lua|sql|ps1)$/.test(name) || commandStart(text) !== -1;
+
+/** One word that is no program, path, host or option, and no text in base64. It can't conceal what a script does. */
+function isInert(value: string): boolean {
+  if (/^\$(?:apr1|\d[a-z]?)\$[\w$./]{20,}$/.test(value)) return !value.includes("IFS");
+  if (isPlainName(value) || /^[ -~]+ [\s -~]+$/.test(Buffer.from(value.slice(0, 400), "base64").toString("latin1")))
+    return false;
+  return /^\w[\w+=!#%^*@-]*$/.test(value) || (/^[\w+/=]+$/.test(value) && isRandom(value));
+}
