@@ -10,6 +10,8 @@ import { at, listAt } from "../../src/core/json/json.ts";
 import type { Plan } from "../../src/core/records/plan.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { commandText } from "../../src/dispatch/parse/command-text.ts";
+import { invoke } from "../../src/dispatch/parse/invoke.ts";
+import { parse } from "../../src/dispatch/parse/parse.ts";
 import { runs } from "../support/property-runs.ts";
 import { openVerbHarness } from "./harness.ts";
 import { refusedAs } from "./make.ts";
@@ -70,6 +72,7 @@ const objects = [
       initContainers: [{ name: "setup", image: "registry.example/web:v1" }],
     },
   ),
+  workload("envrandom", [{ name: "app", env: [text("PARTNER", "p4Xw9KcT2mQz7Rvb")] }]),
   workload("envtwice", [{ name: "app", env: [text("A", "1"), text("B", "2"), text("A", "3")] }]),
   workload("envshort", [{ name: "app", env: [text("DB_PASSWORD", password)] }], { revisionHistoryLimit: 0 }),
   {
@@ -315,4 +318,15 @@ test("a risk names each copied secret once", async () => {
     risks.find(({ kind }) => kind === "secret-reference")?.says,
     "A secret goes into COPY (a copy of SIGNER).",
   );
+});
+
+test("an undo spells no value that looks random, unless an automatic undo was approved with it", async () => {
+  assert.match(undoOf(await planned("envrandom PARTNER=a")), /^--from revision\/1 --keys PARTNER/);
+  const scope = { objects: [], cluster: null, namespace: null };
+  const { action, args } = await invoke(bench.ports.clusters, parse("set env envrandom PARTNER=a", verbs), scope);
+  const facts = await action.observe(bench.ports, args, {});
+  const undoWith = (context) => undoOf(action.decide(facts, { ...args, undoIfWorse: true }, context));
+  const approvedUndo = { kind: "command", invocation: { args: { variables: "PARTNER=p4Xw9KcT2mQz7Rvb" } } };
+  assert.match(undoWith({}), /^--from revision/);
+  assert.match(undoWith({ approvedUndo }), /^PARTNER=p4X/);
 });

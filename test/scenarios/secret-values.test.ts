@@ -102,19 +102,6 @@ test("looked at, compared, applied and deleted, no value is readable, and what c
   hidesAll(readable());
 });
 
-test("nothing of it lies on the disk", async () => {
-  await testEnv.stopBot();
-  const files = readdirSync(testEnv.directory, { recursive: true, encoding: "utf8" })
-    .map((name) => join(testEnv.directory, name))
-    .filter((file) => statSync(file).isFile());
-  assert.ok(
-    files.some((file) => /\.(db|sqlite)$/.test(file)),
-    files.join(),
-  );
-  for (const file of files) hidesAll(readFileSync(file, "latin1"));
-  hidesAll(testEnv.faults.join("\n"));
-});
-
 test("a stored random value is in no answer, card or undo, also when it comes back, and a typed one is shown", async () => {
   await sendCommand(testEnv, ana, "describe configmap/mounted -n shop");
   for (const flags of ["", "for 1h"])
@@ -126,4 +113,17 @@ test("a stored random value is in no answer, card or undo, also when it comes ba
   const undo = await requestChange(testEnv, ana, `set config shop/mounted --undo ${requestIn(card.text)}`);
   assert.match(messageText(undo), /user shop on (?:>|&gt;)\*\*\*/);
   assert.doesNotMatch(readable(), new RegExp(`${stored}|greengage`));
+});
+
+test("nothing of it lies on the disk", async () => {
+  await testEnv.stopBot();
+  const files = readdirSync(testEnv.directory, { recursive: true, encoding: "utf8" })
+    .map((name) => join(testEnv.directory, name))
+    .filter((file) => statSync(file).isFile());
+  assert.ok(
+    files.some((file) => /\.(db|sqlite)$/.test(file)),
+    files.join(),
+  );
+  for (const file of files) hidesAll(readFileSync(file, "latin1"));
+  hidesAll(testEnv.faults.join("\n"));
 });
