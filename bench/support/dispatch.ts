@@ -109,6 +109,7 @@ export async function openBenchDispatch(
       inForce: () => ({ digest: config.policy.digest, source: config.policySource, rules: 1, since: null }),
       offered: async () => ({ digest: config.policy.digest, source: config.policySource, rules: 1 }),
       isSame: () => false,
+      effects: async () => undefined,
       replacedClusters: async () => [],
       clusterChanges: async () => [],
     },

@@ -2,7 +2,7 @@
 
 import { areSameParts, isSamePolicy, normalizeApprovedParts } from "../config/approved-sections.ts";
 import { lacksNewlyCovered } from "../config/earlier-parts.ts";
-import { isConfigErrors } from "../config/load.ts";
+import { isConfigErrors, withPolicy } from "../config/load.ts";
 import { type ConfigErrors, renderConfigErrors } from "../config/problem.ts";
 import type { Config } from "../core/config/config.ts";
 import { acceptCommand } from "../core/files/accept-command.ts";
@@ -18,6 +18,7 @@ import { plainEvent } from "../dispatch/audit-events.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { acceptAtStart, type StartContext } from "./accept-at-start.ts";
 import { configDifferences } from "./file-differs.ts";
+import { policyEffects } from "./policy-effects.ts";
 import {
   acceptLine,
   acceptValue,
@@ -79,6 +80,10 @@ export async function openPolicy(settings: AcceptedPolicySettings): Promise<Acce
       }),
       isSame: (source, text) =>
         areSameParts(fullAcceptedSource({ ...accepted, source }, settings.config.file), text.source),
+      effects: async ({ source }) => {
+        const other = withPolicy(settings.config, source, settings.context);
+        return isConfigErrors(other) ? undefined : policyEffects(config, other);
+      },
       offered: async () => {
         const fileConfig = await offered();
         if ("kind" in fileConfig) return fileConfig;

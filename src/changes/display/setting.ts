@@ -1,4 +1,4 @@
-// Shows a change of the bot's own settings: on or off for a halt, otherwise the changed lines.
+// Shows a change of the bot's own settings: on or off for a halt, the effects and entries of a policy, otherwise the changed lines.
 
 import { at, isJsonObject, type Json, type JsonObject, mapAt, numberAt } from "../../core/json/json.ts";
 import { type Piece, time } from "../../core/messages/message.ts";
@@ -10,17 +10,30 @@ import { exactDiff } from "../../kubernetes/text-diff.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 import { moreInDiffNote } from "../format.ts";
 import { settingView } from "../setting.ts";
+import { policyCardParts, policyParts, policyText } from "./policy.ts";
 
 export function settingDisplay(planned: SettingChange): ChangeDisplay {
   const change = withoutFrozenWorkload(planned);
   const { setting, before, after } = change;
+  const { effects: _, ...bare } = change;
   const { name } = settingView(change);
   const isSwitch = isHalt(setting);
+  const json = () => ({ ...bare, before: shownSetting(before), after: shownSetting(after) });
+  if (setting === "policy") {
+    const text = () => policyText(change);
+    return {
+      card: () => ({ kind: "parts", parts: policyCardParts(change) }),
+      whole: () => policyParts(change),
+      diff: text,
+      text,
+      json,
+    };
+  }
   return {
     card: () => ({ kind: "parts", parts: renderParts(change) }),
     diff: () => (isSwitch ? "" : settingDiff(change)),
     text: () => `${name}: ${after === null ? "off" : "on"}`,
-    json: () => ({ ...change, before: shownSetting(before), after: shownSetting(after) }),
+    json,
   };
 }
 
@@ -58,12 +71,8 @@ function settingDiff({ setting, before, after }: SettingChange): string {
   return exactDiff(setting, settingText(before), settingText(after));
 }
 
-/** For a policy, returns the sections of the file. The plan covers its digest. */
 function settingText(value: Json): JsonObject | null {
-  if (!isJsonObject(value)) return value === null ? null : { value };
-  const shown = mapAt(shownSetting(value));
-  if (!isJsonObject(shown.source)) return shown;
-  return shown.clusterUids === undefined ? shown.source : { clusterUids: shown.clusterUids, ...shown.source };
+  return value === null || isJsonObject(value) ? value : { value };
 }
 
 function shownSetting(value: Json): Json {

@@ -4,6 +4,7 @@ import { rename } from "node:fs/promises";
 import { acceptAtStart } from "../../app/accept-at-start.ts";
 import { configDifferences } from "../../app/file-differs.ts";
 import { loadContext } from "../../app/load-context.ts";
+import { policyEffects } from "../../app/policy-effects.ts";
 import { machineAdmin } from "../../app/restores.ts";
 import {
   acceptFile,
@@ -14,9 +15,13 @@ import {
   storedAuditChannel,
   toAccepted,
 } from "../../app/stored-policy.ts";
+import { policyText } from "../../changes/display/policy.ts";
 import { normalizeApprovedParts } from "../../config/approved-sections.ts";
+import { isConfigErrors, withPolicy } from "../../config/load.ts";
+import type { JsonObject } from "../../core/json/json.ts";
 import { findReplacedCluster } from "../../core/policy/replaced-cluster.ts";
 import { parseIdentities, type ReplacedCluster } from "../../core/records/cluster-identity.ts";
+import { redact } from "../../core/secrets/secrets.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import { acceptCluster } from "../../dispatch/execute/accept-cluster.ts";
 import { readStoredSetting } from "../doctor/accepted.ts";
@@ -24,18 +29,31 @@ import { type AcceptContext, type Answer, nothingToAcceptRefusal, submitAcceptan
 
 const later = "It takes effect, and is recorded, when the bot starts again. Restart the bot.";
 
-/** Empty if the file matches the accepted settings, or none are accepted yet. */
-export async function policyDifferences(context: AcceptContext): Promise<readonly string[]> {
-  const { file, policySource } = context.config;
+/** null if no settings are accepted yet. */
+async function readAcceptedSource(context: AcceptContext): Promise<JsonObject | null> {
   const stored = toAccepted(
     await readStoredSetting(context, "policy"),
     await readStoredSetting(context, "adopted-settings"),
   );
-  if (stored === null) return [];
-  return configDifferences(
-    normalizeApprovedParts(fullAcceptedSource(stored, file)),
-    normalizeApprovedParts(policySource),
-  );
+  return stored === null ? null : fullAcceptedSource(stored, context.config.file);
+}
+
+/** Empty if the file matches the accepted settings, or none are accepted yet. */
+export async function policyDifferences(context: AcceptContext): Promise<readonly string[]> {
+  const source = await readAcceptedSource(context);
+  if (source === null) return [];
+  return configDifferences(normalizeApprovedParts(source), normalizeApprovedParts(context.config.policySource));
+}
+
+/** What approvers would read. Accepted settings that no longer load are shown without effects. */
+export async function formatPolicyChange(context: AcceptContext): Promise<string> {
+  const { config } = context;
+  const source = (await readAcceptedSource(context)) ?? {};
+  const accepted = withPolicy(config, source, loadContext);
+  const known = isConfigErrors(accepted)
+    ? { before: { source } }
+    : { before: { source: accepted.policySource }, effects: await policyEffects(accepted, config) };
+  return redact(policyText({ ...known, after: { source: config.policySource } }));
 }
 
 export async function acceptPolicy(context: AcceptContext, input: string): Promise<Answer> {

@@ -7,7 +7,7 @@ import { costOfNewKeys } from "../../core/files/lost-keys.ts";
 import { formatReplaced } from "../../core/policy/replaced-cluster.ts";
 import { keysToAccept } from "../doctor/keys.ts";
 import { findLogState, formatLogState, type LogState } from "./log.ts";
-import { policyDifferences, replacedClusters } from "./settings.ts";
+import { formatPolicyChange, policyDifferences, replacedClusters } from "./settings.ts";
 import type { AcceptContext } from "./submit.ts";
 
 interface PendingAcceptance {
@@ -19,12 +19,13 @@ interface PendingAcceptance {
 export async function findWaiting(context: AcceptContext): Promise<readonly PendingAcceptance[]> {
   const keys = await keysToAccept(context);
   const differences = await policyDifferences(context);
+  const change = differences.length === 0 ? "" : await formatPolicyChange(context);
   const keysItem = {
     message: `Missing, or not what the store was written with: ${keys.join(", ")}. Put back what you can; ${costOfNewKeys(keys)}.`,
     words: `keys ${keys.join(" ")}`,
   };
   const policyItem = {
-    message: `The configuration file differs from the accepted settings: ${differences.join("; ")}.\nPeople can approve it in Slack: /ops policy apply because …`,
+    message: `The configuration file differs from the accepted settings: ${differences.join("; ")}.\n\n${change}\nPeople can approve it in Slack: /ops policy apply because …`,
     words: `policy ${acceptValue(context.config.policy.digest)}`,
   };
   return [

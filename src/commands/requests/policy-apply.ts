@@ -23,6 +23,7 @@ interface Facts {
   readonly endingFreezes: readonly string[];
   /** The approved change, if an earlier version planned it and it still means the same. */
   readonly unchanged: SettingChange | null;
+  readonly effects: SettingChange["effects"];
 }
 
 export const policyApply = defineChange({
@@ -46,7 +47,9 @@ export const policyApply = defineChange({
     const endingFreezes = endingFreezeNames(clusterChanges, approved);
     const isPolicyOnly = replaced.length === 0 && endingFreezes.length === 0;
     const unchanged = isPolicyOnly ? findUnchangedApproval(policyFile, offered, approved) : null;
-    return { inForce: policyFile.inForce(), offered, replaced, clusterChanges, endingFreezes, unchanged };
+    const inForce = policyFile.inForce();
+    const effects = offered.digest === inForce.digest ? undefined : await policyFile.effects(offered);
+    return { inForce, offered, replaced, clusterChanges, endingFreezes, unchanged, effects };
   },
   decide: (facts: Facts) => {
     const { inForce, offered, replaced } = facts;
@@ -103,7 +106,7 @@ function endingFreezeNames(changes: readonly ClusterChangeText[], [change]: read
   return currentNames.every((name) => approved.includes(name)) ? approved : currentNames;
 }
 
-function settingChange({ inForce, offered, replaced, endingFreezes }: Facts): SettingChange {
+function settingChange({ inForce, offered, replaced, endingFreezes, effects }: Facts): SettingChange {
   const uids = (which: "accepted" | "answered"): JsonObject =>
     replaced.length === 0
       ? {}
@@ -119,6 +122,7 @@ function settingChange({ inForce, offered, replaced, endingFreezes }: Facts): Se
       ...uids("answered"),
       ...(endingFreezes.length > 0 && { endingFreezes }),
     },
+    ...(effects && { effects }),
   };
 }
 

@@ -2,6 +2,7 @@
 
 import type { Digest } from "../json/digest.ts";
 import type { JsonObject } from "../json/json.ts";
+import type { PolicyEffects } from "../policy/policy-effects.ts";
 import type { ReplacedCluster } from "../records/cluster-identity.ts";
 import type { Refusal } from "../refusal.ts";
 
@@ -34,6 +35,8 @@ export interface PolicyFile {
   offered(): Promise<PolicyText | Refusal>;
   /** Whether a source that an earlier version planned means the same as this policy. */
   isSame(source: JsonObject, policy: PolicyText): boolean;
+  /** What this policy would make easier or harder than the one in force. Absent if the two can't be compared. */
+  effects(policy: PolicyText): Promise<PolicyEffects | undefined>;
   /** Checks each cluster's identity, and returns the names under which a different cluster than the accepted one answered. */
   replacedClusters(): Promise<readonly ReplacedCluster[]>;
   /** What each cluster would keep and lose if this policy and these clusters were accepted. */

@@ -6,6 +6,7 @@ import type { Access, ClusterNames } from "../kube/access.ts";
 import type { ObjectRef } from "../kube/kube.ts";
 import type { AffectedWorkload, Assignment } from "../policy/edited.ts";
 import type { StepQuestion } from "../policy/policy.ts";
+import type { PolicyEffects } from "../policy/policy-effects.ts";
 import type { RiskFact } from "../policy/risk.ts";
 import type { Choice } from "../refusal.ts";
 import type { DatabaseScope } from "../sql/input.ts";
@@ -32,6 +33,7 @@ export interface SettingChange {
   readonly item?: string;
   readonly before: Json;
   readonly after: Json;
+  readonly effects?: PolicyEffects;
 }
 
 /** Settings that people change by a request. */

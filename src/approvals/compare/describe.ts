@@ -1,0 +1,52 @@
+// Turns a comparison of two policies into what approvers read: what gets easier, what is not known, what gets harder.
+
+import type { Config } from "../../core/config/config.ts";
+import { code, type Text } from "../../core/messages/message.ts";
+import type { PolicyEffects } from "../../core/policy/policy-effects.ts";
+import { formatList } from "../../core/text/format-list.ts";
+import { counted } from "../../core/text/plural.ts";
+import type { Comparison } from "./comparison.ts";
+import { commaList, effectLines, type Line } from "./effect-lines.ts";
+import type { Pair } from "./pair.ts";
+import { settingLines } from "./setting-lines.ts";
+
+/** They are stored with the request. */
+const maxLines = 100;
+
+export function describeComparison(configs: Pair<Config>, comparison: Comparison): PolicyEffects {
+  const lines = [...settingLines(configs), ...effectLines(comparison)];
+  const pick = (wanted: Line["direction"]) =>
+    limit(lines.flatMap(({ direction, text }) => (direction === wanted ? [text] : [])));
+  return {
+    easier: pick("easier"),
+    other: pick("other"),
+    unknown: limit(unknownLines(comparison)),
+    harder: pick("harder"),
+  };
+}
+
+function limit(lines: readonly Text[]): readonly Text[] {
+  if (lines.length <= maxLines) return lines;
+  return [
+    ...lines.slice(0, maxLines),
+    [`${lines.length - maxLines} more are not listed. Apply the change in smaller steps to see them`],
+  ];
+}
+
+function unknownLines({ changed, undecidedRules, undecidedVerbs, skippedVerbs }: Comparison): readonly Text[] {
+  const codes = (words: Iterable<string>) => commaList([...words].map((word) => [code(word)]));
+  const names = new Set(changed.map(({ name }) => name));
+  const { own = [], others = [] } = Object.groupBy(undecidedRules, ([name]) => (names.has(name) ? "own" : "others"));
+  const lines: readonly (Text | false)[] = [
+    skippedVerbs.length > 0 && [
+      `${counted(skippedVerbs.length, "verb")} (${formatList(skippedVerbs, 6)}): the policy is too large to compare in full`,
+    ],
+    ...own.map(([name, keys]) => [`Rule ${name}: it depends on `, ...codes(keys)]),
+    undecidedVerbs.size > 0 && [...codes(undecidedVerbs), ": it depends on what is run or granted"],
+    others.length > 0 && [
+      "Requests that meet the condition of rule ",
+      ...commaList(others.map(([name, keys]) => [`${name} (`, ...codes(keys), ")"])),
+    ],
+  ];
+  return lines.filter((text) => text !== false);
+}

@@ -1,0 +1,75 @@
+// Describes what a policy change does besides its rules: who joins or leaves a group, which freeze ends, what a cluster opens.
+
+import type { ClusterConfig, Config } from "../../core/config/config.ts";
+import type { GroupName } from "../../core/ids.ts";
+import { formatList } from "../../core/text/format-list.ts";
+import { plural } from "../../core/text/plural.ts";
+import { votesIn } from "../quorum/vote-conditions.ts";
+import { commaList, formatMember, type Line } from "./effect-lines.ts";
+import { listMembers } from "./members.ts";
+import { both, type Pair } from "./pair.ts";
+
+export function settingLines(configs: Pair<Config>): readonly Line[] {
+  const [before, after] = configs;
+  const clusters = new Map(before.clusters.map((cluster) => [cluster.name, cluster]));
+  const kept = new Set(after.policy.freezes.map(({ name }) => name));
+  return [
+    ...memberLines(configs),
+    ...after.clusters.flatMap((cluster) => clusterLines(clusters.get(cluster.name), cluster)),
+    ...before.policy.freezes.flatMap(({ name }) =>
+      kept.has(name) ? [] : [line("other", `Freeze ${name} is removed`)],
+    ),
+  ];
+}
+
+const line = (direction: Line["direction"], text: string): Line => ({ direction, text: [text] });
+
+function memberLines(configs: Pair<Config>): readonly Line[] {
+  const members = listMembers(configs);
+  const [left, joined] = both(configs, (config, side) => {
+    const moves = members.flatMap(({ names, groups }) =>
+      groups[side].filter((group) => !groups[1 - side]?.includes(group)).map((group) => ({ group, names })),
+    );
+    return [...Map.groupBy(moves, ({ group }) => group)].map(([group, all]): Line => {
+      const { approves, text } = describeGroup(config, group);
+      const isOld = configs[0].policy.groups.some(({ name }) => name === group);
+      const who = commaList(all.flatMap(({ names }) => names.map((name) => [formatMember(name)])));
+      // Leaving a group can end a denial, a veto or a freeze, so it is never called harder.
+      const direction = side === 1 && approves && isOld ? "easier" : "other";
+      return { direction, text: [...who, `: ${side === 1 ? "added to" : "removed from"} ${group}${text}`] };
+    });
+  });
+  return [...joined, ...left];
+}
+
+function describeGroup({ policy, access }: Config, group: GroupName) {
+  const approving = policy.rules.filter(
+    ({ effect }) =>
+      effect.kind === "approvals" && votesIn(effect.requirement.need).some(({ groups }) => groups.includes(group)),
+  );
+  const powers = [
+    approving.length > 0 &&
+      `approves under ${plural(approving.length, "rule")} ${formatList(approving.map(({ name }) => name))}`,
+    policy.agents &&
+      votesIn(policy.agents.atLeast.need).some(({ groups }) => groups.includes(group)) &&
+      "approves for agents",
+    policy.breakGlass?.groups.includes(group) && "is listed for break-glass",
+    access.admins.includes(group) && "administers temporary access",
+  ].filter((power) => typeof power === "string");
+  return { approves: powers.length > 0, text: powers.length === 0 ? "" : `, which ${powers.join(", and ")}` };
+}
+
+const podCommandLevels = ["none", "only named commands", "free commands too"];
+const levelOf = (cluster?: ClusterConfig): number => (cluster?.podCommands ? 1 + Number(cluster.podCommands.free) : 0);
+
+function clusterLines(before: ClusterConfig | undefined, after: ClusterConfig): readonly Line[] {
+  const [was, is] = [levelOf(before), levelOf(after)];
+  const commands = `Cluster ${after.name}: commands in pods that a rule can allow, ${podCommandLevels[was]} → ${podCommandLevels[is]}`;
+  const isMoved = before !== undefined && before.environment !== after.environment;
+  return [
+    ...(was === is ? [] : [line(is > was ? "easier" : "harder", commands)]),
+    ...(isMoved
+      ? [line("other", `Cluster ${after.name}: environment ${before.environment} → ${after.environment}`)]
+      : []),
+  ];
+}

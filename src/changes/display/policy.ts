@@ -1,0 +1,114 @@
+// Shows a change of the policy or configuration: first its effects, then each entry that it touches, whole.
+
+import { at, type Json, type JsonObject, mapAt } from "../../core/json/json.ts";
+import { bold, type Piece, type Text } from "../../core/messages/message.ts";
+import { plainText } from "../../core/messages/plain-text.ts";
+import type { SettingChange } from "../../core/records/plan.ts";
+import { formatList } from "../../core/text/format-list.ts";
+import { visible } from "../../core/text/visible.ts";
+import { withoutRunbookSecrets } from "../../kubernetes/redact-diff.ts";
+import { type ConfigEntry, changedEntries, entryLines, entryTitle } from "./config-entries.ts";
+
+type PolicyChange = Pick<SettingChange, "before" | "after" | "effects">;
+
+interface Topic {
+  readonly title: string;
+  readonly lines: readonly Text[];
+}
+
+const compared =
+  "Compared: direct commands on one object, outside freezes, by signed-in people with no further groups. Other requests may change too.";
+
+/** What fits a card on a phone. */
+const card = { effects: 4, entries: 6, lines: 60, names: 30 };
+
+export function policyParts(change: PolicyChange): readonly Piece[] {
+  const entries = listEntries(change);
+  return [...effectParts(change, listTopics(change, entries)), ...entries.flatMap(entryParts)];
+}
+
+/** An entry is shown whole or only named, because a part of a rule misleads. */
+export function policyCardParts(change: PolicyChange): readonly Piece[] {
+  const entries = listEntries(change);
+  const topics = listTopics(change, entries).map(({ title, lines }) => {
+    const more = lines.length > card.effects ? [["More are in the attached diff"]] : [];
+    return { title, lines: [...lines.slice(0, card.effects).map(withShortLists), ...more] };
+  });
+  let room = card.lines;
+  const shown = entries.slice(0, card.entries).filter((entry) => {
+    const { length } = entryLines(entry);
+    if (length > room) return false;
+    room -= length;
+    return true;
+  });
+  const others = entries.filter((entry) => !shown.includes(entry)).map(({ name }) => name);
+  const note = `In the attached diff: ${formatList(others, card.names)}. Read it before you approve.`;
+  return [
+    ...effectParts(change, topics),
+    ...shown.flatMap(entryParts),
+    ...(others.length === 0 ? [] : [{ kind: "text", icon: "warn", text: [note] } as const]),
+  ];
+}
+
+/** For the attached diff and the terminal. */
+export function policyText(change: PolicyChange): string {
+  const entries = listEntries(change);
+  const effects = listTopics(change, entries).flatMap(({ title, lines }) => [
+    title,
+    ...lines.map((line) => `  ${visible(plainText(line))}`),
+  ]);
+  return [
+    ...[...effects, ...(change.effects ? [compared] : [])].map((line) => `# ${line}`),
+    ...entries.flatMap((entry) => ["", `@@ ${entryTitle(entry)} @@`, ...entryLines(entry)]),
+    "",
+  ].join("\n");
+}
+
+function listEntries({ before, after }: PolicyChange): readonly ConfigEntry[] {
+  const sections = (side: Json): JsonObject => {
+    const clusterUids = at(side, "clusterUids");
+    return { ...withoutRunbookSecrets(mapAt(side, "source")), ...(clusterUids !== undefined && { clusterUids }) };
+  };
+  return changedEntries(sections(before), sections(after));
+}
+
+/** Only rules are compared in full, and nothing in a request that an earlier version planned. */
+function listTopics({ effects }: PolicyChange, entries: readonly ConfigEntry[]): readonly Topic[] {
+  const { easier = [], other = [], unknown = [], harder = [] } = effects ?? {};
+  const names = entries.filter(({ path }) => effects === undefined || path !== "policy.rules").map(({ name }) => name);
+  const start = easier.length + other.length + harder.length > 0 ? "Further effects" : "The effects";
+  const rest = names.length === 0 ? [] : [[`${start} of ${formatList(names, card.names)}`]];
+  const topics = [
+    { title: "Gets easier", lines: easier },
+    { title: "May get easier", lines: other },
+    { title: "Can't be computed, and may get easier", lines: [...unknown, ...rest] },
+    { title: "Gets harder", lines: harder },
+  ].filter(({ lines }) => lines.length > 0);
+  return topics.length > 0 ? topics : [{ title: "None of the compared requests gets easier or harder", lines: [] }];
+}
+
+function effectParts({ effects }: PolicyChange, topics: readonly Topic[]): readonly Piece[] {
+  const bullet = (line: Text): Text => [
+    "\n• ",
+    ...line.map((span) => (typeof span === "string" ? visible(span) : span)),
+  ];
+  return [
+    ...topics.map(({ title, lines }): Piece => ({ kind: "text", text: [bold(title), ...lines.flatMap(bullet)] })),
+    ...(effects ? [{ kind: "small", text: [compared] } as const] : []),
+  ];
+}
+
+/** Shortens each long list of people or verbs. Their items have a span with a comma between them. */
+function withShortLists(line: Text): Text {
+  const shape = line.map((span) => (span === ", " ? "," : "x")).join("");
+  const tails = [...shape.matchAll(/(?<=(?:x,){5}x)(?:,x){2,}/g)];
+  return tails.reduceRight(
+    (rest, { index, 0: { length } }) => rest.toSpliced(index, length, ` and ${length / 2} more`),
+    line,
+  );
+}
+
+const entryParts = (entry: ConfigEntry): readonly Piece[] => [
+  { kind: "text", text: [bold(entryTitle(entry))] },
+  { kind: "code", text: entryLines(entry).join("\n"), isVerbatim: true },
+];

@@ -1,0 +1,83 @@
+// Tests what approvers read about each kind of policy change.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { load, readChange } from "./policy-change.ts";
+
+const base = `
+clusters:
+  - { name: eu, environment: production, context: eu }
+  - { name: lab, environment: staging, context: lab }
+channels: { approvals: "#approvals", audit: "#audit" }
+audit: { checkpoints: /mnt/checkpoints }
+identity:
+  baseUrl: https://ops.example.com
+  provider: { title: SSO, issuer: "https://id.example.com", clientId: bot }
+  slack: { clientId: "1.2" }
+agents: { approvers: leads }
+groups:
+  - { name: devs, members: [U0AAA] }
+  - { name: leads, members: [U0BBB, U0CCC] }
+  - { name: guests, idpGroups: [external] }
+policy:
+  rules:
+    - { name: stops, when: { verbs: [halt], groups: devs }, allow: true }
+    - { name: lab, when: { verbs: &usual [scale], environments: staging, groups: devs }, allow: true }
+    - name: live
+      when: { verbs: *usual, environments: production, groups: devs }
+      approvals: { count: 2, from: leads, reasonToAsk: required }
+      limits: { replicas: 10 }
+    - { name: no-guests, when: { verbs: halt, groups: guests }, deny: Ask us. }
+  freezes:
+    - { name: sunday, weekly: { days: [sun], from: "00:00", until: "24:00" }, reason: Rest. }
+`;
+
+const [easier, other, harder] = ["# Gets easier\n#   ", "# May get easier\n#   ", "# Gets harder\n#   "];
+const unknown = "# Can't be computed, and may get easier\n#   ";
+const two = "2 approvals from leads";
+
+const cases: readonly (readonly [name: string, from: string | RegExp, to: string, ...said: string[]])[] = [
+  ["a new verb", "[halt]", "[halt, delete]", `${easier}devs: delete in eu, lab, refused → no approval\n`],
+  ["fewer approvers", "count: 2", "count: 1", `${easier}devs: scale in eu, ${two} → 1 approval from leads\n`],
+  ["other approvers", "from: leads", "from: guests", `${other}devs: scale in eu, ${two} → 2 approvals from guests\n`],
+  ["a demand less", ", reasonToAsk: required", "", `${easier}devs: scale in eu, a reason to ask → no such demand\n`],
+  ["a higher limit", "replicas: 10", "replicas: 99", `${easier}devs: scale in eu, at most 10 replicas → at most 99`],
+  ["a removed denial", /.*no-guests.*\n/, "", `${easier}people in both guests and devs: halt, refused → no approval`],
+  ["a removed rule", /.*stops.*\n/, "", `${harder}devs: halt, no approval → refused\n`, "Removed rule stops"],
+  ["a renamed rule", "stops", "halts", "None of the compared", "Removed rule stops", "New rule halts"],
+  ["another order", /(.*stops.*\n)(.*\n)/, "$2$1", "None of the compared", "Changed order of policy.rules"],
+  ["an anchor", "[scale]", "[scale, pause]", "pause in lab, refused →", "Changed rule lab", "Changed rule live"],
+  ["a wildcard", "[halt]", '[halt, "unc*"]', `${easier}devs: uncordon in eu, lab, refused → no approval\n`],
+  ["a namespace", "*usual,", "*usual, namespaces: web*,", `${harder}devs: scale in eu (except namespace web*), 2`],
+  ["a condition", "groups: guests", "groups: guests, if: dryRun", `${unknown}Rule no-guests: it depends on if\n`],
+  ["a verb that runs text", "[halt]", "[halt, exec]", `${unknown}exec: it depends on what is run or granted\n`],
+  ["no sign-in", "&usual [scale],", "&usual [scale], assurance: none,", `${easier}devs (not signed in): scale in lab`],
+  ["a new requester", "[U0AAA]", "[U0AAA, U0DDD]", "@U0DDD: scale in lab, refused → no approval", "added to devs"],
+  ["a new approver", "[U0BBB,", "[U0AAA, U0BBB,", `${easier}@U0AAA: added to leads, which approves under rule live`],
+  ["a nested group", "U0CCC]", "U0CCC], groups: guests", `${easier}provider group external: added to leads, which`],
+  ["agents", "approvers: leads", "approvers: devs", `${other}agents of devs: scale in lab, 1 approval from leads → 1`],
+  ["an environment", "environment: production", "environment: staging", `${easier}devs: scale in eu, ${two} (at most`],
+  ["pod commands", "context: eu", "context: eu, podCommands: { free: true }", `${easier}Cluster eu: commands in pods`],
+  ["a removed freeze", / {2}freezes:.*/s, "", `${other}Freeze sunday is removed`, "Removed freeze sunday"],
+  ["a shorter freeze", '"24:00"', '"01:00"', `${unknown}The effects of freeze sunday\n`],
+  ["break-glass", /$/, "breakglass: { groups: devs, review: { group: leads } }", `${unknown}The effects of section b`],
+];
+
+const inForce = load(base);
+
+for (const [name, from, to, ...said] of cases)
+  test(`a policy change says what it does: ${name}`, async () => {
+    const { text } = await readChange(inForce, load(base.replace(from, to)));
+    for (const words of said) assert.ok(text.includes(words), `${words}\n\n${text}`);
+    assert.equal(text.includes("None of the compared"), said.includes("None of the compared"), text);
+  });
+
+test("a comparison of 2^40 sets of labels stops at its limit, and says so", async () => {
+  const labels = Array.from({ length: 40 }, (_, index) => `l${index}`);
+  const rules = labels.map(
+    (key) =>
+      `    - { name: ${key}, when: { verbs: delete, labels: { ${key}: a } }, allow: true, limits: { objects: 1 } }\n`,
+  );
+  const { text } = await readChange(inForce, load(base.replace("  freezes:", `${rules.join("")}$&`)));
+  assert.match(text, /^# Can't be computed.*\n# +\d+ verbs \(delete, .*the policy is too large to compare in full/);
+  assert.equal(text.match(/@@ New rule/g)?.length, 40);
+});
