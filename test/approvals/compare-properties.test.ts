@@ -177,7 +177,7 @@ test("Guarantee (policy): Each stated effect of a policy change is real, and a c
       effects.unknown
         .map(plainText)
         .join()
-        .match(/\br\d\b/g) ?? [];
+        .match(/\b(r\d|sync|drain)\b/g) ?? [];
     // A person whom neither the change nor a rule names is spoken of by their group.
     const groupOf: Record<string, string | false> = {
       "@U0BBB": old.member === offered.member && old.member,
@@ -203,10 +203,10 @@ test("Guarantee (policy): Each stated effect of a policy change is real, and a c
       if (!isEasier(before.decision, after.decision)) continue;
       const isStated = about(lenient).length > 0;
       seen[isStated ? "easier" : "unknown"] += 1;
-      assert.ok(isStated || unknown.some(applies), context);
+      assert.ok(isStated || unknown.some(applies) || unknown.includes(asked.command.verb), context);
       assert.deepEqual(about(harder), [], context);
     }
   });
-  await fc.assert(property, { numRuns: runs(Number(process.env.N ?? 150)), endOnFailure: true });
+  await fc.assert(property, { numRuns: runs(150) });
   assert.ok(seen.stated > seen.easier && seen.easier > 20, JSON.stringify(seen));
 });

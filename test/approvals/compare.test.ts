@@ -5,13 +5,13 @@ import { load, readChange } from "./policy-change.ts";
 
 const base = `
 clusters:
-  - { name: eu, environment: production, context: eu }
-  - { name: lab, environment: staging, context: lab }
+  - { name: eu, environment: production, context: eu, impersonation: &names { user: { claim: sub, prefix: "oidc:" } } }
+  - { name: lab, environment: staging, context: lab, impersonation: *names }
 channels: { approvals: "#approvals", audit: "#audit" }
 audit: { checkpoints: /mnt/checkpoints }
 identity:
   baseUrl: https://ops.example.com
-  provider: { title: SSO, issuer: "https://id.example.com", clientId: bot }
+  provider: { title: SSO, issuer: "https://id.example.com", clientId: bot, groupsClaim: groups }
   slack: { clientId: "1.2" }
 agents: { approvers: leads }
 groups:
@@ -49,7 +49,12 @@ const cases: readonly (readonly [name: string, from: string | RegExp, to: string
   ["a wildcard", "[halt]", '[halt, "unc*"]', `${easier}devs: uncordon in eu, lab, refused → no approval\n`],
   ["a namespace", "*usual,", "*usual, namespaces: web*,", `${harder}devs: scale in eu (except namespace web*), 2`],
   ["a condition", "groups: guests", "groups: guests, if: dryRun", `${unknown}Rule no-guests: it depends on if\n`],
-  ["a verb that runs text", "[halt]", "[halt, exec]", `${unknown}exec: it depends on what is run or granted\n`],
+  [
+    "a verb that runs text",
+    "[halt]",
+    "[halt, exec]",
+    `${unknown}exec: it depends on what is run, changed or granted\n`,
+  ],
   ["no sign-in", "&usual [scale],", "&usual [scale], assurance: none,", `${easier}devs (not signed in): scale in lab`],
   ["a new requester", "[U0AAA]", "[U0AAA, U0DDD]", "@U0DDD: scale in lab, refused → no approval", "added to devs"],
   ["a new approver", "[U0BBB,", "[U0AAA, U0BBB,", `${easier}@U0AAA: added to leads, which approves under rule live`],
@@ -59,7 +64,12 @@ const cases: readonly (readonly [name: string, from: string | RegExp, to: string
   ["pod commands", "context: eu", "context: eu, podCommands: { free: true }", `${easier}Cluster eu: commands in pods`],
   ["a removed freeze", / {2}freezes:.*/s, "", `${other}Freeze sunday is removed`, "Removed freeze sunday"],
   ["a shorter freeze", '"24:00"', '"01:00"', `${unknown}The effects of freeze sunday\n`],
-  ["break-glass", /$/, "breakglass: { groups: devs, review: { group: leads } }", `${unknown}The effects of section b`],
+  [
+    "break-glass",
+    /$/,
+    "breakglass: { notifyChannels: C0AAAAAAA, groups: devs, review: { group: leads } }",
+    `${unknown}The effects of section b`,
+  ],
 ];
 
 const inForce = load(base);

@@ -28,6 +28,8 @@ export const slowFiles: readonly string[] = [
   "test/approvals/agent-properties.test.ts",
   "test/approvals/agents.test.ts",
   "test/approvals/cel.test.ts",
+  "test/approvals/compare-properties.test.ts",
+  "test/approvals/compare.test.ts",
   "test/approvals/freeze-description.test.ts",
   "test/approvals/lifecycle-properties.test.ts",
   "test/approvals/policy-properties.test.ts",

@@ -5,7 +5,7 @@ import type { Rule } from "../../core/policy/policy.ts";
 import { appliesInCluster, mayPermit, rulesForVerb } from "./candidates.ts";
 import { type Case, compareObjects, type ObjectsEffect, stepsPerMatch } from "./compare-objects.ts";
 import { type Context, type Effect, noteUndecided } from "./comparison.ts";
-import { dependsOnContent, undecidedKeys, type Verb } from "./conditions.ts";
+import { dependsOnContent, dependsOnPlan, undecidedKeys, type Verb } from "./conditions.ts";
 import { anyObject, listFields, listValues, withValue } from "./objects.ts";
 import { both, isSame, type Pair } from "./pair.ts";
 
@@ -16,14 +16,14 @@ export async function compareVerb(context: Context, verb: Verb): Promise<readonl
   // People and clusters with the same rules get the same decisions.
   const cache = new Map<string, readonly ObjectsEffect[]>();
   for (const { asked, rules, key, requester, cluster } of listCases(context, verb)) {
-    if (dependsOnContent(verb)) {
+    if (dependsOnContent(verb) || (cluster !== "" && rules.flat().some(({ match }) => dependsOnPlan(verb, match)))) {
       context.result.undecidedVerbs.add(verb.name);
-      break;
+      continue;
     }
     if (!cache.has(key)) {
       // Slack's requests must be acknowledged meanwhile.
       await setImmediate();
-      const fields = cluster !== "" && verb.system === undefined ? listFields(verb, rules.flat()) : [];
+      const fields = cluster === "" ? [] : listFields(verb, rules.flat());
       cache.set(key, compareObjects(asked, rules, { object: anyObject(verb), fields }));
     }
     const found = cache.get(key) ?? [];

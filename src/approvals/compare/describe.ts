@@ -42,7 +42,7 @@ function unknownLines({ changed, undecidedRules, undecidedVerbs, skippedVerbs }:
       `${counted(skippedVerbs.length, "verb")} (${formatList(skippedVerbs, 6)}): the policy is too large to compare in full`,
     ],
     ...own.map(([name, keys]) => [`Rule ${name}: it depends on `, ...codes(keys)]),
-    undecidedVerbs.size > 0 && [...codes(undecidedVerbs), ": it depends on what is run or granted"],
+    undecidedVerbs.size > 0 && [...codes(undecidedVerbs), ": it depends on what is run, changed or granted"],
     others.length > 0 && [
       "Requests that meet the condition of rule ",
       ...commaList(others.map(([name, keys]) => [`${name} (`, ...codes(keys), ")"])),

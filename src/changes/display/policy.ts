@@ -1,7 +1,7 @@
 // Shows a change of the policy or configuration: first its effects, then each entry that it touches, whole.
 
 import { at, type Json, type JsonObject, mapAt } from "../../core/json/json.ts";
-import { bold, type Piece, type Text } from "../../core/messages/message.ts";
+import { bold, type Piece, type Span, type Text } from "../../core/messages/message.ts";
 import { plainText } from "../../core/messages/plain-text.ts";
 import type { SettingChange } from "../../core/records/plan.ts";
 import { formatList } from "../../core/text/format-list.ts";
@@ -88,14 +88,21 @@ function listTopics({ effects }: PolicyChange, entries: readonly ConfigEntry[]):
 }
 
 function effectParts({ effects }: PolicyChange, topics: readonly Topic[]): readonly Piece[] {
-  const bullet = (line: Text): Text => [
-    "\n• ",
-    ...line.map((span) => (typeof span === "string" ? visible(span) : span)),
-  ];
-  return [
-    ...topics.map(({ title, lines }): Piece => ({ kind: "text", text: [bold(title), ...lines.flatMap(bullet)] })),
-    ...(effects ? [{ kind: "small", text: [compared] } as const] : []),
-  ];
+  return [...topics.flatMap(topicParts), ...(effects ? [{ kind: "small", text: [compared] } as const] : [])];
+}
+
+/** Keeps a part within one block of Slack. A new part starts between two effects where it can. */
+const maxSpans = 100;
+
+function topicParts({ title, lines }: Topic): readonly Piece[] {
+  const texts: Span[][] = [[bold(title)]];
+  for (const line of lines) {
+    const spans = ["• ", ...line.map((span) => (typeof span === "string" ? visible(span) : span))];
+    const last = texts.at(-1) ?? [];
+    if (last.length + spans.length < maxSpans) last.push("\n", ...spans);
+    else while (spans.length > 0) texts.push(spans.splice(0, maxSpans));
+  }
+  return texts.map((text) => ({ kind: "text", text }));
 }
 
 /** Shortens each long list of people or verbs. Their items have a span with a comma between them. */
