@@ -38,6 +38,7 @@ test("Guarantee (policy): The command accepts only the version of the file that 
   const [, earlier = ""] = /accept policy (\w+)/.exec(await accept(testEnv)) ?? [];
   edit(testEnv, (text) => text.replace("count: 3", "count: 1"));
   const [, digest = ""] = /count: 2 in force, 1 in the file.*accept policy (\w+)/s.exec(await accept(testEnv)) ?? [];
+  assert.match(await accept(testEnv), /# Gets easier\n.*2 approvals .* → 1 approval .*@@ Changed rule /s);
   for (const wrong of [earlier, digest.slice(0, 12)])
     assert.match(await accept(testEnv, `policy ${wrong}`), /^refused/);
   // The socket only makes the bot look for the files.
