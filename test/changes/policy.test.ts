@@ -62,5 +62,5 @@ test("a card names an entry that it can't show whole, and counts the verbs that 
   const card = JSON.stringify(changeDisplay(large).card());
   assert.match(card, /"f"\}," and 4 more"," in eu".*In the attached diff: group all\./);
   assert.doesNotMatch(card, /U0/);
-  assert.match(JSON.stringify(policyParts(large)), /"j".*New group all.*U0.*U79/);
+  assert.match(JSON.stringify(policyParts(large)), /and 4 more.*New group all.*U0.*U79.*the full lists.*"j"/);
 });

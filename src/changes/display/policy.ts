@@ -17,14 +17,21 @@ interface Topic {
 }
 
 const compared =
-  "Compared: direct commands on one object, outside freezes, by signed-in people with no further groups. Other requests may change too.";
+  "Compared: direct commands on one object, outside freezes. People have no further groups, and are signed in unless stated. Other requests may change too.";
 
 /** What fits a card on a phone. */
 const card = { effects: 4, entries: 6, lines: 60, names: 30 };
 
+/** Long lists of verbs or people would bury the outcomes, so they come last. */
 export function policyParts(change: PolicyChange): readonly Piece[] {
   const entries = listEntries(change);
-  return [...effectParts(change, listTopics(change, entries)), ...entries.flatMap(entryParts)];
+  const topics = listTopics(change, entries);
+  const short = topics.map(({ title, lines }) => ({ title, lines: lines.map(withShortLists) }));
+  const long = topics.flatMap(({ title, lines }) => {
+    const cut = lines.filter((line) => withShortLists(line) !== line);
+    return cut.length === 0 ? [] : topicParts({ title: `${title}: the full lists`, lines: cut });
+  });
+  return [...effectParts(change, short), ...entries.flatMap(entryParts), ...long];
 }
 
 /** An entry is shown whole or only named, because a part of a rule misleads. */
@@ -92,7 +99,7 @@ function effectParts({ effects }: PolicyChange, topics: readonly Topic[]): reado
 }
 
 /** Keeps a part within one block of Slack. A new part starts between two effects where it can. */
-const maxSpans = 100;
+const maxSpans = 99;
 
 function topicParts({ title, lines }: Topic): readonly Piece[] {
   const texts: Span[][] = [[bold(title)]];
