@@ -1,0 +1,128 @@
+// Shows a change of the policy or configuration: first its effects, then each entry that it touches, whole.
+
+import { at, type Json, type JsonObject, mapAt } from "../../core/json/json.ts";
+import { bold, type Piece, type Span, type Text } from "../../core/messages/message.ts";
+import { plainText } from "../../core/messages/plain-text.ts";
+import type { SettingChange } from "../../core/records/plan.ts";
+import { formatList } from "../../core/text/format-list.ts";
+import { visible } from "../../core/text/visible.ts";
+import { withoutRunbookSecrets } from "../../kubernetes/redact-diff.ts";
+import { type ConfigEntry, changedEntries, entryLines, entryTitle } from "./config-entries.ts";
+
+type PolicyChange = Pick<SettingChange, "before" | "after" | "effects">;
+
+interface Topic {
+  readonly title: string;
+  readonly lines: readonly Text[];
+}
+
+const compared =
+  "Compared: direct commands on one object, outside freezes. People have no further groups, and are signed in unless stated. Other requests may change too.";
+
+/** What fits a card on a phone. */
+const card = { effects: 4, entries: 6, lines: 60, names: 30 };
+
+/** Long lists of verbs or people would bury the outcomes, so they come last. */
+export function policyParts(change: PolicyChange): readonly Piece[] {
+  const entries = listEntries(change);
+  const topics = listTopics(change, entries);
+  const short = topics.map(({ title, lines }) => ({ title, lines: lines.map(withShortLists) }));
+  const long = topics.flatMap(({ title, lines }) => {
+    const cut = lines.filter((line) => withShortLists(line) !== line);
+    return cut.length === 0 ? [] : topicParts({ title: `${title}: the full lists`, lines: cut });
+  });
+  return [...effectParts(change, short), ...entries.flatMap(entryParts), ...long];
+}
+
+/** An entry is shown whole or only named, because a part of a rule misleads. */
+export function policyCardParts(change: PolicyChange): readonly Piece[] {
+  const entries = listEntries(change);
+  const topics = listTopics(change, entries).map(({ title, lines }) => {
+    const more = lines.length > card.effects ? [["More are in the attached diff"]] : [];
+    return { title, lines: [...lines.slice(0, card.effects).map(withShortLists), ...more] };
+  });
+  let room = card.lines;
+  const shown = entries.slice(0, card.entries).filter((entry) => {
+    const { length } = entryLines(entry);
+    if (length > room) return false;
+    room -= length;
+    return true;
+  });
+  const others = entries.filter((entry) => !shown.includes(entry)).map(({ name }) => name);
+  const note = `In the attached diff: ${formatList(others, card.names)}. Read it before you approve.`;
+  return [
+    ...effectParts(change, topics),
+    ...shown.flatMap(entryParts),
+    ...(others.length === 0 ? [] : [{ kind: "text", icon: "warn", text: [note] } as const]),
+  ];
+}
+
+/** For the attached diff and the terminal. */
+export function policyText(change: PolicyChange): string {
+  const entries = listEntries(change);
+  const effects = listTopics(change, entries).flatMap(({ title, lines }) => [
+    title,
+    ...lines.map((line) => `  ${visible(plainText(line))}`),
+  ]);
+  return [
+    ...[...effects, ...(change.effects ? [compared] : [])].map((line) => `# ${line}`),
+    ...entries.flatMap((entry) => ["", `@@ ${entryTitle(entry)} @@`, ...entryLines(entry)]),
+    "",
+  ].join("\n");
+}
+
+function listEntries({ before, after }: PolicyChange): readonly ConfigEntry[] {
+  const sections = (side: Json): JsonObject => {
+    const clusterUids = at(side, "clusterUids");
+    return { ...withoutRunbookSecrets(mapAt(side, "source")), ...(clusterUids !== undefined && { clusterUids }) };
+  };
+  return changedEntries(sections(before), sections(after));
+}
+
+/** Only rules are compared in full, and nothing in a request that an earlier version planned. */
+function listTopics({ effects }: PolicyChange, entries: readonly ConfigEntry[]): readonly Topic[] {
+  const { easier = [], other = [], unknown = [], harder = [] } = effects ?? {};
+  const names = entries.filter(({ path }) => effects === undefined || path !== "policy.rules").map(({ name }) => name);
+  const start = easier.length + other.length + harder.length > 0 ? "Further effects" : "The effects";
+  const rest = names.length === 0 ? [] : [[`${start} of ${formatList(names, card.names)}`]];
+  const topics = [
+    { title: "Gets easier", lines: easier },
+    { title: "May get easier", lines: other },
+    { title: "Can't be computed, and may get easier", lines: [...unknown, ...rest] },
+    { title: "Gets harder", lines: harder },
+  ].filter(({ lines }) => lines.length > 0);
+  return topics.length > 0 ? topics : [{ title: "None of the compared requests gets easier or harder", lines: [] }];
+}
+
+function effectParts({ effects }: PolicyChange, topics: readonly Topic[]): readonly Piece[] {
+  return [...topics.flatMap(topicParts), ...(effects ? [{ kind: "small", text: [compared] } as const] : [])];
+}
+
+/** Keeps a part within one block of Slack. A new part starts between two effects where it can. */
+const maxSpans = 99;
+
+function topicParts({ title, lines }: Topic): readonly Piece[] {
+  const texts: Span[][] = [[bold(title)]];
+  for (const line of lines) {
+    const spans = ["• ", ...line.map((span) => (typeof span === "string" ? visible(span) : span))];
+    const last = texts.at(-1) ?? [];
+    if (last.length + spans.length < maxSpans) last.push("\n", ...spans);
+    else while (spans.length > 0) texts.push(spans.splice(0, maxSpans));
+  }
+  return texts.map((text) => ({ kind: "text", text }));
+}
+
+/** Shortens each long list of people or verbs. Their items have a span with a comma between them. */
+function withShortLists(line: Text): Text {
+  const shape = line.map((span) => (span === ", " ? "," : "x")).join("");
+  const tails = [...shape.matchAll(/(?<=(?:x,){5}x)(?:,x){2,}/g)];
+  return tails.reduceRight(
+    (rest, { index, 0: { length } }) => rest.toSpliced(index, length, ` and ${length / 2} more`),
+    line,
+  );
+}
+
+const entryParts = (entry: ConfigEntry): readonly Piece[] => [
+  { kind: "text", text: [bold(entryTitle(entry))] },
+  { kind: "code", text: entryLines(entry).join("\n"), isVerbatim: true },
+];
