@@ -122,6 +122,9 @@ async function vote(session: Session, step: Vote): Promise<void> {
 
 async function pressLabel(session: Session, user: User, typed: string): Promise<void> {
   const [, label = typed, position] = /^(.*) #(\d+)$/s.exec(typed) ?? [];
+  const inForm = pressablesOf(objsOf(session.slack.openModalOf(user.id)?.view.blocks));
+  const turn = inForm.find((one) => one.label.endsWith(" page") && one.label.toLowerCase() === label.toLowerCase());
+  if (turn !== undefined) return waitForAnswer(session, user, await session.slack.as(user.id).click("modal", turn.id));
   const buttons = buttonsFor(session, user);
   const named = buttons.filter((one) => one.label.toLowerCase() === label.toLowerCase());
   const newest = named.filter(({ message }) => message === named.at(-1)?.message);

@@ -30,6 +30,8 @@ export interface ChangeView {
 /** What people are shown of a change. The executor needs none of it. */
 export interface ChangeDisplay {
   readonly card: () => ChangeCardContent;
+  /** All of the change for the approval form, which pages it. Without it, the form shows the card and then the diff. */
+  readonly whole?: () => readonly Piece[];
   /** The full diff for the attached file, or "" if the card shows everything. */
   readonly diff: () => string;
   /** The text for a terminal. */

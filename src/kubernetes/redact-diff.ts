@@ -1,7 +1,7 @@
 // Replaces secrets with tags on both sides of a diff, for display only. Stored, hashed and sent data stays exact.
 import { randomBytes } from "node:crypto";
 import type { Json, JsonObject } from "../core/json/json.ts";
-import { tagFields, tagSecret } from "./redact.ts";
+import { secretTag, tagFields, tagSecret } from "./redact.ts";
 
 /** Each process has one key, so that no code can show a diff without it. It is random until the bot sets its own. */
 let processKey: Uint8Array | null = null;
@@ -26,6 +26,8 @@ export function withoutRunbookSecrets(config: JsonObject): JsonObject {
   const { runbooks } = config;
   return runbooks === undefined ? config : { ...config, runbooks: redactSide("runbooks", runbooks) };
 }
+
+export const diffTag = (name: string, secret: string) => secretTag(tagKey(), `diff of ${name}`, Buffer.from(secret));
 
 function tagKey(): Uint8Array {
   processKey ??= randomBytes(32);

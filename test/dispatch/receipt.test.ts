@@ -1,11 +1,13 @@
 // Tests the first reply to a requester, and the short words of a card for variables and images.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { changeDisplay } from "../../src/changes/display/index.ts";
+import { wholeLines } from "../../src/changes/display/whole-object.ts";
 import { changeView } from "../../src/changes/view.ts";
 import { toPersonRef } from "../../src/core/person.ts";
 import type { Need } from "../../src/core/policy/policy.ts";
-import { cardChangeParts, formContent } from "../../src/dispatch/render/card-plan.ts";
+import { cardChangeParts } from "../../src/dispatch/render/card-plan.ts";
 import { cardTitle } from "../../src/dispatch/render/card-title.ts";
 import { receiptMessage } from "../../src/dispatch/render/receipt.ts";
 import { ann, ben, both, cleo, pending } from "../approvals/fixtures.ts";
@@ -62,16 +64,17 @@ for (const [before, after, lines] of [
     assert.deepEqual(cardChangeParts({ ...pending().plan, changes: [changed] }), [
       { kind: "code", text: lines.join("\n") },
     ]);
-    for (const content of [formContent(changed), changeDisplay(changed).card()])
-      assert.deepEqual(content.kind === "lines" && content.lines, lines);
+    const content = changeDisplay(changed).card();
+    assert.deepEqual(content.kind === "lines" && content.lines, lines);
+    assert.deepEqual(wholeLines(changed), lines);
   });
 
 test("a variable names another container, and keeps its JSON where a name and a value are not all", () => {
   const shown = (before: readonly object[], after: readonly object[], container = "it") =>
-    JSON.stringify(formContent(change(withEnv(before, container), withEnv(after, container))));
+    JSON.stringify(wholeLines(change(withEnv(before, container), withEnv(after, container))));
   assert.match(shown([a], [a, b], "proxy"), /"proxy B=x \(new\)"/);
   assert.match(shown([a], [a, { name: "B", valueFrom: { secretKeyRef: { name: "s", key: "k" } } }]), /secretKeyRef/);
-  assert.match(shown([a, a], [a, { ...a, value: "2" }]), /env\[1\]\.value: 1 → 2/);
+  assert.match(shown([a, a], [a, { ...a, value: "2" }]), /env\[1\]\.value: \\"1\\" → \\"2/);
 });
 
 test("a variable reads the same in a change of a Helm release", () => {

@@ -141,6 +141,7 @@ export const slowFiles: readonly string[] = [
   "test/dispatch/posted-cards.test.ts",
   "test/dispatch/renewals.test.ts",
   "test/dispatch/values.test.ts",
+  "test/dispatch/whole-form.test.ts",
   "test/features/access/hand-over.test.ts",
   "test/features/agents/mcp/answers.test.ts",
   "test/features/agents/mcp/endpoint.test.ts",

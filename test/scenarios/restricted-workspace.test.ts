@@ -58,9 +58,9 @@ const formOf = (user, says) =>
 test("where Slack refuses files, a card can be approved, and its form shows the diff", async (t) => {
   refuseFiles(t);
   const card = await requestChange(testEnv, ana, "restart search");
-  assert.match(messageText(card), /Slack refused the file with the diff\. The approval form shows all of it/);
+  assert.match(messageText(card), /Slack refused the file with the diff\. The approval form shows the whole change/);
   await testEnv.press(ben, card, "open-approve");
-  assert.match(messageText(await formOf(ben, /\.diff/)), /\+\s+kubectl\.kubernetes\.io\/restartedAt/);
+  assert.match(messageText(await formOf(ben, /~ change/)), /kubectl\.kubernetes\.io\/restartedAt/);
   await approve(testEnv, ben, card);
   await waitForCardText(testEnv, card, /is done and verified/);
 });
@@ -80,8 +80,7 @@ test("Guarantee (approvals): If Slack refuses file uploads, an approver must pag
   await slack.as(ben).submit({});
   await formOf(ben, /Page 2 of/);
   await slack.as(ben).click("modal", "cs:previous-page:0:0");
-  await formOf(ben, /Page 1 of/);
-  let seen = "";
+  let seen = messageText(await formOf(ben, /Page 1 of/));
   for (let page = 2; page <= count; page += 1) {
     await slack.as(ben).submit({});
     seen += messageText(await formOf(ben, new RegExp(`Page ${page} of`)));

@@ -1,11 +1,13 @@
 // Shows a change in an outside system.
 
+import { canonicalJson } from "../../core/json/digest.ts";
 import { isJsonObject } from "../../core/json/json.ts";
 import type { HeldMembership } from "../../core/records/access.ts";
 import { findMembership, type MembershipTransition } from "../../core/records/membership.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { isStatement } from "../../core/records/statement.ts";
 import { visible } from "../../core/text/visible.ts";
+import { diffTag } from "../../kubernetes/redact-diff.ts";
 import { textDiff } from "../../kubernetes/text-diff.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 import { effectLines, effectName, effectView, redactedSides } from "../effect.ts";
@@ -13,6 +15,7 @@ import { briefValue, valueText } from "../format.ts";
 import { podCommandDisplay } from "./pod-command.ts";
 import { sqlDisplay } from "./sql.ts";
 import { statementDisplay } from "./statement.ts";
+import { titledCode, wholeValue } from "./whole-values.ts";
 
 export function effectDisplay(change: EffectChange): ChangeDisplay {
   const membership = findMembership(change);
@@ -22,6 +25,7 @@ export function effectDisplay(change: EffectChange): ChangeDisplay {
   const name = effectName(change);
   return {
     card: () => ({ kind: "lines", title: `+ ${name}`, lines: effectLines(change, valueText) }),
+    whole: () => [titledCode(`+ ${name}`, wholeLines(change))],
     diff: () => textDiff(name, isJsonObject(before) || before === null ? before : { before }, input),
     text: () => [name, ...effectLines(change, briefValue).map((line) => `  ${line}`)].join("\n"),
     json: () => ({ ...shown, ...redactedSides(change) }),
@@ -31,12 +35,23 @@ export function effectDisplay(change: EffectChange): ChangeDisplay {
   };
 }
 
+/** Stands in an effect's `input` for a secret that only its `unshown` has. */
+const placeholder = "(hidden, from the manifest)";
+
+function wholeLines(change: EffectChange): readonly string[] {
+  const lines = effectLines(change, wholeValue);
+  if (change.unshown === undefined) return lines;
+  const tag = diffTag(effectName(change), canonicalJson(change.unshown));
+  return lines.map((line) => line.replaceAll(placeholder, `${placeholder} ${tag}`));
+}
+
 function membershipDisplay(change: HeldMembership & MembershipTransition, name: string): ChangeDisplay {
   const { target, role, member, before, after } = change;
   const sign = before === after ? "  keep" : after ? "+ add" : "- remove";
   const line = `${sign} ${visible(member.name)} (${visible(member.id)}): member of ${visible(role)} on ${target}`;
   return {
     card: () => ({ kind: "lines", title: line, lines: [] }),
+    whole: () => [titledCode(line, [])],
     diff: () => `${line}\n`,
     text: () => `${name}: ${before} → ${after}`,
     json: () => ({ kind: "membership", ...change, member: { ...member } }),

@@ -7,6 +7,7 @@ import type { ChangeDisplay } from "../change-view.ts";
 import { operationLabel } from "../format.ts";
 import { changedFields, fieldLines, objectView } from "../object.ts";
 import { variableLines } from "./variables.ts";
+import { wholeObject } from "./whole-object.ts";
 
 export function objectDisplay(change: PreviewedChange): ChangeDisplay {
   const { object, operation, call } = change;
@@ -18,6 +19,7 @@ export function objectDisplay(change: PreviewedChange): ChangeDisplay {
   return {
     diff,
     card: () => ({ kind: "lines", title: `${operationLabel(change)} ${exactName}`, lines: cardLines(change) }),
+    whole: () => [wholeObject(change)],
     text: () => diff() || `${name}: no visible field changes`,
     json: () => ({
       kind: "object",

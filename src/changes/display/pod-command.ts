@@ -11,11 +11,11 @@ import { formatDuration } from "../../core/time/duration.ts";
 import { formatShellWords } from "../../core/verbs/shell-words.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 
-/** A longer script is only in the attached file. Its start alone could pass for all of it. */
+/** A longer script is only in the form and the attached file. Its start alone could pass for all of it. */
 export const maxScriptOnCard = 4_000;
 
 /** Returns the parts of the display that differ from other effects, or null for another effect. */
-export function podCommandDisplay(change: EffectChange): Pick<ChangeDisplay, "card" | "diff" | "text"> | null {
+export function podCommandDisplay(change: EffectChange): Omit<ChangeDisplay, "json"> | null {
   const found = findPodCommand([change]);
   // An ended request may have had its input erased.
   if (found === null || found.command.length === 0) return null;
@@ -27,13 +27,19 @@ export function podCommandDisplay(change: EffectChange): Pick<ChangeDisplay, "ca
   const whole = [...named.map((line) => `# ${line}`), ...facts.map((line) => `# ${line}`), command, ...input].join(
     "\n",
   );
-  const parts: readonly Piece[] = [
+  const head: readonly Piece[] = [
     ...named.map((line): Piece => ({ kind: "text", text: [line] })),
     { kind: "code", text: command, isVerbatim: true },
-    ...(script === undefined ? [] : scriptParts(script)),
-    { kind: "text", text: [facts.join("\n")] },
   ];
-  return { card: () => ({ kind: "parts", parts }), diff: () => `${whole}\n`, text: () => whole };
+  const where: Piece = { kind: "text", text: [facts.join("\n")] };
+  const parts = [...head, ...(script === undefined ? [] : scriptParts(script, maxScriptOnCard)), where];
+  const isLong = script !== undefined && script.length > maxScriptOnCard;
+  return {
+    card: () => ({ kind: "parts", parts }),
+    whole: () => (isLong ? [...head, where, ...scriptParts(script, Infinity)] : parts),
+    diff: () => `${whole}\n`,
+    text: () => whole,
+  };
 }
 
 const afterTimeLimit = {
@@ -63,9 +69,9 @@ function scriptTitle(script: string): string {
   return `Its standard input (${lines}, digest ${shortDigest(digestOfText(script))})`;
 }
 
-function scriptParts(script: string): readonly Piece[] {
+function scriptParts(script: string, maxLength: number): readonly Piece[] {
   const title = scriptTitle(script);
-  if (script.length > maxScriptOnCard)
+  if (script.length > maxLength)
     return [{ kind: "text", icon: "warn", text: [`${title} is in the attached diff. Read it before you approve.`] }];
   return [
     { kind: "text", text: [`${title}:`] },

@@ -2,6 +2,7 @@
 
 import { undoTime } from "../../core/cron/undo-time.ts";
 import { clockText, weekdayOf } from "../../core/cron/wall-clock.ts";
+import { type Json, type JsonObject, mapAt } from "../../core/json/json.ts";
 import type { Piece, Text } from "../../core/messages/message.ts";
 import { time } from "../../core/messages/message.ts";
 import type { ApprovedStep, Repeat, RunbookChange } from "../../core/records/planned-runbook.ts";
@@ -12,6 +13,7 @@ import { weekdayNames } from "../../core/time/weekdays.ts";
 import { wallTimeAt } from "../../core/time/zone.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 import { approvedContent, runbookHeaderLines, stepTitle, withoutSecrets } from "../runbook.ts";
+import { titledCode, wholeValue, yamlLines } from "./whole-values.ts";
 
 /** The card shows as many steps as are readable on a phone. The attached file has all of them. */
 const maxStepsShown = 12;
@@ -21,6 +23,7 @@ export function runbookDisplay(change: RunbookChange): ChangeDisplay {
   const text = () => [...runbookHeaderLines(shown()), ...shown().steps.flatMap(fullStepLines), ""].join("\n");
   return {
     card: () => ({ kind: "parts", parts: runbookCardParts(shown()) }),
+    whole: () => wholeParts(shown()),
     diff: text,
     text,
     json: () => approvedContent(shown()),
@@ -32,15 +35,45 @@ function stepLines(step: ApprovedStep, position: number): readonly string[] {
   return [`${title}: ${visible(step.says)}`, ...(step.today === "" ? [] : [`   today: ${visible(step.today)}`])];
 }
 
+export function stepManifest({ work }: ApprovedStep): JsonObject | null {
+  const manifest = work.kind === "command" ? work.command.typed.manifest : undefined;
+  return manifest === undefined ? null : mapAt(JSON.parse(manifest) as Json);
+}
+
+const limitLines = (step: ApprovedStep): readonly string[] => [
+  `timeout: ${formatDuration(step.timeoutMs)}, on failure: ${step.onFailure}`,
+  ...step.reach.map((scope) => `may change: ${scope}`),
+  ...(step.risks.length === 0 ? [] : [`permitted risks: ${step.risks.join(", ")}`]),
+];
+
 function fullStepLines(step: ApprovedStep, position: number): readonly string[] {
-  const manifest = step.work.kind === "command" ? step.work.command.typed.manifest : undefined;
-  const details = [
-    `timeout: ${formatDuration(step.timeoutMs)}, on failure: ${step.onFailure}`,
-    ...step.reach.map((scope) => `may change: ${scope}`),
-    ...(step.risks.length === 0 ? [] : [`permitted risks: ${step.risks.join(", ")}`]),
-    ...(manifest === undefined ? [] : JSON.stringify(JSON.parse(manifest), null, 2).split("\n")),
-  ];
+  const manifest = stepManifest(step);
+  const details = [...limitLines(step), ...(manifest === null ? [] : JSON.stringify(manifest, null, 2).split("\n"))];
   return ["", ...stepLines(step, position), ...details.map((line) => `   ${visible(line)}`)];
+}
+
+/** All steps come before the details of any, so that a long manifest hides no later step. */
+function wholeParts(change: RunbookChange): readonly Piece[] {
+  const { repeat, steps } = change;
+  const replaces = repeat?.replaces ? [`replaces: ${repeat.replaces}`] : [];
+  const overview = [...runbookHeaderLines(change), ...replaces, ...steps.flatMap(stepLines)];
+  const details = steps.map((step) => {
+    const manifest = stepManifest(step);
+    const lines = [...argumentLines(step), ...limitLines(step)].map(visible);
+    return titledCode(`Step ${stepTitle(step)}`, [...lines, ...(manifest === null ? [] : yamlLines({ manifest }))]);
+  });
+  const times: Piece[] = repeat === null ? [] : [{ kind: "text", text: repeatText(repeat, repeat.times) }];
+  return [{ kind: "code", text: overview.join("\n"), isVerbatim: true }, ...times, ...details];
+}
+
+/** A step's own line lacks what comes from its runbook or from a file. */
+function argumentLines({ work }: ApprovedStep): readonly string[] {
+  if (work.kind === "metric" && work.instance !== null) return [`instance: ${work.instance}`];
+  if (work.kind !== "command") return [];
+  const { typed, cluster, namespace } = work.command;
+  return Object.entries({ cluster, namespace, ...typed }).flatMap(([name, value]) =>
+    value === null || name === "manifest" ? [] : `${name}: ${wholeValue(value)}`,
+  );
 }
 
 function runbookCardParts({ steps, values, account, runbook, repeat }: RunbookChange): readonly Piece[] {

@@ -16,7 +16,7 @@ import { maxScriptOnCard } from "./pod-command.ts";
 const maxOnCard = 6;
 
 /** Returns the parts of the display that differ from other effects, or null for another effect. */
-export function sqlDisplay(change: EffectChange): Pick<ChangeDisplay, "card" | "diff" | "text"> | null {
+export function sqlDisplay(change: EffectChange): Omit<ChangeDisplay, "json"> | null {
   const sql = findSql([change]);
   // An ended request may have had its input erased.
   if (sql?.text === undefined) return null;
@@ -24,7 +24,17 @@ export function sqlDisplay(change: EffectChange): Pick<ChangeDisplay, "card" | "
     [`Database: ${sql.database} (${change.database?.environment})`, ...factLines(sql, max)].map(visible);
   const whole = [...facts(Infinity).map((line) => `-- ${line}`), sql.text].join("\n");
   const parts: readonly Piece[] = [textPart(sql.text), { kind: "text", text: [facts(maxOnCard).join("\n")] }];
-  return { card: () => ({ kind: "parts", parts }), diff: () => `${whole}\n`, text: () => whole };
+  const all: readonly Piece[] = [
+    { kind: "code", text: sql.text, isVerbatim: true },
+    { kind: "text", text: [facts(Infinity).join("\n")] },
+  ];
+  return {
+    card: () => ({ kind: "parts", parts }),
+    // Long SQL would push its database and its bound off the first page.
+    whole: () => (sql.text.length > maxScriptOnCard ? all.toReversed() : all),
+    diff: () => `${whole}\n`,
+    text: () => whole,
+  };
 }
 
 function textPart(text: string): Piece {

@@ -15,7 +15,7 @@ const maxLinesShown = 30;
 const longLinesBudget = 2_000;
 
 /** Returns only the parts of the display that differ from other effects. */
-export function statementDisplay(change: EffectChange): Pick<ChangeDisplay, "card" | "diff"> {
+export function statementDisplay(change: EffectChange): Pick<ChangeDisplay, "card" | "whole" | "diff"> {
   const { input } = change;
   const [caller, action, digest] = [textAt(input, "caller"), textAt(input, "action"), textAt(input, "digest")];
   const parameters = mapAt(input, "parameters");
@@ -23,18 +23,22 @@ export function statementDisplay(change: EffectChange): Pick<ChangeDisplay, "car
   const lines = parameterLines(parameters);
   const digestWarning = `${caller} adds a digest of its own, which the bot can't check against these parameters: ${digest}`;
   const risk = textAt(input, "risk");
+  const head: Piece = {
+    kind: "text",
+    icon: risk === "low" || risk === "medium" ? risk : "high",
+    text: ["Action ", { kind: "code", text: action }, `. ${caller} calls its risk ${risk}.`],
+  };
+  const warning: Piece[] =
+    digest === digestOf(parameters) ? [] : [{ kind: "text", icon: "warn", text: [digestWarning] }];
   const parts: Piece[] = [
-    {
-      kind: "text",
-      icon: risk === "low" || risk === "medium" ? risk : "high",
-      text: ["Action ", { kind: "code", text: action }, `. ${caller} calls its risk ${risk}.`],
-    },
+    head,
     { kind: "code", text: shownLines(lines).join("\n") },
     ...(lines.length > maxLinesShown ? [moreInDiffNote(lines.length - maxLinesShown)] : []),
-    ...(digest === digestOf(parameters) ? [] : [{ kind: "text", icon: "warn", text: [digestWarning] } as const]),
+    ...warning,
   ];
   return {
     card: () => ({ kind: "parts", parts }),
+    whole: () => [head, ...warning, { kind: "code", text: lines.join("\n"), isVerbatim: true }],
     diff: () => [`# ${name}, digest ${digest}`, ...lines.map((line) => `+ ${line}`), ""].join("\n"),
   };
 }

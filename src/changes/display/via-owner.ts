@@ -2,10 +2,13 @@
 
 import { type CommitChange, committedObjects } from "../../core/records/git.ts";
 import type { ReleaseChange } from "../../core/records/helm.ts";
+import { visible } from "../../core/text/visible.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 import { commitLines, commitMeaning, commitTitle, commitView, fileLines } from "../commit.ts";
 import { chartAndHookLines, chartLines, releaseMeaning, releaseView } from "../release.ts";
 import { namedLines, objectDisplay } from "./object.ts";
+import { wholeObject } from "./whole-object.ts";
+import { titledCode, wholeValue, yamlLines } from "./whole-values.ts";
 
 export function releaseDisplay(change: ReleaseChange): ChangeDisplay {
   const { objects, hooks } = change;
@@ -15,6 +18,14 @@ export function releaseDisplay(change: ReleaseChange): ChangeDisplay {
   return {
     diff,
     card: () => ({ kind: "lines", title: exactName, lines: lines() }),
+    whole: () => [
+      titledCode(exactName, [
+        `helm ${change.action} with the values of revision ${change.base}`,
+        ...chartAndHookLines(change),
+        ...valueLines(change),
+      ]),
+      ...[...objects, ...hooks].map(wholeObject),
+    ],
     text: () => [exactName, ...chartLines(change), diff()].join("\n"),
     json: () => ({
       ...releaseMeaning(change),
@@ -22,6 +33,14 @@ export function releaseDisplay(change: ReleaseChange): ChangeDisplay {
       hooks: hooks.map((hook) => objectDisplay(hook).json()),
     }),
   };
+}
+
+function valueLines({ set, assignments }: ReleaseChange): readonly string[] {
+  if (assignments === undefined) return Object.keys(set).length === 0 ? [] : yamlLines({ values: set });
+  return assignments.map(({ path, value, isRemoval }) => {
+    const name = visible(path.map((step) => String(step).replaceAll(".", "\\.")).join("."));
+    return isRemoval ? `removes ${name}` : `sets ${name}=${wholeValue(value)}`;
+  });
 }
 
 export function commitDisplay(change: CommitChange): ChangeDisplay {
@@ -34,6 +53,12 @@ export function commitDisplay(change: CommitChange): ChangeDisplay {
   return {
     diff,
     card: () => ({ kind: "lines", title, lines: commitView(change).lines() }),
+    whole: () => [
+      titledCode(title, change.files.flatMap(fileLines)),
+      ...change.objects.map(wholeObject),
+      ...(change.waiting.objects.length === 0 ? [] : [titledCode("The sync also deploys:", commitLines(change))]),
+      ...change.waiting.objects.map(wholeObject),
+    ],
     text: () => [title, diff()].join("\n"),
     json: () => ({ ...commitMeaning(change), objects: all.map((obj) => objectDisplay(obj).json()) }),
   };

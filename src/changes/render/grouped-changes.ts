@@ -10,8 +10,13 @@ export const maxListedObjects = 20;
 
 const maxNamesShown = 5;
 
-/** Deletions come first, then other changes. */
 export function groupedParts(objects: readonly PreviewedChange[]): readonly Piece[] {
+  const message = `${objects.length} objects. The attached diff has them all: read it before you approve.`;
+  return [groupedCode(objects), { kind: "text", icon: "warn", text: [message] }];
+}
+
+/** Deletions come first, then other changes. */
+export function groupedCode(objects: readonly PreviewedChange[]): Piece {
   const lines = (["delete", "update", "create"] as const).flatMap((operation) => {
     const groups = Map.groupBy(
       objects.filter((change) => change.operation === operation),
@@ -21,11 +26,7 @@ export function groupedParts(objects: readonly PreviewedChange[]): readonly Piec
       ([label, changes]) => `${label.replace(/^. \w+/, `$& ${changes.length}`)}: ${formatNames(changes)}`,
     );
   });
-  const message = `${objects.length} objects. The attached diff has them all: read it before you approve.`;
-  return [
-    { kind: "code", text: lines.join("\n") },
-    { kind: "text", icon: "warn", text: [message] },
-  ];
+  return { kind: "code", text: lines.join("\n") };
 }
 
 function formatNames(changes: readonly PreviewedChange[]): string {

@@ -13,7 +13,6 @@ import {
   time,
 } from "../../core/messages/message.ts";
 import type { PersonRef } from "../../core/person.ts";
-import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Credential } from "../../core/records/access.ts";
 import { formatAgentSuffix } from "../../core/records/agent-names.ts";
 import { isHttpCall } from "../../core/records/http-call.ts";
@@ -39,7 +38,9 @@ import { changeDisplay } from "../display/index.ts";
 import { moreInDiffNote } from "../format.ts";
 import { changeView } from "../view.ts";
 import { plannedUndoParts } from "./auto-undo.ts";
+import { cardEssentialParts } from "./essentials.ts";
 import { groupedParts, maxListedObjects } from "./grouped-changes.ts";
+import { findCommonRisks, riskParts } from "./risks.ts";
 import { commandStateLabels, stateLabels } from "./state-labels.ts";
 import { plannedReturnParts } from "./timed-edit.ts";
 
@@ -48,10 +49,13 @@ const maxFieldsShown = 12;
 
 export function planParts(plan: Plan): readonly Piece[] {
   const preexisting = plan.risks.filter((risk) => risk.isKnown === true);
+  const common = findCommonRisks(plan);
   const parts: Piece[] = [
-    ...riskParts(plan.risks.filter((risk) => risk.isKnown !== true)),
+    ...riskParts(plan.risks.filter((risk) => risk.isKnown !== true && !common.has(risk))),
     ...accessParts(plan),
     ...changeParts(plan.changes),
+    ...cardEssentialParts(plan),
+    ...riskParts([...common]),
     ...notRestoredParts(plan),
     ...highlightParts(plan),
     ...plannedReturnParts(plan),
@@ -77,8 +81,6 @@ export function undoText({ undo }: Pick<Plan, "undo">): Text {
   return ["Undo: ", ...commands(undo.kind === "command" ? undo.says : undo.because)];
 }
 
-const levelIcons = { high: "high", medium: "medium", low: "low" } as const satisfies Record<RiskFact["level"], Icon>;
-
 const maxNamesShown = 20;
 
 /** Names who could approve now, and counts those who do not fit. */
@@ -87,29 +89,6 @@ export function eligibleParts(eligible: readonly { readonly userId: string }[]):
   const more = eligible.length > maxNamesShown ? [`and ${eligible.length - maxNamesShown} more`] : [];
   const names = eligible.slice(0, maxNamesShown).flatMap((who) => [person(who.userId), " "]);
   return [{ kind: "text", text: ["Can approve now: ", ...names, ...more] }];
-}
-
-/** Renders every risk, the worst first, and omits none. Risks of one kind and level are grouped. */
-export function riskParts(risks: readonly RiskFact[]): readonly Piece[] {
-  const groups = Map.groupBy(risks, (risk) => `${risk.level} ${risk.kind}`);
-  return [...groups.values()].flatMap((group): Piece[] => {
-    const [first] = group;
-    if (first === undefined) return [];
-    const more =
-      group.length > 3
-        ? ` And ${group.length - 3} more of this kind: ${group
-            .slice(3, 30)
-            .map((risk) => risk.object)
-            .join(", ")}${group.length > 30 ? " …" : ""}.`
-        : "";
-    const message = group
-      .slice(0, 3)
-      .map((risk) => visible(risk.says))
-      .join(" ");
-    return [
-      { kind: "text", icon: levelIcons[first.level], text: [bold(first.kind), ...commands(` ${message}${more}`)] },
-    ];
-  });
 }
 
 /** How many resources the card shows. The attached diff has them all. */
@@ -122,11 +101,11 @@ const credentialText = {
 } as const satisfies Record<Credential, string>;
 
 /** Renders who gains which rights. It goes before the objects, because the rights are what people approve. */
-export function accessParts({ access }: Plan): readonly Piece[] {
+export function accessParts({ access }: Plan, maxGains = maxGainsShown): readonly Piece[] {
   if (access === undefined) return [];
   const { beneficiary, gains, kind, where, credential } = access;
   const verb = kind === "grant" ? "gets these new rights" : "keeps these rights";
-  const hidden = gains.length - maxGainsShown;
+  const hidden = gains.length - maxGains;
   const more = hidden > 0 ? `\n… and ${hidden} more resources, which the attached diff names` : "";
   const parts: Piece[] = [
     {
@@ -138,7 +117,7 @@ export function accessParts({ access }: Plan): readonly Piece[] {
       kind: "code",
       text:
         gains
-          .slice(0, maxGainsShown)
+          .slice(0, maxGains)
           .map((line) => visible(line))
           .join("\n") + more,
     },
@@ -152,13 +131,12 @@ export function accessParts({ access }: Plan): readonly Piece[] {
  * Renders many objects grouped by kind, then the lines of all other changes together, then changes with their own
  * parts. A command in a pod comes first.
  */
-export function changeParts(
-  changes: readonly PlannedChange[],
-  contentOf = (change: PlannedChange): ChangeCardContent => changeDisplay(change).card(),
-): readonly Piece[] {
+function changeParts(changes: readonly PlannedChange[]): readonly Piece[] {
   const objects = objectChanges(changes);
   const isMany = objects.length > maxListedObjects;
-  const shown = changes.filter((change) => !isMany || change.kind !== "object").map((change) => contentOf(change));
+  const shown = changes
+    .filter((change) => !isMany || change.kind !== "object")
+    .map((change) => changeDisplay(change).card());
   const lines = [
     ...(isMany ? groupedParts(objects) : []),
     ...linesParts(shown.filter((item) => item.kind === "lines")),

@@ -16,6 +16,7 @@ import { appliedGoal } from "../spark/applications/plan.ts";
 import { applyChange, type ConflictMode, conflictModes, type PreparedDocument } from "./manifests/apply-object.ts";
 import { prepareAll } from "./manifests/prepare-all.ts";
 import { checkDuplicates, splitStages } from "./manifests/stages.ts";
+import { applyUndo } from "./manifests/undo.ts";
 import { yamlCoercionNotes } from "./rights/read-as.ts";
 
 interface Facts {
@@ -104,7 +105,7 @@ export const apply = defineChange({
         .join(", ")}${changed.length > 3 ? ` and ${changed.length - 3} more` : ""} on ${cluster}`,
       changes,
       goals: verification.flatMap((part) => part.goals),
-      undo: { kind: "none", because: "apply the old manifests again; the diff shows them." },
+      undo: applyUndo(changes),
       risks: changed.flatMap(applyRisks),
       notes,
       followUp:

@@ -2,7 +2,7 @@
 
 import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
 import { formatObjectInProse } from "../../changes/drafts/change.ts";
-import { riskParts } from "../../changes/render/request.ts";
+import { riskParts } from "../../changes/render/risks.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import { bold, message, type Part, type Piece, time } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";

@@ -1,7 +1,7 @@
 // `helm history`: lists every stored revision of a release.
 
 import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
-import { riskParts } from "../../changes/render/request.ts";
+import { riskParts } from "../../changes/render/risks.ts";
 import { bold, message, type Part, type Piece } from "../../core/messages/message.ts";
 import type { RevisionHead } from "../../core/ports/helm.ts";
 import { isRefusal } from "../../core/refusal.ts";

@@ -1,6 +1,7 @@
 // `why`: explains why a request needs its approvals, or why it ended as it did.
 
-import { eligibleParts, riskParts, voteParts } from "../../changes/render/request.ts";
+import { eligibleParts, voteParts } from "../../changes/render/request.ts";
+import { riskParts } from "../../changes/render/risks.ts";
 import { code, message, type Part } from "../../core/messages/message.ts";
 import type { ApprovalStatus } from "../../core/ports/requests.ts";
 import type { Request } from "../../core/records/request.ts";

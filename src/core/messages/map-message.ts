@@ -35,7 +35,7 @@ function mapPart(part: Part, map: TextMap): Part {
   return { ...part, rows, toSee: map(part.toSee) };
 }
 
-function mapPiece(part: Piece, map: TextMap): Piece {
+export function mapPiece(part: Piece, map: TextMap): Piece {
   switch (part.kind) {
     case "heading":
     case "code":

@@ -127,6 +127,8 @@ export interface Message {
   readonly parts: readonly Part[];
   /** Sent whole, as files with the message. Text that does not fit is attached, never cut. */
   readonly attachments: readonly Attachment[];
+  /** For the body of a form: the pages that follow `parts`. */
+  readonly pages?: readonly (readonly Part[])[];
   /** A channel that gets the same message, so a person who asked there needs no separate answer. */
   readonly repeats?: string | null;
   /** A query found nothing, so its words may have been a name. No surface shows it. */

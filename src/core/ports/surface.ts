@@ -155,8 +155,8 @@ export interface VoteForm {
   /** Bound to request, version, digest, choice and voter; one use. */
   readonly token: string;
   readonly body: Message;
-  /** The card has no files. The form must show the body's attachments whole before it takes the vote. */
-  readonly showsFiles?: true;
+  /** The card has no files. The form takes the vote only on its last page. */
+  readonly votesOnLastPage?: true;
   readonly reason: "optional" | "required";
   readonly reasonHint: string;
 }

@@ -15,8 +15,6 @@ const waitMs = 600;
 /** Never throws. A lookup that is too slow is shown as missing. */
 export async function formContext(deps: Deps, opened: OpenedForm): Promise<ShownContext> {
   const { request, voter } = opened;
-  // The pages of a long diff are recomputed at each page turn, so the content before it must not vary.
-  if (request.diffInForm === true) return {};
   const orFallback = <T>(work: Promise<T>, fallback: T): Promise<T> =>
     withTimeout(deps.clock, waitMs, work, () => fallback).catch(() => fallback);
   // A slow Prometheus must not cost the form its other lookups.

@@ -22,11 +22,13 @@ export function manifestForm(deps: Pick<Deps, "clusters">, parsed: Parsed, conte
   const cluster =
     parsed.cluster ?? parsed.typed.cluster ?? context.cluster ?? all.find((info) => info.isDefault)?.name ?? "";
   const isChange = parsed.action.kind === "change";
+  const isRequest = isChange && !parsed.dryRun;
   return {
     verb: parsed.action.name,
     title: isChange ? "Apply a manifest" : "Diff a manifest",
-    intro: isChange
-      ? "First you see a diff of every object. Nothing changes before it is approved."
+    submit: isRequest ? "Request" : "Show",
+    intro: isRequest
+      ? `“Request” asks the approvers at once, or applies it if it needs no approval. To see the diff first: \`/ops ${parsed.action.name} --dry-run\``
       : "Shows what the manifest would change. Nothing is changed.",
     text,
     fields: [
@@ -78,6 +80,7 @@ export function conflictForm(
   return {
     verb: action.name,
     title: "Changed by others",
+    submit: action.kind === "change" && !dryRun ? "Request" : "Show",
     intro,
     text: commandText(action, typed, { dryRun, share }),
     body: message(intro, [{ kind: "text", icon: "warn", text: [bold(intro)] }, ...conflictParts(conflicts)]),

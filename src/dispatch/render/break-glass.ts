@@ -2,25 +2,34 @@
 
 import { formatReviewers } from "../../approvals/lifecycle/break-glass-review.ts";
 import { formatNotNotified } from "../../changes/render/not-notified.ts";
-import { planParts, requestFields, voteParts } from "../../changes/render/request.ts";
+import { planParts, requestFields, undoText, voteParts } from "../../changes/render/request.ts";
+import { shortDigest } from "../../core/json/digest.ts";
 import { bold, code, type Message, message, type Part, personName, time } from "../../core/messages/message.ts";
 import type { Review } from "../../core/records/break-glass.ts";
 import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
 import { counted } from "../../core/text/plural.ts";
+import { foldedRiskParts, sortRisks } from "./card-plan.ts";
+import { formPlan } from "./form-plan.ts";
 
 /** Everything that a person must read before typing the confirmation, from the stored request. */
 export function offerMessage(request: Request, missing: string): Message {
-  return message(`Break-glass on ${request.id}`, [
+  const { plan } = request;
+  const risks = sortRisks(plan, () => false);
+  const { parts, pages } = formPlan(plan, risks);
+  const body = message(`Break-glass on ${request.id}`, [
     {
       kind: "text",
       icon: "high",
       text: [bold(`This runs without ${missing}.`), " The approvers are told at once, and your use is reviewed later."],
     },
-    { kind: "text", text: [bold(request.plan.title)] },
-    ...planParts(request.plan),
+    { kind: "text", text: [bold(plan.title)] },
+    ...parts,
+    ...foldedRiskParts(plan, risks.folded),
+    { kind: "small", text: [...undoText(plan), " · digest ", code(shortDigest(plan.digest))] },
     requestFields(request),
     ...voteParts(request),
   ]);
+  return { ...body, pages };
 }
 
 /** Renders the alarm: who, what, why, how dangerous, and how to stop it. Every recipient gets the same text. */

@@ -1,15 +1,17 @@
 // Renders a plan's changes and risks for its card and the vote form, short enough for a phone.
 
 import type { IsMatched } from "../../approvals/policy/matched-risks.ts";
-import type { ChangeCardContent } from "../../changes/change-view.ts";
 import { changedLines } from "../../changes/changed-lines.ts";
 import { commitSummary } from "../../changes/commit.ts";
 import { changeDisplay } from "../../changes/display/index.ts";
 import { variableLines } from "../../changes/display/variables.ts";
+import { shortImages } from "../../changes/display/whole-object.ts";
+import { indented } from "../../changes/display/whole-values.ts";
 import { moreInDiffNote, operationLabel, operationLine, valueText } from "../../changes/format.ts";
-import { fieldLines } from "../../changes/object.ts";
+import { cardEssentialParts } from "../../changes/render/essentials.ts";
 import { groupedParts } from "../../changes/render/grouped-changes.ts";
-import { accessParts, highlightParts, linesParts, riskParts } from "../../changes/render/request.ts";
+import { accessParts, highlightParts, linesParts } from "../../changes/render/request.ts";
+import { findCommonRisks, riskParts } from "../../changes/render/risks.ts";
 import { isSmallPlan } from "../../changes/render/small-plan.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Piece } from "../../core/messages/message.ts";
@@ -17,7 +19,7 @@ import type { RiskFact } from "../../core/policy/risk.ts";
 import { canaryTerms } from "../../core/records/canary.ts";
 import { findCommit } from "../../core/records/git.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
+import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
 import { counted } from "../../core/text/plural.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
@@ -47,6 +49,7 @@ export function cardChangeParts(plan: Plan): readonly Piece[] {
     ...(objects.length > objectsShown ? groupedParts(objects) : changeLines(objects, plan.access !== undefined)),
     ...linesParts(others.filter((content) => content.kind === "lines")),
     ...(isCommand ? [] : ownParts),
+    ...cardEssentialParts(plan),
     ...highlightParts(plan),
     // For a setting, the notes say when it takes effect. Notes about objects are shown in the form.
     ...(objects.length > 0 ? [] : plan.notes.map((note) => ({ kind: "small", text: sentence(note) }) as const)),
@@ -69,12 +72,17 @@ export function canaryParts({ end }: Plan): readonly Piece[] {
   return end?.canary === undefined ? [] : canaryTerms(end.canary).map((line) => ({ kind: "text", text: [line] }));
 }
 
-/** A risk that was there before is folded, unless a rule matched it. New risks come first. */
-export function sortRisks({ risks }: Plan, isMatched: IsMatched): Readonly<Record<"open" | "folded", RiskFact[]>> {
+export type SortedRisks = Readonly<Record<"open" | "common" | "folded", readonly RiskFact[]>>;
+
+/** A risk that was there before is folded, and a common one only named, unless a rule matched it. New risks come first. */
+export function sortRisks(plan: Plan, isMatched: IsMatched): SortedRisks {
+  const { risks } = plan;
+  const common = new Set([...findCommonRisks(plan)].filter((risk) => !isMatched(risk)));
   const known = risks.filter(({ isKnown }) => isKnown === true);
   const matched = known.filter(isMatched).map((risk) => ({ ...risk, says: `Not new: ${risk.says}` }));
   return {
-    open: [...risks.filter(({ isKnown }) => isKnown !== true), ...matched],
+    open: [...risks.filter((risk) => risk.isKnown !== true && !common.has(risk)), ...matched],
+    common: [...common],
     folded: known.filter((risk) => !isMatched(risk)),
   };
 }
@@ -88,23 +96,6 @@ export function foldedRiskParts({ risks }: Plan, folded: readonly RiskFact[]): r
     { kind: "details", title: isNoneNew ? `No new risks (${kinds.size} known)` : stay, parts: riskParts(folded) },
   ];
 }
-
-/** Lists every changed field, since the card shows only some. A path is shortened only where that is unambiguous. */
-export function formContent(change: PlannedChange): ChangeCardContent {
-  const whole = changeDisplay(change).card();
-  if (change.kind !== "object" || whole.kind !== "lines") return whole;
-  const title = `${operationLabel(change)} ${fullName(change.object)}`;
-  if (change.operation !== "update" || change.object.kind.kind === "ConfigMap") return { ...whole, title };
-  const lines = fieldLines(change, (field) => {
-    if (/^spec\.template\.spec\.containers\[[^\]]+\]\.image$/.test(field.path))
-      return [differenceLine(field, change.object.name)];
-    if (field.path === changeCause) return [`change-cause: ${valueText(field.before)} → ${valueText(field.after)}`];
-    return variableLines(change, field);
-  });
-  return { ...whole, title, lines };
-}
-
-const changeCause = 'metadata.annotations["kubernetes.io/change-cause"]';
 
 /** Access is shown as what the person gains. Its objects are listed in the form. */
 function changeLines(objects: readonly PreviewedChange[], isAccess: boolean): readonly Piece[] {
@@ -120,8 +111,6 @@ function changeLines(objects: readonly PreviewedChange[], isAccess: boolean): re
   const shown = hidden > 1 ? lines.slice(0, linesShown) : lines;
   return [{ kind: "code", text: shown.join("\n") }, ...(hidden > 1 ? [moreInDiffNote(hidden)] : [])];
 }
-
-const indented = (line: string): string => `  ${line}`;
 
 function listDifferences(change: PreviewedChange): readonly string[] {
   if (change.operation !== "update") return [];
@@ -159,15 +148,4 @@ function shortPath(path: string, object: string): string {
   const [, container, field] = /^(?:initC|c)ontainers\[([^\]]+)\]\.(.+)$/.exec(inside) ?? [];
   if (container === undefined || field === undefined) return inside;
   return container === object ? field : `${container} ${field}`;
-}
-
-/** Names a shared repository once, without its registry: checkout:v2 → v3. */
-function shortImages(was: string, is: string): readonly [string, string] {
-  const [, repository = "", tag] = /^(.*\/)?([^/:@]+[:@].+)$/.exec(was) ?? [];
-  if (tag === undefined || !is.startsWith(repository)) return [was, is];
-  const name = tag.split(/[:@]/)[0] ?? "";
-  const next = is.slice(repository.length);
-  if (next.startsWith(`${name}:`)) return [tag, next.slice(name.length + 1)];
-  // Another image's name could be taken for a tag.
-  return next.startsWith(`${name}@`) ? [tag, next] : [was, is];
 }

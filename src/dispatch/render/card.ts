@@ -11,7 +11,6 @@ import {
   lookingParts,
   notRestoredParts,
   plannedStartText,
-  riskParts,
   sentence,
   stateIcons,
   stepParts,
@@ -19,6 +18,7 @@ import {
   voteParts,
 } from "../../changes/render/request.ts";
 import { calledText, remindButtons, voteButtons } from "../../changes/render/review.ts";
+import { commonRiskParts, riskParts } from "../../changes/render/risks.ts";
 import { leftCommitParts } from "../../changes/render/stopped-commit.ts";
 import { timedEditParts } from "../../changes/render/timed-edit.ts";
 import { fullName } from "../../core/kube/kube.ts";
@@ -92,7 +92,7 @@ function openParts(facts: CardFacts): readonly Part[] {
   const { request } = facts;
   const { plan } = request;
   const context = contextOnCard(request);
-  const { open, folded } = sortRisks(plan, facts.isMatched);
+  const { open, common, folded } = sortRisks(plan, facts.isMatched);
   const isWaiting = request.state === "planned" || request.state === "pending";
   const state: Part = { kind: "text", text: [...stateText(facts), ...spaced(askedText(request))] };
   return [
@@ -106,6 +106,7 @@ function openParts(facts: CardFacts): readonly Part[] {
     ...runParts(request),
     ...riskParts(open),
     ...cardChangeParts(plan),
+    ...commonRiskParts(common),
     ...notRestoredParts(plan),
     ...diffInFormParts(request),
     ...joinSmallPrint([...lookupParts(cardLookups(context), "card"), ...undoParts(request)]),
@@ -168,7 +169,7 @@ const spaced = (text: Text): Text => (text.length === 0 ? [] : [" ", ...text]);
 function diffInFormParts({ diffInForm, state, id }: Request): readonly Part[] {
   if (diffInForm !== true) return [];
   const isAsked = state === "planned" || state === "pending";
-  const where = isAsked ? "The approval form shows all of it." : `To read it: \`/ops request ${id}\``;
+  const where = isAsked ? "The approval form shows the whole change." : `To read it: \`/ops request ${id}\``;
   return [{ kind: "text", icon: "info", text: commands(`Slack refused the file with the diff. ${where}`) }];
 }
 

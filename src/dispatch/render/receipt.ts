@@ -1,7 +1,7 @@
 // Renders the immediate reply to a requester: who was asked, and how many must agree.
 
-import { riskParts } from "../../changes/render/request.ts";
 import { calledText, formatCalled, remindButtons, voteButtons } from "../../changes/render/review.ts";
+import { riskParts } from "../../changes/render/risks.ts";
 import { code, type Message, message, type Part, type Text, time } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
 import type { Plan } from "../../core/records/plan.ts";

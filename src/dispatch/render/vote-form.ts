@@ -2,18 +2,8 @@
 
 import type { IsMatched } from "../../approvals/policy/matched-risks.ts";
 import { formatApprovalDemands } from "../../approvals/quorum/format-demands.ts";
-import { plannedUndoParts } from "../../changes/render/auto-undo.ts";
-import {
-  accessParts,
-  changeParts,
-  diffAttachment,
-  highlightParts,
-  notRestoredParts,
-  riskParts,
-  undoText,
-  voteParts,
-} from "../../changes/render/request.ts";
-import { plannedReturnParts } from "../../changes/render/timed-edit.ts";
+import { undoText, voteParts } from "../../changes/render/request.ts";
+import { riskParts } from "../../changes/render/risks.ts";
 import { changeView } from "../../changes/view.ts";
 import { bold, code, type Message, message, type Piece } from "../../core/messages/message.ts";
 import { objectChanges } from "../../core/records/plan.ts";
@@ -22,8 +12,9 @@ import { counted } from "../../core/text/plural.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { incidentParts } from "./card-incident.ts";
-import { canaryParts, formContent, sortRisks } from "./card-plan.ts";
+import { sortRisks } from "./card-plan.ts";
 import { lookupParts, type ShownContext, whyParts } from "./context.ts";
+import { formPlan } from "./form-plan.ts";
 
 export interface FormFacts extends ShownContext {
   readonly isMatched: IsMatched;
@@ -32,34 +23,28 @@ export interface FormFacts extends ShownContext {
 /** Everything that the change does is unfolded. Only unchanged fields and identifiers are folded. */
 export function formBody(request: Request, choice: "approve" | "deny", facts: FormFacts): Message {
   const { plan, requester } = request;
-  const { open, folded } = sortRisks(plan, facts.isMatched);
+  const risks = sortRisks(plan, facts.isMatched);
+  const { common, folded } = risks;
+  const content = formPlan(plan, risks);
   const kinds = new Set(folded.map(({ kind }) => kind));
   const client = requester.agent === undefined ? [] : ["The agent's client: ", code(visible(requester.agent.client))];
   const parts: Piece[] = [
     { kind: "text", text: [bold(plan.title)] },
     ...whyParts(request, facts),
     ...(client.length === 0 ? [] : [{ kind: "small", text: client } as const]),
-    ...riskParts(open),
-    ...accessParts(plan),
-    ...canaryParts(plan),
-    ...changeParts(plan.changes, formContent),
-    ...notRestoredParts(plan),
-    ...highlightParts(plan),
-    ...plannedReturnParts(plan),
-    ...plannedUndoParts(plan),
+    ...content.parts,
     ...lookupParts(facts.lookups, "form"),
     ...incidentParts(request),
     ...voteParts(request),
     ...demandParts(request, choice),
-    { kind: "small", text: [...plan.notes.flatMap((note) => [...sentence(note), " "]), ...undoText(plan)] },
+    { kind: "small", text: undoText(plan) },
     {
       kind: "details",
       title: folded.length === 0 ? "Details" : `Details, with ${counted(kinds.size, "known risk")}`,
-      parts: [...riskParts(folded), ...identifierParts(request)],
+      parts: [...riskParts(common), ...riskParts(folded), ...identifierParts(request)],
     },
   ];
-  const diff = choice === "approve" && request.diffInForm === true ? diffAttachment(plan, request.id) : [];
-  return message(`${choice === "approve" ? "Approve" : "Deny"} ${request.id}`, parts, diff);
+  return { ...message(`${choice === "approve" ? "Approve" : "Deny"} ${request.id}`, parts), pages: content.pages };
 }
 
 /** Further identifiers are only in the attached diff. */

@@ -60,13 +60,13 @@ export async function openVote(
       card.ts === request.card.ts ? null : deps.linkTo(request.card),
       request,
     ),
-    ...(choice === "approve" && request.diffInForm === true ? { showsFiles: true } : {}),
+    ...(choice === "approve" && request.diffInForm === true ? { votesOnLastPage: true } : {}),
     reason: rule === "optional" ? "optional" : "required",
     reasonHint: reasonHint(request, choice),
   };
 }
 
-/** Only the card has the whole diff. A person with a copy of a private card may not be in its channel. */
+/** Only the card has the diff as a file. A person with a copy of a private card may not be in its channel. */
 function withCardLink(body: Message, url: string | null, { directTo }: Request): Message {
   if (url === null || directTo !== undefined) return body;
   const text = ["Any attached files are on ", { kind: "link", url, text: "its card" } as const];

@@ -16,7 +16,11 @@ export function commandPrefix(command: string, threadTs: string | null): string 
 export function messageWithPrefix(message: Message, prefix: string): Message {
   if (prefix === "/ops ") return message;
   const { summary, parts, attachments } = mapMessage(message, (text) => commandsAs(text, prefix));
+  const pages = message.pages?.map(
+    (page) => messageWithPrefix({ summary, parts: page, attachments: [] }, prefix).parts,
+  );
   return {
+    ...(pages && { pages }),
     summary,
     parts: message.parts.map((part, at) => ("isVerbatim" in part && part.isVerbatim ? part : (parts[at] ?? part))),
     attachments: message.attachments.map((file, at) => (file.isVerbatim ? file : (attachments[at] ?? file))),
@@ -35,8 +39,7 @@ export function withCommandPrefix(surface: Surface, command: string): Surface {
       // A form is in no thread, although Slack names one for a card that has replies.
       const prefix = commandPrefix(command, null);
       if (isRefusal(form)) return refusalWithPrefix(form, prefix);
-      // A diff is shown as it is, also where it holds "/ops ".
-      return { ...form, body: { ...messageWithPrefix(form.body, prefix), attachments: form.body.attachments } };
+      return { ...form, body: messageWithPrefix(form.body, prefix) };
     },
     vote: async (input) => replyWithPrefix(await surface.vote(input), commandPrefix(command, null)),
     press: async (origin, action, value, card) =>

@@ -1,14 +1,19 @@
-// Tests that an approval form shows its whole diff within Slack's limits, with the vote on the last page only.
+// Tests that an approval form shows its whole content within Slack's limits, with the vote on the last page only.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { message } from "../../../src/core/messages/message.ts";
+import { paginate } from "../../../src/core/messages/pages.ts";
 import { checkView } from "../../../src/integrations/slack/render/check.ts";
 import { voteView } from "../../../src/integrations/slack/render/vote-view.ts";
 
-function pagesOf(text: string, parts = []) {
+function pagesOf(text: string) {
   const vote = { request: "r-0000001", version: 1, choice: "approve", token: "the-token" } as const;
-  const body = message("Approve", [{ kind: "text", text: ["Apply"] }, ...parts], [{ name: "a.diff", title: "", text }]);
-  const form = { ...vote, body, showsFiles: true, reason: "optional", reasonHint: "" } as const;
+  const body = {
+    ...message("Approve", [{ kind: "text", text: ["Apply"] }]),
+    pages: paginate([{ kind: "code", text }]),
+  };
+  const form = { ...vote, body, votesOnLastPage: true, reason: "optional", reasonHint: "" } as const;
   const memo = { ...vote, kind: "vote", channelId: "C1", threadTs: null, cardTs: "1.1" } as const;
   const pages = [];
   while (pages.at(-1)?.callback_id !== "cs-vote") pages.push(voteView(form, { ...memo, page: pages.length }));
@@ -34,11 +39,8 @@ for (const [name, text, between] of [
     assert.deepEqual(voting, pages.slice(-1));
   });
 
-test("a part that is too long for the form's first page follows on the next ones", () => {
-  const long = Array.from({ length: 9_000 }, (_, line) => `step ${line}`).join("\n");
-  assert.ok(
-    codeIn(pagesOf("+ a", [{ kind: "code", text: long }]))
-      .join("\n")
-      .endsWith(long),
-  );
+test("the largest pages fit Slack, although every character is escaped", () => {
+  const pages = pagesOf("\uE000".repeat(610_000));
+  assert.equal(codeIn(pages).join("").length, 6 * 610_000);
+  assert.deepEqual(pages.flatMap(checkView), []);
 });

@@ -1,17 +1,19 @@
 // Handles Slack buttons and menus: vote buttons open a form for the stored request, and the rest go to the surface.
+
 import type { ModalView } from "@slack/types";
 import { withTimeout } from "../../../core/async/timeout.ts";
 import type { Origin, Reply, VoteForm } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { openDirectChannel } from "../post.ts";
+import { nextPage, previousPage } from "../render/form-pages.ts";
 import { answerView, refusalView } from "../render/views.ts";
-import { denyInstead, previousPage, showDetails, voteView } from "../render/vote-view.ts";
+import { denyInstead, showDetails, voteView } from "../render/vote-view.ts";
 import { answer, openView, showRefusal } from "./answer.ts";
 import type { SlackContext } from "./context.ts";
 import { handleHome } from "./home-tab.ts";
 import type { Incoming } from "./incoming.ts";
 import { askWithTimeout } from "./reply-timeout.ts";
-import { openDenial, openDetails, showPreviousPage } from "./turn-page.ts";
+import { openDenial, openDetails, turnPage } from "./turn-page.ts";
 import { replaceView } from "./update-view.ts";
 
 type ButtonPress = Extract<Incoming, { kind: "button" }>;
@@ -22,7 +24,8 @@ const openMs = 2_500;
 export async function handleButton(slack: SlackContext, press: ButtonPress): Promise<void> {
   if (press.action === "open-approve") return openVote(slack, press, "approve");
   if (press.action === "open-deny") return openVote(slack, press, "deny");
-  if (press.action === previousPage) return showPreviousPage(slack, press);
+  if (press.action === previousPage) return turnPage(slack, press, -1);
+  if (press.action === nextPage) return turnPage(slack, press, 1);
   if (press.action === showDetails) return openDetails(slack, press);
   if (press.action === denyInstead) return openDenial(slack, press);
   const onHome = press.card.ts === "";

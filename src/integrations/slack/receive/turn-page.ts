@@ -1,10 +1,12 @@
-// Turns the pages of an approval form, opens its details, and replaces it with the form that denies.
+// Turns the pages of a form. For an approval, it also opens the details, and replaces it with the form that denies.
 // Each page is rendered again from the stored request, so a changed plan is refused.
+
 import type { ModalView } from "@slack/types";
 import { withTimeout } from "../../../core/async/timeout.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
-import { readVoteMemo } from "../render/memo.ts";
+import { formView } from "../render/form-view.ts";
+import { readFormMemo, readVoteMemo } from "../render/memo.ts";
 import { refusalView } from "../render/views.ts";
 import { voteView } from "../render/vote-view.ts";
 import { answer } from "./answer.ts";
@@ -38,14 +40,26 @@ const notShownRefusal = refuse(
 
 type Press = Extract<Incoming, { kind: "button" }>;
 
-export const showPreviousPage = (slack: SlackContext, press: Press): Promise<void> => renderAgain(slack, press, -1);
+export async function turnPage(slack: SlackContext, press: Press, step: -1 | 1): Promise<void> {
+  const { view, card } = press;
+  const memo = view && readFormMemo(view.metadata);
+  if (!view || !memo) return renderAgain(slack, press, step);
+  // A verb's form is opened again as by its button. It keeps its first token, so it never confirms a later plan.
+  const origin = { ...press.origin, channelId: memo.channelId, threadTs: memo.threadTs };
+  const reply = await slack.surface.press(origin, "run-command", memo.text, card);
+  const next =
+    reply.kind === "form"
+      ? formView(reply.form, { ...memo, page: Math.max(0, (memo.page ?? 0) + step) })
+      : refusalView(reply.kind === "refusal" ? reply.refusal : noPagesRefusal);
+  await replaceView(slack, view.id, next, view.hash);
+}
 
 export const openDetails = (slack: SlackContext, press: Press): Promise<void> => renderAgain(slack, press, 0);
 
 /** The denial is opened like any other, from the message that the approval was opened from. The press is no vote. */
 export const openDenial = (slack: SlackContext, press: Press): Promise<void> => renderAgain(slack, press, "deny");
 
-async function renderAgain(slack: SlackContext, { origin, view }: Press, step: -1 | 0 | "deny"): Promise<void> {
+async function renderAgain(slack: SlackContext, { origin, view }: Press, step: -1 | 0 | 1 | "deny"): Promise<void> {
   if (view === undefined) return;
   const turn = { userId: origin.account.userId, metadata: view.metadata, deliveryKey: origin.deliveryKey };
   // With the hash, a late page can't replace the answer to a vote that was submitted meanwhile.
@@ -80,6 +94,6 @@ async function loadPage(slack: SlackContext, turn: Turn, step: -1 | 0 | 1 | "den
   const form = await slack.surface.openVote(formOrigin(slack, turn), choice, value, card);
   if (isRefusal(form)) return { kind: "refusal", refusal: form };
   const page = step === "deny" ? 0 : Math.max(0, (memo.page ?? 0) + step);
-  const details = step === "deny" ? "folded" : "open";
+  const details = step === 0 ? "open" : "folded";
   return { kind: "page", view: voteView(form, { ...memo, choice, token: form.token, page }, details) };
 }

@@ -1,10 +1,13 @@
 // Renders a verb's form, and the form behind the shortcut "New request", as Slack modals.
+
 import type { InputBlock, KnownBlock, ModalView, PlainTextOption } from "@slack/types";
 import { digestOf } from "../../../core/json/digest.ts";
 import type { FieldOption, Form, FormField, OptionGroup } from "../../../core/ports/surface.ts";
+import { sentence } from "../../../core/verbs/command-text.ts";
 import { sanitizeText } from "../sanitize.ts";
 import type { SelectStatus } from "../select-support.ts";
 import { actionId } from "./controls.ts";
+import { formPage } from "./form-pages.ts";
 import { limits } from "./limits.ts";
 import { type FormMemo, initialValue, writeMemo } from "./memo.ts";
 import { blockIds, callbacks, modalBodyBlocks, plainTextObject } from "./views.ts";
@@ -22,10 +25,14 @@ const oneLineChars = 80;
 export function formView(form: Form, memo: FormMemo, selects: SelectStatus = "work"): ModalView {
   const intro =
     form.body !== undefined
-      ? modalBodyBlocks(form.body)
+      ? formPage(form.body, memo.page ?? 0).blocks
       : form.intro === ""
         ? []
-        : modalBodyBlocks({ summary: form.intro, parts: [{ kind: "text", text: [form.intro] }], attachments: [] });
+        : modalBodyBlocks({
+            summary: form.intro,
+            parts: [{ kind: "text", text: sentence(form.intro) }],
+            attachments: [],
+          });
   return {
     type: "modal",
     callback_id: callbacks.form,

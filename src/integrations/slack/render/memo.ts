@@ -32,6 +32,8 @@ export interface FormMemo {
   /** Fields in order: their names and kinds. */
   readonly fields: readonly (readonly [string, FieldKind])[];
   readonly token?: string;
+  /** As in `VoteMemo`. */
+  readonly page?: number;
   readonly byParams?: true;
   /** Fields whose options were listed for one value of another field. */
   readonly listedFor?: readonly { readonly field: string; readonly of: string; readonly value: string }[];
@@ -98,7 +100,9 @@ export function readFormMemo(text: string): FormMemo | null {
     of: textAt(entry, "of"),
     value: textAt(entry, "value"),
   }));
+  const page = numberAt(json, 0, "page");
   const more = {
+    ...(page === 0 ? {} : { page }),
     ...(token === "" ? {} : { token }),
     ...(id === "" ? {} : { file: { id, name } }),
     ...(at(json, "byParams") === true ? { byParams: true as const, listedFor } : {}),

@@ -7,7 +7,7 @@ import { counted } from "../../../core/text/plural.ts";
 import { tableText } from "./table.ts";
 
 /** Where the reader finds the file. */
-export type FileLocation = "thread" | "direct" | "request" | "form";
+export type FileLocation = "thread" | "direct" | "request";
 
 export interface Move {
   /** 0: the part stays whole. 1: some lines stay. 2: only the line that names the file stays. */
@@ -60,7 +60,6 @@ const locationTexts: Readonly<Record<FileLocation, string>> = {
   thread: "in this thread",
   direct: "in your direct messages",
   request: "in the request's thread",
-  form: "further on in this form",
 };
 
 const keptLines = 15;

@@ -1,0 +1,60 @@
+// Renders a plan's risks. Those that nearly every pod has take one line, so that they don't push the change out of sight.
+
+import { fullName } from "../../core/kube/kube.ts";
+import { bold, type Icon, type Piece } from "../../core/messages/message.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
+import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
+import { visible } from "../../core/text/visible.ts";
+import { sentence as commands } from "../../core/verbs/command-text.ts";
+
+const levelIcons = { high: "high", medium: "medium", low: "low" } as const satisfies Record<RiskFact["level"], Icon>;
+
+/** Further risks of one kind and level are named only by their objects. */
+const maxInFull = 3;
+
+const groupRisks = (risks: readonly RiskFact[]) => [
+  ...Map.groupBy(risks, (risk) => `${risk.level} ${risk.kind}`).values(),
+];
+
+export const shortenedRisks = (risks: readonly RiskFact[]): readonly RiskFact[] =>
+  groupRisks(risks).flatMap((group) => group.slice(maxInFull));
+
+/** Renders every risk, the worst first, and omits none. Risks of one kind and level are grouped. */
+export function riskParts(risks: readonly RiskFact[]): readonly Piece[] {
+  return groupRisks(risks).flatMap((group): Piece[] => {
+    const [first] = group;
+    if (first === undefined) return [];
+    const more =
+      group.length > maxInFull
+        ? ` And ${group.length - maxInFull} more of this kind: ${group
+            .slice(maxInFull, 30)
+            .map((risk) => risk.object)
+            .join(", ")}${group.length > 30 ? " …" : ""}.`
+        : "";
+    const message = group
+      .slice(0, maxInFull)
+      .map((risk) => visible(risk.says))
+      .join(" ");
+    return [
+      { kind: "text", icon: levelIcons[first.level], text: [bold(first.kind), ...commands(` ${message}${more}`)] },
+    ];
+  });
+}
+
+/** A workload that leaves the restricted level, or moves to `latest`, has a higher level and is not among them. */
+export function findCommonRisks({ risks, changes }: Plan): ReadonlySet<RiskFact> {
+  const created = new Set(
+    allObjectChanges(changes).flatMap(({ operation, object }) => (operation === "create" ? fullName(object) : [])),
+  );
+  return new Set(
+    risks
+      .filter(({ kind, isKnown }) => isKnown !== true && (kind === "pod-baseline" || kind === "mutable-tag"))
+      .filter(({ level, object }) => level === "low" || (level === "medium" && created.has(object))),
+  );
+}
+
+export function commonRiskParts(risks: readonly RiskFact[]): readonly Piece[] {
+  if (risks.length === 0) return [];
+  const icon = risks.some(({ level }) => level === "medium") ? "medium" : "low";
+  return [{ kind: "text", icon, text: [`Common risks: ${[...new Set(risks.map(({ kind }) => kind))].join(", ")}`] }];
+}

@@ -1,0 +1,41 @@
+// Renders a plan for the vote form and the break-glass form: its risks, all that it changes, and what comes with it.
+
+import { plannedUndoParts } from "../../changes/render/auto-undo.ts";
+import { highlightParts, notRestoredParts } from "../../changes/render/request.ts";
+import { commonRiskParts, riskParts, shortenedRisks } from "../../changes/render/risks.ts";
+import { plannedReturnParts } from "../../changes/render/timed-edit.ts";
+import { type PagedParts, wholePlan } from "../../changes/render/whole-plan.ts";
+import { bold, type Piece, time } from "../../core/messages/message.ts";
+import { type Plan, planRemarks } from "../../core/records/plan.ts";
+import { visible } from "../../core/text/visible.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+import { canaryParts, type SortedRisks } from "./card-plan.ts";
+
+/** Longer remarks are paged with the changes. */
+const maxRemarksLength = 6_000;
+
+export function formPlan(plan: Plan, { open, common }: SortedRisks): PagedParts {
+  const notes = plan.notes.length === 0 ? [] : [{ kind: "small", text: sentence(plan.notes.join(" ")) } as const];
+  const remarks = [...notRestoredParts(plan), ...highlightParts(plan), ...notes];
+  const isLong = planRemarks(plan).join("").length > maxRemarksLength;
+  const { parts, pages } = wholePlan(plan, [...(isLong ? remarks : []), ...furtherRiskParts(open)]);
+  const start = plan.notBefore === undefined ? [] : ["Planned start: ", time(plan.notBefore)];
+  return {
+    parts: [
+      ...riskParts(open),
+      ...(start.length === 0 ? [] : [{ kind: "text", text: start } as const]),
+      ...canaryParts(plan),
+      ...parts,
+      ...commonRiskParts(common),
+      ...plannedReturnParts(plan),
+      ...plannedUndoParts(plan),
+      ...(isLong ? [] : remarks),
+    ],
+    pages,
+  };
+}
+
+function furtherRiskParts(open: SortedRisks["open"]): readonly Piece[] {
+  const lines = shortenedRisks(open).map(({ kind, says }) => `${visible(says)} (${kind})`);
+  return lines.length === 0 ? [] : [{ kind: "text", text: [bold("Further risks"), `\n${lines.join("\n")}`] }];
+}

@@ -1,0 +1,82 @@
+// Tests what approvers read of a manifest, and that turning a form's pages keeps it bound to its plan.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { withBreakGlass } from "../support/break-glass.ts";
+import { idOf, messageText, sendCommand } from "../support/chat.ts";
+import { manifestOf, purgeJob, sitePassword, thirtyObjects } from "../support/manifests.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { ana, ben, finn } from "../support/test-env.ts";
+
+const testEnv = await sharedTestEnv({ config: withBreakGlass() });
+await testEnv.startBot();
+const { slack } = testEnv;
+
+async function apply(objects: readonly object[], name: string) {
+  const fileIds = [slack.as(ana).upload("all.yaml", manifestOf(objects)).id];
+  await slack.as(ana).say("#general", `<@${slack.botUser}> apply`, { fileIds });
+  return testEnv.card(({ text }) => text.includes(name) && text.includes("waits to be approved"));
+}
+
+const formOf = (user: string, text: string) =>
+  slack.waitForModal(user, (view) => JSON.stringify(view).includes(text)).then(({ view }) => messageText(view));
+const next = (user: string) => slack.as(user).click("modal", "cs:next-form-page:0:0");
+
+async function readPages(user: string): Promise<readonly string[]> {
+  const pages = [await formOf(user, "Page 1 of")];
+  while (pages.at(-1)?.includes("Next page")) {
+    await next(user);
+    pages.push(await formOf(user, `Page ${pages.length + 1} of`));
+  }
+  return pages;
+}
+
+test("a new Job's command is on its card, in its details and in its form, and its undo is to delete it", async () => {
+  const card = await apply([purgeJob], "Job purge");
+  await testEnv.press(ben, card, "open-approve");
+  const form = await formOf(ben, "restartPolicy: Never");
+  for (const text of [form, messageText(card), await sendCommand(testEnv, ben, `request ${idOf(card)}`)])
+    assert.match(text, /mysql -e 'DROP TABLE invoices'.*pod-baseline.*\/ops delete production:shop\/job\/purge/s);
+});
+
+test("a large manifest leads with its essentials, and its pages hold every object while the request waits", async () => {
+  const card = await apply(thirtyObjects, "site-0");
+  await testEnv.press(ben, card, "open-approve");
+  const [first = "", ...others] = await readPages(ben);
+  assert.match(first, /rm -rf.*nginx:1.27.*0 3 \* \* \*.*sites.example.com.*list, delete on pods.*Secret site-login/s);
+  assert.match(first, new RegExp(`1 value is hidden.*lines follow on ${others.length} more pages`, "s"));
+  assert.equal(others.join().match(/^\+ create /gm)?.length, 30);
+  assert.ok(![first, ...others].join().includes(sitePassword));
+  await slack.as(ben).submit({ reason: "read it all" });
+  await testEnv.card((message) => messageText(message).includes("read it all"));
+
+  await testEnv.press(finn, card, "open-approve");
+  await formOf(finn, "Page 1 of");
+  await sendCommand(testEnv, ana, `cancel ${idOf(card)}`);
+  await next(finn);
+  assert.doesNotMatch(await formOf(finn, "no longer count"), /nginx/);
+});
+
+test("the break-glass form has pages too, and keeps the token of the plan that it was opened for", async () => {
+  const data = { text: `${"word ".repeat(3_000)}the-end` };
+  const metadata = { name: "long", namespace: "shop" };
+  const id = idOf(await apply([{ apiVersion: "v1", kind: "ConfigMap", metadata, data }], "ConfigMap long"));
+  await slack.as(ana).command("#general", "/ops", `breakglass ${id} because checkout is down`);
+  await formOf(ana, "Page 1 of");
+  const token = () => JSON.parse(String(slack.openModalOf(ana)?.view.private_metadata)).token;
+  const opened = token();
+  assert.match((await readPages(ana)).at(-1) ?? "", /the-end/);
+  assert.equal(token(), opened);
+  await slack.as(ana).submit({ id, target: "long", why: "checkout is down" });
+  await formOf(ana, "starts without");
+});
+
+test("the form of apply says whether it requests the change or only shows it", async () => {
+  for (const [line, intro, label] of [
+    ["apply", "asks the approvers at once", "Request"],
+    ["apply --dry-run", "Nothing is changed", "Show"],
+  ]) {
+    await slack.as(ana).command("#general", "/ops", line);
+    await formOf(ana, intro);
+    assert.equal(slack.openModalOf(ana)?.view.submit.text, label);
+  }
+});
