@@ -1,6 +1,8 @@
 // Replaces secrets with tags on both sides of a diff, for display only. Stored, hashed and sent data stays exact.
+
 import { randomBytes } from "node:crypto";
 import type { Json, JsonObject } from "../core/json/json.ts";
+import type { Mask } from "../core/secrets/secret-names.ts";
 import { secretTag, tagFields, tagSecret } from "./redact.ts";
 
 /** Each process has one key, so that no code can show a diff without it. It is random until the bot sets its own. */
@@ -10,6 +12,11 @@ let processKey: Uint8Array | null = null;
 export function setDiffTagKey(key: Uint8Array): void {
   processKey = key;
 }
+
+export const diffMask =
+  (name: string): Mask =>
+  (secret) =>
+    secretTag(tagKey(), `diff of ${name}`, Buffer.from(secret));
 
 /** Redacts one side of the named thing. A secret that changes gets a different tag on the other side. */
 export function redactSide<T extends Json>(name: string, side: T): T {
@@ -26,8 +33,6 @@ export function withoutRunbookSecrets(config: JsonObject): JsonObject {
   const { runbooks } = config;
   return runbooks === undefined ? config : { ...config, runbooks: redactSide("runbooks", runbooks) };
 }
-
-export const diffTag = (name: string, secret: string) => secretTag(tagKey(), `diff of ${name}`, Buffer.from(secret));
 
 function tagKey(): Uint8Array {
   processKey ??= randomBytes(32);

@@ -37,7 +37,13 @@ const rows: readonly Row[] = [
     request: apply(thirtyObjects),
     card: "Deployment site-0",
     firstScreen: "rm -rf /uploads",
-    pages: [/1 value is hidden.*3 more pages/s, /deployment\/site-0/, /kind: Service/, /kind: CronJob/],
+    pages: [
+      /1 value is hidden.*4 more pages/s,
+      /deployment\/site-0/,
+      /kind: Service/,
+      /kind: Service/,
+      /kind: CronJob/,
+    ],
   },
 ];
 

@@ -102,7 +102,7 @@ export const samples: Readonly<Record<PlannedChange["kind"], Readonly<Record<str
       }),
     sql: (v) =>
       effect({
-        ...{ effect: "sql", database: { name: v("orders"), environment: "production", workloads: [] } },
+        ...{ effect: "sql", on: v("orders"), database: { name: "orders", environment: "production", workloads: [] } },
         input: {
           ...{ text: v("DELETE FROM a;\n".repeat(500)), kind: "write", tables: [], maxRows: v(10) },
           ...{ timeoutMs: v(9) * 1_000, lockTimeoutMs: v(2) * 1_000, parameters: ["id"], values: [v(longLine)] },

@@ -122,6 +122,24 @@ test("a changed item of a list is shown with the rest of its rule or command", (
   assert.match(page, /rules\[0\] is then:.*nodes.*delete.*command is then:\\n +- rm/);
 });
 
+test("many images push no command, right or Secret off the first page", () => {
+  const rbac = { apiVersion: "rbac.authorization.k8s.io/v1" };
+  const objects = [
+    ...Array.from({ length: 40 }, (_, index) => deployment(podSpec({}, { image: `app:${index}` }))),
+    deployment(podSpec({ volumes: [{ secret: { secretName: "root-key" } }] }, { args: ["wipe"] })),
+    { ...rbac, kind: "Role", rules: [{ resources: ["secrets"], verbs: ["get"] }] },
+    {
+      ...rbac,
+      kind: "RoleBinding",
+      roleRef: { kind: "Role", name: "admin" },
+      subjects: [{ kind: "User", name: "eve" }],
+    },
+  ];
+  const [page = ""] = pagesOf({ changes: objects.map((object) => change(null, object)) });
+  assert.match(page, /args: wipe.*31 more images.*get on secrets.*Role admin for User eve.*uses Secret root-key/);
+  assert.doesNotMatch(page, /hidden/);
+});
+
 test("a high risk stays above the change, and the common ones take one line below it", () => {
   const changes = [{ hostPID: true }, {}].map((pod) =>
     change(null, deployment({ ...pod, containers: [{ name: "a", image: "nginx" }] })),

@@ -42,7 +42,7 @@ test("a large manifest leads with its essentials, and its pages hold every objec
   const card = await apply(thirtyObjects, "site-0");
   await testEnv.press(ben, card, "open-approve");
   const [first = "", ...others] = await readPages(ben);
-  assert.match(first, /rm -rf.*nginx:1.27.*0 3 \* \* \*.*sites.example.com.*list, delete on pods.*Secret site-login/s);
+  assert.match(first, /rm -rf.*nginx:1.27.*0 3 \* \* \*.*sites.example.com.*Secret site-login/s);
   assert.match(first, new RegExp(`1 value is hidden.*lines follow on ${others.length} more pages`, "s"));
   assert.equal(others.join().match(/^\+ create /gm)?.length, 30);
   assert.ok(![first, ...others].join().includes(sitePassword));

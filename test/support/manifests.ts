@@ -29,9 +29,7 @@ export const thirtyObjects = [
   ...Array.from({ length: 13 }, (_, index) => site(`site-${index}`)).flat(),
   object("v1", "Secret", "site-login", { stringData: { login: sitePassword } }),
   object("networking.k8s.io/v1", "Ingress", "sites", { spec: { rules: [{ host: "sites.example.com" }] } }),
-  object("rbac.authorization.k8s.io/v1", "Role", "sweep", {
-    rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["list", "delete"] }],
-  }),
+  object("v1", "ConfigMap", "sites", { data: { "site.conf": "server {\n  listen 80;\n}\n" } }),
   object("batch/v1", "CronJob", "sweep", {
     spec: { schedule: "0 3 * * *", jobTemplate: { spec: jobSpec(["sh", "-c", "rm -rf /uploads"]) } },
   }),

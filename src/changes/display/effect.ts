@@ -7,7 +7,7 @@ import { findMembership, type MembershipTransition } from "../../core/records/me
 import type { EffectChange } from "../../core/records/plan.ts";
 import { isStatement } from "../../core/records/statement.ts";
 import { visible } from "../../core/text/visible.ts";
-import { diffTag } from "../../kubernetes/redact-diff.ts";
+import { diffMask } from "../../kubernetes/redact-diff.ts";
 import { textDiff } from "../../kubernetes/text-diff.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 import { effectLines, effectName, effectView, redactedSides } from "../effect.ts";
@@ -41,7 +41,7 @@ const placeholder = "(hidden, from the manifest)";
 function wholeLines(change: EffectChange): readonly string[] {
   const lines = effectLines(change, wholeValue);
   if (change.unshown === undefined) return lines;
-  const tag = diffTag(effectName(change), canonicalJson(change.unshown));
+  const tag = diffMask(effectName(change))(canonicalJson(change.unshown), "credentials");
   return lines.map((line) => line.replaceAll(placeholder, `${placeholder} ${tag}`));
 }
 

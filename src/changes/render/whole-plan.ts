@@ -8,7 +8,8 @@ import { allObjectChanges, type Plan, type PlannedChange } from "../../core/reco
 import { isPodCommand } from "../../core/records/pod-command.ts";
 import { maskText, redact } from "../../core/secrets/secrets.ts";
 import { counted } from "../../core/text/plural.ts";
-import { diffTag } from "../../kubernetes/redact-diff.ts";
+import { isTag } from "../../kubernetes/redact.ts";
+import { diffMask } from "../../kubernetes/redact-diff.ts";
 import { changeDisplay } from "../display/index.ts";
 import { titledCode } from "../display/whole-values.ts";
 import { changeView } from "../view.ts";
@@ -49,7 +50,7 @@ export function wholePlan(plan: Plan, appendix: readonly Piece[]): PagedParts {
 /** What would be redacted on the way out gets a tag, which still tells one value from another. */
 function taggedParts(change: PlannedChange): readonly Piece[] {
   const { name } = changeView(change);
-  const withTags = (text: string) => maskText(text, "prose", (secret) => diffTag(name, secret));
+  const withTags = (text: string) => maskText(text, "prose", diffMask(name));
   return unfoldPieces(wholeParts(change)).map((piece) => mapPiece(piece, withTags));
 }
 
@@ -63,13 +64,13 @@ function wholeParts(change: PlannedChange): readonly Piece[] {
   ];
 }
 
-const countMatches = (pieces: readonly Piece[], pattern: RegExp): number =>
-  pieces.reduce((sum, piece) => sum + (pieceText(piece).match(pattern)?.length ?? 0), 0);
+const countLines = (pieces: readonly Piece[]): number =>
+  pieces.reduce((sum, piece) => sum + pieceText(piece).split("\n").length, 0);
 
-const countLines = (pieces: readonly Piece[]): number => pieces.length + countMatches(pieces, /\n/g);
-
+/** A value that is shown twice has the same tag. */
 function hiddenParts(content: readonly Piece[]): readonly Piece[] {
-  const count = countMatches(content, /\*\*\* \([0-9a-f]{12}\)|\[redacted: /g);
+  const found = content.flatMap((piece) => pieceText(piece).match(/\*\*\* \([0-9a-f]{12}\)|\[redacted: /g) ?? []);
+  const count = new Set(found.map((mask, index) => (isTag(mask) ? mask : index))).size;
   const text = [`${counted(count, "value is hidden as a secret", "values are hidden as secrets")}.`];
   return count === 0 ? [] : [{ kind: "text", icon: "info", text }];
 }
