@@ -35,8 +35,15 @@ const application = { apiVersion: "argoproj.io/v1alpha1", kind: "Application" };
 const effect = (fields: object) => ({ system: "other", effect: "run", on: "it", before: null, ...fields });
 
 const release = (v: Choose) => ({
-  ...{ cluster: v("prod"), namespace: v("shop"), name: v("web"), action: "upgrade", base: v(4), from: { revision: 5 } },
-  ...{ set: {}, objects: [], hooks: [] },
+  cluster: v("prod"),
+  namespace: v("shop"),
+  name: v("web"),
+  action: "upgrade",
+  base: v(4),
+  from: { revision: 5 },
+  set: {},
+  objects: [],
+  hooks: [],
 });
 
 function step(v: Choose, typed: object) {
@@ -75,7 +82,10 @@ export const samples: Readonly<Record<PlannedChange["kind"], Readonly<Record<str
   },
   commit: {
     commit: (v) => ({
-      ...{ repository: v("shop/deploy"), branch: v("main"), delivery: v(true) ? "commit" : "pullRequest", apps: [] },
+      repository: v("shop/deploy"),
+      branch: v("main"),
+      delivery: v(true) ? "commit" : "pullRequest",
+      apps: [],
       files: [{ path: v("values.yaml"), diff: [...Object.keys(filler).map((key) => `-${key}`), `+${v(longLine)}`] }],
       objects: [updated(v)],
       waiting: { commits: [], objects: [created(v)] },
@@ -95,17 +105,28 @@ export const samples: Readonly<Record<PlannedChange["kind"], Readonly<Record<str
         effect: "exec",
         objects: [change(null, configMap({}))],
         input: {
-          ...{ mode: v(true) ? "ephemeral" : "job", container: v("app"), image: v("busybox"), timeoutMs: v(9) * 1_000 },
+          mode: v(true) ? "ephemeral" : "job",
+          container: v("app"),
+          image: v("busybox"),
+          timeoutMs: v(9) * 1_000,
           command: [v("sh"), v(longLine)],
           script: `${v(longScript)}\nexport PGPASSWORD=${v("fig-Tree-93x")}`,
         },
       }),
     sql: (v) =>
       effect({
-        ...{ effect: "sql", on: v("orders"), database: { name: "orders", environment: "production", workloads: [] } },
+        effect: "sql",
+        on: v("orders"),
+        database: { name: "orders", environment: "production", workloads: [] },
         input: {
-          ...{ text: v("DELETE FROM a;\n".repeat(500)), kind: "write", tables: [], maxRows: v(10) },
-          ...{ timeoutMs: v(9) * 1_000, lockTimeoutMs: v(2) * 1_000, parameters: ["id"], values: [v(longLine)] },
+          text: v("DELETE FROM a;\n".repeat(500)),
+          kind: "write",
+          tables: [],
+          maxRows: v(10),
+          timeoutMs: v(9) * 1_000,
+          lockTimeoutMs: v(2) * 1_000,
+          parameters: ["id"],
+          values: [v(longLine)],
         },
       }),
     statement: (v) =>
@@ -129,8 +150,13 @@ export const samples: Readonly<Record<PlannedChange["kind"], Readonly<Record<str
       ...run,
       steps: [step(v, { script: v(longScript) })],
       repeat: {
-        ...{ command: "exec", timing: { words: v("daily at 03:00"), cron: "", zone: "UTC" }, times: [] },
-        ...{ endsAt: v(9) * 60_000, missed: v(true) ? "skip" : "catch-up", except: v("holidays"), replaces: v("r-1") },
+        command: "exec",
+        timing: { words: v("daily at 03:00"), cron: "", zone: "UTC" },
+        times: [],
+        endsAt: v(9) * 60_000,
+        missed: v(true) ? "skip" : "catch-up",
+        except: v("holidays"),
+        replaces: v("r-1"),
       },
     }),
   },

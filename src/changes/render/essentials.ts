@@ -8,8 +8,8 @@ import { isPodCommand } from "../../core/records/pod-command.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { formatList } from "../../core/text/format-list.ts";
 import { visible } from "../../core/text/visible.ts";
-import { essentialTopics, findEssentials, holdsOnlyData } from "../../kubernetes/essentials.ts";
 import { changeSides } from "../../kubernetes/omitted-zeros.ts";
+import { essentialTopics, findEssentials, holdsOnlyData } from "../display/find-essentials.ts";
 import { stepManifest } from "../display/runbook.ts";
 import { withoutSecrets } from "../runbook.ts";
 

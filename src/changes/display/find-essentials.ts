@@ -1,8 +1,8 @@
 // Finds what approvers ask first about an object: its commands, images, schedules, hosts, rights and Secrets.
 // It goes by the names of fields, so it also reads custom resources.
 
-import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
-import { formatShellWords } from "../core/verbs/shell-words.ts";
+import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { formatShellWords } from "../../core/verbs/shell-words.ts";
 
 export const essentialTopics = ["commands", "images", "schedules", "hosts", "rights", "Secrets"] as const;
 
