@@ -58,10 +58,11 @@ const edits = fc.record({
   added: fc.constantFrom("x", "7", " ", "\n", "\\", '"', "\u200b", "é"),
 });
 
+/** A text keeps its length, since a shortened one may still say how long it is. */
 function altered(value: string | number | boolean, { at, added }: { at: number; added: string }) {
   if (typeof value !== "string") return typeof value === "number" ? value + 1 + (at % 9) : !value;
-  const index = at % (value.length + 1);
-  return value.slice(0, index) + added + value.slice(index);
+  const index = value.length - 1 - (at % value.length);
+  return value.slice(0, index) + (value[index] === added ? "y" : added) + value.slice(index + 1);
 }
 
 test("Guarantee (approvals): If a value that the requester chose is different, so is the approval form, for every kind of change", () => {
@@ -81,7 +82,7 @@ test("Guarantee (approvals): If a value that the requester chose is different, s
         assert.ok(pagesOf(plan).join() !== original, `${name}: value ${index}, ${String(old).slice(0, 30)}`);
       }
     });
-    fc.assert(differs, { numRuns: runs(10), endOnFailure: true });
+    fc.assert(differs, { numRuns: runs(10), examples: [[{ at: 0, added: "x" }]], endOnFailure: true });
   }
 });
 
