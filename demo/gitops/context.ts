@@ -70,6 +70,8 @@ export async function openGitOpsContext(kubeconfig: string, repository: Reposito
     /** Fields that the repository leaves out are no drift, unless it had them when it was last applied. */
     async compare(wanted: JsonObject) {
       const last = applied.get(objectPath(wanted)) ?? wanted;
+      // After a restart, the first manifest that it sees counts as applied.
+      applied.set(objectPath(wanted), last);
       const live = await get(objectPath(wanted));
       const counts = ["replicas", "updatedReplicas", "availableReplicas"].map((key) => at(live, "status", key));
       const isObserved = at(live, "status", "observedGeneration") === at(live, "metadata", "generation");
