@@ -39,7 +39,7 @@ export function measure({ quick, profile }: BenchOptions, shape = quick ? short 
       });
       const ours = setting(await builtProgram(), "ours");
       if (profile !== undefined) return profiled(ours, profile);
-      const theirs = setting(programOf(t, releaseIn(release)), release);
+      const theirs = setting(await programOf(t, releaseIn(release)), release);
       const { figures, cpuMs } = await compared(ours, theirs);
       if (quick) return figures;
       const two = await alone({ ...ours, replicas: 2 });

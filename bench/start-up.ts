@@ -23,7 +23,7 @@ export async function measure({ quick, guards }: BenchOptions): Promise<readonly
   // Only bare Bolt runs from there, and only times are compared with it.
   const ofBolt = guards ? {} : { compiledIn: await compileBench() };
   const cleanUps: (() => unknown)[] = [];
-  const released = programOf({ after: (cleanUp) => void cleanUps.push(cleanUp) }, releaseIn(release));
+  const released = await programOf({ after: (cleanUp) => void cleanUps.push(cleanUp) }, releaseIn(release));
   // A world for each: a release refuses a store that a later one has migrated.
   const worlds = await Promise.all([startPart("world.ts"), startPart("world.ts")]);
   const [world, oldWorld] = worlds.map(({ ready }) => ready) as unknown as readonly [WorldFacts, WorldFacts];

@@ -30,7 +30,7 @@ export async function openAdminShell(t: TestContext, past: { readonly release: R
   await prepareCluster(cluster);
 
   const [cwd, root] = [temporaryDirectory(t), temporaryDirectory(t)];
-  const [oldProgram, program] = [unpack(t, past.release), (await installedPackage()).cli];
+  const [oldProgram, program] = [await unpack(t, past.release), (await installedPackage()).cli];
   const shared = { SLACK_API_URL: slack.apiUrl, NODE_COMPILE_CACHE: join(root, "compile-cache") };
   const programIn = (image: string): string => (image.endsWith(`:${past.tag}`) ? oldProgram : program);
   const pods = startLocalPods({ cluster, namespace: "countersign", root, programIn, env: shared });
@@ -62,8 +62,8 @@ export async function openAdminShell(t: TestContext, past: { readonly release: R
 }
 
 /** The release's package, with its chart. */
-function unpack(t: TestContext, release: Release): string {
-  const program = programOf(t, release);
+async function unpack(t: TestContext, release: Release): Promise<string> {
+  const program = await programOf(t, release);
   const folder = resolve(program, "../../..");
   execFileSync("tar", ["-xzf", join(release.directory, "chart.tar.gz"), "-C", folder]);
   copyFileSync(join(release.directory, "manifest.json"), join(folder, "manifest.json"));

@@ -6,6 +6,9 @@ import { entriesOf, restoredOf } from "../cli/backup/contract.ts";
 import { filesIn, installation, unpackDemo } from "../cli/backup/installation.ts";
 import { programOf } from "./program.ts";
 import { releases } from "./releases.ts";
+import { testSavedBackups } from "./saved-backup.ts";
+
+testSavedBackups("SQLite", async (t) => installation(t));
 
 for (const release of releases)
   test(`${release.name}: a backup leaves its store as it is, and is the way back after an upgrade`, async (t) => {
@@ -25,6 +28,6 @@ for (const release of releases)
     assert.match(await here.ok("restore", file), /accepted configuration is included.*fit the backup/s);
     assert.deepEqual(await stored(), before);
     assert.equal((await restoredOf(here))?.entries, entries);
-    const verify = [programOf(t, release), "audit", "verify", "--config", here.config];
+    const verify = [await programOf(t, release), "audit", "verify", "--config", here.config];
     assert.match(execFileSync(process.execPath, verify, { encoding: "utf8" }), new RegExp(`${entries} \\w+ are `));
   });

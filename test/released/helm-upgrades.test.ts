@@ -20,7 +20,7 @@ test("a0ea4e8: a waiting Helm upgrade, promotion and patch of what Helm owns kee
   for (const name of names) installRelease(testEnv, webChart(name));
   staging.cluster.objects.put(workload("promoted", { tag: "v2", namespace: "shop" }));
   staging.cluster.advance(5_000);
-  const old = await startProgram(t, testEnv, programOf(t, releaseIn("a0ea4e8")), { PATH: process.env.PATH });
+  const old = await startProgram(t, testEnv, await programOf(t, releaseIn("a0ea4e8")), { PATH: process.env.PATH });
   const cards = [
     await requestChange(testEnv, ana, "helm upgrade upgraded --set replicaCount=3 -n shop --cluster production"),
     await requestChange(testEnv, ana, "promote promoted to production"),

@@ -8,6 +8,8 @@ import type { Bot } from "../../src/app/bot.ts";
 import type { FamilyName } from "../../src/app/metrics/families.ts";
 import { type Metrics, makeMetrics } from "../../src/app/metrics/registry.ts";
 import { eventKinds } from "../../src/audit/events/index.ts";
+import { readConfig } from "../../src/cli/settings.ts";
+import { withPins } from "../../src/cli/store-pins.ts";
 import { compileSchema } from "../../src/config/compile-schema.ts";
 import type { Schema } from "../../src/core/config/settings.ts";
 import { refusalCodes } from "../../src/core/refusal-codes.ts";
@@ -17,6 +19,7 @@ import { runCli } from "../cli/capture.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { ana } from "../support/test-env.ts";
 import { documentsOf } from "./documents.ts";
+import { kitExports } from "./kit-exports.ts";
 import { releaseIn, releases } from "./releases.ts";
 import { startWithAllRoutes } from "./routes.ts";
 import { openSavedDemo } from "./saved-demo.ts";
@@ -27,12 +30,12 @@ after(async () => {
 });
 const ending = { after: (end: () => Promise<void>) => void endings.push(end) };
 
-/** The operating system and Node give these their meaning. */
-const notOurs = ["PATH", "NODE_COMPILE_CACHE", "NODE_OPTIONS"];
+/** The operating system and Node give these their meaning. The program sets the last one for itself. */
+const notOurs = ["PATH", "HOSTNAME", "NODE_COMPILE_CACHE", "NODE_OPTIONS", "COUNTERSIGN_STARTED_BY_NODE"];
 
 /** Read only by `init`, or by a cloud's sign-in, which may ask a metadata address. For these the source must name them. */
 const readOnDemand =
-  /^(?:AWS_(?:CONTAINER|DEFAULT_REGION|EC2|PROFILE|ROLE_SESSION|STS)|AZURE_|GOOGLE_EXTERNAL|KUBECONFIG$)/;
+  /^(?:AWS_(?:CONTAINER|DEFAULT_REGION|EC2|ENDPOINT_URL|PROFILE|ROLE_SESSION|STS)|AZURE_|GOOGLE_EXTERNAL|KUBECONFIG$)/;
 
 const isInSource = (variable: string): boolean =>
   readOnDemand.test(variable) && sources.some(({ text }) => new RegExp(`\\benv\\.${variable}\\b`).test(text));
@@ -123,6 +126,15 @@ for (const { name, names, json, text } of releases) {
   });
 }
 
+test("the operator kit exports every name that a release exported", () => {
+  const [then, now] = [releases.flatMap(({ names }) => names.operatorKit ?? []), kitExports()];
+  assert.ok(then.includes("serveOperator"));
+  assert.deepEqual(
+    then.filter((name) => !now.includes(name)),
+    [],
+  );
+});
+
 test("both shortcuts of the manifest do what they did", async () => {
   const demo = await openSavedDemo(ending, releaseIn("3b64685"));
   await demo.open();
@@ -197,6 +209,7 @@ async function variablesRead(directory: string): Promise<ReadonlySet<string>> {
     "--to",
   ];
   await runCli(["start"], env({ ...given, COUNTERSIGN_CONFIG: config }));
+  withPins(readConfig(config), env({ COUNTERSIGN_DATABASE_URL_ENV: "STORE_URL" }));
   await runCli(["doctor"], env({ COUNTERSIGN_CONFIG: join(directory, "none") }));
   await runCli(["logout"], env({ XDG_CONFIG_HOME: directory }));
   const asking = [

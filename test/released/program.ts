@@ -1,15 +1,18 @@
 // Unpacks a past release's built program, to run it beside the current one.
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Teardown } from "../support/test-env.ts";
+import { builtRelease } from "./build.ts";
 import type { Release } from "./releases.ts";
 
 /** The file of its command line. */
-export function programOf(t: Teardown, { directory }: Release): string {
+export async function programOf(t: Teardown, { directory, text }: Release): Promise<string> {
+  const kept = join(directory, "program.tgz");
+  const archive = existsSync(kept) ? kept : await builtRelease(text("commit.txt").trim());
   const there = mkdtempSync(join(tmpdir(), "countersign-released-"));
   t.after(async () => rmSync(there, { recursive: true, force: true }));
-  execFileSync("tar", ["-xzf", join(directory, "program.tgz"), "-C", there]);
+  execFileSync("tar", ["-xzf", archive, "-C", there]);
   return join(there, "dist", "src", "cli.js");
 }

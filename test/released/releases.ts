@@ -18,6 +18,8 @@ export interface Names {
   readonly auditEvents: readonly string[];
   readonly environment: readonly string[];
   readonly routes: readonly string[];
+  /** The exports of `countersign/operator-kit`. Absent before 0.2.0. */
+  readonly operatorKit?: readonly string[];
 }
 
 export interface ReleasedVerb {
@@ -40,6 +42,11 @@ export const releases: readonly Release[] = readdirSync(here, { withFileTypes: t
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => releaseIn(name))
   .toSorted((one, other) => one.name.localeCompare(other.name));
+
+/** Those that called themselves 0.1.0. */
+export const earlyReleases: readonly Release[] = releases.filter(({ name }) =>
+  ["3b64685", "886f920", "a0ea4e8"].includes(name),
+);
 
 export function releaseIn(name: string): Release {
   const directory = join(here, name);

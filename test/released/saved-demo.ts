@@ -5,12 +5,14 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { type SampleCluster, startSampleCluster } from "../../demo/cluster/cluster.ts";
 import { DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens } from "../../demo/cluster/seed/demo.ts";
+import { startDemoDatabase } from "../../demo/database/server.ts";
 import { scenarioOf } from "../../demo/outage.ts";
 import { dataProgram } from "../../demo/quality/programs.ts";
 import type { AppChange } from "../../demo/slack/local-slack.ts";
 import { startDemoSystems } from "../../demo/systems.ts";
 import type { Bot, BotOptions } from "../../src/app/bot.ts";
 import type { Config } from "../../src/core/config/config.ts";
+import { silent } from "../store/samples.ts";
 import { fakeHelmScript } from "../support/helm-release.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { noRateLimit } from "../support/runbooks.ts";
@@ -57,6 +59,8 @@ export async function openSavedDemo(t: Teardown, release: Release, options: Save
     () => clock.now(),
   );
   const git = await startSavedGit(directory, cluster, () => clock.now());
+  // It is seeded anew at its first use. Its files would add 4 MB to each release.
+  const database = await startDemoDatabase(directory, silent);
   const kubeconfig = join(directory, "kubeconfig");
   cluster.kubeconfig(DEMO_BOT, kubeconfig);
   const restorePath = putHelmOnPath(above, options.helm);
@@ -64,6 +68,7 @@ export async function openSavedDemo(t: Teardown, release: Release, options: Save
   t.after(async () => {
     for (const end of ends) await end();
     restorePath();
+    await database.stop();
     await git.stop();
     await systems.stop();
     await stop();
@@ -93,7 +98,7 @@ export async function openSavedDemo(t: Teardown, release: Release, options: Save
   place.slack.setApp(appOf(release.json("manifest.json")));
   const { botToken, appToken, apiUrl } = place.slack;
   const { openBroker } = systems;
-  const named = (variable: string) => git.named(variable) ?? systems.named(variable);
+  const named = (variable: string) => git.named(variable) ?? database.named(variable) ?? systems.named(variable);
   const secrets = { botToken, appToken, apiUrl, signingSecret: null, identity: identitySecrets, named, databaseUrl };
   const started = { clock, over, openProviders, openBroker, pace: noRateLimit, secrets };
   let bot: Bot | null = null;

@@ -53,6 +53,8 @@ const idsIn: Readonly<Record<string, Ids>> = {
   "3b64685": { request: "r-m0avxhs", grant: "r-gvnv4e9", freeze: "fz-7zp0" },
   "886f920": { request: "r-ks071at", grant: "r-ngh6rj9", freeze: "up-d162b1" },
   a0ea4e8: { request: "r-w1rb01x", grant: "r-gnzkvee", freeze: "fz-rtqz" },
+  // It has no grant.
+  "868c6e6": { request: "r-gkjtgc7", grant: "r-4k7m2qx", freeze: "fz-w2mr" },
 };
 
 const ofGrants: ReadonlySet<string> = new Set(["extend", "revoke", "done", "shorten", "fetch"]);

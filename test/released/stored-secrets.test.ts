@@ -37,7 +37,7 @@ test("Guarantee (secrets): a plan that an older release stored with a password i
   const testEnv = await startTestEnv(t);
   const { slack } = testEnv;
   testEnv.cluster.objects.put(cronJob);
-  const old = await startProgram(t, testEnv, programOf(t, releaseIn("886f920")));
+  const old = await startProgram(t, testEnv, await programOf(t, releaseIn("886f920")));
   const card = await requestChange(testEnv, ana, "run data/cronjob/ledger-export because the export is late");
   await approve(testEnv, ben, card);
   await slack.waitForMessage(({ threadTs, files }) => threadTs === card.ts && files.length > 0, 60_000);

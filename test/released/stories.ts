@@ -1,6 +1,9 @@
 // Lists the tests of each past release's data directory, in the order in which they run.
 import type { Story } from "./story.ts";
 import { story3b64685 } from "./story-3b64685.ts";
+import { endsEdits, returnsFirstEdit } from "./story-868c6e6-ends.ts";
+import { showsEdits } from "./story-868c6e6-shows.ts";
+import { finishesEdits } from "./story-868c6e6-waiting.ts";
 import { continues } from "./story-886f920-continues.ts";
 import { shows } from "./story-886f920-shows.ts";
 import { finishes } from "./story-886f920-waiting.ts";
@@ -15,4 +18,5 @@ export const stories: Readonly<Record<string, readonly Story[]>> = {
   "3b64685": [story3b64685],
   "886f920": [shows, finishes, continues, endsWhole],
   a0ea4e8: [showsRows, showsWatches, resumes, finishesRequests, keepsWatching, endsOnTime, endsWhole],
+  "868c6e6": [showsEdits, returnsFirstEdit, finishesEdits, endsEdits, endsWhole],
 };

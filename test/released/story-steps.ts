@@ -39,6 +39,13 @@ export const replicas = (demo: SavedDemo, namespace: string, name: string): numb
 export const imageOf = (demo: SavedDemo, namespace: string, name: string): string =>
   textAt(deployment(demo, namespace, name), "spec", "template", "spec", "containers", 0, "image");
 
+/** The spec or the data of `KIND NAMESPACE NAME`, as JSON. */
+export function contentOf({ cluster }: SavedDemo, object: string): string {
+  const [kind = "", namespace = "", name = ""] = object.split(" ");
+  const { spec, data } = cluster.objects.get({ kind, namespace, name }) ?? assert.fail(object);
+  return JSON.stringify(spec ?? data);
+}
+
 const cardsOf = ({ slack }: SavedDemo, id: string): readonly Message[] =>
   slack.messages("#platform-approvals").filter((one) => !one.threadTs && one.text.endsWith(`(${id})`));
 

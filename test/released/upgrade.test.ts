@@ -8,7 +8,7 @@ import { approve, cardOf, requestAndComplete, requestIn, sendCommand, waitForCar
 import { startProgram } from "../support/program.ts";
 import { ana, ben, finn, startTestEnv } from "../support/test-env.ts";
 import { programOf } from "./program.ts";
-import { releases } from "./releases.ts";
+import { earlyReleases, releases } from "./releases.ts";
 import { openSavedDemo } from "./saved-demo.ts";
 
 const edit = (file: string, from: string | RegExp, to: string) =>
@@ -28,14 +28,14 @@ for (const release of releases) {
     await demo.stopBot();
     const records = await demo.records();
     const upgrades = records.filter(({ details }) => details.adopted !== undefined);
-    assert.equal(upgrades.length, 1);
-    assert.match(String(upgrades[0]?.details.adopted), /"audit":"#/);
+    assert.equal(upgrades.length, earlyReleases.includes(release) ? 1 : 0);
+    for (const { details } of upgrades) assert.match(String(details.adopted), /"audit":"#/);
     assert.equal(records.filter(({ code }) => code === "cluster.accepted").length, 1);
   });
 
   test(`${release.name}: a policy change that it left waiting keeps its vote, and the next one works too`, async (t) => {
     const testEnv = await startTestEnv(t);
-    const earlier = await startProgram(t, testEnv, programOf(t, release));
+    const earlier = await startProgram(t, testEnv, await programOf(t, release));
     edit(testEnv.configFile, "count: 2", "count: 1");
     const id = requestIn(await sendCommand(testEnv, ana, "policy apply because one is enough"));
     const card = await cardOf(testEnv, id);

@@ -10,6 +10,7 @@ import { verbs } from "../../src/commands/index.ts";
 import { configSchemaWith } from "../../src/config/schema.ts";
 import { refusalCodes } from "../../src/core/refusal-codes.ts";
 import { sections } from "../../src/integrations/index.ts";
+import { kitExports } from "./kit-exports.ts";
 import { answersOf } from "./questions.ts";
 import { type Names, releaseIn } from "./releases.ts";
 import { startWithAllRoutes } from "./routes.ts";
@@ -24,6 +25,10 @@ if (!existsSync(join(directory, "demo.tar.gz")))
   throw new Error(
     `Play the demo in /var/lib/countersign-demo, stop it, and pack .countersign as ${directory}/demo.tar.gz.`,
   );
+const git = (...args: string[]): string => execFileSync("git", args, { encoding: "utf8" });
+if (git("status", "--porcelain", "--", "src", "deploy", "package-lock.json") !== "")
+  throw new Error("Check out the release's commit, without changes to the program: the tests build it from there.");
+writeFileSync(join(directory, "commit.txt"), git("rev-parse", "HEAD"));
 const keep = (file: string, value: unknown): void =>
   writeFileSync(join(directory, file), `${JSON.stringify(value, null, 1)}\n`);
 
@@ -32,7 +37,7 @@ const ending = { after: (end: () => Promise<void>) => void ends.push(end) };
 
 const source = globSync("src/**/*.ts").map((file) => readFileSync(file, "utf8"));
 const variables = source.flatMap((text) =>
-  [...text.matchAll(/\benv\.([A-Z][A-Z0-9_]+)/g)].map((match) => match[1] ?? ""),
+  [...text.matchAll(/\b(?:env\.|(?=COUNTERSIGN_[A-Z]))([A-Z][A-Z0-9_]+)/g)].map((match) => match[1] ?? ""),
 );
 const names: Names = {
   verbs: Object.fromEntries(
@@ -58,11 +63,10 @@ const names: Names = {
   auditEvents: Object.keys(eventKinds),
   environment: [...new Set(variables)].toSorted(),
   routes: (await startWithAllRoutes(ending)).paths.toSorted(),
+  operatorKit: kitExports(),
 };
 keep("names.json", names);
 
-execFileSync("npm", ["run", "build"], { stdio: "inherit" });
-execFileSync("tar", ["-czf", join(directory, "program.tgz"), "dist", "package.json"]);
 execFileSync("tar", ["-czf", join(directory, "chart.tar.gz"), "deploy/helm/countersign"]);
 
 const files = {

@@ -164,7 +164,7 @@ for (const release of releases)
   test(`replicas of ${release.name} and of today share one store: each does what is asked, once, whichever takes it`, async (t) => {
     const scene = await arrive(t, 200);
     const { testEnv } = scene;
-    const before = programOf(t, release);
+    const before = await programOf(t, release);
     const old = await scene.start("data", before);
     // Both before the upgrade: they go on beside new tables, but do not start on them.
     const again = await scene.start("data3", before);

@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import { type TestContext, test } from "node:test";
 import { freshDatabase, serverUrl, sql, storeAt } from "../../postgres/fresh.ts";
 import { releases } from "../../released/releases.ts";
+import { testSavedBackups } from "../../released/saved-backup.ts";
 import { entriesOf, restoredOf, testMove, testStore } from "./contract.ts";
 import { copyKeys, type Installation, installation, unpackDemo } from "./installation.ts";
 
@@ -15,6 +16,7 @@ const onSqlite = async (t: TestContext) => installation(t);
 testStore("PostgreSQL", onPostgres);
 testMove("SQLite to PostgreSQL", onSqlite, onPostgres);
 testMove("PostgreSQL to SQLite", onPostgres, onSqlite);
+testSavedBackups("PostgreSQL", onPostgres);
 
 test("a restore is refused while a replica holds a lease, and keeps the old tables in a schema", async (t) => {
   const here = await onPostgres(t);
