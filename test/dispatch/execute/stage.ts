@@ -16,7 +16,7 @@ import { applyChanges } from "../../../src/dispatch/execute/apply-changes.ts";
 import type { ApplyOutcome, ExecutionContext } from "../../../src/dispatch/handling.ts";
 import { messages } from "../../../src/dispatch/messages.ts";
 import { asker, everyone, executing, held } from "../../approvals/fixtures.ts";
-import { makePolicy, makeRule, start } from "../../approvals/make.ts";
+import { makeMatch, makePolicy, makeRule, start } from "../../approvals/make.ts";
 import { after, live, update } from "./samples.ts";
 
 /** An answer, or a function that makes something else happen first. */
@@ -203,6 +203,12 @@ export const endLease: Event = (at) => {
 
 export const halt: Event = (at) => {
   at.settings.set("halted", { by: "ann", reason: "an outage", at: at.now });
+};
+
+export const freeze: Event = ({ acting: { deps }, now }) => {
+  const window = { kind: "between", from: now, until: now + 60_000 } as const;
+  const policy = { ...deps.policy(), freezes: [{ name: "audit", match: makeMatch({}), window, reason: "the audit" }] };
+  Object.assign(deps, { policy: () => policy });
 };
 
 export const shutDown: Event = (at) => {

@@ -6,7 +6,7 @@ import { writeDeadlineMs } from "../../../src/dispatch/execute/context.ts";
 import { restartOnce } from "../../../src/features/config-maps/restart.ts";
 import { makePolicy } from "../../approvals/make.ts";
 import { refusedAs } from "../../commands/make.ts";
-import { halt } from "../../dispatch/execute/stage.ts";
+import { freeze, halt } from "../../dispatch/execute/stage.ts";
 import { stageWatched, workload } from "./watched-request.ts";
 
 const web = workload("web");
@@ -31,12 +31,16 @@ test("nothing is restarted once the policy no longer allows the request", async 
   assert.deepEqual([stage.sent, audited], [[], []]);
 });
 
-test("a halt that begins after the intent stops the restart, and is given as the reason", async () => {
-  const { stage, task, audited } = stageWatched();
-  stage.afterCommit = () => halt(stage);
-  assert.match(refusedAs(await restartOnce(task, web)), /^halted: /);
-  assert.deepEqual([stage.sent, audited], [[], ["write.intended ok", "write.failed refused"]]);
-});
+for (const [event, code] of [
+  [halt, /^halted: /],
+  [freeze, /^frozen: /],
+])
+  test(`a ${event.name} that begins after the intent stops the restart, and is given as the reason`, async () => {
+    const { stage, task, audited } = stageWatched();
+    stage.afterCommit = () => event(stage);
+    assert.match(refusedAs(await restartOnce(task, web)), code);
+    assert.deepEqual([stage.sent, audited], [[], ["write.intended ok", "write.failed refused"]]);
+  });
 
 test("a restart that could outlast the lease is not sent", async () => {
   const { stage, task } = stageWatched();

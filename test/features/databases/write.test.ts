@@ -8,7 +8,7 @@ import { startWatch } from "../../../src/features/databases/write/watch.ts";
 import { held } from "../../approvals/fixtures.ts";
 import { makePolicy, makeRule, start } from "../../approvals/make.ts";
 import { shop } from "../../commands/databases/shop.ts";
-import { endLease, halt, Stage, settled, shutDown, summaryOf, takeOver } from "../../dispatch/execute/stage.ts";
+import { endLease, freeze, halt, Stage, settled, shutDown, summaryOf, takeOver } from "../../dispatch/execute/stage.ts";
 import { serverRun } from "../../integrations/postgres/write/scripted-server.ts";
 import { HandClock } from "../../support/hand-clock.ts";
 
@@ -104,12 +104,14 @@ test("before the start a halt or a cancel fails the write, and a takeover leaves
 test("COMMIT is not sent if the write stopped being allowed while it ran", async () => {
   const denyAll = (at) => Object.assign(at.acting.deps, { policy: () => makePolicy([]) });
   const acceptPolicyElsewhere = (at) => at.settings.set("policy", { at: start + 1 });
-  const stallAfterStoringId = (at) => Object.assign(at, { afterCommit: () => endLease(at) });
+  const afterStoringId = (event) => (at) => Object.assign(at, { afterCommit: () => event(at) });
   for (const [during, why] of [
     [reconfigure({ url: "postgres://other.invalid/shop" }), /has another address now/],
     [denyAll, /You may not use .* on database shop/],
     [acceptPolicyElsewhere, /The policy changed just now/],
-    [stallAfterStoringId, /The bot lost its hold on the request/],
+    [afterStoringId(halt), /halted/],
+    [afterStoringId(freeze), /frozen \(audit\)/],
+    [afterStoringId(endLease), /The bot lost its hold on the request/],
   ]) {
     const at = stage({ during });
     const ended = await apply(at);
