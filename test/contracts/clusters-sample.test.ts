@@ -16,6 +16,7 @@ import { deploymentRevisions } from "../../src/kubernetes/history.ts";
 import { undoTarget } from "../../src/kubernetes/revisions/undo-target.ts";
 import { eventually } from "../support/hand-clock.ts";
 import { type ContractCluster, clustersContract } from "./clusters.ts";
+import { dryRunsContract } from "./dry-runs.ts";
 
 const tokens = {
   "admin-token": { user: "admin", groups: ["system:masters"] },
@@ -85,6 +86,7 @@ async function send(url: string, { method, path, body, type }: Sent): Promise<{ 
 }
 
 clustersContract(() => openSample());
+dryRunsContract(() => openSample());
 
 const deployment = (image: string): JsonObject => ({
   apiVersion: "apps/v1",

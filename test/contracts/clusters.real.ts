@@ -19,6 +19,7 @@ import type { UserName } from "../cluster/users.ts";
 import { eventually } from "../support/hand-clock.ts";
 import { byName, personNamed } from "../support/scripted-adapter.ts";
 import { type ContractCluster, clustersContract } from "./clusters.ts";
+import { dryRunsContract } from "./dry-runs.ts";
 
 let starting: Promise<TestCluster> | null = null;
 /** One control plane for the whole file, started by whichever hook comes first. */
@@ -76,6 +77,7 @@ async function openReal(namespace: string): Promise<ContractCluster & { readonly
 }
 
 clustersContract(() => openReal("contract"));
+dryRunsContract(() => openReal("dry-runs"));
 
 const deployment = (image: string): JsonObject => ({
   apiVersion: "apps/v1",

@@ -34,7 +34,6 @@ async function previewed(
   const calls: string[] = [];
   const clusters = clustersOf({
     preview: async () => answer(calls.push("dry run")),
-    read: async () => change.before,
     async mayWrite() {
       calls.push("review");
       return refuse("cluster-forbids", "Ana may not patch it.", "Ask for the role.");
@@ -64,49 +63,7 @@ test("a path that may differ is left out of the plan", async () => {
   assert.deepEqual(planned, [{ ...change, after: asSent() }]);
 });
 
-const at = (resourceVersion: string, data: KubeObject, more: KubeObject = {}): KubeObject => ({
-  ...flags(data),
-  metadata: { name: "flags", resourceVersion, ...more },
-});
-const [red, shaded, theirs] = [{ colour: "red" }, { colour: "green", shade: "dark" }, { colour: "red", shade: "dark" }];
 const forbidden = refuse("cluster-forbids", "Forbidden.", "");
-const secret = { ...change.object, kind: { ...change.object.kind, group: "", kind: "Secret" } };
-
-for (const [name, given, expected] of [
-  ["another key was written", {}, "read, read again, busy"],
-  ["it was written between two dry runs", { first: at("1", { colour: "green" }) }, "read, read again, busy"],
-  [
-    "it has a new generation",
-    { read: at("1", red, { generation: 1 }), now: at("2", red, { generation: 2 }) },
-    "read, read again, busy",
-  ],
-  ["only its status is new", { now: { ...at("2", red), status: { ready: 1 } } }, "read, read again, planned"],
-  [
-    "it was read with the spec that it will have",
-    { read: at("1", red, { generation: 1 }), now: at("2", theirs, { generation: 1 }) },
-    "read, read again, planned",
-  ],
-  ["it has the version that was read", { after: at("1", shaded) }, "read, planned"],
-  ["the dry run shows only what was sent", { after: at("2", { colour: "green" }) }, "planned"],
-  ["it is created", { changed: { ...change, operation: "create" } }, "planned"],
-  ["it is a Secret", { changed: { ...change, object: secret } }, "planned"],
-  ["it was not found", { read: null }, "read, planned"],
-  ["it may not be read", { read: forbidden }, "read, planned"],
-  ["it is gone", { now: null }, "read, read again, planned"],
-  ["it may not be read again", { now: forbidden }, "read, read again, planned"],
-] as const)
-  test(`an object that may have changed since it was read, where ${name}: ${expected}`, async () => {
-    const usual = { read: at("1", red), now: at("2", theirs), after: at("2", shaded), changed: change };
-    const { read, now, after, first = after, changed } = { ...usual, ...given };
-    const [calls, results] = [[] as string[], [first, after]];
-    const clusters = clustersOf({
-      preview: async () => results.shift(),
-      read: async () => calls.push("read") && read,
-      readToWrite: async () => calls.push("read again") && now,
-    });
-    const planned = await previewAll({ config: { clusters: [] } as never, clusters, isApproved: true }, [changed]);
-    assert.equal([...calls, isRefusal(planned) ? planned.code : "planned"].join(", "), expected);
-  });
 
 test("an access review explains a forbidden dry run, and no other refusal", async () => {
   const { calls, says } = await previewed(() => forbidden);

@@ -19,6 +19,7 @@ import {
 import { startGitTestEnv } from "../support/git.ts";
 import { grantPrinted, linkedPeople, linkOf, viewBinding, withMapping } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
+import { faultOnce } from "../support/scenario-steps.ts";
 import { ana, ben } from "../support/test-env.ts";
 
 const rules = `  rules:
@@ -58,6 +59,22 @@ test("plans of commits", async (t) => {
       `request ${requestIn(await ask(command))}`,
       /^(?!.*(failed|done and verified))/s,
     );
+
+  await t.test("another's write just before the dry run of a commit is not shown as a part of it", async () => {
+    const flyers = { kind: "Deployment", namespace: "marketing", name: "flyers" };
+    let dryRuns = 0;
+    faultOnce(
+      cluster,
+      // The first is that of the verb's own call.
+      ({ path, query }) => query.has("dryRun") && path.endsWith("/deployments/flyers") && ++dryRuns === 2,
+      {},
+      () => cluster.objects.edit(flyers, { metadata: { labels: { costs: "theirs" } } }),
+    );
+    const answer = await ask(`${setImage("flyers", "v7")} --dry-run`);
+    assert.match(JSON.stringify(cluster.objects.get(flyers)), /theirs/);
+    assert.match(answer, /apps\/flyers\/deployment\.yaml/);
+    assert.doesNotMatch(answer, /theirs/);
+  });
 
   await t.test("the card shows the line and the rendered change, and an unrelated commit voids no vote", async () => {
     const card = await requestChange(testEnv, ana, setImage("coupons", "v1.5.0"));

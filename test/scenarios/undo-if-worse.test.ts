@@ -126,8 +126,8 @@ test("an autoscaler's write between the read and the dry run of a plan is in no 
       () => cluster.objects.edit(shop("one"), { spec: { replicas: ++replicas } }, "kube-controller-manager"),
     );
   const command = `${setImage("one", "missing")} --undo-if-worse`;
-  // Each of the three attempts makes two dry runs.
-  scaleAtDryRuns(6);
+  // Each of the three attempts ends at its first dry run.
+  scaleAtDryRuns(3);
   assert.match(await sendCommand(testEnv, ana, command), /one kept changing while the bot planned/);
   scaleAtDryRuns(1);
   const card = await requestChange(testEnv, ana, command);
@@ -139,7 +139,7 @@ test("an autoscaler's write between the read and the dry run of a plan is in no 
   await later(20_000);
   assert.match(await soon(card, /Undone and verified|NOT undone/), /Undone and verified/);
   assert.deepEqual(writtenTo(testEnv, "one"), ["missing", "v1"]);
-  assert.equal(numberAt(cluster.objects.get(shop("one")), 0, "spec", "replicas"), 2 + 6 + 3);
+  assert.equal(numberAt(cluster.objects.get(shop("one")), 0, "spec", "replicas"), 2 + 3 + 3);
 });
 
 test("Guarantee (execution): The bot does not undo a change after somebody else's, or to a revision whose pods fail too", async (t) => {

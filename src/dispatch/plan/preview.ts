@@ -1,14 +1,14 @@
 // Dry-runs the calls of a draft, to learn what the server would store.
 
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
-import { at, type Json, textAt } from "../../core/json/json.ts";
+import type { Json } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
-import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
 import type { ObjectChange, PreviewedChange } from "../../core/records/object-change.ts";
 import type { Change, PlannedChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
-import { isSameNormalized, normalizeForChange } from "../../kubernetes/normalise.ts";
+import { normalizeForChange } from "../../kubernetes/normalise.ts";
 import { clusterConfig } from "../cluster-config.ts";
 import type { Deps } from "../deps.ts";
 import { countKeptPods } from "./kept-pods.ts";
@@ -49,45 +49,16 @@ async function preview(context: PreviewContext, change: ObjectChange): Promise<P
   if (isRefusal(concurrent)) return concurrent;
   if (change.operation === "delete" || first === null) return { ...change, after: null };
   const after = normalizeForChange(change, first);
-  const hasOtherValues = hasServerValues(change, after);
-  const second = concurrent === undefined && hasOtherValues ? await dryRun() : concurrent;
+  const second = concurrent === undefined && hasServerValues(change, after) ? await dryRun() : concurrent;
   if (isRefusal(second)) return second;
   if (second === null) return { ...change, after: null };
   const secondAfter = second === undefined ? after : normalizeForChange(change, second);
   const unstable = secondAfter === after ? [] : fieldDifferences(after, secondAfter).map((field) => field.path);
-  const isSuspect = hasOtherValues || unstable.length > 0;
-  if (isSuspect && (await hasChangedSinceRead(cluster, change, [first, second ?? first]))) {
-    clusters.clearCache?.();
-    return refuse("busy", `${fullName(change.object)} kept changing while the bot planned.`, "Try again.");
-  }
   const surprising = unstable.filter((path) => !allowed.includes(path));
   if (surprising.length > 0) return unstableRefusal(change, surprising);
   const steady = unstable.length === 0 ? after : withoutPaths(after, secondAfter, change.before);
   return { ...change, after: steady, ...(await countKeptPods(clusters, change, first)) };
 }
-
-/**
- * A dry run starts from the object as it is by then. A write since the planning's read, such as an autoscaler's, would
- * look like a part of the change. A new status is no such write.
- */
-async function hasChangedSinceRead(
-  cluster: Cluster,
-  change: ObjectChange,
-  dryRuns: readonly KubeObject[],
-): Promise<boolean> {
-  // A planning keeps what it has read, but no Secret.
-  if (change.operation !== "update" || change.object.kind.kind === "Secret") return false;
-  const read = await cluster.read(change.object);
-  if (read === null || isRefusal(read)) return false;
-  if (dryRuns.every((result) => versionOf(result) === versionOf(read))) return false;
-  const now = await cluster.readToWrite(change.object);
-  if (now === null || isRefusal(now)) return false;
-  // An undo is planned on a workload with the spec that it will have, so its generation is compared.
-  const generation = at(read, "metadata", "generation");
-  return generation === undefined ? !isSameNormalized(read, now) : generation !== at(now, "metadata", "generation");
-}
-
-const versionOf = (object: KubeObject): string => textAt(object, "metadata", "resourceVersion");
 
 /** Whether a changed field has a value that the call does not hold: a default, or what a webhook wrote. */
 function hasServerValues({ before, call }: ObjectChange, after: KubeObject): boolean {

@@ -1,22 +1,18 @@
 // Remembers what one planning has read from the clusters, so that it asks for nothing twice.
 
+import { asClusterName } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";
 import { type Kind, type KubeObject, type Locator, pathOf } from "../../core/kube/kube.ts";
-import type { Cluster, KubeList } from "../../core/ports/clusters.ts";
+import type { Cluster, KubeList, ListQuery } from "../../core/ports/clusters.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-
-declare module "../../core/ports/clusters.ts" {
-  interface Clusters {
-    /** Drops the reads of this cache and of those behind it. It is absent where nothing is cached. */
-    readonly clearCache?: () => void;
-  }
-}
+import { isOutdated, SeenObjects } from "./seen-objects.ts";
 
 /** Create one for each caller and planning. Code that needs fresh data reads through the original ports. */
 export class ReadsOnce {
   readonly #objects = new Map<string, Promise<KubeObject | null | Refusal>>();
   readonly #lists = new Map<string, Promise<KubeList | Refusal>>();
+  readonly #seen = new SeenObjects();
   /** An object has changed since it was read, so what was planned from the earlier reads is outdated. */
   wasCleared = false;
 
@@ -26,13 +22,7 @@ export class ReadsOnce {
       const cluster = clusters.get(name);
       return cluster && this.#withCache(name, cluster);
     };
-    const clearCache = (): void => {
-      this.wasCleared = true;
-      this.#objects.clear();
-      this.#lists.clear();
-      clusters.clearCache?.();
-    };
-    return { ...ports, clusters: { ...clusters, get, clearCache } };
+    return { ...ports, clusters: { ...clusters, get } };
   }
 
   /** The resourceVersion that the planning saw; empty if it did not read or find the object. */
@@ -42,7 +32,7 @@ export class ReadsOnce {
   }
 
   read(cluster: Cluster, object: Locator, name: string = object.cluster): ReturnType<Cluster["read"]> {
-    const read = () => cluster.read(object);
+    const read = async () => this.#seen.note(await cluster.read(object), object);
     return isSecret(object.kind) ? read() : once(this.#objects, readKey(name, object), read);
   }
 
@@ -50,11 +40,37 @@ export class ReadsOnce {
     return {
       ...cluster,
       read: (object) => this.read(cluster, object, name),
+      readSub: async (object, sub) => this.#seen.note(await cluster.readSub(object, sub), object, sub),
       list: (query) =>
         isSecret(query.kind)
           ? cluster.list(query)
-          : once(this.#lists, `${name} ${JSON.stringify(query)}`, () => cluster.list(query)),
+          : once(this.#lists, `${name} ${JSON.stringify(query)}`, () => this.#list(name, cluster, query)),
+      preview: async (call) => {
+        const result = await this.#seen.preview(name, cluster, call);
+        // The refusal may also come from a cache behind this one, such as a runbook's.
+        if (isOutdated(result)) this.#clear();
+        return result;
+      },
     };
+  }
+
+  async #list(name: string, cluster: Cluster, query: ListQuery): Promise<KubeList | Refusal> {
+    const list = await cluster.list(query);
+    for (const item of isRefusal(list) ? [] : list.items) {
+      const place = {
+        namespace: textAt(item, "metadata", "namespace") || null,
+        name: textAt(item, "metadata", "name"),
+      };
+      this.#seen.note(item, { cluster: asClusterName(name), kind: query.kind, ...place });
+    }
+    return list;
+  }
+
+  #clear(): void {
+    this.wasCleared = true;
+    this.#objects.clear();
+    this.#lists.clear();
+    this.#seen.expire();
   }
 }
 
