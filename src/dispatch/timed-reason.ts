@@ -1,15 +1,16 @@
-// Stops a command whose reason is only a time or a condition: it would run at once, and was meant for later.
+// Asks what is meant if a reason may say when a command should start, or how long its change should last.
 
 import type { Person } from "../core/person.ts";
 import type { CommandInput } from "../core/ports/surface.ts";
-import { type Refusal, refuse } from "../core/refusal.ts";
+import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
 import { parseReason } from "../core/verbs/reason.ts";
 import type { Deps } from "./deps.ts";
 import { firstResult } from "./hooks.ts";
-import { commandText } from "./parse/command-text.ts";
-import type { Parsed } from "./parse/parsed.ts";
+import type { Parsed, Verbs } from "./parse/parsed.ts";
+import { findDoubtfulLength } from "./parse/reason-length.ts";
 import { readLengthPhrase, timeInReason } from "./parse/reason-time.ts";
 import { findTimes } from "./parse/times.ts";
+import { asTyped, withReadings } from "./reason-choices.ts";
 
 interface CommandSource {
   readonly input: CommandInput;
@@ -43,49 +44,47 @@ function isStopForNow({ name }: Parsed["action"], when: string): boolean {
   return name === "halt" && findTimes(when).every(({ kind }) => kind === "end" || kind === "other");
 }
 
-/** In “it has been slow for 2h”, the time looks back. */
-const looksBack = /\b(?:been|has|have|had|was|were)\b|'ve\b/i;
-
-/** “because of the sale for 2h” would be a lasting change, which nobody meant. */
-function checkLengthInReason(parsed: Parsed): Refusal | null {
-  const { action, typed, reason, cluster, namespace } = parsed;
-  if (reason === null || action.edits === undefined || !("for" in action.params) || "for" in typed) return null;
-  const found = findTimes(reason).find(({ kind, text }) => kind === "end" && /^for /i.test(text));
-  const clause =
-    reason
-      .slice(0, found?.from)
-      .split(/[,;.] /)
-      .at(-1) ?? "";
-  if (found === undefined || looksBack.test(clause)) return null;
-  const cause = `${reason.slice(0, found.from)}${reason.slice(found.to)}`.replace(/[\s,;]+$/, "").replaceAll("`", "'");
-  const length = readLengthPhrase(found.text) ?? "DURATION";
-  const command = commandText(
-    action,
-    { ...typed, for: length },
-    { reason: cause.trim() || null, place: { cluster, namespace } },
-  );
-  return refuse(
+/** “because of the sale for 2h” may be meant to end after 2h, and would last. */
+function checkLengthInReason(parsed: Parsed, source: { verbs: Verbs; input: CommandInput }): Refusal | null {
+  const { action, typed, reason } = parsed;
+  if (reason === null || action.edits === undefined || action.params.for === undefined || "for" in typed) return null;
+  const found = findDoubtfulLength(reason);
+  if (found === null) return null;
+  const length = readLengthPhrase(found.text);
+  const timed =
+    length === null || isRefusal(action.params.for.read(length))
+      ? []
+      : [{ label: `For ${length}`, parsed: { ...parsed, typed: { ...typed, for: length } }, words: `for ${length}` }];
+  const question = refuse(
     "bad-argument",
-    `Nothing was requested: “${found.text}” is in the reason, so the change would last.`,
-    `For a time: \`/ops ${command}\`. For good: leave the time out of the reason.`,
+    `Nothing was requested yet. Does “${found.text}” say how long the change should last?`,
+    timed.length > 0 ? "" : "For a time: write a length of 1m to 7d, such as “for 2h”, before the reason.",
   );
+  return withReadings(question, [...timed, asTyped("For good", parsed)], source);
 }
 
 /** Only what a person typed or filled in is checked. A feature can word the refusal, but not lift it. */
 export async function checkReason(
-  deps: Pick<Deps, "features" | "clock">,
+  deps: Pick<Deps, "features" | "clock" | "verbs">,
   parsed: Parsed,
   { input, person }: CommandSource,
 ): Promise<Refusal | null> {
   const { action, typed } = parsed;
   const saysWhen = "when" in action.params || (action.params.from?.usage === "TIME" && "from" in typed);
   if (input.isFromPerson !== true || action.kind === "read" || parsed.dryRun || saysWhen) return null;
+  if (parsed.keepsReason === true) return null;
+  const source = { verbs: deps.verbs, input };
   const [reason, withCause] = splitReason(parsed);
   const timed = reason === null ? null : timeInReason(reason);
-  if (timed === null) return checkLengthInReason(parsed);
+  // “because of tomorrow” names an occasion.
+  const isOccasion = timed?.cause === null && /\bbecause +of /i.test(input.text);
+  const isLength = action.edits !== undefined && "for" in action.params && readLengthPhrase(reason ?? "") !== null;
+  if (timed === null || isOccasion || isLength) return checkLengthInReason(parsed, source);
   if (isStopForNow(action, timed.when)) return null;
-  const note = `“${timed.when.replaceAll("`", "'").replaceAll(/ +/g, " ")}” says when, not why. To do it now, give only the cause as the reason.`;
+  const note = `“${timed.when.replaceAll("`", "'").replaceAll(/ +/g, " ")}” seems to say when, not why.`;
   const later = { parsed: withCause(timed.cause), when: timed.when, note, now: deps.clock.now(), zone: person.zone };
   const offer = await firstResult(deps, ({ guessing }) => guessing)?.offerForLater(later);
-  return offer ?? refuse("bad-argument", "Nothing was requested.", note);
+  const refusal = offer ?? refuse("bad-argument", "Nothing was requested.", note);
+  // The buttons for a pronoun lose their labels, so none would say “now”.
+  return input.isGuess ? refusal : withReadings(refusal, [asTyped("Now, with this reason", parsed)], source);
 }

@@ -108,6 +108,20 @@ test("Guarantee (phrases): a command whose reason is only a time or a condition 
   assert.match(await say("restart etl because it has hung since 22:00"), /waits for .*Restart etl /s);
 });
 
+test("each reading of a time in the reason is a button that requests it, with the reason as it was typed", async () => {
+  for (const [command, reason, button, title] of [
+    ["restart login", "after lunch", 0, /^Restart login /],
+    ["scale gallery-v1 7", "a launch for 3h", 0, /^Scale gallery-v1 .* 7 replicas, for 3h/],
+    ["scale gallery-v2 7", "a launch for 3h", 1, /^Scale gallery-v2 .* 7 replicas(?!, for)/],
+  ]) {
+    await say(`${command} because ${reason}`);
+    const offer = slack.ephemerals(ana).at(-1);
+    await slack.as(ana).click(offer, pressablesOf(offer.blocks)[button].id);
+    assert.ok(messageText(await testEnv.card(({ text }) => title.test(text))).includes(reason), command);
+    await testEnv.idle();
+  }
+});
+
 test("one command keeps its verb's refusal, and a time or a second target after it still counts", async () => {
   assert.match(await say("freeze production for tomorrow"), /“tomorrow” is not a duration/);
   assert.match(await say("restart nightly"), /^Did you mean .*cronjob\/nightly-load/);

@@ -133,7 +133,7 @@ test("a long list of days that leads nowhere is searched to its end", () => {
 });
 
 test("a halt or a cancellation that is meant for now is not held up by its reason", async () => {
-  const deps = { features: [], clock: { now: () => here.now } };
+  const deps = { features: [], verbs, clock: { now: () => here.now } };
   const asked = { input: { isFromPerson: true }, person: { zone: here.zone } };
   const table = {
     "halt because until we know more": false,

@@ -52,7 +52,7 @@ test("Guarantee (approvals): The card and the vote form show the return of a tim
   assert.match(await say("scale shop/denied 3 for 1h"), /return.*Two are too few/);
 });
 
-test("a length out of range is refused, and so is one in the reason", async () => {
+test("a length out of range is refused, and one in the reason is asked about", async () => {
   assert.match(await say("scale shop/plain 3 for 8d"), /lasts from 1m to 7d, not 8d/);
   assert.match(
     await say("scale shop/plain 3 because of the sale for 2h"),

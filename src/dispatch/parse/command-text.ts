@@ -7,6 +7,7 @@ import type { Parsed } from "./parsed.ts";
 
 interface Extras {
   readonly reason?: string | null;
+  readonly keepsReason?: boolean;
   readonly dryRun?: boolean;
   readonly share?: boolean;
   /** The default for targets that name no place. */
@@ -33,6 +34,7 @@ export function commandText(action: AnyAction, typed: Readonly<Record<string, st
   if (cluster !== null) words.push("--cluster", quoted(cluster));
   if (namespace !== null) words.push("-n", quoted(namespace));
   if (more.dryRun === true) words.push("--dry-run");
+  if (more.keepsReason === true) words.push("--keep-reason");
   if (more.share === true) words.push("--share");
   if (more.reason !== undefined && more.reason !== null)
     words.push("because", verbatimParam(action) === undefined ? more.reason : withoutDashes(more.reason));

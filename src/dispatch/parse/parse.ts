@@ -160,6 +160,7 @@ export function parseArguments(
     action,
     typed,
     reason: reasons.length > 0 ? [...new Set(reasons)].join("; ") : (common.get("reason") ?? null),
+    ...(common.has("keep-reason") && { keepsReason: true }),
     dryRun: common.has("dry-run"),
     share: common.has("share"),
     ...place,

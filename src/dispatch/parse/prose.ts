@@ -47,7 +47,7 @@ export function splitFlagsFromProse({ params }: AnyAction, typed: readonly strin
     else if (place === "flag" && !word.includes("=")) flags.push(word, ...words.splice(0, 1));
     // A misspelt --private must be refused, and not become a word of a public title.
     else if (place !== "field" && word.startsWith("-") && resembles(name, known)) flags.push(word.replace(/^-+/, "--"));
-    else text.push(word);
+    else (name === "--keep-reason" ? flags : text).push(word);
   }
   return { flags, text: withoutQuotes(text.join(" ")) };
 }

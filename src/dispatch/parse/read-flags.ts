@@ -150,6 +150,7 @@ function flagSpec(action: AnyAction, match: RegExpExecArray): Spec | null {
     if (param.place === "switch") return { key, name, takesValue: false };
   }
   if (name === "cluster" || name === "namespace") return { key: null, name, takesValue: true };
+  if (name === "keep-reason" && action.kind !== "read") return { key: null, name, takesValue: false };
   const common = commonFlags[action.kind].find((flag) => flag.name === name);
   return common === undefined ? null : { key: null, name, takesValue: common.usage !== "" };
 }

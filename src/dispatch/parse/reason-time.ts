@@ -28,9 +28,18 @@ export interface TimedReason {
 
 const lastClause = /^(.+?)(?:[,;]|(?= but )) *((?:but|only|do it|not before|tomorrow|tonight|later|in)\b[^,;]*)$/i;
 
+const occasion =
+  /^(?:(?:it is )?(?:the )?end of (?:the )?month|(?:it|this|today) is (?:(?:the )?end of (?:the )?\w+|eo[dbw]|[a-z]{3,}day(?: [a-z]+)?|off.?(?:peak|hours)|(?:after|out\w*) [a-z ]*hours|\d[\d:]* ?(?:[ap]m)?|noon|midnight))[.!]?$/i;
+
+/** “end of month” and “it is Friday” say what is going on, and “since last night” looks back. None asks to wait. */
+function isOccasion(reason: string): boolean {
+  const isPast = ({ kind, text }: TimePhrase) => kind === "other" && !/\b(?:before|to)\b/i.test(text);
+  return occasion.test(reason) || findTimes(reason).every(isPast);
+}
+
 /** null for a reason that only says why. In “it leaks, but only after 22:00”, the last clause says when. */
 export function timeInReason(reason: string): TimedReason | null {
-  if (reason.length > maxLength) return null;
+  if (reason.length > maxLength || isOccasion(reason)) return null;
   if (isOnlyTimeOrCondition(reason)) return { cause: null, when: reason };
   const [, cause, when = ""] = lastClause.exec(reason) ?? [];
   // “it crashes, but only when the cache is cold” continues the reason.
