@@ -19,6 +19,7 @@ import { enforcementManifest, enforceOptions, formatExecNote } from "./rbac/enfo
 import { installCommand, isForChart } from "./rbac/install.ts";
 import { checkGroupsListed, parseKind, rbacManifest } from "./rbac/manifest.ts";
 import type { RbacOptions } from "./rbac/options.ts";
+import { avoidOtherBot } from "./rbac/other-bot.ts";
 import { reaperManifest } from "./rbac/reaper.ts";
 import { formatSavedRbac, rbacFileBeside, readSavedRbac } from "./rbac/saved.ts";
 import { configFile, readConfig } from "./settings.ts";
@@ -29,6 +30,7 @@ const options = {
   cluster: { type: "string" },
   bot: { type: "string" },
   "bot-user": { type: "string" },
+  "replace-bot": { type: "boolean" },
   namespaces: { type: "string" },
   "cluster-scoped": { type: "boolean" },
   kinds: { type: "string" },
@@ -92,10 +94,8 @@ export const rbac: CliRun = async (argv, env) => {
   for (const kind of merged.kinds ?? []) parseKind(kind);
   checkGroupsListed(cluster, merged.groups);
   const rbacOptions = { ...merged, constrained: merged.constrained ?? (await isConstrained(config, cluster)) };
-  if (config.installation === undefined && !isDeepStrictEqual(rbacOptions.bot, saved.bot ?? bot))
-    process.stderr.write(
-      "If the cluster has another bot, this would take its rights away. Set “installation” first: docs/operate/several-bots.md\n",
-    );
+  if (values["replace-bot"] !== true && !isDeepStrictEqual(merged.bot, saved.bot ?? bot))
+    await avoidOtherBot(cluster, { bot: merged.bot, installation: config.installation, setup, configFile: path, env });
   const manifest = rbacManifest(config, cluster, rbacOptions);
   if (values.write === true) {
     await writeFiles(new Questions({}, false), [{ file, text: manifest + formatSavedRbac(rbacOptions, setup) }], true);
@@ -178,7 +178,7 @@ function botAccount(values: Values): BotAccount | undefined {
 const parseList = (text: string | undefined): readonly string[] =>
   text === undefined ? [] : [...new Set(text.split(",").filter((word) => word !== ""))];
 
-/** This never guesses, because the older form lets the bot do everything that the impersonated user may do. */
+/** It never guesses where the bot acts as people, because the older form lets it do everything that they may do. */
 async function isConstrained(config: Config, cluster: ClusterConfig): Promise<boolean> {
   // Accounts that write are impersonated in the older form anyway.
   if (cluster.impersonation === undefined && config.accounts.length === writingAccounts(config).length) return false;
@@ -186,7 +186,14 @@ async function isConstrained(config: Config, cluster: ClusterConfig): Promise<bo
   await inspected.close();
   const constrains = constrainsImpersonation(inspected.version);
   if (constrains !== null) return constrains;
-  throw new UsageError(
-    `Can't read the version of cluster ${cluster.name} (${inspected.trouble ?? "no answer"}). Add --constrained for 1.36 and later, else --no-constrained.`,
+  const isOutside = cluster.access.kind === "in-cluster" && inspected.isKubeconfigRefused;
+  const why = isOutside ? "it has “inCluster”, and this command runs outside it" : (inspected.trouble ?? "no answer");
+  const unknown = `Can't read the version of cluster ${cluster.name} (${why}).`;
+  if (cluster.impersonation !== undefined)
+    throw new UsageError(`${unknown} Add --constrained for 1.36 and later, else --no-constrained.`);
+  // Accounts are impersonated by name, and have only the rights that this manifest gives them.
+  process.stderr.write(
+    `${unknown} This is the older form of impersonation, which every version takes. From 1.36 on, --constrained is narrower.\n`,
   );
+  return false;
 }

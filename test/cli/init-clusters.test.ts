@@ -123,6 +123,22 @@ test("Guarantee (kubernetes): init writes no RBAC that would take the rights of 
     assert.match(object.toJS().metadata.name, /team-b/);
 });
 
+test("Guarantee (kubernetes): rbac prints no RBAC for a new account that would take the rights of a bot that it can see", async (t) => {
+  const { init, cli, cluster, read } = await startInitEnv(t);
+  await init(pod);
+  const rbac = (...flags: string[]) => cli(["rbac", ...flags]);
+  assert.doesNotMatch((await rbac("--bot", "team-b/countersign")).err, /another bot/i);
+  for (const object of botOf("team-a")) cluster.objects.put(object);
+  const saved = read("rbac-production.yaml");
+  for (const flags of ["--bot team-b/countersign", "--bot-user robot --write"]) {
+    const { code, out, err } = await rbac(...flags.split(" "));
+    assert.deepEqual([code, out, read("rbac-production.yaml")], [2, "", saved]);
+    assert.match(err, /Another bot, system:serviceaccount:team-a:countersign, .*--replace-bot/);
+  }
+  assert.equal((await rbac("--bot", "team-a/countersign")).code, 0);
+  assert.equal((await rbac("--bot", "team-b/countersign", "--replace-bot")).code, 0);
+});
+
 test("a further cluster with another bot of the same names is refused, and a later one stops the commands", async (t) => {
   const { init, other, cluster } = await startInitEnv(t);
   await init(pod);

@@ -35,12 +35,15 @@ test("Guarantee (kubernetes): Printed again, RBAC keeps the account and the limi
   assert.ok(narrowed.endsWith(`init: ${JSON.stringify(setup)}\n`));
 });
 
-test("with nothing saved and no cluster to ask, it asks for the flag", async (t) => {
+test("with nothing saved and no cluster to ask, it prints the older form for accounts, also into its own file", async (t) => {
   const { rbac, file } = folder(t, setup);
-  rmSync(file);
-  const { code, out, err } = await rbac();
-  assert.deepEqual([code, out], [2, ""]);
-  assert.match(err, /Add --constrained for 1\.36 and later/);
+  for (const lose of [() => writeFileSync(file, ""), () => rmSync(file)]) {
+    lose();
+    const { code, out, err } = await rbac();
+    assert.deepEqual([code, out], [0, (await rbac("--no-constrained")).out]);
+    assert.match(out, plainForm);
+    assert.match(err, /this command runs outside it.*--constrained is narrower/);
+  }
   const first = await rbac("--constrained", "--bot", "a/b", "--write");
   assert.match(first.out, /--kube-context ADMIN_CONTEXT /);
   assert.match(first.err, /No flags are saved in .* or the rights get wider/);

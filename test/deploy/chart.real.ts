@@ -275,6 +275,22 @@ describe("the rendered chart on a real API server", () => {
       await admin(...reaper, "--timeout=120s");
     });
 
+  test("an upgrade with an empty RBAC file is refused, unless the removal is meant", async () => {
+    const namespace = `chart-empty-${process.pid}-${Date.now().toString(36)}`;
+    namespaces.push(namespace);
+    await createNamespace(cluster, namespace);
+    const args = ["upgrade", "--install", "emptied", chartDirectory, "--namespace", namespace];
+    const upgrade = (rbac: object) =>
+      chart.helm(cluster.kubeconfig("admin"), args, { ...socketMode, reaper: { enabled: false }, rbac });
+    const role = "apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata: { name: rights }";
+    for (const objects of ["", role]) assert.partialDeepStrictEqual(await upgrade({ objects }), { code: 0 });
+    for (const objects of ["", "# nothing\n---\n"])
+      assert.match((await upgrade({ objects })).stderr, /would remove all of the bot's rights/);
+    assert.match(await admin("-n", namespace, "get", "roles"), /rights/);
+    assert.equal((await upgrade({ allowRemoval: true })).code, 0);
+    assert.doesNotMatch(await admin("-n", namespace, "get", "roles"), /rights/);
+  });
+
   test("Helm installs it, and what it removes leaves the record", async () => {
     const namespace = `chart-helm-${process.pid}-${Date.now().toString(36)}`;
     namespaces.push(namespace);

@@ -65,7 +65,11 @@ function checkNamesFree(draft: Draft): string | null {
 
 /** The user name of whoever else is bound to the role that this bot would get, or null. */
 export function findOtherBot(draft: Draft, survey: Survey, bot: BotAccount): string | null {
-  const users = listAt(findBotBinding(draft, survey), "subjects").map(subjectUserName);
+  return findOtherSubject(findBotBinding(draft, survey), bot);
+}
+
+export function findOtherSubject(binding: Json | undefined, bot: BotAccount): string | null {
+  const users = listAt(binding, "subjects").map(subjectUserName);
   return users.find((user) => user !== subjectUserName({ ...bot })) ?? null;
 }
 

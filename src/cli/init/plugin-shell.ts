@@ -13,7 +13,7 @@ export interface Shell {
   readonly hidden: readonly string[];
 }
 
-export function shellWithoutSecrets({ config }: Draft, env: NodeJS.ProcessEnv): Shell {
+export function shellWithoutSecrets({ config }: Pick<Draft, "config">, env: NodeJS.ProcessEnv): Shell {
   const fileVariables = readEnvFile(envFileBeside(config.file));
   const pluginVariables = collectVariableNames(config.json, (key) => key === "passEnv");
   const secretsInFile = [...fileVariables].flatMap(([name, value]) =>

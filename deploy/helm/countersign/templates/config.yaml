@@ -4,6 +4,10 @@ metadata:
   name: {{ .Release.Name }}-config
   namespace: {{ .Release.Namespace }}
   labels: {{- include "countersign.labels" . | nindent 4 }}
+  {{- if include "countersign.rbacObjects" . | fromJsonArray }}
+  annotations:
+    countersign.dev/has-rbac: "true"
+  {{- end }}
 data:
   countersign.yaml: |
     {{- include "countersign.config" . | nindent 4 }}

@@ -26,3 +26,10 @@
     {{- end }}
   {{- end }}
 {{- end }}
+{{- /* An empty file looks like the default. The ConfigMap is asked, since whoever installs without RBAC may not read bindings. */}}
+{{- if not (or (include "countersign.rbacObjects" . | fromJsonArray) .Values.rbac.allowRemoval) }}
+  {{- $installed := lookup "v1" "ConfigMap" .Release.Namespace (print .Release.Name "-config") }}
+  {{- if hasKey (($installed.metadata).annotations | default dict) "countersign.dev/has-rbac" }}
+    {{- fail (printf "rbac.objects: it is empty, so this upgrade would remove all of the bot's rights. If you mean that, set rbac.allowRemoval. %s" $again) }}
+  {{- end }}
+{{- end }}
