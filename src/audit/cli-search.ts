@@ -2,11 +2,12 @@
 
 import type { RequestId } from "../core/ids.ts";
 import { isJsonObject, listAt } from "../core/json/json.ts";
-import { plainText, plainTime } from "../core/messages/plain-text.ts";
+import { plainText } from "../core/messages/plain-text.ts";
 import type { AuditAnswer, AuditQuestion } from "../core/ports/requests.ts";
 import type { AuditFilter, AuditRecord } from "../core/records/audit.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { formatPeriod, type Period } from "../core/time/period.ts";
+import { plainTime } from "../core/time/plain-time.ts";
 import { readUtcPeriod } from "../core/verbs/period-flags.ts";
 import type { CliResult } from "./cli-inputs.ts";
 import { type AuditInputs, AuditUsageError, type Flags } from "./cli-inputs.ts";

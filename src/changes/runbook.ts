@@ -2,10 +2,10 @@
 
 import { shortDigest } from "../core/json/digest.ts";
 import { type Json, type JsonObject, mapAt } from "../core/json/json.ts";
-import { plainTime } from "../core/messages/plain-text.ts";
 import type { Place } from "../core/policy/policy.ts";
 import type { ApprovedStep, RunbookChange, Step } from "../core/records/planned-runbook.ts";
 import { visible } from "../core/text/visible.ts";
+import { plainTime } from "../core/time/plain-time.ts";
 import { redactManifest, redactSide } from "../kubernetes/redact-diff.ts";
 import type { ChangeView } from "./change-view.ts";
 

@@ -1,7 +1,7 @@
 // Finds the requests that are old enough to prune, and replaces each with a stub.
 import type { RequestId } from "../core/ids.ts";
 import type { OldRequest, PrunedRequest, PrunedRequestReads } from "../core/ports/pruning.ts";
-import { endStates } from "../core/records/request.ts";
+import { endStates } from "../core/records/request-states.ts";
 import type { Transaction } from "./backend.ts";
 import { type Database, toStatement } from "./dialect.ts";
 

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { addVerdict, checkUnreviewedUses } from "../../src/approvals/lifecycle/break-glass-review.ts";
-import { checkBreakGlass, checkBreakGlassReason } from "../../src/approvals/policy/break-glass.ts";
+import { checkBreakGlass } from "../../src/approvals/policy/break-glass.ts";
+import { checkBreakGlassReason } from "../../src/approvals/policy/break-glass-input.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import type { Person } from "../../src/core/person.ts";
 import type { Question } from "../../src/core/policy/policy.ts";

@@ -3,7 +3,7 @@
 import { textAt } from "../../core/json/json.ts";
 import { type Store, StoreUnavailable, type Tx } from "../../core/ports/store.ts";
 import type { AuditEvent, AuditRecord } from "../../core/records/audit.ts";
-import { requestStates } from "../../core/records/request.ts";
+import { requestStates } from "../../core/records/request-states.ts";
 import type { Stopwatch } from "./measured-surface.ts";
 import type { Metrics } from "./registry.ts";
 

@@ -3,7 +3,7 @@ import { componentCatalog } from "../../core/components.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import { componentName, type Health } from "../../core/ports/health.ts";
 import type { Store } from "../../core/ports/store.ts";
-import { openStates } from "../../core/records/request.ts";
+import { openStates } from "../../core/records/request-states.ts";
 import type { FamilyName } from "./families.ts";
 import type { Metrics } from "./registry.ts";
 

@@ -11,13 +11,13 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import {
   breakGlassNotSetUp,
-  checkBreakGlassDuration,
   checkBreakGlassScope,
   checkBreakGlassUser,
   noBreakGlassForDrills,
   noBreakGlassForPolicy,
   noBreakGlassForStatements,
 } from "./break-glass.ts";
+import { checkBreakGlassDuration } from "./break-glass-input.ts";
 
 const name = "breakglass";
 

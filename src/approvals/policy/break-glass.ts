@@ -13,11 +13,9 @@ import type { Request } from "../../core/records/request.ts";
 import { sqlTraits, sqlVerb } from "../../core/records/sql.ts";
 import { findStatementChange } from "../../core/records/statement.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { formatDuration } from "../../core/time/duration.ts";
 import { affectedPlaces } from "./affected.ts";
 import { mayBeWorkload, sameApply, spellsOut } from "./like-apply.ts";
 import { matchQuestion } from "./match.ts";
-import { checkReason } from "./reason.ts";
 import { isFreeText, withPodsOfWorkload } from "./runs-text.ts";
 import { stepQuestions } from "./steps.ts";
 
@@ -214,28 +212,6 @@ function checkAffected({ match }: BreakGlass, question: Question): Refusal | nul
   return forbidden(message, "Wait for its approvals.");
 }
 
-/** Limits unapproved access to the policy's maximum duration. Without a maximum, break-glass gives no access. */
-export function checkBreakGlassDuration(
-  { maxForMs }: Pick<BreakGlass, "maxForMs">,
-  description: string,
-  lengthMs: number,
-): Refusal | null {
-  if (maxForMs === null)
-    return forbidden(`${description}, and break-glass can't give access.`, "Wait for its approvals.");
-  if (lengthMs <= maxForMs) return null;
-  const max = formatDuration(maxForMs);
-  return forbidden(
-    `${description}, and break-glass gives at most ${max}.`,
-    `Request it for ${max}, or wait for its approvals.`,
-  );
-}
-
-/** Checks the form of the reason. Break-glass always needs one. */
-export function checkBreakGlassReason(rule: BreakGlass, reason: string): Refusal | null {
-  const form = rule.reason.kind === "optional" ? ({ kind: "required" } as const) : rule.reason;
-  return checkReason(form, reason, "use break-glass for");
-}
-
-function forbidden(message: string, hint: string): Refusal {
+export function forbidden(message: string, hint: string): Refusal {
   return refuse("breakglass-forbidden", message, hint);
 }

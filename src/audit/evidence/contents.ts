@@ -1,7 +1,7 @@
 // Defines the files of an evidence bundle: an audit log excerpt, tables derived from it, and a signed manifest.
 import { hash } from "node:crypto";
-import { plainTime } from "../../core/messages/plain-text.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
+import { plainTime } from "../../core/time/plain-time.ts";
 import { prunedSeq } from "../entry.ts";
 import { type Span, spanText, toSpans } from "../pruning/spans.ts";
 import { type EvidencePeriod, evidenceControls, evidenceTables } from "./tables.ts";

@@ -4,7 +4,7 @@ import type { RequestId } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { Text } from "../../core/messages/message.ts";
 import type { AuditCode, AuditRecord } from "../../core/records/audit.ts";
-import type { RequestState } from "../../core/records/request.ts";
+import type { RequestState } from "../../core/records/request-states.ts";
 import { recordedState, statePhrases } from "./of-executions.ts";
 import { joinWithAnd, lowerFirst, type Names, quoted, recordedMessage, say } from "./phrases.ts";
 import { renderClause } from "./sentence.ts";

@@ -4,7 +4,7 @@ import { textAt } from "../../core/json/json.ts";
 import { code, type Text } from "../../core/messages/message.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 import { notReadBackNote } from "../../core/records/http-call.ts";
-import type { RequestState } from "../../core/records/request.ts";
+import type { RequestState } from "../../core/records/request-states.ts";
 import { quoted, recordedMessage, say } from "./phrases.ts";
 import type { SentenceTemplate } from "./template.ts";
 

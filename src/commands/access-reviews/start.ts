@@ -3,7 +3,6 @@
 import { draft } from "../../changes/drafts/change.ts";
 import { asGroupName } from "../../core/ids.ts";
 import { digestOf } from "../../core/json/digest.ts";
-import { plainTime } from "../../core/messages/plain-text.ts";
 import {
   type AccessReviewTerms,
   formatAccessReviewScope,
@@ -13,6 +12,7 @@ import {
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { signInAgainHint } from "../../core/sign-in-again.ts";
 import { dayMs, hourMs } from "../../core/time/duration.ts";
+import { plainTime } from "../../core/time/plain-time.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { checkNeeds } from "../../core/verbs/check.ts";
 import { flag, parsedFlag, withKeyword, word } from "../../core/verbs/params.ts";

@@ -4,10 +4,10 @@
 import { draft } from "../../changes/drafts/change.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import type { Json, JsonObject } from "../../core/json/json.ts";
-import { plainTime } from "../../core/messages/plain-text.ts";
 import type { CalendarWindow } from "../../core/ports/freezes.ts";
 import { formatFrozenScope, type StoredFreeze } from "../../core/records/freezes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { plainTime } from "../../core/time/plain-time.ts";
 import { momentText } from "../../core/time/zone.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import type { TypedArgs } from "../../core/verbs/context.ts";

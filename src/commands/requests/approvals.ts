@@ -2,7 +2,8 @@
 
 import { formatState, requesterText, sentenceText } from "../../changes/render/request.ts";
 import { type Button, bold, code, message, type Part, type Piece, type Text } from "../../core/messages/message.ts";
-import { openStates, type Request } from "../../core/records/request.ts";
+import type { Request } from "../../core/records/request.ts";
+import { openStates } from "../../core/records/request-states.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";

@@ -2,12 +2,12 @@
 
 import { draft } from "../../changes/drafts/change.ts";
 import { digestOf } from "../../core/json/digest.ts";
-import { plainTime } from "../../core/messages/plain-text.ts";
 import type { People } from "../../core/ports/people.ts";
 import { formatWindowScope } from "../../core/records/freezes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import { readMoment } from "../../core/time/moment.ts";
+import { plainTime } from "../../core/time/plain-time.ts";
 import { defineChange, type SettleContext } from "../../core/verbs/action.ts";
 import type { TypedArgs } from "../../core/verbs/context.ts";
 import { flag, parsedFlag, withKeyword, word } from "../../core/verbs/params.ts";

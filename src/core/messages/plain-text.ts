@@ -1,4 +1,5 @@
 // Renders a message's text as plain text, without markup.
+import { plainTime } from "../time/plain-time.ts";
 import type { Text } from "./message.ts";
 
 /** Drops all markup, for fallbacks, files and the terminal. */
@@ -23,9 +24,4 @@ export function plainText(text: Text): string {
       }
     })
     .join("");
-}
-
-/** An absolute time in UTC, to the minute. */
-export function plainTime(ms: number): string {
-  return `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }

@@ -7,7 +7,7 @@ import type { Digest } from "../json/digest.ts";
 import type { Message } from "../messages/message.ts";
 import type { Subject } from "../person.ts";
 import type { Agent } from "../records/agent.ts";
-import type { RequestState } from "../records/request.ts";
+import type { RequestState } from "../records/request-states.ts";
 import type { Refusal } from "../refusal.ts";
 
 /** The claims of a validated access token. */

@@ -1,6 +1,6 @@
 // The port that lists the bot's past changes to an object, limited to what anybody may be shown.
 import type { Invocation, Plan } from "../records/plan.ts";
-import type { RequestState } from "../records/request.ts";
+import type { RequestState } from "../records/request-states.ts";
 import type { TemporaryChange } from "../records/temporary-change.ts";
 
 export interface PastChange {

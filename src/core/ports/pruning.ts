@@ -1,6 +1,6 @@
 // The store's reads for retention: requests old enough to prune, their remains, and unfinished prunings.
 import type { RequestId } from "../ids.ts";
-import type { RequestState } from "../records/request.ts";
+import type { RequestState } from "../records/request-states.ts";
 
 /** The remains of a request whose document was pruned. */
 export interface PrunedRequest {

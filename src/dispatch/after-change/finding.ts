@@ -1,7 +1,7 @@
 // Shared types of the judgements after a change: their result, and the timing of a check.
 
 import type { ChangeVerdict } from "../../core/records/after-change.ts";
-import type { RequestState } from "../../core/records/request.ts";
+import type { RequestState } from "../../core/records/request-states.ts";
 import { type Doubt, isOtherCause } from "./doubts.ts";
 
 export type Finding = Pick<ChangeVerdict, "kind" | "says" | "brief" | "isOutage" | "hasOtherCause" | "hadTrouble"> & {

@@ -4,12 +4,8 @@
 
 import { checkUnreviewedUses } from "../../approvals/lifecycle/break-glass-review.ts";
 import { formatRequestEnd, requestAgainHint } from "../../approvals/lifecycle/messages.ts";
-import {
-  breakGlassNotSetUp,
-  checkBreakGlass,
-  checkBreakGlassReason,
-  checkBreakGlassDuration as tooLong,
-} from "../../approvals/policy/break-glass.ts";
+import { breakGlassNotSetUp, checkBreakGlass } from "../../approvals/policy/break-glass.ts";
+import { checkBreakGlassReason, checkBreakGlassDuration as tooLong } from "../../approvals/policy/break-glass-input.ts";
 import { changeView } from "../../changes/view.ts";
 import { parseRequestId, type RequestId } from "../../core/ids.ts";
 import { isHuman, type Person } from "../../core/person.ts";

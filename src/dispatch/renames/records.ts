@@ -5,7 +5,7 @@ import type { Tx } from "../../core/ports/store.ts";
 import type { StoredFreeze } from "../../core/records/freezes.ts";
 import type { Rename } from "../../core/records/known-clusters.ts";
 import type { Plan } from "../../core/records/plan.ts";
-import { openStates } from "../../core/records/request.ts";
+import { openStates } from "../../core/records/request-states.ts";
 import { readStoredFreezes, renamedScope } from "../../core/records/stored-freezes.ts";
 import type { Deps } from "../deps.ts";
 import type { ClusterRecord } from "../feature.ts";

@@ -1,7 +1,6 @@
 // Reads the halt that applies to a request, and shows the request as on hold until the halt is lifted.
 
 import { isJsonObject, type Json, numberAt, textAt } from "../../core/json/json.ts";
-import { plainTime } from "../../core/messages/plain-text.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Store } from "../../core/ports/store.ts";
 import { type HaltSetting, haltTexts } from "../../core/records/halt.ts";
@@ -9,6 +8,7 @@ import type { Request } from "../../core/records/request.ts";
 import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
+import { plainTime } from "../../core/time/plain-time.ts";
 
 type Settings = Pick<Store, "settings">;
 type Requester = Pick<PersonRef, "agent">;

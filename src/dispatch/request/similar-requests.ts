@@ -4,7 +4,8 @@ import { fullName } from "../../core/kube/kube.ts";
 import type { RequestReads } from "../../core/ports/store.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { touchedObjects } from "../../core/records/plan.ts";
-import type { Request, RequestState } from "../../core/records/request.ts";
+import type { Request } from "../../core/records/request.ts";
+import type { RequestState } from "../../core/records/request-states.ts";
 
 export const waitingStates: readonly RequestState[] = ["planned", "pending"];
 

@@ -3,7 +3,8 @@
 import { endAfterRestore, reopen } from "../../approvals/lifecycle/restored.ts";
 import { newNonce } from "../../core/ids.ts";
 import type { JobKind, Tx } from "../../core/ports/store.ts";
-import { awaitsFollowUp, openStates, type Request } from "../../core/records/request.ts";
+import { awaitsFollowUp, type Request } from "../../core/records/request.ts";
+import { openStates } from "../../core/records/request-states.ts";
 import { recordAutoUndo } from "../auto-undo/record.ts";
 import type { Deps } from "../deps.ts";
 import { isRepeatable } from "../request/same-change.ts";

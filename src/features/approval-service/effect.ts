@@ -2,13 +2,13 @@
 import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
 import { countingVotes, solveQuorum } from "../../approvals/quorum/counting-votes.ts";
 import { parseRequestId } from "../../core/ids.ts";
-import { plainTime } from "../../core/messages/plain-text.ts";
 import type { Effect, EffectSystem, SendOutcome } from "../../core/ports/effects.ts";
 import type { Caller } from "../../core/ports/statements.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { callerKey } from "../../core/records/statement.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { plainTime } from "../../core/time/plain-time.ts";
 import { lookUpVoters } from "../../dispatch/decide/voters.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { issueStatement } from "./issue.ts";

@@ -3,7 +3,6 @@
 import { jobIdParts } from "../../core/ids.ts";
 import type { Message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
-import { plainTime } from "../../core/messages/plain-text.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import { formatRequester } from "../../core/records/agent-names.ts";
@@ -11,6 +10,7 @@ import { isInWindow } from "../../core/records/freezes.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import { changesOnlySettings } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { plainTime } from "../../core/time/plain-time.ts";
 import type { CheckContext } from "../../core/verbs/check.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import { plainEvent } from "../../dispatch/audit-events.ts";

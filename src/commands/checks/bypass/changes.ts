@@ -1,12 +1,12 @@
 // Reports the last day's changes that went around the bot, as one finding, so that they never crowd out the rights.
 
 import { textAt } from "../../../core/json/json.ts";
-import { plainTime } from "../../../core/messages/plain-text.ts";
 import { type RecentChange, recentChangesRetentionMs } from "../../../core/ports/recent-changes.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { formatList } from "../../../core/text/format-list.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
+import { plainTime } from "../../../core/time/plain-time.ts";
 import type { Verdict } from "../../../core/verbs/check.ts";
 import type { OutsideChanges } from "../../../features/watches/model/outside-changes.ts";
 import type { ClusterCheckContext } from "../../../kubernetes/live/in-clusters.ts";

@@ -2,10 +2,10 @@
 
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import { typedName } from "../../../core/kube/kube.ts";
-import { plainTime } from "../../../core/messages/plain-text.ts";
 import type { Grant } from "../../../core/records/access.ts";
 import { formatList } from "../../../core/text/format-list.ts";
 import { counted } from "../../../core/text/plural.ts";
+import { plainTime } from "../../../core/time/plain-time.ts";
 import type { Problem, Verdict } from "../../../core/verbs/check.ts";
 import { describeFix, isSafeInCommand, manualFix, patchCommand, shortName } from "../findings/fixes.ts";
 import type { Holder, RbacFacts, Reach } from "./holders.ts";

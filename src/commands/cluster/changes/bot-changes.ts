@@ -5,7 +5,8 @@ import type { Caller, Cluster } from "../../../core/ports/clusters.ts";
 import type { ChangesQuery } from "../../../core/ports/recent-changes.ts";
 import type { Requests } from "../../../core/ports/requests.ts";
 import { touchedObjects } from "../../../core/records/plan.ts";
-import { changeStartedAt, type Request, type RequestState, type StepRecord } from "../../../core/records/request.ts";
+import { changeStartedAt, type Request, type StepRecord } from "../../../core/records/request.ts";
+import type { RequestState } from "../../../core/records/request-states.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 
 /** Only this many of the newest requests are searched. */

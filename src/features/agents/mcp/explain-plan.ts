@@ -1,6 +1,6 @@
 // Explains a plan's state to a model, and says what it should do next.
 import type { PlanView } from "../../../core/ports/agents.ts";
-import type { RequestState } from "../../../core/records/request.ts";
+import type { RequestState } from "../../../core/records/request-states.ts";
 
 const waitAdvice =
   "Nothing has changed yet. People approve in Slack; you can't. Call get_plan with wait_seconds to wait.";

@@ -2,7 +2,7 @@
 import type { CallToolResult } from "@modelcontextprotocol/server";
 import { z } from "zod";
 import type { PlanView } from "../../../core/ports/agents.ts";
-import { requestStates } from "../../../core/records/request.ts";
+import { requestStates } from "../../../core/records/request-states.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { dataBlock, dataLines, dataNotice, escapeInvisible } from "./data.ts";
 import { explainPlan } from "./explain-plan.ts";

@@ -4,11 +4,12 @@ import { mapMessage } from "../../../core/messages/map-message.ts";
 import type { Button, Icon, Message, Part, Piece } from "../../../core/messages/message.ts";
 import type { Line, Picture } from "../../../core/messages/picture.ts";
 import { allButtons } from "../../../core/messages/pieces.ts";
-import { plainText, plainTime } from "../../../core/messages/plain-text.ts";
+import { plainText } from "../../../core/messages/plain-text.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { valueText } from "../../../core/text/value-text.ts";
 import { visible } from "../../../core/text/visible.ts";
+import { plainTime } from "../../../core/time/plain-time.ts";
 import { dataLines, suggestedLine } from "./data.ts";
 import { pageBytes } from "./pages.ts";
 

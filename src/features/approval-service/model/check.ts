@@ -3,7 +3,7 @@
 import { compactVerify, decodeProtectedHeader, importJWK, type JWK } from "jose";
 import { type Json, type JsonObject, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
-import { plainTime } from "../../../core/messages/plain-text.ts";
+import { plainTime } from "../../../core/time/plain-time.ts";
 import { headerType } from "./keys.ts";
 import { displayValue } from "./strict-json.ts";
 

@@ -3,7 +3,8 @@ import { digestOf } from "../../../core/json/digest.ts";
 import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import type { PersonRef } from "../../../core/person.ts";
 import type { EffectChange } from "../../../core/records/plan.ts";
-import type { Request, RequestState, Vote } from "../../../core/records/request.ts";
+import type { Request, Vote } from "../../../core/records/request.ts";
+import type { RequestState } from "../../../core/records/request-states.ts";
 import type { Outcome } from "../../../core/records/statement.ts";
 
 export interface DecidedRequest {

@@ -1,7 +1,7 @@
 // Renders inline text as Slack rich text or context elements. Only the bot's own spans produce markup.
 import type { MrkdwnElement, PlainTextElement, RichTextBlock, RichTextElement } from "@slack/types";
 import type { Span, Text } from "../../../core/messages/message.ts";
-import { plainTime } from "../../../core/messages/plain-text.ts";
+import { plainTime } from "../../../core/time/plain-time.ts";
 import { limits } from "./limits.ts";
 import { linkUrl } from "./link.ts";
 

@@ -1,0 +1,6 @@
+// Formats a time for a text that no Slack client shows in the reader's zone.
+
+/** An absolute time in UTC, to the minute. */
+export function plainTime(ms: number): string {
+  return `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+}
