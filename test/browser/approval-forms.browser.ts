@@ -1,6 +1,10 @@
 // Browser test on a phone: an approver reads every page of a form, and the reason that they typed stays.
 import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { test } from "node:test";
+import { openGitOpsContext } from "../../demo/gitops/context.ts";
+import { cascading } from "../dispatch/affected/objects.ts";
 import { manifestOf, purgeJob, thirtyObjects } from "../support/manifests.ts";
 import { openCard, submitVote } from "./approving.ts";
 import { demoOnPhones } from "./phones.ts";
@@ -8,7 +12,7 @@ import type { SlackPage } from "./slack-page.ts";
 
 interface Row {
   readonly name: string;
-  readonly request: (ana: SlackPage) => Promise<void>;
+  readonly request: (ana: SlackPage, files: string) => Promise<void>;
   /** A text of its card. */
   readonly card: string;
   /** In sight when the form opens. */
@@ -23,6 +27,23 @@ const apply = (objects: readonly object[]) => async (ana: SlackPage) => {
   await ana.page.getByTestId("attachments").getByText(file.name).waitFor();
   await ana.type("@countersign apply");
 };
+
+async function deleteApp(ana: SlackPage, files: string): Promise<void> {
+  const admin = await openGitOpsContext(join(files, "gitops.kubeconfig"), {});
+  const patch = (path: string, body: object) => admin.update(path, {}, body);
+  await patch("/apis/argoproj.io/v1alpha1/namespaces/argocd/applications/website", { metadata: cascading });
+  const rules = [{ apiGroups: ["argoproj.io"], resources: ["applications"], verbs: ["*"] }];
+  const roles = "/apis/rbac.authorization.k8s.io/v1/clusterroles";
+  await patch(`${roles}/countersign:approved:delete`, { rules });
+  await admin.close();
+  await ana.type("/ops delete application/website -n argocd because the site has moved");
+}
+
+async function changePolicy(ana: SlackPage, files: string): Promise<void> {
+  const file = join(files, "countersign.yaml");
+  writeFileSync(file, readFileSync(file, "utf8").replace("verbs: halt,", "verbs: [halt, delete],"));
+  await ana.type("/ops policy apply because of a tidy-up");
+}
 
 const rows: readonly Row[] = [
   {
@@ -44,6 +65,20 @@ const rows: readonly Row[] = [
       /kind: Service/,
       /kind: CronJob/,
     ],
+  },
+  {
+    name: "an app's deletion",
+    request: deleteApp,
+    card: "Delete Application website",
+    firstScreen: "It also deletes, in marketing on production: deployment website",
+    pages: [/data-loss/],
+  },
+  {
+    name: "a policy change",
+    request: changePolicy,
+    card: "Apply policy",
+    firstScreen: "Gets easier",
+    pages: [/engineers: delete in production.*→ no approval.*Changed rule halt-at-once.*allow: true/s],
   },
 ];
 
@@ -69,7 +104,7 @@ test("approval forms on a phone", async (t) => {
   const [ana, ben] = [await phoneOf("ana", "general"), await phoneOf("ben", "platform-approvals")];
   for (const row of rows)
     await t.test(row.name, async () => {
-      await row.request(ana);
+      await row.request(ana, phoneOf.files);
       const card = await ben.step(`${row.name} card`, () => ben.message(row.card, "Review and approve").innerText());
       const id = /\br-[0-9a-z]{7}/.exec(card)?.[0] ?? "";
       await ben.step(`${row.name} form`, () => openCard(ben, id));

@@ -16,7 +16,7 @@ export async function demoOnPhones(t: TestContext, story: string) {
     await demo.stop();
     rmSync(directory, { recursive: true, force: true });
   });
-  return async (name: PersonName, channel: string): Promise<SlackPage> => {
+  const phoneOf = async (name: PersonName, channel: string): Promise<SlackPage> => {
     const context = await browser.newContext({ viewport: { width: 390, height: 844 } });
     const slackPage = new SlackPage(await context.newPage(), {
       folder: process.env.PICTURES ?? directory,
@@ -28,4 +28,5 @@ export async function demoOnPhones(t: TestContext, story: string) {
     await slackPage.openChannel(channel);
     return slackPage;
   };
+  return Object.assign(phoneOf, { files: join(directory, ".countersign") });
 }

@@ -14,7 +14,8 @@ const listed = [...changelog.matchAll(/^## (.*)$/gm)].map(([, heading = ""]) => 
 test("the chart, the lock file and the changelog have the version of package.json", () => {
   const chart = parse(read("deploy/helm/countersign/Chart.yaml"));
   const lock = JSON.parse(read("package-lock.json"));
-  const repeated = [chart.version, chart.appVersion, lock.version, lock.packages[""].version, listed[0]];
+  const newest = listed.find((heading) => !heading.endsWith("(unreleased)"));
+  const repeated = [chart.version, chart.appVersion, lock.version, lock.packages[""].version, newest];
   assert.deepEqual(new Set(repeated), new Set([version]));
 });
 

@@ -243,6 +243,7 @@ export const slowFiles: readonly string[] = [
   "test/phrases/tables.test.ts",
   "test/phrases/times.test.ts",
   "test/phrases/variables.test.ts",
+  "test/released/affected.test.ts",
   "test/released/backup.test.ts",
   "test/released/cli.test.ts",
   "test/released/config.test.ts",

@@ -6,19 +6,20 @@ import { commonRiskParts, riskParts, shortenedRisks } from "../../changes/render
 import { plannedReturnParts } from "../../changes/render/timed-edit.ts";
 import { type PagedParts, wholePlan } from "../../changes/render/whole-plan.ts";
 import { bold, type Piece, time } from "../../core/messages/message.ts";
-import { type Plan, planRemarks } from "../../core/records/plan.ts";
+import { pieceText } from "../../core/messages/pages.ts";
+import type { Plan } from "../../core/records/plan.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { canaryParts, type SortedRisks } from "./card-plan.ts";
 
 /** Longer remarks are paged with the changes. */
-const maxRemarksLength = 6_000;
+const maxRemarkLength = 3_000;
 
 export function formPlan(plan: Plan, { open, common }: SortedRisks): PagedParts {
   const notes = plan.notes.length === 0 ? [] : [{ kind: "small", text: sentence(plan.notes.join(" ")) } as const];
   const remarks = [...notRestoredParts(plan), ...highlightParts(plan), ...notes];
-  const isLong = planRemarks(plan).join("").length > maxRemarksLength;
-  const { parts, pages } = wholePlan(plan, [...(isLong ? remarks : []), ...furtherRiskParts(open)]);
+  const paged = remarks.filter((piece) => pieceText(piece).length > maxRemarkLength);
+  const { parts, pages } = wholePlan(plan, [...paged, ...furtherRiskParts(open)]);
   const start = plan.notBefore === undefined ? [] : ["Planned start: ", time(plan.notBefore)];
   return {
     parts: [
@@ -29,7 +30,7 @@ export function formPlan(plan: Plan, { open, common }: SortedRisks): PagedParts 
       ...commonRiskParts(common),
       ...plannedReturnParts(plan),
       ...plannedUndoParts(plan),
-      ...(isLong ? [] : remarks),
+      ...remarks.filter((piece) => !paged.includes(piece)),
     ],
     pages,
   };
