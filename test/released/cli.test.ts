@@ -44,6 +44,8 @@ async function typed({ words, operands, flags }: Usage, flag: Flag | null, nowhe
   ];
   // With a bot too many it ends at once. Otherwise it would serve this process's standard input.
   if (words[0] === "mcp") argv.push(nowhere, nowhere);
+  // It would wait for a signal.
+  if (words[0] === "wait") argv.push("--help");
   // `logout` must not find the sign-ins of whoever runs the tests.
   const env = { XDG_CONFIG_HOME: nowhere, ...(words[0] === "audit" ? {} : { COUNTERSIGN_CONFIG: nowhere }) };
   if (words[0] === "start" || words[0] === "reaper") return saidByLog(argv, env);

@@ -15,7 +15,7 @@ export interface Flag {
   readonly isNeeded: boolean;
 }
 
-/** Such as `CLUSTER: [--context NAME]`, which says what `CLUSTER` stands for at the end of a usage. */
+/** Such as `CLUSTER: [--context NAME]`, which says what `CLUSTER` stands for in a usage. */
 const definition = /^([A-Z]+): (.*)/;
 
 /** Lines as a release kept them: what begins with a bracket or a flag goes on with the one before. */
@@ -28,7 +28,7 @@ export function usagesIn(lines: readonly string[]): readonly Usage[] {
   const defined = new Map(whole.map((line) => definition.exec(line)).map((found) => [found?.[1], found?.[2]]));
   return whole
     .filter((line) => !definition.test(line))
-    .map((line) => usageOf(line.replace(/\b[A-Z]+$/, (word) => defined.get(word) ?? word)));
+    .map((line) => usageOf(line.replace(/(?<= )[A-Z]+(?= \[|$)/g, (word) => defined.get(word) ?? word)));
 }
 
 function usageOf(text: string): Usage {
