@@ -41,7 +41,7 @@ async function deleteApp(ana: SlackPage, files: string): Promise<void> {
 
 async function changePolicy(ana: SlackPage, files: string): Promise<void> {
   const file = join(files, "countersign.yaml");
-  writeFileSync(file, readFileSync(file, "utf8").replace("verbs: halt,", "verbs: [halt, delete],"));
+  writeFileSync(file, readFileSync(file, "utf8").replace("verbs: halt,", "verbs: [halt, restart],"));
   await ana.type("/ops policy apply because of a tidy-up");
 }
 
@@ -78,7 +78,7 @@ const rows: readonly Row[] = [
     request: changePolicy,
     card: "Apply policy",
     firstScreen: "Gets easier",
-    pages: [/engineers: delete in production.*→ no approval.*Changed rule halt-at-once.*allow: true/s],
+    pages: [/engineers: restart in production.*→ no approval.*Changed rule halt-at-once.*allow: true/s],
   },
 ];
 

@@ -88,7 +88,7 @@ test("affected objects on one bot", async (t) => {
   });
 
   await t.test(
-    "Guarantee (changes): A deletion is approved again if it has come to take another lasting object",
+    "Guarantee (approvals): A deletion is approved again if it has come to take another lasting object",
     async () => {
       const card = await requestChange(testEnv, ana, "delete namespace/growing");
       put(workload("growing/newcomer"));

@@ -108,7 +108,7 @@ for (const [name, command, expected] of [
 ])
   test(name, async () => assert.equal(await affectedBy(command), expected));
 
-test("Guarantee (changes): The deletion of an app names what goes with it, and has its risks", async () => {
+test("Guarantee (approvals): The deletion of an app names what goes with it, and has its risks", async () => {
   const [cascade, orphan] = await Promise.all(
     ["bank", "loose"].map((app) => plan(`delete application/${app} -n argocd`)),
   );
