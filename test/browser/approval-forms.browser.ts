@@ -8,6 +8,7 @@ import { cascading } from "../dispatch/affected/objects.ts";
 import { manifestOf, purgeJob, thirtyObjects } from "../support/manifests.ts";
 import { openCard, submitVote } from "./approving.ts";
 import { demoOnPhones } from "./phones.ts";
+import { signIn } from "./signing-in.ts";
 import type { SlackPage } from "./slack-page.ts";
 
 interface Row {
@@ -30,11 +31,7 @@ const apply = (objects: readonly object[]) => async (ana: SlackPage) => {
 
 async function deleteApp(ana: SlackPage, files: string): Promise<void> {
   const admin = await openGitOpsContext(join(files, "gitops.kubeconfig"), {});
-  const patch = (path: string, body: object) => admin.update(path, {}, body);
-  await patch("/apis/argoproj.io/v1alpha1/namespaces/argocd/applications/website", { metadata: cascading });
-  const rules = [{ apiGroups: ["argoproj.io"], resources: ["applications"], verbs: ["*"] }];
-  const roles = "/apis/rbac.authorization.k8s.io/v1/clusterroles";
-  await patch(`${roles}/countersign:approved:delete`, { rules });
+  await admin.update("/apis/argoproj.io/v1alpha1/namespaces/argocd/applications/website", {}, { metadata: cascading });
   await admin.close();
   await ana.type("/ops delete application/website -n argocd because the site has moved");
 }
@@ -102,6 +99,8 @@ async function readPages(ben: SlackPage, { name, pages }: Row): Promise<void> {
 test("approval forms on a phone", async (t) => {
   const phoneOf = await demoOnPhones(t, "approval-forms");
   const [ana, ben] = [await phoneOf("ana", "general"), await phoneOf("ben", "platform-approvals")];
+  // The demo takes a vote on a deletion only from people who are signed in.
+  await signIn(ben, "Ben");
   for (const row of rows)
     await t.test(row.name, async () => {
       await row.request(ana, phoneOf.files);

@@ -92,7 +92,10 @@ function printed(bot: string, access: AccessConfig): readonly JsonObject[] {
   const objects = rbacObjects({
     bot: { kind: "User", name: bot },
     verbs: [...verbs.values()].map(({ name, access }) => ({ role: roleForVerb(name), access: access ?? [] })),
-    listed: [...written.map((one) => ({ group: one, resource: "*" })), { group: "argoproj.io", resource: "rollouts" }],
+    listed: [
+      ...written.map((one) => ({ group: one, resource: "*" })),
+      ...["rollouts", "applications"].map((resource) => ({ group: "argoproj.io", resource })),
+    ],
     namespaces: null,
     clusterScoped: true,
     standing: false,

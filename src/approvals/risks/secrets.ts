@@ -10,9 +10,8 @@ export const secretRisks: RiskFamily = (change) => {
   );
   if (changed.length === 0) return [];
   const keys = [...new Set(changed)].sort().join(", ");
-  return [
-    riskFact("secret-change", "medium", `The Secret ${change.object.name} gets other values for ${keys}.`, change),
-  ];
+  const verb = change.operation === "create" ? "is created with" : "gets other";
+  return [riskFact("secret-change", "medium", `The Secret ${change.object.name} ${verb} values for ${keys}.`, change)];
 };
 
 function changedKeys(before: Json | undefined, after: Json | undefined): readonly string[] {
