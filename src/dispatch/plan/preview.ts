@@ -1,7 +1,7 @@
 // Dry-runs the calls of a draft, to learn what the server would store.
 
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
-import type { Json } from "../../core/json/json.ts";
+import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { ObjectChange, PreviewedChange } from "../../core/records/object-change.ts";
@@ -56,7 +56,7 @@ async function preview(context: PreviewContext, change: ObjectChange): Promise<P
   const unstable = secondAfter === after ? [] : fieldDifferences(after, secondAfter).map((field) => field.path);
   const surprising = unstable.filter((path) => !allowed.includes(path));
   if (surprising.length > 0) return unstableRefusal(change, surprising);
-  const steady = unstable.length === 0 ? after : withoutPaths(after, secondAfter, change.before);
+  const steady = unstable.length === 0 ? after : mapAt(withoutPaths(after, secondAfter, change.before));
   return { ...change, after: steady, ...(await countKeptPods(clusters, change, first)) };
 }
 
@@ -84,18 +84,17 @@ function unstableRefusal(change: ObjectChange, paths: readonly string[]): Refusa
 }
 
 /** Where dry runs may differ, the earlier value is used, so such a path is neither shown nor part of the digest. */
-function withoutPaths(first: KubeObject, second: KubeObject, before: KubeObject | null): KubeObject {
-  const kept: Record<string, KubeObject[string]> = {};
-  for (const [key, value] of Object.entries(first)) {
-    const other = second[key];
-    const old = before === null ? undefined : before[key];
-    if (JSON.stringify(value) === JSON.stringify(other)) kept[key] = value;
-    else if (isMap(value) && isMap(other)) kept[key] = withoutPaths(value, other, isMap(old) ? old : null);
-    else if (old !== undefined) kept[key] = old;
-  }
-  return kept;
+function withoutPaths(first: Json, second: Json | undefined, before: Json | undefined): Json | undefined {
+  if (JSON.stringify(first) === JSON.stringify(second)) return first;
+  if (Array.isArray(first) && Array.isArray(second))
+    return first.map((item, i) => withoutPaths(item, sameItem(second, item, i), sameItem(before, item, i)) ?? null);
+  if (!isJsonObject(first) || !isJsonObject(second)) return before;
+  const kept = Object.entries(first).map(([key, value]) => [key, withoutPaths(value, second[key], at(before, key))]);
+  return Object.fromEntries(kept.filter(([, value]) => value !== undefined));
 }
 
-function isMap(value: unknown): value is KubeObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
+/** By position, unless an item of another name stands there. */
+function sameItem(list: Json | undefined, item: Json, index: number): Json | undefined {
+  const hasName = (other: Json | undefined) => textAt(other, "name") === textAt(item, "name");
+  return hasName(listAt(list)[index]) ? listAt(list)[index] : listAt(list).find(hasName);
 }
