@@ -166,3 +166,10 @@ test("the time grows linearly on odd texts", async () => {
     assert.ok(large < 48 * small + 100, `${JSON.stringify(piece)}: ${small} and ${large} ms`);
   }
 });
+
+test("a signing key that is a sentence is hidden", () => {
+  for (const format of ["jwt.secret=§", '{"Jwt": {"Key": "§"}}', "session_secret: §", "signingKey: §"])
+    for (const key of ["This is our purple secret key", "Nobody guesses purple monkeys."])
+      assert.equal(stored(format.replace("§", key)), format.replace("§", "***"));
+  assert.equal(stored("label.secret=Client secret"), "label.secret=Client secret");
+});

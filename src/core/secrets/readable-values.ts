@@ -25,6 +25,8 @@ export function isMessage(name: string, written: string): boolean {
   if (!/\p{L}/u.test(text) || !words.every((one) => word.test(one))) return false;
   if (isSingle && /^\p{Ll}|\p{Ll}\p{Lu}/u.test(text)) return false;
   if (labelName.test(key) || (!isSingle && /[?？؟]$/.test(text))) return true;
+  // The key that signs tokens or sessions is often a sentence.
+  if (/(?:^|_)(?:secret|(?:secret|signing|jwt|security|encryption|token)_key)_$|^_?key_$/.test(key)) return false;
   const hasEnd = /[.!:…。！]$/.test(text);
   if (loginName.test(key) || !/[a-z]/.test(name)) return hasEnd && words.length > 2 && passwordWord.test(text);
   if (/^\p{Ll}/u.test(written)) return hasEnd && words.length > 3;
