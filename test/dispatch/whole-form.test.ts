@@ -156,3 +156,13 @@ test("every note and every risk is shown, however many there are", () => {
   const shown = pagesOf({ notes: numbered("note", 5_000), risks }).join();
   assert.equal(new Set(shown.match(/(?:note|risk)-\d+\./g)).size, 5_200);
 });
+
+test("an image is shown whole, also where its name is that of a secret", () => {
+  const running = (image: string) => deployment(podSpec({}, { image }));
+  for (const image of ["token:1.2.3", "oauth2-proxy:v7", "secret:5000/app:1"])
+    for (const before of [null, running("auth:v6")]) {
+      const [page = ""] = pagesOf({ changes: [change(before, running(image))] });
+      assert.ok(page.includes(image), image);
+      assert.doesNotMatch(page, /\*\*\*|redacted/);
+    }
+});

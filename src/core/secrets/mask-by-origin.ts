@@ -37,6 +37,8 @@ function maskByOrigin<T extends Json>(value: T, mask: Mask, isStored: IsStored):
   const maskLeaf: MaskLeaf = (whole, { name, hasSecretName }) => {
     if (hasSecretName && !isMessage(name, whole) && (!isScript(name, whole) || isStored(whole, name)))
       return hide(whole);
+    // `oauth2-proxy:v7` is a name and a tag, and no assignment.
+    if (/(?:^i|I)mages?$/.test(name) && /^[\w.:/@-]+$/.test(whole)) return maskText(whole, "prose", mask);
     const text = maskText(whole, "display", mask);
     const secretAt = ({ start, end }: Span) => text.slice(start, end);
     const isStoredAt = (span: Span) => {
@@ -46,12 +48,8 @@ function maskByOrigin<T extends Json>(value: T, mask: Mask, isStored: IsStored):
     const spans = [
       ...[...formatSpans(text)].filter((span) => isInert(secretAt(span)) || isStoredAt(span)),
       ...[...randomSpans(text, name)].filter(isStoredAt),
-    ];
-    return maskSpans(
-      text,
-      spans.sort((a, b) => a.start - b.start || b.end - a.end),
-      hide,
-    );
+    ].sort((a, b) => a.start - b.start || b.end - a.end);
+    return maskSpans(text, spans, hide);
   };
   return maskFields(value, mask, maskLeaf);
 }
