@@ -57,6 +57,11 @@ export const samples: Readonly<Record<PlannedChange["kind"], Readonly<Record<str
   object: {
     creation: created,
     update: updated,
+    lastApplied: (v) => {
+      const annotations = { "kubectl.kubernetes.io/last-applied-configuration": v('{"a":"pear-Garden-12"}') };
+      const made = change(null, configMap({}));
+      return { ...made, call: { ...made.call, body: { metadata: { annotations } } } };
+    },
     deletion: (v) => change({ ...configMap({}), metadata: { name: v("old") } }, null),
     file: (v) =>
       change(configMap({ file: "a\nb\n" }), configMap({ ...filler, file: v(`a\n${longLine}\n`), z: v("1") })),

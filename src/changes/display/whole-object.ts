@@ -6,13 +6,23 @@ import type { Piece } from "../../core/messages/message.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { visible } from "../../core/text/visible.ts";
 import { type FieldDifference, fieldDifferences } from "../../kubernetes/diff.ts";
+import { lastAppliedAnnotation } from "../../kubernetes/normalise.ts";
 import { changeSides } from "../../kubernetes/omitted-zeros.ts";
+import { diffMask } from "../../kubernetes/redact-diff.ts";
 import { operationLabel, operationLine } from "../format.ts";
 import { variableLines } from "./variables.ts";
 import { differenceLines, indented, titledCode, wholeValue, yamlLines } from "./whole-values.ts";
 
 export function wholeObject(change: PreviewedChange): Piece {
-  return titledCode(visible(`${operationLabel(change)} ${fullName(change.object)}`), wholeLines(change));
+  const title = visible(`${operationLabel(change)} ${fullName(change.object)}`);
+  return titledCode(title, [...wholeLines(change), ...lastAppliedLines(change)]);
+}
+
+/** Neither side of a change has this annotation. It gets a tag, since it may repeat a Secret's values. */
+function lastAppliedLines({ call, object }: PreviewedChange): readonly string[] {
+  const sent = textAt(call.body, "metadata", "annotations", lastAppliedAnnotation);
+  if (sent === "") return [];
+  return [`# also sends the annotation ${lastAppliedAnnotation}: ${diffMask(fullName(object))(sent, "credentials")}`];
 }
 
 export function wholeLines(change: PreviewedChange): readonly string[] {
