@@ -117,3 +117,21 @@ test("the audit record of a question does not grow with a namespace", () => {
   const many = Array.from({ length: 5_000 }, (_, index) => affected({ name: `w${index}` }));
   assert.equal(recordedQuestion(deleting(...many)).affects[placeKey(app)].length, 101);
 });
+
+test("an affected object's rule lengthens no time of the change's own", () => {
+  const asking = (group, more) => ({ kind: "approvals", requirement: makeRequirement(votes(1, group), more) });
+  const rules = [
+    makeRule("own", { namespaces: ["argocd"] }, asking("one", { expiresInMs: 1_000, said: [] })),
+    makeRule("long", { namespaces: ["bank"] }, asking("two", { expiresInMs: 9_000, said: ["expiresInMs"] })),
+  ];
+  assert.equal(decidePolicy(makePolicy(rules), deleting(affected())).requirement.expiresInMs, 1_000);
+});
+
+test("a rule against deleting namespaces holds only where one may be deleted", () => {
+  const namespace = { kind: "namespace", namespace: null };
+  const places = [namespace, { ...namespace, operation: "update" }, { kind: "", name: "" }];
+  const denied = places.map((place) =>
+    isDenied({ verbs: ["delete"], kinds: ["namespace"] }, deleting(affected(place))),
+  );
+  assert.deepEqual(denied, [true, false, false]);
+});

@@ -225,7 +225,7 @@ test("planning writes nothing", () => assert.deepEqual(writesOf(bench.sample), [
 
 const deletions: readonly (readonly [string, RegExp])[] = [
   ["delete cm/checkout-settings", /^Delete ConfigMap checkout-settings in shop on production deletion$/],
-  ["delete ns/shop", /^Delete Namespace shop on production data-loss,deletion$/],
+  ["delete ns/shop", /^Delete Namespace shop on production data-loss,deletion,rbac-change$/],
   ["delete deploy search", /^Delete Deployment search in shop on production deletion,helm-owns$/],
 ];
 

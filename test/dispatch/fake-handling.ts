@@ -56,7 +56,11 @@ export function fakeHandling(rules = [makeRule("all", {}, { kind: "allow" })]): 
     inForce: () => ({ runbooks: [{ name: "nightly-pipeline" }], podCommands: [], access: { roles: [] } }),
     checkChangesAllowed: () => null,
   };
-  return { deps, portsFor: () => ({ clusters }), commandRate: { take: async () => null } } as unknown as CommandDeps;
+  return {
+    deps,
+    portsFor: () => ({ clusters, withAffected: async (plan) => plan }),
+    commandRate: { take: async () => null },
+  } as unknown as CommandDeps;
 }
 
 export function inputOf(text: string, origin: Partial<Origin> = {}): CommandInput {

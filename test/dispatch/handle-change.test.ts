@@ -50,13 +50,17 @@ function replyTo({ action = newVerb(), rules = [needsVotes], person = asker, ...
   const origin = { account: person.account, channelId: "C1", threadTs, surface: "slash", deliveryKey: nextId() };
   const command = {
     person,
-    ports: { clusters },
+    ports: { clusters, withAffected: async (plan) => plan },
     input: { origin, document: null, ...(person.agent && { proposal: { key: null, manifest: null } }) },
     parsed: { action, typed: {}, reason: null, dryRun: typed.dryRun === true },
     invoked: { action, args: {}, targets: {}, invocation: { verb: "scale", args: {} } },
     commandContext: { person, channelId: "C1", requestedAt: start, incident: typed.incident },
   } as unknown as ResolvedCommand;
-  return handleChange({ deps, portsFor: () => ({ clusters }) } as unknown as CommandDeps, command, typed.demandedBy);
+  return handleChange(
+    { deps, portsFor: () => ({ clusters, withAffected: async (plan) => plan }) } as unknown as CommandDeps,
+    command,
+    typed.demandedBy,
+  );
 }
 
 async function textOf(typed: Typed): Promise<string> {

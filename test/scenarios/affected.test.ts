@@ -6,7 +6,7 @@ import { appRights, definitions, surroundings } from "../../demo/gitops/seed.ts"
 import { argoApp, cascading, networkPolicy, object, workload } from "../dispatch/affected/objects.ts";
 import { approve, idOf, messageText, requestChange, requestIn, saysOf, sendCommand } from "../support/chat.ts";
 import { startLinkedTestEnv, viewBinding } from "../support/linked.ts";
-import { grantAccountRights, noRateLimit, withRunbooks } from "../support/runbooks.ts";
+import { grantAccountRights, noRateLimit, waitForRunText, withRunbooks } from "../support/runbooks.ts";
 import { errorsOf, nextCard, until, writesFor } from "../support/scenario-steps.ts";
 import { withPolicy } from "../support/shared-test-env.ts";
 import { ana, ben } from "../support/test-env.ts";
@@ -20,7 +20,10 @@ const policy = `policy:
     - { name: audited, when: { actions: change, kinds: deployment.apps, names: "merger*" }, approvals: { count: 1, from: security } }
     - { name: unseen, when: { actions: read, namespaces: hr, names: "layoffs*" }, deny: Not for you. }
 `;
-const runbooks = { wipe: { steps: [{ name: "wipe", command: "delete namespace/core" }] } };
+const runbooks = {
+  tidy: { steps: [{ name: "tidy", command: "delete namespace/late" }] },
+  wipe: { steps: [{ name: "wipe", command: "delete namespace/core" }] },
+};
 const kinds = "namespaces,serviceaccounts,networkpolicies.networking.k8s.io,applications.argoproj.io";
 
 test("affected objects on one bot", async (t) => {
@@ -33,7 +36,7 @@ test("affected objects on one bot", async (t) => {
   const vital = workload("core/engine", { metadata: { labels: { vital: "yes" } } });
   const [secret, site] = [workload("closed/merger-zeta"), workload("web/site", { account: "site" })];
   put(...definitions, ...surroundings, namespace("closed", {}));
-  for (const name of ["core", "web", "keyed", "busy", "growing", "hr"])
+  for (const name of ["core", "web", "keyed", "busy", "growing", "late", "hr"])
     put(namespace(name, {}), viewBinding("oidc:readers", name));
   put(vital, secret, site, workload("web/other"), workload("hr/layoffs"), workload("hr/payroll"));
   put(workload("busy/app", { replicas: 1 }), object("v1", "ServiceAccount", "web/site"));
@@ -78,6 +81,14 @@ test("affected objects on one bot", async (t) => {
       await say(`cancel ${idOf(early)}`);
     },
   );
+
+  await t.test("a runbook's step asks again if it has come to delete more", async () => {
+    const card = await requestChange(testEnv, ana, "run runbook tidy");
+    put(workload("late/newcomer"));
+    await approve(testEnv, ben, card);
+    await waitForRunText(testEnv, idOf(card), /objects that were not there/);
+    assert.ok(cluster.objects.get({ kind: "Deployment", namespace: "late", name: "newcomer" }));
+  });
 
   await t.test("pods that come and go void no vote", async () => {
     const card = await requestChange(testEnv, ana, "delete namespace/busy");

@@ -15,11 +15,14 @@ export function withAffected(
   const places = affectedPlaces(question);
   if (own.kind === "deny" || places.length === 0) return own;
   const unlimited = { ...policy, rules: policy.rules.map(({ limits: _, ...rule }) => rule) };
+  const others = { ...unlimited, rules: unlimited.rules.filter(({ match }) => match.kinds.join() !== "namespace") };
   const ownRules = own.kind === "approvals" ? own.rules : [];
   const added = new Map<string, AffectedPlace>();
   let temporary: Decision | undefined;
   for (const place of distinctPlaces(policy, places)) {
-    const part = decide(unlimited, askAbout(question, place));
+    // No Namespace is deleted with an object that stays, and none is inside a namespace.
+    const sparesNamespaces = place.operation !== "delete" || (place.kind === "" && place.namespace !== null);
+    const part = decide(question.verb === "delete" && sparesNamespaces ? others : unlimited, askAbout(question, place));
     for (const rule of part.kind === "approvals" ? part.rules : [])
       if (!ownRules.includes(rule) && !added.has(rule)) added.set(rule, place);
     if (part.kind !== "deny") continue;
@@ -34,7 +37,11 @@ export function withAffected(
   if (temporary !== undefined || added.size === 0 || requirement === null) return temporary ?? own;
   const because = own.because.filter(({ rule }) => !added.has(rule));
   for (const [rule, place] of added) because.push(reasonNode(rule, place));
-  return { kind: "approvals", rules, requirement, because, policy: own.policy };
+  // A time that an added rule states would otherwise replace a shorter default.
+  const first = own.kind === "approvals" ? own.requirement : requirement;
+  const keys = ["expiresInMs", "startWithinMs", "denyThreshold"] as const;
+  const caps = Object.fromEntries(keys.map((key) => [key, Math.min(first[key], requirement[key])]));
+  return { kind: "approvals", rules, requirement: { ...requirement, ...caps }, because, policy: own.policy };
 }
 
 const formatEffect = (place: AffectedPlace): string =>

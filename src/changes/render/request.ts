@@ -131,7 +131,7 @@ export function accessParts({ access }: Plan, maxGains = maxGainsShown): readonl
  * Renders many objects grouped by kind, then the lines of all other changes together, then changes with their own
  * parts. A command in a pod comes first.
  */
-function changeParts(changes: readonly PlannedChange[]): readonly Piece[] {
+export function changeParts(changes: readonly PlannedChange[]): readonly Piece[] {
   const objects = objectChanges(changes);
   const isMany = objects.length > maxListedObjects;
   const shown = changes

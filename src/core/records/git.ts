@@ -1,7 +1,9 @@
-import type { CommitChange, CommittedApp, Splice } from "./git-types.ts";
-import type { PreviewedChange } from "./object-change.ts";
+// Finds the commit of a plan, and applies its edits to a file.
 
-export type * from "./git-types.ts";
+import type { PreviewedChange } from "./object-change.ts";
+import type { CommitChange, CommittedApp, Splice } from "./types/git.ts";
+
+export type * from "./types/git.ts";
 
 /** An app that syncs by itself deploys other people's commits anyway, so only its `bound` parts count. */
 export const isBoundToWholeApp = (app: CommittedApp): boolean => app.isSyncedByBot || app.bound === undefined;

@@ -1,7 +1,9 @@
-import { promotionVerb } from "../verbs/verb-names.ts";
-import type { ReleaseChange, ReleaseName } from "./helm-types.ts";
+// Finds the Helm release of a plan, and names its parts.
 
-export type * from "./helm-types.ts";
+import { promotionVerb } from "../verbs/verb-names.ts";
+import type { ReleaseChange, ReleaseName } from "./types/helm.ts";
+
+export type * from "./types/helm.ts";
 
 export const helmUpgradeVerb = "helm upgrade";
 

@@ -3,10 +3,10 @@
 import type { ObjectRef } from "../kube/kube.ts";
 import { committedObjects } from "./git.ts";
 import type { PreviewedChange, RedactedChange } from "./object-change.ts";
-import type { Change, EffectChange, Plan, PlannedChange, SettingChange } from "./plan-types.ts";
 import type { RunbookChange } from "./planned-runbook.ts";
+import type { Change, EffectChange, Plan, PlannedChange, SettingChange } from "./types/plan.ts";
 
-export type * from "./plan-types.ts";
+export type * from "./types/plan.ts";
 
 /** Returns the `before` and `after` that people may see. */
 export function displayedChange(change: PreviewedChange): RedactedChange {

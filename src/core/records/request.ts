@@ -2,9 +2,9 @@
 
 import type { BreakGlassUse } from "./break-glass.ts";
 import { endStates } from "./request-states.ts";
-import type { ParentRun, Request, Vote } from "./request-types.ts";
+import type { ParentRun, Request, Vote } from "./types/request.ts";
 
-export type * from "./request-types.ts";
+export type * from "./types/request.ts";
 
 /** The default text of a step whose state needs no explanation. */
 export const writtenAsApproved = "Written as approved.";

@@ -182,7 +182,7 @@ async function replanAndClaim(
       ...(breakGlass === undefined ? {} : { breakGlass }),
       ...(afterChange && { afterChange }),
       ...(plan.changes.some(isPodCommand) && { changes: plan.changes }),
-      ...(plan.affects && { affected: affectedUpdate(request.plan, plan) }),
+      ...(plan.affects && { affected: affectedUpdate(plan) }),
       ...(plannedSync(plan) === null && findPodCommand(plan.changes)?.mode !== "job" ? {} : { as: requester }),
       ...(plan.undoIfWorse === undefined ? {} : { left: plan.undoIfWorse.left }),
     },

@@ -4,11 +4,11 @@ import { digestOf } from "../../core/json/digest.ts";
 import { type AffectedPlace, placeKey } from "../../core/policy/affected.ts";
 import type { Plan } from "../../core/records/plan.ts";
 
-const deletedWith = ({ affects = {} }: Plan): readonly AffectedPlace[] =>
+const deletedWith = ({ affects = {} }: Pick<Plan, "affects">): readonly AffectedPlace[] =>
   Object.values(affects).flatMap((places) => places.filter(({ operation }) => operation === "delete"));
 
 /** Empty if an older version made the approved plan, and so listed nothing. */
-export function newlyDeleted(approved: Plan, fresh: Plan): readonly AffectedPlace[] {
+export function newlyDeleted(approved: Pick<Plan, "affects">, fresh: Plan): readonly AffectedPlace[] {
   if (approved.affects === undefined) return [];
   const known = new Set(deletedWith(approved).map(placeKey));
   const wider = [{}, { name: "" }, { name: "", kind: "" }, { name: "", namespace: null }];
@@ -23,7 +23,7 @@ export function boundToDeleted(approved: Plan, fresh: Plan): Plan {
   return timesGrown === 0 ? fresh : { ...fresh, timesGrown, digest: digestOf({ plan: fresh.digest, timesGrown }) };
 }
 
-/** Freezes are checked on the stored plan before each write. An older version's plan also gets the lines for its card. */
-export function affectedUpdate(approved: Plan, { affects = {}, risks, highlights = [], notes }: Plan) {
-  return approved.affects === undefined ? { affects, risks, highlights, notes } : { affects };
+/** Freezes are checked on the stored plan before each write, and a further approver must see what is affected now. */
+export function affectedUpdate({ affects = {}, risks, highlights = [], notes }: Plan) {
+  return { affects, risks, highlights, notes };
 }

@@ -27,6 +27,7 @@ import { decideNow } from "../../dispatch/decide/decide-now.ts";
 import { refuseDenied } from "../../dispatch/decide/denied.ts";
 import { originOfRequest, withIncidents } from "../../dispatch/decide/with-incidents.ts";
 import { noteJustPlanned } from "../../dispatch/execute/just-planned.ts";
+import { newlyDeleted } from "../../dispatch/plan/newly-deleted.ts";
 import { buildQuestion } from "../../dispatch/plan/question.ts";
 import { ReadsOnce } from "../../dispatch/plan/reads-once.ts";
 import { reasonOutside } from "../../dispatch/privacy/messages.ts";
@@ -167,6 +168,8 @@ async function findApprovalExcess(
   // A run's dry run plans direct changes, so its approvers have not seen any file that a commit would change.
   if (findCommit(changes) !== undefined && approved.requirement !== null)
     return "It is a commit, which was not approved.";
+  if (undone === undefined && approved.requirement !== null && newlyDeleted(step, planned.plan).length > 0)
+    return "It would also delete objects that were not there when it was approved.";
   const objects = objectChanges(changes);
   const reach =
     undone === undefined || objects.length === 0

@@ -140,5 +140,5 @@ test("a finalizer that is added later changes the digest, unless an older versio
   assert.equal(boundToDeleted(second, fresh).digest, second.digest);
   const { affects: _, ...older } = approved;
   assert.equal(boundToDeleted(older, fresh).digest, approved.digest);
-  assert.match(affectedUpdate(older, fresh).highlights[0], /It also deletes.*worker/);
+  assert.match(affectedUpdate(fresh).highlights[0], /It also deletes.*worker/);
 });

@@ -74,7 +74,12 @@ export async function stage(store: Store, staging: Staging = {}): Promise<Staged
     ...staging.deps,
   } as unknown as Partial<Deps>);
   const checks = { noteBefore: async () => undefined };
-  const executing = { deps, checks, portsFor: () => ({ clusters }), watchers: new Map() } as unknown as ExecutionDeps;
+  const executing = {
+    deps,
+    checks,
+    portsFor: () => ({ clusters, withAffected: async (plan) => plan }),
+    watchers: new Map(),
+  } as unknown as ExecutionDeps;
   const acting = await contextAsRequester(executing, approved());
   const plan = isRefusal(acting) ? acting : await planAgain(acting, approved());
   if (isRefusal(plan)) assert.fail(plan.message);

@@ -83,7 +83,7 @@ export class Stage {
       return clusters;
     };
     const deps = { ...this.#deps(), clusters: { ...clusters, as }, verbs: verbsPlanning(changes), ...script.deps };
-    const portsFor = () => ({ clusters });
+    const portsFor = () => ({ clusters, withAffected: async (plan) => plan });
     this.acting = { deps, clusters, portsFor, requester: asker, watchers: new Map() } as unknown as ExecutionContext;
   }
 

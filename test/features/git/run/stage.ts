@@ -100,7 +100,7 @@ async function stage(t: TestContext, store: Store, options: Options & { readonly
     nudge: () => undefined,
   } as unknown as { -readonly [Key in keyof Deps]: Deps[Key] };
   const checks = { noteBefore: async () => null };
-  const portsFor = () => ({ clusters });
+  const portsFor = () => ({ clusters, withAffected: async (plan) => plan });
   const acting = { deps, requester: asker, clusters, checks, portsFor } as unknown as ExecutionContext;
 
   const request = await claimed(acting, id);

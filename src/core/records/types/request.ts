@@ -1,23 +1,23 @@
 // Types and helpers for a request: the stored record of one requested change, its votes and its outcome.
 
-import type { HumanId, Nonce, RequestId } from "../ids.ts";
-import type { Digest } from "../json/digest.ts";
-import type { Thread } from "../messages/thread.ts";
-import type { Assurance, Person, PersonRef } from "../person.ts";
-import type { Requirement } from "../policy/policy.ts";
-import type { SqlTransaction } from "../sql/transaction.ts";
-import type { AfterChange } from "./after-change.ts";
-import type { AgentProposal } from "./agent.ts";
-import type { AutoUndo, UndoneChange } from "./auto-undo.ts";
-import type { BreakGlassUse } from "./break-glass.ts";
-import type { CommitProgress } from "./commit-progress.ts";
-import type { SentRestart } from "./config-users.ts";
-import type { IncidentPowers } from "./incident-powers.ts";
-import type { Severity } from "./incident-status.ts";
-import type { Invocation, Plan } from "./plan.ts";
-import type { RequestContext } from "./request-context.ts";
-import type { RequestState } from "./request-states.ts";
-import type { Statement } from "./statement.ts";
+import type { HumanId, Nonce, RequestId } from "../../ids.ts";
+import type { Digest } from "../../json/digest.ts";
+import type { Thread } from "../../messages/thread.ts";
+import type { Assurance, Person, PersonRef } from "../../person.ts";
+import type { Requirement } from "../../policy/policy.ts";
+import type { SqlTransaction } from "../../sql/transaction.ts";
+import type { AfterChange } from "../after-change.ts";
+import type { AgentProposal } from "../agent.ts";
+import type { AutoUndo, UndoneChange } from "../auto-undo.ts";
+import type { BreakGlassUse } from "../break-glass.ts";
+import type { CommitProgress } from "../commit-progress.ts";
+import type { SentRestart } from "../config-users.ts";
+import type { IncidentPowers } from "../incident-powers.ts";
+import type { Severity } from "../incident-status.ts";
+import type { Invocation, Plan } from "../plan.ts";
+import type { RequestContext } from "../request-context.ts";
+import type { RequestState } from "../request-states.ts";
+import type { Statement } from "../statement.ts";
 
 export interface Ticket {
   readonly id: string;

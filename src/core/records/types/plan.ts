@@ -1,30 +1,30 @@
 // Types for a plan: the exact changes that a command would make. People approve the plan's digest.
 
-import type { Digest } from "../json/digest.ts";
-import type { Json, JsonObject } from "../json/json.ts";
-import type { Access, ClusterNames } from "../kube/access.ts";
-import type { ObjectRef } from "../kube/kube.ts";
-import type { Affects } from "../policy/affected.ts";
-import type { AffectedWorkload, Assignment } from "../policy/edited.ts";
-import type { StepQuestion } from "../policy/policy.ts";
-import type { PolicyEffects } from "../policy/policy-effects.ts";
-import type { RiskFact } from "../policy/risk.ts";
-import type { Choice } from "../refusal.ts";
-import type { DatabaseScope } from "../sql/input.ts";
-import type { PlannedAccess } from "./access.ts";
-import type { PlannedUndo } from "./auto-undo.ts";
-import type { Commit, TriggeredBy } from "./ci.ts";
-import type { ConfigGoal } from "./config-users.ts";
-import type { PlannedDrill } from "./drill.ts";
-import type { Edits } from "./edit.ts";
-import type { CommitChange, Delivery } from "./git.ts";
-import type { HaltSetting } from "./halt.ts";
-import type { ReleaseChange } from "./helm.ts";
-import type { ObjectChange, PreviewedChange } from "./object-change.ts";
-import type { RunbookChange } from "./planned-runbook.ts";
-import type { Restoration, Restores } from "./restored.ts";
-import type { PlannedEnd } from "./temporary-change.ts";
-import type { PlannedTiming, ReturnedChange, TakenFields } from "./timed-edit.ts";
+import type { Digest } from "../../json/digest.ts";
+import type { Json, JsonObject } from "../../json/json.ts";
+import type { Access, ClusterNames } from "../../kube/access.ts";
+import type { ObjectRef } from "../../kube/kube.ts";
+import type { Affects } from "../../policy/affected.ts";
+import type { AffectedWorkload, Assignment } from "../../policy/edited.ts";
+import type { StepQuestion } from "../../policy/policy.ts";
+import type { PolicyEffects } from "../../policy/policy-effects.ts";
+import type { RiskFact } from "../../policy/risk.ts";
+import type { Choice } from "../../refusal.ts";
+import type { DatabaseScope } from "../../sql/input.ts";
+import type { PlannedAccess } from "../access.ts";
+import type { PlannedUndo } from "../auto-undo.ts";
+import type { Commit, TriggeredBy } from "../ci.ts";
+import type { ConfigGoal } from "../config-users.ts";
+import type { PlannedDrill } from "../drill.ts";
+import type { Edits } from "../edit.ts";
+import type { CommitChange, Delivery } from "../git.ts";
+import type { HaltSetting } from "../halt.ts";
+import type { ReleaseChange } from "../helm.ts";
+import type { ObjectChange, PreviewedChange } from "../object-change.ts";
+import type { RunbookChange } from "../planned-runbook.ts";
+import type { Restoration, Restores } from "../restored.ts";
+import type { PlannedEnd } from "../temporary-change.ts";
+import type { PlannedTiming, ReturnedChange, TakenFields } from "../timed-edit.ts";
 
 /** A change of the bot's own settings, for verbs such as halt. */
 export interface SettingChange {

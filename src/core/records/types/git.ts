@@ -1,9 +1,9 @@
 // Types for a change that is made by a commit, with the objects that the apps will change for it.
 // A plan stores edits and hashes, not files, because a values file may hold passwords and a plan is kept for years.
 
-import type { ObjectRef } from "../kube/kube.ts";
-import type { SameAs } from "./helm.ts";
-import type { PreviewedChange } from "./object-change.ts";
+import type { ObjectRef } from "../../kube/kube.ts";
+import type { SameAs } from "../helm.ts";
+import type { PreviewedChange } from "../object-change.ts";
 
 export type Delivery = "commit" | "pullRequest";
 

@@ -1,8 +1,8 @@
 // Types for a change of a Helm release: one run of `helm`, with every object that it may touch.
-import type { Json, JsonObject } from "../json/json.ts";
-import type { Locator } from "../kube/kube.ts";
-import type { Place } from "../policy/policy.ts";
-import type { PreviewedChange } from "./object-change.ts";
+import type { Json, JsonObject } from "../../json/json.ts";
+import type { Locator } from "../../kube/kube.ts";
+import type { Place } from "../../policy/policy.ts";
+import type { PreviewedChange } from "../object-change.ts";
 
 export interface ReleaseName {
   readonly namespace: string;
