@@ -70,6 +70,14 @@ const values: Readonly<Record<string, string>> = {
   "audit until": "1h",
   "helm diff from": "2",
   "watch until": "healthy",
+  "reach to": "payments",
+  "rightsize since": "7d",
+  "expand size": "20Gi",
+  "set env from": "configmap/flags",
+  "set config restart": "none",
+  "set resources requests": "cpu=1",
+  "set resources limits": "cpu=1",
+  via: "helm",
   topics: "problems",
   since: "15m",
   tail: "50",
@@ -89,7 +97,7 @@ const values: Readonly<Record<string, string>> = {
 
 const otherValues =
   `word 2 10m 1% 2g inc-12 r-4k7m2qx @U0BEN0001 P1 lead 1798000000.000100 service-down error take skip daily new
-  agents version=v2 GET /cache deploy.yml Europe/Berlin`
+  agents version=v2 GET /cache deploy.yml Europe/Berlin 2026-12-31T10:00:00.123456Z`
     .split(/\s+/)
     .concat("30 3 * * *");
 
@@ -105,7 +113,7 @@ function lostReason(
     const has = Object.values(short.action.params).filter((one) => one.place === place).length;
     return has >= Object.values(params).filter((one) => one === place).length ? null : `no ${place} is taken`;
   }
-  if (place === "target" || place === "rest") return examples.length > 0 ? null : "no example gives it";
+  if (["target", "rest", "verbatim"].includes(place)) return examples.length > 0 ? null : "no example gives it";
   const known = place === "switch" ? "" : (values[`${verb} ${param}`] ?? values[param]);
   const problems = (known === undefined ? otherValues : [known]).map((value) => {
     const parsed = parse(
