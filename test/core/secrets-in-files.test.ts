@@ -130,6 +130,8 @@ test("a message about passwords is accepted and shown in any language, and a pas
     "form.password=Quince",
     "form.password=Password1!",
     "password=Ripe old quince",
+    "password=My quince password",
+    "password=The quince is ripe.",
     "db.password=I like quince!",
   ];
   assert.deepEqual(

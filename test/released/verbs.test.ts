@@ -78,6 +78,8 @@ const values: Readonly<Record<string, string>> = {
   "set resources requests": "cpu=1",
   "set resources limits": "cpu=1",
   via: "helm",
+  connected: "2026-12-31T10:00:00.123456Z",
+  started: "2026-12-31T10:00:00.123456Z",
   topics: "problems",
   since: "15m",
   tail: "50",
@@ -97,7 +99,7 @@ const values: Readonly<Record<string, string>> = {
 
 const otherValues =
   `word 2 10m 1% 2g inc-12 r-4k7m2qx @U0BEN0001 P1 lead 1798000000.000100 service-down error take skip daily new
-  agents version=v2 GET /cache deploy.yml Europe/Berlin 2026-12-31T10:00:00.123456Z`
+  agents version=v2 GET /cache deploy.yml Europe/Berlin`
     .split(/\s+/)
     .concat("30 3 * * *");
 

@@ -27,6 +27,8 @@ export function isMessage(name: string, written: string): boolean {
   if (labelName.test(key) || (!isSingle && /[?？؟]$/.test(text))) return true;
   // The key that signs tokens or sessions is often a sentence.
   if (/(?:^|_)(?:secret|(?:secret|signing|jwt|security|encryption|token)_key)_$|^_?key_$/.test(key)) return false;
+  // Under this name alone, a sentence may as well be a passphrase.
+  if (/^pass(?:w(?:or)?d)?$/i.test(name) && words.length > 2 && !/^mot de passe\W*$/i.test(text)) return false;
   const hasEnd = /[.!:…。！]$/.test(text);
   if (loginName.test(key) || !/[a-z]/.test(name)) return hasEnd && words.length > 2 && passwordWord.test(text);
   if (/^\p{Ll}/u.test(written)) return hasEnd && words.length > 3;
