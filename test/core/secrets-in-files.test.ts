@@ -175,3 +175,13 @@ test("a signing key that is a sentence is hidden", () => {
       assert.equal(stored(format.replace("§", key)), format.replace("§", "***"));
   assert.equal(stored("label.secret=Client secret"), "label.secret=Client secret");
 });
+
+test("a stored password that reads like a command is hidden, until a requester changes it", () => {
+  for (const format of ["password: §", 'DB_PASSWORD="§"', '{"token": "§"}', "<password>§</password>"])
+    for (const value of ["dd horse battery", "ripe sudo horse", "./horse9"]) {
+      const file = format.replace("§", value);
+      assert.doesNotMatch(stored(file), /horse/);
+      assert.doesNotMatch(maskSides(file, `${file}\nlevel: 1`, mask).after, /horse/);
+      assert.match(maskSides(file, format.replace("§", "rm -rf /data"), mask).after, /rm -rf \/data/);
+    }
+});

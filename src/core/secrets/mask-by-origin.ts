@@ -3,6 +3,7 @@ import type { Json } from "../json/json.ts";
 import { formatSpans } from "./file-formats.ts";
 import { isRandom, randomSpans } from "./random-values.ts";
 import { commandStart, isMessage } from "./readable-values.ts";
+import { assignmentSpans } from "./secret-assignments.ts";
 import { type MaskLeaf, maskFields } from "./secret-fields.ts";
 import { isPlainName, type Mask } from "./secret-names.ts";
 import { maskSpans, type Span } from "./secret-spans.ts";
@@ -39,19 +40,25 @@ function maskByOrigin<T extends Json>(value: T, mask: Mask, isStored: IsStored):
       return hide(whole);
     // `oauth2-proxy:v7` is a name and a tag, and no assignment.
     if (/(?:^i|I)mages?$/.test(name) && /^[\w.:/@-]+$/.test(whole)) return maskText(whole, "prose", mask);
-    const text = maskText(whole, "display", mask);
-    const secretAt = ({ start, end }: Span) => text.slice(start, end);
-    const isStoredAt = (span: Span) => {
-      const lead = text.slice(Math.max(0, span.start - 20), span.start);
-      return isStored(secretAt(span), `${name.slice(-253)}\n${lead.slice(lead.lastIndexOf("\n") + 1).trimStart()}`);
+    const isStoredAt = (source: string, { start, end }: Span) => {
+      const lead = source.slice(Math.max(0, start - 20), start);
+      const place = `${name.slice(-253)}\n${lead.slice(lead.lastIndexOf("\n") + 1).trimStart()}`;
+      return isStored(source.slice(start, end), place);
     };
+    const passphrases = commandSpans(whole).filter((span) => isStoredAt(whole, span));
+    const text = maskText(maskSpans(whole, passphrases, hide), "display", mask);
     const spans = [
-      ...[...formatSpans(text)].filter((span) => isInert(secretAt(span)) || isStoredAt(span)),
-      ...[...randomSpans(text, name)].filter(isStoredAt),
+      ...[...formatSpans(text)].filter((span) => isInert(text.slice(span.start, span.end)) || isStoredAt(text, span)),
+      ...[...randomSpans(text, name)].filter((span) => isStoredAt(text, span)),
     ].sort((a, b) => a.start - b.start || b.end - a.end);
     return maskSpans(text, spans, hide);
   };
   return maskFields(value, mask, maskLeaf);
+}
+
+/** The values under a secret's name that read like commands. A stored one may be a passphrase. */
+function commandSpans(text: string): readonly Span[] {
+  return [...assignmentSpans(text, "config")].filter(({ start, end }) => commandStart(text.slice(start, end)) !== -1);
 }
 
 const isScript = (name: string, text: string): boolean =>
