@@ -74,7 +74,7 @@ export function actionPorts(commandDeps: CommandDeps): PortsFor {
     const clusters = limitedClusters(deps, deps.clusters.as({ kind: "person", person, role }), person);
     const ports: Partial<Ports> = {
       ...shared,
-      withAffected: (plan) => affectedPort(clusters, nameCheck(deps, person))(plan),
+      withAffected: (plan) => affectedPort(clusters, nameCheck(deps, person), person.runsAs?.run)(plan),
       systems: readableSystems(deps, person, { kind, name }),
       clusters: shows.length === 0 ? clusters : readableClusters(deps, clusters, person),
     };

@@ -91,6 +91,7 @@ export interface Person {
     readonly user: string;
     readonly groups: readonly string[];
     readonly isStep?: true;
+    readonly run?: string | undefined;
     /** Slack ids. In clusters it reads only what one of these people may read too. */
     readonly readsFor?: readonly string[];
   };

@@ -6,8 +6,8 @@ import { appRights, definitions, surroundings } from "../../demo/gitops/seed.ts"
 import { argoApp, cascading, networkPolicy, object, workload } from "../dispatch/affected/objects.ts";
 import { approve, idOf, messageText, requestChange, requestIn, saysOf, sendCommand } from "../support/chat.ts";
 import { startLinkedTestEnv, viewBinding } from "../support/linked.ts";
-import { grantAccountRights, noRateLimit, waitForRunText, withRunbooks } from "../support/runbooks.ts";
-import { errorsOf, nextCard, until, writesFor } from "../support/scenario-steps.ts";
+import { accountUser, grantAccountRights, noRateLimit, waitForRunText, withRunbooks } from "../support/runbooks.ts";
+import { errorsOf, faultOnce, isWriteTo, nextCard, until, writesFor } from "../support/scenario-steps.ts";
 import { withPolicy } from "../support/shared-test-env.ts";
 import { ana, ben } from "../support/test-env.ts";
 
@@ -17,11 +17,18 @@ const policy = `policy:
     - { name: deletes, when: { verbs: delete }, approvals: { count: 1, from: payments-leads }, limits: { deletions: 1 } }
     - { name: vital, when: { actions: change, kinds: deployment.apps, labels: { vital: "yes" } }, deny: It is vital. }
     - { name: keys, when: { actions: change, kinds: secret, namespaces: keyed, names: root }, deny: Keys stay. }
+    - { name: roots, when: { actions: change, namespaces: "scratch-*", names: root }, deny: Roots stay. }
+    - { name: deal, when: { verbs: [get, describe], kinds: namespace, names: takeover }, deny: Not for you. }
     - { name: audited, when: { actions: change, kinds: deployment.apps, names: "merger*" }, approvals: { count: 1, from: security } }
     - { name: unseen, when: { actions: read, namespaces: hr, names: "layoffs*" }, deny: Not for you. }
 `;
 const runbooks = {
   tidy: { steps: [{ name: "tidy", command: "delete namespace/late" }] },
+  scratch: {
+    steps: [{ name: "make", create: { apiVersion: "v1", kind: "Namespace", metadata: { name: "scratch-{{run}}" } } }],
+    finally: [{ name: "remove", undoOf: "make" }],
+  },
+  other: { steps: [{ name: "remove", command: "delete namespace/scratch-old" }] },
   wipe: { steps: [{ name: "wipe", command: "delete namespace/core" }] },
 };
 const kinds = "namespaces,serviceaccounts,networkpolicies.networking.k8s.io,applications.argoproj.io";
@@ -36,18 +43,25 @@ test("affected objects on one bot", async (t) => {
   const vital = workload("core/engine", { metadata: { labels: { vital: "yes" } } });
   const [secret, site] = [workload("closed/merger-zeta"), workload("web/site", { account: "site" })];
   put(...definitions, ...surroundings, namespace("closed", {}));
-  for (const name of ["core", "web", "keyed", "busy", "growing", "late", "hr"])
+  for (const name of ["core", "web", "keyed", "busy", "growing", "late", "hr", "flaky", "raced"])
     put(namespace(name, {}), viewBinding("oidc:readers", name));
   put(vital, secret, site, workload("web/other"), workload("hr/layoffs"), workload("hr/payroll"));
   put(workload("busy/app", { replicas: 1 }), object("v1", "ServiceAccount", "web/site"));
   put(...["site", "other"].map((name) => networkPolicy(`web/${name}`, { "app.kubernetes.io/name": name })));
-  put(argoApp("core", "core", [vital]), argoApp("deal", "closed", [secret], cascading), argoApp("web", "web", [site]));
+  put(
+    argoApp("core", "core", [vital]),
+    namespace("takeover", {}),
+    argoApp("deal", "closed", [secret, namespace("takeover")], cascading),
+    argoApp("web", "web", [site]),
+  );
   const [role, binding] = appRights("oidc:readers", ["get", "list"]);
   put(
     { ...role, rules: [...role.rules, { apiGroups: [""], resources: ["namespaces"], verbs: ["get", "list"] }] },
     binding,
   );
   grantAccountRights(testEnv);
+  const rules = [{ apiGroups: [""], resources: ["namespaces"], verbs: ["*"] }];
+  cluster.objects.edit({ kind: "ClusterRole", name: `runbooks-${accountUser}` }, { rules });
   await testEnv.startBot({ pace: noRateLimit });
   const say = (text) => sendCommand(testEnv, ana, text);
   const done = (id) => slack.waitForMessage(saysOf(id, "is done and verified"), 60_000);
@@ -90,6 +104,31 @@ test("affected objects on one bot", async (t) => {
     assert.ok(cluster.objects.get({ kind: "Deployment", namespace: "late", name: "newcomer" }));
   });
 
+  await t.test("a rule on names lets a run remove its own namespace, and no other", async () => {
+    const card = await requestChange(testEnv, ana, "run runbook scratch");
+    await approve(testEnv, ben, card);
+    await waitForRunText(testEnv, idOf(card), /All steps are done/);
+    put(namespace("scratch-old", { "countersign.dev/run": idOf(card) }));
+    assert.match(await say("run runbook other"), /Roots stay/);
+  });
+
+  await t.test("a list that fails for a moment voids no vote", async () => {
+    const card = await requestChange(testEnv, ana, "delete namespace/flaky");
+    cluster.failNext({ path: /flaky\/deployments/ }, { status: 503, times: 100 });
+    await approve(testEnv, ben, card);
+    await until(testEnv, card, /did not list deployments/);
+    cluster.clearFaults();
+    await done(idOf(card));
+  });
+
+  await t.test("after a conflict, a deletion takes no object that has come since", async () => {
+    const card = await requestChange(testEnv, ana, "delete namespace/raced");
+    faultOnce(cluster, isWriteTo("raced"), { status: 409 }, () => put(workload("raced/newcomer")));
+    await approve(testEnv, ben, card);
+    await until(testEnv, card, /no longer fits/);
+    assert.ok(cluster.objects.get({ kind: "Deployment", namespace: "raced", name: "newcomer" }));
+  });
+
   await t.test("pods that come and go void no vote", async () => {
     const card = await requestChange(testEnv, ana, "delete namespace/busy");
     cluster.objects.edit({ kind: "Deployment", namespace: "busy", name: "app" }, { spec: { replicas: 3 } });
@@ -124,7 +163,7 @@ test("affected objects on one bot", async (t) => {
       assert.deepEqual(errorsOf(testEnv), []);
       await testEnv.stopBot();
       const records = (await testEnv.records()).filter(({ request }) => [deal, hr].map(idOf).includes(request));
-      assert.deepEqual(JSON.stringify([texts, records]).match(/.{60}(?:merger-zeta|layoffs)/g), null);
+      assert.deepEqual(JSON.stringify([texts, records]).match(/.{60}(?:merger-zeta|layoffs|takeover)/g), null);
     },
   );
 });

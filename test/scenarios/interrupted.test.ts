@@ -4,13 +4,16 @@ import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { namespace } from "../../demo/cluster/seed/workload.ts";
 import { hashRecord } from "../../src/audit/chain.ts";
 import type { RequestId } from "../../src/core/ids.ts";
 import type { Tx } from "../../src/core/ports/store.ts";
 import type { Request, StepRecord } from "../../src/core/records/request.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openStore } from "../../src/store/open.ts";
+import { workload } from "../dispatch/affected/objects.ts";
 import { ask, idOf, until } from "../support/scenario-steps.ts";
+import { withPolicy } from "../support/shared-test-env.ts";
 import { ben, finn, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 const quiet = { debug() {}, info() {}, warn() {}, error() {} };
@@ -102,4 +105,19 @@ test("a target is never held by a request that has ended", async (t) => {
   await until(testEnv, second, "approved");
   await testEnv.vote(finn, second, "approve");
   await until(testEnv, second, "is done and verified", 15_000);
+});
+
+test("after a crash, a deletion takes no object that has come since", async (t) => {
+  const rule = "{ name: all, when: { verbs: delete }, approvals: { count: 1, from: payments-leads } }";
+  const testEnv = await startTestEnv(t, { config: withPolicy(`policy:\n  rules:\n    - ${rule}\n`) });
+  testEnv.cluster.objects.put(namespace("spare", {}));
+  await testEnv.startBot();
+  const card = await ask(testEnv, "delete namespace/spare", "spare");
+  await testEnv.stopBot();
+  const claimed = { state: "executing", execution: { ...deadRunner, steps: [] } };
+  await leave(testEnv, idOf(card), (request) => ({ ...request, ...claimed }), recoverJob(idOf(card)));
+  testEnv.cluster.objects.put(workload("spare/newcomer"));
+  await testEnv.startBot();
+  await until(testEnv, card, "objects that were not there", 10_000);
+  assert.deepEqual(writesOf(testEnv.cluster), []);
 });

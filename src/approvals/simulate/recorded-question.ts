@@ -13,9 +13,9 @@ const maxRecorded = 100;
 
 /** Hidden objects, and all after the first hundred, are recorded as their kind and namespace. */
 function recordedPlaces(places: readonly AffectedPlace[]): readonly AffectedPlace[] {
-  const kept = places.map((place, index) =>
-    place.isHidden || index >= maxRecorded ? { ...place, name: "", labels: {} } : place,
-  );
+  const kept = places
+    .map((place, index) => (place.isHidden || index >= maxRecorded ? { ...place, name: "", labels: {} } : place))
+    .map((place) => (place.isNamespaceHidden ? { ...place, namespace: null } : place));
   return [...new Map(kept.map((place) => [placeKey(place), place])).values()];
 }
 

@@ -65,7 +65,9 @@ export const deleteObject = defineChange({
       goals: [{ kind: "gone", object: live.ref }],
       undo: {
         kind: "none",
-        because: `apply the object's manifest again.${takesOthers ? " That restores no data." : ""}`,
+        because: containerKinds.includes(live.ref.kind.kind)
+          ? "create it, and each object that was deleted with it, again. That restores no data."
+          : `apply the object's manifest again.${takesOthers ? " That restores no data." : ""}`,
       },
       risks: ownershipFacts(live.object, name, noNeighbours),
       notes: isApp || takesOthers ? [] : ["Objects that it owns are deleted too."],

@@ -117,6 +117,9 @@ export interface AffectedPlace extends Place {
   readonly isTransient?: true;
   /** The requester may not read it. No message and no audit record names it. */
   readonly isHidden?: true;
+  readonly isNamespaceHidden?: true;
+  /** Its list failed for a reason that may pass. */
+  readonly isUnanswered?: true;
 }
 
 /** By the `placeKey` of the object that is written. */

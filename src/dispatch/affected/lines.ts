@@ -21,22 +21,9 @@ export function affectedLines(affected: readonly AffectedPlace[], { changes }: P
   const places = [...Map.groupBy(affected, placeKey)].flatMap(([key, same]) =>
     written.has(key) ? [] : (same.find(({ operation }) => operation === "delete") ?? same.slice(0, 1)),
   );
-  const rest = groups(places, (place) => `${place.operation} ${sortOf(place)}`).flatMap(beyondCard);
-  const notes = formatAll(rest, inNotes).map((line) => line.replace(/^It (may )?(?:also )?/, "Further, it $1"));
-  return { highlights: formatAll(places, onCard), notes };
-}
-
-const groups = (places: readonly AffectedPlace[], keyOf: (place: AffectedPlace) => string) => [
-  ...Map.groupBy(places, keyOf).values(),
-];
-
-function beyondCard(places: readonly AffectedPlace[]): readonly AffectedPlace[] {
-  return groups(places, formatWhere).flatMap((there, place) =>
-    groups(there, ({ kind }) => kind).flatMap((some, kind) => {
-      if (place >= onCard.places || kind >= onCard.kinds) return some;
-      return isCounted(some) || some[0]?.isHidden ? [] : some.slice(onCard.names);
-    }),
-  );
+  const highlights = formatAll(places, onCard);
+  const longer = formatAll(places, inNotes).filter((line) => !highlights.includes(line));
+  return { highlights, notes: longer.map((line) => line.replace(/^It (may )?(?:also )?/, "In detail, it $1")) };
 }
 
 const isCounted = (places: readonly AffectedPlace[]): boolean =>

@@ -2,7 +2,7 @@
 
 import { objectPlace, placesOfChange } from "../../changes/object-places.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
-import { resourceName } from "../../core/kube/kube.ts";
+import { labelsOf, resourceName } from "../../core/kube/kube.ts";
 import { type AffectedPlace, placeKey } from "../../core/policy/affected.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
@@ -10,6 +10,7 @@ import type { Ports } from "../../core/ports/index.ts";
 import { findCommit } from "../../core/records/git.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
+import { runLabel } from "../../core/records/planned-runbook.ts";
 import { deployingResources } from "../../kubernetes/affected/apps.ts";
 import { findAffected } from "../../kubernetes/affected/find.ts";
 import { type Affected, createReader } from "../../kubernetes/affected/reader.ts";
@@ -17,20 +18,22 @@ import { workloadResources } from "../../kubernetes/affected/workloads.ts";
 import { affectedLines } from "./lines.ts";
 import { indirectRisks } from "./risks.ts";
 
-/** `clusters` act as the requester. `mayName` says whether the policy lets them read an object. */
-export function affectedPort(clusters: Clusters, mayName: (place: AffectedPlace) => boolean): Ports["withAffected"] {
+type MayName = (place: AffectedPlace) => boolean;
+
+/** `clusters` act as the requester. `mayName` says whether the policy lets them read an object. `run` is a step's. */
+export function affectedPort(clusters: Clusters, mayName: MayName, run?: string): Ports["withAffected"] {
   return async (plan) => {
     const reader = createReader(clusters);
     const affects: Record<string, readonly AffectedPlace[]> = {};
     const risks: RiskFact[] = [];
     for (const change of writesOf(plan)) {
-      const found = await findAffected(reader, change);
-      if (found === null) continue;
+      const listed = await findAffected(reader, change);
+      if (listed === null) continue;
+      const isUnlistedContent = ({ name, namespace }: Affected) => name === "" && namespace === change.object.name;
+      const found = isNamespaceOfRun(change, run) ? listed.filter((one) => !isUnlistedContent(one)) : listed;
       // A refusal names the first place that a rule holds for, so the surest come first.
-      affects[placeKey(objectPlace(change.object))] = found
-        .toSorted((a, b) => rank(a) - rank(b))
-        .map((one) => toPlace(clusters, one))
-        .map((place) => (place.name === "" || place.isHidden || mayName(place) ? place : { ...place, isHidden: true }));
+      const places = found.toSorted((a, b) => rank(a) - rank(b)).map((one) => toPlace(clusters, one));
+      affects[placeKey(objectPlace(change.object))] = withHidden(places, mayName);
       risks.push(...indirectRisks(change, found, plan.risks));
     }
     if (Object.keys(affects).length === 0) return plan;
@@ -44,6 +47,22 @@ export function affectedPort(clusters: Clusters, mayName: (place: AffectedPlace)
       notes: [...notes, ...plan.notes],
     };
   };
+}
+
+/** A run's account lists few kinds, and a rule on names would otherwise keep it from cleaning up after itself. */
+const isNamespaceOfRun = ({ object, before }: PreviewedChange, run: string | undefined): boolean =>
+  run !== undefined && resourceName(object) === "namespaces" && labelsOf(before ?? {})[runLabel] === run;
+
+function withHidden(places: readonly AffectedPlace[], mayName: MayName): readonly AffectedPlace[] {
+  const hide = (place: AffectedPlace): AffectedPlace => ({ ...place, isHidden: true });
+  const named = places.map((place) => (place.name === "" || place.isHidden || mayName(place) ? place : hide(place)));
+  const closed = new Set(named.flatMap(({ kind, name, isHidden }) => (kind === "namespace" && isHidden ? name : [])));
+  // Whoever may read an object knows its namespace.
+  return named.map((place) =>
+    closed.has(place.namespace ?? "") && (place.name === "" || place.isHidden)
+      ? { ...hide(place), isNamespaceHidden: true }
+      : place,
+  );
 }
 
 function writesOf({ changes, access }: Plan): readonly PreviewedChange[] {
@@ -88,6 +107,7 @@ function toPlace(clusters: Clusters, found: Affected): AffectedPlace {
     operation,
     resource: kind === null ? "" : resourceName({ kind }),
     ...(isTransient(found) && { isTransient: true }),
+    ...(found.isUnanswered === true && { isUnanswered: true }),
     ...(found.isHidden === true && { isHidden: true }),
   };
 }

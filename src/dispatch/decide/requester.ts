@@ -3,15 +3,14 @@
 import { agentField, type Person, type PersonRef } from "../../core/person.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import type { ParentRun } from "../../core/records/request.ts";
-import type { Refusal } from "../../core/refusal.ts";
-import { isRefusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 
 type RequesterDeps = Pick<Deps, "people" | "inForce">;
 
 interface Requested {
   readonly requester: PersonRef;
-  readonly under?: Pick<ParentRun, "account">;
+  readonly under?: Pick<ParentRun, "account"> & Partial<Pick<ParentRun, "run">>;
   readonly plan?: Pick<Plan, "returns">;
 }
 
@@ -28,7 +27,7 @@ export async function lookUpRequester(
   if (isRefusal(found)) return found;
   // A return may be due overnight too.
   if (under === undefined) return plan?.returns === undefined ? found : withLastGroups(found);
-  return checkSamePerson(requester, found) ?? asAccount(deps, withLastGroups(found), under.account);
+  return checkSamePerson(requester, found) ?? asAccount(deps, withLastGroups(found), under.account, under.run);
 }
 
 /** The person with the groups of their last sign-in, if that has expired. */
@@ -46,12 +45,9 @@ export function checkSamePerson(requester: PersonRef, now: Person): Refusal | nu
   );
 }
 
-export function asAccount(deps: Pick<Deps, "inForce">, person: Person, name: string): Person | Refusal {
+export function asAccount(deps: Pick<Deps, "inForce">, person: Person, name: string, run?: string): Person | Refusal {
   const account = deps.inForce().accounts.find((item) => item.name === name);
-  if (account !== undefined) return { ...person, runsAs: { user: account.user, groups: account.groups, isStep: true } };
-  return refuse(
-    "not-a-member",
-    `The account “${name}” is no longer configured.`,
-    "The bot's admin must add it under accounts.",
-  );
+  const hint = "The bot's admin must add it under accounts.";
+  if (account === undefined) return refuse("not-a-member", `The account “${name}” is no longer configured.`, hint);
+  return { ...person, runsAs: { user: account.user, groups: account.groups, isStep: true, run } };
 }

@@ -8,7 +8,7 @@ import { objectChanges, type PlannedChange } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
 import type { Request } from "../../core/records/request.ts";
 import { writtenAsApproved } from "../../core/records/request.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { clusterConfig } from "../cluster-config.ts";
 import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
 import type { ApplyOutcome, ChangeStep, EarlyOutcome, ExecutionContext } from "../handling.ts";
@@ -286,11 +286,8 @@ async function replanChange(
   if (isRefusal(plan)) return plan;
   const name = fullName(approved.object);
   const replanned = objectChanges(plan.changes).find((change) => fullName(change.object) === name);
-  if (replanned !== undefined && hasSameMeaning(replanned, approved)) return replanned;
-  return {
-    kind: "refusal",
-    code: "plan-drifted",
-    message: `${name} changed after the approval, so the approved change no longer fits. Nothing was written to it.`,
-    hint: formatRequestAgainHint(execution.deps.verbs, request),
-  };
+  const deletesNoMore = plan.timesGrown === request.plan.timesGrown;
+  if (replanned !== undefined && deletesNoMore && hasSameMeaning(replanned, approved)) return replanned;
+  const message = `${name} changed after the approval, so the approved change no longer fits. Nothing was written to it.`;
+  return refuse("plan-drifted", message, formatRequestAgainHint(execution.deps.verbs, request));
 }

@@ -7,7 +7,7 @@ import { requireEach } from "../../approvals/policy/strictest.ts";
 import { solveQuorum } from "../../approvals/quorum/counting-votes.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { releaseIn } from "../../core/records/helm.ts";
-import { objectChanges } from "../../core/records/plan.ts";
+import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
 import { activeBreakGlassUse, isUnmerged, type Request } from "../../core/records/request.ts";
 import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
@@ -23,9 +23,10 @@ import { lookUpVoters } from "../decide/voters.ts";
 import type { Deps } from "../deps.ts";
 import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
 import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
-import { checkStart } from "../hooks.ts";
+import { checkStart, findVerb } from "../hooks.ts";
 import { versionMismatch } from "../known-version.ts";
 import { formatRequestAgainHint } from "../parse/command-text.ts";
+import { boundToDeleted } from "../plan/newly-deleted.ts";
 import { haltFor } from "../request/on-hold.ts";
 import { applyChanges } from "./apply-changes.ts";
 import { contextAsRequester, type JobOutcome, leaseMs } from "./context.ts";
@@ -80,11 +81,28 @@ export async function recover(executor: ExecutionDeps, id: RequestId, mustLeave:
   const carried = await applyChanges(acting, taken, {
     holder,
     mustLeave,
-    maySend: async (now) =>
-      (await checkStillAllowed(deps, now)) ?? (undoes ? checkUndoFits(acting.clusters, now.plan, undoes.left) : null),
+    maySend: async (now) => {
+      const plan = await withPresentEffects(acting, now);
+      if (isRefusal(plan)) return plan;
+      const refusal = await checkStillAllowed(deps, { ...now, plan });
+      return refusal ?? (undoes ? checkUndoFits(acting.clusters, now.plan, undoes.left) : null);
+    },
   });
   await finishExecution(acting, taken, { holder, carried });
   return { kind: "done" };
+}
+
+/** While the bot was down, a namespace may have got objects that nobody agreed to delete. */
+async function withPresentEffects(execution: ExecutionContext, request: Request): Promise<Plan | Refusal> {
+  const { deps, requester } = execution;
+  const action = findVerb(deps, request.invocation.verb);
+  if (request.plan.affects === undefined || action === undefined) return request.plan;
+  if (isRefusal(requester)) return requester;
+  const plan = boundToDeleted(request.plan, await execution.portsFor(requester, action).withAffected(request.plan));
+  if (isRefusal(plan)) return plan;
+  if (plan.timesGrown === request.plan.timesGrown) return { ...plan, digest: request.plan.digest };
+  const message = "It would also delete objects that were not there when it was approved.";
+  return refuse("plan-drifted", message, formatRequestAgainHint(deps.verbs, request));
 }
 
 /** Acts as the requester. If they are gone and no cluster of the plan impersonates, the bot checks as itself. */

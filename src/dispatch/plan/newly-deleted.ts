@@ -3,9 +3,11 @@
 import { digestOf } from "../../core/json/digest.ts";
 import { type AffectedPlace, placeKey } from "../../core/policy/affected.ts";
 import type { Plan } from "../../core/records/plan.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
 
-const deletedWith = ({ affects = {} }: Pick<Plan, "affects">): readonly AffectedPlace[] =>
-  Object.values(affects).flatMap((places) => places.filter(({ operation }) => operation === "delete"));
+const placesOf = ({ affects = {} }: Pick<Plan, "affects">): readonly AffectedPlace[] => Object.values(affects).flat();
+const deletedWith = (plan: Pick<Plan, "affects">) => placesOf(plan).filter(({ operation }) => operation === "delete");
+const unanswered = (plan: Plan) => placesOf(plan).filter(({ isUnanswered }) => isUnanswered);
 
 /** Empty if an older version made the approved plan, and so listed nothing. */
 export function newlyDeleted(approved: Pick<Plan, "affects">, fresh: Plan): readonly AffectedPlace[] {
@@ -18,7 +20,11 @@ export function newlyDeleted(approved: Pick<Plan, "affects">, fresh: Plan): read
 }
 
 /** The digest counts how often the list grew. The list itself would also void votes when an object goes away. */
-export function boundToDeleted(approved: Plan, fresh: Plan): Plan {
+export function boundToDeleted(approved: Plan, fresh: Plan): Plan | Refusal {
+  // A kind that can't be listed counts as any object, so a passing fault would void votes or meet a denial.
+  const before = new Set(unanswered(approved).map(placeKey));
+  const missing = approved.affects && unanswered(fresh).find((place) => !before.has(placeKey(place)));
+  if (missing) return refuse("cluster-unreachable", `Cluster ${missing.cluster} did not list ${missing.resource}.`, "");
   const timesGrown = (approved.timesGrown ?? 0) + Number(newlyDeleted(approved, fresh).length > 0);
   return timesGrown === 0 ? fresh : { ...fresh, timesGrown, digest: digestOf({ plan: fresh.digest, timesGrown }) };
 }

@@ -108,5 +108,6 @@ export const currentRequester = ({ approved, run }: RunContext): PersonRef => ru
 export function personOfStep(
   context: RunContext & Pick<StepContext, "handling" | "procedure">,
 ): Promise<Person | Refusal> {
-  return lookUpRequester(context.handling.deps, { requester: currentRequester(context), under: context.procedure });
+  const under = { account: context.procedure.account, run: context.run?.id };
+  return lookUpRequester(context.handling.deps, { requester: currentRequester(context), under });
 }

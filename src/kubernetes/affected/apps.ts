@@ -4,7 +4,7 @@ import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import { appKinds, appResources, type Deployed } from "../../core/kube/gitops-app.ts";
 import { resourceName } from "../../core/kube/kube.ts";
-import { deletesDeployed, outlivesApp } from "../gitops/cascade.ts";
+import { deletesDeployed, outlivesApp, prunes } from "../gitops/cascade.ts";
 import { deployedThrough, whereDeployed } from "../gitops/deployed.ts";
 import { appsFedBy, fetchedKinds, sourceGroup } from "../gitops/flux-source.ts";
 import { inventory, kindWord } from "../gitops/inventory.ts";
@@ -36,6 +36,10 @@ export async function deployedObjects(
     ...scopes
       .filter(({ name }) => name === "")
       .map((scope) => ({ cluster: clusterOf(scope), namespace: scope.namespace, kind: null, name: "", effect })),
+    // Another source may lack a Namespace, which is then pruned with all that is in it.
+    ...(effect === "redeploy" && prunes(app) ? objects : [])
+      .filter(({ kind }) => kind !== null && resourceName({ kind }) === "namespaces")
+      .map(({ name }) => ({ cluster, namespace: name, kind: null, name: "", effect })),
   ];
 }
 
@@ -48,7 +52,8 @@ async function readListed(reader: Reader, cluster: string, listed: readonly Depl
     const namespace = kind?.namespaced === false ? null : (group[0]?.namespace ?? null);
     if (kind === undefined) return [{ cluster, namespace, kind: null, name: "" }];
     const [all, names] = [await reader.list(cluster, kind, namespace), new Set(group.map(({ name }) => name))];
-    if (all[0]?.name === "") return [...names].map((name) => ({ cluster, namespace, kind, name, isHidden: true }));
+    const [first] = all;
+    if (first?.name === "") return [...names].map((name) => ({ ...first, name, isHidden: true }));
     return all.filter(({ name }) => names.has(name));
   });
   return found.flat();

@@ -18,6 +18,8 @@ export interface Found {
   readonly live?: Live;
   /** The cluster does not let the requester list it. */
   readonly isHidden?: boolean;
+  /** The cluster did not answer its list. */
+  readonly isUnanswered?: boolean;
 }
 
 export interface Affected extends Found {
@@ -48,11 +50,11 @@ export function createReader(clusters: Clusters): Reader {
   const cache = new Map<string, Promise<readonly Found[]>>();
   const list: Reader["list"] = async (cluster, kind, namespace) => {
     const own = await listWhole(clusters.get(cluster), kind, namespace);
-    const isForBot = own === null && watchedResources.includes(resourceName({ kind }));
+    const isForBot = own === "refused" && watchedResources.includes(resourceName({ kind }));
     const items = isForBot ? await listWhole(clusters.as({ kind: "bot" }).get(cluster), kind, namespace) : own;
-    return (
-      items?.map((live) => ({ ...live.ref, live, isHidden: isForBot })) ?? [{ cluster, namespace, kind, name: "" }]
-    );
+    if (typeof items === "string")
+      return [{ cluster, namespace, kind, name: "", isUnanswered: items === "unanswered" }];
+    return items.map((live) => ({ ...live.ref, live, isHidden: isForBot }));
   };
   return {
     clusters,
@@ -69,14 +71,23 @@ export function createReader(clusters: Clusters): Reader {
   };
 }
 
-async function listWhole(cluster: Cluster | null, kind: Kind, namespace: string | null) {
-  if (cluster === null) return null;
+type Failure = "refused" | "unanswered";
+
+const toFailure = (answer: unknown): Failure =>
+  isRefusal(answer) && ["cluster-unreachable", "busy"].includes(answer.code) ? "unanswered" : "refused";
+
+async function listWhole(
+  cluster: Cluster | null,
+  kind: Kind,
+  namespace: string | null,
+): Promise<readonly Live[] | Failure> {
+  if (cluster === null) return "refused";
   const isSecret = resourceName({ kind }) === "secrets";
   // A denied read of Secrets would alarm the cluster's auditors.
-  if (isSecret && (await cluster.mayRead({ verb: "list", group: "", resource: "secrets", namespace })) !== true)
-    return null;
+  const mayList = !isSecret || (await cluster.mayRead({ verb: "list", group: "", resource: "secrets", namespace }));
+  if (mayList !== true) return toFailure(mayList);
   const listed = await readPages(cluster, { kind, namespace, ...paging, keep, ...(isSecret && { outline: "names" }) });
-  return isRefusal(listed) || listed.gaps.length > 0 ? null : listed.items;
+  return isRefusal(listed) || listed.gaps.length > 0 ? toFailure(listed) : listed.items;
 }
 
 function keep({ data: _data, binaryData: _binaryData, ...object }: KubeObject): KubeObject {

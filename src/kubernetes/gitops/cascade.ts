@@ -19,6 +19,11 @@ export function deletesDeployed(app: JsonObject): boolean {
   );
 }
 
+/** Whether its controller deletes, unasked, what is no longer in the source. */
+export const prunes = (app: JsonObject): boolean =>
+  app.kind === "HelmRelease" ||
+  (isArgo(app) ? mapAt(app, "spec", "syncPolicy", "automated") : mapAt(app, "spec")).prune === true;
+
 /** Whether the object stays although its app deletes what it deploys. */
 export function outlivesApp(app: JsonObject, object: JsonObject): boolean {
   const annotation = (key: string): string => textAt(object, "metadata", "annotations", key);

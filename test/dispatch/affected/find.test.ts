@@ -40,6 +40,7 @@ const harness = await openVerbHarness({}, [
   networkPolicy("bank/wall", selects("api")),
   argoApp("bank", "bank", [api, kept, role, workload("bank/gone")], cascading),
   argoApp("loose", "bank", [worker]),
+  argoApp("owner", "bank", [namespace("spare")]),
   argoApp("root", "argocd", [child], cascading),
   argoApp("far", "bank", [api], cascading, "https://far.example"),
   object("argoproj.io/v1alpha1", "ApplicationSet", "argocd/set", {
@@ -73,6 +74,8 @@ async function affectedBy(command) {
   return lasting.map(format).sort().join(" ");
 }
 
+const pruningOwner = argoApp("owner", "bank", []);
+pruningOwner.spec.syncPolicy = { automated: { prune: true } };
 const flux = (name) => `delete kustomization/${name} -n argocd`;
 for (const [name, command, expected] of [
   ["a namespace takes its contents", "delete namespace/spare", "-spare/old"],
@@ -87,6 +90,7 @@ for (const [name, command, expected] of [
   ...["plain", "orphaning", "suspended"].map((app) => [`the ${app} one leaves`, flux(app), "~bank/kept ~bank/worker"]),
   ["a new app may bring anything", argoApp("new", "spare", []), "~spare/*"],
   ["a moved app counts in both places", argoApp("loose", "spare", []), "~bank/* ~bank/worker ~spare/*"],
+  ["an app that prunes may empty its Namespaces", pruningOwner, "~/spare ~bank/* ~spare/*"],
   ["a new label brings nothing", argoApp("loose", "bank", [], { labels: { a: "b" } }), "~bank/worker"],
   ["a source feeds its apps", source("https://git.example/b"), "~argocd/pruning ~bank/* ~bank/kept ~bank/worker"],
   ["an account has its users", "delete serviceaccount/teller -n bank", "~bank/api"],
@@ -128,7 +132,10 @@ test("Guarantee (approvals): The deletion of an app names what goes with it, and
 test("the notes name what the card only counts", async () => {
   const { highlights, notes } = await plan("delete namespace/shop");
   assert.match(highlights[0], /deployments checkout, payments, recommendations and 1 more; .* more kinds\.$/);
-  assert.match(notes[0], /^Further, it deletes, in shop on production: deployment search; .*ingress shop/);
+  assert.match(
+    notes[0],
+    /^In detail, it deletes, in shop on production: deployments checkout, .*, search; .*ingress shop/,
+  );
 });
 
 test("a finalizer that is added later changes the digest, unless an older version made the plan", async () => {
