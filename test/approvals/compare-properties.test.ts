@@ -135,10 +135,10 @@ function read(line: string, asked: Request, name: string) {
     "label tier": asked.tier,
   };
   const passes = (filter: string) => {
-    const [, not, field = "", only = "", except] =
-      /^(except )?(namespace|kind|name|label tier)[ =](.+?)(?: except (.+))?$/.exec(filter) ?? assert.fail(line);
+    const [, not, field = "", only = ""] =
+      /^(except )?(namespace|kind|name|label tier)[ =](.+)$/.exec(filter) ?? assert.fail(line);
     const matches = (list = "") => values[field] !== undefined && matchesAnyWildcard(list.split(", "), values[field]);
-    return not ? !matches(only) : matches(only) && !matches(except);
+    return not ? !matches(only) : matches(only);
   };
   const has = (list: string, word: string) => list.split(", ").includes(word);
   const isAbout =

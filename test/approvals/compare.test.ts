@@ -91,3 +91,35 @@ test("a comparison of 2^40 sets of labels stops at its limit, and says so", asyn
   assert.match(text, /^# Can't be computed.*\n# +\d+ verbs \(delete, .*the policy is too large to compare in full/);
   assert.equal(text.match(/@@ New rule/g)?.length, 40);
 });
+
+const withRules = (text: string, ...rules: string[]) =>
+  load(text.replace("  freezes:", `${rules.map((rule) => `    - { ${rule} }\n`).join("")}$&`));
+
+test("what gets easier for a group comes before all lines about a new member", async () => {
+  const offered = base.replace("[U0AAA]", "[U0AAA, U0DDD]").replace("[U0BBB,", "[U0EEE, U0BBB,");
+  const rule = "name: new, when: { verbs: delete, groups: guests }, approvals: { count: 1, from: leads }";
+  const { text } = await readChange(inForce, withRules(offered, rule));
+  assert.match(text, /^# Gets easier\n# +guests: delete.*\n# +@U0EEE: added to leads.*\n# +@U0DDD: /);
+});
+
+test("of the effects on groups, the widest leads", async () => {
+  const offered = withRules(
+    base,
+    "name: narrow, when: { verbs: pause, groups: devs, namespaces: web }, allow: true",
+    "name: small, when: { verbs: cordon, groups: leads, clusters: lab }, allow: true",
+    "name: wide, when: { verbs: [drain, uncordon], groups: guests }, allow: true",
+  );
+  assert.match((await readChange(inForce, offered)).text, /^# Gets easier\n# +guests: .*\n# +leads: .*\n# +devs: /);
+});
+
+test("nothing but exceptions follows an exception", async () => {
+  const kept = "name: kept, when: { verbs: delete, namespaces: web-1 }, deny: Never";
+  for (const [more, said] of [
+    ["", "(kind pod; except namespace web-1)"],
+    [", namespaces: web*", "(namespace web*; kind pod; except namespace web-1)"],
+  ] as const) {
+    const rule = `name: new, when: { verbs: delete, groups: devs, kinds: pod${more} }, allow: true`;
+    const { text } = await readChange(withRules(base, kept), withRules(base, kept, rule));
+    assert.ok(text.includes(said), text);
+  }
+});

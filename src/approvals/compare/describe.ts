@@ -14,7 +14,13 @@ import { settingLines } from "./setting-lines.ts";
 const maxLines = 100;
 
 export function describeComparison(configs: Pair<Config>, comparison: Comparison): PolicyEffects {
-  const lines = [...settingLines(configs), ...effectLines(comparison)];
+  const effects = effectLines(comparison);
+  // A card has room for few lines, and one new member can fill them all.
+  const lines = [
+    ...effects.filter((line) => !line.isPersonal),
+    ...settingLines(configs),
+    ...effects.filter((line) => line.isPersonal),
+  ];
   const pick = (wanted: Line["direction"]) =>
     limit(lines.flatMap(({ direction, text }) => (direction === wanted ? [text] : [])));
   return {

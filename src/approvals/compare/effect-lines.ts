@@ -9,6 +9,8 @@ import type { Requester } from "./requesters.ts";
 export interface Line {
   readonly direction: Difference["direction"];
   readonly text: Text;
+  /** It is about the requests of single people, and of no group. */
+  readonly isPersonal?: boolean;
 }
 
 /** It holds for each of its people, with each of its verbs, in each of its clusters. */
@@ -32,11 +34,25 @@ export function effectLines({ effects, requesters }: Comparison): readonly Line[
     if (requesters.every((one) => one.variant !== undefined || all.has(one))) return { ...row, people: [] };
     return { ...row, people: row.people.filter((index) => !requesters[index]?.like.some((one) => all.has(one))) };
   });
-  const rank = ({ texts: [before, after] }: Row) =>
-    (after.startsWith("no approval") ? 0 : 2) + Number(before !== "refused");
   return join(join(byPeople, "clusters"), "verbs")
-    .toSorted((a, b) => rank(a) - rank(b))
-    .map((row) => ({ direction: row.direction, text: formatRow(row, requesters) }));
+    .toSorted(widestFirst(requesters))
+    .map((row) => ({
+      direction: row.direction,
+      text: formatRow(row, requesters),
+      isPersonal: row.people.length > 0 && row.people.every((index) => requesters[index]?.isPersonal),
+    }));
+}
+
+/** Each measure counts only where those before it are equal. */
+function widestFirst(requesters: readonly Requester[]): (a: Row, b: Row) => number {
+  const measures: readonly ((row: Row) => number)[] = [
+    // A higher limit for many verbs must not push out a refusal that ends.
+    ({ texts: [before, after] }) => (after.startsWith("no approval") ? 2 : Number(before === "refused")),
+    ({ filters }) => -filters.filter(({ only }) => only.length > 0).length,
+    ({ people, verbs, clusters }) => (people.length || requesters.length) * verbs.length * clusters.length,
+    ({ texts }) => Number(texts[0] === "refused"),
+  ];
+  return (a, b) => measures.reduce((order, measure) => order || measure(b) - measure(a), 0);
 }
 
 /** Joins the rows that differ only in this list. */
@@ -58,7 +74,7 @@ function formatRow({ people, verbs, clusters, filters, texts, unless }: Row, req
     ": ",
     ...commaList(verbs.map((verb) => [code(verb)])),
     clusters[0] === "" ? "" : ` in ${clusters.join(", ")}`,
-    filters.length === 0 ? "" : ` (${filters.map(formatFilter).join("; ")})`,
+    filters.length === 0 ? "" : ` (${formatFilters(filters)})`,
     `, ${texts.join(" → ")}`,
     unless.length === 0 ? "" : `, unless rule ${unless.join(" or ")} applies`,
   ].filter((span) => span !== "");
@@ -74,8 +90,11 @@ export const formatMember = (name: string): Span => (/^[UW][A-Z0-9]{2,}$/.test(n
 export const commaList = (items: readonly Text[]): Text =>
   items.flatMap((item, index) => (index === 0 ? item : [", ", ...item]));
 
-function formatFilter({ field, only, except }: Filter): string {
-  const name = field.startsWith("label ") ? `${field}=` : `${field} `;
-  if (only.length === 0) return `except ${name}${except.join(", ")}`;
-  return `${name}${only.join(", ")}${except.length === 0 ? "" : ` except ${except.join(", ")}`}`;
+/** Exceptions come last, since whatever follows one reads as another. */
+function formatFilters(filters: readonly Filter[]): string {
+  const list = (key: "only" | "except") =>
+    filters
+      .filter((filter) => filter[key].length > 0)
+      .map(({ field, [key]: values }) => `${field}${field.startsWith("label ") ? "=" : " "}${values.join(", ")}`);
+  return [...list("only"), ...list("except").map((text) => `except ${text}`)].join("; ");
 }

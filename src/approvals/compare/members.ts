@@ -12,13 +12,17 @@ interface Members {
 }
 
 export const slackGroup = "Slack user group ";
+const providerGroup = "provider group ";
+
+export const isPerson = (member: string): boolean =>
+  !member.startsWith(slackGroup) && !member.startsWith(providerGroup);
 
 export function listMembers(configs: Pair<Config>): readonly Members[] {
   const listed = new Map<string, Pair<GroupName[]>>();
   both(configs, ({ policy }, side) => {
     for (const { name, members, idpGroups = [], slackUserGroup } of policy.groups) {
       const fromSlack = slackUserGroup === null ? [] : [slackGroup + slackUserGroup];
-      for (const member of [...members, ...fromSlack, ...idpGroups.map((group) => `provider group ${group}`)]) {
+      for (const member of [...members, ...fromSlack, ...idpGroups.map((group) => providerGroup + group)]) {
         if (!listed.has(member)) listed.set(member, [[], []]);
         listed.get(member)?.[side].push(name);
       }

@@ -7,12 +7,14 @@ import { withNestedGroups, withParentGroups } from "../../core/policy/groups.ts"
 import type { PolicyRequester, Rule } from "../../core/policy/policy.ts";
 import type { SimulatedPerson } from "../../core/policy/policy-case.ts";
 import { simulatedRequester } from "../simulate/simulated-person.ts";
-import { listMembers, slackGroup } from "./members.ts";
+import { isPerson, listMembers, slackGroup } from "./members.ts";
 import { both, isSame, type Pair } from "./pair.ts";
 
 export interface Requester {
   /** Groups or people that get the same decisions. A person is a Slack member id. */
   readonly names: readonly string[];
+  /** All of the names are single people. */
+  readonly isPersonal: boolean;
   readonly variant?: "signed-out" | "agent";
   readonly who: Pair<PolicyRequester>;
   /** What is said of one of these is not repeated for this one. */
@@ -40,12 +42,12 @@ export function* listRequesters(configs: Pair<Config>, changed: readonly Rule[])
   const make = withVariants(configs, changed);
   const memberOf = (...groups: GroupName[]) =>
     both(configs, (config) => ({ groups, unverified: groups.filter((name) => isOnlyInSlack(config, name)) }));
-  yield* make(["people in no group"], memberOf(), []);
+  yield* make(["people in no group"], memberOf());
   const kept = new Set(configs[1].policy.groups.map(({ name }) => name));
   const singles = new Map<GroupName, Requester[]>();
   const alone = (groups: readonly GroupName[]) => groups.flatMap((name) => singles.get(name) ?? []);
   for (const { name } of configs[0].policy.groups.filter((group) => kept.has(group.name))) {
-    singles.set(name, make([name], memberOf(name), []));
+    singles.set(name, make([name], memberOf(name)));
     yield* alone([name]);
   }
   const rules = configs.flatMap(({ policy }) => policy.rules);
@@ -53,18 +55,18 @@ export function* listRequesters(configs: Pair<Config>, changed: readonly Rule[])
   for (const pair of listPairs(rules, changed)) {
     if (left.pairs-- === 0) break;
     if (pair.every((name) => singles.has(name)))
-      yield* make([`people in both ${pair.join(" and ")}`], memberOf(...pair), alone(pair));
+      yield* make([`people in both ${pair.join(" and ")}`], memberOf(...pair), { like: alone(pair) });
   }
   const subjects = new Set(rules.flatMap(({ match }) => match.subjects ?? []));
   for (const subject of subjects) {
     const person = parseSubject(subject) === null ? { userId: subject } : { subject };
-    yield* make([subject], [person, person], []);
+    yield* make([subject], [person, person], { isPersonal: true });
   }
   for (const { names, groups } of listMembers(configs)) {
     const people = both(groups, (own) => ({ groups: own, unverified: names[0]?.startsWith(slackGroup) ? own : [] }));
     const rest = names.filter((name) => !subjects.has(name));
     if (rest.length > 0 && (!isSame(groups) || (groups[0].length > 1 && left.sets-- > 0)))
-      yield* make(rest, people, isSame(groups) ? alone(groups[0]) : []);
+      yield* make(rest, people, { like: isSame(groups) ? alone(groups[0]) : [], isPersonal: rest.every(isPerson) });
   }
 }
 
@@ -73,11 +75,15 @@ function withVariants(configs: Pair<Config>, changed: readonly Rule[]) {
   const hasSignIn = configs.some(({ identity }) => identity !== null);
   const asksAgents =
     changed.some(({ match }) => match.agent !== undefined) || !isSame(both(configs, ({ policy }) => policy.agents));
-  return (names: readonly string[], people: Pair<Person>, like: readonly Requester[]): Requester[] => {
+  return (
+    names: readonly string[],
+    people: Pair<Person>,
+    { like = [], isPersonal = false }: Traits = {},
+  ): Requester[] => {
     const as = (more: Person) => both(configs, (config, side) => toRequester(config, { ...people[side], ...more }));
-    const self = { names, who: as({}), like: like.filter((one) => one.variant === undefined) };
+    const self = { names, isPersonal, who: as({}), like: like.filter((one) => one.variant === undefined) };
     const variant = (kind: NonNullable<Requester["variant"]>, more: Person): Requester[] => [
-      { names, variant: kind, who: as(more), like: [self, ...like.filter((one) => (one.variant ?? kind) === kind)] },
+      { ...self, variant: kind, who: as(more), like: [self, ...like.filter((one) => (one.variant ?? kind) === kind)] },
     ];
     return [
       self,
@@ -86,6 +92,8 @@ function withVariants(configs: Pair<Config>, changed: readonly Rule[]) {
     ];
   };
 }
+
+type Traits = Partial<Pick<Requester, "like" | "isPersonal">>;
 
 type Person = SimulatedPerson & { readonly unverified?: readonly GroupName[]; readonly agent?: string };
 

@@ -14,11 +14,11 @@ export function settingLines(configs: Pair<Config>): readonly Line[] {
   const clusters = new Map(before.clusters.map((cluster) => [cluster.name, cluster]));
   const kept = new Set(after.policy.freezes.map(({ name }) => name));
   return [
-    ...memberLines(configs),
     ...after.clusters.flatMap((cluster) => clusterLines(clusters.get(cluster.name), cluster)),
     ...before.policy.freezes.flatMap(({ name }) =>
       kept.has(name) ? [] : [line("other", `Freeze ${name} is removed`)],
     ),
+    ...memberLines(configs),
   ];
 }
 
