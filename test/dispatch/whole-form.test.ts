@@ -166,3 +166,23 @@ test("an image is shown whole, also where its name is that of a secret", () => {
       assert.doesNotMatch(page, /\*\*\*|redacted/);
     }
 });
+
+test("the commands that differ most lead a large plan, wherever they are in it", () => {
+  const table = (index: number) => `t${String.fromCharCode(97 + (index % 26), 97 + (index % 7))}`;
+  const families = [
+    (index: number) => `ANALYZE part_${index}`,
+    (index: number) => `ANALYZE ${table(index)}`,
+    (index: number) => `${index % 2 ? "ANALYZE" : "VACUUM FULL"} log_${2000 + index}_${index % 12}_${index % 5}`,
+  ];
+  for (const usual of families)
+    for (const at of [0, 17, 30]) {
+      const odd = [usual(1).replace("ANALYZE", "TRUNCATE"), `${usual(3)}; DROP SCHEMA shop`];
+      const changes = Array.from({ length: 30 }, (_, index) => usual(index))
+        .toSpliced(at, 0, ...odd)
+        .map((sql) => change(null, deployment(podSpec({}, { command: ["psql", "-c", sql] }))));
+      const [page = ""] = pagesOf({ changes });
+      const first = page.split("command: ").slice(1, 5).join();
+      for (const word of ["TRUNCATE", "DROP"]) assert.ok(first.includes(word), first);
+      assert.match(page, /22 more commands/);
+    }
+});

@@ -7,6 +7,7 @@ import { allObjectChanges, type Plan, type PlannedChange } from "../../core/reco
 import { isPodCommand } from "../../core/records/pod-command.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { formatList } from "../../core/text/format-list.ts";
+import { mostDifferent } from "../../core/text/most-different.ts";
 import { visible } from "../../core/text/visible.ts";
 import { changeSides } from "../../kubernetes/omitted-zeros.ts";
 import { essentialTopics, findEssentials, holdsOnlyData } from "../display/find-essentials.ts";
@@ -33,14 +34,15 @@ export function essentialParts({ changes, access }: Plan, scope: Scope): readonl
   const isOneObject = changes.length === 1 && changes[0]?.kind === "object";
   const lines = essentialTopics.flatMap((topic) => {
     const ofTopic = found.filter((item) => item.topic === topic);
-    const groups = [...Map.groupBy(ofTopic, ({ line }) => line)];
-    const shown = groups.length > scope.maxLines + 1 ? groups.slice(0, scope.maxLines) : groups;
+    const groups = Map.groupBy(ofTopic, ({ line }) => line);
+    const all = [...groups.keys()];
+    const shown = all.length > scope.maxLines + 1 ? mostDifferent(all, scope.maxLines) : all;
     return [
-      ...shown.map(([line, items]) => {
-        const names = formatList([...new Set(items.map(({ name }) => name))], 2);
+      ...shown.map((line) => {
+        const names = formatList([...new Set(groups.get(line)?.map(({ name }) => name))], 2);
         return isOneObject ? shorten(line) : `${shorten(line)} (${names})`;
       }),
-      ...(shown === groups ? [] : [`… and ${groups.length - shown.length} more ${topic}`]),
+      ...(shown === all ? [] : [`… and ${all.length - shown.length} more ${topic}`]),
     ];
   });
   return lines.length === 0 ? [] : [{ kind: "code", text: lines.join("\n"), isVerbatim: true }];
