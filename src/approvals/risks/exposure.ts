@@ -16,23 +16,25 @@ export const exposureRisks: RiskFamily = (change) => {
 
 /** A Service that is already exposed is reported only if its exposure or its target changes. */
 function serviceRisks(change: PreviewedChange): readonly RiskFact[] {
-  const exposures = listExposures(change.after);
+  const exposure = describeExposure(change.after);
   const isSame = ["type", "externalIPs", "ports", "selector", "loadBalancerSourceRanges"].every(
     (field) => !changesField(change, "spec", field),
   );
-  if (exposures.length === 0 || isSame) return [];
-  return [
-    riskFact("network-exposure", "high", `${nameOf(change)} is open to the outside: ${exposures.join(", ")}.`, change),
-  ];
+  if (exposure === null || isSame) return [];
+  return [riskFact("network-exposure", "high", `${nameOf(change)} ${exposure}.`, change)];
 }
 
-function listExposures(service: JsonObject | null): readonly string[] {
+function describeExposure(service: JsonObject | null): string | null {
   const type = textAt(service ?? undefined, "spec", "type");
+  // kube-proxy ignores such a Service, and so its external IPs too.
+  if (type === "ExternalName")
+    return `is a DNS alias (ExternalName): its callers go to ${textAt(service, "spec", "externalName")}`;
   const ips = readStrings(listAt(service ?? undefined, "spec", "externalIPs"));
-  return [
-    ...(type === "LoadBalancer" || type === "NodePort" || type === "ExternalName" ? [`type ${type}`] : []),
+  const ways = [
+    ...(type === "LoadBalancer" || type === "NodePort" ? [`type ${type}`] : []),
     ...ips.map((ip) => `external IP ${ip}`),
   ];
+  return ways.length === 0 ? null : `is open to the outside: ${ways.join(", ")}`;
 }
 
 function isIngressOrRoute(change: PreviewedChange): boolean {

@@ -267,6 +267,13 @@ describe("exposure and secrets", () => {
     );
   });
 
+  test("an ExternalName Service is called an alias, and keeps the risk that rules match", () => {
+    const alias = service({ type: "ExternalName", externalName: "db.example.com" });
+    const [risk] = riskFactsOf([change(null, alias)]);
+    assert.deepEqual([risk?.kind, risk?.level], ["network-exposure", "high"]);
+    assert.match(risk?.says ?? "", /it is a DNS alias \(ExternalName\): its callers go to db.example.com.$/);
+  });
+
   test("entrances and network policies", () => {
     const ingress = (host: string): Manifest => ({
       apiVersion: "networking.k8s.io/v1",
