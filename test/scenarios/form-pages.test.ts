@@ -7,7 +7,8 @@ import { manifestOf, purgeJob, sitePassword, thirtyObjects } from "../support/ma
 import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { ana, ben, finn } from "../support/test-env.ts";
 
-const testEnv = await sharedTestEnv({ config: withBreakGlass() });
+const rule = "    - { name: kept, when: { verbs: apply, names: kept }, deny: That one stays }";
+const testEnv = await sharedTestEnv({ config: (text) => withBreakGlass()(text.replace("  rules:", `$&\n${rule}`)) });
 await testEnv.startBot();
 const { slack } = testEnv;
 
@@ -79,4 +80,14 @@ test("the form of apply says whether it requests the change or only shows it", a
     await formOf(ana, intro);
     assert.equal(slack.openModalOf(ana)?.view.submit.text, label);
   }
+});
+
+test("a manifest that a rule refuses is not sent to can-i, which takes no manifest", async () => {
+  const kept = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "kept", namespace: "shop" } };
+  const fileIds = [slack.as(ana).upload("all.yaml", manifestOf([kept])).id];
+  await slack.as(ana).say("#general", `<@${slack.botUser}> apply`, { fileIds });
+  const answers = () => [...slack.ephemerals(ana), ...slack.messages("#general")].map(messageText);
+  const answer = await slack.waitUntil(() => answers().find((text) => text.includes("That one stays")), "a refusal");
+  assert.match(answer, /Rule: kept, in the configuration under policy.rules/);
+  assert.doesNotMatch(answer, /can-i/);
 });
