@@ -82,3 +82,18 @@ test("Guarantee (emergencies): A freeze does not name its workload to somebody w
   assert.doesNotMatch(await done("unfreeze quiet", ben), /vault/);
   assert.deepEqual(errorsOf(testEnv), []);
 });
+
+test("the form names a freeze that began after the request, if it blocks that change", async () => {
+  const card = await requestChange(testEnv, ana, "restart shop/vault");
+  async function formDuring(freeze: string): Promise<string> {
+    await done(`freeze ${freeze} --name later because of the audit`);
+    await testEnv.press(ben, card, "open-approve");
+    const { view } = await slack.waitForModal(ben, (one) => JSON.stringify(one).includes("Restart"));
+    await slack.as(ben).closeModal();
+    await done("unfreeze later");
+    return messageText(view);
+  }
+  assert.match(await formDuring("production/shop"), /Freeze later blocks this change now: .*the audit.*until 20/);
+  assert.match(await formDuring("vault"), /Freeze later blocks this change now\.\n/);
+  assert.doesNotMatch(await formDuring("one"), /freeze/i);
+});

@@ -3,6 +3,7 @@
 import { isInForce } from "../../approvals/freezes/freeze.ts";
 import { asFreeze, findBlockingFreeze } from "../../approvals/freezes/manual-freezes.ts";
 import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
+import type { Freeze } from "../../core/policy/policy.ts";
 import { changesOnlySettings, findRunbookChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
@@ -42,6 +43,14 @@ async function checkStepNotOver({ store, clock }: Deps, { under }: Request): Pro
 }
 
 async function checkNotFrozen(deps: Deps, request: Request): Promise<Refusal | null> {
+  const freeze = await currentFreeze(deps, request);
+  return freeze === null || isRefusal(freeze)
+    ? freeze
+    : refuse("frozen", `Changes there are frozen (${freeze.name}): ${freeze.reason}`, "Until when: `/ops freezes`");
+}
+
+/** The first freeze that blocks the request now. Refuses if that can't be found out. */
+export async function currentFreeze(deps: Deps, request: Request): Promise<Freeze | Refusal | null> {
   const action = findVerb(deps, request.invocation.verb);
   const now = deps.clock.now();
   const stored = await freezesOrRefusal(deps);
@@ -57,8 +66,5 @@ async function checkNotFrozen(deps: Deps, request: Request): Promise<Refusal | n
   // The steps of a runbook become requests of their own, and meet the freezes then.
   const scoped = findRunbookChange(request.plan) === undefined ? question : { ...question, steps: [] };
   const policy = await withStoredFreezes(deps, stored, { question: scoped, changes: request.plan.changes });
-  const freeze = findBlockingFreeze(policy, scoped);
-  return freeze === null
-    ? null
-    : refuse("frozen", `Changes there are frozen (${freeze.name}): ${freeze.reason}`, "Until when: `/ops freezes`");
+  return findBlockingFreeze(policy, scoped);
 }

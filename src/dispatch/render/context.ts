@@ -11,6 +11,8 @@ export interface ShownContext {
   readonly incident?: IncidentBrief | undefined;
   readonly finding?: ShownFinding | undefined;
   readonly lookups?: Lookups | undefined;
+  /** Only in a form: the freeze that blocks the change now. */
+  readonly freeze?: { readonly name: string; readonly reason: string | null } | "unknown" | undefined;
 }
 
 export interface ShownFinding {

@@ -32,6 +32,7 @@ export function formBody(request: Request, choice: "approve" | "deny", facts: Fo
     { kind: "text", text: [bold(plan.title)] },
     ...whyParts(request, facts),
     ...(client.length === 0 ? [] : [{ kind: "small", text: client } as const]),
+    ...freezeParts(facts),
     ...content.parts,
     ...lookupParts(facts.lookups, "form"),
     ...incidentParts(request),
@@ -45,6 +46,18 @@ export function formBody(request: Request, choice: "approve" | "deny", facts: Fo
     },
   ];
   return { ...message(`${choice === "approve" ? "Approve" : "Deny"} ${request.id}`, parts), pages: content.pages };
+}
+
+function freezeParts({ freeze }: FormFacts): readonly Piece[] {
+  if (freeze === undefined) return [];
+  const details = [" Details: ", code("/ops freezes")];
+  if (freeze === "unknown")
+    return [
+      { kind: "text", icon: "warn", text: ["The bot could not check whether a freeze blocks this.", ...details] },
+    ];
+  const blocks = `Freeze ${freeze.name} blocks this change now${freeze.reason === null ? "." : `: ${freeze.reason}`}`;
+  const text = [visible(blocks), "\nEven if approved, it does not start during the freeze.", ...details];
+  return [{ kind: "text", icon: "stop", text }];
 }
 
 /** Further identifiers are only in the attached diff. */

@@ -265,7 +265,7 @@ function formatVoteOutcome(request: Request, choice: "approve" | "deny"): string
     return "The request goes on all the same: it has enough approvals.";
   if (request.state === "approved" && (request.plan.notBefore ?? 0) > (request.quorumAt ?? 0))
     return "It has all approvals and starts at its planned time. Its card shows the progress.";
-  if (request.state === "approved") return "It has all approvals and starts now. Its card shows the progress.";
+  if (request.state === "approved") return "It has all approvals. Its card shows the progress.";
   return sentence(request.says);
 }
 
