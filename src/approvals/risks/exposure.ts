@@ -29,11 +29,8 @@ function describeExposure(service: JsonObject | null): string | null {
   // kube-proxy ignores such a Service, and so its external IPs too.
   if (type === "ExternalName")
     return `is a DNS alias (ExternalName): its callers go to ${textAt(service, "spec", "externalName")}`;
-  const ips = readStrings(listAt(service ?? undefined, "spec", "externalIPs"));
-  const ways = [
-    ...(type === "LoadBalancer" || type === "NodePort" ? [`type ${type}`] : []),
-    ...ips.map((ip) => `external IP ${ip}`),
-  ];
+  const ips = readStrings(listAt(service, "spec", "externalIPs")).map((ip) => `external IP ${ip}`);
+  const ways = type === "LoadBalancer" || type === "NodePort" ? [`type ${type}`, ...ips] : ips;
   return ways.length === 0 ? null : `is open to the outside: ${ways.join(", ")}`;
 }
 

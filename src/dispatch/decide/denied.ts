@@ -20,14 +20,6 @@ export interface DenialContext {
 
 export type Denial = Extract<Decision, { kind: "deny" }>;
 
-/** `can-i` takes no manifest, so it may answer yes where a rule refuses one of the objects. */
-const manifestVerbs = ["apply", "diff"];
-
-const configurationHint = ({ rule }: Denial): string =>
-  rule === ""
-    ? "An admin can change the rules, in the configuration under policy.rules."
-    : `Rule: ${rule}, in the configuration under policy.rules.`;
-
 export function refuseDenied(decision: Denial, context: DenialContext): Refusal {
   const refusal = denialRefusal(decision, context);
   const hasHint = decision.code === "groups-too-old" || decision.reason.includes("`/ops login`");
@@ -52,8 +44,10 @@ function denialRefusal(decision: Denial, context: DenialContext): Refusal {
     return refuse("not-linked", message, "You are not signed in. Type `/ops login`, then try again.");
   if (decision.code === "gate-closed")
     return refuse(decision.code, message, `Rule: ${decision.rule}. To see the gates: \`/ops quality\``);
-  if (decision.code === "cannot-wait" || manifestVerbs.includes(context.verb))
-    return refuse(decision.code, message, configurationHint(decision));
+  const rules = decision.rule === "" ? "An admin can change the rules" : `Rule: ${decision.rule}`;
+  // `can-i` takes no manifest, so it may answer yes where a rule refuses one of the objects.
+  if (decision.code === "cannot-wait" || context.verb === "apply" || context.verb === "diff")
+    return refuse(decision.code, message, `${rules}, in the configuration under policy.rules.`);
   if (decision.code === "no-rule" && context.narrower !== undefined)
     return refuse(
       decision.code,

@@ -31,7 +31,9 @@ export async function checkMayWrite(deps: Deps, request: Request, opts: FreezeOp
     (await checkTimeNotOver(deps, request)) ??
     checkUndoInTime(request, deps.clock.now());
   if (expired !== null) return expired;
-  return opts.throughFreezes === true ? null : checkNotFrozen(deps, request);
+  const freeze = opts.throughFreezes === true ? null : await currentFreeze(deps, request);
+  if (freeze === null || isRefusal(freeze)) return freeze;
+  return refuse("frozen", `Changes there are frozen (${freeze.name}): ${freeze.reason}`, "Until when: `/ops freezes`");
 }
 
 async function checkStepNotOver({ store, clock }: Deps, { under }: Request): Promise<Refusal | null> {
@@ -40,13 +42,6 @@ async function checkStepNotOver({ store, clock }: Deps, { under }: Request): Pro
   const hint = `See how it stands: \`/ops runs ${run.id}\``;
   if (run.trouble !== null && run.turn.role === "step") return refuse("request-over", "The run was stopped.", hint);
   return clock.now() >= (run.turn.givenUpAt ?? Infinity) ? refuse("expired", "The step's time is over.", hint) : null;
-}
-
-async function checkNotFrozen(deps: Deps, request: Request): Promise<Refusal | null> {
-  const freeze = await currentFreeze(deps, request);
-  return freeze === null || isRefusal(freeze)
-    ? freeze
-    : refuse("frozen", `Changes there are frozen (${freeze.name}): ${freeze.reason}`, "Until when: `/ops freezes`");
 }
 
 /** The first freeze that blocks the request now. Refuses if that can't be found out. */
