@@ -44,8 +44,10 @@ function denialRefusal(decision: Denial, context: DenialContext): Refusal {
     return refuse("not-linked", message, "You are not signed in. Type `/ops login`, then try again.");
   if (decision.code === "gate-closed")
     return refuse(decision.code, message, `Rule: ${decision.rule}. To see the gates: \`/ops quality\``);
-  if (decision.code === "cannot-wait")
-    return refuse(decision.code, message, `Rule: ${decision.rule}, in the configuration under policy.rules.`);
+  const rules = decision.rule === "" ? "An admin can change the rules" : `Rule: ${decision.rule}`;
+  // `can-i` takes no manifest, so it may answer yes where a rule refuses one of the objects.
+  if (decision.code === "cannot-wait" || context.verb === "apply" || context.verb === "diff")
+    return refuse(decision.code, message, `${rules}, in the configuration under policy.rules.`);
   if (decision.code === "no-rule" && context.narrower !== undefined)
     return refuse(
       decision.code,

@@ -3,6 +3,7 @@
 import { isInForce } from "../../approvals/freezes/freeze.ts";
 import { asFreeze, findBlockingFreeze } from "../../approvals/freezes/manual-freezes.ts";
 import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
+import type { Freeze } from "../../core/policy/policy.ts";
 import { changesOnlySettings, findRunbookChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
@@ -30,7 +31,9 @@ export async function checkMayWrite(deps: Deps, request: Request, opts: FreezeOp
     (await checkTimeNotOver(deps, request)) ??
     checkUndoInTime(request, deps.clock.now());
   if (expired !== null) return expired;
-  return opts.throughFreezes === true ? null : checkNotFrozen(deps, request);
+  const freeze = opts.throughFreezes === true ? null : await currentFreeze(deps, request);
+  if (freeze === null || isRefusal(freeze)) return freeze;
+  return refuse("frozen", `Changes there are frozen (${freeze.name}): ${freeze.reason}`, "Until when: `/ops freezes`");
 }
 
 async function checkStepNotOver({ store, clock }: Deps, { under }: Request): Promise<Refusal | null> {
@@ -41,7 +44,8 @@ async function checkStepNotOver({ store, clock }: Deps, { under }: Request): Pro
   return clock.now() >= (run.turn.givenUpAt ?? Infinity) ? refuse("expired", "The step's time is over.", hint) : null;
 }
 
-async function checkNotFrozen(deps: Deps, request: Request): Promise<Refusal | null> {
+/** The first freeze that blocks the request now. Refuses if that can't be found out. */
+export async function currentFreeze(deps: Deps, request: Request): Promise<Freeze | Refusal | null> {
   const action = findVerb(deps, request.invocation.verb);
   const now = deps.clock.now();
   const stored = await freezesOrRefusal(deps);
@@ -57,8 +61,5 @@ async function checkNotFrozen(deps: Deps, request: Request): Promise<Refusal | n
   // The steps of a runbook become requests of their own, and meet the freezes then.
   const scoped = findRunbookChange(request.plan) === undefined ? question : { ...question, steps: [] };
   const policy = await withStoredFreezes(deps, stored, { question: scoped, changes: request.plan.changes });
-  const freeze = findBlockingFreeze(policy, scoped);
-  return freeze === null
-    ? null
-    : refuse("frozen", `Changes there are frozen (${freeze.name}): ${freeze.reason}`, "Until when: `/ops freezes`");
+  return findBlockingFreeze(policy, scoped);
 }
