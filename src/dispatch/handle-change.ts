@@ -43,6 +43,7 @@ import { findAuthors } from "./request/authors.ts";
 import { createRequest } from "./request/create.ts";
 import { currentHaltText } from "./request/on-hold.ts";
 import { planTyped } from "./rollback-via-owner.ts";
+import { isCardHeld } from "./undelivered/held-card.ts";
 
 /** `demandedBy`: the rule for which `--undo-if-worse` was added to the command. */
 export async function handleChange(
@@ -152,13 +153,14 @@ export async function handleChange(
     const isOwn = first.requester.userId === sender.userId && first.requester.agent?.client === person.agent?.client;
     if (!isOwn && person.agent !== undefined)
       return recordedRefusal(commandDeps, parsed, sender, duplicateProposalRefusal(first));
+    const card = { link: deps.linkTo(first.card), isHeld: await isCardHeld(deps, first) };
     if (isPublic && person.agent === undefined) {
-      const message = sharedRepeatMessage(first, { isOwn, link: deps.linkTo(first.card) });
+      const message = sharedRepeatMessage(first, { isOwn, ...card });
       return { kind: "message", message, audience: "channel", request: first.id };
     }
     const waiting = await findMissingApprovals(deps.people, first);
     const render = isOwn ? askedBeforeMessage : duplicateMessage;
-    const reply = render(first, { missing: waiting.missing, link: deps.linkTo(first.card) });
+    const reply = render(first, { missing: waiting.missing, ...card });
     const mayVote = waiting.eligible.some(({ userId }) => userId === sender.userId);
     const review = buttonRow(mayVote && person.agent === undefined ? voteButtons(first) : []);
     return {
@@ -176,6 +178,7 @@ export async function handleChange(
       missing: waiting.missing,
       halted: runsDuringHalt(request) ? null : await currentHaltText(deps),
       isShared: isPublic && person.agent === undefined,
+      isHeld: await isCardHeld(deps, request),
     }),
     audience: isPublic ? "channel" : "asker",
     request: request.id,

@@ -32,8 +32,12 @@ test("channels that become shared", async (t) => {
     async () => {
       await share(true);
       const before = visible();
-      for (const name of ["cart", "search", "checkout"])
-        ids.push(requestIn(await sendCommand(testEnv, ana, `restart ${name}`)));
+      for (const name of ["cart", "search", "checkout", "cart"]) {
+        const reply = await sendCommand(testEnv, ana, `restart ${name}`);
+        assert.match(reply, /Its card is held while .* is shared/s);
+        assert.doesNotMatch(reply, /card is in|Asked/);
+        if (!ids.includes(requestIn(reply))) ids.push(requestIn(reply));
+      }
       await sendCommand(testEnv, dev, "incident rename inc-1 the index is corrupt");
       await sendCommand(testEnv, dev, "incident resolve inc-1 rebuilt");
       await pass(3_000);

@@ -16,13 +16,30 @@ export interface ReceiptFacts {
   readonly halted: string | null;
   /** Others read it, and some of them may vote. */
   readonly isShared: boolean;
+  readonly isHeld?: boolean;
 }
 
-export function receiptMessage({ request, missing, halted, isShared }: ReceiptFacts): Message {
+export const heldCardText = ({ card: { channelId } }: Request): Text => [
+  "Its card is held while ",
+  { kind: "channel", channelId },
+  " is shared with another organisation",
+];
+
+export function receiptMessage({ request, missing, halted, isShared, isHeld }: ReceiptFacts): Message {
   const hold: readonly Part[] = halted === null ? [] : [{ kind: "text", icon: "stop", text: sentence(halted) }];
   if (request.requirement === null) return withoutApprovals(request, hold);
   const { id, plan, called, card, state } = request;
   const needed = missing === "" ? "approvals" : missing;
+  if (isHeld)
+    return message(`${id} waits for ${needed}`, [
+      {
+        kind: "text",
+        icon: "warn",
+        text: [`${plan.title}: nobody can approve it yet. `, ...heldCardText(request), "."],
+      },
+      ...hold,
+      { kind: "small", text: ["Ask a Slack admin to end the sharing · ", code(id)] },
+    ]);
   const people = called?.people ?? [];
   const shortName = people.length === 0 ? null : nameChange(plan);
   const what = shortName === null ? `: ${plan.title}` : ` ${shortName}`;

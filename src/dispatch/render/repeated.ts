@@ -5,15 +5,26 @@ import { code, type Message, message, type Text, time } from "../../core/message
 import { formatRequester } from "../../core/records/agent-names.ts";
 import type { Request } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
+import { heldCardText } from "./receipt.ts";
+
+interface CardPlace {
+  readonly link: string | null;
+  readonly isHeld?: boolean;
+}
+
+function cardText(first: Request, { link, isHeld }: CardPlace): Text {
+  if (isHeld) return heldCardText(first);
+  const card: Text = link === null ? ["The card is in "] : [{ kind: "link", url: link, text: "Its card" }, " is in "];
+  return [...card, { kind: "channel", channelId: first.card.channelId }];
+}
 
 /** The reply to a repeated command whose request already exists. */
 export function askedBeforeMessage(
   first: Request,
-  { missing, link }: { readonly missing: string; readonly link: string | null },
+  { missing, ...place }: CardPlace & { readonly missing: string },
 ): Message {
   const isWaiting = first.state === "planned" || first.state === "pending";
   const statusText = isWaiting ? `waits for ${missing || "approvals"}` : formatState(first);
-  const card: Text = link === null ? ["The card is in "] : [{ kind: "link", url: link, text: "Its card" }, " is in "];
   return message(`You already requested this: ${first.id} ${statusText}`, [
     {
       kind: "text",
@@ -24,8 +35,7 @@ export function askedBeforeMessage(
         ": ",
         code(first.id),
         ` ${first.plan.title}. It ${statusText}. `,
-        ...card,
-        { kind: "channel", channelId: first.card.channelId },
+        ...cardText(first, place),
         ...(isWaiting
           ? [". To start over, cancel it first: ", code(`/ops cancel ${first.id}`)]
           : [". Try again when it is done."]),
@@ -37,35 +47,35 @@ export function askedBeforeMessage(
 /** The reply when somebody else requested it first. Their title and reason are shown only on their card. */
 export function duplicateMessage(
   first: Request,
-  { missing, link }: { readonly missing: string; readonly link: string | null },
+  { missing, ...place }: CardPlace & { readonly missing: string },
 ): Message {
   const isWaiting = first.state === "planned" || first.state === "pending";
   const statusText = isWaiting ? `waits for ${missing || "approvals"}` : formatState(first);
   const opening = `${visible(formatRequester(first.requester))} already asked for this: `;
-  const card: Text = link === null ? ["The card is in "] : [{ kind: "link", url: link, text: "Its card" }, " is in "];
-  const channel = { kind: "channel", channelId: first.card.channelId } as const;
+  const card = cardText(first, place);
   const noVote = isWaiting ? ". Your command is not a vote. If that request does not go through, ask again." : ".";
   return message(`${opening}${first.id} ${statusText}`, [
-    { kind: "text", icon: "info", text: [opening, code(first.id), `. It ${statusText}. `, ...card, channel, noVote] },
+    { kind: "text", icon: "info", text: [opening, code(first.id), `. It ${statusText}. `, ...card, noVote] },
   ]);
 }
 
 /** The same message for a channel or a thread. It is never updated, so it does not mention the state. */
 export function sharedRepeatMessage(
   first: Request,
-  { isOwn, link }: { readonly isOwn: boolean; readonly link: string | null },
+  { isOwn, link, isHeld }: CardPlace & { readonly isOwn: boolean },
 ): Message {
   const opening = isOwn
     ? "You already requested this: "
     : `${visible(formatRequester(first.requester))} already asked for this: `;
   const card: Text = link === null ? ["Its card"] : [{ kind: "link", url: link, text: "Its card" }];
   const channel = { kind: "channel", channelId: first.card.channelId } as const;
+  const where = isHeld ? heldCardText(first) : [...card, " in ", channel, " shows its state"];
   const noVote = isOwn ? "" : " Your command is not a vote.";
   return message(`${opening}${first.id}`, [
     {
       kind: "text",
       icon: "info",
-      text: [opening, code(first.id), ". ", ...card, " in ", channel, ` shows its state.${noVote}`],
+      text: [opening, code(first.id), ". ", ...where, `.${noVote}`],
     },
   ]);
 }
