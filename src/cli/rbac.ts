@@ -95,7 +95,14 @@ export const rbac: CliRun = async (argv, env) => {
   checkGroupsListed(cluster, merged.groups);
   const rbacOptions = { ...merged, constrained: merged.constrained ?? (await isConstrained(config, cluster)) };
   if (values["replace-bot"] !== true && !isDeepStrictEqual(merged.bot, saved.bot ?? bot))
-    await avoidOtherBot(cluster, { bot: merged.bot, installation: config.installation, setup, configFile: path, env });
+    await avoidOtherBot(cluster, {
+      bot: merged.bot,
+      savedBot: saved.bot,
+      installation: config.installation,
+      setup,
+      configFile: path,
+      env,
+    });
   const manifest = rbacManifest(config, cluster, rbacOptions);
   if (values.write === true) {
     await writeFiles(new Questions({}, false), [{ file, text: manifest + formatSavedRbac(rbacOptions, setup) }], true);

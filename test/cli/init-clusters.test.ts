@@ -123,7 +123,7 @@ test("Guarantee (kubernetes): init writes no RBAC that would take the rights of 
     assert.match(object.toJS().metadata.name, /team-b/);
 });
 
-test("Guarantee (kubernetes): rbac prints no RBAC for a new account that would take the rights of a bot that it can see", async (t) => {
+test("Guarantee (kubernetes): rbac prints no RBAC for a new account that would take the rights of another bot that it can see", async (t) => {
   const { init, cli, cluster, read } = await startInitEnv(t);
   await init(pod);
   const rbac = (...flags: string[]) => cli(["rbac", ...flags]);
@@ -137,6 +137,16 @@ test("Guarantee (kubernetes): rbac prints no RBAC for a new account that would t
   }
   assert.equal((await rbac("--bot", "team-a/countersign")).code, 0);
   assert.equal((await rbac("--bot", "team-b/countersign", "--replace-bot")).code, 0);
+});
+
+test("rbac moves a bot from its saved account to a new one, and says which loses its rights", async (t) => {
+  const { init, cli, cluster, read } = await startInitEnv(t);
+  await init([...pod, "--namespace", "team-a"]);
+  for (const object of botOf("team-a")) cluster.objects.put(object);
+  const { code, err } = await cli(["rbac", "--bot", "tools/countersign", "--write"]);
+  assert.equal(code, 0, err);
+  assert.match(err, /takes the rights of system:serviceaccount:team-a:countersign.*“installation”/);
+  assert.match(read("rbac-production.yaml"), /namespace: tools/);
 });
 
 test("a further cluster with another bot of the same names is refused, and a later one stops the commands", async (t) => {

@@ -81,6 +81,7 @@ test("Guarantee (input): Lines around a code block never become arguments, and a
     ["exec checkout -- ```uptime``` cheers", /Text follows the command/],
     [`${sh}\ncheers`, other, { fileIds }],
     [`${sh}\n${script}`, /a code block and a file/, { fileIds }],
+    [`${sh}\n\`\`\`date\`\`\``, /standard input.*date/s, { fileIds }],
     ["set config flags please", other, { fileIds }],
     [`exec checkout -- psql -q here it is: ${script}`, /“here it is:” would be/],
     [`set config flags\n${script}\ncheers`, other],

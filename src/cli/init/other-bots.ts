@@ -68,9 +68,9 @@ export function findOtherBot(draft: Draft, survey: Survey, bot: BotAccount): str
   return findOtherSubject(findBotBinding(draft, survey), bot);
 }
 
-export function findOtherSubject(binding: Json | undefined, bot: BotAccount): string | null {
+export function findOtherSubject(binding: Json | undefined, ...own: readonly BotAccount[]): string | null {
   const users = listAt(binding, "subjects").map(subjectUserName);
-  return users.find((user) => user !== subjectUserName({ ...bot })) ?? null;
+  return users.find((user) => own.every((bot) => user !== subjectUserName({ ...bot }))) ?? null;
 }
 
 function findBotBinding(draft: Draft, { clusterRoleBindings }: Survey): Json | undefined {

@@ -6,7 +6,7 @@ import { type Json, textAt } from "../../core/json/json.ts";
 import { botObjectName } from "../../core/kube/installation.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { type Visit, visitCluster } from "../../integrations/kubernetes/survey/visit.ts";
-import type { RbacInput } from "../../kubernetes/rbac.ts";
+import type { BotAccount, RbacInput } from "../../kubernetes/rbac.ts";
 import { UsageError } from "../args.ts";
 import { readContexts, surveyOptions } from "../init/contexts.ts";
 import { YamlFile } from "../init/draft.ts";
@@ -15,23 +15,28 @@ import { shellWithoutSecrets } from "../init/plugin-shell.ts";
 import type { SavedRbac } from "./saved.ts";
 
 interface NewAccount extends Pick<RbacInput, "bot" | "installation">, Pick<SavedRbac, "setup"> {
+  /** The account that this bot's RBAC file was last written for. */
+  readonly savedBot: BotAccount | undefined;
   readonly configFile: string;
   readonly env: NodeJS.ProcessEnv;
 }
 
 const advice = "A further bot needs another “installation” first: docs/operate/several-bots.md";
 
-/** Throws if somebody else has the bot's binding. It only warns where it can't look, as in CI. */
+/** Throws if somebody else has the bot's binding. It only warns where it can't look, as in CI, or if the bot itself moves. */
 export async function avoidOtherBot(cluster: ClusterConfig, account: NewAccount): Promise<void> {
   const name = botObjectName(account.installation);
   const bindings = await readBindings(cluster, account, name).catch(() => null);
   if (bindings === null && account.installation === undefined)
     process.stderr.write(`If the cluster has another bot, this would take its rights away. ${advice}\n`);
-  const other = findOtherSubject(bindings?.[0], account.bot);
+  const other = findOtherSubject(bindings?.[0], account.bot, account.savedBot ?? account.bot);
   if (other !== null)
     throw new UsageError(
       `Another bot, ${other}, has the ClusterRoleBinding ${name} in ${cluster.name}, and would lose its rights. If that is this bot's former account, add --replace-bot. ${advice}`,
     );
+  const former = findOtherSubject(bindings?.[0], account.bot);
+  if (former !== null)
+    process.stderr.write(`This takes the rights of ${former}, the bot's account until now. ${advice}\n`);
 }
 
 async function readBindings(

@@ -66,7 +66,7 @@ export interface Layout {
   readonly between: readonly string[];
   /** The end of the command's text, which stood after the last code block. */
   readonly after: string;
-  /** The document is the file. */
+  /** The document is the file, and a code block has another text. */
   readonly hasBlockAndFile: boolean;
 }
 

@@ -24,7 +24,10 @@ export async function handleMessage(slack: SlackContext, incoming: Message): Pro
   const { text, fenced } = extractCommand(incoming);
   const read = await readDocument(slack, { text: fenced, files, authorUserId: origin.account.userId }, text);
   if (isRefusal(read)) return answer(slack, { kind: "refusal", refusal: read }, origin, noTrigger);
-  const layout = { between: [], after: "", ...incoming.layout, hasBlockAndFile: fenced !== null && files.length > 0 };
+  // A code block that only repeats the file leaves nothing out.
+  const hasBlockAndFile =
+    fenced !== null && files.length > 0 && fenced.trim() !== read?.text.replaceAll("\r\n", "\n").trim();
+  const layout = { between: [], after: "", ...incoming.layout, hasBlockAndFile };
   const document = read && { ...read, layout };
   const ask = () =>
     slack.surface.command({ origin: { ...origin, deliveryKey, ...(late && { late }) }, text, document, message });
