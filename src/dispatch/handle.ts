@@ -20,7 +20,7 @@ import { answerAs, noteRead } from "./handle-read.ts";
 import type { CommandDeps, FailedCommand, ResolvedCommand, TypedLine } from "./handling.ts";
 import { firstResult } from "./hooks.ts";
 import { mayGuess, offerIfGuess, withCommandShown, withoutGuessedChange } from "./inexact-text.ts";
-import { offerIfLate } from "./late-command.ts";
+import { offerIfLate, withAgeIfLate } from "./late-command.ts";
 import { readAroundDocument } from "./parse/around-document.ts";
 import { findDefaultScope, withThreadRequest } from "./parse/default-scope.ts";
 import { findPairsVerb } from "./parse/escape-values.ts";
@@ -49,7 +49,8 @@ export async function handle(
 ): Promise<Reply> {
   const { deps } = commandDeps;
   const run: TypedLine["run"] = (...line) => handleLine(commandDeps, ...line);
-  return firstResult(deps, ({ expand }) => expand?.(deps, { input, parsed, run })) ?? run(input, parsed);
+  const reply = firstResult(deps, ({ expand }) => expand?.(deps, { input, parsed, run })) ?? run(input, parsed);
+  return withAgeIfLate(input, await reply);
 }
 
 async function handleLine(commandDeps: CommandDeps, input: CommandInput, parsed: Parsed | Refusal): Promise<Reply> {

@@ -4,7 +4,7 @@ import { hash } from "node:crypto";
 import { code, time } from "../core/messages/message.ts";
 import { notice } from "../core/messages/notice.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
-import { refuse } from "../core/refusal.ts";
+import { type Refusal, refuse } from "../core/refusal.ts";
 import { oneLine } from "../core/text/one-line.ts";
 import { formatDuration, hourMs, minuteMs } from "../core/time/duration.ts";
 import { markDelivery } from "./dedupe.ts";
@@ -35,9 +35,8 @@ export async function offerIfLate(deps: Deps, input: CommandInput, parsed: Parse
       (await markDelivery(tx, deliveryKey, clock)) && tx.seen.mark(offerKey(input, token), clock.now() + offerMs),
   );
   if (!isFirst) return { kind: "nothing" };
-  const age = formatDuration(Math.round(late.ageMs / minuteMs) * minuteMs);
   const text = [
-    `Nothing was done, because Slack delivered this ${age} late: `,
+    `Nothing was done, because ${formatDelay(late.ageMs)}: `,
     code(oneLine(withoutMarks(decodeWithMarks(input.text)), maxShownLength)),
     `${input.document === null ? "" : " and its attachment"}. Sent: `,
     time(late.sentAt),
@@ -45,6 +44,23 @@ export async function offerIfLate(deps: Deps, input: CommandInput, parsed: Parse
   ];
   const button = { action: "run-late", label: "Run it now", value: `${late.messageId}:${token}` } as const;
   return { kind: "message", message: notice("wait", text, [button]), audience: "asker" };
+}
+
+const formatDelay = (ageMs: number): string =>
+  `Slack delivered this ${formatDuration(Math.round(ageMs / minuteMs) * minuteMs)} late`;
+
+/** A question or a form comes in place of the offer, and its buttons lead to a change too. */
+export function withAgeIfLate({ origin: { late } }: CommandInput, reply: Reply): Reply {
+  if (late === undefined || "token" in late) return reply;
+  const dated = (text: string): string => `Nothing was done yet, and ${formatDelay(late.ageMs)}. ${text}`;
+  const datedRefusal = (why: Refusal): Refusal => ({ ...why, message: dated(why.message) });
+  if (reply.kind === "refusal" && reply.refusal.choices?.length) return refusal(datedRefusal(reply.refusal));
+  if (reply.kind !== "form") return reply;
+  const { intro, title, lacks } = reply.form;
+  return {
+    ...reply,
+    form: { ...reply.form, intro: dated(intro || title), ...(lacks && { lacks: datedRefusal(lacks) }) },
+  };
 }
 
 /** An offer holds for one person, one place, and exactly what was sent. */

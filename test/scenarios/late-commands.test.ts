@@ -76,6 +76,11 @@ test("commands that come late", async (t) => {
     assert.equal(writesOf(cluster).length, 1);
   });
 
+  await t.test("a question or a form that a late command raises has its age", async () => {
+    for (const text of ["scale cart", "apply", "scale it to 3", "could you scale cart to 3", "exec cart -- ls | wc"])
+      assert.notDeepEqual(pressablesOf((await mention(text)).blocks), [], text);
+  });
+
   await t.test("the button runs it with its file", async () => {
     const manifest = {
       apiVersion: "v1",
