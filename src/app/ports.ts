@@ -40,6 +40,7 @@ import { delegationsPort } from "../dispatch/request/delegations.ts";
 import { asHalted, currentHaltText } from "../dispatch/request/on-hold.ts";
 import { pastChangesPort } from "../dispatch/request/past-changes.ts";
 import { transition } from "../dispatch/request/transition.ts";
+import { findCardHold } from "../dispatch/undelivered/held-card.ts";
 
 export function actionPorts(commandDeps: CommandDeps): PortsFor {
   const { deps, watchers } = commandDeps;
@@ -164,6 +165,7 @@ function requestsPort(deps: Deps, watchers: Watchers): Requests {
       );
     },
     verdict: (request, reader) => verdictTextFor(deps, request, reader),
+    cardHold: (request) => findCardHold(deps, request),
     remind: (request, by) => remind(deps, request, by),
     async approvalStatus(request, reader) {
       if (request.isUnreadable === true) return unreadableRequestRefusal(request);

@@ -43,7 +43,7 @@ import { findAuthors } from "./request/authors.ts";
 import { createRequest } from "./request/create.ts";
 import { currentHaltText } from "./request/on-hold.ts";
 import { planTyped } from "./rollback-via-owner.ts";
-import { isCardHeld } from "./undelivered/held-card.ts";
+import { findCardHold } from "./undelivered/held-card.ts";
 
 /** `demandedBy`: the rule for which `--undo-if-worse` was added to the command. */
 export async function handleChange(
@@ -153,7 +153,7 @@ export async function handleChange(
     const isOwn = first.requester.userId === sender.userId && first.requester.agent?.client === person.agent?.client;
     if (!isOwn && person.agent !== undefined)
       return recordedRefusal(commandDeps, parsed, sender, duplicateProposalRefusal(first));
-    const card = { link: deps.linkTo(first.card), isHeld: await isCardHeld(deps, first) };
+    const card = { link: deps.linkTo(first.card), cardHold: await findCardHold(deps, first) };
     if (isPublic && person.agent === undefined) {
       const message = sharedRepeatMessage(first, { isOwn, ...card });
       return { kind: "message", message, audience: "channel", request: first.id };
@@ -161,7 +161,7 @@ export async function handleChange(
     const waiting = await findMissingApprovals(deps.people, first);
     const render = isOwn ? askedBeforeMessage : duplicateMessage;
     const reply = render(first, { missing: waiting.missing, ...card });
-    const mayVote = waiting.eligible.some(({ userId }) => userId === sender.userId);
+    const mayVote = card.cardHold === null && waiting.eligible.some(({ userId }) => userId === sender.userId);
     const review = buttonRow(mayVote && person.agent === undefined ? voteButtons(first) : []);
     return {
       kind: "message",
@@ -178,7 +178,7 @@ export async function handleChange(
       missing: waiting.missing,
       halted: runsDuringHalt(request) ? null : await currentHaltText(deps),
       isShared: isPublic && person.agent === undefined,
-      isHeld: await isCardHeld(deps, request),
+      cardHold: await findCardHold(deps, request),
     }),
     audience: isPublic ? "channel" : "asker",
     request: request.id,

@@ -62,6 +62,7 @@ function requests(list: readonly Request[]): Requests {
     list: async (filter) => list.slice(0, filter.limit),
     approvalStatus: async () => approvalStatus,
     cancel: async (id, _by, reason) => ({ ...found(list, id), state: "cancelled", says: String(reason) }),
+    cardHold: async () => null,
     remind: async () => [],
     halted: async () => null,
   };
@@ -108,7 +109,7 @@ test("a request is told in full: what is needed, its votes, and every object of 
   const failed: Request = { ...pending, state: "failed", plan: makePlan("Apply two", 2), execution };
   const text = plainTextOf(
     requestVerb.answer(
-      { found: failed, approvalStatus: null, reviews: [], verdict: null, now: 0 },
+      { found: failed, approvalStatus: null, cardHold: null, reviews: [], verdict: null, now: 0 },
       { id: requestId },
       commandContext,
     ),

@@ -23,7 +23,7 @@ function receipt(verb: string, need: Need, people = [ann, ben, cleo]): readonly 
   const stored = pending(makeRequirement(need));
   const plan = { ...stored.plan, verb, title: "Do it in shop", changes: [edit] };
   const request = { ...stored, plan, called: { people: people.map(toPersonRef) } };
-  return plainTextOf(receiptMessage({ request, missing: "MISSING", halted: null, isShared: false }))
+  return plainTextOf(receiptMessage({ request, missing: "MISSING", halted: null, isShared: false, cardHold: null }))
     .split("\n")
     .slice(1);
 }

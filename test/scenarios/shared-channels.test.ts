@@ -52,6 +52,29 @@ test("channels that become shared", async (t) => {
     },
   );
 
+  await t.test("every reply about a held card says so, and what to do", async () => {
+    for (const command of ["restart cart", ...["request", "why", "remind"].map((verb) => `${verb} ${ids[0]}`)]) {
+      const reply = await sendCommand(testEnv, ana, command);
+      assert.match(reply, /card is held.*Ask a Slack admin to end the sharing.*breakglass r-/s, command);
+      assert.doesNotMatch(reply, /card is in|Asked:|being posted/, command);
+    }
+    for (const command of ["approvals", "restart cart"]) {
+      const reply = await sendCommand(testEnv, ben, command);
+      assert.match(reply, /card is held/, command);
+      assert.doesNotMatch(reply, /Review and approve/, command);
+    }
+  });
+
+  await t.test("a request that ends while its card is held points to no card", async () => {
+    await slack.as(ana).say("#payments", "cart is slow");
+    const threadTs = slack.messages("#payments").at(-1)?.ts;
+    await slack.as(ana).say("#payments", "!scale cart 7", { threadTs });
+    const id = requestIn(lineOf(await waitForPost(testEnv, "#payments", /card is held/)));
+    ids.push(id);
+    await sendCommand(testEnv, ana, `cancel ${id}`);
+    await waitForPost(testEnv, "#payments", /has ended\. To read it: .*request r-/);
+  });
+
   await t.test("Guarantee (slack): Held messages are sent in order once the channel is no longer shared", async () => {
     await sendCommand(testEnv, ana, `cancel ${ids[0]}`);
     await share(false);
@@ -96,7 +119,9 @@ test("channels that become shared", async (t) => {
       await pass(61_000);
       await sendCommand(testEnv, ana, "status cart");
       slack.failNext("conversations.info", { error: "not_today" }, 1_000);
-      const id = requestIn(await sendCommand(testEnv, ana, "restart cart"));
+      const receipt = await sendCommand(testEnv, ana, "restart cart");
+      assert.match(receipt, /card is held until Slack says who can read/);
+      const id = requestIn(receipt);
       await until(testEnv, () => notices(slack.directMessages(ana)).some((line) => line.includes("(not_today)")));
       for (let round = 0; round < 12; round += 1) await pass(61_000);
       assert.ok(!slack.messages(approvals).some(({ text }) => text.includes(id)));

@@ -1,7 +1,8 @@
 // `approvals`: lists open requests, starting with those that this person can approve.
-
+import { heldCardText } from "../../changes/render/held-card.ts";
 import { formatState, requesterText, sentenceText } from "../../changes/render/request.ts";
 import { type Button, bold, code, message, type Part, type Piece, type Text } from "../../core/messages/message.ts";
+import type { CardHold } from "../../core/ports/requests.ts";
 import type { Request } from "../../core/records/request.ts";
 import { openStates } from "../../core/records/request-states.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -18,6 +19,7 @@ const toSee = "To see your own requests: `/ops approvals --mine`";
 interface WaitingRequest {
   readonly request: Request;
   readonly forMe: boolean;
+  readonly cardHold: CardHold | null;
 }
 
 export const approvals = defineRead({
@@ -40,7 +42,8 @@ export const approvals = defineRead({
         const approvalStatus =
           request.state === "pending" ? await requests.approvalStatus(request, commandContext.person) : null;
         const eligible = approvalStatus === null || isRefusal(approvalStatus) ? [] : approvalStatus.eligible;
-        return { request, forMe: eligible.some((approver) => approver.userId === me) };
+        const cardHold = await requests.cardHold(request);
+        return { request, cardHold, forMe: cardHold === null && eligible.some((approver) => approver.userId === me) };
       }),
     );
   },
@@ -78,7 +81,7 @@ function renderList(waiting: readonly WaitingRequest[], context: CommandContext)
 }
 
 /** The missing approvals are left out for people who can give them, because the form shows them. */
-function renderRow({ request, forMe }: WaitingRequest, context: CommandContext): readonly Piece[] {
+function renderRow({ request, forMe, cardHold }: WaitingRequest, context: CommandContext): readonly Piece[] {
   const severity = awaitsApproval(request) ? request.called?.severity : undefined;
   const statusText = awaitsApproval(request)
     ? [`. Needs ${request.says}.`]
@@ -93,6 +96,7 @@ function renderRow({ request, forMe }: WaitingRequest, context: CommandContext):
         ` ${request.plan.title}, requested by `,
         ...requesterText(request.requester),
         ...(forMe ? [] : statusText),
+        ...(cardHold === null ? [] : [" ", ...heldCardText(request, cardHold)]),
       ],
     },
     { kind: "buttons", buttons: [...waitingButtons(request, forMe, context), show] },

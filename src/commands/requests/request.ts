@@ -1,5 +1,6 @@
 // `request`: shows one request in full: its plan, votes, missing approvals and outcome.
 
+import { heldCardPart } from "../../changes/render/held-card.ts";
 import {
   deadlineText,
   diffAttachment,
@@ -15,7 +16,7 @@ import {
 import { calledText } from "../../changes/render/review.ts";
 import { bold, message, type Part } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
-import type { ApprovalStatus } from "../../core/ports/requests.ts";
+import type { ApprovalStatus, CardHold } from "../../core/ports/requests.ts";
 import type { Review } from "../../core/records/break-glass.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -30,6 +31,7 @@ import { waitingButtons } from "./waiting-buttons.ts";
 interface Facts {
   readonly found: Request;
   readonly approvalStatus: ApprovalStatus | null;
+  readonly cardHold: CardHold | null;
   /** The reviews of its uses of break-glass. */
   readonly reviews: readonly Review[];
   /** Whether the change helped. */
@@ -56,24 +58,25 @@ export const request = defineRead({
     return {
       found,
       approvalStatus: isRefusal(approvalStatus) ? null : approvalStatus,
+      cardHold: await requests.cardHold(found),
       reviews,
       verdict,
       now: clock.now(),
     };
   },
-  answer: ({ found, approvalStatus, reviews, verdict, now }, _args, context) => {
+  answer: ({ found, approvalStatus, cardHold, reviews, verdict, now }, _args, context) => {
     const parts: Part[] = [
       { kind: "heading", icon: stateIcons[found.state], text: `${found.plan.title}` },
       {
         kind: "text",
         text: [
-          bold(`${found.id} ${formatState(found)}.`),
+          bold(`${found.id} ${cardHold === null ? formatState(found) : "waits for its card"}.`),
           ...plannedStartText(found),
           ...(approvalStatus === null && found.says !== "" ? commands(` ${sentence(found.says)}`) : []),
         ],
       },
       ...(verdict === null ? [] : [{ kind: "text", text: [verdict] } as const]),
-      ...waitingParts(found, approvalStatus, context),
+      ...(cardHold === null ? waitingParts(found, approvalStatus, context) : [heldCardPart(found, cardHold)]),
       requestFields(found),
       ...planParts(found.plan),
       ...voteParts(found),

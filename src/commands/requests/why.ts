@@ -1,9 +1,10 @@
 // `why`: explains why a request needs its approvals, or why it ended as it did.
 
+import { heldCardPart } from "../../changes/render/held-card.ts";
 import { eligibleParts, voteParts } from "../../changes/render/request.ts";
 import { riskParts } from "../../changes/render/risks.ts";
 import { code, message, type Part } from "../../core/messages/message.ts";
-import type { ApprovalStatus } from "../../core/ports/requests.ts";
+import type { ApprovalStatus, CardHold } from "../../core/ports/requests.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { plural } from "../../core/text/plural.ts";
@@ -12,6 +13,12 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { findRequest, readRequestId } from "../../core/verbs/find-request.ts";
 import { parsedWord } from "../../core/verbs/params.ts";
+
+interface Facts {
+  readonly found: Request;
+  readonly approvalStatus: ApprovalStatus;
+  readonly cardHold: CardHold | null;
+}
 
 const requestParam = { usage: "REQUEST", summary: "the request's id" };
 
@@ -23,13 +30,15 @@ export const why = defineRead({
   examples: ["why r-4k7m2qx"],
   params: { request: parsedWord(requestParam, readRequestId) },
   needs: ["requests"],
-  observe: async ({ requests }, args): Promise<{ found: Request; approvalStatus: ApprovalStatus } | Refusal> => {
+  observe: async ({ requests }, args): Promise<Facts | Refusal> => {
     const found = await findRequest(requests, args.request);
     if (isRefusal(found)) return found;
     const approvalStatus = await requests.approvalStatus(found);
-    return isRefusal(approvalStatus) ? approvalStatus : { found, approvalStatus };
+    return isRefusal(approvalStatus)
+      ? approvalStatus
+      : { found, approvalStatus, cardHold: await requests.cardHold(found) };
   },
-  answer: ({ found, approvalStatus }) => {
+  answer: ({ found, approvalStatus, cardHold }) => {
     const parts: Part[] = [
       {
         kind: "text",
@@ -51,6 +60,7 @@ export const why = defineRead({
     if (approvalStatus.missing !== "")
       parts.push({ kind: "text", icon: "wait", text: [`Still needed: ${approvalStatus.missing}`] });
     parts.push(...eligibleParts(approvalStatus.eligible));
+    if (cardHold !== null) parts.push(heldCardPart(found, cardHold));
     return message(`Why ${found.id}`, parts);
   },
 });

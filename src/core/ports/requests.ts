@@ -22,6 +22,8 @@ export interface Requests {
   list(filter: RequestFilter): Promise<readonly Request[]>;
   /** Returns which approvals are missing, and who could give them now: of the required groups, and `reader`. */
   approvalStatus(request: Request, reader?: Person): Promise<ApprovalStatus | Refusal>;
+  /** null unless the request waits for a card that the bot may not post. */
+  cardHold(request: Request): Promise<CardHold | null>;
   /** Returns whether the change helped, with only the details that `reader` may see. null while there is no verdict. */
   verdict(request: Request, reader: Person): Promise<string | null>;
   /** Notifies the approvers again, and returns them. It is audited. Only the requester can do it, and only once. */
@@ -33,6 +35,9 @@ export interface Requests {
   cancel(id: RequestId, by: Person, reason: string | null): Promise<Request | Refusal>;
   halted(which: HaltSetting): Promise<Halt | null>;
 }
+
+/** The card's channel is shared with another organisation, or Slack does not say whether it is. */
+export type CardHold = "shared" | "unknown";
 
 export interface ApprovalStatus {
   /** "1 of payments-leads; 4 people can" */

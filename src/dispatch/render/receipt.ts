@@ -1,9 +1,10 @@
 // Renders the immediate reply to a requester: who was asked, and how many must agree.
-
+import { heldCardPart } from "../../changes/render/held-card.ts";
 import { calledText, formatCalled, remindButtons, voteButtons } from "../../changes/render/review.ts";
 import { riskParts } from "../../changes/render/risks.ts";
 import { code, type Message, message, type Part, type Text, time } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
+import type { CardHold } from "../../core/ports/requests.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
@@ -16,29 +17,25 @@ export interface ReceiptFacts {
   readonly halted: string | null;
   /** Others read it, and some of them may vote. */
   readonly isShared: boolean;
-  readonly isHeld?: boolean;
+  readonly cardHold: CardHold | null;
 }
 
-export const heldCardText = ({ card: { channelId } }: Request): Text => [
-  "Its card is held while ",
-  { kind: "channel", channelId },
-  " is shared with another organisation",
-];
-
-export function receiptMessage({ request, missing, halted, isShared, isHeld }: ReceiptFacts): Message {
+export function receiptMessage({ request, missing, halted, isShared, cardHold }: ReceiptFacts): Message {
   const hold: readonly Part[] = halted === null ? [] : [{ kind: "text", icon: "stop", text: sentence(halted) }];
   if (request.requirement === null) return withoutApprovals(request, hold);
   const { id, plan, called, card, state } = request;
   const needed = missing === "" ? "approvals" : missing;
-  if (isHeld)
+  // The requester may not mean it, and may never open the card.
+  const risks = riskParts(plan.risks.filter(({ kind }) => kind === "bad-revision"));
+  // A shared receipt outlasts a hold, so it has its buttons even then.
+  const votes = isShared && (state === "planned" || state === "pending") ? voteButtons(request) : [];
+  if (cardHold !== null)
     return message(`${id} waits for ${needed}`, [
-      {
-        kind: "text",
-        icon: "warn",
-        text: [`${plan.title}: nobody can approve it yet. `, ...heldCardText(request), "."],
-      },
+      ...risks,
+      { kind: "text", icon: "wait", text: [code(id), ` ${plan.title}: waiting for ${needed}.`] },
+      heldCardPart(request, cardHold),
       ...hold,
-      { kind: "small", text: ["Ask a Slack admin to end the sharing · ", code(id)] },
+      ...buttonRow(votes),
     ]);
   const people = called?.people ?? [];
   const shortName = people.length === 0 ? null : nameChange(plan);
@@ -50,15 +47,13 @@ export function receiptMessage({ request, missing, halted, isShared, isHeld }: R
           `Asked ${formatCalled(people)} to approve${what}. ${formatQuorum(request, people.length) ?? `It needs ${needed}.`}`,
         ];
   const where: Text = ["Its card is in ", { kind: "channel", channelId: card.channelId }, " · ", code(id)];
-  const mayVote = isShared && (state === "planned" || state === "pending");
   return message(`${id} waits for ${needed}`, [
-    // The requester may not mean it, and may never open the card.
-    ...riskParts(plan.risks.filter(({ kind }) => kind === "bad-revision")),
+    ...risks,
     { kind: "text", icon: "wait", text },
     ...hold,
     ...(shortName === null ? [] : [{ kind: "small", text: [plan.title] } as const]),
     { kind: "small", text: where },
-    ...buttonRow([...(mayVote ? voteButtons(request) : []), ...remindButtons(request)]),
+    ...buttonRow([...votes, ...remindButtons(request)]),
   ]);
 }
 

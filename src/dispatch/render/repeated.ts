@@ -1,21 +1,24 @@
 // Renders the replies to a command whose request already exists.
-
+import { heldCardPart } from "../../changes/render/held-card.ts";
 import { formatState } from "../../changes/render/request.ts";
-import { code, type Message, message, type Text, time } from "../../core/messages/message.ts";
+import { code, type Message, message, type Part, type Text, time } from "../../core/messages/message.ts";
+import type { CardHold } from "../../core/ports/requests.ts";
 import { formatRequester } from "../../core/records/agent-names.ts";
 import type { Request } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
-import { heldCardText } from "./receipt.ts";
 
 interface CardPlace {
   readonly link: string | null;
-  readonly isHeld?: boolean;
+  readonly cardHold: CardHold | null;
 }
 
-function cardText(first: Request, { link, isHeld }: CardPlace): Text {
-  if (isHeld) return heldCardText(first);
+const holdParts = (first: Request, cardHold: CardHold | null): readonly Part[] =>
+  cardHold === null ? [] : [heldCardPart(first, cardHold)];
+
+function cardText(first: Request, { link, cardHold }: CardPlace): Text {
+  if (cardHold !== null) return [];
   const card: Text = link === null ? ["The card is in "] : [{ kind: "link", url: link, text: "Its card" }, " is in "];
-  return [...card, { kind: "channel", channelId: first.card.channelId }];
+  return [". ", ...card, { kind: "channel", channelId: first.card.channelId }];
 }
 
 /** The reply to a repeated command whose request already exists. */
@@ -34,13 +37,14 @@ export function askedBeforeMessage(
         time(first.createdAt),
         ": ",
         code(first.id),
-        ` ${first.plan.title}. It ${statusText}. `,
+        ` ${first.plan.title}. It ${statusText}`,
         ...cardText(first, place),
         ...(isWaiting
           ? [". To start over, cancel it first: ", code(`/ops cancel ${first.id}`)]
           : [". Try again when it is done."]),
       ],
     },
+    ...holdParts(first, place.cardHold),
   ]);
 }
 
@@ -55,27 +59,29 @@ export function duplicateMessage(
   const card = cardText(first, place);
   const noVote = isWaiting ? ". Your command is not a vote. If that request does not go through, ask again." : ".";
   return message(`${opening}${first.id} ${statusText}`, [
-    { kind: "text", icon: "info", text: [opening, code(first.id), `. It ${statusText}. `, ...card, noVote] },
+    { kind: "text", icon: "info", text: [opening, code(first.id), `. It ${statusText}`, ...card, noVote] },
+    ...holdParts(first, place.cardHold),
   ]);
 }
 
 /** The same message for a channel or a thread. It is never updated, so it does not mention the state. */
 export function sharedRepeatMessage(
   first: Request,
-  { isOwn, link, isHeld }: CardPlace & { readonly isOwn: boolean },
+  { isOwn, link, cardHold }: CardPlace & { readonly isOwn: boolean },
 ): Message {
   const opening = isOwn
     ? "You already requested this: "
     : `${visible(formatRequester(first.requester))} already asked for this: `;
   const card: Text = link === null ? ["Its card"] : [{ kind: "link", url: link, text: "Its card" }];
   const channel = { kind: "channel", channelId: first.card.channelId } as const;
-  const where = isHeld ? heldCardText(first) : [...card, " in ", channel, " shows its state"];
+  const where = cardHold === null ? [". ", ...card, " in ", channel, " shows its state"] : [];
   const noVote = isOwn ? "" : " Your command is not a vote.";
   return message(`${opening}${first.id}`, [
     {
       kind: "text",
       icon: "info",
-      text: [opening, code(first.id), ". ", ...where, `.${noVote}`],
+      text: [opening, code(first.id), ...where, `.${noVote}`],
     },
+    ...holdParts(first, cardHold),
   ]);
 }

@@ -2,7 +2,7 @@
 // "waiting" for ever.
 
 import type { RequestId } from "../../core/ids.ts";
-import { code, message } from "../../core/messages/message.ts";
+import { code, message, type Text } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { CardOrigin } from "../../core/ports/surface.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
@@ -28,7 +28,10 @@ export async function closeAnnouncement(tx: Tx, request: Request): Promise<void>
   if (!isOver(request) || moves !== undefined || (incident === undefined && askedIn.ts === null)) return;
   const sent = await tx.outbox.sent(announcementKey(id));
   if (sent === null) return;
-  const where = { kind: "channel", channelId: card.channelId } as const;
+  const where: Text =
+    card.ts === null
+      ? ["To read it: ", code(`/ops request ${id}`)]
+      : ["Its card is in ", { kind: "channel", channelId: card.channelId }, "."];
   await tx.outbox.put({
     key: sent.key,
     living: true,
@@ -37,7 +40,7 @@ export async function closeAnnouncement(tx: Tx, request: Request): Promise<void>
       {
         kind: "text",
         icon: "info",
-        text: [code(id), ` ${plan.title}: the request has ended. Its card is in `, where, "."],
+        text: [code(id), ` ${plan.title}: the request has ended. `, ...where],
       },
     ]),
     request: id,

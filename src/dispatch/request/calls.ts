@@ -5,6 +5,7 @@ import { checkRemind } from "../../approvals/lifecycle/call.ts";
 import { escalationJobId } from "../../approvals/lifecycle/escalation.ts";
 import { type Candidate, findEligibleApprovers } from "../../approvals/quorum/eligible.ts";
 import { isOpenAt, nextOpening } from "../../approvals/quorum/hours.ts";
+import { notPostedRefusal } from "../../changes/render/held-card.ts";
 import type { Person, PersonRef } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { type Incident, isWorse } from "../../core/records/incident.ts";
@@ -15,6 +16,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { listCandidates, withCandidates } from "../decide/eligibility.ts";
 import { followMerges, ongoingIncidents } from "../decide/incident-guard.ts";
 import type { Deps } from "../deps.ts";
+import { findCardHold } from "../undelivered/held-card.ts";
 import { onCallByGroup } from "./card-status.ts";
 import { remindDirectly } from "./direct-cards.ts";
 import { transition } from "./transition.ts";
@@ -162,6 +164,7 @@ async function remindIfPrivate(tx: Tx, request: Request, people: readonly Person
 /** The requester's one reminder. Returns who got it. A refusal does not use it up. */
 export async function remind(deps: Deps, request: Request, by: Person): Promise<readonly PersonRef[] | Refusal> {
   const wrong = checkRemind(request, by, deps.clock.now());
+  if (wrong?.code === "request-not-posted") return notPostedRefusal(request, await findCardHold(deps, request));
   if (wrong !== null) return wrong;
   const situation = await readSituation(deps, request, await findIncident(deps, request));
   if (isRefusal(situation)) return situation;

@@ -3,6 +3,7 @@
 import { unreadableRequestRefusal } from "../../approvals/lifecycle/unreadable.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { grantParts } from "../../changes/render/grant.ts";
+import { heldCardPart } from "../../changes/render/held-card.ts";
 import { formatState, lookingParts, stateIcons } from "../../changes/render/request.ts";
 import { calledText, remindButtons, voteButtons } from "../../changes/render/review.ts";
 import { expiringEditParts } from "../../changes/render/timed-edit.ts";
@@ -33,6 +34,7 @@ import { idOnly } from "../privacy/messages.ts";
 import { directKey } from "../privacy/private-cards.ts";
 import { Visibility } from "../privacy/visibility.ts";
 import { isUrgent, requestLine } from "../render/digest.ts";
+import { findCardHold } from "../undelivered/held-card.ts";
 import { cardKey } from "./card-key.ts";
 import { onCallByGroup } from "./card-status.ts";
 import { brokenParts, mayRead } from "./home-broken.ts";
@@ -81,7 +83,7 @@ export async function renderHome(commandDeps: CommandDeps, person: Person): Prom
       ...moreNote(forMe.length),
     ]),
     section("info", "My recent targets", buttonRow(targetButtons(deps, person, mine))),
-    section("info", "My requests", shownMine.flatMap(ownParts)),
+    section("info", "My requests", (await Promise.all(shownMine.map((own) => ownParts(deps, own)))).flat()),
     section("info", "My access", access.flatMap(grantParts)),
     section("info", "Temporary", [
       ...(mayUse("temp") ? await haltAndFreezeParts(deps, (freeze) => maySeeFreeze(deps, person, freeze)) : []),
@@ -162,7 +164,10 @@ function waitingParts(deps: Deps, { request, isOnShift }: WaitingItem): readonly
   ];
 }
 
-function ownParts(request: Request): readonly Part[] {
+async function ownParts(deps: Deps, request: Request): Promise<readonly Part[]> {
+  const hold = await findCardHold(deps, request);
+  if (hold !== null)
+    return [{ kind: "text", text: [code(request.id), ` ${request.plan.title}`] }, heldCardPart(request, hold)];
   const called = request.isUnreadable === true ? [] : calledText(request);
   if (called.length === 0) return [line(request)];
   return [line(request), { kind: "small", text: called }, ...buttonRow(remindButtons(request))];

@@ -5,6 +5,7 @@ import { matchedRiskFilter } from "../../approvals/policy/matched-risks.ts";
 import { formatExamples } from "../../approvals/policy/reason.ts";
 import { checkVote } from "../../approvals/quorum/may-vote.ts";
 import { requiredStepUp } from "../../approvals/quorum/step-up.ts";
+import { notPostedRefusal } from "../../changes/render/held-card.ts";
 import { formatState, sentence } from "../../changes/render/request.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { code, type Message, message, person } from "../../core/messages/message.ts";
@@ -27,6 +28,7 @@ import { formBody } from "../render/vote-form.ts";
 import { cardKey } from "../request/card-key.ts";
 import { recheckIncidentPowers } from "../request/powers.ts";
 import { transition } from "../request/transition.ts";
+import { findCardHold } from "../undelivered/held-card.ts";
 import { isOwnButton, isOwnCard, readCardValue } from "./own-buttons.ts";
 import { isVoteToken, voteToken } from "./vote-token.ts";
 
@@ -85,7 +87,7 @@ interface OpenVoteInput {
 async function checkMayOpenVote(deps: Deps, input: OpenVoteInput): Promise<Refusal | null> {
   const { voter, request, choice, version, card } = input;
   if (request.state === "planned" || (await isBeingPosted(deps, request, { voter, card })))
-    return notPosted(deps, request);
+    return notPostedRefusal(request, await findCardHold(deps, request));
   if (request.state !== "pending" && request.state !== "approved") {
     return refuse(
       "request-over",
@@ -113,22 +115,11 @@ async function checkMayOpenVote(deps: Deps, input: OpenVoteInput): Promise<Refus
 async function checkAwayFromCard(deps: Deps, { voter, request, token, card }: OpenVoteInput): Promise<Refusal | null> {
   if (!(await isOwnButton(deps, request, { userId: voter.account.userId, token, card })))
     return forgedRefusal(request.id);
-  if (request.card.ts === null) return notPosted(deps, request);
+  if (request.card.ts === null) return notPostedRefusal(request, await findCardHold(deps, request));
   if (request.incident === undefined) return null;
   // The button may be older than the incident's privacy, or than the person's removal from it.
   const [hidden] = await new Visibility(deps, { person: voter, channelId: "" }).hidden([request.id]);
   return hidden === undefined ? null : privateRefusal(belongsTo(...hidden));
-}
-
-async function notPosted({ people }: Deps, { id, card }: Request): Promise<Refusal> {
-  const channel = await people.channel(card.channelId);
-  return isRefusal(channel) && channel.code === "shared-channel"
-    ? refuse(
-        "request-not-posted",
-        `The card of ${id} is held: ${channel.message}`,
-        "Ask a Slack admin to end the sharing.",
-      )
-    : refuse("request-not-posted", `The card of ${id} is still being posted.`, "Try again in a moment.");
 }
 
 /** A copy or a moved card shows its buttons a moment before the store has recorded it. */

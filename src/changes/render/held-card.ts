@@ -1,0 +1,33 @@
+// Says why a request's card is held, and what to do. Every reply about such a request uses these words.
+
+import type { Part, Span, Text } from "../../core/messages/message.ts";
+import type { CardHold } from "../../core/ports/requests.ts";
+import type { Request } from "../../core/records/request.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+
+const explain = <T extends Span>(hold: CardHold, channel: T): readonly (T | string)[] =>
+  hold === "shared"
+    ? ["Its card is held while ", channel, " is shared with another organisation."]
+    : ["Its card is held until Slack says who can read ", channel, "."];
+
+function nextSteps({ id }: Request, hold: CardHold): string {
+  const remedy = hold === "shared" ? "Ask a Slack admin to end the sharing." : "If that lasts, tell the bot's admin.";
+  return `Nobody can approve it before the card is posted. ${remedy} In an emergency, if the policy allows it: \`/ops breakglass ${id}\``;
+}
+
+export const heldCardText = ({ card: { channelId } }: Request, hold: CardHold): Text =>
+  explain(hold, { kind: "channel", channelId });
+
+export function heldCardPart(request: Request, hold: CardHold): Part {
+  const text = [...heldCardText(request, hold), " ", ...sentence(nextSteps(request, hold))];
+  return { kind: "text", icon: "warn", text };
+}
+
+/** It does not name the channel, because a refusal is recorded and the channel may be private. */
+export function notPostedRefusal(request: Request, hold: CardHold | null): Refusal {
+  const { id } = request;
+  return hold === null
+    ? refuse("request-not-posted", `The card of ${id} is still being posted.`, "Try again in a moment.")
+    : refuse("request-not-posted", `${id}: ${explain(hold, "its channel").join("")}`, nextSteps(request, hold));
+}
