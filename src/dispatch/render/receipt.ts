@@ -1,9 +1,10 @@
 // Renders the immediate reply to a requester: who was asked, and how many must agree.
-
+import { heldCardPart } from "../../changes/render/held-card.ts";
 import { calledText, formatCalled, remindButtons, voteButtons } from "../../changes/render/review.ts";
 import { riskParts } from "../../changes/render/risks.ts";
 import { code, type Message, message, type Part, type Text, time } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
+import type { CardHold } from "../../core/ports/requests.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
@@ -16,13 +17,26 @@ export interface ReceiptFacts {
   readonly halted: string | null;
   /** Others read it, and some of them may vote. */
   readonly isShared: boolean;
+  readonly cardHold: CardHold | null;
 }
 
-export function receiptMessage({ request, missing, halted, isShared }: ReceiptFacts): Message {
+export function receiptMessage({ request, missing, halted, isShared, cardHold }: ReceiptFacts): Message {
   const hold: readonly Part[] = halted === null ? [] : [{ kind: "text", icon: "stop", text: sentence(halted) }];
   if (request.requirement === null) return withoutApprovals(request, hold);
   const { id, plan, called, card, state } = request;
   const needed = missing === "" ? "approvals" : missing;
+  // The requester may not mean it, and may never open the card.
+  const risks = riskParts(plan.risks.filter(({ kind }) => kind === "bad-revision"));
+  // A shared receipt outlasts a hold, so it has its buttons even then.
+  const votes = isShared && (state === "planned" || state === "pending") ? voteButtons(request) : [];
+  if (cardHold !== null)
+    return message(`${id} waits for ${needed}`, [
+      ...risks,
+      { kind: "text", icon: "wait", text: [code(id), ` ${plan.title}: waiting for ${needed}.`] },
+      heldCardPart(request, cardHold),
+      ...hold,
+      ...buttonRow(votes),
+    ]);
   const people = called?.people ?? [];
   const shortName = people.length === 0 ? null : nameChange(plan);
   const what = shortName === null ? `: ${plan.title}` : ` ${shortName}`;
@@ -33,15 +47,13 @@ export function receiptMessage({ request, missing, halted, isShared }: ReceiptFa
           `Asked ${formatCalled(people)} to approve${what}. ${formatQuorum(request, people.length) ?? `It needs ${needed}.`}`,
         ];
   const where: Text = ["Its card is in ", { kind: "channel", channelId: card.channelId }, " · ", code(id)];
-  const mayVote = isShared && (state === "planned" || state === "pending");
   return message(`${id} waits for ${needed}`, [
-    // The requester may not mean it, and may never open the card.
-    ...riskParts(plan.risks.filter(({ kind }) => kind === "bad-revision")),
+    ...risks,
     { kind: "text", icon: "wait", text },
     ...hold,
     ...(shortName === null ? [] : [{ kind: "small", text: [plan.title] } as const]),
     { kind: "small", text: where },
-    ...buttonRow([...(mayVote ? voteButtons(request) : []), ...remindButtons(request)]),
+    ...buttonRow([...votes, ...remindButtons(request)]),
   ]);
 }
 
