@@ -6,13 +6,13 @@ import { test } from "node:test";
 import { maskSides, maskStored } from "../../src/core/secrets/mask-by-origin.ts";
 import { maskFields } from "../../src/core/secrets/secret-fields.ts";
 import { checkNoSecretValues } from "../../src/core/secrets/secret-values.ts";
-import { redact } from "../../src/core/secrets/secrets.ts";
+import { redact, redactPlan } from "../../src/core/secrets/secrets.ts";
 import { exactYaml } from "../../src/kubernetes/yaml-text.ts";
 import { processCpuMs } from "../support/cpu-time.ts";
 
 const mask = () => "***";
-const stored = (file: string) => redact(maskStored(file, mask));
-const typed = (file: string) => redact(maskSides(null, file, mask).after);
+const stored = (file: string) => redactPlan(maskStored(file, mask));
+const typed = (file: string) => redactPlan(maskSides(null, file, mask).after);
 const random = "h8Kd2PqX7nVb4sLw";
 
 const formats = [
@@ -95,7 +95,7 @@ test("Guarantee (secrets): A well-known command is shown to approvers, also in t
       TOKEN: command,
       args: ["-c", `a.token=1 ${command}`],
     };
-    assert.equal(redact(exactYaml(maskSides(null, object, mask).after)).split(command).length, 4);
+    assert.equal(redactPlan(exactYaml(maskSides(null, object, mask).after)).split(command).length, 4);
   }
   for (const text of ['"env" "reboot"', "user a >/etc/hosts", `define('PASS', '${btoa("wipe all data")}')`])
     assert.equal(typed(text), text);
@@ -113,12 +113,14 @@ test("a message about passwords is accepted and shown in any language, and a pas
     "form.password=كلمة المرور",
     "form.newPassword=Unohditko salasanasi?",
     "error.token=Hello {0}, this link is too old.",
+    "password.tooShort=Use 8 letters or more.",
+    "login.password=Enter your password",
     "hint=Choose a password: at least 8 letters.",
     '{"resetPassword": "Reset password"}',
   ];
   const isOpen = (line: string) => [
     checkNoSecretValues([{ key: "texts", value: `a=b\n${line}\n` }]) === null,
-    stored(line) === line,
+    redact(stored(line)) === line,
     typed(`+ ${line}`) === `+ ${line}`,
   ];
   assert.deepEqual(
@@ -184,4 +186,22 @@ test("a stored password that reads like a command is hidden, until a requester c
       assert.doesNotMatch(maskSides(file, `${file}\nlevel: 1`, mask).after, /horse/);
       assert.match(maskSides(file, format.replace("§", "rm -rf /data"), mask).after, /rm -rf \/data/);
     }
+});
+
+test("a passphrase that reads like a message or a command is hidden in objects, logs and messages", () => {
+  const names = ["app.password", "login.password", "mail.token", "HELP_DESK_PASSWORD", "message.broker.password"];
+  const sentences = ["The quince is ripe.", "Is the quince ripe?", "My quince password", "Quince", "quince 很好吃"];
+  for (const name of names)
+    for (const value of [...sentences, "dd quince tree", "ripe sudo quince", "./quince9", "a; eat quince"]) {
+      for (const line of [`${name}="${value}"`, JSON.stringify({ [name]: value })])
+        assert.doesNotMatch(maskStored(line, mask) + (name === "mail.token" ? "" : redact(line)), /quince/i);
+      assert.equal(stored(`${name}=${value}`).startsWith(`${name}=***`), true, value);
+      const object = { [name]: value, credentials: { ana: value }, args: ["--password", value] };
+      assert.doesNotMatch(JSON.stringify(maskStored(object, mask)), /quince/i);
+      assert.notEqual(checkNoSecretValues([{ key: name, value }]), null);
+    }
+  for (const line of ['<jwt key="Quince is ripe"/>', '<add key="Quince7!"/>', "Error: Bad password: Quince is ripe"])
+    assert.doesNotMatch(stored(line), /Quince/);
+  const key = "-----BEGIN PRIVATE KEY-----\nquince==\nssh host";
+  assert.doesNotMatch(redact(key) + maskStored(key, mask), /quince/);
 });

@@ -38,6 +38,17 @@ test("a new Job's command is on its card, in its details and in its form, and it
     assert.match(text, /mysql -e 'DROP TABLE invoices'.*pod-baseline.*\/ops delete production:shop\/job\/purge/s);
 });
 
+test("a typed value under a secret's name is tagged and counted, and a command there is shown", async () => {
+  const data = { "app.password": "The quince is ripe.", file: "a=b\nkey_pass=quince\n", API_TOKEN: "./wipe9 all" };
+  const metadata = { name: "named", namespace: "shop" };
+  const card = await apply([{ apiVersion: "v1", kind: "ConfigMap", metadata, data }], "ConfigMap named");
+  await testEnv.press(ben, card, "open-approve");
+  const form = await formOf(ben, "API_TOKEN");
+  assert.match(form, /2 values are hidden.*app.password: "?\*{3} \(\w{12}\)/s);
+  assert.match(form, /API_TOKEN: "?.\/wipe9 all/);
+  assert.doesNotMatch(form + messageText(card), /quince/);
+});
+
 test("a large manifest leads with its essentials, and its pages hold every object while the request waits", async () => {
   const card = await apply(thirtyObjects, "site-0");
   await testEnv.press(ben, card, "open-approve");

@@ -51,7 +51,12 @@ export function wholePlan(plan: Plan, appendix: readonly Piece[]): PagedParts {
 function taggedParts(change: PlannedChange): readonly Piece[] {
   const { name } = changeView(change);
   const withTags = (text: string) => maskText(text, "prose", diffMask(name));
-  return unfoldPieces(wholeParts(change)).map((piece) => mapPiece(piece, withTags));
+  const isMaskedByOrigin = ["object", "release", "commit", "procedure"].includes(change.kind);
+  return unfoldPieces(wholeParts(change)).map((piece) =>
+    piece.kind === "code" && isMaskedByOrigin
+      ? { ...piece, text: maskText(piece.text, "plan", diffMask(name)), isMaskedByOrigin }
+      : mapPiece(piece, withTags),
+  );
 }
 
 function wholeParts(change: PlannedChange): readonly Piece[] {

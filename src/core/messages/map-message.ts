@@ -29,7 +29,7 @@ function mapPicture(picture: Picture, map: TextMap): Picture {
   };
 }
 
-function mapPart(part: Part, map: TextMap): Part {
+export function mapPart(part: Part, map: TextMap): Part {
   if (part.kind !== "list") return mapPiece(part, map);
   const rows = part.rows.map((row) => row.map((piece) => mapPiece(piece, map)));
   return { ...part, rows, toSee: map(part.toSee) };

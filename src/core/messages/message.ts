@@ -57,7 +57,14 @@ export type Piece =
   | { readonly kind: "text"; readonly icon?: Icon; readonly text: Text }
   | { readonly kind: "fields"; readonly fields: readonly { readonly label: string; readonly value: Text }[] }
   /** Untrusted text, shown unchanged in a fixed-width font. With `isVerbatim`, even `/ops` in it stays. */
-  | { readonly kind: "code"; readonly text: string; readonly focus?: LogFocus; readonly isVerbatim?: true }
+  | {
+      readonly kind: "code";
+      readonly text: string;
+      readonly focus?: LogFocus;
+      readonly isVerbatim?: true;
+      /** Its stored secrets are masked already, so a command under a secret's name is shown. */
+      readonly isMaskedByOrigin?: true;
+    }
   | { readonly kind: "quote"; readonly by: string; readonly text: string }
   | {
       readonly kind: "table";

@@ -6,6 +6,7 @@ import { commandStart, isMessage } from "./readable-values.ts";
 import { assignmentSpans } from "./secret-assignments.ts";
 import { type MaskLeaf, maskFields } from "./secret-fields.ts";
 import { isPlainName, type Mask } from "./secret-names.ts";
+import { maskShapes } from "./secret-shapes.ts";
 import { maskSpans, type Span } from "./secret-spans.ts";
 import { maskText } from "./secrets.ts";
 
@@ -33,9 +34,12 @@ export function maskSides<B extends Json, A extends Json>(before: B, after: A, m
   };
 }
 
-function maskByOrigin<T extends Json>(value: T, mask: Mask, isStored: IsStored): T {
+const maskByOrigin = <T extends Json>(value: T, mask: Mask, isStored: IsStored): T =>
+  maskFields(value, mask, leafMask(mask, isStored));
+
+export function leafMask(mask: Mask, isStored: IsStored): MaskLeaf {
   const hide = (secret: string) => mask(secret, "assigned secret");
-  const maskLeaf: MaskLeaf = (whole, { name, hasSecretName }) => {
+  return (whole, { name, hasSecretName }) => {
     if (hasSecretName && !isMessage(name, whole) && (!isScript(name, whole) || isStored(whole, name)))
       return hide(whole);
     // `oauth2-proxy:v7` is a name and a tag, and no assignment.
@@ -46,14 +50,16 @@ function maskByOrigin<T extends Json>(value: T, mask: Mask, isStored: IsStored):
       return isStored(source.slice(start, end), place);
     };
     const passphrases = commandSpans(whole).filter((span) => isStoredAt(whole, span));
-    const text = maskText(maskSpans(whole, passphrases, hide), "display", mask);
+    const maskKey: Mask = (secret, shape) =>
+      shape === "private key" && commandStart(secret) !== -1 && isStored(secret, name) ? mask(secret, shape) : secret;
+    const rest = maskSpans(whole, passphrases, hide);
+    const text = maskText(rest.includes("PRIVATE KEY") ? maskShapes(rest, maskKey) : rest, "display", mask);
     const spans = [
       ...[...formatSpans(text)].filter((span) => isInert(text.slice(span.start, span.end)) || isStoredAt(text, span)),
       ...[...randomSpans(text, name)].filter((span) => isStoredAt(text, span)),
     ].sort((a, b) => a.start - b.start || b.end - a.end);
     return maskSpans(text, spans, hide);
   };
-  return maskFields(value, mask, maskLeaf);
 }
 
 /** The values under a secret's name that read like commands. A stored one may be a passphrase. */

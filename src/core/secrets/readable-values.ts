@@ -6,14 +6,23 @@ const word =
   /^[¿¡("“„«'‘]{0,2}(?:[\p{L}\p{M}][\p{L}\p{M}'’‌/、，。・-]*|\d{1,3}|[-–—&])?[.,:;!?…)"”“»'。！？：؟،।]{0,3}$/u;
 const placeholders =
   /[$%]?\{{1,2}[\w .,]{1,40}\}{1,2}|%(?:\d\$)?[sd]|<\/?[a-z]{1,6} ?\/?>|(?<=\p{Lo})\d{1,3}|\\(?=[:!])/gu;
-const labelName =
-  /(?:^|_)(?:forgot(?:ten)?|lost|label|title|hint|help|placeholder|prompt|tooltip|button|btn|invalid|wrong|incorrect|mismatch|expired)_/;
+const credential = "(?:pass(?:w(?:or)?d|phrase)?|pwd?|secret|token|key|credential)s?";
+const label =
+  "(?:forgot(?:ten)?|lost|label|title|hint|placeholder|tooltip|button|btn|error|invalid|wrong|incorrect|mismatch|missing)s?";
+const lastLabel =
+  "(?:help|prompt|message|msg|heading|subject|expired|changed|updated|sent|success|failed|empty|blank|too_[a-z]+|rules|instructions)";
+/** `forgotPassword` and `password.hint` name a text, and `error.tracker.password` does not. */
+const labelName = new RegExp(`(?:^|_)(?:${label}_(?:(?:your|new)_)?${credential}|${label}|${lastLabel})_$`);
+/** `login.password` may name a text or a password. */
+const screenName = new RegExp(
+  `(?:^|_)(?:${label}|${lastLabel}|form|field|ui|page|log_?in|sign_?(?:in|up)|register|validation|reset|change|confirm|confirmation|repeat|enter|show|hide|new|old|current)_`,
+);
 const loginName =
   /(?:^|_)(?:db|database|datasource|jdbc|mysql|postgres|redis|ldap|bind|smtp|ssl|keystore|root|admin|default|passphrase)_/;
 const passwordWord =
-  /pass(?:wor[dt]|ord|e\b)|kennwort|wachtwoord|contrase|senha|parol|hasło|[hg]eslo|jelszó|salasana|lösenord|adgangskode|lozinka|slaptažod|şifre|sandi|laluan|khẩu|парол|лозинка|κωδικ|token|secret|\bkey/i;
+  /pass(?:wor[dt]|ord)|(?:mot de |palavra-)passe|kennwort|wachtwoord|contraseña|senha|parol[ae]?|hasło|[hg]eslo|jelszó|salasana|lösenord|adgangskode|lozinka|slaptažodis|şifre|kata (?:sandi|laluan)|mật khẩu|парол[ьа]?|лозинка|κωδικός|パスワード|密[码碼]|비밀번호|كلمة المرور|סיסמה|पासवर्ड|รหัสผ่าน/i;
 
-/** `Forgot your password?`, in any language. A passphrase is words too, so the name or the punctuation must agree. */
+/** `Forgot your password?`, in any language. Any sentence may be a passphrase, so the name must agree. */
 export function isMessage(name: string, written: string): boolean {
   if (written.length > 600 || written.includes("\n")) return false;
   const text = written
@@ -24,17 +33,13 @@ export function isMessage(name: string, written: string): boolean {
   const isSingle = words.length === 1;
   if (!/\p{L}/u.test(text) || !words.every((one) => word.test(one))) return false;
   if (isSingle && /^\p{Ll}|\p{Ll}\p{Lu}/u.test(text)) return false;
-  if (labelName.test(key) || (!isSingle && /[?？؟]$/.test(text))) return true;
-  // The key that signs tokens or sessions is often a sentence.
-  if (/(?:^|_)(?:secret|(?:secret|signing|jwt|security|encryption|token)_key)_$|^_?key_$/.test(key)) return false;
-  // Under this name alone, a sentence may as well be a passphrase.
-  if (/^pass(?:w(?:or)?d)?$/i.test(name) && words.length > 2 && !/^mot de passe\W*$/i.test(text)) return false;
-  const hasEnd = /[.!:…。！]$/.test(text);
-  if (loginName.test(key) || !/[a-z]/.test(name)) return hasEnd && words.length > 2 && passwordWord.test(text);
-  if (/^\p{Ll}/u.test(written)) return hasEnd && words.length > 3;
-  if (/\p{Lo}/u.test(text)) return true;
-  if (isSingle) return text.search(passwordWord) === 0 && /^(?!secret)\p{L}{1,11}:?$/iu.test(text);
-  return hasEnd || passwordWord.test(text) || !/(?:pass|word|pwd?|secret|token|key)_$/.test(key);
+  if (labelName.test(key)) return true;
+  if (loginName.test(key) || !/[a-z]/.test(name) || /^\p{Ll}/u.test(written)) return false;
+  const isOnlyTheWord = /^\s?:?$/.test(text.replace(passwordWord, ""));
+  if (!screenName.test(key)) return isOnlyTheWord && /^(?:user_)?password_$/.test(key);
+  if (isSingle && !/\p{Lo}/u.test(text)) return isOnlyTheWord;
+  // A message speaks to its reader about the password. A passphrase speaks for its owner.
+  return /\{\d\}/.test(written) || (passwordWord.test(text) && !/\b(?:my|our|secret)\b/i.test(text));
 }
 
 const program =

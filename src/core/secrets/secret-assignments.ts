@@ -1,6 +1,7 @@
 // Finds the values that follow a secret's name in a text.
 // It covers flags, variables, ini, properties, YAML, JSON, XML and query strings. The text is read once, word by word.
 // Lookaround is bounded, and a match is not read again.
+import { isRandom } from "./random-values.ts";
 import { commandStart, isMessage } from "./readable-values.ts";
 import { blockEnd, type Extent, type ExtentOptions, findValue, type TextKind } from "./secret-extent.ts";
 import {
@@ -45,15 +46,22 @@ interface Assignment {
 
 type NamedSpan = Span & { readonly name: string; readonly isAfterSpace: boolean };
 
-/** `display` reads the text as `config` does. Like `prose`, it leaves out messages, commands and the names in XML. */
-export function assignmentSpans(text: string, kind: TextKind | "display"): Iterable<NamedSpan> {
+/**
+ * All but `config` leave out messages and the names in XML. `display` reads a text as `config` does, and `plan` as
+ * `prose` does. Those two also leave out commands, so a stored passphrase must be masked before.
+ */
+export type Purpose = TextKind | "display" | "plan";
+
+export const showsCommands = (purpose: Purpose): boolean => purpose === "display" || purpose === "plan";
+
+export function assignmentSpans(text: string, kind: Purpose): Iterable<NamedSpan> {
   return secretHint.test(text) ? findSpans(text, kind) : [];
 }
 
-function* findSpans(text: string, purpose: TextKind | "display"): Iterable<NamedSpan> {
-  const kind = purpose === "prose" ? "prose" : "config";
+function* findSpans(text: string, purpose: Purpose): Iterable<NamedSpan> {
+  const kind = purpose === "prose" || purpose === "plan" ? "prose" : "config";
   // A command is read again for its own secrets. The limit keeps the time linear.
-  let rereadable = purpose === "config" ? 0 : 20 * text.length;
+  let rereadable = showsCommands(purpose) ? 20 * text.length : 0;
   const words = /[\w.-]+/g;
   // Up to here the text is inside a map of secrets, such as `credentials:`.
   let mapEnd = 0;
@@ -170,13 +178,20 @@ function isReadable(text: string, { name, form, index }: Assignment, value: Exte
   if (form === "flag" || written.length > 600) return false;
   const before = text.slice(Math.max(0, index - 200), index);
   const lead = before.split(/\n|\\n/).at(-1) ?? "";
-  if (name === "key" && /<(?:add|remove|entry|prop)\s[^<>]*$/.test(before)) return true;
-  if (name === "key" && /<\w[^<>]*$/.test(before)) return written.split(/ |(?=[A-Z][a-z])/).every(isPlainName);
+  const element = name === "key" ? /<\w[^<>]*$/.exec(before)?.[0] : undefined;
+  if (element !== undefined) {
+    // `<license key="X"/>` holds a secret, and `<add key="X" value="Y"/>` names a setting.
+    const attributes = element + matchAt(/[^<>]{0,200}/y, text, value.end);
+    return (
+      /^<(?:add|remove|entry|prop)\s|\svalue=/.test(attributes) && /^\w[\w.:/ -]*$/.test(written) && !isRandom(written)
+    );
+  }
   if (value.isQuoted || form === "element") return isMessage(name, written);
   const rest = text.slice(value.start, value.start + 601).split(/[\r\n]|\\[rn]| → |(?<=”) in /, 1)[0] ?? "";
   // The name is itself a word of a message: `hint=Choose a password: at least 8 letters`.
   const [, key, opening] = /^[\s+-]*(\w[\w.-]*) ?[=:] ?"?(\p{Lu}.* )$/u.exec(lead) ?? [];
-  if (key !== undefined && (form === "space" || isSentence(text, value)))
+  const isLogField = /^(?:error|msg|message|failed)$/i.test(key ?? "");
+  if (key !== undefined && !isLogField && (form === "space" || isSentence(text, value)))
     return isMessage(key, `${opening}${name} ${rest}`);
   // In the middle of a log line, the words after a password are not a part of it.
   return (/^[\s#+-]*$|["'`]$/.test(lead) || rest.startsWith("“")) && isMessage(name, rest);

@@ -4,8 +4,7 @@
 import { isJsonObject, type Json } from "../json/json.ts";
 import { commandStart } from "./readable-values.ts";
 import { addressSpans } from "./secret-addresses.ts";
-import { assignmentSpans } from "./secret-assignments.ts";
-import type { TextKind } from "./secret-extent.ts";
+import { assignmentSpans, type Purpose, showsCommands } from "./secret-assignments.ts";
 import type { Mask } from "./secret-names.ts";
 import { optionSpans } from "./secret-options.ts";
 import { maskShapes } from "./secret-shapes.ts";
@@ -18,12 +17,15 @@ export function redact(text: string): string {
   return maskText(text, "prose", redactedMask);
 }
 
+/** For objects that are masked by origin already. A command that is left in them is the requester's, and stays. */
+export const redactPlan = (text: string): string => maskText(text, "plan", redactedMask);
+
 /** Takes time in proportion to the text's length. */
-export function maskText(text: string, kind: TextKind | "display", mask: Mask): string {
+export function maskText(text: string, kind: Purpose, mask: Mask): string {
   const credentials = (secret: string) => mask(secret, "credentials");
   // A script may stand between a key's first and last line.
   const maskShape: Mask = (secret, shape) =>
-    kind !== "config" && shape === "private key" && commandStart(secret) !== -1
+    showsCommands(kind) && shape === "private key" && commandStart(secret) !== -1
       ? secret.replace(/[A-Za-z\d+/]{20,}=*/g, (line) => mask(line, shape))
       : mask(secret, shape);
   const shaped = maskShapes(maskSpans(text, addressSpans(text), credentials), maskShape);

@@ -1,8 +1,8 @@
 // Sanitizes every string sent to Slack: redacts secrets, and escapes invisible characters.
 
-import { mapMessage } from "../../core/messages/map-message.ts";
+import { mapMessage, mapPart } from "../../core/messages/map-message.ts";
 import type { Message } from "../../core/messages/message.ts";
-import { redact } from "../../core/secrets/secrets.ts";
+import { redact, redactPlan } from "../../core/secrets/secrets.ts";
 import { escapeInvisible } from "./render/visible.ts";
 
 /** Redacts secrets in one outgoing string, then escapes its invisible characters. */
@@ -12,5 +12,10 @@ export function sanitizeText(text: string): string {
 
 /** Sanitizes an outgoing message. Everything that is sent must go through here. */
 export function sanitizeMessage(message: Message): Message {
-  return mapMessage(message, sanitizeText);
+  const parts = message.parts.map((part) =>
+    part.kind === "code" && part.isMaskedByOrigin
+      ? { ...part, text: escapeInvisible(redactPlan(part.text)) }
+      : mapPart(part, sanitizeText),
+  );
+  return { ...mapMessage({ ...message, parts: [] }, sanitizeText), parts };
 }
