@@ -45,6 +45,15 @@ for (const object of [login(old), worker(old)]) testEnv.cluster.objects.put(obje
 const [stored, typed] = ["p4Xw9KcT2mQz7Rvb", "N6gYt3LhV8dWq1Zs"];
 const files = { PARTNER: stored, "users.acl": "user shop on >greengage ~*\n" };
 testEnv.cluster.objects.put({ ...worker(""), metadata: { name: "mounted", namespace: "shop" }, data: files });
+const containers = [{ name: "job", image: "registry.example/job:v1", env: [{ name: "PARTNER", value: stored }] }];
+const jobTemplate = { spec: { template: { spec: { restartPolicy: "Never", containers } } } };
+for (const name of ["feed", "other-feed"])
+  testEnv.cluster.objects.put({
+    apiVersion: "batch/v1",
+    kind: "CronJob",
+    metadata: { name, namespace: "shop" },
+    spec: { schedule: "0 3 1 1 *", jobTemplate },
+  });
 await testEnv.startBot();
 
 /** Whatever a person can read: answers, cards, threads, forms, and every attached file. */
@@ -113,6 +122,23 @@ test("a stored random value is in no answer, card or undo, also when it comes ba
   const undo = await requestChange(testEnv, ana, `set config shop/mounted --undo ${requestIn(card.text)}`);
   assert.match(messageText(undo), /user shop on (?:>|&gt;)\*\*\*/);
   assert.doesNotMatch(readable(), new RegExp(`${stored}|greengage`));
+});
+
+test("the undo of set env gives a CronJob its random value back, unseen, and gives it to no other", async () => {
+  const run = async (words: string) => {
+    const card = await requestChange(testEnv, ana, `set env shop/cronjob/feed ${words}`);
+    await approve(testEnv, ben, card);
+    await waitForCardText(testEnv, card, /is done and verified/);
+    return card;
+  };
+  const card = await run("PARTNER=none");
+  assert.match(messageText(card), /Undo: Restore PARTNER/);
+  const undo = `--from request/${requestIn(card.text)} --keys PARTNER`;
+  for (const words of [`other-feed ${undo}`, `feed ${undo},MODE`])
+    assert.match(await sendCommand(testEnv, ana, `set env shop/cronjob/${words}`), /no such request/);
+  await run(undo);
+  assert.doesNotMatch(readable(), new RegExp(stored));
+  assert.match(await sendCommand(testEnv, ana, `set env shop/cronjob/feed PARTNER=${stored}`), /like this already/);
 });
 
 test("nothing of it lies on the disk", async () => {

@@ -112,6 +112,6 @@ function describeAlreadySo(facts: EnvFacts, changes: readonly EnvChange[]): stri
 }
 
 function describeUnchecked({ isUnchecked }: EnvFacts, { from }: EnvArgs): readonly string[] {
-  if (!isUnchecked || from === undefined || from.kind === "revision") return [];
+  if (!isUnchecked || from === undefined) return [];
   return [`The bot has not opened ${formatSource(from)}. If it or a key is missing, new pods can't start.`];
 }

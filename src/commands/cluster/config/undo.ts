@@ -12,6 +12,7 @@ import { isHiddenValue } from "../../../core/secrets/hidden-value.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { canSpell, formatKeyValues, type KeyValue } from "../../../core/verbs/key-values.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { readPastPlan } from "../edits/past-plan.ts";
 import { editedKey, formatSetting } from "./keys.ts";
 
 /** Leaves room in a button for the target, the flags and Slack's escapes. */
@@ -84,11 +85,9 @@ function isSameConfigMap(changed: ObjectRef, goal: ConfigGoal, target: ObjectRef
 export async function readReplacedValues(
   pastChanges: PastChanges,
   { request, target }: { readonly request: string; readonly target: ObjectRef },
-  { incident, approved }: CommandContext,
+  context: CommandContext,
 ): Promise<readonly KeyValue[] | Refusal> {
-  const past = await pastChanges.get(request);
-  const isShown = [undefined, incident?.id].includes(past?.privateTo) || approved !== undefined;
-  const plan = isShown ? past?.plan : undefined;
+  const plan = await readPastPlan(pastChanges, request, context);
   const goal = findConfigGoal(plan?.goals ?? []);
   const change =
     goal && allObjectChanges(plan?.changes ?? []).find(({ object }) => isSameConfigMap(object, goal, target));

@@ -6,7 +6,7 @@ import type { Assignment } from "../../../core/policy/edited.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { checkNoSecretValues } from "../../../core/secrets/secret-values.ts";
 import { type KeyValue, optionalKeyValues, withPrefix } from "../../../core/verbs/key-values.ts";
-import { type From, type Source, variableNamePattern } from "./sources.ts";
+import { type Earlier, type From, isEarlier, type Source, variableNamePattern } from "./sources.ts";
 import { type Env, textVariable, variableName, variableText } from "./variables.ts";
 
 export const variablesParam = optionalKeyValues({
@@ -27,9 +27,9 @@ export interface EnvArgs {
 export interface Wanted {
   readonly set: Env;
   readonly removed: readonly string[];
-  /** The names in `set` and `removed`, or those that are copied from a revision. */
+  /** The names in `set` and `removed`, or those that are copied from `earlier`. */
   readonly names: readonly string[];
-  readonly revision?: number;
+  readonly earlier?: Earlier;
 }
 
 /** More than this can't be read on a card. */
@@ -41,11 +41,11 @@ export function checkArgs({ target, variables, from, keys, prefix }: EnvArgs): R
     return refuse("bad-argument", "--keys needs --from.", example(`--from secret/NAME --keys ${keys.join(",")}`));
   if (from === undefined && variables === undefined)
     return refuse("missing-argument", "set env needs KEY=VALUE, KEY- or --from.", example("LOG_LEVEL=debug"));
-  if (from?.kind === "revision" && (keys === undefined || variables !== undefined || prefix !== undefined))
+  if (isEarlier(from) && (keys === undefined || variables !== undefined || prefix !== undefined))
     return refuse(
       "bad-argument",
-      "--from revision takes the variables' names in --keys, and no other variables or prefix.",
-      example(`--from revision/${from.revision} --keys LOG_LEVEL`),
+      `--from ${from.kind} takes the variables' names in --keys, and no other variables or prefix.`,
+      example(`--from ${from.kind}/${from.name} --keys LOG_LEVEL`),
     );
   const wrong = variables?.find(({ key, value }) => value !== null && !variableNamePattern.test(key));
   if (wrong !== undefined)
@@ -62,7 +62,7 @@ export function checkArgs({ target, variables, from, keys, prefix }: EnvArgs): R
 export function toWanted({ variables = [], from, prefix = "" }: EnvArgs, keys: readonly string[]): Wanted | Refusal {
   if (keys.length + variables.length > maxVariables)
     return refuse("bad-argument", `set env takes at most ${maxVariables} variables.`, "Choose some with --keys.");
-  if (from?.kind === "revision") return { set: [], removed: [], names: keys, revision: from.revision };
+  if (isEarlier(from)) return { set: [], removed: [], names: keys, earlier: from };
   const pairs = withPrefix(variables, prefix);
   const references = from === undefined ? [] : keys.toSorted().map((key) => toReference(from, key, prefix));
   const set = [...pairs.flatMap(({ key, value }) => (value === null ? [] : [textVariable(key, value)])), ...references];

@@ -1,11 +1,10 @@
 // Works out each container's variables after `set env`, and the edits that lead there.
 
-import type { JsonObject } from "../../../core/json/json.ts";
+import type { Json, JsonObject } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Edit, FieldPath } from "../../../core/records/edit.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { applyEdits, valueAt } from "../../../kubernetes/edits.ts";
-import type { Revision } from "../../../kubernetes/history.ts";
 import { type ChosenContainer, listTemplateContainers } from "../edits/containers.ts";
 import type { EnvFacts } from "./observe.ts";
 import {
@@ -28,31 +27,35 @@ export interface EnvChange extends ChosenContainer {
 
 export type WantedEdit = Pick<Edit, "path" | "after">;
 
-/** Returns null if the revision has no such container. */
-export function envInRevision({ template }: Revision, { list, name }: ChosenContainer): Env | null {
+/** Returns null if the pod template has no such container. */
+export function envInTemplate(template: Json, { list, name }: ChosenContainer): Env | null {
   const container = valueAt(template, ["spec", list, { name }]);
   return container === undefined ? null : listEnv(container);
 }
 
-export function checkRevisionExists({ live, wanted: { revision }, revisions }: EnvFacts): Refusal | null {
-  if (revision === undefined || revisions.some((stored) => stored.revision === revision)) return null;
+export function checkRevisionExists({
+  live,
+  wanted: { earlier },
+  earlierTemplate,
+  revisions,
+}: EnvFacts): Refusal | null {
+  if (earlier === undefined || earlierTemplate !== undefined) return null;
   const name = fullName(live.ref);
   const hint = revisions.length === 0 ? "Type the values instead." : `Its revisions: \`/ops history ${name}\``;
-  return refuse("no-such-revision", `${name} has no revision ${revision}.`, hint);
+  return refuse("no-such-revision", `${name} has no revision ${earlier.name}.`, hint);
 }
 
 /** The changes that the command asks for. `object` is the workload in the cluster, or as its owner has it. */
 export function listWantedChanges(
-  { containers, wanted, revisions }: EnvFacts,
+  { containers, wanted, earlierTemplate }: EnvFacts,
   object: JsonObject,
 ): readonly EnvChange[] {
-  const revision = revisions.find((stored) => stored.revision === wanted.revision);
   return containers.map((chosen) => {
     const before = listEnv(valueAt(object, chosen.path));
     const after =
-      revision === undefined
+      earlierTemplate === undefined
         ? updateEnv(before, wanted.set, wanted.removed)
-        : restoreEnv(before, envInRevision(revision, chosen) ?? before, wanted.names);
+        : restoreEnv(before, envInTemplate(earlierTemplate, chosen) ?? before, wanted.names);
     return { ...chosen, before, after, changed: changedNames(before, after) };
   });
 }

@@ -1,10 +1,12 @@
 // Reads what `set env` decides from: the workload, the keys that its variables come from, and its revisions.
 
+import type { Json } from "../../../core/json/json.ts";
 import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { isNamedSecret } from "../../../core/secrets/hidden-value.ts";
 import { nearest } from "../../../core/text/nearest.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { Revision } from "../../../kubernetes/history.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { listRevisions } from "../../../kubernetes/live/revisions.ts";
@@ -15,7 +17,8 @@ import { type ChosenContainer, chooseContainers } from "../edits/containers.ts";
 import { checkRevisionNotBad, listMarkedRevisions } from "../workloads/bad-revisions.ts";
 import { isCronJob } from "../workloads/cron-job.ts";
 import { checkArgs, type EnvArgs, toWanted, type Wanted } from "./args.ts";
-import { formatSource, listEnvFrom, readKeys, type Source } from "./sources.ts";
+import { readReplacedTemplate } from "./replaced.ts";
+import { formatSource, isEarlier, listEnvFrom, readKeys, type Source } from "./sources.ts";
 import { listEnv, withName } from "./variables.ts";
 
 type EnvPorts = Pick<Ports, "clusters" | "checks" | "manifests" | "pastChanges">;
@@ -31,13 +34,15 @@ export interface EnvFacts {
   readonly envFrom: KeysBySource;
   /** Empty where the undo can't need them. */
   readonly revisions: readonly Revision[];
+  /** The pod template that `wanted.earlier` names. */
+  readonly earlierTemplate: Json | undefined;
   /** The keys of `--keys` are taken as they were typed. */
   readonly isUnchecked: boolean;
   /** Also knows the values of the Secrets that were read for `envFrom`. */
   readonly isSecret: (name: string, value: string) => boolean;
 }
 
-export async function observeEnv(ports: EnvPorts, args: EnvArgs): Promise<EnvFacts | Refusal> {
+export async function observeEnv(ports: EnvPorts, args: EnvArgs, context: CommandContext): Promise<EnvFacts | Refusal> {
   const live = checkArgs(args) ?? (await readWithRollouts(ports.clusters, args.target));
   if (isRefusal(live)) return live;
   const holder = findTemplateHolder(live);
@@ -45,7 +50,7 @@ export async function observeEnv(ports: EnvPorts, args: EnvArgs): Promise<EnvFac
   const containers = chooseContainers(holder.object, args.container, fullName(live.ref));
   if (isRefusal(containers)) return containers;
   const { from, keys } = args;
-  const imported = from === undefined || from.kind === "revision" ? [] : await findKeys(ports, live.ref, from, keys);
+  const imported = from === undefined || isEarlier(from) ? [] : await findKeys(ports, live.ref, from, keys);
   if (isRefusal(imported)) return imported;
   const wanted = toWanted(args, keys ?? imported ?? []);
   if (isRefusal(wanted)) return wanted;
@@ -57,9 +62,28 @@ export async function observeEnv(ports: EnvPorts, args: EnvArgs): Promise<EnvFac
     readEnvFrom(ports, live.ref, containers),
   ]);
   if (isRefusal(revisions)) return revisions;
+  const earlier =
+    from?.kind === "request" && !context.returning
+      ? await readReplacedTemplate(
+          ports.pastChanges,
+          { request: from.name, target: holder.ref, names: wanted.names },
+          context,
+        )
+      : revisions.find(({ revision }) => String(revision) === wanted.earlier?.name);
+  if (isRefusal(earlier)) return earlier;
   const cluster = ports.clusters.get(live.ref.cluster);
   const isSecret = (name: string, value: string) => isNamedSecret(name, value) || cluster?.hide(value) !== value;
-  return { live, holder, containers, wanted, envFrom, revisions, isUnchecked: imported === null, isSecret };
+  return {
+    live,
+    holder,
+    containers,
+    wanted,
+    envFrom,
+    revisions,
+    earlierTemplate: earlier?.template,
+    isUnchecked: imported === null,
+    isSecret,
+  };
 }
 
 /** Returns null if the typed keys can't be checked. A Secret is not opened for that, so it takes no right on Secrets. */

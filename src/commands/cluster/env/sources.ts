@@ -12,19 +12,32 @@ export interface Source {
   readonly name: string;
 }
 
-export type From = Source | { readonly kind: "revision"; readonly revision: number };
+/** An earlier state of the workload: a revision, or what a request replaced. */
+export interface Earlier {
+  readonly kind: "revision" | "request";
+  readonly name: string;
+}
+
+export type From = Source | Earlier;
+
+export const isEarlier = (from: From | undefined): from is Earlier =>
+  from?.kind === "revision" || from?.kind === "request";
 
 function readFrom(text: string): From | Refusal {
   const [, word = "", name = ""] = /^(\w+)\/([a-z\d][a-z\d.-]{0,252})$/i.exec(text) ?? [];
   if (/^secrets?$/i.test(word)) return { kind: "Secret", name };
   if (/^(?:configmaps?|cm)$/i.test(word)) return { kind: "ConfigMap", name };
-  if (/^revision$/i.test(word) && /^[1-9]\d{0,8}$/.test(name)) return { kind: "revision", revision: Number(name) };
-  const hint = "It takes secret/NAME, configmap/NAME or revision/NUMBER.";
+  if (/^revision$/i.test(word) && /^[1-9]\d{0,8}$/.test(name)) return { kind: "revision", name };
+  if (/^request$/i.test(word)) return { kind: "request", name };
+  const hint = "It takes secret/NAME, configmap/NAME, revision/NUMBER or request/ID.";
   return refuse("bad-argument", `--from does not take “${text}”.`, hint);
 }
 
 export const fromFlag = parsedFlag(
-  { usage: "KIND/NAME", summary: "refer to the keys of secret/NAME or configmap/NAME, or copy from revision/NUMBER" },
+  {
+    usage: "KIND/NAME",
+    summary: "refer to the keys of secret/NAME or configmap/NAME, or copy from revision/NUMBER or request/ID",
+  },
   readFrom,
 );
 
@@ -47,7 +60,7 @@ export const prefixFlag = parsedFlag({ usage: "PREFIX", summary: "goes before ea
     : refuse("bad-argument", `No variable's name can begin with “${text}”.`, "Use letters, digits and _, as in DB_."),
 );
 
-export const formatSource = ({ kind, name }: Source): string => `${kind} ${name}`;
+export const formatSource = ({ kind, name }: From): string => `${kind} ${name}`;
 
 /** In the order of `envFrom`, where a later source overrides an earlier one. */
 export function listEnvFrom(container: Json): readonly (Source & { readonly prefix: string })[] {

@@ -1,4 +1,4 @@
-// Spells the undo of `set env`: with the old values, or where no command can hold them, with the revision that has them.
+// Spells the undo of `set env`: with the old values, or where no command can hold them, with the revision or request.
 
 import { at } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
@@ -8,7 +8,7 @@ import { escapedText } from "../../../core/verbs/command-text.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { canSpell, formatKeyValues, type KeyValue } from "../../../core/verbs/key-values.ts";
 import { listTemplateContainers } from "../edits/containers.ts";
-import { type EnvChange, envInRevision } from "./changes.ts";
+import { type EnvChange, envInTemplate } from "./changes.ts";
 import type { EnvFacts } from "./observe.ts";
 import { listBroken } from "./references.ts";
 import { variableNamePattern } from "./sources.ts";
@@ -22,7 +22,7 @@ const maxArgumentChars = 1_000;
 export function spellUndo(
   facts: EnvFacts,
   all: readonly EnvChange[],
-  { needsOrder, approvedUndo, isStep }: CommandContext & { readonly needsOrder: boolean },
+  { needsOrder, approvedUndo, isStep, declared, requestId = "ID" }: CommandContext & { readonly needsOrder: boolean },
 ): Undo {
   const changes = all.filter(({ changed }) => changed.length > 0);
   const names = [...new Set(changes.flatMap(({ changed }) => changed))];
@@ -49,10 +49,15 @@ export function spellUndo(
       { from: `revision/${revision}`, keys: names.join() },
       `Restore ${formatNames(names)} from revision ${revision}`,
     );
-  const because =
-    "no command can hold the old values, and no stored revision has them. Apply the old manifest instead.";
-  // An automatic undo and a runbook would be refused without a command.
-  return byValues && (needsOrder || isStep) ? byValues : { kind: "none", because };
+  // An automatic undo and a runbook's undo are planned before their request has run.
+  if (byValues && (needsOrder || isStep)) return byValues;
+  // A request keeps the cluster's values, and not those in Git or Helm.
+  if (byValues && declared === undefined)
+    return command({ from: `request/${requestId}`, keys: names.join() }, `Restore ${formatNames(names)}`);
+  const because = byValues
+    ? "an old value looks like a secret, and no stored revision has it. Revert the commit, or roll the release back."
+    : "no command can hold the old values, and no stored revision has them. Apply the old manifest instead.";
+  return { kind: "none", because };
 }
 
 /** Returns null if an old value is a secret or a reference, differs between containers, or is too long. */
@@ -101,7 +106,7 @@ function findRevision(
   if (!fits || at(live.object, "spec", "revisionHistoryLimit") === 0) return undefined;
   return revisions.findLast((revision) =>
     changes.every((change) => {
-      const stored = envInRevision(revision, change);
+      const stored = envInTemplate(revision.template, change);
       return stored !== null && names.every((name) => isSameEnv(withName(stored, name), withName(change.before, name)));
     }),
   )?.revision;

@@ -7,6 +7,7 @@ import { plural } from "../../../core/text/plural.ts";
 import { visible } from "../../../core/text/visible.ts";
 import type { EnvChange } from "./changes.ts";
 import type { EnvFacts } from "./observe.ts";
+import { formatSource } from "./sources.ts";
 import { variableText, withName } from "./variables.ts";
 
 const maxNames = 5;
@@ -25,8 +26,8 @@ export function formatTitle({ live, wanted, isSecret }: EnvFacts, changes: reado
   const changed = new Map(
     changes.flatMap(({ changed, after }) => changed.map((name) => [name, withName(after, name).at(-1)])),
   );
-  if (wanted.revision !== undefined)
-    return `Restore ${formatNames([...changed.keys()])} from revision ${wanted.revision} in ${place}`;
+  if (wanted.earlier !== undefined)
+    return `Restore ${formatNames([...changed.keys()])} from ${formatSource(wanted.earlier)} in ${place}`;
   const set = [...changed].flatMap(([name, variable]) => {
     const value = variableText(variable);
     return variable === undefined
