@@ -6,6 +6,7 @@ import {
   approve,
   idOf,
   messageText,
+  oneApproval,
   requestAndComplete,
   requestChange,
   sendCommand,
@@ -253,4 +254,31 @@ test("with helm.upgradeByDefault", async (t) => {
     assert.ok(storedRelease(testEnv, "shop", "early").manifest.includes(image));
     assert.match(await sendCommand(testEnv, ana, "promote early to production"), /already runs what runs in staging/);
   });
+});
+
+test("an upgrade shows a random value that was typed, and hides one that it copies", async (t) => {
+  useFakeHelm(t);
+  const testEnv = await startTestEnv(t, { config: oneApproval });
+  const [stored, typed] = ["p4Xw9KcT2mQz7Rvb", "N6gYt3LhV8dWq1Zs"];
+  const data = { PARTNER: "{{ .Values.partner }}" };
+  const objects = [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "feed" }, data }];
+  installRelease(testEnv, { name: "feed", namespace: "shop", objects, defaults: { partner: stored } });
+  makeBotAdmin(testEnv);
+  await testEnv.startBot({ pace: noRateLimit });
+  const run = async (words: string) => {
+    const card = await requestChange(testEnv, ana, `set config shop/feed ${words} --via helm`);
+    await testEnv.press(ben, card, "open-approve");
+    const { view } = await testEnv.slack.waitForModal(ben, (one) => JSON.stringify(one).includes("sets partner"));
+    const form = messageText(view);
+    await testEnv.slack.as(ben).closeModal();
+    await approve(testEnv, ben, card);
+    await waitForCardText(testEnv, card, done);
+    const details = await sendCommand(testEnv, ben, `request ${idOf(card)}`);
+    assert.doesNotMatch(form + JSON.stringify(card) + details, new RegExp(stored));
+    return { id: idOf(card), form };
+  };
+  const { id, form } = await run(`PARTNER=${typed}`);
+  assert.match(form, new RegExp(`sets partner=${typed}`));
+  assert.match((await run(`--undo ${id}`)).form, /2 values are hidden.*sets partner=\*{3} \(\w{12}\)/s);
+  assert.deepEqual(storedRelease(testEnv, "shop", "feed").config, { partner: stored });
 });

@@ -3,6 +3,7 @@
 import { type CommitChange, committedObjects } from "../../core/records/git.ts";
 import type { ReleaseChange } from "../../core/records/helm.ts";
 import { visible } from "../../core/text/visible.ts";
+import { assignedValues } from "../../kubernetes/helm-values.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 import { commitLines, commitMeaning, commitTitle, commitView, fileLines } from "../commit.ts";
 import { chartAndHookLines, chartLines, releaseMeaning, releaseView } from "../release.ts";
@@ -29,15 +30,16 @@ export function releaseDisplay(change: ReleaseChange): ChangeDisplay {
     text: () => [exactName, ...chartLines(change), diff()].join("\n"),
     json: () => ({
       ...releaseMeaning(change),
+      ...(change.shownAssignments && { set: assignedValues({}, change.shownAssignments) }),
       objects: objects.map((object) => objectDisplay(object).json()),
       hooks: hooks.map((hook) => objectDisplay(hook).json()),
     }),
   };
 }
 
-function valueLines({ set, assignments }: ReleaseChange): readonly string[] {
+function valueLines({ set, assignments, shownAssignments }: ReleaseChange): readonly string[] {
   if (assignments === undefined) return Object.keys(set).length === 0 ? [] : yamlLines({ values: set });
-  return assignments.map(({ path, value, isRemoval }) => {
+  return (shownAssignments ?? assignments).map(({ path, value, isRemoval }) => {
     const name = visible(path.map((step) => String(step).replaceAll(".", "\\.")).join("."));
     return isRemoval ? `removes ${name}` : `sets ${name}=${wholeValue(value)}`;
   });

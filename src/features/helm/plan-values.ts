@@ -45,7 +45,7 @@ export async function planValues(
   const settings = assignments.map(asSetting);
   const args = { release: found.newest.name, namespace: found.newest.namespace, cluster: edit.live.ref.cluster };
   const values = { settings, applied: settings, overridden: [], assignments };
-  const planned = await planUpgrade(found, { ...options, ...values, args, mayChangeNothing });
+  const planned = await planUpgrade(found, { ...options, ...values, args, mayChangeNothing, mayCopyValues: true });
   if (isRefusal(planned)) return planned;
   const change = releaseIn(planned.changes);
   if (change === undefined) throw new Error("an upgrade was planned without its release");

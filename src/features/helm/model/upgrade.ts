@@ -6,6 +6,7 @@ import type { Systems } from "../../../core/ports/systems.ts";
 import { helmUpgradeVerb, releaseIn } from "../../../core/records/helm.ts";
 import type { Change, Draft, Invocation } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isHiddenValue } from "../../../core/secrets/hidden-value.ts";
 import { assignedValues } from "../../../kubernetes/helm-values.ts";
 import { chartHighlights, chartRisks } from "./chart-version.ts";
 import { type ChangeableRelease, checkDeployed, planRelease } from "./plan.ts";
@@ -20,6 +21,8 @@ export interface Upgrade extends MergedSettings {
   readonly approved: readonly Change[];
   /** It is a later step of a run, which may have something to change by then. */
   readonly mayChangeNothing?: boolean;
+  /** The bot chose the settings, so they may hold stored values. */
+  readonly mayCopyValues?: boolean;
 }
 
 /** A request for the stored chart keeps it, even if a repository was configured meanwhile. */
@@ -56,7 +59,8 @@ export async function planUpgrade(found: ChangeableRelease, upgrade: Upgrade): P
       `Its values: \`/ops helm values ${words}\``,
     );
   const chartClause = next.version === current.version ? "" : ` to chart ${next.chart}`;
-  const valuesClause = settings.length === 0 ? "" : ` with ${upgrade.applied.map(formatSetting).join(",")}`;
+  const applied = upgrade.applied.map((setting) => formatSetting(setting, upgrade));
+  const valuesClause = settings.length === 0 ? "" : ` with ${applied.join(",")}`;
   const planned = await planRelease(found, {
     action: "upgrade",
     base: newest.revision,
@@ -101,7 +105,11 @@ const formatTyped = (all: readonly Setting[]): string => all.map(({ text }) => t
 /** Longer than `--set` can be. Such a value is a whole file, which the card shows as a diff. */
 const maxShownLength = 500;
 
-function formatSetting({ flag, text }: Setting): string {
-  if (text.length > maxShownLength || text.includes("\n")) return `a new text for ${text.slice(0, text.indexOf("="))}`;
+function formatSetting({ flag, text, assignments }: Setting, { mayCopyValues }: Upgrade): string {
+  const isHidden =
+    mayCopyValues &&
+    assignments.some(({ path, value }) => typeof value === "string" && isHiddenValue(String(path.at(-1)), value));
+  if (isHidden || text.length > maxShownLength || text.includes("\n"))
+    return `a new text for ${text.slice(0, text.indexOf("="))}`;
   return flag === "--set" ? text : `${text} (as text)`;
 }
