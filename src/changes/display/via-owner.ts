@@ -1,9 +1,14 @@
 // Shows a change of a Helm release and a commit, each with the objects that it changes.
 
+import { fullName } from "../../core/kube/kube.ts";
 import { type CommitChange, committedObjects } from "../../core/records/git.ts";
-import type { ReleaseChange } from "../../core/records/helm.ts";
+import type { Assignment, ReleaseChange } from "../../core/records/helm.ts";
+import { leafMask, maskSides } from "../../core/secrets/mask-by-origin.ts";
+import { isRandom } from "../../core/secrets/random-values.ts";
 import { visible } from "../../core/text/visible.ts";
 import { assignedValues } from "../../kubernetes/helm-values.ts";
+import { changeSides } from "../../kubernetes/omitted-zeros.ts";
+import { diffMask } from "../../kubernetes/redact-diff.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 import { commitLines, commitMeaning, commitTitle, commitView, fileLines } from "../commit.ts";
 import { chartAndHookLines, chartLines, releaseMeaning, releaseView } from "../release.ts";
@@ -30,16 +35,39 @@ export function releaseDisplay(change: ReleaseChange): ChangeDisplay {
     text: () => [exactName, ...chartLines(change), diff()].join("\n"),
     json: () => ({
       ...releaseMeaning(change),
-      ...(change.shownAssignments && { set: assignedValues({}, change.shownAssignments) }),
+      ...(change.mayCopyValues && { set: assignedValues({}, shownAssignments(change)) }),
       objects: objects.map((object) => objectDisplay(object).json()),
       hooks: hooks.map((hook) => objectDisplay(hook).json()),
     }),
   };
 }
 
-function valueLines({ set, assignments, shownAssignments }: ReleaseChange): readonly string[] {
+/** An undo sets an old value, and an edit of a list sets its other items. What was typed is readable in an object too. */
+function shownAssignments({ name, assignments = [], objects, mayCopyValues }: ReleaseChange): readonly Assignment[] {
+  if (!mayCopyValues) return assignments;
+  // With the object's tags, a value is counted once.
+  const mask = diffMask(objects[0] === undefined ? name : fullName(objects[0].object));
+  const readable = JSON.stringify(objects.map((object) => changeSides(object).after));
+  const revealed = objects.flatMap(({ before, after, isCopy }) =>
+    isCopy ? [] : maskSides(before, after, mask).revealed,
+  );
+  // Under a name such as CLIENT_ID, an object shows a random value whoever wrote it.
+  const maskLeaf = leafMask(
+    mask,
+    (secret) => !revealed.includes(secret) && !(isRandom(secret) && readable.includes(secret)),
+  );
+  return assignments.map((assignment) => {
+    const { path, value } = assignment;
+    if (typeof value !== "string") return assignment;
+    // A value under a secret's name was refused.
+    return { ...assignment, value: maskLeaf(value, { name: String(path.at(-1)), hasSecretName: false }) };
+  });
+}
+
+function valueLines(change: ReleaseChange): readonly string[] {
+  const { set, assignments } = change;
   if (assignments === undefined) return Object.keys(set).length === 0 ? [] : yamlLines({ values: set });
-  return (shownAssignments ?? assignments).map(({ path, value, isRemoval }) => {
+  return shownAssignments(change).map(({ path, value, isRemoval }) => {
     const name = visible(path.map((step) => String(step).replaceAll(".", "\\.")).join("."));
     return isRemoval ? `removes ${name}` : `sets ${name}=${wholeValue(value)}`;
   });

@@ -50,7 +50,11 @@ export async function planValues(
   const change = releaseIn(planned.changes);
   if (change === undefined) throw new Error("an upgrade was planned without its release");
   return (
-    checkImages(found, edit, change) ?? { decidedAs: { verb: helmUpgradeVerb, args }, ...planned, changes: [change] }
+    checkImages(found, edit, change) ?? {
+      decidedAs: { verb: helmUpgradeVerb, args },
+      ...planned,
+      changes: [{ ...change, mayCopyValues: true }],
+    }
   );
 }
 

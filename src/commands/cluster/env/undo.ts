@@ -22,7 +22,7 @@ const maxArgumentChars = 1_000;
 export function spellUndo(
   facts: EnvFacts,
   all: readonly EnvChange[],
-  { needsOrder, approvedUndo, isStep, declared, requestId = "ID" }: CommandContext & { readonly needsOrder: boolean },
+  { needsOrder, approvedUndo, isStep, declared, requestId }: CommandContext & { readonly needsOrder: boolean },
 ): Undo {
   const changes = all.filter(({ changed }) => changed.length > 0);
   const names = [...new Set(changes.flatMap(({ changed }) => changed))];
@@ -53,7 +53,7 @@ export function spellUndo(
   if (byValues && (needsOrder || isStep)) return byValues;
   // A request keeps the cluster's values, and not those in Git or Helm.
   if (byValues && declared === undefined)
-    return command({ from: `request/${requestId}`, keys: names.join() }, `Restore ${formatNames(names)}`);
+    return command({ from: `request/${requestId ?? "ID"}`, keys: names.join() }, `Restore ${formatNames(names)}`);
   const because = byValues
     ? "an old value looks like a secret, and no stored revision has it. Revert the commit, or roll the release back."
     : "no command can hold the old values, and no stored revision has them. Apply the old manifest instead.";

@@ -56,8 +56,8 @@ export interface ReleaseChange extends ReleaseName {
   readonly set: JsonObject;
   /** How `set` changes the stored values, in order. Earlier versions of the bot merged it. The fingerprint covers the effect. */
   readonly assignments?: readonly Assignment[];
-  /** The same for people to read, if it copies stored secrets. */
-  readonly shownAssignments?: readonly Assignment[];
+  /** The bot chose the assignments, so they may hold stored secrets. */
+  readonly mayCopyValues?: true;
   /** The chart that an upgrade uses. Defaults to the chart that `base` stores. */
   readonly chart?: PinnedChart;
   /** Only for an upgrade. Absent: every number is a float. The fingerprint covers its effect. */
