@@ -21,8 +21,8 @@ import { askToSignInAgain, replyToSignInAgain } from "../dispatch/decide/expired
 import type { Deps } from "../dispatch/deps.ts";
 import { recordFreezeEnd } from "../dispatch/emergencies/freezes.ts";
 import { runReviewJob } from "../dispatch/emergencies/reviews.ts";
-import { endDuplicates } from "../dispatch/execute/already-done.ts";
 import type { JobOutcome } from "../dispatch/execute/context.ts";
+import { endDuplicates } from "../dispatch/execute/end-duplicates.ts";
 import { execute } from "../dispatch/execute/execute.ts";
 import { requestFollowUp } from "../dispatch/execute/follow-up.ts";
 import { markChange } from "../dispatch/execute/mark-change.ts";

@@ -2,11 +2,12 @@
 // The request then uses the owner's verb, with that verb's rights.
 
 import { placesOfChange } from "../changes/object-places.ts";
+import { mapAt } from "../core/json/json.ts";
 import type { ObjectRef } from "../core/kube/kube.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
 import { findCommit } from "../core/records/git.ts";
 import { releaseIn } from "../core/records/helm.ts";
-import type { Plan } from "../core/records/plan.ts";
+import { objectChanges, type Plan } from "../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { ownerClaims } from "../kubernetes/gitops/claimed-owners.ts";
@@ -27,7 +28,6 @@ import { type Invoked, invoke } from "./parse/invoke.ts";
 import { parse } from "./parse/parse.ts";
 import type { PlanInput } from "./plan/prepare.ts";
 import { placeContext, planScope } from "./plan/question.ts";
-import { withRestoredRevision } from "./plan/restoration.ts";
 
 const verb = "rollback";
 
@@ -255,4 +255,12 @@ const assess = ({ planner, context }: Rollback, planned: Planned) =>
 async function refusalReason(rollback: Rollback, planned: Planned): Promise<string | null> {
   const prospect = await assess(rollback, planned);
   return isRefusal(prospect) ? prospect.message : null;
+}
+
+/** Tells the owner's verb which revision the plain rollback would restore. */
+function withRestoredRevision<T extends Pick<PlanInput, "commandContext">>({ restored, changes }: Plan, context: T): T {
+  const [change] = objectChanges(changes);
+  if (restored === undefined || change === undefined) return context;
+  const restores = { ...restored, template: mapAt(change.after, "spec", "template") };
+  return { ...context, commandContext: { ...context.commandContext, restores } };
 }

@@ -4,7 +4,6 @@ import { asksAboutIncidents } from "../../approvals/policy/match-incident.ts";
 import type { IncidentReads } from "../../core/ports/incidents.ts";
 import type { Incident } from "../../core/records/incident.ts";
 import { isOngoing, maxOngoingIncidents, ongoingStates } from "../../core/records/incident-status.ts";
-import type { Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { refuse } from "../../core/refusal.ts";
@@ -21,21 +20,6 @@ type IncidentReader = { readonly incidents: IncidentReads };
 export async function followMerges(store: IncidentReader, id: string): Promise<Incident | null> {
   const incident = await store.incidents.get(id);
   return incident === null || incident.mergedInto === null ? incident : followMerges(store, incident.mergedInto);
-}
-
-/** The incident with which the plan's grant or silence will end. A request made after the resolution keeps its own time. */
-export async function findEndingIncidentId(
-  deps: Deps,
-  plan: Plan,
-  incident: string | undefined,
-): Promise<string | undefined> {
-  if (incident === undefined) return undefined;
-  const canEnd = plan.changes.some(
-    (change) => change.kind === "effect" && deps.effects.get(change.system)?.open(change, "")?.ending !== undefined,
-  );
-  if (plan.access?.kind !== "grant" && !canEnd) return undefined;
-  const survivor = await followMerges(deps.store, incident);
-  return survivor !== null && isOngoing(survivor) ? survivor.id : undefined;
 }
 
 export function powersKey({ id, state, severity, severityBy, service }: Incident): string {

@@ -12,11 +12,10 @@ import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { normalizeForChange } from "../../kubernetes/normalise.ts";
 import type { Deps } from "../deps.ts";
-import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
+import type { ExecutionContext } from "../handling.ts";
 import { findPrivateIncident } from "../privacy/request-incident.ts";
 import { isChangeApplied, isRepeatable, isSameChange, reachesSameGoal } from "../request/same-change.ts";
 import { listSimilarRequests, waitingStates } from "../request/similar-requests.ts";
-import { contextAsRequester, planAgain } from "./context.ts";
 import { transition } from "./transition.ts";
 
 /** Grants and later stages are recorded under their own request, so no other request can replace it. */
@@ -111,7 +110,7 @@ async function isObjectAsPlanned({ clusters }: ExecutionContext, change: Preview
   return isChangeApplied(change, exists ? normalizeForChange(change, live) : null);
 }
 
-async function waitingDuplicates(from: Pick<Tx, "requests"> | Deps["store"], done: Request) {
+export async function waitingDuplicates(from: Pick<Tx, "requests"> | Deps["store"], done: Request) {
   const open = await listSimilarRequests(from.requests, done, [...waitingStates, "approved"]);
   return open.filter((item) => item.isUnreadable !== true && canBeDoneByAnother(item) && reachesSameGoal(done, item));
 }
@@ -120,17 +119,4 @@ async function waitingDuplicates(from: Pick<Tx, "requests"> | Deps["store"], don
 export async function endDuplicatesLater({ clock }: Deps, tx: Tx, done: Request): Promise<void> {
   if ((await waitingDuplicates(tx, done)).length > 0)
     await tx.jobs.put({ id: `duplicates:${done.id}`, kind: "duplicates", request: done.id, dueAt: clock.now() });
-}
-
-/** A duplicate that can't be checked now keeps waiting, and is checked again before it runs. */
-export async function endDuplicates(executionDeps: ExecutionDeps, id: RequestId): Promise<undefined> {
-  const { store } = executionDeps.deps;
-  const done = await store.requests.get(id);
-  for (const request of done === null ? [] : await waitingDuplicates(store, done)) {
-    // The approvers of a planned start want the state at that time.
-    if ((request.plan.notBefore ?? 0) > executionDeps.deps.clock.now()) continue;
-    const execution = await contextAsRequester(executionDeps, request);
-    if (!isRefusal(execution)) await endIfAlreadyDone(execution, request, await planAgain(execution, request));
-  }
-  return undefined;
 }

@@ -17,7 +17,6 @@ import { readLive } from "../../kubernetes/live/live.ts";
 import { notRestoredLines, templateDifferences } from "../../kubernetes/not-restored.ts";
 import { onlyOwned } from "../../kubernetes/owned-fields.ts";
 import { mergeValue } from "../../kubernetes/three-way-merge.ts";
-import type { PlanInput } from "./plan-input.ts";
 import { changesTemplate, restoredByHelm } from "./restored-by-helm.ts";
 
 const podTemplate = (object: Json | undefined): JsonObject => mapAt(object, "spec", "template");
@@ -80,15 +79,4 @@ async function leftBySync(clusters: Clusters, { object, template }: Restores): P
   return templateDifferences(podTemplate(live.object), template).filter(
     ({ path }) => managedPaths.includes(path) && !argoPaths.includes(path),
   );
-}
-
-/** Tells the owner's verb which revision the plain rollback would restore. */
-export function withRestoredRevision<T extends Pick<PlanInput, "commandContext">>(
-  { restored, changes }: Plan,
-  context: T,
-): T {
-  const [change] = objectChanges(changes);
-  if (restored === undefined || change === undefined) return context;
-  const restores = { ...restored, template: podTemplate(change.after) };
-  return { ...context, commandContext: { ...context.commandContext, restores } };
 }

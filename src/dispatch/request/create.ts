@@ -9,6 +9,7 @@ import type { Decision, Question } from "../../core/policy/policy.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { ProposalOptions } from "../../core/records/agent.ts";
 import type { UndoneChange } from "../../core/records/auto-undo.ts";
+import { isOngoing } from "../../core/records/incident-status.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { markedAsInDrill } from "../../core/records/plan.ts";
@@ -17,7 +18,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { checkDemandedUndo } from "../decide/demanded-undo.ts";
 import { votersFor } from "../decide/eligibility.ts";
-import { findEndingIncidentId } from "../decide/incident-guard.ts";
+import { followMerges } from "../decide/incident-guard.ts";
 import { markDelivery } from "../dedupe.ts";
 import type { Deps } from "../deps.ts";
 import { onTransition } from "../hooks.ts";
@@ -166,4 +167,15 @@ function findRepeated(
 ): Promise<Request | Refusal | null> | null {
   if (proposal !== undefined) return findEarlierProposal(deps, tx, next, proposal);
   return step === undefined && undoes === undefined ? findRepeatedRequest(tx.requests, next) : null;
+}
+
+/** The incident with which the plan's grant or silence will end. A request made after the resolution keeps its own time. */
+async function findEndingIncidentId(deps: Deps, plan: Plan, incident: string | undefined): Promise<string | undefined> {
+  if (incident === undefined) return undefined;
+  const canEnd = plan.changes.some(
+    (change) => change.kind === "effect" && deps.effects.get(change.system)?.open(change, "")?.ending !== undefined,
+  );
+  if (plan.access?.kind !== "grant" && !canEnd) return undefined;
+  const survivor = await followMerges(deps.store, incident);
+  return survivor !== null && isOngoing(survivor) ? survivor.id : undefined;
 }
