@@ -104,6 +104,12 @@ export const ciTiers: readonly CiTier[] = [
       ],
     },
   },
+  {
+    name: "node",
+    commands: [["run", "test:node"]],
+    needs: { packages: ["iproute2", "procps"], programs: [...clusterComponents, "kubelet", "helm"] },
+    usesPackage: true,
+  },
   { name: "image", commands: [["run", "test:image"]], needs: { packages: ["tini"] } },
   {
     name: "bench",

@@ -47,11 +47,12 @@ export type ComponentName =
   | "kube-state-metrics"
   | "exec-runtime"
   | "helm"
+  | "kubelet"
   | "nats-server"
   | "victoria-logs";
 
 const kubernetesProgram = (
-  name: "kube-apiserver" | "kube-controller-manager" | "kube-scheduler" | "kubectl",
+  name: "kube-apiserver" | "kube-controller-manager" | "kube-scheduler" | "kubectl" | "kubelet",
 ): Component => ({
   name,
   module: "k8s",
@@ -74,6 +75,7 @@ export const components: readonly Component[] = [
   kubernetesProgram("kube-controller-manager"),
   kubernetesProgram("kube-scheduler"),
   kubernetesProgram("kubectl"),
+  kubernetesProgram("kubelet"),
   {
     name: "etcd",
     module: "k8s",

@@ -49,6 +49,8 @@ export function kubeApiserver(at: Workspace): Program {
     "allow-privileged": "true",
     // Two guards against dialling another machine: cluster IPs are loopback addresses, and all dialling goes through egress.ts.
     "service-cluster-ip-range": "127.1.0.0/24",
+    // A pod can't reach the node's loopback. That sandbox has no route out, nor one to derive an address from.
+    ...(at.hasRealNode && { "service-cluster-ip-range": "10.96.0.0/24", "advertise-address": "10.88.0.1" }),
     "egress-selector-config-file": at.file("egress.json"),
     "service-account-issuer": "https://kubernetes.default.svc",
     "service-account-key-file": at.file("pki", "service-accounts.pub"),

@@ -11,8 +11,11 @@ export type SharedCluster = {
 };
 
 /** Starts a new cluster, whatever TEST_KUBECONFIG says, and writes the file that others join it by. */
-export async function startSharedCluster(environment: NodeJS.ProcessEnv): Promise<SharedCluster> {
-  const settings: StartSettings = { environment: { ...environment, TEST_KUBECONFIG: "" } };
+export async function startSharedCluster(
+  environment: NodeJS.ProcessEnv,
+  more: StartSettings = {},
+): Promise<SharedCluster> {
+  const settings: StartSettings = { ...more, environment: { ...environment, TEST_KUBECONFIG: "" } };
   const cluster = await startTestCluster(settings);
   const directory = dirname(dirname(cluster.kubeconfig("admin")));
   const file = join(directory, "users.json");

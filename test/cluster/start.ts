@@ -16,6 +16,8 @@ export type StartSettings = {
   readonly name?: string;
   /** kwok runs `exec` for the pods of this namespace as local processes in this folder. Not for a joined cluster. */
   readonly exec?: ExecSettings;
+  /** Only in the sandbox of test/node/, which has the addresses that this needs. */
+  readonly hasRealNode?: boolean;
   readonly environment?: NodeJS.ProcessEnv;
   readonly say?: (line: string) => void;
 };
@@ -42,9 +44,9 @@ async function startOwnCluster(
   binaries: Binaries,
   say: (line: string) => void,
 ): Promise<TestCluster> {
-  const { name = "test", exec } = settings;
+  const { name = "test", exec, hasRealNode = false } = settings;
   const began = performance.now();
-  const workspace = await newWorkspace(name, new Date(), exec);
+  const workspace = { ...(await newWorkspace(name, new Date(), exec)), hasRealNode };
   const parts: Parts = { running: [], proxy: await startEgressProxy(workspace) };
   try {
     await bringUp(workspace, binaries, parts);

@@ -18,6 +18,7 @@ export type Workspace = {
   /** The API server's address. */
   readonly server: string;
   readonly runsCommands: boolean;
+  readonly hasRealNode?: boolean;
   file(...path: readonly string[]): string;
   kubeconfig(user: UserName | ProgramName): string;
 };
@@ -61,7 +62,7 @@ function clusterExec({ namespace, folder }: ExecSettings): object {
 async function writeCertificates(file: Workspace["file"], now: Date): Promise<string> {
   const validity = validAround(now);
   const authority = newAuthority("countersign-test-bed", validity);
-  const names = { ips: ["127.0.0.1", "127.1.0.1"], hosts: ["localhost", "kubernetes.default.svc"] };
+  const names = { ips: ["127.0.0.1", "127.1.0.1", "10.96.0.1"], hosts: ["localhost", "kubernetes.default.svc"] };
   const front = newAuthority("countersign-test-bed-front-proxy", validity);
   const all = {
     ca: authority,

@@ -16,7 +16,7 @@ import { buildArgs, makeImage, startedAs } from "./image.ts";
 test("the steps of the Dockerfile make a program that runs with nothing else, and a list of what it is made of", async (t) => {
   const parent = mkdtempSync(join(tmpdir(), "countersign-image-"));
   t.after(() => rmSync(parent, { recursive: true, force: true }));
-  const image = makeImage(parent);
+  const image = await makeImage(parent);
   const run = (...args: readonly string[]) =>
     execFileSync(join(image, "usr/bin/node"), [join(image, "app/dist/src/cli.js"), ...args], {
       env: {},

@@ -17,11 +17,11 @@ import { makeImage, startedAs } from "./image.ts";
 
 let parent = "";
 let image = "";
-before(() => {
+before(async () => {
   parent = mkdtempSync(join(tmpdir(), "countersign-image-"));
   // Others than root walk through it.
   chmodSync(parent, 0o755);
-  image = makeImage(parent);
+  image = await makeImage(parent);
 });
 after(() => rmSync(parent, { recursive: true, force: true }));
 
