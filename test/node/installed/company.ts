@@ -1,0 +1,111 @@
+// A company that has a cluster, a Slack workspace and an admin with a shell. The bot has only the rights that the admin installs.
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { TestContext } from "node:test";
+import { promisify } from "node:util";
+import { startLocalSlack } from "../../../demo/slack/start.ts";
+import { startTestCluster } from "../../cluster/start.ts";
+import { commandsUnder } from "../../docs/shell-commands.ts";
+import { temporaryDirectory } from "../../store/samples.ts";
+import { installedPackage } from "../../support/installed.ts";
+import { openChat } from "../chat.ts";
+import { busyboxLayer, layerOf, pushImage, registry } from "../images.ts";
+import { nodeAddress, relayToLoopback } from "../network.ts";
+import { pushBotImage } from "../product.ts";
+
+export const inPod = "kubectl -n countersign exec deployment/countersign -- node /app/dist/src/cli.js";
+export const initFlags = `--runs-on cluster --image ${registry}/countersign --name production --policy two-approvals --engineers ana --approvers ben,chloe,finn`;
+
+export async function startCompany(t: TestContext) {
+  const cluster = await startTestCluster();
+  const slack = await startLocalSlack({ port: 0, limits: "off", host: nodeAddress });
+  const port = Number(new URL(slack.apiUrl).port);
+  const relay = await relayToLoopback(nodeAddress, port, port);
+  const [cwd, bin] = [temporaryDirectory(t), temporaryDirectory(t)];
+  const { root, cli } = await installedPackage();
+  const released = {
+    source: join(process.env.TEST_RELEASED, "source"),
+    image: join(process.env.TEST_RELEASED, "image"),
+  };
+  const current = { source: root, image: process.env.TEST_IMAGE };
+  for (const [name, file] of Object.entries({ countersign: cli, released: join(released.source, "dist/src/cli.js") }))
+    writeFileSync(join(bin, name), `#!/bin/sh\nexec node ${file} "$@"\n`, { mode: 0o755 });
+  symlinkSync(join(root, "deploy"), join(cwd, "deploy"));
+  const tokens = { SLACK_API_URL: slack.apiUrl, SLACK_BOT_TOKEN: slack.botToken, SLACK_APP_TOKEN: slack.appToken };
+  const env = { ...process.env, ...tokens, PATH: `${bin}:${process.env.PATH}` };
+  t.after(async () => {
+    relay.close();
+    await slack.stop();
+  });
+
+  /** Throws unless it exits with 0. */
+  async function run(command: string): Promise<string> {
+    const running = promisify(execFile)("/bin/sh", ["-ec", `exec </dev/null 2>&1\n${command}`], { cwd, env });
+    const { stdout } = await running.catch((error) => assert.fail(`${command}\n${error.stdout}`));
+    console.log(`$ ${command}\n${stdout.trimEnd().replace(/^/gm, "    ")}`);
+    return stdout;
+  }
+
+  /** There is no Docker here, so the files that the Dockerfile's steps made are pushed under the printed name. */
+  async function pushNamedImage(printed: string, product = current): Promise<void> {
+    const name = /docker .*\/(countersign:[\w.-]+)/.exec(printed)?.[1];
+    if (name !== undefined) await pushBotImage(name, product);
+  }
+
+  /** Runs `init`, and the commands that it prints. Only the address of Slack is added. */
+  async function init(flags: string, program = "countersign"): Promise<string> {
+    const printed = await run(`${program} init ${flags}`);
+    await pushNamedImage(printed, program === "released" ? released : current);
+    const address = `--set-json 'env=${JSON.stringify([{ name: "SLACK_API_URL", value: slack.apiUrl }])}'`;
+    for (const [command] of printed.slice(printed.indexOf("\nNext:\n")).matchAll(/(?<=^ {3})\S.*/gm))
+      if (!/\bdocker /.test(command)) await run(command.startsWith("helm ") ? `${command} ${address}` : command);
+    await run("kubectl -n countersign rollout status deployment --timeout=2m");
+    await slack.waitForConnections(1, 60_000);
+    return printed;
+  }
+
+  async function follow(page: string, heading: string): Promise<string> {
+    let printed = "";
+    for (const command of commandsUnder(`docs/${page}.md`, heading)) printed += await run(command);
+    await pushNamedImage(printed);
+    return printed;
+  }
+
+  const chat = openChat(slack);
+  /** Asks as Ana, checks that one approval is not enough, and waits for the result. */
+  async function change(command: string, file = ""): Promise<string> {
+    assert.match(await chat.say(`ana: ${command}`, file), /2 approvals/);
+    assert.doesNotMatch(await chat.say("ben: approve"), /has all approvals/);
+    await chat.say("chloe: approve");
+    return chat.waitFor(/done and verified/i);
+  }
+
+  // The test bed's rights would hide a missing one.
+  await run(`kubectl delete -f ${process.cwd()}/test/cluster/objects/rights.yaml`);
+  await run("kubectl create namespace shop");
+  for (const version of ["v1", "v2"]) {
+    const layers = [busyboxLayer(), layerOf({ "/www/index.html": version })];
+    await pushImage(`checkout:${version}`, layers, { Cmd: ["httpd", "-f", "-p", "8080", "-h", "/www"], User: "1000" });
+  }
+  return { cluster, slack, cwd, run, init, follow, change, ...chat };
+}
+
+export const checkoutManifest = (version: string): string => `apiVersion: apps/v1
+kind: Deployment
+metadata: { name: checkout, namespace: shop }
+spec:
+  selector: { matchLabels: { app: checkout } }
+  template:
+    metadata: { labels: { app: checkout } }
+    spec:
+      terminationGracePeriodSeconds: 1
+      containers:
+        - name: web
+          image: ${registry}/checkout:${version}
+          readinessProbe: { httpGet: { port: 8080 }, periodSeconds: 1 }
+`;
+
+/** Prints the version that the running container serves. */
+export const askCheckout = "kubectl -n shop exec deployment/checkout -- wget -qO- 127.0.0.1:8080";

@@ -1,0 +1,30 @@
+// Installs the last release as its `init` says, and upgrades it as the manual says, with a request that waits.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { askCheckout, checkoutManifest, initFlags, inPod, startCompany } from "./company.ts";
+
+test("a rollback that waits in 868c6e6 is approved and runs after the upgrade", async (t) => {
+  const { slack, run, init, follow, say, waitFor } = await startCompany(t);
+  for (const version of ["v1", "v2"])
+    await run(`echo '${checkoutManifest(version)}' | kubectl apply -f -; kubectl -n shop rollout status deployment`);
+  await init(initFlags, "released");
+  assert.match(await run(`${inPod} --version`), /868c6e6/);
+  await say("ana: status shop");
+  await say("ana: rollback checkout because v2 has wrong prices");
+  await say("ben: approve");
+  const rights =
+    "kubectl auth can-i --list --as system:serviceaccount:countersign:countersign | grep -E 'create|patch|delete|bind' | tr -s ' ' | sort";
+  const before = await run(rights);
+
+  await follow("operate/upgrade", "Prepare");
+  await follow("operate/upgrade", "With the chart");
+  await slack.waitForConnections(1, 60_000);
+  assert.doesNotMatch(await run(`${inPod} --version`), /868c6e6/);
+  assert.equal(await run(rights), before);
+  assert.equal(await run(askCheckout), "v2");
+  await say("chloe: approve");
+  await waitFor(/done and verified/i);
+  await run("kubectl -n shop wait --for=jsonpath={.status.terminatingReplicas}=0 deployment/checkout");
+  assert.equal(await run(askCheckout), "v1");
+  assert.match(await follow("operate/upgrade", "Check it"), / 0 failed/);
+});
