@@ -10,7 +10,7 @@ type RequesterDeps = Pick<Deps, "people" | "inForce">;
 
 interface Requested {
   readonly requester: PersonRef;
-  readonly under?: Pick<ParentRun, "account"> & Partial<Pick<ParentRun, "run">>;
+  readonly under?: Pick<ParentRun, "account"> & { readonly run?: string | undefined };
   readonly plan?: Pick<Plan, "returns">;
 }
 
