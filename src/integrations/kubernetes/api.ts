@@ -11,7 +11,7 @@ import type { Upgraded } from "./upgrade.ts";
 export interface Timing {
   /** A read must be answered within this. */
   readonly callMs: number;
-  /** A watch that is silent for this long counts as dead: servers send a bookmark every minute. */
+  /** A watch that is silent for this long counts as dead. The server is asked to end it sooner. */
   readonly silentMs: number;
   /** The first wait after a failure; doubled up to `maxBackOffMs`. */
   readonly backOffMs: number;

@@ -123,7 +123,7 @@ async function watch(parts: ReflectorParts, from: string, signal: AbortSignal): 
   let openedAt = Number.POSITIVE_INFINITY;
   const end = await watchOnce(parts.api, parts.clock, {
     path: parts.path,
-    query: { resourceVersion: from, timeoutSeconds: "290", ...selectorParams(parts) },
+    query: { resourceVersion: from, ...selectorParams(parts) },
     signal,
     ...(parts.isMetadataOnly ? acceptMetadataOnly("PartialObjectMetadata") : {}),
     opened: () => {
@@ -138,9 +138,9 @@ async function watch(parts: ReflectorParts, from: string, signal: AbortSignal): 
       parts.sink.heard(true);
     },
   });
-  // Reset the back-off after a connection that delivered events or lasted long.
-  if (events > 0 || parts.clock.now() - openedAt >= parts.api.timing.maxBackOffMs) parts.backOff.reset();
-  if (end.kind === "closed") return events > 0 ? { kind: "on", version } : { kind: "wait", version, end };
+  const wasHealthy = events > 0 || parts.clock.now() - openedAt >= parts.api.timing.maxBackOffMs;
+  if (wasHealthy) parts.backOff.reset();
+  if (end.kind === "closed" && wasHealthy) return { kind: "on", version };
   return { kind: "wait", version: end.kind === "expired" ? null : version, end };
 }
 

@@ -93,7 +93,7 @@ async function watchFromVersion(
   let outcome: GoalOutcome | null = null;
   const end = await watchOnce(parts.api, parts.clock, {
     path: collectionPath(goal.object.kind, goal.object.namespace),
-    query: { fieldSelector: `metadata.name=${goal.object.name}`, resourceVersion: version, timeoutSeconds: "290" },
+    query: { fieldSelector: `metadata.name=${goal.object.name}`, resourceVersion: version },
     signal: AbortSignal.any([parts.signal, done.signal]),
     opened: () => parts.backOff.reset(),
     event: ({ type, object }) => {

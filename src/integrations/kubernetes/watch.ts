@@ -33,9 +33,15 @@ export interface WatchOptions {
   readonly event: (event: WatchEvent) => void;
 }
 
+/**
+ * Less than `silentMs`, so that only a dead connection stays silent that long. Bookmarks are no heartbeat: for a kind
+ * that nobody writes, the server sends one only after etcd has reported progress, by default every ten minutes.
+ */
+const timeoutSeconds = "120";
+
 /** Never rejects for what the network or the server does; an error thrown by `event` is passed on. */
 export async function watchOnce(api: Api, clock: Clock, options: WatchOptions): Promise<WatchEnd> {
-  const query = { ...options.query, watch: "true", allowWatchBookmarks: "true" };
+  const query = { ...options.query, watch: "true", allowWatchBookmarks: "true", timeoutSeconds };
   const { path, signal, accept } = options;
   const acceptOption = accept === undefined ? {} : { accept };
   const stream = await api.open({ method: "GET", path, query, deadlineMs: api.timing.callMs, signal, ...acceptOption });
