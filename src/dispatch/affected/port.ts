@@ -29,7 +29,8 @@ export function affectedPort(clusters: Clusters, mayName: MayName, run?: string)
     for (const change of writesOf(plan)) {
       const listed = await findAffected(reader, change);
       if (listed === null) continue;
-      const isUnlistedContent = ({ name, namespace }: Affected) => name === "" && namespace === change.object.name;
+      const isUnlistedContent = ({ name, namespace, isUnanswered }: Affected) =>
+        name === "" && !isUnanswered && namespace === change.object.name;
       const found = isNamespaceOfRun(change, run) ? listed.filter((one) => !isUnlistedContent(one)) : listed;
       // A refusal names the first place that a rule holds for, so the surest come first.
       const places = found.toSorted((a, b) => rank(a) - rank(b)).map((one) => toPlace(clusters, one));
