@@ -123,3 +123,20 @@ test("nothing but exceptions follows an exception", async () => {
     assert.ok(text.includes(said), text);
   }
 });
+
+test("no number of effects on groups pushes a new approver off the card", async () => {
+  for (const length of [5, 105]) {
+    const rules = Array.from(
+      { length },
+      (_, index) =>
+        `name: r${index}, when: { verbs: scale, groups: guests, clusters: lab, namespaces: n${index} }, allow: true, limits: { replicas: ${index + 1} }`,
+    );
+    const strict = rules.map((rule) => rule.replace(/replicas: \d+/, "replicas: 1"));
+    const { card, effects } = await readChange(
+      withRules(base, ...strict),
+      withRules(base.replace("[U0BBB,", "[U0EEE, U0BBB,"), ...rules),
+    );
+    assert.ok(effects.easier.length >= Math.min(length, 101));
+    assert.match(card(), /U0EEE[^•]*added to leads/);
+  }
+});

@@ -1,7 +1,7 @@
 // Loads two configurations, and returns what approvers read about the change from one to the other.
 import assert from "node:assert/strict";
 import { policyEffects } from "../../src/app/policy-effects.ts";
-import { policyText } from "../../src/changes/display/policy.ts";
+import { policyCardParts, policyText } from "../../src/changes/display/policy.ts";
 import { verbNames } from "../../src/commands/index.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
@@ -16,5 +16,9 @@ export function load(text: string): Config {
 export async function readChange(before: Config, after: Config) {
   const effects = await policyEffects(before, after);
   const change = { before: { source: before.policySource }, after: { source: after.policySource }, effects };
-  return { effects, text: policyText(change) };
+  return {
+    effects,
+    text: policyText(change),
+    card: () => JSON.stringify(policyCardParts(JSON.parse(JSON.stringify(change)))),
+  };
 }

@@ -21,21 +21,27 @@ export function describeComparison(configs: Pair<Config>, comparison: Comparison
     ...settingLines(configs),
     ...effects.filter((line) => line.isPersonal),
   ];
+  const newApprovers = lines.filter((line) => line.addsApprovers).map(({ text }) => text);
   const pick = (wanted: Line["direction"]) =>
-    limit(lines.flatMap(({ direction, text }) => (direction === wanted ? [text] : [])));
+    limit(
+      lines.flatMap(({ direction, text }) => (direction === wanted ? [text] : [])),
+      newApprovers,
+    );
   return {
     easier: pick("easier"),
     other: pick("other"),
     unknown: limit(unknownLines(comparison)),
     harder: pick("harder"),
+    ...(newApprovers.length > 0 && { newApprovers }),
   };
 }
 
-function limit(lines: readonly Text[]): readonly Text[] {
-  if (lines.length <= maxLines) return lines;
+function limit(lines: readonly Text[], always: readonly Text[] = []): readonly Text[] {
+  const kept = lines.filter((line, index) => index < maxLines || always.includes(line));
+  if (kept.length === lines.length) return lines;
   return [
-    ...lines.slice(0, maxLines),
-    [`${lines.length - maxLines} more are not listed. Apply the change in smaller steps to see them`],
+    ...kept,
+    [`${lines.length - kept.length} more are not listed. Apply the change in smaller steps to see them`],
   ];
 }
 

@@ -11,6 +11,7 @@ export interface Line {
   readonly text: Text;
   /** It is about the requests of single people, and of no group. */
   readonly isPersonal?: boolean;
+  readonly addsApprovers?: boolean;
 }
 
 /** It holds for each of its people, with each of its verbs, in each of its clusters. */

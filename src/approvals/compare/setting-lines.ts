@@ -34,9 +34,14 @@ function memberLines(configs: Pair<Config>): readonly Line[] {
       const { approves, text } = describeGroup(config, group);
       const isOld = configs[0].policy.groups.some(({ name }) => name === group);
       const who = commaList(all.flatMap(({ names }) => names.map((name) => [formatMember(name)])));
+      const addsApprovers = side === 1 && approves;
       // Leaving a group can end a denial, a veto or a freeze, so it is never called harder.
-      const direction = side === 1 && approves && isOld ? "easier" : "other";
-      return { direction, text: [...who, `: ${side === 1 ? "added to" : "removed from"} ${group}${text}`] };
+      const direction = addsApprovers && isOld ? "easier" : "other";
+      return {
+        direction,
+        addsApprovers,
+        text: [...who, `: ${side === 1 ? "added to" : "removed from"} ${group}${text}`],
+      };
     });
   });
   return [...joined, ...left];

@@ -20,7 +20,7 @@ const compared =
   "Compared: direct commands on one object, outside freezes. People have no further groups, and are signed in unless stated. Other requests may change too.";
 
 /** What fits a card on a phone. */
-const card = { effects: 4, entries: 6, lines: 60, names: 30 };
+const card = { effects: 4, approverGroups: 12, entries: 6, lines: 60, names: 30 };
 
 /** Long lists of verbs or people would bury the outcomes, so they come last. */
 export function policyParts(change: PolicyChange): readonly Piece[] {
@@ -37,10 +37,7 @@ export function policyParts(change: PolicyChange): readonly Piece[] {
 /** An entry is shown whole or only named, because a part of a rule misleads. */
 export function policyCardParts(change: PolicyChange): readonly Piece[] {
   const entries = listEntries(change);
-  const topics = listTopics(change, entries).map(({ title, lines }) => {
-    const more = lines.length > card.effects ? [["More are in the attached diff"]] : [];
-    return { title, lines: [...lines.slice(0, card.effects).map(withShortLists), ...more] };
-  });
+  const topics = listTopics(change, entries).map(({ title, lines }) => ({ title, lines: cardLines(change, lines) }));
   let room = card.lines;
   const shown = entries.slice(0, card.entries).filter((entry) => {
     const { length } = entryLines(entry);
@@ -55,6 +52,16 @@ export function policyCardParts(change: PolicyChange): readonly Piece[] {
     ...shown.flatMap(entryParts),
     ...(others.length === 0 ? [] : [{ kind: "text", icon: "warn", text: [note] } as const]),
   ];
+}
+
+/** No other effect pushes a new approver off the card. */
+function cardLines({ effects }: PolicyChange, lines: readonly Text[]): readonly Text[] {
+  const marked = new Set(effects?.newApprovers?.map((line) => plainText(line)));
+  const approvers = lines.filter((line) => marked.has(plainText(line)));
+  const named = approvers.slice(0, card.approverGroups);
+  const shown = lines.filter((line, index) => index < card.effects || named.includes(line)).map(withShortLists);
+  const more = named.length < approvers.length ? "More, with further new approvers," : "More";
+  return shown.length === lines.length ? shown : [...shown, [`${more} are in the attached diff`]];
 }
 
 /** For the attached diff and the terminal. */

@@ -10,4 +10,6 @@ export interface PolicyEffects {
   /** What could not be computed, and why. */
   readonly unknown: readonly Text[];
   readonly harder: readonly Text[];
+  /** The lines of `easier` and `other` that add members to an approving group. Earlier versions stored none. */
+  readonly newApprovers?: readonly Text[];
 }
