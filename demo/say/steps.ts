@@ -74,7 +74,8 @@ function parseLine(line: Line, readFile: (name: string) => InputFile): Step {
   const isMention = word === "@countersign";
   const typed = isMention ? rest : line.text;
   // Only with such an ending, since a query may compare with "<".
-  const [, text = typed, name] = /^(.*)\s<\s*(\S+\.(?:ya?ml|json))$/s.exec(typed) ?? [];
+  const [, text = typed, name] =
+    /^(.*)\s<\s*(\S+\.(?:ya?ml|json|properties|conf|ini|toml|xml|txt|sh))$/s.exec(typed) ?? [];
   const file = name === undefined ? null : readFile(name);
   return { ...line, kind: isMention ? "mention" : "command", text, file };
 }

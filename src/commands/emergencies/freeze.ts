@@ -118,7 +118,7 @@ const withEnd = (refusal: Refusal, until: string | undefined): Refusal =>
   refusal.instead && until ? { ...refusal, instead: refusal.instead.map((fix) => ({ ...fix, until })) } : refusal;
 
 const workloadNote =
-  "It also holds the workload's pods, autoscaler, claims, ConfigMaps, Secrets and traffic, also those that it shares.";
+  "It also holds the workload's pods, autoscaler, claims, ConfigMaps, Secrets, ServiceAccount, NetworkPolicies and traffic, also those that it shares.";
 
 const argsText = (args: Readonly<Record<string, string | readonly string[] | undefined>>): TypedArgs =>
   Object.fromEntries(Object.entries(args).flatMap(([key, value]) => (value === undefined ? [] : [[key, `${value}`]])));

@@ -20,10 +20,10 @@ export interface DryRunFacts {
 }
 
 export function dryRunMessage(plan: Plan, decision: Decision, facts: DryRunFacts): Message {
-  const { missing, frozen, halted, command } = facts;
+  const { frozen, halted, command } = facts;
   const parts: Part[] = [
     { kind: "heading", icon: "info", text: `Dry run: ${plan.title}` },
-    { kind: "text", icon: decision.kind === "deny" ? "stop" : "info", text: [formatDecision(decision, missing)] },
+    { kind: "text", icon: decision.kind === "deny" ? "stop" : "info", text: [formatDecision(decision, facts)] },
     ...frozenParts(frozen),
     ...(halted === null ? [] : [{ kind: "text", icon: "stop", text: sentenceText(halted) } as const]),
     ...planParts(plan),
@@ -45,10 +45,10 @@ function frozenParts(frozen: Freeze | null): readonly Part[] {
   return [{ kind: "text", icon: "stop", text: [`Freeze ${frozen.name} stops it now: ${frozen.reason}`] }];
 }
 
-function formatDecision(decision: Decision, missing: string): string {
+function formatDecision(decision: Decision, { missing, frozen, halted }: DryRunFacts): string {
   switch (decision.kind) {
     case "allow":
-      return `It would run at once (${formatRuleNames(decision.rules)}).`;
+      return `It would ${frozen === null && halted === null ? "run at once" : "need no approval"} (${formatRuleNames(decision.rules)}).`;
     case "approvals":
       return `It would need ${missing} (${formatRuleNames(decision.rules)}).`;
     case "deny":

@@ -101,7 +101,7 @@ function nextSteps({ id, state, card }: Request, { channelId }: ChannelHold): Te
   return [
     " Nobody can approve it before then. To read it: ",
     show,
-    ". To cancel it: ",
+    ". Its requester can cancel it: ",
     code(`/ops cancel ${id}`),
     ". In an emergency, if the policy allows it: ",
     code(`/ops breakglass ${id}`),
