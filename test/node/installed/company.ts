@@ -7,6 +7,7 @@ import type { TestContext } from "node:test";
 import { promisify } from "node:util";
 import { startLocalSlack } from "../../../demo/slack/start.ts";
 import { startTestCluster } from "../../cluster/start.ts";
+import { until } from "../../cluster/until.ts";
 import { commandsUnder } from "../../docs/shell-commands.ts";
 import { temporaryDirectory } from "../../store/samples.ts";
 import { installedPackage } from "../../support/installed.ts";
@@ -82,6 +83,21 @@ export async function startCompany(t: TestContext) {
     return chat.waitFor(/done and verified/i);
   }
 
+  /** What the running container answers, once the old pods have gone. */
+  async function servedVersion(): Promise<string> {
+    await run("kubectl -n shop wait --for=jsonpath={.status.terminatingReplicas}=0 deployment/checkout");
+    return run("kubectl -n shop exec deployment/checkout -- wget -qO- 127.0.0.1:8080");
+  }
+
+  /** The bot's working set, which counts against its limit. */
+  async function podMegabytes(): Promise<number> {
+    const top = ["top", "pod", "-n", "countersign", "-l", "app.kubernetes.io/name=countersign"];
+    const read = async () => /(\d+)Mi/.exec((await cluster.kubectl("admin", ...top)).stdout)?.[1];
+    return Math.round(
+      (Number(await until({ what: "the pod's metrics", withinMs: 90_000, everyMs: 2_000 }, read)) * 2 ** 20) / 1e6,
+    );
+  }
+
   // The test bed's rights would hide a missing one.
   await run(`kubectl delete -f ${process.cwd()}/test/cluster/objects/rights.yaml`);
   await run("kubectl create namespace shop");
@@ -89,7 +105,7 @@ export async function startCompany(t: TestContext) {
     const layers = [busyboxLayer(), layerOf({ "/www/index.html": version })];
     await pushImage(`checkout:${version}`, layers, { Cmd: ["httpd", "-f", "-p", "8080", "-h", "/www"], User: "1000" });
   }
-  return { cluster, slack, cwd, run, init, follow, change, ...chat };
+  return { cluster, slack, cwd, run, init, follow, change, servedVersion, podMegabytes, ...chat };
 }
 
 export const checkoutManifest = (version: string): string => `apiVersion: apps/v1
@@ -106,6 +122,3 @@ spec:
           image: ${registry}/checkout:${version}
           readinessProbe: { httpGet: { port: 8080 }, periodSeconds: 1 }
 `;
-
-/** Prints the version that the running container serves. */
-export const askCheckout = "kubectl -n shop exec deployment/checkout -- wget -qO- 127.0.0.1:8080";

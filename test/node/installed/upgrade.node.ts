@@ -1,10 +1,10 @@
 // Installs the last release as its `init` says, and upgrades it as the manual says, with a request that waits.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { askCheckout, checkoutManifest, initFlags, inPod, startCompany } from "./company.ts";
+import { checkoutManifest, initFlags, inPod, startCompany } from "./company.ts";
 
 test("a rollback that waits in 868c6e6 is approved and runs after the upgrade", async (t) => {
-  const { slack, run, init, follow, say, waitFor } = await startCompany(t);
+  const { slack, run, init, follow, say, waitFor, servedVersion } = await startCompany(t);
   for (const version of ["v1", "v2"])
     await run(`echo '${checkoutManifest(version)}' | kubectl apply -f -; kubectl -n shop rollout status deployment`);
   await init(initFlags, "released");
@@ -21,10 +21,9 @@ test("a rollback that waits in 868c6e6 is approved and runs after the upgrade", 
   await slack.waitForConnections(1, 60_000);
   assert.doesNotMatch(await run(`${inPod} --version`), /868c6e6/);
   assert.equal(await run(rights), before);
-  assert.equal(await run(askCheckout), "v2");
+  assert.equal(await servedVersion(), "v2");
   await say("chloe: approve");
   await waitFor(/done and verified/i);
-  await run("kubectl -n shop wait --for=jsonpath={.status.terminatingReplicas}=0 deployment/checkout");
-  assert.equal(await run(askCheckout), "v1");
+  assert.equal(await servedVersion(), "v1");
   assert.match(await follow("operate/upgrade", "Check it"), / 0 failed/);
 });
