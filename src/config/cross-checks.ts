@@ -6,6 +6,7 @@ import { listAt, textAt } from "../core/json/json.ts";
 import { namesAt, prefixProblemPaths } from "./checks.ts";
 import { accessProblems } from "./sections/access-checks.ts";
 import { agentOAuthProblems } from "./sections/agent-oauth.ts";
+import { clusterUserProblems } from "./sections/cluster-users.ts";
 import { databaseProblems } from "./sections/databases/databases.ts";
 import { installationProblems } from "./sections/installation.ts";
 import { namedCommandProblems } from "./sections/named/pod-commands.ts";
@@ -24,6 +25,7 @@ export function crossSectionProblems(config: Config): readonly Problem[] {
     ...groupProblems(config),
     ...prefixProblemPaths(["onCall", "schedules"], foreignIssuerProblems(config)),
     ...prefixProblemPaths(["access"], accessProblems(config)),
+    ...clusterUserProblems(config),
     ...installationProblems(config),
     ...channelProblems(config),
     ...retentionProblems(config),

@@ -76,7 +76,7 @@ export const grant = defineChange({
     if (isRefusal(start)) return start;
     const held = await findOverlappingGrants(grants, grantee, { commandContext, notBefore: start, lengthMs: args.for });
     if (place === null) return observeMembership(grants, role, { grantee, notBefore: start, held });
-    const names = granteeClusterNames(grants, grantee, place.cluster, commandContext);
+    const names = granteeClusterNames(grants, grantee, { cluster: place.cluster, credential }, commandContext);
     if (isRefusal(names)) return names;
     const cluster = requireCluster(clusters, place.cluster);
     if (isRefusal(cluster)) return cluster;

@@ -8,6 +8,7 @@ import type { AccessConfig, Credential, RoleConfig } from "../../core/records/ac
 import { uniqueNames } from "../checks.ts";
 import { groups, name } from "../kinds.ts";
 import { targetConfigs, targets } from "./access-targets.ts";
+import { clusterUsers } from "./cluster-users.ts";
 
 const objectName = s.kind<string>({ type: "string", minLength: 1, maxLength: 253, examples: ["view"] });
 const apiGroups = s.kind(
@@ -49,6 +50,7 @@ type Role = s.ValueOf<typeof role>;
 
 export const access = s.optional("Access that ends by itself.", {
   roles: s.list("The roles that people can request.", role, { default: [], check: uniqueNames("role") }),
+  clusterUsers,
   targets,
   maxFor: s.duration("The longest time for roles without their own `maxFor`.", { default: "4h" }),
   namespace: s.kind<string>({ type: "string", pattern: "^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$" })(
@@ -59,7 +61,7 @@ export const access = s.optional("Access that ends by itself.", {
 });
 
 export function accessConfig(
-  { roles, targets: systems, namespace, admins, maxForMs }: s.ValueOf<typeof access>,
+  { roles, clusterUsers: users, targets: systems, namespace, admins, maxForMs }: s.ValueOf<typeof access>,
   installation: Installation,
 ): AccessConfig {
   const known = targetConfigs(systems);
@@ -68,6 +70,7 @@ export function accessConfig(
     admins,
     targets: known,
     roles: roles.map((entry) => roleConfig(entry, { maxForMs, known, installation })),
+    ...(Object.keys(users).length > 0 && { clusterUsers: users }),
     ...(installation && { installation }),
   };
 }

@@ -39,6 +39,8 @@ export interface RoleConfig {
 
 export interface AccessConfig {
   readonly roles: readonly RoleConfig[];
+  /** User names in the clusters by Slack member id, for people who are not signed in. Absent if there are none. */
+  readonly clusterUsers?: Readonly<Record<string, string>>;
   /** The systems besides Kubernetes that roles refer to. */
   readonly targets: readonly AccessTargetConfig[];
   /** The namespace reserved for the service accounts of token grants and the Secrets that their tokens are bound to. */

@@ -3,6 +3,7 @@
 import type { ClusterNames } from "../../../core/kube/access.ts";
 import type { Person } from "../../../core/person.ts";
 import type { People } from "../../../core/ports/people.ts";
+import type { Credential } from "../../../core/records/access.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { Grants } from "./port.ts";
@@ -32,11 +33,13 @@ export function lookUpGrantee(
 export function granteeClusterNames(
   grants: Grants,
   person: Person,
-  cluster: string,
+  { cluster, credential }: { readonly cluster: string; readonly credential: Credential },
   commandContext: CommandContext,
 ): ClusterNames | Refusal {
   const names = grants.clusterNamesOf(person, cluster);
   if (names !== null && names.user !== "" && !names.user.startsWith("system:")) return names;
+  const user = grants.catalogue.clusterUsers?.[person.account.userId];
+  if (user !== undefined && person.link === undefined && credential === "binding") return { user, groups: [] };
   const isSelf = person.account.userId === commandContext.person.account.userId;
   if (isSelf)
     return refuse(
