@@ -105,7 +105,8 @@ function policyView(planner: Pick<CommandDeps, "deps" | "portsFor">): PolicyView
       const opens = findAllowedTime(deps.policy(), question);
       return opens === null ? null : formatOpensAt(opens, question.now);
     },
-    eligibleApproversFor: (requirement, concerned) => possibleApprovers(deps.people, requirement, concerned),
+    eligibleApproversFor: (requirement, concerned) =>
+      possibleApprovers(deps.people, requirement, concerned, deps.inForce().access.clusterUsers),
     mayEver: (verb, verbKind, person) =>
       mayEverUse(deps.policy(), verb, verbKind, person, deps.verbs.get(verb)?.system),
   };

@@ -33,6 +33,7 @@ import { checkCheckpoints } from "./doctor/checkpoints.ts";
 import { checkClocks } from "./doctor/clocks.ts";
 import { checkClusterChanges } from "./doctor/cluster-changes.ts";
 import { checkClusterIdentities } from "./doctor/cluster-identities.ts";
+import { checkClusterUsers } from "./doctor/cluster-users.ts";
 import { checkClusters } from "./doctor/clusters.ts";
 import { checkDatabase } from "./doctor/database.ts";
 import { checkDatabases } from "./doctor/databases.ts";
@@ -225,6 +226,7 @@ const checks: readonly (readonly [what: string, check: Check, ...parts: DoctorPa
   ["changes of clusters", checkClusterChanges, "store"],
   ["rights", checkRights, "clusters"],
   ["ends of grants", checkGrantEnds, "clusters"],
+  ["cluster users", checkClusterUsers, "clusters"],
   ["addresses for people", checkPublicServers, "clusters"],
   ["impersonation", checkImpersonation, "clusters"],
   ["enforcement", checkEnforcement, "clusters"],

@@ -123,3 +123,11 @@ test("nothing but exceptions follows an exception", async () => {
     assert.ok(text.includes(said), text);
   }
 });
+
+test("each change of a person's cluster user is named", async () => {
+  const withUsers = (users: string) => load(`${base}access: { clusterUsers: { ${users} } }`);
+  const { text } = await readChange(withUsers("U0AAA: a, U0BBB: b, U0CCC: c"), withUsers("U0AAA: b, U0BBB: b"));
+  assert.match(text, /Gets easier\n# +@U0AAA: no longer maps to .* a,.* as the cluster user b,.*shares it with @U0BBB/);
+  assert.match(text, /May get easier\n# +@U0CCC: no longer maps to the cluster user c, whose running grants stay/);
+  assert.doesNotMatch(text, /@U0BBB:/);
+});

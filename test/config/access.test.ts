@@ -99,3 +99,33 @@ test("the cluster's side is generated: roles with their rules, and which of them
   const bound = { clusterRoles: [], roles: [], wide: ["countersign:grant:logs"], accounts: "countersign-grants" };
   assert.deepEqual(grantedRoles(wide.access), bound);
 });
+
+const mapped = (users: object) => `access: { clusterUsers: ${JSON.stringify(users)} }\n`;
+
+test("Guarantee (identity): Nobody maps to a cluster user that is reserved for Kubernetes, a bot or an account", () => {
+  const bots = ["countersign", "Countersign:x", "countersign.team-b:approved:grant", "countersign-watches.team-b"];
+  for (const user of ["system:admin", "SYSTEM:serviceaccount:a:b", ...bots])
+    assert.match(errors(mapped({ U001: user })), /c\.yaml:6: access\.clusterUsers\.U001: .* is reserved/, user);
+  for (const user of [" system:admin", "ana ", "a  b", "ana\n", "\u0455ystem:admin"])
+    assert.match(errors(mapped({ U001: user })), /printable ASCII/, user);
+  const accounts = "accounts: [{ name: reports, title: Reports, user: robot }]";
+  assert.match(errors(mapped({ U001: "Robot" }) + accounts), /the user of the account “reports”/);
+});
+
+test("cluster users are listed by member id, each in one spelling", () => {
+  assert.match(errors(mapped({ "ana@example.com": "ana" })), /is not a Slack member id/);
+  assert.match(errors(mapped({ U001: "ana", U002: "Ana" })), /differ only in case/);
+  for (const user of ["Ana Lima", "arn:aws:iam::1:user/ana", "https://id.example#1", "countersign.fan@example.com"])
+    assert.equal(errors(mapped({ U001: user, U002: user })), "none");
+});
+
+test("roles that nobody can get are warned of", () => {
+  const warnings = (more: string, users = "\n  clusterUsers: { U001: ana }") => {
+    const config = load(role(`clusterRole: view${more}`) + users);
+    assert.ok(!isConfigErrors(config));
+    return (config.warnings ?? []).filter((line) => line.includes("access.roles")).join("\n");
+  };
+  assert.match(warnings("", ""), /Nobody can get a grant.*access\.clusterUsers/);
+  assert.match(warnings("\ncredential: token"), /Nobody can get a token for role “logs”/);
+  assert.equal(warnings(""), "");
+});

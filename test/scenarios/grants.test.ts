@@ -290,7 +290,7 @@ async function refusedWith(t: TestContext): Promise<void> {
   const here = await startGrantsEnv(t);
   const { testEnv } = here;
   for (const [text, says] of [
-    [`grant <@${eve}> read-logs on shop for 1h because x`, /is not signed in.*This bot has no sign-in/s],
+    [`grant <@${eve}> read-logs on shop for 1h because x`, /doesn't know the user name of.*access.clusterUsers/s],
     [`grant <@${dev}> read-log on shop for 1h because x`, /no role “read-log”.*read-logs/s],
     [
       `grant <@${dev}> read-logs on shop for 5h because x`,

@@ -12,7 +12,7 @@ import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
-import { requestAndComplete, sendCommand } from "../support/chat.ts";
+import { requestAndComplete, requestIn, sendCommand } from "../support/chat.ts";
 import { ana, type BotEnv, ben, startBotEnv } from "../support/test-env.ts";
 
 let cluster: TestCluster;
@@ -142,4 +142,23 @@ test("a rule that names helm rollback is enough to roll a release back", async (
   await requestAndComplete(place, ana, `helm rollback blog -n ${namespace}`);
   assert.equal(await admin("-n", namespace, "get", "deploy/blog", "-o", "jsonpath={..image}"), "registry.test/app:v1");
   assert.equal(await may(namespace, "list", "secrets", "-n", "default"), false);
+});
+
+test("a mapped person gets access that works with their own kubeconfig, and the bot can't act as them", async (t) => {
+  const namespace = "own-grants";
+  const place = await prepare(t, namespace, "verbs: grant");
+  const access = `access: { clusterUsers: { ${ana}: stranger }, roles: [{ name: view, title: View, clusterRole: view }] }`;
+  writeFileSync(place.configFile, `${readFileSync(place.configFile, "utf8")}${access}\n`);
+  await applyPrinted(place, namespace, "--namespaces", namespace);
+  assert.doesNotMatch(await doctorSays(place, /^ok {4}rights in production/m), /Nobody can get/);
+  assert.equal(await may(namespace, "impersonate", "users/stranger"), false);
+  const canRead = async () => (await cluster.kubectl("stranger", "-n", namespace, "get", "pods")).code === 0;
+  await place.startBot();
+  assert.equal(await canRead(), false);
+  await requestAndComplete(place, ana, `grant me view on production:${namespace}/ for 1h because of a bug`);
+  const id = requestIn(await sendCommand(place, ana, "grants me"));
+  await requestAndComplete(place, ana, `extend ${id} for 1h because it takes longer`);
+  assert.equal(await canRead(), true);
+  assert.match(await sendCommand(place, ana, `revoke ${id}`), /is revoked/);
+  assert.equal(await canRead(), false);
 });

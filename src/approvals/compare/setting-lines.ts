@@ -19,6 +19,7 @@ export function settingLines(configs: Pair<Config>): readonly Line[] {
       kept.has(name) ? [] : [line("other", `Freeze ${name} is removed`)],
     ),
     ...memberLines(configs),
+    ...clusterUserLines(configs),
   ];
 }
 
@@ -40,6 +41,22 @@ function memberLines(configs: Pair<Config>): readonly Line[] {
     });
   });
   return [...joined, ...left];
+}
+
+function clusterUserLines(configs: Pair<Config>): readonly Line[] {
+  const [before, after] = both(configs, ({ access }) => access.clusterUsers ?? {});
+  return Object.keys({ ...before, ...after }).flatMap((id): readonly Line[] => {
+    const [was, is, who] = [before[id], after[id], formatMember(id)];
+    if (was === is) return [];
+    const ended = was === undefined ? [] : [`no longer maps to the cluster user ${was}, whose running grants stay`];
+    const begun = is === undefined ? [] : [`can get grants as the cluster user ${is}, without a sign-in`];
+    const others = Object.keys(after).filter((other) => other !== id && after[other] === is);
+    const shared =
+      others.length === 0 ? [] : ["; shares it with ", ...commaList(others.map((one) => [formatMember(one)]))];
+    // A person who leaves the map may approve grants for their former user, so that is never called harder.
+    const direction = is === undefined ? "other" : "easier";
+    return [{ direction, text: [who, `: ${[...ended, ...begun].join("; ")}`, ...shared] }];
+  });
 }
 
 function describeGroup({ policy, access }: Config, group: GroupName) {

@@ -26,7 +26,7 @@ function checkReviewer(review: Review, { by, reason }: GivenVerdict): Refusal | 
   if ([review.by.human, ...review.concerned].some((human) => isHuman(by, human)))
     return refuse(
       "own-request",
-      `${prefix}: ${isHuman(by, review.by.human) ? "you used it" : "you requested or wrote that change"}.`,
+      `${prefix}: ${isHuman(by, review.by.human) ? "you used it" : "you requested or wrote that change, or got access by it"}.`,
       `Somebody else from ${formatReviewers(review)} must review it.`,
     );
   const { group, escalateTo } = review.rule;

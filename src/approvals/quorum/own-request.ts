@@ -12,6 +12,7 @@ export function ownRequestReason(
   const isSameHuman = (who: { readonly human: HumanId }): boolean => isHuman({ human, alsoKnownAs }, who.human);
   if (isSameHuman(request.requester)) return request.requester.agent ? "your agent proposed it" : "you requested it";
   if (request.beneficiary !== undefined && isSameHuman(request.beneficiary)) return "you get the access";
+  if (request.beneficiary?.sharedWith?.some(isSameHuman)) return "your cluster user gets the access";
   if (!request.authors.some(isSameHuman)) return null;
   return request.plan?.triggeredBy === undefined ? "you wrote what it applies" : "you triggered the run";
 }

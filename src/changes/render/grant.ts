@@ -6,6 +6,7 @@ import { formatDuration } from "../../core/time/duration.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 
 export function grantParts(grant: Grant): readonly Piece[] {
+  const { isMapped, clusterUser } = grant.beneficiary;
   const parts: Piece[] = [
     {
       kind: "text",
@@ -15,6 +16,7 @@ export function grantParts(grant: Grant): readonly Piece[] {
         " ",
         person(grant.beneficiary.userId),
         ` ${grant.role} in ${grant.where}`,
+        ...(isMapped && clusterUser !== undefined ? [" as ", code(clusterUser)] : []),
         ...grantTimeText(grant),
       ],
     },

@@ -104,14 +104,17 @@ const credentialText = {
 export function accessParts({ access }: Plan, maxGains = maxGainsShown): readonly Piece[] {
   if (access === undefined) return [];
   const { beneficiary, gains, kind, where, credential } = access;
-  const verb = kind === "grant" ? "gets these new rights" : "keeps these rights";
+  const { clusterUser, isMapped, sharedWith = [] } = beneficiary;
+  const asUser = clusterUser === undefined ? [] : [", as the cluster user ", code(visible(clusterUser))];
+  // A mapped person may have some of the rights already, through groups that the bot does not know.
+  const verb = kind === "grant" ? `gets these ${isMapped ? "" : "new "}rights` : "keeps these rights";
   const hidden = gains.length - maxGains;
   const more = hidden > 0 ? `\n… and ${hidden} more resources, which the attached diff names` : "";
   const parts: Piece[] = [
     {
       kind: "text",
       icon: "info",
-      text: [person(beneficiary.userId), ` ${verb} in ${where}, ${credentialText[credential]}:`],
+      text: [person(beneficiary.userId), ` ${verb} in ${where}, ${credentialText[credential]}`, ...asUser, ":"],
     },
     {
       kind: "code",
@@ -122,6 +125,11 @@ export function accessParts({ access }: Plan, maxGains = maxGainsShown): readonl
           .join("\n") + more,
     },
   ];
+  if (sharedWith.length > 0) {
+    const others = sharedWith.flatMap(({ userId }) => [" ", person(userId)]);
+    const text = ["Others have that cluster user too, so they get the access and can't approve it:", ...others];
+    parts.push({ kind: "text", icon: "warn", text });
+  }
   if (hidden > 0)
     parts.push({ kind: "text", icon: "warn", text: [`${hidden} more resources are in the attached diff: read it.`] });
   return parts;

@@ -158,7 +158,10 @@ function grantLines(cluster: ClusterConfig, rights: Rights): readonly string[] {
   const roles = catalogueRules(rights).flatMap(({ resourceNames = [] }) => resourceNames);
   const tokensText =
     accounts.length === 0 ? "" : `, and serviceaccounts and secrets in the namespace ${rights.granted.accounts}`;
-  const readers = cluster.impersonation === undefined ? "" : " Everybody (system:authenticated) may read these roles.";
+  const readers =
+    cluster.impersonation === undefined
+      ? " To the cluster, the bot may bind these roles to anybody."
+      : " Everybody (system:authenticated) may read these roles.";
   const installHint = isForChart(cluster, rights)
     ? "the chart installs it, with a service account of its own."
     : `it is not in this file. To print it: countersign rbac --cluster ${cluster.name} --reaper IMAGE${rights.kubectl ? " --kubectl" : ""}.`;

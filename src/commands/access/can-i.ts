@@ -103,7 +103,11 @@ export const canI = defineRead({
     if (isRefusal(question)) return question;
     const decision = await policy.decide(question);
     if (isRefusal(decision)) return decision;
-    const parties = { asker: commandContext.person, gains: question.beneficiary?.userId ?? null };
+    const parties = {
+      asker: commandContext.person,
+      gains: question.beneficiary?.userId ?? null,
+      isGrant: verb.name === "grant",
+    };
     const eligible =
       decision.kind === "approvals" ? await policy.eligibleApproversFor(decision.requirement, parties) : [];
     const tree = policy.explain(decision);

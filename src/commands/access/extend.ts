@@ -10,6 +10,7 @@ import { fieldManager, fullName, type ObjectRef, pathOf } from "../../core/kube/
 import type { RightsRule } from "../../core/kube/rights.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import {
+  type Beneficiary,
   expiresAfterAnnotation,
   type Grant,
   minTokenMs,
@@ -26,6 +27,7 @@ import { findRequest } from "../../core/verbs/find-request.ts";
 import { parsedWord, withKeyword } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { findGrant, formatRegrantHint, grantParam, readGrantId } from "../../features/access/model/find-grant.ts";
+import { identifyHolder } from "../../features/access/model/grantee.ts";
 import { rightsLines } from "../../features/access/model/rights.ts";
 import { type Live, requireCluster } from "../../kubernetes/live/live.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
@@ -35,6 +37,7 @@ const forParam = { usage: "DURATION", summary: "how much longer: 30m, 1h" };
 
 interface Facts {
   readonly grant: Grant;
+  readonly beneficiary: Beneficiary;
   readonly role: RoleConfig;
   readonly asked: Invocation;
   readonly objects: readonly Live[];
@@ -54,8 +57,8 @@ export const extend = defineChange({
     grant: parsedWord(grantParam, readGrantId),
     for: withKeyword("for", parsedWord(forParam, readDuration)),
   },
-  needs: ["clusters", "grants", "requests"],
-  observe: async ({ clusters, grants, requests }, args): Promise<Facts | Refusal> => {
+  needs: ["clusters", "grants", "people", "requests"],
+  observe: async ({ clusters, grants, people, requests }, args): Promise<Facts | Refusal> => {
     const grant = await findGrant(grants, args.grant);
     if (isRefusal(grant)) return grant;
     if (grant.state !== "active")
@@ -66,6 +69,8 @@ export const extend = defineChange({
       );
     const role = findAccessRole(grants.catalogue, grant.role);
     if (isRefusal(role)) return role;
+    const beneficiary = await identifyHolder(grants, people, grant);
+    if (isRefusal(beneficiary)) return beneficiary;
     const request = await findRequest(requests, grant.id);
     if (isRefusal(request)) return request;
     const rules = grant.membership === undefined ? await currentRules(clusters, grant, role) : [];
@@ -76,9 +81,9 @@ export const extend = defineChange({
       if (isRefusal(live)) return live;
       objects.push(live);
     }
-    return { grant, role, asked: request.invocation, objects, rules };
+    return { grant, beneficiary, role, asked: request.invocation, objects, rules };
   },
-  decide: ({ grant, role, asked, objects, rules }, args, { approvedLengthMs }): Draft | Refusal => {
+  decide: ({ grant, beneficiary, role, asked, objects, rules }, args, { approvedLengthMs }): Draft | Refusal => {
     // A new plan keeps the end that was asked for, so two requests for one more hour don't add two.
     const totalMs = approvedLengthMs ?? grant.lengthMs + args.for;
     if (approvedLengthMs !== undefined && totalMs <= grant.lengthMs)
@@ -94,7 +99,7 @@ export const extend = defineChange({
       kind: "extension",
       grant: grant.id,
       role: role.name,
-      beneficiary: grant.beneficiary,
+      beneficiary,
       lengthMs: totalMs,
       credential: grant.credential,
       where: grant.where,

@@ -24,7 +24,7 @@ import {
   isSameBindingGrant,
   refuseAlreadyHeld,
 } from "../../features/access/model/grant-overlap.ts";
-import { granteeClusterNames, lookUpGrantee, readPerson } from "../../features/access/model/grantee.ts";
+import { identifyGrantee, lookUpGrantee, readPerson } from "../../features/access/model/grantee.ts";
 import { findGainedRights } from "../../features/access/model/rights.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
 import { createGrants } from "../cluster/rights/access.ts";
@@ -76,8 +76,10 @@ export const grant = defineChange({
     if (isRefusal(start)) return start;
     const held = await findOverlappingGrants(grants, grantee, { commandContext, notBefore: start, lengthMs: args.for });
     if (place === null) return observeMembership(grants, role, { grantee, notBefore: start, held });
-    const names = granteeClusterNames(grants, grantee, { cluster: place.cluster, credential }, commandContext);
-    if (isRefusal(names)) return names;
+    const isSelf = grantee.account.userId === commandContext.person.account.userId;
+    const identified = await identifyGrantee(grants, grantee, { cluster: place.cluster, role, credential, isSelf });
+    if (isRefusal(identified)) return identified;
+    const { names } = identified;
     const cluster = requireCluster(clusters, place.cluster);
     if (isRefusal(cluster)) return cluster;
     const kinds = await grantKinds(cluster);
@@ -85,7 +87,8 @@ export const grant = defineChange({
     const rules = await readRoleRules(cluster, role, place.namespace);
     if (isRefusal(rules)) return rules;
     const where = formatGrantScope(place.cluster, place.namespace);
-    const same = held.lasting.find((other) => isSameBindingGrant(other, { role: role.name, where })) ?? null;
+    const same =
+      held.lasting.find((other) => isSameBindingGrant(other, { role: role.name, where }, names.user)) ?? null;
     const gained = await findGainedRights(cluster, names, {
       rules,
       namespace: place.namespace,
@@ -102,7 +105,7 @@ export const grant = defineChange({
       accountNamespace,
       installation,
       grantee,
-      names,
+      ...identified,
       kinds,
       rules,
       gained,
@@ -110,9 +113,9 @@ export const grant = defineChange({
     };
   },
   decide: (facts, args, commandContext): Draft | Refusal => {
-    const grantRequest = { lengthMs: args.for, commandContext, beneficiary: toPersonRef(facts.grantee) };
+    const grantRequest = { lengthMs: args.for, commandContext };
     if (facts.kind === "membership") {
-      const planned = membershipDraft(facts, grantRequest);
+      const planned = membershipDraft(facts, { ...grantRequest, beneficiary: toPersonRef(facts.grantee) });
       return isRefusal(planned) ? planned : draft(planned);
     }
     if (facts.gained.lines.length === 0) {
@@ -122,7 +125,7 @@ export const grant = defineChange({
         ? refuse("already-so", `${message}.`, "No access is needed.")
         : refuseAlreadyHeld(message, heldBy);
     }
-    return draft(grantDraft(facts, grantRequest));
+    return draft(grantDraft(facts, { ...grantRequest, beneficiary: facts.beneficiary }));
   },
 });
 

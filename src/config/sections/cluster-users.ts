@@ -21,14 +21,26 @@ function checkMemberId(id: string): string | null {
   return `“${id}” is not a Slack member id, such as U024BE7LH. Use “Copy member ID” in the person's profile.`;
 }
 
+/** If one of two spellings is a slip, its owner could approve access for their real user. */
+function checkSpelling(user: string, all: readonly string[]): string | null {
+  const first = all.find((other) => other.toLowerCase() === user.toLowerCase());
+  return first === user ? null : `“${user}” and “${first}” differ only in case. Write one user the same way each time.`;
+}
+
 export const clusterUsers = s.map(
   "Each person's user name in the clusters, by Slack member id. With it they get grants by binding without a sign-in. Nobody who maps to a grant's user can approve it.",
   s.text("The user name, as `kubectl auth whoami` prints it.", { maxLength: 253, examples: ["ana@example.com"] }),
   {
     default: {},
     check: (written) =>
-      Object.entries(mapAt(written)).flatMap(([id, user]) => {
-        const message = checkMemberId(id) ?? checkClusterUser(String(user));
+      Object.entries(mapAt(written)).flatMap(([id, user], _, all) => {
+        const message =
+          checkMemberId(id) ??
+          checkClusterUser(String(user)) ??
+          checkSpelling(
+            String(user),
+            all.map(([, name]) => String(name)),
+          );
         return message === null ? [] : [{ path: [id], message }];
       }),
   },

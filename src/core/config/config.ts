@@ -351,7 +351,7 @@ export interface PolicyFacts {
   readonly namedCommands?: readonly string[];
   readonly namedQueries?: readonly string[];
   /** The catalogue's roles and other systems; absent where they are not known. */
-  readonly access?: Pick<AccessConfig, "roles" | "targets">;
+  readonly access?: Pick<AccessConfig, "roles" | "targets" | "clusterUsers">;
   /** Whether the file states explicitly if one person may count for several rules. */
   readonly setsOnePersonMeets?: boolean;
   /**

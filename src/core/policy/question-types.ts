@@ -1,5 +1,6 @@
 // Types for the question that the policy decides: who does what, and where.
 
+import type { PersonRef } from "../person.ts";
 import type { CiResult, Commit } from "../records/ci.ts";
 import type { IncidentFacts } from "../records/incident-powers.ts";
 import type { GateResult } from "../records/quality.ts";
@@ -18,6 +19,8 @@ export interface Question {
   readonly who: PolicyRequester;
   /** The person who gains access. Absent if nobody but the requester does. */
   readonly beneficiary?: PolicyRequester;
+  /** The other people who have the cluster user of a grant. A severity that they set relaxes nothing for it. */
+  readonly sharedWith?: readonly PersonRef[];
   /**
    * One per object that the plan changes, or one per scope that a read covers. Some rule must allow each, and a
    * restriction on one applies to the whole. Empty for verbs about the bot itself.

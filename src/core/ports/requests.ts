@@ -49,6 +49,8 @@ export interface ApprovalStatus {
 /** The people whose own votes never count for a request. */
 export interface InvolvedPeople {
   readonly asker: Person;
+  /** Whether it is a grant, which nobody with the holder's cluster user approves. */
+  readonly isGrant?: boolean;
   /** The beneficiary's member id. null if that is the requester, or nobody. */
   readonly gains: string | null;
 }

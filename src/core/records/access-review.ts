@@ -20,8 +20,8 @@ export type AccessReviewTerms = {
 };
 
 export type ReviewedAccess =
-  /** `humans`: its holder and its requester. */
-  | { readonly kind: "grant"; readonly id: RequestId; readonly humans: readonly HumanId[] }
+  /** `humans`: its holders and its requester. `user`: the cluster user of a grant by binding. */
+  | { readonly kind: "grant"; readonly id: RequestId; readonly humans: readonly HumanId[]; readonly user?: string }
   /** `content`: a digest of its uid, role and subjects. */
   | {
       readonly kind: "binding";

@@ -75,6 +75,16 @@ interface Probe {
   readonly access: Access;
 }
 
+/** The person who gets a grant. Only a grant by binding has the further fields. */
+export interface Beneficiary extends PersonRef {
+  /** The user that the binding names. */
+  readonly clusterUser?: string;
+  /** That name is from `access.clusterUsers`, so the person's groups in the cluster are unknown. */
+  readonly isMapped?: true;
+  /** The other people who have that user. Absent if there are none. */
+  readonly sharedWith?: readonly PersonRef[];
+}
+
 /**
  * The temporary access in a plan. The digest covers all of it but `gains`, which depends on the current rights in the
  * cluster.
@@ -84,7 +94,7 @@ export interface PlannedAccess {
   /** The request's own id. For an extension, the id of the grant. */
   readonly grant: RequestId;
   readonly role: string;
-  readonly beneficiary: PersonRef;
+  readonly beneficiary: Beneficiary;
   readonly credential: Credential;
   /** Where the access applies, such as "shop on production". */
   readonly where: string;
@@ -120,7 +130,7 @@ export interface Grant {
   readonly role: string;
   readonly where: string;
   readonly credential: Credential;
-  readonly beneficiary: PersonRef;
+  readonly beneficiary: Beneficiary;
   readonly requester: PersonRef;
   readonly reason: string | null;
   /** In the order of creation. They are removed in reverse order. */

@@ -10,6 +10,7 @@ import { type Person, type PersonRef, toPersonRef } from "../../core/person.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import type { People } from "../../core/ports/people.ts";
 import type { ApprovalStatus, InvolvedPeople } from "../../core/ports/requests.ts";
+import type { AccessConfig } from "../../core/records/access.ts";
 import { activeVotes, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 
@@ -122,7 +123,8 @@ export async function findMissingApprovals(
 export async function possibleApprovers(
   people: People,
   requirement: Requirement,
-  { asker, gains }: InvolvedPeople,
+  { asker, gains, isGrant }: InvolvedPeople,
+  clusterUsers: AccessConfig["clusterUsers"] = {},
 ): Promise<ApprovalStatus["eligible"]> {
   const candidates = await candidatesFor(people, requirement);
   if (isRefusal(candidates)) return [];
@@ -131,9 +133,11 @@ export async function possibleApprovers(
   if (isRefusal(grantee)) return [];
   const beneficiary = grantee === null ? {} : { beneficiary: toPersonRef(grantee) };
   const request = { requirement, requester: toPersonRef(asker), authors: [], ...beneficiary };
+  const user = isGrant ? clusterUsers[gains ?? asker.account.userId] : undefined;
   const eligible = candidates.filter(
     (candidate) =>
       candidate.active &&
+      (user === undefined || clusterUsers[candidate.person.userId] !== user) &&
       !isOwnRequest(request, candidate.person.human, candidate.alsoKnownAs) &&
       canHelp(open, [], potentialSlots(request, candidate.person.human, candidate)),
   );

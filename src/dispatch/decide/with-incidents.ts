@@ -59,7 +59,7 @@ export async function withIncidents(
     );
   const incident = origin?.incident === undefined ? null : await deps.store.incidents.get(origin.incident);
   if (origin === undefined || incident === null) return { ...question, incidents: { open } };
-  const setter = await findSeveritySetter(deps, incident, { origin, gains: question.beneficiary?.userId });
+  const setter = await findSeveritySetter(deps, incident, origin, question);
   const setBy =
     isRefusal(setter) || parts.every(({ places }) => places.length === 0)
       ? setter
@@ -87,7 +87,8 @@ function incidentFacts({ id, severity, service, isPrivate }: Incident): OpenInci
 async function findSeveritySetter(
   deps: Deps,
   { severity, severityBy: by }: Incident,
-  { origin, gains }: { readonly origin: RequestOrigin; readonly gains: string | undefined },
+  { requester, authors }: RequestOrigin,
+  { beneficiary: gains, sharedWith = [] }: Question,
 ): Promise<SeveritySetter | Refusal> {
   if (by.kind === "proposed") return by;
   if (by.kind === "alert") return { ...by, isTrusted: deps.inForce().incidents.alerts?.trusted[by.name] === severity };
@@ -96,9 +97,9 @@ async function findSeveritySetter(
   // A short outage of the directory must not remove the powers permanently.
   if (isRefusal(setter)) return setter.code === "identity-unknown" ? setter : { kind: "gone", name };
   if (setter.runsAs !== undefined || checkSamePerson(by.person, setter) !== null) return { kind: "gone", name };
-  const beneficiary = gains === undefined ? null : await deps.people.person(gains);
+  const beneficiary = gains === undefined ? null : await deps.people.person(gains.userId);
   if (isRefusal(beneficiary)) return beneficiary;
-  const involved = [origin.requester, ...origin.authors, ...(beneficiary === null ? [] : [toPersonRef(beneficiary)])];
+  const involved = [requester, ...authors, ...sharedWith, ...(beneficiary === null ? [] : [toPersonRef(beneficiary)])];
   const isInvolved = involved.some((ref) => ref.userId === userId || ref.human === human || isHuman(setter, ref.human));
   return isInvolved ? { kind: "involved", name } : { kind: "person", name, who: toPolicyRequester(setter) };
 }

@@ -43,9 +43,13 @@ export async function openReview(tx: Tx, request: Request, rule: BreakGlass): Pr
   return review;
 }
 
-/** The requester, the beneficiary and the authors: the same people who may never approve the request. */
+/** The requester, all who get the access, and the authors: the same people who may never approve the request. */
 function involvedPeople({ requester, beneficiary, authors }: Request): readonly PersonRef[] {
-  return [requester, ...(beneficiary === undefined ? [] : [beneficiary]), ...authors];
+  return [
+    requester,
+    ...(beneficiary === undefined ? [] : [beneficiary, ...(beneficiary.sharedWith ?? [])]),
+    ...authors,
+  ];
 }
 
 /** Sends one message at once to each channel and person. */

@@ -91,6 +91,7 @@ function otherLines(before: Plan, after: Plan): readonly string[] {
     "what is undone if it gets worse": plan.undoIfWorse ? [plan.undoIfWorse.digest, plan.undoIfWorse.windowMs] : null,
     "what is returned afterwards": JSON.stringify(plan.timed?.wayBack?.fields ?? null),
     "how long the access lasts": plan.access?.lengthMs ?? null,
+    "who else has the cluster user": plan.access?.beneficiary.sharedWith?.map(({ userId }) => userId) ?? null,
     "the rights of the role": plan.access?.rules.map(ruleJson) ?? null,
     [`what ${plan.verb} means`]: plan.schema,
   });

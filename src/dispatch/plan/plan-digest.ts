@@ -48,8 +48,8 @@ export function planDigest(plan: DigestInput, key: string, identities: Identitie
 
 /** Leaves out the person's current rights: they change by themselves, and the granted ones do not. */
 function accessContent({ kind, grant, role, beneficiary, credential, lengthMs, rules }: PlannedAccess): JsonObject {
-  const { userId } = beneficiary;
-  return { kind, grant, role, userId, credential, lengthMs, rules: rules.map(ruleJson) };
+  const others = beneficiary.sharedWith && { sharedWith: beneficiary.sharedWith.map(({ userId }) => userId) };
+  return { kind, grant, role, userId: beneficiary.userId, ...others, credential, lengthMs, rules: rules.map(ruleJson) };
 }
 
 /** Unlike the other facts of the catalogue, these come from fields that the plan may leave as they are. */

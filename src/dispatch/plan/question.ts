@@ -67,7 +67,10 @@ export async function buildQuestion(
   const decided = { ...invoked, invocation: withPlannedCommand(plan.decidedAs ?? invoked.invocation, plan) };
   const command = { verb: decided.invocation.verb, args: baseQuestion(decided, context).args };
   const typed = plan.typedAs?.verb ?? command.verb;
-  const withName = (step: StepQuestion): StepQuestion => ({ ...step, args: { ...step.args, ...runbookArg } });
+  const withName = <S extends Pick<StepQuestion, "args">>(step: S) => ({
+    ...step,
+    args: { ...step.args, ...runbookArg },
+  });
   const edit = { action: invoked.action, args: withoutDocuments(invoked), plan, environmentOf: where.environmentOf };
   const otherSteps = otherVerbQuestions(invoked, plan, scope).map((step) => withEdits(edit, step));
   const marked = otherSteps.filter(({ sideEffect }) => sideEffect !== undefined);
@@ -82,10 +85,7 @@ export async function buildQuestion(
   const undoSteps = plan.undoIfWorse?.questions ?? [];
   const timedSteps = (plan.timed?.questions ?? []).map(withName);
   const intent = command.verb === helmUpgradeVerb ? "apply" : invoked.action.intent;
-  const planImplied = impliedByPlan(plan, { ...command, intent }, where.environmentOf).map((step) => ({
-    ...step,
-    args: { ...step.args, ...runbookArg },
-  }));
+  const planImplied = impliedByPlan(plan, { ...command, intent }, where.environmentOf).map(withName);
   const own = { ...command, ...scope, step: command.verb, verbKind: "change", implied: planImplied } as const;
   const typedSteps = [plan.typedAs ?? [], withUpgradeRisks(plan), asTypedUpgrade(plan, [own, ...otherSteps])]
     .flat()
@@ -105,6 +105,7 @@ export async function buildQuestion(
     verb: command.verb,
     typed,
     beneficiary,
+    ...(grantee?.sharedWith && { sharedWith: grantee.sharedWith }),
     ...scope,
     ...(steps.length === 0 ? {} : { steps }),
     ...(implied.length === 0 ? {} : { implied }),

@@ -111,7 +111,7 @@ async function remind(deps: Deps, review: AccessReview, now: number): Promise<nu
     for (const person of people) {
       if (isRefusal(person)) continue;
       const { length } = current.items.filter(
-        (item) => needsAnswer(item) && checkNotOwnAccess(item, person, deps.clusterNamesOf)?.code !== "own-request",
+        (item) => needsAnswer(item) && checkNotOwnAccess(item, person, deps)?.code !== "own-request",
       );
       const message = `${remindedAt === 0 ? "Access" : "Reminder of access"} review ${id}: ${length} for you to answer.`;
       const { userId } = person.account;

@@ -41,9 +41,7 @@ export function accessReviewsPort(deps: Deps): AccessReviews {
     async waitingFor(person) {
       const review = await requireRunningReview(deps.store);
       if (isRefusal(review)) return review;
-      const items = review.items.filter(
-        (item) => needsAnswer(item) && checkNotOwnAccess(item, person, deps.clusterNamesOf) === null,
-      );
+      const items = review.items.filter((item) => needsAnswer(item) && checkNotOwnAccess(item, person, deps) === null);
       return checkIsAccessReviewer(review, person) ?? checkOpen(deps, review) ?? { campaign: review, items };
     },
     answer: (id, answer) =>
@@ -52,7 +50,7 @@ export function accessReviewsPort(deps: Deps): AccessReviews {
         if (closed !== null) return closed;
         const item = review.items.find((candidate) => candidate.id === id);
         if (item === undefined) return refuse("no-review", `Access review ${review.id} has no item “${id}”.`, listHint);
-        const conflict = checkNotOwnAccess(item, answer.by, deps.clusterNamesOf);
+        const conflict = checkNotOwnAccess(item, answer.by, deps);
         if (conflict !== null) return conflict;
         if (!needsAnswer(item)) return refuse("already-so", `${id} is already answered: ${item.state}.`, listHint);
         const decided = await decideItem(deps, tx, item, answer);
@@ -72,8 +70,7 @@ export function accessReviewsPort(deps: Deps): AccessReviews {
         const savesOwnAccess =
           review.unanswered === "revoke" &&
           review.items.some(
-            (item) =>
-              item.state === "unanswered" && checkNotOwnAccess(item, by, deps.clusterNamesOf)?.code === "own-request",
+            (item) => item.state === "unanswered" && checkNotOwnAccess(item, by, deps)?.code === "own-request",
           );
         if (savesOwnAccess)
           return refuse(

@@ -3,7 +3,7 @@
 import type { RequestId } from "../../core/ids.ts";
 import type { Grant, HeldMembership } from "../../core/records/access.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { isSameMembership } from "./model/grant-overlap.ts";
+import { boundUser, isSameMembership } from "./model/grant-overlap.ts";
 
 const maxGrants = 10_000;
 
@@ -30,7 +30,7 @@ export async function overlappingGrants(
   return others;
 }
 
-/** Whether the holder has a longer grant of the same role, scope and credential, and so won't notice this one end. */
+/** Whether the holder has a longer grant of the same role, scope and user, and so won't notice this one end. */
 export async function hasLongerGrant({ store }: Pick<Deps, "store">, grant: Grant): Promise<boolean> {
   const { role, where, credential, beneficiary } = grant;
   if (credential === "token") return false;
@@ -40,6 +40,7 @@ export async function hasLongerGrant({ store }: Pick<Deps, "store">, grant: Gran
       other.role === role &&
       other.where === where &&
       other.credential === credential &&
+      boundUser(other) === boundUser(grant) &&
       (other.endsAt ?? 0) > (grant.endsAt ?? 0),
   );
 }

@@ -12,6 +12,7 @@ import type { ExecutionDeps } from "../../dispatch/handling.ts";
 import { listTemporaryChanges } from "../../dispatch/temporary/list.ts";
 import { checkMayEndGrant } from "./model/may-end.ts";
 import type { EndGrantOptions, Grants } from "./model/port.ts";
+import { findOthersWithUser } from "./shared-user.ts";
 import { shortenGrant } from "./shorten.ts";
 import { changeGrant } from "./store-grant.ts";
 
@@ -27,6 +28,8 @@ export function grantsPort(executionDeps: ExecutionDeps): Grants {
     get: (id) => deps.store.grants.get(id),
     list: (filter) => deps.store.grants.list(filter),
     clusterNamesOf: (person, cluster) => deps.clusterNamesOf(person, cluster),
+    hasSignIn: deps.config.identity !== null,
+    othersWithUser: (holder, bound) => findOthersWithUser(deps, holder, bound),
     end: (id, by, options) => endNow(deps, id, by, options),
     shorten: (id, by, lengthMs) => shortenGrant(executionDeps, { id, by, lengthMs }),
     temporary: () => listTemporary(deps),

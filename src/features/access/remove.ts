@@ -153,7 +153,9 @@ async function verifyAccessGone(deps: Deps, grant: Grant): Promise<Removal> {
   if (probe === null || cluster === null) return { kind: "gone", message: "Checked: it is gone." };
   const answer = await cluster.mayDo(probe.subject, probe.access);
   if (isRefusal(answer)) return { kind: "not-yet", message: answer.message };
-  if (!answer.allowed) return { kind: "gone", message: "Checked: the cluster no longer allows it." };
+  // A mapped person's groups are unknown, and may still allow it.
+  const whom = grant.beneficiary.isMapped ? ` to the user ${probe.subject.user}, groups aside` : "";
+  if (!answer.allowed) return { kind: "gone", message: `Checked: the cluster no longer allows it${whom}.` };
   const { verb, resource } = probe.access;
   const names = grant.objects.map((object) => object.name);
   if (names.some((name) => answer.reason.includes(name)))

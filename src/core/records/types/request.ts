@@ -6,6 +6,7 @@ import type { Thread } from "../../messages/thread.ts";
 import type { Assurance, Person, PersonRef } from "../../person.ts";
 import type { Requirement } from "../../policy/policy.ts";
 import type { SqlTransaction } from "../../sql/transaction.ts";
+import type { Beneficiary } from "../access.ts";
 import type { AfterChange } from "../after-change.ts";
 import type { AgentProposal } from "../agent.ts";
 import type { AutoUndo, UndoneChange } from "../auto-undo.ts";
@@ -143,7 +144,7 @@ export interface Request {
   /** Whoever wrote what would be applied, besides the requester. */
   readonly authors: readonly PersonRef[];
   /** The person who benefits, whose vote never counts. Absent: nobody in particular. */
-  readonly beneficiary?: PersonRef;
+  readonly beneficiary?: Beneficiary;
   /** Absent if a person typed the command. */
   readonly under?: ParentRun;
   /**

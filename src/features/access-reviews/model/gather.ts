@@ -43,17 +43,17 @@ export async function gatherAccess(
 }
 
 /** Hides the details of an incident's grant: the incident may be private, or become so during the review. */
-async function grantItem(
-  { ports }: ClusterReader,
-  { id, role, where, beneficiary, requester }: Grant,
-): Promise<ReviewCandidate> {
+async function grantItem({ ports }: ClusterReader, grant: Grant): Promise<ReviewCandidate> {
+  const { id, role, where, beneficiary, requester } = grant;
+  const humans = [beneficiary, requester, ...(beneficiary.sharedWith ?? [])].map(({ human }) => human);
+  const user = beneficiary.clusterUser ?? grant.probe?.subject.user;
   const incident = (await ports.requests.get(id))?.incident;
   return {
     what:
       incident === undefined
         ? `${beneficiary.name} has ${role} in ${where} (grant ${id})`
         : `Grant ${id} of ${incident}`,
-    access: { kind: "grant", id, humans: [beneficiary.human, requester.human] },
+    access: { kind: "grant", id, humans, ...(user !== undefined && { user }) },
   };
 }
 

@@ -8,8 +8,8 @@ import { asClusterName, type RequestId } from "../../../core/ids.ts";
 import type { ClusterNames } from "../../../core/kube/access.ts";
 import type { Installation } from "../../../core/kube/installation.ts";
 import type { RightsRule } from "../../../core/kube/rights.ts";
-import type { Person, PersonRef } from "../../../core/person.ts";
-import type { Credential, PlannedAccess, RoleConfig } from "../../../core/records/access.ts";
+import type { Person } from "../../../core/person.ts";
+import type { Beneficiary, Credential, PlannedAccess, RoleConfig } from "../../../core/records/access.ts";
 import { formatReason } from "../../../core/records/agent-names.ts";
 import type { Goal } from "../../../core/records/plan.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
@@ -23,6 +23,7 @@ export interface GrantFacts {
   readonly role: RoleConfig;
   readonly credential: Credential;
   readonly cluster: string;
+  readonly beneficiary: Beneficiary;
   readonly namespace: string | null;
   readonly accountNamespace: string;
   readonly installation: Installation;
@@ -37,7 +38,7 @@ export interface GrantFacts {
 export interface GrantTerms {
   readonly lengthMs: number;
   readonly commandContext: CommandContext;
-  readonly beneficiary: PersonRef;
+  readonly beneficiary: Beneficiary;
 }
 
 export function grantDraft(facts: GrantFacts, { lengthMs, commandContext, beneficiary }: GrantTerms): DraftParts {
@@ -104,12 +105,15 @@ function grantGoals(changes: ReturnType<typeof grantChanges>, probe: PlannedAcce
   return [...present, { kind: "access", object: binding, subject, access: access }];
 }
 
-function grantNotes({ role, credential, grantee, gained, names }: GrantFacts): readonly string[] {
+function grantNotes({ role, credential, grantee, gained, names, beneficiary }: GrantFacts): readonly string[] {
   return [
     `${role.title}. The time counts from when the access starts.`,
     credential === "token"
       ? `${grantee.name} gets a token, shown once in the browser. The cluster itself ends it.`
       : `${grantee.name} uses their own credentials, as ${names.user}.`,
+    ...(beneficiary.isMapped
+      ? ["The name is from access.clusterUsers. Rights that their groups give them are unknown."]
+      : []),
     ...(gained.isCompared ? [] : ["The role has too many rights to compare with today's, so all of them are listed."]),
   ];
 }

@@ -41,9 +41,14 @@ export function findNamedGrant(reason: string): RequestId | null {
   return parseRequestId(/\bcountersign-grant-(r-[0-9a-z]{7})\b/.exec(reason)?.[1] ?? "");
 }
 
-/** Whether the grant gives this role in this scope to the holder's own credentials. */
-export function isSameBindingGrant(grant: Grant, wanted: Pick<Grant, "role" | "where">): boolean {
-  return grant.role === wanted.role && grant.where === wanted.where && grant.credential === "binding";
+/** The user that a grant by binding names. Grants of earlier releases have it only in their probe. */
+export function boundUser({ credential, beneficiary, probe }: Grant): string | undefined {
+  return credential === "binding" ? (beneficiary.clusterUser ?? probe?.subject.user) : undefined;
+}
+
+/** Whether the grant binds this role in this scope to this user. */
+export function isSameBindingGrant(grant: Grant, wanted: Pick<Grant, "role" | "where">, user: string): boolean {
+  return grant.role === wanted.role && grant.where === wanted.where && boundUser(grant) === user;
 }
 
 export function isSameMembership(a: HeldMembership | undefined, b: HeldMembership | undefined): boolean {

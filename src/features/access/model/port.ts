@@ -2,7 +2,7 @@
 
 import type { RequestId } from "../../../core/ids.ts";
 import type { ClusterNames } from "../../../core/kube/access.ts";
-import type { Person } from "../../../core/person.ts";
+import type { Person, PersonRef } from "../../../core/person.ts";
 import type { AccessTargets } from "../../../core/ports/access-targets.ts";
 import type { GrantFilter } from "../../../core/ports/store.ts";
 import type { AccessConfig, ExpiringItem, Grant, GrantEndCause } from "../../../core/records/access.ts";
@@ -17,6 +17,13 @@ export interface Grants {
   list(filter: GrantFilter): Promise<readonly Grant[]>;
   /** Returns the person's names in the cluster, or null if they have not signed in. */
   clusterNamesOf(person: Person, cluster: string): ClusterNames | null;
+  /** Whether people can sign in at all. */
+  readonly hasSignIn: boolean;
+  /** For a user in `access.clusterUsers`, lists everybody but the holder who maps to it or has signed in as it. */
+  othersWithUser(
+    holder: Person,
+    bound: { readonly cluster: string; readonly user: string },
+  ): Promise<readonly PersonRef[] | Refusal>;
   /**
    * Ends the grant at once. It is `ended` only if it was read back as gone. Otherwise it is `ending`, the removal
    * continues in the background, and its end is reported. Refuses with `not-yours`, and with `grant-over` the second
