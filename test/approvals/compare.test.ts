@@ -131,3 +131,20 @@ test("each change of a person's cluster user is named", async () => {
   assert.match(text, /May get easier\n# +@U0CCC: no longer maps to the cluster user c, whose running grants stay/);
   assert.doesNotMatch(text, /@U0BBB:/);
 });
+
+test("no number of effects on groups pushes a new approver off the card", async () => {
+  for (const length of [5, 105]) {
+    const rules = Array.from(
+      { length },
+      (_, index) =>
+        `name: r${index}, when: { verbs: scale, groups: guests, clusters: lab, namespaces: n${index} }, allow: true, limits: { replicas: ${index + 1} }`,
+    );
+    const strict = rules.map((rule) => rule.replace(/replicas: \d+/, "replicas: 1"));
+    const { card, effects } = await readChange(
+      withRules(base, ...strict),
+      withRules(base.replace("[U0BBB,", "[U0EEE, U0BBB,"), ...rules),
+    );
+    assert.ok(effects.easier.length >= Math.min(length, 101));
+    assert.match(card(), /U0EEE[^•]*added to leads/);
+  }
+});

@@ -16,9 +16,9 @@ channels: { approvals: "#a", audit: "#b" }
 audit: { checkpoints: /x }
 groups: [{ name: platform, members: [U001, U002] }]
 access:
-  roles:
-    - { name: db-admin, title: Administer, clusterRole: db-admin, maxFor: 4h }
-    - { name: read-logs, title: Read, clusterRole: read-logs, maxFor: 8h }
+  clusterUsers: { U001: ana }
+  roles: [{ name: db-admin, title: Administer, clusterRole: db-admin, maxFor: 4h },
+    { name: read-logs, title: Read, clusterRole: read-logs, maxFor: 8h }]
 policy:
   calendars: [{ name: holidays, days: [2030-12-24] }]
   rules:

@@ -56,7 +56,7 @@ test("grants to mapped cluster users", async (t) => {
   };
   const acceptMap = async (users: object) => {
     await offerMap(users);
-    await requestAndComplete(testEnv, ana, "policy apply because people changed", [finn]);
+    await requestAndComplete(testEnv, ana, "policy apply because people changed");
   };
   const approveChanged = async (user: string, card: Message) => {
     await approve(testEnv, user, card);
@@ -78,7 +78,7 @@ test("grants to mapped cluster users", async (t) => {
       assert.match(await formOf(eve, card), /You can't approve/);
       assert.doesNotMatch(await formOf(eve, await requestChange(testEnv, ana, "scale cart 4")), /You can't approve/);
       const answer = await say(dev, "can-i grant shop");
-      assert.deepEqual([/chloe/i.test(answer), /ben/i.test(answer)], [true, false], answer);
+      assert.deepEqual([answer.includes(chloe), answer.includes(ben)], [true, false], answer);
     },
   );
 
@@ -124,7 +124,8 @@ test("grants to mapped cluster users", async (t) => {
   });
 
   await t.test("so does an access review", async () => {
-    await requestAndComplete(testEnv, ana, "access review start engineers -n shop for 2h --unanswered keep", [ben]);
+    await requestAndComplete(testEnv, ana, "access review start engineers -n shop for 2h --unanswered keep");
+    await testEnv.idle();
     const item = /ar-[0-9a-f]{6}-1/.exec(await say(eve, "access review"))?.[0];
     for (const user of [finn, ben])
       assert.match(await say(user, `access review keep ${item}`), /you hold or requested/);

@@ -67,10 +67,8 @@ export async function withIncidents(
   // `halt` has no place, is never relaxed, and must not wait for the directory.
   if (isRefusal(setBy)) return question.places.length === 0 ? { ...question, incidents: { open } } : setBy;
   const { state, isDrill } = incident;
-  return {
-    ...question,
-    incidents: { open, here: { ...incidentFacts(incident), state, isDrill, setBy, verb: origin.verb } },
-  };
+  const here = { ...incidentFacts(incident), state, isDrill, setBy, verb: origin.verb };
+  return { ...question, incidents: { open, here } };
 }
 
 /** Runs at every decision, so also right before a relaxed request executes. */

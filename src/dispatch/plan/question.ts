@@ -67,10 +67,7 @@ export async function buildQuestion(
   const decided = { ...invoked, invocation: withPlannedCommand(plan.decidedAs ?? invoked.invocation, plan) };
   const command = { verb: decided.invocation.verb, args: baseQuestion(decided, context).args };
   const typed = plan.typedAs?.verb ?? command.verb;
-  const withName = <S extends Pick<StepQuestion, "args">>(step: S) => ({
-    ...step,
-    args: { ...step.args, ...runbookArg },
-  });
+  const withName = <S extends { args: object }>(step: S): S => ({ ...step, args: { ...step.args, ...runbookArg } });
   const edit = { action: invoked.action, args: withoutDocuments(invoked), plan, environmentOf: where.environmentOf };
   const otherSteps = otherVerbQuestions(invoked, plan, scope).map((step) => withEdits(edit, step));
   const marked = otherSteps.filter(({ sideEffect }) => sideEffect !== undefined);
