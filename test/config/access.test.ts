@@ -102,7 +102,7 @@ test("the cluster's side is generated: roles with their rules, and which of them
 
 const mapped = (users: object) => `access: { clusterUsers: ${JSON.stringify(users)} }\n`;
 
-test("Guarantee (identity): Nobody maps to a cluster user that is reserved for Kubernetes, a bot or an account", () => {
+test("Guarantee (access): Nobody maps to a cluster user that is reserved for Kubernetes, a bot or an account", () => {
   const bots = ["countersign", "Countersign:x", "countersign.team-b:approved:grant", "countersign-watches.team-b"];
   for (const user of ["system:admin", "SYSTEM:serviceaccount:a:b", ...bots])
     assert.match(errors(mapped({ U001: user })), /c\.yaml:6: access\.clusterUsers\.U001: .* is reserved/, user);

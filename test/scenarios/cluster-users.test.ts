@@ -61,7 +61,7 @@ test("grants to mapped cluster users", async (t) => {
   const approveChanged = async (user: string, card: Message) => {
     await approve(testEnv, user, card);
     const next = await testEnv.card(
-      ({ ts, text }) => text.includes(idOf(card)) && (ts > card.ts || /is done/.test(text)),
+      ({ ts, text }) => text.includes(idOf(card)) && ((ts > card.ts && /waits/.test(text)) || /is done/.test(text)),
     );
     assert.match(next.text, /waits to be approved/);
     return next;
@@ -82,7 +82,7 @@ test("grants to mapped cluster users", async (t) => {
     },
   );
 
-  await t.test("Guarantee (identity): Only the approved map names a cluster user, and it gives no token", async () => {
+  await t.test("Guarantee (access): Only the approved map names a cluster user, and it gives no token", async () => {
     await offerMap({ ...first, [eve]: "eve" });
     assert.match(await say(ana, grant.replace(dev, eve)), /add U0EVE0001 to access.clusterUsers/);
     assert.match(await say(ana, grant.replace("1h", "1h --as token")), /a token needs a sign-in.*--as binding/s);
@@ -95,9 +95,14 @@ test("grants to mapped cluster users", async (t) => {
 
   await t.test("a severity that was set by somebody with that user relaxes nothing", async () => {
     const incident = await declareIncident(testEnv, "checkout is failing");
-    await say(ben, `incident severity ${incident.id} P0`);
-    await slack.as(ana).command(incident.room, "/ops", grant.replace("shop for 1h", "production:shop/ for 3h"));
-    assert.match(messageText(await waitForPost(testEnv, card.channel, /for 3h/)), /p0 does not apply/);
+    const askAfter = async (setter: string, length: string) => {
+      await say(setter, `incident severity ${incident.id} P0`);
+      const text = grant.replace("shop for 1h", `production:shop/ for ${length}`);
+      await slack.as(ana).command(incident.room, "/ops", text);
+      return messageText(await waitForPost(testEnv, card.channel, new RegExp(`for ${length} waits`)));
+    };
+    assert.match(await askAfter(ben, "3h"), /from payments-leads or platform/);
+    assert.doesNotMatch(await askAfter(chloe, "4h"), /from payments-leads or platform/);
   });
 
   await t.test(

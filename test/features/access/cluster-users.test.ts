@@ -80,7 +80,8 @@ test("a mapped reviewer answers only for bindings that can't be their own", () =
       ana,
       {
         clusterNamesOf: () => null,
-        inForce: () => ({ access, identity }) as never,
+        inForce: () => ({ access }) as never,
+        config: { identity } as never,
       },
     )?.code;
   assert.equal(check(["ben"], []), undefined);

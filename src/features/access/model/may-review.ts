@@ -13,14 +13,15 @@ export function checkIsAccessReviewer({ id, reviewers }: AccessReview, person: P
 
 interface NameSources {
   readonly clusterNamesOf: (person: Person, cluster: string) => ClusterNames | null;
-  readonly inForce: () => Pick<Config, "access" | "identity">;
+  readonly inForce: () => Pick<Config, "access">;
+  readonly config: Pick<Config, "identity">;
 }
 
 /** Also refuses if the bot can't tell whether the access is the person's own. */
 export function checkNotOwnAccess(
   { id, access }: AccessReviewItem,
   person: Person,
-  { clusterNamesOf, inForce }: NameSources,
+  { clusterNamesOf, inForce, config }: NameSources,
 ): Refusal | null {
   const refusal = refuse(
     "own-request",
@@ -32,7 +33,7 @@ export function checkNotOwnAccess(
   if (access.kind === "grant") return access.humans.some((human) => isHuman(person, human)) ? refusal : null;
   if (access.users.length + access.groups.length === 0) return null;
   // The map knows no groups. Where people can sign in, they may also have a second user, and hide it by signing out.
-  if (mapped !== undefined && access.groups.length === 0 && inForce().identity === null) return null;
+  if (mapped !== undefined && access.groups.length === 0 && config.identity === null) return null;
   const { cluster } = access.object;
   const names = person.isLapsed === true ? null : clusterNamesOf(person, cluster);
   if (names === null)
