@@ -35,7 +35,7 @@ test("grants to mapped cluster users", async (t) => {
       oneApproval(text)
         .replace("access:\n", `$&${mapLine(first)}`)
         .replace("  rules:\n", rules),
-      breakGlassSection(),
+      breakGlassSection("  maxFor: 1h\n"),
       "limits: { commandsPerMinute: 1000, votesPerMinute: 1000 }\n",
     ].join(""),
   );
