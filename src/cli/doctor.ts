@@ -46,12 +46,13 @@ import { checkGroups } from "./doctor/groups.ts";
 import { checkHelm } from "./doctor/helm.ts";
 import { checkIdentity } from "./doctor/identity.ts";
 import { checkImpersonation } from "./doctor/impersonation.ts";
-import { doctorPodCommand } from "./doctor/in-pod.ts";
+import { doctorPodCommand, findBotNamespaces } from "./doctor/in-pod.ts";
 import { checkKeys } from "./doctor/keys.ts";
 import { checkListings } from "./doctor/listings.ts";
 import { checkNamedQueries } from "./doctor/named-queries.ts";
 import { checkPins } from "./doctor/pins.ts";
 import { checkPodCommands } from "./doctor/pod-commands.ts";
+import { checkProtectedNamespaces } from "./doctor/protected-namespaces.ts";
 import { checkProxy } from "./doctor/proxy.ts";
 import { checkPublicServers } from "./doctor/public-servers.ts";
 import { checkQueue } from "./doctor/queue.ts";
@@ -102,6 +103,8 @@ export interface DoctorOptions {
   readonly env: NodeJS.ProcessEnv;
   /** Receives whole lines, without secrets. */
   readonly write: (text: string) => void;
+  /** Writes only warnings, failures and the counts. */
+  readonly isQuiet?: boolean;
   readonly skip?: readonly DoctorPart[];
   /** Which settings are used to reach systems if the file differs. With "file", credentials go wherever the file says. */
   readonly uses?: "file" | "accepted";
@@ -119,6 +122,7 @@ export async function runDoctor({
   file,
   env,
   write,
+  isQuiet = false,
   skip: skipped = [],
   uses = "accepted",
   workloads = null,
@@ -126,7 +130,8 @@ export async function runDoctor({
   const reported: Finding[] = [];
   const report = (findings: readonly Finding[]): void => {
     reported.push(...findings);
-    if (findings.length > 0) write(findings.map((finding) => withoutSecrets(formatFinding(finding), env)).join(""));
+    const shown = findings.filter(({ level }) => !isQuiet || level !== "ok");
+    if (shown.length > 0) write(shown.map((finding) => withoutSecrets(formatFinding(finding), env)).join(""));
   };
   const fileConfig = checkConfigFile(file, report);
   const config = fileConfig && withPins(fileConfig, env);
@@ -146,7 +151,7 @@ export async function runDoctor({
     ]);
   const skip = isOutsidePod ? podParts : skipped;
   if (fileConfig !== null && !skip.includes("store")) report(checkPins(fileConfig, env));
-  if (config !== null) await runChecks(config, { auth, env, skip, uses, workloads, tell: report });
+  if (config !== null) await runChecks(config, { file, auth, env, skip, uses, workloads, tell: report });
   if (skip.length > 0) write(`skip  ${skip.join(", ")}: To check these, run countersign doctor where the bot runs.\n`);
   const count = (level: Finding["level"]) => reported.filter((finding) => finding.level === level).length;
   const counts = { ok: count("ok"), warnings: count("warn"), failed: count("fail") };
@@ -211,6 +216,7 @@ const checks: readonly (readonly [what: string, check: Check, ...parts: DoctorPa
   ["the workspace's plan", checkWorkspacePlan],
   ["groups", checkGroups],
   ["who can act", checkDeadEnds],
+  ["protected namespaces", checkProtectedNamespaces],
   ["commands in pods", checkPodCommands],
   ["named queries", checkNamedQueries],
   ["sign-in", checkIdentity, "systems"],
@@ -258,6 +264,7 @@ const fileChecks: ReadonlySet<Check> = new Set([
   checkWorkspacePlan,
   checkGroups,
   checkDeadEnds,
+  checkProtectedNamespaces,
   checkPodCommands,
   checkSystemRules,
   checkWebhook,
@@ -268,7 +275,7 @@ const fileChecks: ReadonlySet<Check> = new Set([
   checkArchive,
 ]);
 
-type RunChecksOptions = Required<Pick<DoctorOptions, "env" | "skip" | "uses" | "workloads">> & {
+type RunChecksOptions = Required<Pick<DoctorOptions, "file" | "env" | "skip" | "uses" | "workloads">> & {
   readonly auth: SlackProbeResult | null;
   readonly tell: Report;
 };
@@ -298,7 +305,8 @@ async function runChecks(file: Config, options: RunChecksOptions): Promise<void>
   const slack = options.auth === null ? null : await connectSlack(config, options.auth, options.env);
   const bot = hasStore ? await findBot(config.dataDirectory).catch(() => null) : null;
   const { env, workloads } = options;
-  const context: CheckContext = { config, slack, clusters, bot, database, env, secrets, workloads };
+  const botNamespaces = findBotNamespaces(options.file, file, env);
+  const context: CheckContext = { config, slack, clusters, bot, database, env, secrets, workloads, botNamespaces };
   try {
     for (const [what, check, ...parts] of checks) {
       if (workloads !== null && !commitChecks.has(check)) continue;

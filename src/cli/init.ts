@@ -14,6 +14,7 @@ import { UsageError } from "./args.ts";
 import type { CliRun } from "./commands.ts";
 import { podParts, runDoctor } from "./doctor.ts";
 import { envFileBeside, envFileName, withVariables } from "./env-file.ts";
+import { askClusterUsers } from "./init/access.ts";
 import { addAlerts, tokenFileName } from "./init/alerts.ts";
 import { homeCluster } from "./init/cluster-setup.ts";
 import { addCluster } from "./init/clusters.ts";
@@ -22,6 +23,7 @@ import { mapDestinations } from "./init/destinations.ts";
 import { casesFileName, type Draft, pathBesideConfig, readText, secretName, YamlFile } from "./init/draft.ts";
 import { type OutputFile, writeFiles } from "./init/files.ts";
 import { type Build, chooseImage, readBuild } from "./init/image.ts";
+import { addJobs } from "./init/jobs.ts";
 import { reidentifyCluster } from "./init/known-clusters.ts";
 import { askApprovers, confirmApprovable } from "./init/lockout.ts";
 import { askInstallation } from "./init/other-bots.ts";
@@ -41,6 +43,7 @@ import { configFile, readConfig } from "./settings.ts";
 const answerFlags = [
   ...["add", "runs-on", "image", "namespace", "installation", "storage-class"],
   ...["policy", "engineers", "approvers", "approvals-channel", "audit-channel"],
+  ...["jobs", "cluster-users", "clusters"],
   ...["context", "name", "environment", "with", "prometheus-url", "alertmanager-url", "loki-url"],
   ...["cloud-identity", "bot-user", "destinations", "on-call", "time-zone", "url"],
   ...["issuer", "client-id", "slack-client-id", "idp-engineers", "idp-approvers", "user-prefix"],
@@ -87,6 +90,7 @@ export async function runInit(argv: readonly string[], env: NodeJS.ProcessEnv, b
     const shell = shellWithoutSecrets(draft, env);
     const run = { questions, draft, workspace, kubeconfig, shell, env, allowLockout, build };
     const afterWriting = await (draft.config.isNew ? setUp(run) : addToInstallation(run));
+    await askClusterUsers(run, workspace);
     questions.refuseUnusedFlags();
     const config = loadDraftConfig(draft);
     if (!draft.isRotation) await confirmApprovable(questions, config, workspace, allowLockout);
@@ -141,11 +145,13 @@ async function openDraft(questions: Questions, file: string): Promise<Draft> {
     secrets: new Map(),
     otherFiles: new Map(),
     addedClusters: new Map(),
+    addedKinds: new Map(),
     knownClusters: new Map(),
     buildsImage: false,
     isRotation: false,
     addsSignIn: false,
     addsDatabase: false,
+    addsAccess: false,
     manualSteps: [],
   };
 }
@@ -198,6 +204,9 @@ async function addToInstallation(run: InitRun): Promise<(() => void) | undefined
       { value: "alerts", label: "Incidents from Alertmanager's alerts" },
       { value: "sign-in", label: "Company sign-in", hint: "people then act with their own rights" },
       { value: "database", label: "A PostgreSQL database", hint: "what is slow, and approved SQL" },
+      { value: "jobs", label: "Apply, delete and grant", hint: "you pick which" },
+      { value: "access", label: "Temporary access", hint: "or further people's cluster users" },
+      { value: "exec", label: "Commands in pods", hint: "each needs approval" },
       { value: "destinations", label: "The destinations of an Argo CD hub", hint: "which cluster each one is" },
       { value: "rbac", label: "Nothing: write the RBAC again", hint: "after an upgrade, or a change of the policy" },
       { value: "tokens", label: "Nothing: replace tokens" },
@@ -211,6 +220,9 @@ async function addToInstallation(run: InitRun): Promise<(() => void) | undefined
   if (choice === "cluster") await addCluster(run, detectStartingPolicy(draft));
   else if (choice === "alerts") await addAlerts(questions, draft, workspace);
   else if (choice === "sign-in") await addSignIn(questions, draft, env);
+  else if (choice === "jobs") await addJobs(run);
+  else if (choice === "access") await addJobs(run, "grant");
+  else if (choice === "exec") await addJobs(run, "exec");
   if (choice === "cluster" || choice === "destinations") await mapDestinations(run);
   return choice === "database" ? await addDatabase(questions, draft, env) : undefined;
 }
@@ -279,7 +291,7 @@ async function finish(questions: Questions, written: InitResult, env: NodeJS.Pro
   const skip = isLocal ? podParts.filter(isPending) : podParts;
   const write = (text: string): void => void process.stdout.write(text);
   write("\n");
-  const { failed } = await runDoctor({ file: draft.config.file, env, write, skip, uses: "file" });
+  const { failed } = await runDoctor({ file: draft.config.file, env, write, skip, uses: "file", isQuiet: true });
   const doctorCommand = formatCliCommand("doctor", draft.config.file, env);
   const fix = failed === 0 ? [] : [`Fix what doctor found. To check again:\n  ${doctorCommand}`];
   const [start, first] = [startSteps(written, env), firstCommand(written)];

@@ -136,7 +136,7 @@ export function checkPolicyCanChange(config: Settings, members: GroupMembers, no
 }
 
 /** The times to try: each hour of a week if any rule has hours, else only now. */
-function timesToTry({ policy }: Settings, now: number): readonly number[] {
+export function timesToTry({ policy }: Settings, now: number): readonly number[] {
   const hasHours = policy.rules.some(({ match }) => (match.hours ?? match.outside) !== undefined);
   return Array.from({ length: hasHours ? 7 * 24 : 1 }, (_, hour) => now + hour * hourMs);
 }

@@ -15,7 +15,7 @@ export function findAccessRole(catalogue: AccessConfig, name: string): RoleConfi
     return refuse(
       "no-such-role",
       `There is no role “${name}”: no roles are configured.`,
-      "The bot's admin adds roles under access.roles in the configuration.",
+      "The bot's admin adds one with `countersign init --add access`, or under access.roles in the configuration.",
     );
   const suggestions = nearest(name, names);
   return refuse(

@@ -27,7 +27,7 @@ export const checkDeadEnds: Check = async (context) => {
 };
 
 /** Returns null if a group can't be read. `checkGroups` reports that. */
-async function readMembers({ config, slack }: CheckContext): Promise<GroupMembers | null> {
+export async function readMembers({ config, slack }: CheckContext): Promise<GroupMembers | null> {
   const open = slack?.open ?? null;
   if (open === null) return null;
   const members = new Map<string, readonly string[]>();

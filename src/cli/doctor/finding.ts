@@ -32,6 +32,8 @@ export interface CheckContext {
   readonly env: NodeJS.ProcessEnv;
   /** Looks up secrets by the environment variable names in the configuration. */
   readonly secrets: { readonly named?: (name: string) => string | undefined };
+  /** The namespace of the bot's service account, by cluster; null where it is unknown. */
+  readonly botNamespaces?: ReadonlyMap<string, string | null>;
   /** What `--workloads` asks for; null in a plain run. */
   readonly workloads?: WorkloadOptions | null;
 }

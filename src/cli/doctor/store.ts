@@ -1,6 +1,6 @@
 // Checks that the data directory is private, writable, has free space and is not held by another process.
 import { accessSync, constants, existsSync, statfsSync, statSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { isInUse } from "../../store/offline.ts";
 import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 
@@ -23,7 +23,7 @@ export const checkStore: Check = async (context) => {
         `Run this command as the bot's user, or chown the directory to that user.`,
       ),
     ];
-  return [checkMode(directory), checkSpace(directory), checkUse(context, directory)];
+  return [checkMode(context, directory), checkSpace(directory), checkUse(context, directory)];
 };
 
 export function isWritable(directory: string): boolean {
@@ -47,11 +47,27 @@ function checkCreatable(directory: string): Finding {
   );
 }
 
-function checkMode(directory: string): Finding {
+function checkMode({ env }: CheckContext, directory: string): Finding {
   const topic = "data directory mode";
   const mode = statSync(directory).mode & 0o777;
   if ((mode & 0o077) === 0) return ok(topic, `Only the bot's user can open ${directory} (mode ${mode.toString(8)}).`);
+  if (env.KUBERNETES_SERVICE_HOST) return checkVolumeFiles(topic, directory);
   return fail(topic, `Other users can open ${directory} (mode ${mode.toString(8)}).`, `chmod 700 ${directory}`);
+}
+
+const privateEntries = ["keys", "store.db", "store.db-wal", "store.db-shm", "changes", "control.sock"];
+
+/** The platform owns a volume's root and sets its mode. With `fsGroup`, the kubelet also opens each file to the pod's group. */
+function checkVolumeFiles(topic: string, directory: string): Finding {
+  const groups = process.getgroups?.() ?? [];
+  for (const path of privateEntries.map((name) => join(directory, name))) {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (stats === undefined || (stats.mode & (groups.includes(stats.gid) ? 0o007 : 0o077)) === 0) continue;
+    // The image has no chmod.
+    const fix = `In the pod: node -e 'fs.chmodSync(${JSON.stringify(path)}, ${stats.isDirectory() ? "0o700" : "0o600"})'`;
+    return fail(topic, `Other users can open ${path} (mode ${(stats.mode & 0o777).toString(8)}).`, fix);
+  }
+  return ok(topic, `Only the pod's user and groups can open the store and the keys in ${directory}.`);
 }
 
 function checkSpace(directory: string): Finding {

@@ -11,6 +11,7 @@ import { onlyKubeconfigFile, shortName } from "./contexts.ts";
 import { ownContextHint, warnOfExpiry } from "./credential-end.ts";
 import type { Draft } from "./draft.ts";
 import { execKey } from "./exec-key.ts";
+import { offerJobs } from "./jobs.ts";
 import { warnOfPlaceholder } from "./known-clusters.ts";
 import { askNamespace, avoidOtherBots } from "./other-bots.ts";
 import { type PickedContext, pickContext } from "./pick-context.ts";
@@ -47,7 +48,7 @@ export async function addCluster(run: InitContext, approvals: Approvals | undefi
     { flag: "environment", message: "Is it production?" },
     [
       { value: "production", label: "Production" },
-      { value: "staging", label: "Staging or development", hint: "changes need no approval" },
+      { value: "staging", label: "Staging or development", hint: "most changes need no approval" },
     ],
     "production",
   );
@@ -68,6 +69,7 @@ export async function addCluster(run: InitContext, approvals: Approvals | undefi
   for (const tool of tools) if (tool.urls !== undefined) await addSystem(questions, draft, { tool, name, isHome });
   if (approvals !== undefined) addClusterRules(draft, { name, environment, tools }, approvals);
   else questions.warn(`The rules of ${config.file} are your own, so none was added. Check what they allow in ${name}.`);
+  await offerJobs(run, name, approvals ?? null);
 }
 
 function rememberCluster(

@@ -1,7 +1,7 @@
 // Holds the files that `init` is preparing. Nothing reaches the disk before all questions are answered.
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { type Document, isAlias, isCollection, isMap, isSeq, parseDocument, type YAMLMap } from "yaml";
+import { type Document, isAlias, isCollection, isMap, isScalar, isSeq, parseDocument, type YAMLMap } from "yaml";
 import { readLimited } from "../../core/files/read-limited.ts";
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import type { Installation } from "../../core/kube/installation.ts";
@@ -53,6 +53,12 @@ export class YamlFile {
     this.#document.setIn(path, this.#document.createNode(value, { flow: !isBlock }));
   }
 
+  /** Writes a comment behind a plain value. */
+  comment(path: Path, text: string): void {
+    const node = this.#document.getIn(path, true);
+    if (isScalar(node)) node.comment = ` ${text}`;
+  }
+
   /** Adds one line to a list, and creates the list if needed. */
   add(path: Path, item: Json, comment = ""): void {
     const list = this.#document.getIn(path);
@@ -89,6 +95,11 @@ export class YamlFile {
   /** Adds the item unless the list has one of its name. */
   addNamed(path: Path, item: JsonObject & { readonly name: string }, comment = ""): void {
     if (this.find(path, item.name) === null) this.add(path, item, comment);
+  }
+
+  removeNamed(path: Path, name: string): void {
+    const found = this.find(path, name);
+    if (found !== null && this.#document.deleteIn(found)) this.#isChanged = true;
   }
 }
 
@@ -132,6 +143,8 @@ export interface Draft {
   /** The text of each file, by path. */
   readonly otherFiles: Map<string, string>;
   readonly addedClusters: Map<string, ClusterSetup>;
+  /** The resources that `apply` and `delete` get rights on, by cluster. */
+  readonly addedKinds: Map<string, readonly string[]>;
   readonly knownClusters: Map<string, KnownCluster>;
   buildsImage: boolean;
   /** Only secrets are replaced. */
@@ -139,6 +152,7 @@ export interface Draft {
   /** Sign-in is being added, so the new RBAC removes rights that the bot needs until the change is approved. */
   addsSignIn: boolean;
   addsDatabase: boolean;
+  addsAccess: boolean;
   /** What the admin must do elsewhere, besides installing. */
   readonly manualSteps: string[];
 }

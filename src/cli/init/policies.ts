@@ -5,7 +5,7 @@ import type { Questions } from "./questions.ts";
 import type { Tool } from "./tools.ts";
 import { addWatchedSystems, addWatches } from "./watches.ts";
 
-const rulesPath = ["policy", "rules"];
+export const rulesPath = ["policy", "rules"];
 export const allGroups = ["engineers", "approvers"];
 const editVerbs = ["set env", "set resources", "set config", "autoscale", "expand"];
 const basicVerbs = ["restart", "rollback", "scale", "set image", ...editVerbs, "pause", "resume", "run"];
@@ -16,8 +16,8 @@ export type Approvals = 1 | 2 | null;
 
 export async function askPolicy(questions: Questions): Promise<Approvals> {
   const policy = await questions.select({ flag: "policy", message: "Which policy do you start with?" }, [
-    { value: "one-approval", label: "One approval in production", hint: "staging needs none" },
-    { value: "two-approvals", label: "Two approvals in production", hint: "staging needs none" },
+    { value: "one-approval", label: "One approval in production", hint: "most changes in staging need none" },
+    { value: "two-approvals", label: "Two approvals in production", hint: "most changes in staging need none" },
     { value: "read-only", label: "Read only", hint: "status, diagnosis and logs; the bot gets no right to write" },
   ]);
   return ({ "one-approval": 1, "two-approvals": 2, "read-only": null } as const)[policy];

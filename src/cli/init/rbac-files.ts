@@ -15,13 +15,16 @@ export function rbacFiles(draft: Draft, config: Config): readonly OutputFile[] {
   return config.clusters.flatMap((cluster) => {
     const { name } = cluster;
     const [file, setup] = [clusterRbacFile(draft, name), clusterSetup(draft, name)];
+    const added = draft.addedKinds.get(name);
     if (setup !== null) {
       const { bot, constrained } = setup;
-      const options = { ...(draft.config.isNew ? {} : readSavedRbac(file).options), bot, constrained, isOfInit: true };
+      const saved = draft.config.isNew ? {} : readSavedRbac(file).options;
+      const kinds = added && { kinds: [...new Set([...(saved.kinds ?? []), ...added])] };
+      const options = { ...saved, ...kinds, bot, constrained, isOfInit: true };
       return [{ file, text: rbacManifest(config, cluster, options) + formatSavedRbac(options, setup) }];
     }
     draft.manualSteps.push(
-      `Write the RBAC of ${name} again, with your own flags, and install it as its first lines say.${viewRoleHint}\n  countersign rbac --cluster ${name} --write`,
+      `Write the RBAC of ${name} again, with your own flags, and install it as its first lines say.${viewRoleHint}\n  countersign rbac --cluster ${name} --write${added ? ` --kinds ${added.join()}` : ""}`,
     );
     return [];
   });

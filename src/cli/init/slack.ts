@@ -210,7 +210,12 @@ export async function askPeople(
   return { ids, source: { members: ids }, comment: picked.map(({ name }) => visible(name)).join(", ") };
 }
 
-function findPerson(input: string, people: readonly slack.ListedPerson[], flag: string): slack.ListedPerson {
+export function findPerson(
+  input: string,
+  people: readonly slack.ListedPerson[],
+  flag: string,
+  sought = "user group with members, and no full member,",
+): slack.ListedPerson {
   const lowerCased = input.replace(/^@/, "").toLowerCase();
   // People choose their own names, so a name must not shadow somebody else's id.
   const byId = people.filter(({ id }) => id === input);
@@ -218,10 +223,7 @@ function findPerson(input: string, people: readonly slack.ListedPerson[], flag: 
     [handle, name].some((candidate) => candidate.toLowerCase() === lowerCased),
   );
   const [found, ...others] = byId.length > 0 ? byId : byName;
-  if (found === undefined)
-    throw new UsageError(
-      `--${flag}: Slack has no user group with members, and no full member, called “${visible(input)}”.`,
-    );
+  if (found === undefined) throw new UsageError(`--${flag}: Slack has no ${sought} called “${visible(input)}”.`);
   if (others.length === 0) return found;
   const all = byName.map(({ id, handle }) => `${id} (@${visible(handle)})`).join(", ");
   throw new UsageError(`--${flag}: several people are called “${visible(input)}”. Write one of: ${all}.`);

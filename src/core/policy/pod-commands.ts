@@ -22,14 +22,14 @@ export const execTraits = {
   runsText: { namedBy: "name", freeIn: ["command", "script"], valuesIn: ["values"], risk: "free-command" },
 } as const satisfies ChangeTraits;
 
-/** Refuses what the cluster's configuration does not open, and names the key that would. */
+/** Refuses what the cluster's configuration does not open, and says what would. */
 export function checkPodCommandsOpen(
   { name, podCommands }: { readonly name: string; readonly podCommands?: PodCommandsConfig | undefined },
   { isFree, image }: { readonly isFree: boolean; readonly image?: string | undefined },
 ): Refusal | null {
   const closed = (what: string, how: string) =>
     refuse("denied-by-policy", `${what} on ${name}.`, `The bot's admin can ${how}. That change needs approval.`);
-  if (podCommands === undefined) return closed("Commands in pods are off", "set `clusters[].podCommands`");
+  if (podCommands === undefined) return closed("Commands in pods are off", "run `countersign init --add exec`");
   if (isFree && !podCommands.free) return closed("Only named commands run", "set `clusters[].podCommands.free`");
   if (image === undefined || podCommands.images.includes(image)) return null;
   const listed = podCommands.images.join(", ") || "none";

@@ -1,0 +1,138 @@
+// Sets up apply, delete, grant and exec in a cluster: names the rights that each gives the bot, and writes its rules.
+import { at, listAt, textAt } from "../../core/json/json.ts";
+import { matchesAnyWildcard } from "../../core/text/glob.ts";
+import { UsageError } from "../args.ts";
+import { accountNamespace } from "../bot-namespace.ts";
+import { addViewRole } from "./access.ts";
+import { clusterRbacFile, clusterSetup } from "./cluster-setup.ts";
+import type { Draft } from "./draft.ts";
+import { type Job, type JobScope, jobCases, jobResources, jobRules, protectionRule } from "./job-rules.ts";
+import { type Approvals, allGroups, detectStartingPolicy, requireSignedInApprovers, rulesPath } from "./policies.ts";
+import type { Choice, Questions } from "./questions.ts";
+import type { InitContext } from "./run.ts";
+
+const choices: readonly Choice<Job>[] = [
+  { value: "apply", label: "Apply manifests", hint: "untick it if manifests come from Git" },
+  { value: "delete", label: "Delete objects", hint: "such as a stuck pod" },
+  { value: "grant", label: "Grant access for a time", hint: "the role view, for kubectl" },
+];
+const mainJobs = choices.map(({ value }) => value);
+
+const resourceNames = jobResources.map((resource) => resource.split(".")[0]).join(", ");
+const rights: Readonly<Record<Job, string>> = {
+  apply: `create and patch ${resourceNames}`,
+  delete: `delete and patch ${resourceNames}; with Argo CD, Flux or Helm also create them`,
+  grant: "create RoleBindings to the role view or to rights that it has; in each cluster, delete any RoleBinding",
+  exec: "run any command in any pod, and so read its Secrets",
+};
+
+function sayRights(questions: Questions, jobs: readonly Job[]): void {
+  if (jobs.length === 0) return;
+  const lines = jobs.map((job) => `\n- for ${job}: ${rights[job]}`).join("");
+  questions.say(`The bot gets these rights. The policy limits people, but not a thief of the bot's token.${lines}`);
+}
+
+async function askJobs(questions: Questions): Promise<readonly Job[]> {
+  const isAsked = questions.isInteractive && !questions.has("jobs");
+  if (isAsked) sayRights(questions, mainJobs);
+  const jobs = await questions.several({ flag: "jobs", message: "What else may people ask for?" }, choices, mainJobs);
+  if (!isAsked) sayRights(questions, jobs);
+  return jobs;
+}
+
+/** A script gets further rights only if it passes a flag for them. */
+export async function offerJobs(run: InitContext, cluster: string, approvals: Approvals): Promise<void> {
+  const { questions, draft } = run;
+  const hasFlag = questions.has("jobs") || (draft.config.isNew && questions.has("cluster-users"));
+  if (approvals === null || !(hasFlag || questions.isInteractive)) return;
+  writeJobs(run, await askJobs(questions), jobScope(draft, cluster, approvals));
+}
+
+/** Adds one job to an installation, or asks which. */
+export async function addJobs(run: InitContext, only?: Job): Promise<void> {
+  const { questions, draft } = run;
+  if (only !== undefined) sayRights(questions, [only]);
+  const jobs = only === undefined ? await askJobs(questions) : [only];
+  const clusters = await askClusters(run);
+  const approvals = detectStartingPolicy(draft);
+  if (approvals === undefined) throw new UsageError(formatOwnRules(draft, jobs, clusters));
+  if (approvals === null && jobs.length > 0) addHaltRules(draft);
+  for (const cluster of clusters) writeJobs(run, jobs, jobScope(draft, cluster, approvals));
+}
+
+async function askClusters({ questions, draft }: InitContext): Promise<readonly string[]> {
+  const names = listAt(draft.config.json, "clusters").map((cluster) => textAt(cluster, "name"));
+  if (names.length === 1 && !questions.has("clusters")) return names;
+  const all = names.map((value) => ({ value, label: value }));
+  return questions.several({ flag: "clusters", message: "In which clusters?" }, all, names);
+}
+
+/** An admin may have given staging approvals, so its rule decides, and not its name. */
+function jobScope({ config }: Draft, cluster: string, approvals: Approvals): JobScope {
+  const environment = textAt(config.json, ...(config.find(["clusters"], cluster) ?? []), "environment");
+  const rule = config.find(rulesPath, environment);
+  const manifestsRule = `${cluster}-manifests`;
+  return {
+    cluster,
+    count: approvals ?? 1,
+    isRelaxed: rule !== null && at(config.json, ...rule, "allow") === true,
+    manifestsRule: config.find(rulesPath, manifestsRule) === null ? null : manifestsRule,
+  };
+}
+
+function writeJobs({ questions, draft }: InitContext, jobs: readonly Job[], scope: JobScope): void {
+  const { config, cases } = draft;
+  const { cluster } = scope;
+  const protection = protectionRule(scope, protectedNamespaces(draft, cluster));
+  config.addNamed(rulesPath, protection, "the “if” leaves out outside systems");
+  if (clusterSetup(draft, cluster) === null)
+    questions.warn(
+      `${clusterRbacFile(draft, cluster)} does not name the bot's namespace. Check that the rule ${protection.name} lists it.`,
+    );
+  for (const job of jobs) {
+    for (const rule of jobRules(job, scope)) config.addNamed(rulesPath, rule);
+    for (const testCase of jobCases(job, scope)) cases.addNamed(["cases"], testCase);
+  }
+  if (jobs.includes("delete")) cases.removeNamed(["cases"], `nobody deletes in ${cluster}`);
+  if (jobs.includes("apply") || jobs.includes("delete")) draft.addedKinds.set(cluster, jobResources);
+  if (jobs.includes("grant")) addViewRole(draft, cluster);
+  if (jobs.includes("exec")) config.set([...(config.find(["clusters"], cluster) ?? []), "podCommands", "free"], true);
+  if (at(config.json, "identity") !== undefined) requireSignedInApprovers(draft);
+}
+
+/** The wildcard covers the default namespaces of grants, reapers and further bots. */
+function protectedNamespaces(draft: Draft, cluster: string): readonly string[] {
+  const usual = ["kube-system", "countersign", "countersign-*"];
+  const own = [accountNamespace(clusterSetup(draft, cluster)?.bot), textAt(draft.config.json, "access", "namespace")];
+  return [...usual, ...new Set(own.flatMap((name) => (name && !matchesAnyWildcard(usual, name) ? [name] : [])))];
+}
+
+/** A read-only policy had nothing to stop. */
+function addHaltRules({ config }: Draft): void {
+  const when = (...verbs: readonly string[]) => ({ verbs, groups: allGroups });
+  const approvals = { count: 1, from: "approvers" };
+  config.addNamed(rulesPath, { name: "halt", when: when("halt", "freeze"), allow: true });
+  config.addNamed(rulesPath, { name: "unhalt", when: when("unhalt", "unfreeze"), approvals });
+}
+
+const kindsStep = `Run: countersign rbac --cluster NAME --write --kinds ${jobResources.join()}`;
+const stepsByHand: Readonly<Record<Job, string>> = {
+  apply: kindsStep,
+  delete: kindsStep,
+  grant: "Set access.roles, and without sign-in access.clusterUsers: docs/use/temporary-access.md",
+  exec: "Set clusters[].podCommands: docs/policy/pod-commands.md",
+};
+
+/** Under unknown rules, a new role or right could be usable without an approval. So nothing is written. */
+function formatOwnRules(draft: Draft, jobs: readonly Job[], clusters: readonly string[]): string {
+  const rules = clusters.flatMap((cluster) => {
+    const scope = jobScope(draft, cluster, 1);
+    return [protectionRule(scope, protectedNamespaces(draft, cluster)), ...jobs.flatMap((job) => jobRules(job, scope))];
+  });
+  return [
+    `The rules of ${draft.config.file} are your own, so init adds none. Add rules like these, with your own groups:`,
+    ...rules.map((rule) => `  - ${JSON.stringify(rule)}`),
+    ...new Set(jobs.map((job) => stepsByHand[job])),
+    "Then run: countersign init --add rbac",
+  ].join("\n");
+}
