@@ -175,8 +175,8 @@ test("a closed cluster refuses whatever the rules say, names its key, and is off
     const decision = decidePolicy(load(configText([named, free], { key })).policy, question);
     return decision.kind === "deny" ? decision.reason : "";
   };
-  assert.match(reason("", flush), /off on production.*`clusters\[\]\.podCommands`/);
-  assert.match(reason("", { ...flush, places: [] }), /off on every cluster.*`clusters\[\]\.podCommands`/);
+  assert.match(reason("", flush), /off on production.*`countersign init --add exec`/);
+  assert.match(reason("", { ...flush, places: [] }), /off on every cluster.*`countersign init --add exec`/);
   assert.match(reason("podCommands: {}", written), /`clusters\[\]\.podCommands\.free`/);
   assert.match(reason("podCommands: { images: a }", execQuestion({ name: "x", image: "b" })), /images` \(now: a\)/);
   assert.equal(reason("podCommands: {}", flush), "");

@@ -357,6 +357,14 @@ test("a data directory open to others, and checkpoints within it, fail", async (
     (await doctor()).out,
     /^FAIL {2}data directory mode: Other users can open .* \(mode 755\)\.\n {6}→ chmod 700 /m,
   );
+  // The kubelet leaves a volume like this.
+  const inPod = { KUBERNETES_SERVICE_HOST: "127.0.0.1" };
+  mkdirSync(join(data, "keys"));
+  chmodSync(data, 0o2775);
+  chmodSync(join(data, "keys"), 0o2770);
+  assert.match((await doctor(inPod)).out, /^ok {4}data directory mode: Only the pod's user/m);
+  chmodSync(join(data, "keys"), 0o775);
+  assert.match((await doctor(inPod)).out, /^FAIL {2}data directory mode: .*keys \(mode 775\)\.\n.*node -e/m);
   const file = join(directory, "countersign.yaml");
   writeFileSync(file, configText({ dataDirectory: data, checkpoints: join(data, "checkpoints") }));
   assert.match((await doctor()).out, /^FAIL {2}checkpoint directory: .* is inside the data directory/m);

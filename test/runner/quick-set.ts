@@ -63,6 +63,7 @@ export const slowFiles: readonly string[] = [
   "test/cli/file-encodings.test.ts",
   "test/cli/init-add.test.ts",
   "test/cli/init-clusters.test.ts",
+  "test/cli/init-jobs.test.ts",
   "test/cli/init-steps.test.ts",
   "test/cli/init.test.ts",
   "test/cli/login.test.ts",

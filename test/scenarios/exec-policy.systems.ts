@@ -44,7 +44,7 @@ test("commands in pods are closed until opened, and then every restriction holds
   execs.play = () => ({ stdout: "fine\n" });
   const say = (text: string) => sendCommand(testEnv, ana, text);
   const ask = (word: string) => requestChange(testEnv, ana, `exec checkout -- report ${word}`);
-  const closed = /Commands in pods are off.*clusters\[\]\.podCommands/s;
+  const closed = /Commands in pods are off.*countersign init --add exec/s;
 
   await t.test("a closed cluster offers nothing, and a key in the file opens nothing before its approval", async () => {
     assert.doesNotMatch(await say("help all"), /\bexec\b/);

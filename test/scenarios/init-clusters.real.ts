@@ -203,7 +203,9 @@ test("init with two clusters behind one address", async (t) => {
     await terminal.answer("Your code:", "1234", keys.enter);
     await terminal.answer("In which namespace will the bot run?", "third", keys.enter);
     await terminal.answer("keep its roles apart?", "team-c", keys.enter);
+    await terminal.answer("What else may people ask for?", keys.enter);
     await terminal.answer("Add another cluster?", keys.enter);
+    await terminal.answer("Who may get access", "none", keys.enter);
     assert.equal(await terminal.exitCode, 0, terminal.screen());
     assert.match(terminal.screen(), /--kube-context east-by-code install --create-namespace -n third /);
     assert.match(readFileSync(join(cwd, "countersign.yaml"), "utf8"), /countersign-watches\.team-c/);

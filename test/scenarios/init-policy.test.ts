@@ -21,7 +21,7 @@ test("the starting policy with all tools", async (t) => {
   t.after(() => controllers.stop());
   for (const object of helmSample()) cluster.objects.put(object);
   const folder = temporaryDirectory(t);
-  const flags = `--runs-on machine --policy one-approval --name production --with argo-cd,rollouts,helm --engineers ana --approvers ben,chloe
+  const flags = `--runs-on machine --policy one-approval --name production --jobs none --with argo-cd,rollouts,helm --engineers ana --approvers ben,chloe
     --approvals-channel platform-approvals --kubeconfig ${join(directory, "kubeconfig")} --config ${join(folder, "countersign.yaml")}`;
   const variables = { SLACK_BOT_TOKEN: slack.botToken, SLACK_APP_TOKEN: slack.appToken, SLACK_API_URL: slack.apiUrl };
   const { code, out, err } = await runCli(["init", "--no-input", ...flags.split(/\s+/)], variables);
@@ -59,6 +59,16 @@ test("the starting policy with all tools", async (t) => {
     await t.test(`${command} is answered`, async () => {
       assert.doesNotMatch(await sendCommand(env, ana, command), /no permission|may not|No rule|forbid/i);
     });
+
+  await t.test("what is not set up names the command that adds it", async () => {
+    for (const [command, answer] of [
+      ["delete shop/deployment/checkout because x", /countersign init --add jobs --jobs delete/],
+      ["grant me view on shop for 1h because x", /countersign init --add access/],
+      ["exec checkout -- ls", /countersign init --add exec/],
+      ["sql shop -- select 1", /No database is configured.*countersign init --add database/s],
+    ] as const)
+      assert.match(await sendCommand(env, ana, command), answer);
+  });
 
   await t.test("manifests, deletions and other people are refused", async () => {
     assert.match(await sendCommand(env, ana, "can-i apply shop/checkout"), /Manifests come from Git/);

@@ -128,9 +128,12 @@ test("from an empty folder, by init in a terminal, to a rollback that two people
   await init.answer("What do people call this cluster", "production", enter);
   await init.answer("Is it production?", enter);
   await init.answer("What should the bot work with?", enter);
+  await init.waitFor("The bot gets these rights");
+  await init.answer("What else may people ask for?", enter);
   await init.answer("Add another cluster?", "y");
   await init.answer("None of these", enter);
   await init.answer("Add another cluster?", enter);
+  await init.answer("Who may get access", "ana=alice", enter);
   await init.waitFor("Is it applied?");
   const apply = /^ *(kubectl .* apply -f \S+)$/m.exec(init.screen())?.[1] ?? "false";
   await promisify(execFile)("/bin/sh", ["-c", apply], shell);
@@ -138,8 +141,10 @@ test("from an empty folder, by init in a terminal, to a rollback that two people
   assert.equal(await init.exitCode, 0, init.screen());
   assert.match(
     init.screen(),
-    /RBAC OK[\s\S]* 0 failed\n\nNext:\n1\. Start the bot:\n +countersign start\n2\. In Slack, type: \/ops status\n/,
+    / 0 warnings, 0 failed\n\nNext:\n1\. Start the bot:\n +countersign start\n2\. .*reaper.*\n3\. In Slack, type: \/ops status\n/,
   );
+  assert.doesNotMatch(init.screen(), /^skip /m);
+  assert.match(readFileSync(join(shell.cwd, "rbac-production.yaml"), "utf8"), /can allow: apply, .*delete, grant/);
   assert.ok(!init.screen().includes(slack.botToken));
 
   const bot = startTerminal(t, "countersign start", shell);

@@ -29,7 +29,7 @@ export function noRuleDenial(
   const ruleAfterSignIn = rules.find(({ rule, matched }) => rule.effect.kind !== "deny" && matched.ifLinked.has(place));
   if (ruleAfterSignIn === undefined && question.verb === sqlVerb) {
     const kind = question.places[place]?.sql?.kind ?? "KIND";
-    const needed = text && isFreeText(text, question) ? `sql: ${kind}` : `verbs: ${sqlVerb}`;
+    const needed = text && question.args[text.namedBy] ? `verbs: ${sqlVerb}` : `sql: ${kind}`;
     const reason = `You may not use ${command}: ${formatNotAllowed(question.who)}. Only a rule with “${needed}” permits this.`;
     return { kind: "deny", code: "no-rule", rule: "", reason };
   }

@@ -6,7 +6,7 @@ import { knownRequesters, matchingRequesters, timesToTry } from "../../approvals
 import { policyVerbs } from "../../commands/index.ts";
 import type { ClusterConfig, Config } from "../../core/config/config.ts";
 import { botNamespaceName } from "../../core/kube/installation.ts";
-import type { Place, PolicyRequester, Rule } from "../../core/policy/policy.ts";
+import type { Place, PolicyRequester, Question, Rule } from "../../core/policy/policy.ts";
 import { formatList } from "../../core/text/format-list.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { simulateQuestion } from "../../dispatch/plan/simulate.ts";
@@ -63,11 +63,11 @@ function runsAtOnce(config: Config, people: readonly PolicyRequester[], attempt:
   const deps = { verbs: policyVerbs, access: config.access, environmentOf: () => cluster.environment };
   const times = timesToTry(config, systemClock.now());
   const commands = triedPlaces(attempt).flatMap((place) =>
-    triedArgs(config, verb).map((args) => ({ verb, args, places: [place], risks: [], dryRun: false })),
+    verb === "grant" ? triedGrants(config, place) : [{ args: {}, places: [place] }],
   );
   return matchingRequesters(rule.match, people).some((who) =>
     commands.some((command) => {
-      const question = simulateQuestion(deps, { ...command, who, now: 0 });
+      const question = simulateQuestion(deps, { ...command, verb, risks: [], dryRun: false, who, now: 0 });
       return times.some((now) => {
         const decision = decidePolicy(config.policy, { ...question, now });
         return decision.kind === "allow" && decision.rules.includes(rule.name);
@@ -76,9 +76,14 @@ function runsAtOnce(config: Config, people: readonly PolicyRequester[], attempt:
   );
 }
 
-function triedArgs({ access }: Config, verb: string): readonly Record<string, string>[] {
-  if (verb !== "grant") return [{}];
-  return access.roles.filter(({ bound }) => bound.kind !== "membership").map(({ name }) => ({ role: name }));
+/** A role for the whole cluster gives its rights in the namespace too. */
+function triedGrants({ access }: Config, place: Place): readonly Pick<Question, "args" | "places">[] {
+  return access.roles
+    .filter(({ bound }) => bound.kind !== "membership")
+    .map(({ name, scope }) => ({
+      args: { role: name },
+      places: [scope === "cluster" ? { ...place, namespace: null } : place],
+    }));
 }
 
 /** The author of a manifest chooses its name and labels. Other verbs need an object that exists. */

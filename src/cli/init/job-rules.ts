@@ -1,4 +1,4 @@
-// Builds the rules that permit apply, delete, grant and exec in a cluster, and the rule that protects the bot from them.
+// Builds the rules that permit apply, delete, grant and exec in a cluster, and those that protect the bot from them.
 import type { JsonObject } from "../../core/json/json.ts";
 import { singularOf } from "../../core/kube/kube.ts";
 import { allGroups } from "./policies.ts";
@@ -68,6 +68,15 @@ export function protectionRule({ cluster, isRelaxed }: JobScope, namespaces: rea
       if: 'place.namespace != "" || place.name == ""',
     },
     deny: "This could reach kube-system or the bot's own namespaces. Ask the cluster's admin.",
+  };
+}
+
+/** A ClusterRoleBinding is in no namespace, but gives its rights in the protected ones too. */
+export function wideGrantsRule({ cluster }: JobScope): NamedEntry {
+  return {
+    name: `${cluster}-wide-grants`,
+    when: { clusters: cluster, verbs: "grant", kinds: "clusterrolebinding.rbac.authorization.k8s.io" },
+    deny: "A grant on the whole cluster covers kube-system and the bot's own namespaces. Ask for one namespace.",
   };
 }
 

@@ -6,7 +6,15 @@ import { accountNamespace } from "../bot-namespace.ts";
 import { addViewRole } from "./access.ts";
 import { clusterRbacFile, clusterSetup } from "./cluster-setup.ts";
 import type { Draft } from "./draft.ts";
-import { type Job, type JobScope, jobCases, jobResources, jobRules, protectionRule } from "./job-rules.ts";
+import {
+  type Job,
+  type JobScope,
+  jobCases,
+  jobResources,
+  jobRules,
+  protectionRule,
+  wideGrantsRule,
+} from "./job-rules.ts";
 import { type Approvals, allGroups, detectStartingPolicy, requireSignedInApprovers, rulesPath } from "./policies.ts";
 import type { Choice, Questions } from "./questions.ts";
 import type { InitContext } from "./run.ts";
@@ -85,6 +93,7 @@ function writeJobs({ questions, draft }: InitContext, jobs: readonly Job[], scop
   const { cluster } = scope;
   const protection = protectionRule(scope, protectedNamespaces(draft, cluster));
   config.addNamed(rulesPath, protection, "the “if” leaves out outside systems");
+  config.addNamed(rulesPath, wideGrantsRule(scope));
   if (clusterSetup(draft, cluster) === null)
     questions.warn(
       `${clusterRbacFile(draft, cluster)} does not name the bot's namespace. Check that the rule ${protection.name} lists it.`,
@@ -127,7 +136,11 @@ const stepsByHand: Readonly<Record<Job, string>> = {
 function formatOwnRules(draft: Draft, jobs: readonly Job[], clusters: readonly string[]): string {
   const rules = clusters.flatMap((cluster) => {
     const scope = jobScope(draft, cluster, 1);
-    return [protectionRule(scope, protectedNamespaces(draft, cluster)), ...jobs.flatMap((job) => jobRules(job, scope))];
+    return [
+      protectionRule(scope, protectedNamespaces(draft, cluster)),
+      wideGrantsRule(scope),
+      ...jobs.flatMap((job) => jobRules(job, scope)),
+    ];
   });
   return [
     `The rules of ${draft.config.file} are your own, so init adds none. Add rules like these, with your own groups:`,

@@ -10,12 +10,15 @@ import type { AnyAction } from "../../core/verbs/action.ts";
 import { targetCluster } from "../../core/verbs/params.ts";
 import type { Deps } from "../deps.ts";
 import type { Invoked } from "../parse/invoke.ts";
+import { withInitHint } from "./not-set-up.ts";
 
 export function withSetupHint(
   config: Config,
-  { kind, name }: Pick<AnyAction, "kind" | "name">,
-  refusal: Refusal,
+  action: Pick<AnyAction, "kind" | "name" | "system">,
+  given: Refusal,
 ): Refusal {
+  const { kind, name } = action;
+  const refusal = given.code === "no-rule" ? withInitHint(config, action, given) : given;
   const { code, message, hint, byOthers } = refusal;
   if (code === "no-rule" && name === "watch" && byOthers !== true)
     return {
@@ -54,9 +57,10 @@ export function withPolicyCause(
   const [target] = Object.values(targets);
   const cluster = clusters.get((target === undefined ? invocation.args.cluster : targetCluster(target)) ?? "")?.info;
   if (cluster === undefined || allowingRules(policy(), action, cluster).length > 0) return refusal;
-  return refuse(
+  const byPolicy = refuse(
     refusal.code,
     `The policy lets nobody run “${action.name}” in cluster ${cluster.name}, and the bot lacks the rights for it there.`,
     `Details: \`/ops can-i ${action.name.replaceAll(" ", "-")} ${cluster.name}:\``,
   );
+  return withInitHint({ policy: policy(), clusters: [cluster] }, action, byPolicy);
 }
