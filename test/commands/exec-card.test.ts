@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { listSecretsAndToken } from "../../src/commands/exec/container.ts";
 import { formatCommandInTitle } from "../../src/commands/exec/draft.ts";
+import { describeReach } from "../../src/commands/exec/ephemeral.ts";
 import { describeOtherImages } from "../../src/commands/exec/job-draft.ts";
 import { readConnectionQuestion } from "../../src/features/guessing/phrases/connection.ts";
 
@@ -33,4 +34,13 @@ test("a Job's card names the image of ready pods only if it is another", () => {
 
 test("a port after the two names of reach is understood without any known name", () => {
   assert.equal(readConnectionQuestion("reach checkout payments 80", []), "reach checkout payments:80");
+});
+
+test("an ephemeral container's card says when its target's files are out of reach", () => {
+  const line = (securityContext) =>
+    describeReach({ spec: { containers: [{ name: "app", securityContext }] } }, "app").join();
+  assert.match(line({ runAsUser: 0, runAsGroup: 0 }), /out of its reach while app runs as root/);
+  assert.match(line({ runAsUser: 7 }), /unless app runs as user 7 and group 65534/);
+  assert.equal(line({ runAsUser: 0, runAsGroup: 0, capabilities: { drop: ["ALL"] } }), "");
+  assert.equal(line({ runAsUser: 7, runAsGroup: 7 }), "");
 });

@@ -6,9 +6,11 @@ import { changeParts, diffAttachment } from "../../src/changes/render/request.ts
 import { choosePod } from "../../src/commands/exec/choose-pod.ts";
 import { commandLabel } from "../../src/core/kube/command-pods.ts";
 import { message } from "../../src/core/messages/message.ts";
+import { outputMessage } from "../../src/core/messages/output.ts";
 import { jobIsBeingDeleted } from "../../src/core/records/pod-command.ts";
 import { judgeContainer } from "../../src/features/exec/container-state.ts";
 import { endCommand } from "../../src/features/exec/end-command.ts";
+import { describeGaps } from "../../src/features/exec/follow-container.ts";
 import { watchRequest } from "../../src/features/runbooks/watch-step.ts";
 import { messageWithPrefix } from "../../src/integrations/slack/command-prefix.ts";
 import { sanitizeMessage } from "../../src/integrations/slack/sanitize.ts";
@@ -92,4 +94,19 @@ test("no command runs in the pod of another command's Job, which rules about the
   const cluster = { read: async () => ({ metadata: { uid: pod.uid, labels: { [commandLabel]: "r-4k7m2qx" } } }) };
   const chosen = await choosePod({ clusters: { get: () => cluster }, cluster }, pod);
   assert.match(chosen.message, /runs another request's command/);
+});
+
+test("a command is said to have printed nothing only if that is known", () => {
+  const log = {};
+  for (const [notes, kind, expected] of [
+    [[], "exited", /It printed nothing/],
+    [[], "lost", /The bot got no output/],
+    [describeGaps(undefined, undefined), "exited", /lost with the pod/],
+    [describeGaps(undefined, { kind: "refusal" }), "exited", /is not known/],
+    [describeGaps(log, log), "exited", /log was empty.*the start is missing\.$/],
+    [describeGaps(log, undefined), "lost", /the end may be missing/],
+  ]) {
+    const saved = { output: { stdout: { bytes: 0, notes }, stderr: { bytes: 0 } }, result: { kind }, expiresAt: 0 };
+    assert.match(outputMessage({ saved, title: "" }).parts[1].text.join(), expected);
+  }
 });

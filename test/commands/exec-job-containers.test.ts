@@ -14,6 +14,7 @@ test("the card names each other container once, by what happens to it", () => {
   assert.deepEqual(linesFor(spec, "tools"), [
     "Init containers that run again first: migrate",
     "Containers that run beside it until it ends: mesh, proxy",
+    "It may start before these are ready: mesh, proxy",
     "Containers that are left out: app",
   ]);
 });

@@ -52,14 +52,14 @@ function factLines(
   { pod, container, timeoutMs, mode, image }: PodCommand,
   { before }: EffectChange,
 ): readonly string[] {
-  const through = image === undefined ? "" : ` through the processes of ${container}`;
+  const whose = image === undefined ? "that it can read" : `of ${container}, if it can read them through the processes`;
   const others = textAt(before, "pod") === "" ? ", or another of the same revision if it is gone" : "";
   return [
     ...(pod === null ? [] : [`Pod: ${pod.name}${others}`]),
     `Container: ${image === undefined ? container : `a new ephemeral one, which sees the processes of ${container}`}`,
     `Image: ${image ?? textAt(before, "image")}`,
     `Service account: ${textAt(before, "serviceAccount")}`,
-    `Secrets that it can read${through}: ${listAt(before, "secrets").join(", ") || "none that the pod names"}`,
+    `Secrets ${whose}: ${listAt(before, "secrets").join(", ") || "none that the pod names"}`,
     `Time limit: ${formatDuration(timeoutMs)}. ${afterTimeLimit[mode]}`,
   ].map(visible);
 }

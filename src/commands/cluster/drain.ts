@@ -1,7 +1,7 @@
 // `drain`: cordons a node and evicts its pods one after another, as kubectl does.
 
 import { draft, formatObjectInProse, patchChange } from "../../changes/drafts/change.ts";
-import { at, numberAt } from "../../core/json/json.ts";
+import { at, numberAt, textAt } from "../../core/json/json.ts";
 import { fullName, isEviction, type KubeObject } from "../../core/kube/kube.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -11,6 +11,7 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { onOff, target } from "../../core/verbs/params.ts";
 import { classifyForDrain, type Drained, type DrainOutcome, evictionWithinMs } from "../../kubernetes/drain.ts";
 import { type Live, readLive, requireCluster } from "../../kubernetes/live/live.ts";
+import { findEndedWork, type Jobs, readJobs } from "./nodes/ended-work.ts";
 import {
   blockedRisks,
   checkOverlappingBudgets,
@@ -25,6 +26,7 @@ import { listBudgets, namespacedName, type PodsOnNode, podsOnNode } from "./node
 interface Facts extends PodsOnNode {
   readonly live: Live;
   readonly others: number;
+  readonly jobs: Jobs;
   readonly budgets: readonly KubeObject[];
 }
 
@@ -62,9 +64,9 @@ export const drain = defineChange({
     const pods = await podsOnNode(cluster, live.ref.name);
     if (isRefusal(pods)) return pods;
     const budgets = await listBudgets(cluster);
-    return isRefusal(budgets) ? budgets : { ...pods, live, others, budgets };
+    return isRefusal(budgets) ? budgets : { ...pods, live, others, budgets, jobs: await readJobs(cluster, pods.pods) };
   },
-  decide: ({ live, others, budgets, kind, pods, missingSets }, args, { approved }) => {
+  decide: ({ live, others, budgets, kind, pods, missingSets, jobs }, args, { approved }) => {
     const name = fullName(live.ref);
     const outcomes = pods.map((pod) => ({
       pod,
@@ -91,6 +93,11 @@ export const drain = defineChange({
       );
     const cordon = isCordoned ? [] : [patchChange(live, { spec: { unschedulable: true } })];
     const evictions = approvedEvictions ?? toEvict.map((pod) => planEviction(pod, { cluster: live.ref.cluster, kind }));
+    const uids = new Set(evictions.map(({ object }) => object.uid));
+    const ended = findEndedWork(
+      pods.filter((pod) => uids.has(textAt(pod, "metadata", "uid"))),
+      jobs,
+    );
     const maxGraceSeconds = Math.max(
       0,
       ...toEvict.map(({ pod }) => numberAt(pod, 30, "spec", "terminationGracePeriodSeconds")),
@@ -100,7 +107,11 @@ export const drain = defineChange({
       changes: [...cordon, ...evictions],
       goals: [{ kind: "drained", object: live.ref }],
       undo: { kind: "command", invocation: { verb: "uncordon", args: { target: name } }, says: "Uncordon it" },
-      risks: [...noNodesLeftRisks(others, name), ...evictionRisks(evictions, name), ...blockedRisks(toEvict, budgets)],
+      risks: [
+        ...noNodesLeftRisks(others, name),
+        ...evictionRisks(evictions, name, ended),
+        ...blockedRisks(toEvict, budgets),
+      ],
       notes: [
         ...keptPodNotes(outcomes.map(({ outcome }) => outcome)),
         ...otherNodesNotes(others),

@@ -1,9 +1,11 @@
 // `logs`: shows the last log lines of a container, from a pod or from a workload's newest failing pod.
 
 import { RE2JS } from "re2js";
+import { exactName, type ObjectRef } from "../../core/kube/kube.ts";
 import { code, message, type Part } from "../../core/messages/message.ts";
 import { formatAsked, formatShortfall, withGapsFirst, withPeriod } from "../../core/messages/partial-period.ts";
 import type { LogText } from "../../core/ports/clusters.ts";
+import type { PolicyView } from "../../core/ports/requests.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { findLogError } from "../../core/text/log-error.ts";
@@ -51,7 +53,8 @@ export const logs = defineRead({
     const args = withWholeLog(typed, context);
     const period = readPeriod(args, { now: requestedAt, zone: person.zone });
     if (isRefusal(period)) return period;
-    const read = await readLiveLog(clusters, { ...args, period });
+    const mayName = (container: string) => allowsContainer(policy, { ...typed, container }, context);
+    const read = await readLiveLog(clusters, { ...args, period, mayName });
     const liveLog = isRefusal(read) ? read : { ...read, period };
     const isGone = isRefusal(liveLog) && (liveLog.code === "no-such-target" || liveLog.code === "no-logs");
     const isTooYoung = !isRefusal(read) && period.untilMs < period.now && (read.startedAt ?? 0) >= period.untilMs;
@@ -76,7 +79,7 @@ export const logs = defineRead({
   },
   answer: (facts, typed, context) => {
     const args = withWholeLog(typed, context);
-    const { pod, others, log, kept, hasFailed, period } = facts;
+    const { pod, others, log, kept, hasFailed, period, restartNote } = facts;
     const lines = matchingLines(log.text, args.grep);
     if (isRefusal(lines)) return lines;
     const focus = hasFailed && args.grep === undefined && !context.isFiltered ? "error" : "end";
@@ -94,8 +97,8 @@ export const logs = defineRead({
           : [isUnfiltered ? { previous: "" } : { since: null, until: null, grep: null }],
         refuse(
           "no-logs",
-          `${gaps.map((gap) => `${gap} `).join("")}${pod}${log.container === "" ? "" : ` (container ${log.container})`} has ${isUnfiltered ? "logged nothing yet" : "no matching lines"}${when}.${unsearchedNote(log, args.grep)}`,
-          `Try ${sinceHint}another --grep, or --previous for the log before the last restart.`,
+          `${gaps.map((gap) => `${gap} `).join("")}${pod}${log.container === "" ? "" : ` (container ${log.container})`} has ${isUnfiltered ? "an empty log" : "no matching lines"}${when}.${unsearchedNote(log, args.grep)}`,
+          `Try ${sinceHint}another --grep, or --previous for the log before the last restart.${formatElsewhere(facts)}`,
         ),
       );
     }
@@ -105,12 +108,13 @@ export const logs = defineRead({
         icon: "info",
         text:
           kept === undefined
-            ? [code(pod), ` container ${log.container}`, args.previous ? ", before its last restart" : ""]
+            ? [code(pod), ` container ${log.container}`, args.previous ? formatEarlierRun(log) : ""]
             : [`${kept.why} ${kept.server} has kept these lines of `, code(pod), "."],
       },
       ...(kept?.warnings ?? []).map((message): Part => ({ kind: "text", icon: "warn", text: [message] })),
       { kind: "code", text: shown.join("\n"), focus },
     ];
+    if (restartNote) parts.push({ kind: "small", text: [restartNote] });
     if (others > 0)
       parts.push({
         kind: "small",
@@ -128,6 +132,33 @@ export const logs = defineRead({
     return withGapsFirst(withPeriod({ ...message(`Log of ${pod}`, parts), isCut }, period), gaps);
   },
 });
+
+/** A rule may deny the log of one container, so the bot must not choose that one for the person. */
+async function allowsContainer(
+  policy: PolicyView,
+  { target: object, ...flags }: { readonly target: ObjectRef; readonly container: string },
+  { person }: CommandContext,
+): Promise<boolean> {
+  const given = Object.entries(flags).filter(([, value]) => ["string", "number"].includes(typeof value));
+  const args = {
+    ...Object.fromEntries(given.map(([key, value]) => [key, String(value)])),
+    target: exactName(object),
+    previous: "",
+  };
+  const question = await policy.simulate(
+    { verb: "logs", target: { kind: "object", object }, args, gains: null },
+    person,
+  );
+  const decision = isRefusal(question) ? question : await policy.decide(question);
+  return decision.kind === "allow";
+}
+
+const formatEarlierRun = ({ isLatestRun }: LogText): string =>
+  isLatestRun ? ", its latest run, which has ended" : ", before its last restart";
+
+/** Says where else the missing lines may be. */
+const formatElsewhere = ({ kept, restartNote = "" }: Facts): string =>
+  kept === undefined ? ` A node serves only its newest log file, usually up to 10 MiB. ${restartNote}`.trimEnd() : "";
 
 /** A pipe searches as many lines as --grep does. */
 function withWholeLog<A extends { readonly tail: number | undefined }>(args: A, { isFiltered }: CommandContext): A {

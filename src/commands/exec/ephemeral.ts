@@ -1,7 +1,7 @@
 // Builds the plan of a command in an ephemeral container, from a listed image.
 
 import { patchChange } from "../../changes/drafts/change.ts";
-import { at, type Json, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
+import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { ephemeralContainerName, escapeExpansion } from "../../core/kube/command-pods.ts";
 import { containerStatuses, listContainers } from "../../core/kube/containers.ts";
 import { type KubeObject, pathOf } from "../../core/kube/kube.ts";
@@ -50,26 +50,47 @@ export function draftEphemeralCommand(
     ...inPod,
     changes: [addition, { ...effect, input }],
     goals: [{ kind: "effect", change: 1 }],
+    highlights: describeReach(pod.object, container),
     verifyWithinMs: wanted.timeoutMs,
   };
 }
 
 const nobody = 65_534;
 
-/** It has the target's user and no capabilities. The restricted level admits that, unless the target runs as root. */
-export function buildSecurityContext(pod: KubeObject, target: string): JsonObject {
+/** The user and the group are undefined where neither the pod's spec nor its status has them. */
+function readTarget(pod: KubeObject, target: string) {
   const isTarget = (item: Json) => textAt(item, "name") === target;
   const own = mapAt(listContainers(pod.spec, "app-first").find(isTarget), "securityContext");
   const inherited = (field: string) => own[field] ?? at(pod, "spec", "securityContext", field);
-  // Without a user of its own it would get that of its image, which is usually root.
   const seen = mapAt(containerStatuses(pod, "app-first").find(isTarget), "user", "linux");
-  const runAsUser = inherited("runAsUser") ?? seen.uid ?? nobody;
+  return { own, inherited, user: inherited("runAsUser") ?? seen.uid, group: inherited("runAsGroup") ?? seen.gid };
+}
+
+/** Linux opens /proc/PID/root only to the same user and group, with all the capabilities of that process: ptrace(2). */
+export function describeReach(pod: KubeObject, target: string): readonly string[] {
+  const { own, user, group } = readTarget(pod, target);
+  const dropsAll = listAt(own, "capabilities", "drop").some((name) => String(name).toUpperCase() === "ALL");
+  const hasCapabilities = own.privileged === true || !dropsAll || listAt(own, "capabilities", "add").length > 0;
+  const outOfReach = `The files and variables of ${target} are out of its reach`;
+  const hint = "To read them, run a command without --image.";
+  if (user === 0 && hasCapabilities)
+    return [`${outOfReach} while ${target} runs as root with capabilities, which the new container lacks. ${hint}`];
+  if (user !== undefined && group !== undefined) return [];
+  const ids = `user ${user ?? nobody} and group ${group ?? nobody}`;
+  return [`${outOfReach} unless ${target} runs as ${ids}, which the cluster does not show. ${hint}`];
+}
+
+/** It has the target's user and no capabilities. The restricted level admits that, unless the target runs as root. */
+export function buildSecurityContext(pod: KubeObject, target: string): JsonObject {
+  const { own, inherited, user, group } = readTarget(pod, target);
+  // Without a user of its own it would get that of its image, which is usually root.
+  const runAsUser = user ?? nobody;
   const seccomp = mapAt(inherited("seccompProfile"));
   const copied = ["seLinuxOptions", "appArmorProfile", "readOnlyRootFilesystem"];
   return {
     ...Object.fromEntries(Object.entries(own).filter(([field]) => copied.includes(field))),
     runAsUser,
-    runAsGroup: inherited("runAsGroup") ?? seen.gid ?? nobody,
+    runAsGroup: group ?? nobody,
     runAsNonRoot: runAsUser !== 0,
     allowPrivilegeEscalation: false,
     capabilities: { drop: ["ALL"] },

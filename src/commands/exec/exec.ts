@@ -38,6 +38,7 @@ export const exec = defineChange({
     values: optionalKeyValues({ usage: "KEY=VALUE", summary: "its parameters; a form asks for missing ones" }),
     container: flag({ usage: "NAME", summary: "the container; the pod's default one if left out" }),
     job: onOff("run it in a new pod from the workload's template, for long work"),
+    noWait: onOff("in a Job, start without waiting for the pod's other containers"),
     image: flag({ usage: "IMAGE", summary: "run it in an ephemeral container with this image of the configuration" }),
     timeout: parsedFlag(
       { usage: "DURATION", summary: "the time limit: 5m, at most 30m; with --job 1h, at most 24h" },
@@ -57,14 +58,14 @@ export const exec = defineChange({
     if (closed !== null) return closed;
     const entry = chooseEntry(namedCommands(), args);
     if (isRefusal(entry)) return entry;
-    const { target, command = [], container, script, timeout: timeoutMs } = args;
+    const { target, command = [], container, script, noWait, timeout: timeoutMs } = args;
     const given =
       entry === null
         ? { container, command, timeoutMs, ...(script !== undefined && { script }) }
         : fillEntry(entry, args);
     if (isRefusal(given)) return given;
     const { job, image } = entry ?? args;
-    const wanted = { target, job, image, isFree, timeoutMs: given.timeoutMs, hasScript: script !== undefined };
+    const wanted = { target, job, noWait, image, isFree, timeoutMs: given.timeoutMs, hasScript: script !== undefined };
     const place = await observePlace(clusters, wanted, context);
     if (isRefusal(place)) return place;
     // The target may be a pod, and an entry names its workload.

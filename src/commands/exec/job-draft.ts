@@ -2,10 +2,10 @@
 
 import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { digestOf, shortDigest } from "../../core/json/digest.ts";
-import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { commandJobPrefix, commandLabel } from "../../core/kube/command-pods.ts";
 import { fullName, labelsOf } from "../../core/kube/kube.ts";
-import type { Draft, EffectChange } from "../../core/records/plan.ts";
+import { type Draft, type EffectChange, objectChanges } from "../../core/records/plan.ts";
 import { execEffect, type PodCommandInput, type PodFacts } from "../../core/records/pod-command.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
@@ -16,12 +16,16 @@ import { buildCreation } from "../../kubernetes/live/one-off-object.ts";
 import { listSecretsAndToken } from "./container.ts";
 import { formatCommandInTitle, freeCommandRisk, noUndo, type WantedCommand } from "./draft.ts";
 import type { JobSource } from "./job-source.ts";
-import { buildJobSpec, defaultContainerName, describeJobPod, jobDeadlineMarginMs } from "./job-spec.ts";
+import { buildJobSpec, defaultContainerName, describeJobPod, type JobInput, jobDeadlineMarginMs } from "./job-spec.ts";
 
 /** For a pod to end after the Job's deadline, and for its log to be read. */
 const endingMs = 10 * minuteMs;
 
-export function draftJobCommand(source: JobSource, wanted: WantedCommand, context: CommandContext): Draft | Refusal {
+export function draftJobCommand(
+  source: JobSource,
+  { noWait, ...wanted }: WantedCommand & { readonly noWait: boolean },
+  context: CommandContext,
+): Draft | Refusal {
   const { owners, template, jobKind } = source;
   const [workload] = owners;
   const on = fullName(workload.ref);
@@ -33,7 +37,12 @@ export function draftJobCommand(source: JobSource, wanted: WantedCommand, contex
   const held = workload.ref.kind.kind === "CronJob" ? checkNotHeld(origin, context) : null;
   if (held !== null) return held;
   const requestId = context.requestId ?? "manual";
-  const job = { ...source, ...wanted, container, requestId };
+  // A rule that permits a name does not permit running it ahead of a startup probe.
+  const onlyProbes = wanted.name === undefined ? "native" : "all";
+  const job = withApprovedProbes(
+    { ...source, ...wanted, container, requestId, ...(noWait && { onlyProbes }) },
+    context,
+  );
   const spec = buildJobSpec(job);
   // With the workload's labels, a GitOps app would take the Job for its own and prune it.
   const content = { metadata: { labels: { [commandLabel]: requestId } }, spec };
@@ -61,6 +70,16 @@ export function draftJobCommand(source: JobSource, wanted: WantedCommand, contex
     highlights: [...describeOtherImages(source, container), ...describeJobPod(job), ...source.sideEffects],
     verifyWithinMs: wanted.timeoutMs + jobDeadlineMarginMs + endingMs,
   });
+}
+
+/** Earlier releases copied the template's startup probes. A Job that was approved so runs so, and keeps its votes. */
+export function withApprovedProbes(job: JobInput, { approved = [] }: Pick<CommandContext, "approved">): JobInput {
+  const [creation] = objectChanges(approved);
+  if (creation === undefined) return job;
+  const probes = (spec: Json | undefined) =>
+    digestOf(listAt(spec, "template", "spec", "initContainers").map((item) => at(item, "startupProbe") ?? null));
+  const copied: JobInput = { ...job, onlyProbes: "all" };
+  return probes(at(creation.call.body, "spec")) === probes(buildJobSpec(copied)) ? copied : job;
 }
 
 /** After a bad release, the template has the new image while the old one still serves. */

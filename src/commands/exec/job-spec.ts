@@ -3,6 +3,7 @@
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { commandLabel, escapeExpansion } from "../../core/kube/command-pods.ts";
 import { dayMs, minuteMs } from "../../core/time/duration.ts";
+import { ownStartupProbe, probeFromReadiness } from "./job-sidecars.ts";
 
 export interface JobInput {
   readonly template: JsonObject;
@@ -16,6 +17,8 @@ export interface JobInput {
   readonly singleNodeClaims: readonly string[];
   /** Kubernetes 1.29 or later, which has native sidecars and `podReplacementPolicy`. */
   readonly hasSidecars: boolean;
+  /** Waits only for the template's startup probes: all of them, or those of its native sidecars. */
+  readonly onlyProbes?: "all" | "native";
 }
 
 /** The pod's own deadline keeps its log, and the Job's deletes it. So the Job's comes later, for a pod that never starts. */
@@ -67,10 +70,7 @@ export function buildJobSpec(input: JobInput): JsonObject {
 function buildPodSpec(input: JobInput): JsonObject {
   const { template, timeoutMs, claimTemplates } = input;
   const spec = mapAt(template, "spec");
-  const initContainers = [
-    ...listAt(spec, "initContainers").map((item) => asHelper(spec, item, isSidecar(item))),
-    ...sortOthers(input).kept.map((item) => asHelper(spec, item, true)),
-  ];
+  const initContainers = buildInitContainers(input);
   const volumes = [
     ...listAt(spec, "volumes").filter((volume) => !claimTemplates.includes(nameOf(volume))),
     ...claimTemplates.map((name) => ({ name, emptyDir: {} })),
@@ -102,14 +102,38 @@ function buildMainContainer({ template, container, command, timeoutMs }: JobInpu
   };
 }
 
+function buildInitContainers(input: JobInput): readonly JsonObject[] {
+  const { template, onlyProbes } = input;
+  const spec = mapAt(template, "spec");
+  const init = listAt(spec, "initContainers");
+  const { kept } = sortOthers(input);
+  const absent = listAt(spec, "containers").filter((item) => !kept.includes(item));
+  const added = (item: Json) => (onlyProbes === undefined ? probeFromReadiness(item, absent) : undefined);
+  const probeOfKept = (item: Json) => {
+    if (onlyProbes === undefined) return ownStartupProbe(item, absent) ?? added(item);
+    return onlyProbes === "all" ? at(item, "startupProbe") : undefined;
+  };
+  // A native sidecar may need what a later init container prepares.
+  const probeOfInit = (item: Json, index: number) =>
+    at(item, "startupProbe") ?? (init.slice(index).every(isSidecar) ? added(item) : undefined);
+  const keepsRunning = { restartPolicy: "Always" };
+  return [
+    ...init.map((item, index) => ({
+      ...asHelper(spec, item, probeOfInit(item, index)),
+      ...(isSidecar(item) && keepsRunning),
+    })),
+    ...kept.map((item) => ({ ...asHelper(spec, item, probeOfKept(item)), ...keepsRunning })),
+  ];
+}
+
 /** On the node's network every port is a host port, and a probe may refer to one by name. */
-function asHelper(spec: JsonObject, container: Json, keepsRunning: boolean): JsonObject {
+function asHelper(spec: JsonObject, container: Json, startupProbe: Json | undefined): JsonObject {
   const isOnHost = spec.hostNetwork === true;
   const ports = isOnHost ? [] : listAt(container, "ports").map((port) => without(port, ["hostPort", "hostIP"]));
   return {
-    ...without(container, [...restartFields, "ports", ...(isOnHost ? ["startupProbe"] : [])]),
+    ...without(container, [...restartFields, "ports", "startupProbe"]),
     ...(ports.length > 0 && { ports }),
-    ...(keepsRunning && { restartPolicy: "Always" }),
+    ...(!isOnHost && startupProbe !== undefined && { startupProbe }),
   };
 }
 
@@ -137,9 +161,11 @@ export function describeJobPod(input: JobInput): readonly string[] {
   const { template, claimTemplates, singleNodeClaims } = input;
   const init = listAt(template, "spec", "initContainers");
   const { kept, leftOut } = sortOthers(input);
+  const notAwaited = buildInitContainers(input).filter((item) => isSidecar(item) && item.startupProbe === undefined);
   const lists: readonly (readonly [string, readonly string[]])[] = [
     ["Init containers that run again first", init.filter((item) => !isSidecar(item)).map(nameOf)],
     ["Containers that run beside it until it ends", [...init.filter(isSidecar), ...kept].map(nameOf)],
+    ["It may start before these are ready", notAwaited.map(nameOf)],
     ["Containers that are left out", leftOut.map(nameOf)],
     ["Volumes that are empty here, without the data of any pod", claimTemplates],
     ["Volumes that it shares with the workload, on the same node", singleNodeClaims],

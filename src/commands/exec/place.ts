@@ -34,6 +34,7 @@ const resultRights = [
 export interface WantedPlace {
   readonly target: ObjectRef;
   readonly job: boolean;
+  readonly noWait: boolean;
   readonly image: string | undefined;
   readonly isFree: boolean;
   readonly timeoutMs: number | undefined;
@@ -43,7 +44,7 @@ export interface WantedPlace {
 export type CommandPlace =
   | { readonly mode: "exec"; readonly chosen: ChosenPod }
   | { readonly mode: "ephemeral"; readonly chosen: ChosenPod; readonly image: string }
-  | { readonly mode: "job"; readonly source: JobSource };
+  | { readonly mode: "job"; readonly source: JobSource; readonly noWait: boolean };
 
 export async function observePlace(
   clusters: Clusters,
@@ -65,7 +66,7 @@ export async function observePlace(
     const refusal =
       (await checkRights(cluster, { person, namespace, approved: jobRights })) ??
       (await checkMayReadResult(cluster, person, namespace));
-    return refusal ?? { mode: "job", source };
+    return refusal ?? { mode: "job", source, noWait: wanted.noWait };
   }
   const chosen = await choosePod({ clusters, cluster, preferredUid: findPodCommand(approved)?.pod?.uid }, target);
   if (isRefusal(chosen)) return chosen;
@@ -85,12 +86,12 @@ export function draftCommand(
 ): Draft | Refusal {
   const timeoutMs = given.timeoutMs ?? (place.mode === "job" ? defaultJobTimeoutMs : defaultTimeoutMs);
   const wanted = { ...given, timeoutMs };
-  if (place.mode === "job") return draftJobCommand(place.source, wanted, context);
+  if (place.mode === "job") return draftJobCommand(place.source, { ...wanted, noWait: place.noWait }, context);
   if (place.mode === "exec") return draftPodCommand(place.chosen, wanted);
   return draftEphemeralCommand(place.chosen, { ...wanted, image: place.image }, context);
 }
 
-function checkFlags({ target, job, image, timeoutMs = 0, hasScript }: WantedPlace): Refusal | null {
+function checkFlags({ target, job, noWait, image, timeoutMs = 0, hasScript }: WantedPlace): Refusal | null {
   const bad = (message: string, hint: string) => refuse("bad-argument", message, hint);
   const { kind } = target.kind;
   if (job && image !== undefined)
@@ -101,6 +102,7 @@ function checkFlags({ target, job, image, timeoutMs = 0, hasScript }: WantedPlac
       "Give the script as an argument: -- sh -c 'first; second'",
     );
   if (job) return kind === "Pod" ? bad("--job needs a workload's template.", "Name the pod's workload.") : null;
+  if (noWait) return bad("--no-wait is only for the sidecars of a Job.", "Leave it out.");
   const needsJob = (message: string) =>
     image === undefined
       ? withFixes([{ job: "" }], bad(message, "Add --job."))

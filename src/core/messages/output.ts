@@ -19,6 +19,10 @@ export const noteTexts: Readonly<Record<OutputNote, string>> = {
   "utf-16": "It was read as UTF-16.",
   "windows-1252": "Some lines are not UTF-8, and were read as Windows-1252.",
   overwritten: "Overwritten lines, such as progress bars, show their last state.",
+  rotates: "If it printed more than its node keeps in one log file, usually 10 MiB, the start is missing.",
+  "read-early": "It was read before the command ended, so the end may be missing.",
+  lost: "Its output was lost with the pod.",
+  unread: "What it printed is not known.",
 };
 
 /** Later pages go back in the text, for people whom no file reaches. The summary has no output: notifications show it. */
@@ -30,7 +34,7 @@ export function outputMessage({ saved, title }: ShownOutput, page = 1): Message 
   const parts: readonly Part[] = [
     { kind: "text", icon: "lock", text: [bold(`Output of ${request}`), `: ${title}`, summary ? `\n${summary}` : ""] },
     ...streams.flatMap((stream) => stream.parts),
-    ...(streams.length === 0 ? [{ kind: "text", text: ["It printed nothing."] } as const] : []),
+    ...(streams.length === 0 ? [{ kind: "text", text: [explainEmpty(saved)] } as const] : []),
     { kind: "small", text: ["Only you get this. The bot keeps it until", time(expiresAt)] },
   ];
   return message(
@@ -38,6 +42,12 @@ export function outputMessage({ saved, title }: ShownOutput, page = 1): Message 
     parts,
     streams.flatMap((stream) => stream.files),
   );
+}
+
+function explainEmpty({ output: { stdout }, result }: SavedOutput): string {
+  const sentences = stdout.notes.map((note) => noteTexts[note]);
+  if (stdout.notes.includes("rotates")) return ["Its log was empty.", ...sentences].join(" ");
+  return sentences.join(" ") || (result.kind === "lost" ? "The bot got no output." : "It printed nothing.");
 }
 
 function renderStream(saved: SavedOutput, name: StreamName, page: number): RenderedOutput {

@@ -260,6 +260,8 @@ export interface LogText {
   readonly more: boolean;
   /** With `untilMs`: the read stopped before that time, so the last lines of the period are missing. */
   readonly endsEarly?: true;
+  /** With `previous`: the node has removed that run, and this is the next one, which has ended too. */
+  readonly isLatestRun?: true;
   /** How many lines were too long, so that only their start is in the text. */
   readonly shortened?: number;
 }

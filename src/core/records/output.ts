@@ -33,7 +33,9 @@ export interface CollectedStream extends StreamTotals {
 export type CollectedOutput = Readonly<Record<StreamName, CollectedStream>>;
 
 /** How the text differs from what was written, apart from redaction and colours. */
-export type OutputNote = "cut" | "binary" | "binary-lines" | "utf-16" | "windows-1252" | "overwritten";
+export type OutputNote = "cut" | "binary" | "binary-lines" | "utf-16" | "windows-1252" | "overwritten" | LogGap;
+/** What a container's log may lack. No call tells whether the kubelet has rotated a log, so each one has `rotates`. */
+type LogGap = "rotates" | "read-early" | "lost" | "unread";
 
 /** The end of a stream, redacted. */
 export interface OutputText {

@@ -4,7 +4,7 @@ import type { JsonObject } from "../../core/json/json.ts";
 import { code, message } from "../../core/messages/message.ts";
 import type { Job } from "../../core/ports/store.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
-import type { CollectedOutput, Output, SavedOutput, StreamName } from "../../core/records/output.ts";
+import type { CollectedOutput, Output, OutputNote, SavedOutput, StreamName } from "../../core/records/output.ts";
 import { outputLifetimeMs } from "../../core/records/output.ts";
 import type { Request } from "../../core/records/request.ts";
 import { requestEvent } from "../audit-events.ts";
@@ -14,16 +14,24 @@ import { cleanStream } from "./clean.ts";
 
 export interface OutputToSave extends Pick<SavedOutput, "result" | "summary" | "fileName"> {
   readonly output: CollectedOutput;
+  /** About stdout. */
+  readonly notes?: readonly OutputNote[];
 }
 
 /** A second call for the same request changes nothing. */
-export async function saveOutput(deps: Deps, request: Request, { output, ...rest }: OutputToSave): Promise<void> {
+export async function saveOutput(
+  deps: Deps,
+  request: Request,
+  { output, notes = [], ...rest }: OutputToSave,
+): Promise<void> {
   const ownSecrets = deps.ownSecretValues?.() ?? [];
   const clean = (name: StreamName) => {
     const { bytes, sha256 } = output[name];
     return { bytes, sha256, ...cleanStream(output[name], ownSecrets) };
   };
-  await storeOutput(deps, request, { ...rest, output: { stdout: clean("stdout"), stderr: clean("stderr") } });
+  const cleaned = clean("stdout");
+  const stdout = { ...cleaned, notes: [...cleaned.notes, ...notes] };
+  await storeOutput(deps, request, { ...rest, output: { stdout, stderr: clean("stderr") } });
 }
 
 export type RedactedOutput = Omit<SavedOutput, "request" | "owner" | "expiresAt">;

@@ -1,10 +1,13 @@
 // Judges the container that runs a command in a Job or beside another one. The channel sees this, so it holds no output.
 
 import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { isCommandPod } from "../../core/kube/command-pods.ts";
 import { containerStatuses } from "../../core/kube/containers.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
+import { jobIsBeingDeleted } from "../../core/records/pod-command.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { formatDuration, minuteMs } from "../../core/time/duration.ts";
+import { findHeldStart, isSidecarStatus } from "./held-start.ts";
 import { commandResult } from "./result.ts";
 
 export type CommandResult = JsonObject & { readonly message: string };
@@ -38,7 +41,7 @@ export function judgeContainer(pod: KubeObject, container: string, now: number):
     return hasOnlyWaited && !isStale ? notStarted(why) : goneResult(why);
   }
   const name = textAt(pod, "metadata", "name");
-  if (Number.isNaN(startedAt)) return `Pod ${name}: the command waits to start (${findWaitReason(pod, status)})`;
+  if (Number.isNaN(startedAt)) return judgeWait(pod, status, now);
   const minutes = Math.floor((now - startedAt) / minuteMs);
   return `Pod ${name}: running for ${minutes < 1 ? "less than a minute" : formatDuration(minutes * minuteMs)}`;
 }
@@ -74,17 +77,27 @@ function findInterruption(pod: KubeObject, byMs: number): string | null {
 
 function findFailedInit(pod: KubeObject): string | null {
   const exitCode = (status: Json) => numberAt(status, 0, "state", "terminated", "exitCode");
-  const failed = listAt(pod, "status", "initContainerStatuses").find((status) => exitCode(status) !== 0);
+  const failed = listAt(pod, "status", "initContainerStatuses").find(
+    (status) => exitCode(status) !== 0 && !isSidecarStatus(pod, status),
+  );
   if (failed === undefined) return null;
   return `The init container ${textAt(failed, "name")} ended with exit code ${exitCode(failed)}.`;
 }
 
-function findWaitReason(pod: KubeObject, status: Json | undefined): string {
-  const unscheduled = textAt(findCondition(pod, "PodScheduled", "False"), "message");
-  const initializing = listAt(pod, "status", "initContainerStatuses")
-    .map((item) => textAt(item, "state", "waiting", "reason"))
-    .find((reason) => reason !== "" && reason !== "PodInitializing");
-  return redact(unscheduled || initializing || textAt(status, "state", "waiting", "reason") || "Pending").slice(0, 300);
+function judgeWait(pod: KubeObject, status: Json | undefined, now: number): ContainerState {
+  const reason = textAt(status, "state", "waiting", "reason");
+  const held = findCondition(pod, "Initialized") === undefined ? findHeldStart(pod, now) : null;
+  // The sidecar may still come up before the Job is gone, so the outcome is unknown.
+  if (held?.isStuck && isCommandPod(pod)) {
+    const hint = "The application does not run in a Job. If the sidecar needs it, try --no-wait.";
+    return {
+      kind: "lost",
+      isStuck: true,
+      message: `The command has not started: ${held.why}. ${jobIsBeingDeleted} ${hint}`,
+    };
+  }
+  const why = textAt(findCondition(pod, "PodScheduled", "False"), "message") || held?.why || reason || "Pending";
+  return `Pod ${textAt(pod, "metadata", "name")}: the command waits to start (${redact(why).slice(0, 300)})`;
 }
 
 /** For a Job that has no pod. */

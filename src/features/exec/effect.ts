@@ -1,7 +1,7 @@
 // Sends an approved command to its pod at most once, and waits for its exit code.
 
 import type { RequestId } from "../../core/ids.ts";
-import { textAt } from "../../core/json/json.ts";
+import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { listContainers } from "../../core/kube/containers.ts";
 import { fullName, type KubeObject, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Cluster, GoalOutcome } from "../../core/ports/clusters.ts";
@@ -56,19 +56,27 @@ async function send(
   const { pod, container, script } = command;
   const cluster = requireCluster(execution.clusters, pod.cluster);
   if (isRefusal(cluster)) return cluster;
-  const blocker = (await checkStillAsApproved(cluster, change, { pod, container })) ?? (await checkBeforeSend());
+  const running = await readApprovedContainer(cluster, change, { pod, container });
+  if (isRefusal(running)) return running;
+  const blocker = await checkBeforeSend();
   if (blocker !== null) return blocker;
   const output = createOutputCollector();
   const call = { pod, container, command: command.command, hasInput: script !== undefined, requestId: id, deadlineMs };
   const stream = await cluster.exec({ ...call, checkBeforeSend, onOutput: output.write });
   if (stream.kind !== "started") return stream.kind === "refused" ? stream.refusal : stream;
-  keepRun(deps, { request, command, stream, output, doubt: confirmPod(cluster, stream, { ...command, pod }) });
+  const memoryLimit = textAt(running, "resources", "limits", "memory");
+  const doubt = confirmPod(cluster, stream, { ...command, pod });
+  keepRun(deps, { request, command, memoryLimit, stream, output, doubt });
   return { kind: "done", says: `Started in pod ${pod.name}.` };
 }
 
 type Place = Pick<PodCommand, "container" | "script"> & { readonly pod: ObjectRef };
 
-async function checkStillAsApproved(cluster: Cluster, change: EffectChange, place: Place): Promise<Refusal | null> {
+async function readApprovedContainer(
+  cluster: Cluster,
+  change: EffectChange,
+  place: Place,
+): Promise<JsonObject | Refusal> {
   const { pod, container } = place;
   const identity = await cluster.identity("fresh");
   if (isRefusal(identity)) return identity;
@@ -79,7 +87,7 @@ async function checkStillAsApproved(cluster: Cluster, change: EffectChange, plac
   // Of all that was approved, only the image can change in a pod that stays.
   const running = listContainers(live?.spec, "app-first").find((item) => textAt(item, "name") === container);
   const isStaying = isSamePod(live, pod) && textAt(live, "metadata", "deletionTimestamp") === "";
-  if (isStaying && textAt(running, "image") === textAt(change.before, "image")) return null;
+  if (isStaying && textAt(running, "image") === textAt(change.before, "image")) return mapAt(running);
   return refuse("plan-drifted", `${fullName(pod)} was deleted or changed just now.`, "Request it again.");
 }
 

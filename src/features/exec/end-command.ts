@@ -73,7 +73,8 @@ async function saveOutputSoFar(deps: Deps, cluster: Cluster, run: ContainerRun):
   if (output === null || isRefusal(output)) return;
   const state = judgeContainer(pod, run.container, deps.clock.now());
   const summary = typeof state === "string" ? "The command had not ended. This is its output so far." : state.message;
-  await saveOutput(deps, run.request, { output, result: { kind: "lost", isPartial: true, message: summary }, summary });
+  const result = { kind: "lost", isPartial: true, message: summary };
+  await saveOutput(deps, run.request, { output, notes: ["rotates"], result, summary });
 }
 
 async function deleteJob(deps: Deps, cluster: Cluster, run: ContainerRun): Promise<"gone" | "under-way" | Refusal> {

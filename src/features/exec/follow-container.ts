@@ -7,7 +7,7 @@ import { at } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import type { Effect } from "../../core/ports/effects.ts";
-import type { CollectedOutput } from "../../core/records/output.ts";
+import type { CollectedOutput, OutputNote } from "../../core/records/output.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { ExecutionContext } from "../../dispatch/handling.ts";
@@ -63,16 +63,31 @@ async function follow(following: Following, signal: AbortSignal, progress: (step
       lastSeen = state;
       return null;
     }
-    const isUnread = isRefusal(log) && (log.code !== "no-logs" || state.kind !== "not-started");
+    const hasWaited = state.kind === "not-started" || state.isStuck === true;
+    const isUnread = isRefusal(log) && (log.code !== "no-logs" || !hasWaited);
     if (isUnread && ++failedReads < logAttempts) return null;
-    const notes = [
-      state.kind === "lost" && lastSeen !== "" && `Last seen: ${lastSeen}.`,
+    const isUnexplained =
+      state.kind === "lost" ? !hasWaited : at(pod, "status", "reason") === "DeadlineExceeded" && hasWaited;
+    const remarks = [
+      isUnexplained && lastSeen !== "" && `Last seen: ${lastSeen}.`,
       isUnread && `Its output could not be read: ${log.message}`,
     ];
-    const message = [state.message, ...notes.filter(Boolean)].join(" ");
-    return signal.aborted ? null : save(following, { ...state, message, ...(isUnread && { isUnread }) }, output);
+    const message = [state.message, ...remarks.filter(Boolean)].join(" ");
+    const notes = hasWaited ? [] : describeGaps(output, log);
+    return signal.aborted
+      ? null
+      : save(following, { ...state, message, ...(isUnread && { isUnread }) }, { output, notes });
   });
   return outcome ?? unknownOutcome(`No result came within the time limit. Last seen: ${lastSeen || "nothing"}.`);
+}
+
+/** `lastRead` is the read after the command's end, and undefined if the pod was gone by then. */
+export function describeGaps(
+  output: CollectedOutput | undefined,
+  lastRead: CollectedOutput | Refusal | undefined,
+): readonly OutputNote[] {
+  if (output === undefined) return [lastRead === undefined ? "lost" : "unread"];
+  return output === lastRead ? ["rotates"] : ["rotates", "read-early"];
 }
 
 async function look({ deps, cluster, run }: Following): Promise<{ state: ContainerState; pod?: KubeObject }> {
@@ -88,10 +103,16 @@ async function look({ deps, cluster, run }: Following): Promise<{ state: Contain
   return { state: judgeContainer(pod, run.container, deps.clock.now()), pod };
 }
 
+interface ReadLog {
+  readonly output: CollectedOutput | undefined;
+  readonly notes: readonly OutputNote[];
+}
+
 /** Returns null to try again, since the cluster still has the result. */
-async function save({ deps, run }: Following, result: CommandResult, output = createOutputCollector().finish()) {
+async function save({ deps, run }: Following, result: CommandResult, read: ReadLog) {
+  const { output = createOutputCollector().finish(), notes } = read;
   try {
-    await saveOutput(deps, run.request, { output, result, summary: result.message });
+    await saveOutput(deps, run.request, { output, notes, result, summary: result.message });
     return savedOutcome(result);
   } catch (error) {
     const fields = { request: run.request.id, error: error instanceof Error ? error : undefined };

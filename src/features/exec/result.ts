@@ -3,7 +3,7 @@
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { ExecEnd } from "../../core/ports/pod-exec.ts";
-import { mayStillRun } from "../../core/records/pod-command.ts";
+import { mayStillRun, type PodCommand } from "../../core/records/pod-command.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 
@@ -18,6 +18,25 @@ export function commandResult(end: ExecEnd, durationMs: number): JsonObject & { 
   if (end.kind === "lost") return { ...result, message: unknownOutcome(why).message };
   const missing = "The container has no such program. Give its whole path, or take an image that has it with --image.";
   return { ...result, message: `The command did not start. ${end.isMissing ? missing : why}` };
+}
+
+const sigkillCode = 137;
+
+/** A stream tells only the exit code, and not who sent the signal. `memoryLimit` is empty if the container has none. */
+export function explainKill(
+  end: ExecEnd,
+  { container, name, workload }: PodCommand,
+  memoryLimit: string,
+): readonly string[] {
+  if (end.kind !== "exited" || end.exitCode !== sigkillCode) return [];
+  const killed = "This code means that it was killed";
+  if (memoryLimit === "") return [`${killed}, as when its container stops or its node runs out of memory.`];
+  const way = name === undefined ? "--job" : "“job: true” in its entry";
+  return [
+    `${killed}, most often for lack of memory.`,
+    `It shares the limit of ${memoryLimit} with the application in container ${container}.`,
+    ...(workload.kind.kind === "Pod" ? [] : [`With ${way} it has that limit to itself.`]),
+  ];
 }
 
 export function savedOutcome(result: JsonObject): GoalOutcome {

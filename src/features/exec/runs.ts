@@ -12,7 +12,7 @@ import { formatDuration } from "../../core/time/duration.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { OutputCollector } from "../../dispatch/output/collector.ts";
 import { saveOutput } from "../../dispatch/output/save.ts";
-import { commandResult, savedOutcome, unknownOutcome } from "./result.ts";
+import { commandResult, explainKill, savedOutcome, unknownOutcome } from "./result.ts";
 
 /** The time that executions get at a shutdown. */
 const graceMs = 5_000;
@@ -24,6 +24,7 @@ const saveRetryMs = 1_000;
 interface Started {
   readonly request: Request;
   readonly command: PodCommand;
+  readonly memoryLimit: string;
   readonly stream: ExecStream;
   readonly output: OutputCollector;
   /** Why the stream may lead to another pod than the approved one, or null. */
@@ -63,10 +64,11 @@ export async function closeRunsAtShutdown({ store }: Deps, signal: AbortSignal):
 }
 
 async function finishRun(deps: Deps, started: Started): Promise<GoalOutcome> {
-  const { request, output } = started;
+  const { request, output, command, memoryLimit } = started;
   const startedAt = deps.clock.now();
   const end = await awaitEnd(deps, started);
-  const result = commandResult(end, deps.clock.now() - startedAt);
+  const plain = commandResult(end, deps.clock.now() - startedAt);
+  const result = { ...plain, message: [plain.message, ...explainKill(end, command, memoryLimit)].join(" ") };
   for (let attempt = 1; attempt <= saveAttempts; attempt += 1) {
     try {
       await saveOutput(deps, request, { output: output.finish(), result, summary: result.message });

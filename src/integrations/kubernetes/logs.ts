@@ -1,13 +1,14 @@
 // Reads the end of a container's log, limited in lines and bytes, or passes all of it on.
 
-import { isJsonObject, textAt } from "../../core/json/json.ts";
+import { at, isJsonObject, textAt } from "../../core/json/json.ts";
 import { holdsCommandOutput } from "../../core/kube/command-pods.ts";
-import { listContainers } from "../../core/kube/containers.ts";
+import { containerStatuses, listContainers } from "../../core/kube/containers.ts";
 import { withoutRows } from "../../core/messages/without-rows.ts";
 import type { LogQuery, LogText } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import { LastLines } from "./last-lines.ts";
+import { unlessRemoved } from "./log-removed.ts";
 import { linesUntil } from "./log-until.ts";
 import { toRefusal, unreachable } from "./refusals.ts";
 import { parseClusterJson, readStreamText, type Stream } from "./request.ts";
@@ -16,17 +17,38 @@ const defaultContainer = "kubectl.kubernetes.io/default-container";
 
 /**
  * Reads the named container, or else the pod's default or first one, as kubectl logs does. Refuses with `no-logs` if there
- * is no log yet or no earlier run, and with `no-such-target` if there is no such pod or container.
+ * is no log yet, none any more or no earlier run, and with `no-such-target` if there is no such pod or container.
  */
 export async function logs(api: Api, query: LogQuery): Promise<LogText | Refusal> {
   const podPath = `/api/v1/namespaces/${encodeURIComponent(query.namespace)}/pods/${encodeURIComponent(query.pod)}`;
   const container = await chooseContainer(api, podPath, query);
   if (isRefusal(container)) return container;
   const path = `${podPath}/log`;
-  if (query.whole !== undefined) return readWhole(api, path, { ...query, container }, query.whole);
+  const named = { ...query, container };
+  const log = await readRun(api, path, named);
+  if (!query.previous || !isRefusal(log) || log.message !== removedLog(named).message) return log;
+  // The kubelet keeps one ended run of a container. Until the next start, its status may call that the current one.
+  const pod = await api.get(podPath);
+  if (isRefusal(pod)) return pod;
+  const status = containerStatuses(pod, "all").find((item) => textAt(item, "name") === container);
+  const hasEnded = at(status, "state", "terminated") !== undefined;
+  const again = await readRun(api, path, { ...named, previous: !hasEnded });
+  return hasEnded && !isRefusal(again) ? { ...again, isLatestRun: true } : again;
+}
+
+const removedLog = ({ container, pod }: ContainerQuery): Refusal =>
+  refuse(
+    "no-logs",
+    `The node no longer has this log of container ${container} of pod ${pod}.`,
+    `To see how it ended: \`/ops describe pod/${pod}\``,
+  );
+
+async function readRun(api: Api, path: string, query: ContainerQuery): Promise<LogText | Refusal> {
+  const { container } = query;
+  if (query.whole !== undefined) return readWhole(api, path, query, query.whole);
   // With very long lines the read may not finish in time. Retry with fewer lines, down to the newest alone.
   for (let lines = query.tailLines; ; lines = Math.ceil(lines / 10)) {
-    const read = await readTail(api, path, { ...query, container, tailLines: lines });
+    const read = await readTail(api, path, { ...query, tailLines: lines });
     if (isRefusal(read)) return read;
     const hasEnd = query.untilMs !== undefined;
     if (!read.isWhole && lines > 1 && !hasEnd) continue;
@@ -117,7 +139,7 @@ async function openLog(api: Api, path: string, query: ContainerQuery): Promise<S
   if (isRefusal(stream)) return stream;
   if (stream.kind === "no-answer") return unreachable(api.cluster, stream);
   if (stream.status === 400) {
-    stream.cancel();
+    if (/ is terminated\b/.test((await readStreamText(stream.chunks)) ?? "")) return removedLog(query);
     const missing = previous ? "no earlier run" : "no log yet";
     return refuse(
       "no-logs",
@@ -130,7 +152,8 @@ async function openLog(api: Api, path: string, query: ContainerQuery): Promise<S
     const { status, header } = stream;
     return toRefusal(api.cluster, { kind: "answer", status, header, text, body: parseClusterJson(text) }, path);
   }
-  return stream;
+  const chunks = await unlessRemoved(stream.chunks);
+  return chunks === null ? removedLog(query) : { ...stream, chunks };
 }
 
 /** Returns false if the answer is too long or too slow, or breaks off. */

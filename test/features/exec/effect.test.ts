@@ -8,7 +8,7 @@ const kind = { group: "", version: "v1", kind: "Pod", resource: "pods", singular
 const pod = { cluster: "production", namespace: "shop", name: "cart-0", uid: "first", kind };
 const live = (metadata = {}, image = "cart:1") => ({
   metadata: { uid: "first", ...metadata },
-  spec: { containers: [{ name: "app", image }] },
+  spec: { containers: [{ name: "app", image, resources: { limits: { memory: "64Mi" } } }] },
 });
 const unreachable = refuse("cluster-unreachable", "The cluster does not answer.", "Try again in a moment.");
 const clock = {
@@ -16,8 +16,8 @@ const clock = {
   wait: (_ms, signal) => new Promise((resolve) => signal.addEventListener("abort", resolve)),
 };
 
-/** `before` and `after` are what reading the pod gives, before and after the call. A command that runs exits with 0. */
-async function run({ before = live(), after = before, identity = "one", script, object = pod }) {
+/** `before` and `after` are what reading the pod gives, before and after the call. */
+async function run({ before = live(), after = before, identity = "one", script, object = pod, exitCode = 0 }) {
   const sent = [];
   const ended = Promise.withResolvers();
   const stream = { kind: "started", ended: ended.promise, sendInput: (text) => sent.push(text), close() {} };
@@ -39,7 +39,7 @@ async function run({ before = live(), after = before, identity = "one", script, 
   const { refusal } = await effect.send(60_000);
   if (refusal !== undefined) return { sent, code: refusal.code };
   const following = effect.follow(new AbortController().signal);
-  ended.resolve({ kind: "exited", exitCode: 0 });
+  ended.resolve({ kind: "exited", exitCode });
   return { sent, ...(await following) };
 }
 
@@ -70,4 +70,9 @@ test("without a script, an exit code counts unless another pod has taken the nam
   const { kind, message } = await run({ after: live({ uid: "second" }) });
   assert.equal(kind, "aborted");
   assert.match(message, /Another pod took the name/);
+});
+
+test("only a command that was killed names its container's memory limit", async () => {
+  assert.match((await run({ exitCode: 137 })).message, /killed.*64Mi with the application in container app\.$/);
+  assert.doesNotMatch((await run({ exitCode: 1 })).message, /64Mi/);
 });

@@ -1,10 +1,11 @@
 // Reads a container's log from the cluster, for a pod or for the least healthy pod of a workload.
 
-import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
+import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { containerStatuses, listContainers } from "../../../core/kube/containers.ts";
 import { fullName, type KubeObject, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster, Clusters, LogText } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { counted } from "../../../core/text/plural.ts";
 import type { Period } from "../../../core/time/period.ts";
 import { rolloutHash } from "../../../kubernetes/argo-rollout.ts";
 import { readLive, requireCluster } from "../../../kubernetes/live/live.ts";
@@ -22,6 +23,8 @@ export interface LiveLog {
   readonly pod: string;
   readonly others: number;
   readonly log: LogText;
+  /** Names the pod's other containers that have restarted. Empty if none has. */
+  readonly restartNote?: string;
   /** The program that wrote the log ended with an error. */
   readonly hasFailed: boolean;
   /** When the container run that wrote the log began, in ms. Absent if unknown. */
@@ -35,6 +38,8 @@ interface Args {
   readonly previous: boolean;
   readonly container: string | undefined;
   readonly tail: number | undefined;
+  /** Whether the policy would allow the same command with this `--container`. */
+  readonly mayName: (container: string) => Promise<boolean>;
 }
 
 export async function readLiveLog(clusters: Clusters, args: Args): Promise<LiveLog | Refusal> {
@@ -42,6 +47,8 @@ export async function readLiveLog(clusters: Clusters, args: Args): Promise<LiveL
   if (isRefusal(cluster)) return cluster;
   const pods = await listPods(cluster, args.target, clusters);
   if (isRefusal(pods)) return pods;
+  const byRestarts = (a: KubeObject, b: KubeObject) =>
+    restartCount(b, args.container) - restartCount(a, args.container);
   const [pod] = pods.toSorted(args.previous ? byRestarts : byProblemScore);
   if (pod === undefined)
     return refuse(
@@ -49,7 +56,8 @@ export async function readLiveLog(clusters: Clusters, args: Args): Promise<LiveL
       `${fullName(args.target)} has no pods, so no log.`,
       `Its events: \`/ops events ${fullName(args.target)}\``,
     );
-  const container = args.container ?? defaultContainer(pod);
+  const container = args.container ?? (await chooseContainer(pod, args));
+  const restartNote = formatOtherRestarts(pod, container);
   const names = containerNames(pod);
   if (!names.includes(container))
     return refuse(
@@ -60,7 +68,7 @@ export async function readLiveLog(clusters: Clusters, args: Args): Promise<LiveL
   if (args.previous && restartCount(pod, container) === 0) {
     return refuse(
       "no-logs",
-      `Container ${container} of ${textAt(pod, "metadata", "name")} has not restarted, so it has no earlier log.`,
+      `Container ${container} of ${textAt(pod, "metadata", "name")} has not restarted, so it has no earlier log. ${restartNote}`.trim(),
       `Its current log: \`/ops logs ${fullName(args.target)}\``,
     );
   }
@@ -76,13 +84,15 @@ export async function readLiveLog(clusters: Clusters, args: Args): Promise<LiveL
     ...(fromMs === 0 ? {} : { sinceSeconds: Math.max(1, Math.ceil((now - fromMs) / 1000)) }),
     ...(untilMs < now ? { untilMs } : {}),
   });
-  if (isRefusal(log)) return log;
+  if (isRefusal(log)) return log.code === "no-logs" ? { ...log, message: `${log.message} ${restartNote}`.trim() } : log;
+  const run = { ...args, previous: args.previous && log.isLatestRun !== true };
   return {
     pod: textAt(pod, "metadata", "name"),
     others: pods.length - 1,
     log,
-    hasFailed,
-    ...containerStart(pod, container, args),
+    restartNote,
+    hasFailed: endedWithError(pod, container, run),
+    ...containerStart(pod, container, run),
   };
 }
 
@@ -124,6 +134,30 @@ function containerNames(pod: KubeObject): readonly string[] {
   return listContainers(pod.spec, "all").map((container) => textAt(container, "name"));
 }
 
+/** With --previous, takes the container that crashed last if the default one has no earlier run. */
+async function chooseContainer(pod: KubeObject, { previous, mayName }: Args): Promise<string> {
+  const usual = defaultContainer(pod);
+  const [crashed] = restartedContainers(pod);
+  if (!previous || crashed === undefined || restartCount(pod, usual) > 0) return usual;
+  return (await mayName(crashed)) ? crashed : usual;
+}
+
+/** The one that ended last comes first. */
+function restartedContainers(pod: KubeObject): readonly string[] {
+  const endOf = (status: Json) => textAt(status, "lastState", "terminated", "finishedAt");
+  return containerStatuses(pod, "app-first")
+    .filter((status) => numberAt(status, 0, "restartCount") > 0)
+    .toSorted((a, b) => endOf(b).localeCompare(endOf(a)))
+    .map((status) => textAt(status, "name"));
+}
+
+function formatOtherRestarts(pod: KubeObject, shown: string): string {
+  return restartedContainers(pod)
+    .filter((name) => name !== shown)
+    .map((name) => `Container ${name} has ${counted(restartCount(pod, name), "restart")}: see --container ${name}.`)
+    .join(" ");
+}
+
 /** Chooses as kubectl does: the container in the default-container annotation, or else the first. */
 function defaultContainer(pod: KubeObject): string {
   const annotated = textAt(pod, "metadata", "annotations", "kubectl.kubernetes.io/default-container");
@@ -135,10 +169,6 @@ function byProblemScore(a: KubeObject, b: KubeObject): number {
     problemScore(b) - problemScore(a) ||
     textAt(b, "metadata", "creationTimestamp").localeCompare(textAt(a, "metadata", "creationTimestamp"))
   );
-}
-
-function byRestarts(a: KubeObject, b: KubeObject): number {
-  return restartCount(b) - restartCount(a);
 }
 
 function problemScore(pod: KubeObject): number {

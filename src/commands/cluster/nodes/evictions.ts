@@ -7,6 +7,7 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { type Drained, isFinished } from "../../../kubernetes/drain.ts";
 import { selectorMatches } from "../../../kubernetes/selectors/matches.ts";
+import type { EndedWork } from "./ended-work.ts";
 import { namespacedName } from "./pods-on-node.ts";
 
 export interface PodToEvict {
@@ -46,8 +47,8 @@ export function planEviction(
   };
 }
 
-/** Uses only the changes, so that the approved evictions keep the same risks whatever else runs on the node later. */
-export function evictionRisks(evictions: readonly ObjectChange[], node: string): readonly RiskFact[] {
+/** The kinds of risk follow from the changes alone, so that an approval holds whatever runs on the node later. */
+export function evictionRisks(evictions: readonly ObjectChange[], node: string, ended: EndedWork): readonly RiskFact[] {
   if (evictions.length === 0) return [];
   const count = counted(evictions.length, "pod is", "pods are");
   const risks = evictions.flatMap(({ before }): readonly RiskFact[] => {
@@ -61,8 +62,17 @@ export function evictionRisks(evictions: readonly ObjectChange[], node: string):
       ...(isUnmanaged ? [highRisk("deletion", `${name} has no controller, so nothing creates it again.`)] : []),
     ];
   });
-  const message = `${count} evicted. Controllers create new ones on other nodes.`;
-  return [...risks, { kind: "deletion", level: "medium", says: message, object: node }];
+  const replaced = evictions.filter(
+    ({ before }) =>
+      at(before, "metadata", "ownerReferences") !== undefined && !ended.notReplaced.has(namespacedName(before ?? {})),
+  ).length;
+  const share = replaced === evictions.length ? "" : ` for ${replaced} of them`;
+  const message = `${count} evicted.${replaced === 0 ? "" : ` Controllers create new ones on other nodes${share}.`}`;
+  return [
+    ...ended.messages.map((text) => highRisk("deletion", text)),
+    ...risks,
+    { kind: "deletion", level: "medium", says: message, object: node },
+  ];
 }
 
 const highRisk = (kind: RiskFact["kind"], message: string): RiskFact => ({

@@ -65,7 +65,8 @@ async function readResult(
     return noResult("The Job runs several pods. A validation must run in one.");
   const query = { namespace: pod.namespace ?? "", pod: pod.name, previous: false, withRows: true, ...limits } as const;
   const log = checkAllowed(pod) ?? (await cluster.logs(query));
-  if (isRefusal(log)) return log.code === "no-logs" ? noResult("The Job's container never started.") : log;
+  if (isRefusal(log))
+    return log.code === "no-logs" ? noResult("The Job's container never started, or its log is gone.") : log;
   // The missing part may have held a failed result.
   if (log.more) return noResult("The log could not be read whole. The limit is 4 MB and 100,000 lines.");
   return readLog(log.text, format, createdAt(job.object));
