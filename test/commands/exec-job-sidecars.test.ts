@@ -11,10 +11,18 @@ const http = (port) => ({ httpGet: { port } });
 const exec = (line) => ({ exec: { command: line.split(" ") } });
 const timing = { periodSeconds: 2, timeoutSeconds: 1, failureThreshold: 150 };
 const listens = (port) => ({ tcpSocket: { port }, ...timing });
+const named = (container, index) => ({ name: `sidecar-${index}`, ...container });
 const input = (others, initContainers = []) => ({
-  template: { spec: { initContainers, containers: [{ name: "app", ports: [{ containerPort: 8080 }] }, ...others] } },
-  ...{ container: "app", command: ["migrate"], timeoutMs: 60_000, requestId: "r-4k7m2qx" },
-  ...{ claimTemplates: [], singleNodeClaims: [], hasSidecars: true },
+  template: {
+    spec: { initContainers, containers: [{ name: "app", ports: [{ containerPort: 8080 }] }, ...others.map(named)] },
+  },
+  container: "app",
+  command: ["migrate"],
+  timeoutMs: 60_000,
+  requestId: "r-4k7m2qx",
+  claimTemplates: [],
+  singleNodeClaims: [],
+  hasSidecars: true,
 });
 const probesOf = (job) => buildJobSpec(job).template.spec.initContainers.map(({ startupProbe }) => startupProbe);
 

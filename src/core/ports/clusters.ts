@@ -83,9 +83,7 @@ export interface Cluster {
 
   /** One object, fresh from the server; null when there is none. Secret values are replaced before they leave the adapter. */
   read(object: Locator): Promise<KubeObject | null | Refusal>;
-  /**
-   * Returns the public fields of the certificate in a Secret, or null if there is none. The private key is never read.
-   */
+  /** Returns the public fields of the certificate in a Secret, or null if there is none. The private key is never read. */
   certificateIn(secret: Locator): Promise<PublicCertificate | null | Refusal>;
   /** Returns the documents of these kinds from a Helm release's Secret, or null if it holds no release. Never returns Secrets. The result is for comparing, not for display. */
   helmManifestIn(secret: Locator, kinds: readonly string[]): Promise<string | null | Refusal>;
