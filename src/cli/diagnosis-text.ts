@@ -1,8 +1,8 @@
 // Formats a diagnosis as terminal text or as JSON, whose shape is described in docs/reference/cli.md.
 
 import type { DiagnosisResult } from "../commands/cluster/diagnose.ts";
-import { risksToShow } from "../commands/diagnose/diagnose.ts";
-import type { NextStep } from "../commands/diagnose/finding.ts";
+import { progressText, risksToShow } from "../commands/diagnose/diagnose.ts";
+import { type NextStep, symptomNotes } from "../commands/diagnose/finding.ts";
 import { formatCommand } from "../commands/diagnose/gather/command.ts";
 import { checksTitle, followUpChecks } from "../commands/diagnose/gather/follow-up-checks.ts";
 import { objectKey } from "../commands/diagnose/object-names.ts";
@@ -29,10 +29,8 @@ export function diagnosisJson({ cluster, diagnosis }: DiagnosisResult): JsonObje
   };
 }
 
-function causeJson(
-  { cause, object, on, since, message, weight, evidence, explains, next }: RankedFinding,
-  cluster: string,
-) {
+function causeJson(ranked: RankedFinding, cluster: string) {
+  const { cause, object, on, since, message, weight, evidence, explains, next } = ranked;
   return {
     cause,
     object: { ...object },
@@ -40,7 +38,10 @@ function causeJson(
     since: isoTime(since),
     says: message,
     weight,
-    evidence: evidence.map((item) => ({ says: item.message, weight: item.weight })),
+    evidence: [
+      ...evidence.map((item) => ({ says: item.message, weight: item.weight })),
+      ...symptomNotes(ranked).map((says) => ({ says, weight: 0 })),
+    ],
     explains: explains.map((finding) => ({
       cause: finding.cause,
       object: { ...finding.object },
@@ -61,11 +62,12 @@ export function diagnosisLines({ cluster, diagnosis }: DiagnosisResult, isVerbos
   const { target, state, since, causes, unaffected, unread } = diagnosis;
   const risks = risksToShow(diagnosis, isVerbose);
   const subject = `${cluster}${target === null ? "" : `: ${objectKey(target)}`}`;
+  const progress = progressText(diagnosis);
   const message = {
     failing: "failing",
     unsure: "perhaps failing",
     incomplete: "not fully checked: nothing is wrong in what was read",
-    well: "well",
+    well: progress === null ? "well" : `${progress}, and nothing is wrong so far`,
   }[state];
   const checks = followUpChecks(diagnosis, cluster).map(
     (check) => `   For ${check.number}: ${check.question} /ops ${check.command}`,
@@ -88,10 +90,12 @@ export function diagnosisLines({ cluster, diagnosis }: DiagnosisResult, isVerbos
   ];
   return `${lines.map(visible).join("\n")}\n`;
 
-  function detailLines({ evidence, explains, next }: RankedFinding): readonly string[] {
+  function detailLines(cause: RankedFinding): readonly string[] {
+    const { evidence, explains, next } = cause;
     return [
       ...evidence.map((item) => `   ${isVerbose ? `${String(item.weight).padStart(3)}  ` : ""}${item.message}`),
       ...(isVerbose ? explains.map((finding) => `   explains: ${finding.message}`) : []),
+      ...symptomNotes(cause).map((note) => `   ${note}`),
       ...next.flatMap((step) => stepLines(step, cluster)),
     ];
   }

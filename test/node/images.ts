@@ -1,7 +1,17 @@
 // Makes images from folders, and pushes them to the node's registry.
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { chmodSync, cpSync, globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  cpSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { unpacked } from "./programs.ts";
@@ -42,7 +52,7 @@ export const busyboxLayer = (): Buffer =>
 export const librariesLayer = (program: string): Buffer =>
   layerOf({}, (root) => {
     for (const [path] of execFileSync("ldd", [program], { encoding: "utf8" }).matchAll(/\/\S+(?= \()/g))
-      cpSync(path, join(root, path), { dereference: true });
+      cpSync(realpathSync(path), join(root, path));
   });
 
 async function send(url: string, init: RequestInit): Promise<Headers> {

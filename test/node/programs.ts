@@ -15,7 +15,10 @@ const debianPrograms = {
 };
 
 /** Images are made of these. */
-const imagePackages = ["busybox-static"];
+const imagePackages = [
+  ...["busybox-static", "nginx", "redis-tools", "libatomic1", "libjemalloc2", "liblzf1"],
+  ...["python3.11-minimal", "libpython3.11-minimal", "libpython3.11-stdlib", "libexpat1"],
+];
 
 export const cacheFolder = (name: string): string => join(cacheRoot(process.env), "node", name);
 export const unpacked = (debianPackage: string): string => cacheFolder(`debian-${debianPackage}`);

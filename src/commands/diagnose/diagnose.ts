@@ -1,9 +1,12 @@
 // Computes a diagnosis, the ranked causes and when they began, as a pure function of the facts.
 
 import { formatRolloutState, rolloutState } from "../../kubernetes/argo-rollout.ts";
+import { isActivePod } from "../../kubernetes/health/containers.ts";
+import { isStarting } from "../../kubernetes/health/starting.ts";
 import { earliest } from "../../kubernetes/health/times.ts";
 import { workloadState } from "../../kubernetes/health/workload-status.ts";
 import { podWorkloadKey } from "../../kubernetes/pod-workload.ts";
+import type { Layer } from "./cause.ts";
 import { causes as known } from "./causes/index.ts";
 import { withConsequence } from "./consequence.ts";
 import { isArgoRollout } from "./custom.ts";
@@ -13,6 +16,7 @@ import { findHarms, type Harm, isRecovering } from "./health.ts";
 import { type ObjectName, objectKey } from "./object-names.ts";
 import { isPastable } from "./pastable.ts";
 import { affectedKeys, type RankedFinding, rankFindings } from "./rank.ts";
+import { isReady } from "./release.ts";
 import { buildSnapshot, type Snapshot } from "./snapshot.ts";
 import { isRelevantToTarget } from "./target.ts";
 import { listUnaffected } from "./unaffected.ts";
@@ -40,6 +44,8 @@ export interface Diagnosis extends Pick<Facts, "at" | "target" | "unread"> {
   readonly unaffected: readonly string[];
   /** What the target's rollout still waits for, or null if none is running. */
   readonly rollout: string | null;
+  /** All pods of the target are new, and none is ready yet. */
+  readonly isStarting: boolean;
   /** The number of inspected objects, by kind. */
   readonly lookedAt: Readonly<Record<string, number>>;
 }
@@ -49,12 +55,16 @@ const minProvenWeight = 70;
 /** A second cause within this weight makes the diagnosis unsure. */
 const rivalMargin = 15;
 
+/** The ConfigMaps and Secrets of the harmed pods can't cause a fault in these layers. */
+const layersWithoutSettings: readonly Layer[] = ["node", "namespace", "quota", "storage"];
+
 export function diagnose(facts: Facts, causes = known): Diagnosis {
   const snapshot = buildSnapshot(facts);
   const all = causes.flatMap((cause) =>
     cause.find(snapshot).map((finding) => {
       const next = finding.next.filter(isPastable);
-      return [cause, { ...withChanges(snapshot, facts, finding), next, cause: cause.slug }] as const;
+      const told = layersWithoutSettings.includes(cause.layer) ? finding : withChanges(snapshot, facts, finding);
+      return [cause, { ...told, next, cause: cause.slug }] as const;
     }),
   );
   const harmed = all.flatMap(([{ isRisk, isFallback }, finding]) => (isRisk || isFallback ? [] : finding.harmed));
@@ -95,6 +105,7 @@ export function diagnose(facts: Facts, causes = known): Diagnosis {
     risks: relevant.filter(({ isRisk }) => isRisk).toSorted((a, b) => b.weight - a.weight),
     unaffected: first === undefined ? [] : listUnaffected(snapshot, facts.neighbours, relevant.flatMap(withEffects)),
     rollout: rolloutStatusText(snapshot),
+    isStarting: isTargetStarting(snapshot),
     lookedAt: countByKind(facts),
   };
 }
@@ -113,6 +124,17 @@ export const risksToShow = ({ risks }: Diagnosis, showsAll: boolean): readonly R
     : risks.filter(({ weight }) => weight >= minShownRiskWeight).slice(0, maxRisks.short);
 
 const withEffects = (finding: RankedFinding): readonly Finding[] => [finding, ...finding.explains];
+
+function isTargetStarting(snapshot: Snapshot): boolean {
+  const target = snapshot.target === null ? undefined : snapshot.get(snapshot.target);
+  if (target === undefined) return false;
+  const pods = (target.kind === "Pod" ? [target] : snapshot.pods(target)).filter(isActivePod);
+  return pods.length > 0 && pods.every((pod) => !isReady(pod) && isStarting(snapshot, pod));
+}
+
+/** What a target without a fault is, if it is too early to call it well. */
+export const progressText = (diagnosis: Diagnosis): string | null =>
+  diagnosis.isStarting ? "starting" : diagnosis.rollout === null ? null : "rolling out";
 
 function rolloutStatusText({ target, get }: Snapshot): string | null {
   const workload = target === null ? undefined : get(target);

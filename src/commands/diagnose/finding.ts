@@ -48,7 +48,15 @@ export interface Finding {
   readonly database?: string;
   /** Routine work, such as the replacement of a node, looks the same for some minutes. */
   readonly mayBeRoutine?: true;
+  /** It says what fails, and not why. */
+  readonly isSymptom?: boolean;
 }
+
+/** A release that brought the failure is a cause too. */
+export const symptomNotes = ({ isSymptom, evidence }: Finding): readonly string[] =>
+  isSymptom === true && evidence.every(({ release }) => release === undefined)
+    ? ["This may be only the symptom: nothing that was read proves a cause."]
+    : [];
 
 export const totalWeight = ({ evidence }: Pick<Finding, "evidence">): number =>
   Math.min(

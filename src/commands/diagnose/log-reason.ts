@@ -3,6 +3,7 @@
 import { redact } from "../../core/secrets/secrets.ts";
 import { findLogError } from "../../core/text/log-error.ts";
 import { readLogLine } from "../../core/text/log-line.ts";
+import { ending, givesUp, noise, shutdown } from "../../core/text/log-patterns.ts";
 import { withoutColours } from "../../core/text/without-colours.ts";
 import { redactAndShorten } from "./brief.ts";
 
@@ -40,6 +41,22 @@ export function findExitReason(log: string): string {
 export function lastLogLine(log: string): string {
   const last = withoutColours(log).trimEnd().split("\n").at(-1) ?? "";
   return shorten(readLogLine(last).text || last);
+}
+
+/**
+ * Returns the last line of a log that has no error, or only an earlier warning: a program may give up in any words.
+ * Returns "" if `findExitReason` has the better line.
+ */
+export function findLastWords(log: string): string {
+  const lines = withoutColours(log).trimEnd().split(/\r?\n/);
+  const found = findLogError(lines);
+  const at = lines.findLastIndex((line) => !noise.test(line.slice(0, 1_000)));
+  // A program that refuses its arguments says why above its usage.
+  const usageAt = lines.findLastIndex((line) => /^usage\b/i.test(line));
+  if (found === null) return lastLogLine(lines[usageAt - 1] || (lines[usageAt] ?? lines[at] ?? ""));
+  const { level, text } = readLogLine(lines[at] ?? "");
+  const isFarewell = [givesUp, ending, shutdown].some((pattern) => pattern.test(text.slice(0, 1_000)));
+  return found.kind === "warning" && at > found.at && level === null && !isFarewell ? shorten(text) : "";
 }
 
 /** Redacts first, because the dropped part may be what identifies a secret. */

@@ -19,16 +19,20 @@ type SinceCandidate = "text" | "work" | "shutdown" | "its-effect";
 /** Only the start of a line is checked, so that a huge line costs no more than a short one. */
 const checkedLength = 1_000;
 
+const bannerLines = 3;
+
 /** `lines` must not contain colour codes. */
 export function findLogError(lines: readonly string[]): LogError | null {
   let best: ErrorCandidate | null = null;
   const since = new Set<SinceCandidate>();
   let [inTraceback, levelBefore]: [boolean, LogLine["level"]] = [false, null];
+  let bannerEnd = -1;
   for (const [at, raw] of lines.entries()) {
     const start = raw.slice(0, checkedLength).trimEnd();
     if (patterns.causedTheNext.test(start)) since.add("its-effect");
     const isTraceLine: boolean = patterns.traceback.test(start) || (inTraceback && /^\s/.test(start));
     inTraceback ||= isTraceLine;
+    if (at <= bannerEnd) continue;
     if (isTraceLine || patterns.noise.test(start) || patterns.causedTheNext.test(start)) continue;
     const line = readLogLine(raw.trimEnd());
     const kind = classifyLine(line, { start, next: lines[at + 1], inTraceback, levelBefore, best });
@@ -36,7 +40,8 @@ export function findLogError(lines: readonly string[]): LogError | null {
     if (!patterns.cause.test(start)) levelBefore = line.level;
     const found: ErrorCandidate | null = kind === null ? null : { ...line, at, kind };
     if (found !== null && (best === null || replaces(found, best, since))) {
-      best = { ...found, text: errorText(line, lines[at + 1] ?? "") };
+      best = { ...found, text: errorText(line, lines.slice(at + 1, at + 1 + bannerLines)) };
+      if (patterns.banner.test(start) && best.text !== line.text) bannerEnd = at + bannerLines;
       since.clear();
     } else if (isException(found)) since.delete("its-effect");
     else since.add(patterns.shutdown.test(start) ? "shutdown" : line.level === "info" ? "work" : "text");
@@ -83,6 +88,7 @@ function replaces(later: ErrorCandidate, best: ErrorCandidate, since: ReadonlySe
   if (best.kind === "hint") return !patterns.ending.test(later.text.slice(0, checkedLength));
   if (later.kind === "hint") return false;
   if (later.kind === "uncaught") return !since.has("its-effect");
+  if (since.size === 0 && onlyGivesUp(later.text, best.text)) return false;
   if (later.level === "fatal") return true;
   // A failure during shutdown is not the reason for the shutdown.
   if (best.kind === "uncaught" && since.has("shutdown")) return false;
@@ -91,8 +97,18 @@ function replaces(later: ErrorCandidate, best: ErrorCandidate, since: ReadonlySe
   return !isException(best) || (since.has("text") && (later.isEntry || later.level !== null));
 }
 
+const onlyGivesUp = (text: string, before: string): boolean =>
+  patterns.givesUp.test(text) && !patterns.systemError.test(text) && patterns.systemError.test(before);
+
+/** Redis repeats the line of its configuration. The value may be a password, and a misspelt name would not tell. */
+const withoutValue = (line: string): string =>
+  line.startsWith(">>> ") ? (/^>>> '([a-z_-]+):? /.exec(line)?.[1] ?? "") : line.trim();
+
 /** The message may be in a field's trace, or on the next line, as in Rust. */
-function errorText({ text, trace }: LogLine, next: string): string {
+function errorText({ text, trace }: LogLine, below: readonly string[]): string {
+  const [next = ""] = below;
+  if (patterns.banner.test(text) && !readLogLine(next).isEntry)
+    return [text.slice(4, -4), ...below.map(withoutValue)].filter(Boolean).join(": ");
   const inTrace = trace === "" ? null : findLogError(trace.split("\n"));
   if (inTrace !== null) return inTrace.text;
   const wraps = text.endsWith(":") && !patterns.noise.test(next.slice(0, checkedLength)) && !readLogLine(next).isEntry;

@@ -25,6 +25,7 @@ const levels: readonly (readonly [LineLevel, RegExp])[] = [
 const parseLevel = (word: string): LineLevel | null => levels.find(([, words]) => words.test(word))?.[0] ?? null;
 
 const time = /^\[?(?:\d{2,4}[-/]\d\d[-/]\d\d[T ])?\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| ?[+-]\d\d:?\d\d| UTC)?\]?\s*/;
+const redisTime = /^\d+:[MCSX] \d\d \w{3} \d{4} [\d:.]{12} [#*.-] /;
 const klog = /^([IWEF])\d{4} [\d:.]{8,20} +\d+ \S{1,100}\] /;
 /** A thread, a process id or a logger. */
 const beforeLevel = String.raw`(?:(?:\[[^\]]{1,80}\]|\{\S{1,80}\}|[-|]|\d+|[\w.]{1,80} -)\s{1,8}){0,4}?`;
@@ -32,8 +33,9 @@ const levelWords = "trace|debug|info|notice|warning|warn|error|err|severe|fatal 
 /** A level in lower case and without punctuation just begins a sentence: “error loading the file”. */
 const markedLevel = new RegExp(String.raw`^${beforeLevel}(?:\[(${levelWords}) ?\]:?|(${levelWords})[:\t])\s*`, "i");
 const capitalLevel = new RegExp(String.raw`^${beforeLevel}(${levelWords.toUpperCase()})\s+(?:[-|] )?`);
-/** Spring Boot's and Logback's defaults. */
-const logger = /^(?:\d+ --- (?:\[[^\]]{0,80}\] ){1,3}\S{1,100} {1,40}: |(?:\[[^\]]{1,80}\] )?\w+\.[\w.$]{1,100} +- )/;
+/** nginx's, Spring Boot's and Logback's defaults. */
+const logger =
+  /^(?:\d+#\d+: |\d+ --- (?:\[[^\]]{0,80}\] ){1,3}\S{1,100} {1,40}: |(?:\[[^\]]{1,80}\] )?\w+\.[\w.$]{1,100} +- )/;
 
 export function readLogLine(line: string): LogLine {
   const fields = line.startsWith("{") ? tryJson(line) : null;
@@ -42,7 +44,7 @@ export function readLogLine(line: string): LogLine {
   if (prefix !== undefined)
     return { level: parseLevel(letter), isEntry: true, text: line.slice(prefix.length), trace: "" };
   if (/^(?:time|ts|t|level|lvl)=/.test(line)) return fromFields(logfmtFields(line), line);
-  const rest = line.replace(time, "");
+  const rest = line.replace(time, "").replace(redisTime, "");
   const [before = "", word, other] = markedLevel.exec(rest) ?? capitalLevel.exec(rest) ?? [];
   const text = rest.slice(before.length).replace(logger, "");
   return { level: parseLevel(word ?? other ?? ""), isEntry: rest !== line, text, trace: "" };

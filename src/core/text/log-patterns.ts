@@ -32,6 +32,7 @@ export const frame = /^\s+at /;
 export const noise = anyOf([
   /^\s*$|^\t|^\s+(?:at|from) |^\s*\.\.\. \d+ (?:more|common)|^\s*[~^]+\s*$/,
   /^goroutine \d+|^created by |^[\w./*[\]-]+\([^:]*\)$|^main\./,
+  /^\(Use `node --trace-|^Node\.js v\d+\.\d+\.\d+$/,
   /^During handling of the above exception|^JVM stacktrace:|^Driver stacktrace:/,
   /^[\s:|]*[+:]- |^'[A-Z]\w+ |^[A-Z]\w+ \[.*#\d|^\*\(\d+\) |^== .* ==$/,
 ]);
@@ -65,5 +66,15 @@ export const ending = anyOf(
   ],
   "i",
 );
+
+/** The kernel's reasons for refusing a file or a port. */
+export const systemError =
+  /permission denied|operation not permitted|no such file|is a directory|read-only file system|no space left|address (?:already )?in use|cannot assign requested address/i;
+
+/** Matches a line that gives up because of the line before it. */
+export const givesUp = /\b(?:aborting|exiting|giving up|still could not)\b/i;
+
+/** Matches a heading such as Redis's, whose reason is in the lines below. */
+export const banner = /^\*{3} .* \*{3}$/;
 
 export const shutdown = /shut(?:ting)? ?down|\bis stopping\b|\bstopped\b/i;

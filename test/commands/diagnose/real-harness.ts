@@ -32,6 +32,14 @@ export interface RealHarness {
 export async function startRealHarness(laterMs: number, namespaces: readonly string[]): Promise<RealHarness> {
   // One of its own: others would see its troubles.
   const real = await startTestCluster({ environment: { ...process.env, TEST_KUBECONFIG: "" } });
+  return await openHarness(real, laterMs, namespaces);
+}
+
+export async function openHarness(
+  real: TestCluster,
+  laterMs: number,
+  namespaces: readonly string[],
+): Promise<RealHarness> {
   const access = { kind: "kubeconfig", file: real.kubeconfig("admin"), context: null } as const;
   const name = asClusterName("real");
   const clusters = await openClusters({

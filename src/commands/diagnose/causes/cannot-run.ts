@@ -6,6 +6,10 @@ import { containerWith, eventsOfContainer, type Trouble } from "../../../kuberne
 import { type Container, containerText } from "../../../kubernetes/health/containers.ts";
 import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
+import { explainCommand } from "../explain/command.ts";
+import { type Explanation, fixSteps } from "../explain/explanation.ts";
+import { explainMountError } from "../explain/files.ts";
+import { findExitReason, lastLogLine } from "../log-reason.ts";
 import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, problemSince, workloadFindingFields } from "../pod-groups.ts";
 import { findBlamedRelease, rollbackSteps } from "../release.ts";
@@ -13,53 +17,60 @@ import { oneNodeEvidence } from "../restarts.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { parseMissingSetting } from "./missing-settings.ts";
 
-interface StartFailure {
+interface StartFailure extends Explanation {
   /** The message of the kubelet, the runtime or the log. */
   readonly reported: string;
-  readonly what: string;
+  readonly isSymptom?: boolean;
 }
 type SymptomMatcher = (snapshot: Snapshot, pod: KubeObject, container: Container) => StartFailure | null;
 
 /** Error messages of runc, shells and the kernel. */
 const execErrors =
-  /executable file not found|no such file|not found|permission denied|exec format error|cannot execute/i;
+  /executable file not found|no such file|not found|permission denied|exec format error|cannot execute|is a directory/i;
 
 /** Strips the chain of programs that passed the error on. */
 const innermostError = (text: string): string =>
   redactAndShorten(
-    text.replace(/^.*(?:container process|container init|desc =):? /s, "").replace(/: unknown$/, ""),
+    text
+      .replace(/^.*(?:container process|container init|desc =):? /s, "")
+      .replace(/: unknown$/, "")
+      // The kubelet's own paths would push the reason out.
+      .replace(/"\S+" to rootfs at |mount src=.*flags=\S+ /g, ""),
     160,
   );
 
-const commandSymptom: SymptomMatcher = (snapshot, pod, { end, name, waitsBecause }) => {
+const commandSymptom: SymptomMatcher = (snapshot, pod, container) => {
+  const { end, name, waitsBecause } = container;
   const log = snapshot.log(pod, name).split("\n");
   const isRefused = end === null || ["StartError", "ContainerCannotRun"].includes(end.reason);
   const texts = [
     end?.message ?? "",
     waitsBecause,
-    isRefused ? "" : (log.findLast((line) => execErrors.test(line)) ?? ""),
+    isRefused
+      ? ""
+      : (log.find((line) => /loading shared librar/.test(line)) ?? log.findLast((line) => execErrors.test(line)) ?? ""),
   ];
   const reported = (
     texts.find((text) => execErrors.test(text)) ??
     (end?.message || (isRefused ? waitsBecause : ""))
   ).trim();
+  const failure = { snapshot, pod, container, error: redactAndShorten(reported, 1_000) };
   // A mount or a working directory can be missing too.
-  if (isRefused && !(/\bexec\b/.test(reported) && execErrors.test(reported)))
-    return {
-      reported: reported || "StartError",
-      what: `the container runtime refuses it${reported && `: ${innermostError(reported)}`}`,
-    };
-  const program =
-    /exec: \\?"([^"\\]+)|exec (\.?\/\S+):|(?:^|: )([\w./-]+): (?:not found|command not found|permission denied)/i.exec(
-      reported,
-    );
-  const command = program?.[1] ?? program?.[2] ?? program?.[3] ?? "its command";
-  const what = /exec format/i.test(reported)
-    ? `${command} is built for another kind of processor`
-    : /permission denied|cannot execute/i.test(reported) || (end?.exitCode === 126 && !execErrors.test(reported))
-      ? `${command} may not be executed`
-      : `its image has no ${command === "its command" ? "such command" : `command ${command}`}`;
-  return { reported: redactAndShorten(reported, 500) || `Exit code ${end?.exitCode}.`, what };
+  if (isRefused && !(/\bexec\b/.test(reported) && execErrors.test(reported))) {
+    const what = `the container runtime refuses it${reported && `: ${innermostError(reported)}`}`;
+    return { reported: reported || "StartError", ...(explainMountError(failure) ?? { what }) };
+  }
+  if (execErrors.test(reported)) {
+    const explanation = explainCommand(failure);
+    return { ...explanation, reported: redactAndShorten(reported, 500), what: redactAndShorten(explanation.what, 240) };
+  }
+  const logged = findExitReason(log.join("\n")) || lastLogLine(reported);
+  const meaning = end?.exitCode === 126 ? "a command may not be executed" : "a command or a library is missing";
+  return {
+    reported: `Exit code ${end?.exitCode}.`,
+    what: logged || `its exit code usually means that ${meaning}`,
+    isSymptom: logged === "",
+  };
 };
 
 const hookSymptom: SymptomMatcher = (snapshot, pod, container) => {
@@ -106,6 +117,7 @@ const defineCause = (cause: Omit<Cause, "find">, trouble: Trouble, symptomMatche
       return {
         ...workloadFindingFields(group),
         message: `${containerText(container)} of ${formatPodCount(snapshot, group)} can't ${verb}: ${what}`,
+        isSymptom: group.sign.isSymptom === true,
         evidence: [
           { message: reported, weight: trouble === "other" ? 75 : 90 },
           ...(release?.evidence ?? []),
@@ -114,6 +126,7 @@ const defineCause = (cause: Omit<Cause, "find">, trouble: Trouble, symptomMatche
         next: [
           ...rollbackSteps(release, group.workload),
           { kind: "run", label: "Events", verb: "events", on: nameOf(group.pods[0] ?? group.workload) },
+          ...fixSteps(group.sign),
         ],
       };
     }),
@@ -135,7 +148,8 @@ export const cannotRunCauses: readonly Cause[] = [
     {
       slug: "command-cannot-run",
       layer: "container",
-      means: "A container's command is not in its image, may not be executed, or is built for another processor.",
+      means:
+        "A container's command is not in its image, is hidden by a mount, lacks a library or its interpreter, may not be executed, or is built for another processor.",
       shownBy:
         "Exit code 126 or 127, StartError in the pod's status, or the runtime's error as the only line of the log.",
       fix: "Correct command and args in the pod template, or the image. If it began with a revision, roll back.",

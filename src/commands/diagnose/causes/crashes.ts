@@ -1,11 +1,15 @@
 // Finds containers whose program exits with an error, or exits cleanly although it should keep running.
 
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { containerWith } from "../../../kubernetes/health/container-trouble.ts";
-import { type Container, containersOf, containerText } from "../../../kubernetes/health/containers.ts";
+import { type Container, containersOf, containerText, runLengthMs } from "../../../kubernetes/health/containers.ts";
 import type { Cause } from "../cause.ts";
+import { explainSplitScript } from "../explain/command.ts";
+import { explainCrash } from "../explain/crash.ts";
+import { fixSteps } from "../explain/explanation.ts";
 import type { Evidence, NextStep } from "../finding.ts";
-import { findExitReason, lastLogLine, logPreface } from "../log-reason.ts";
+import { findExitReason, findLastWords, lastLogLine, logPreface } from "../log-reason.ts";
 import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, workloadFindingFields } from "../pod-groups.ts";
 import { findBlamedRelease, rollbackSteps } from "../release.ts";
@@ -22,24 +26,36 @@ export const crashes: Cause = {
   fix: "Read the log. If it began with a revision, roll back; otherwise mend what the log names.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod, "crash")).map((group) => {
-      const { container, why, pod } = group.sign;
+      const { container, pod } = group.sign;
+      const lastWords = lastWordsOf(snapshot, pod, container);
+      const [why, warning] = lastWords === "" ? [group.sign.why, ""] : ["", group.sign.why];
       const release = findBlamedRelease(snapshot, group);
+      const explanation = explainCrash({ snapshot, pod, container, error: why || lastWords });
+      const quoted = why === "" ? lastWords && ` after it logged: ${lastWords}` : `: ${why}`;
+      const explained =
+        explanation === null ? "" : `${quoted.endsWith(".") ? "" : "."} ${capitalize(explanation.what)}`;
       const containerSuffix = containersOf(pod).length > 1 ? `: ${containerText(container)}` : "";
       const subject =
         release === null ? capitalize(containerText(container)) : `Revision ${release.revision}${containerSuffix}`;
       return {
         ...workloadFindingFields(group),
-        message: `${subject} ends with exit code ${container.end?.exitCode}${why === "" ? "" : `: ${why}`}`,
+        message: `${subject} ends with exit code ${container.end?.exitCode}${quoted}${explained}`,
+        isSymptom: why === "" && explanation === null,
         evidence: [
           ...crashEvidence(container, formatPodCount(snapshot, group), why),
+          ...(lastWords === ""
+            ? []
+            : [{ message: `${logPreface}${lastWords}`, weight: 0, isInSummary: true } as const]),
+          ...(warning === "" ? [] : [{ message: `Before that, it warned: ${warning}`, weight: 0 }]),
           ...readyNowEvidence(snapshot, container),
           ...(release?.evidence ?? []),
           ...oneNodeEvidence(snapshot, group),
         ],
         next: [
           ...rollbackSteps(release, group.workload),
-          ...missingVariableSteps(snapshot, group.workload, container.name, why),
+          ...missingVariableSteps(snapshot, group.workload, container.name, group.sign.why || lastWords),
           logStep(pod, container),
+          ...fixSteps(explanation),
           ...rerunSteps(snapshot, group.workload, pod),
         ],
       };
@@ -56,10 +72,11 @@ export const exitsCleanly: Cause = {
     groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod, "clean-exit")).map((group) => {
       const { container, pod } = group.sign;
       const release = findBlamedRelease(snapshot, group);
+      const explanation = explainSplitScript({ snapshot, pod, container, error: "" });
       const lastLine = lastLogLine(snapshot.log(pod, container.name));
       return {
         ...workloadFindingFields(group),
-        message: `${capitalize(containerText(container))} ends with exit code 0 and is restarted again and again: its program does not keep running`,
+        message: `${capitalize(containerText(container))} ends with exit code 0 and is restarted again and again: ${explanation?.what ?? "its program does not keep running"}`,
         evidence: [
           {
             message: `${capitalize(formatPodCount(snapshot, group))} restarted, the last time with exit code 0.`,
@@ -71,7 +88,11 @@ export const exitsCleanly: Cause = {
         next: [
           ...rollbackSteps(release, group.workload),
           logStep(pod, container),
-          { kind: "edit", message: "Keep the program in the foreground, or run it as a Job or as an init container." },
+          {
+            kind: "edit",
+            message:
+              explanation?.fix ?? "Keep the program in the foreground, or run it as a Job or as an init container.",
+          },
         ],
       };
     }),
@@ -85,6 +106,12 @@ function findSymptom(snapshot: Snapshot, pod: KubeObject, trouble: "crash" | "cl
   const since = containerFailingSince(snapshot, pod, container, ["BackOff"]);
   return { key: `${container.name} ${container.end?.exitCode}`, since, container, why, pod };
 }
+
+/** A program that gives up at its start mostly says why, in whatever words. After a longer run, the last line is ordinary work. */
+const lastWordsOf = (snapshot: Snapshot, pod: KubeObject, { name, end }: Container): string =>
+  end?.message === "" && end.exitCode !== 137 && runLengthMs(end) < minuteMs
+    ? findLastWords(snapshot.log(pod, name))
+    : "";
 
 /** Returns the step that shows this container's log. By default it is the log of the run that ended. */
 export function logStep(pod: KubeObject, { name, restarts, state }: Container, wantsEndedRun = true): NextStep {

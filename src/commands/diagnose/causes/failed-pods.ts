@@ -24,12 +24,24 @@ interface PodFailure {
 const recentMs = 15 * minuteMs;
 const repeatWindowMs = hourMs;
 
+/** Autoscalers write events with the same reason when they move a pod. */
+function isEvictionOf(pod: KubeObject, event: KubeObject): boolean {
+  const message = textAt(event, "message");
+  const isOwn = textAt(event, "involvedObject", "uid") === textAt(pod, "metadata", "uid");
+  return isOwn && event.reason === "Evicted" && (isOverOwnLimit(message) || lowOnResource.test(message));
+}
+
 function findPodFailure(snapshot: Snapshot, pod: KubeObject): PodFailure | null {
-  if (textAt(pod, "status", "phase") !== "Failed" || textAt(pod, "metadata", "deletionTimestamp") !== "") return null;
+  const phase = textAt(pod, "status", "phase");
+  // If the program exits with 0 when it is evicted, the pod has succeeded, and only the event tells why.
+  const eviction =
+    phase === "Succeeded" ? snapshot.events(nameOf(pod)).find((event) => isEvictionOf(pod, event)) : undefined;
+  if ((phase !== "Failed" && eviction === undefined) || textAt(pod, "metadata", "deletionTimestamp") !== "")
+    return null;
   const disruption = isTrue(pod, "DisruptionTarget") ? readCondition(pod, "DisruptionTarget") : null;
-  const reason = textAt(pod, "status", "reason") || (disruption?.reason ?? "");
+  const reason = textAt(eviction ?? pod.status, "reason") || (disruption?.reason ?? "");
   const since = failedAt(pod, snapshot.events(nameOf(pod)), reason);
-  const reported = textAt(pod, "status", "message").trim() || disruption?.message || reason;
+  const reported = textAt(eviction ?? pod.status, "message").trim() || disruption?.message || reason;
   return reason === "" || since === null ? null : { key: "", since, reason, reported };
 }
 
@@ -91,6 +103,12 @@ const defineCause = ({ matches, describe, next, ...docs }: FailureCause): Cause 
 /** Matches `The node was low on resource: memory. Threshold quantity: …`. */
 const lowOnResource = /low on resource: ([\w-]+(?:\.[\w-]+)*)/;
 
+const diskFix = "Raise resources.limits.ephemeral-storage or emptyDir.sizeLimit, or write less.";
+
+/** For evicted pods that are gone. Their limit is not known, so no button doubles it. */
+export const evictionSteps = (reported: string): readonly NextStep[] =>
+  isOverOwnLimit(reported) ? [{ kind: "edit", message: diskFix }] : [];
+
 export const failedPodCauses: readonly Cause[] = [
   defineCause({
     slug: "disk-limit-exceeded",
@@ -98,10 +116,9 @@ export const failedPodCauses: readonly Cause[] = [
     fix: "Raise resources.limits.ephemeral-storage or the emptyDir's sizeLimit, or write less.",
     matches: isOverDiskLimit,
     describe: () => "evicted for exceeding the disk limit",
-    next: ({ workload, pods, sign }, snapshot) => {
-      const byHand = "Raise resources.limits.ephemeral-storage or emptyDir.sizeLimit, or write less.";
-      return [diskLimitStep({ snapshot, workload, byHand }, pods[0], sign.reported)];
-    },
+    next: ({ workload, pods, sign }, snapshot) => [
+      diskLimitStep({ snapshot, workload, byHand: diskFix }, pods[0], sign.reported),
+    ],
   }),
   defineCause({
     slug: "evicted",

@@ -1,4 +1,5 @@
 // Lists every diagnosis cause. The docs page of causes is generated from this list.
+
 import type { Cause } from "../cause.ts";
 import { apiUnavailable } from "./api-unavailable.ts";
 import { autoscalerCauses } from "./autoscaler.ts";
@@ -20,6 +21,7 @@ import { ingressCauses } from "./ingress.ts";
 import { jobCauses } from "./jobs.ts";
 import { unfinishedJobCauses } from "./jobs-unfinished.ts";
 import { lacksRights } from "./lacks-rights.ts";
+import { memoryUnit } from "./memory-unit.ts";
 import { missingSettingCauses } from "./missing-settings.ts";
 import { namespaceHangs } from "./namespace-hangs.ts";
 import { policyCauses } from "./network-policy.ts";
@@ -63,6 +65,7 @@ export const causes: readonly Cause[] = [
   namespaceHangs,
   preempted,
   ...refusedPodCauses,
+  memoryUnit,
   ...claimCauses,
   ...volumeCauses,
   ...deliveryCauses,

@@ -50,7 +50,8 @@ const conditionCause = ({ type, describe, next, ...docs }: NodeCause): Cause => 
       const status = textAt(condition, "status");
       const isUnhealthy = type === "Ready" ? ["False", "Unknown"].includes(status) : status === "True";
       const since = isUnhealthy ? momentAt(condition, "lastTransitionTime") : null;
-      if (!isUnhealthy || snapshot.at - (since ?? 0) < minDurationMs) return [];
+      // A node becomes Unknown only after 50 seconds of silence.
+      if (!isUnhealthy || (status !== "Unknown" && snapshot.at - (since ?? 0) < minDurationMs)) return [];
       const harmed = podsAffectedByNode(snapshot, node, since, ["Ready", "NetworkUnavailable"].includes(type));
       if (isJoiningOrLeaving(snapshot, node) && harmed.length === 0) return [];
       const { name } = nameOf(node);

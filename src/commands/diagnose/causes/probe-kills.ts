@@ -1,4 +1,5 @@
 // Finds containers that the kubelet restarts because a liveness or startup probe fails.
+
 import { at, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
@@ -6,6 +7,7 @@ import { containerWith, eventsOfContainer, killingProbe } from "../../../kuberne
 import { containerText } from "../../../kubernetes/health/containers.ts";
 import { probeGraceMs } from "../../../kubernetes/health/starting.ts";
 import type { Cause } from "../cause.ts";
+import { reportProbe } from "../explain/probe.ts";
 import { formatPodCount, groupPodsBySymptom, problemSince, workloadFindingFields } from "../pod-groups.ts";
 import { findBlamedRelease, rollbackSteps } from "../release.ts";
 import { oneNodeEvidence, readyNowEvidence } from "../restarts.ts";
@@ -25,21 +27,30 @@ export const probeKills: Cause = {
       const startBudgetMs = probeGraceMs(at(container.spec, `${kind}Probe`));
       const limitsStartupTime =
         startBudgetMs > 0 && (kind === "startup" || at(container.spec, "startupProbe") === undefined);
+      const probe = reportProbe({ snapshot, pod, container, error: said ?? "" }, kind);
+      // Without a readiness probe, a container is ready before it listens.
+      const mayBeStarting =
+        !container.isReady || (at(container.spec, "readinessProbe") === undefined && /refused/.test(said ?? ""));
       const advice = kind === "startup" ? "raise its failureThreshold" : "add a startupProbe";
       const slowStartHint = `The probe gives the program about ${formatDuration(startBudgetMs)} to start. If it needs longer, ${advice}.`;
       return {
         ...workloadFindingFields(group),
-        message: `Kubernetes restarts ${formatPodCount(snapshot, group)}: the ${kind} probe fails in ${containerText(container)}`,
+        message: `Kubernetes restarts ${formatPodCount(snapshot, group)}: the ${kind} probe fails in ${containerText(container)}${probe.reason}`,
+        isSymptom: probe.isSymptom,
         evidence: [
           { message: said || `The kubelet ended it for its ${kind} probe.`, weight: 85 },
           ...readyNowEvidence(snapshot, container),
           ...(release?.evidence ?? []),
+          ...probe.evidence,
           ...oneNodeEvidence(snapshot, group),
         ],
         next: [
           ...rollbackSteps(release, group.workload),
           logStep(pod, container),
-          ...(limitsStartupTime && !container.isReady ? [{ kind: "edit" as const, message: slowStartHint }] : []),
+          ...probe.next,
+          ...(limitsStartupTime && mayBeStarting && probe.next.length === 0
+            ? [{ kind: "edit" as const, message: slowStartHint }]
+            : []),
         ],
       };
     }),

@@ -1,4 +1,5 @@
 // Finds running pods that get no requests because a readiness probe or gate fails.
+
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
@@ -9,6 +10,7 @@ import { lastSeen } from "../../../kubernetes/health/events.ts";
 import { isStarting } from "../../../kubernetes/health/starting.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
+import { reportProbe } from "../explain/probe.ts";
 import { podSymptoms } from "../health.ts";
 import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, problemSince, workloadFindingFields } from "../pod-groups.ts";
@@ -59,29 +61,24 @@ const probeFails: Cause = {
     }).map((group) => {
       const { said, container, pod } = group.sign;
       const release = findBlamedRelease(snapshot, group);
+      const probe = reportProbe({ snapshot, pod, container, error: said ?? "" }, "readiness");
       const containerSuffix = containersOf(pod).length > 1 ? ` in ${containerText(container)}` : "";
       return {
         ...workloadFindingFields(group),
-        message: `the readiness probe of ${formatPodCount(snapshot, group)} fails${containerSuffix}${probeFailureReason(said ?? "")}`,
+        message: `the readiness probe of ${formatPodCount(snapshot, group)} fails${containerSuffix}${probe.reason}`,
+        isSymptom: probe.isSymptom,
         evidence: [
           said === undefined
             ? { message: `No event says why ${containerText(container)} is not ready.`, weight: 60 }
             : { message: said, weight: 80 },
           ...(release?.evidence ?? []),
+          ...probe.evidence,
           ...oneNodeEvidence(snapshot, group),
         ],
-        next: [...rollbackSteps(release, group.workload), logStep(pod, container, false)],
+        next: [...rollbackSteps(release, group.workload), logStep(pod, container, false), ...probe.next],
       };
     }),
 };
-
-/** Summarizes the probe's error message. */
-function probeFailureReason(text: string): string {
-  const status = /statuscode: (\d+)/.exec(text)?.[1];
-  if (status !== undefined) return ` with status ${status}`;
-  if (/connection refused/.test(text)) return ": nothing listens on its port";
-  return /deadline exceeded|timeout/i.test(text) ? ": no answer in time" : "";
-}
 
 const wrongPort: Cause = {
   slug: "probe-wrong-port",

@@ -14,7 +14,7 @@ import { formatPodCount, groupPodsBySymptom, workloadFindingFields } from "../po
 import { findBlamedRelease, rollbackSteps } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { logStep } from "./crashes.ts";
-import { failedPodCauses } from "./failed-pods.ts";
+import { evictionSteps, failedPodCauses } from "./failed-pods.ts";
 
 const flaps: Cause = {
   slug: "readiness-flaps",
@@ -30,6 +30,7 @@ const flaps: Cause = {
       const release = findBlamedRelease(snapshot, group);
       return {
         ...workloadFindingFields(group),
+        isSymptom: true,
         message: `the readiness of ${formatPodCount(snapshot, group)} fails again and again`,
         evidence: [
           { message: "A pod gets no requests while it is not ready, even if it is ready now.", weight: 70 },
@@ -84,7 +85,10 @@ const evictedAgain: Cause = {
             { message: `${counted(evictions.length, "eviction")} in the last hour.`, weight: 85 },
             ...(event === undefined ? [] : [{ message: textAt(event, "message"), weight: 0 }]),
           ],
-          next: [{ kind: "run" as const, label: "Events", verb: "events", on: nameOf(workload) }],
+          next: [
+            ...evictionSteps(textAt(event, "message")),
+            { kind: "run" as const, label: "Events", verb: "events", on: nameOf(workload) },
+          ],
         };
       });
   },

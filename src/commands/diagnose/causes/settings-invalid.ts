@@ -1,18 +1,15 @@
 // Finds programs that exit because they can't parse a file from a ConfigMap or Secret.
-import { listAt, textAt } from "../../../core/json/json.ts";
+
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { systemError } from "../../../core/text/log-patterns.ts";
 import { findTrouble } from "../../../kubernetes/health/container-trouble.ts";
 import { type Container, containersOf, isActivePod } from "../../../kubernetes/health/containers.ts";
 import type { Cause } from "../cause.ts";
+import { mountOf, namedPaths } from "../explain/mounts.ts";
+import { dnsFailurePattern } from "../log-lines.ts";
 import { findExitReason, logPreface } from "../log-reason.ts";
 import type { ObjectName } from "../object-names.ts";
-import {
-  formatPodCount,
-  groupPodsBySymptom,
-  nameInSameNamespace,
-  problemSince,
-  workloadFindingFields,
-} from "../pod-groups.ts";
+import { formatPodCount, groupPodsBySymptom, problemSince, workloadFindingFields } from "../pod-groups.ts";
 import { recentChangeEvidence } from "../recent-change.ts";
 import { findBlamedRelease } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
@@ -55,7 +52,8 @@ function findSymptom(snapshot: Snapshot, pod: KubeObject) {
   for (const container of containersOf(pod)) {
     if (findTrouble(snapshot, pod, container) !== "crash") continue;
     const why = findExitReason(snapshot.log(pod, container.name));
-    const found = parseErrorPattern.test(why) && !connectionError.test(why) ? findNamedFile(pod, container, why) : null;
+    const isElsewhere = connectionError.test(why) || dnsFailurePattern.test(why) || systemError.test(why);
+    const found = parseErrorPattern.test(why) && !isElsewhere ? findNamedFile(pod, container, why) : null;
     if (found === null) continue;
     const since = problemSince(snapshot, pod, ["BackOff"]) ?? container.end?.startedAt ?? null;
     return { key: `${found.object.kind} ${found.object.name}`, since, why, ...found };
@@ -66,21 +64,12 @@ function findSymptom(snapshot: Snapshot, pod: KubeObject) {
 /** Returns the mounted file that a text names, and its ConfigMap or Secret. */
 function findNamedFile(
   pod: KubeObject,
-  { spec }: Container,
+  container: Container,
   text: string,
 ): { object: ObjectName; file: string } | null {
-  for (const mount of listAt(spec, "volumeMounts")) {
-    const [path, name] = [textAt(mount, "mountPath").replace(/\/$/, ""), textAt(mount, "name")];
-    const volume = listAt(pod, "spec", "volumes").find((entry) => textAt(entry, "name") === name);
-    const [configMap, secret] = [textAt(volume, "configMap", "name"), textAt(volume, "secret", "secretName")];
-    const file = text
-      .split(/[\s"'`(),=]+/)
-      .map((word) => word.replace(/(?::\d+)*[:.;]*$/, ""))
-      .find((word) => path !== "" && (word === path || word.startsWith(`${path}/`)));
-    if (file === undefined || (configMap === "" && secret === "")) continue;
-    const object =
-      configMap === "" ? nameInSameNamespace(pod, "Secret", secret) : nameInSameNamespace(pod, "ConfigMap", configMap);
-    return { object, file: file.split("/").at(-1) ?? file };
+  for (const path of namedPaths(text)) {
+    const object = mountOf({ pod, container }, path)?.settings;
+    if (object) return { object, file: path.split("/").at(-1) ?? path };
   }
   return null;
 }

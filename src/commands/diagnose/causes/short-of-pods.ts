@@ -42,6 +42,7 @@ export const shortOfPods: Cause = {
           {
             object: nameOf(workload),
             since,
+            isSymptom: true,
             harmed: [nameOf(workload)],
             message: `${state.ready} of ${state.desired} pods are ready`,
             evidence: [

@@ -34,6 +34,7 @@ export const symptomOnly: Cause = {
         object: nameOf(workload),
         since,
         harmed: [on, nameOf(workload)],
+        isSymptom: true,
         message: symptomMessages[kind],
         evidence: [{ message: `The status of ${on.name} shows it${reason === "" ? "" : `: ${reason}`}.`, weight: 35 }],
         next: [{ kind: "run" as const, label: "Events", verb: "events", on }],

@@ -1,11 +1,14 @@
 // Finds pods that are stuck in Terminating.
+
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { isTrue } from "../../../kubernetes/health/conditions.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../object-names.ts";
 import { groupPodsBySymptom, workloadFindingFields } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
+import { findRunningHook } from "./not-started.ts";
 
 /** The deletion timestamp is the end of the grace period. The kubelet needs a little more time after it. */
 const toleranceMs = 60_000;
@@ -32,8 +35,11 @@ export const terminating: Cause = {
       const node = textAt(pod, "spec", "nodeName");
       const hasFinalizers = finalizers.length > 0;
       const killFailure = snapshot.events(nameOf(pod)).find(({ reason }) => reason === "FailedKillPod");
-      const kubeletProblem =
-        killFailure === undefined ? `no word from ${node || "the kubelet"}` : `the kubelet of ${node} fails to stop it`;
+      const isNodeReady = isTrue(snapshot.get({ kind: "Node", namespace: "", name: node }), "Ready");
+      const delay = isNodeReady
+        ? (findRunningHook(snapshot, pod)?.what ?? `the kubelet of ${node} has not stopped it`)
+        : `no word from ${node || "the kubelet"}`;
+      const kubeletProblem = killFailure === undefined ? delay : `the kubelet of ${node} fails to stop it`;
       // A Deployment starts the replacement at once. A StatefulSet starts it only when the pod is gone.
       const blocksReplacement = textAt(group.workload, "kind") === "StatefulSet";
       return {

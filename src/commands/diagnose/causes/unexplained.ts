@@ -56,6 +56,7 @@ const podNotReady: Cause = {
         : null;
     }).map((group) => ({
       ...workloadFindingFields(group),
+      isSymptom: true,
       message: `${formatPodCount(snapshot, group)} did not become or stay ready`,
       evidence: [
         { message: `Its phase is ${textAt(group.pods[0], "status", "phase")}, and it is not ready.`, weight: 35 },

@@ -33,5 +33,8 @@ export function causesForRequests({ causes, risks }: Diagnosis, cluster: string)
 
 function messageWithoutLog({ message, evidence }: RankedFinding): string | null {
   const logged = evidence.find((entry) => entry.message.startsWith(logPreface))?.message.slice(logPreface.length);
-  return logged === undefined || !message.includes(`: ${logged}`) ? null : message.replace(`: ${logged}`, "");
+  // What follows the quote explains it, and may repeat parts of it.
+  return logged === undefined || !message.includes(`: ${logged}`)
+    ? null
+    : message.slice(0, message.indexOf(`: ${logged}`));
 }

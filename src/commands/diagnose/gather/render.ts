@@ -5,8 +5,8 @@ import type { Button, Message, Part, Text } from "../../../core/messages/message
 import { bold, code, message, time } from "../../../core/messages/message.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { formatDuration, minuteMs } from "../../../core/time/duration.ts";
-import { type Diagnosis, risksToShow } from "../diagnose.ts";
-import type { NextStep } from "../finding.ts";
+import { type Diagnosis, progressText, risksToShow } from "../diagnose.ts";
+import { type NextStep, symptomNotes } from "../finding.ts";
 import { type ObjectName, objectKey } from "../object-names.ts";
 import type { RankedFinding } from "../rank.ts";
 import { formatCommand, formatTarget } from "./command.ts";
@@ -111,13 +111,14 @@ function renderHealthy(diagnosis: Diagnosis, options: RenderOptions, title: stri
   );
   const isWhole = state === "well";
   const steadyText = isWhole ? "looks well" : "shows nothing wrong, but not all was read";
+  const progress = progressText(diagnosis);
   const stateText =
-    rollout === null ? steadyText : `is rolling out, and nothing is wrong ${isWhole ? "so far" : "in what was read"}`;
+    progress === null ? steadyText : `is ${progress}, and nothing is wrong ${isWhole ? "so far" : "in what was read"}`;
   const text = isScaledToZero ? "is scaled to 0" : stateText;
   const parts: Part[] = [
     {
       kind: "heading",
-      icon: isScaledToZero || !isWhole ? "warn" : rollout === null ? "ok" : "wait",
+      icon: isScaledToZero || !isWhole ? "warn" : progress === null ? "ok" : "wait",
       text: `${title} ${text}`,
     },
     ...(rollout === null ? [] : [{ kind: "text" as const, text: [`${capitalize(rollout)}.`] }]),
@@ -153,9 +154,11 @@ function causeParts(
   ];
 }
 
-export function nextStepParts({ next }: RankedFinding, cluster: string): readonly Part[] {
+export function nextStepParts(finding: RankedFinding, cluster: string): readonly Part[] {
+  const { next } = finding;
   const buttons = next.flatMap((step) => renderButton(step, cluster));
   return [
+    ...symptomNotes(finding).map((text): Part => ({ kind: "small", text: [text] })),
     ...next.flatMap((step): readonly Part[] =>
       step.kind === "run"
         ? []

@@ -28,7 +28,7 @@ export interface Sources {
 const label = "[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?";
 /** Matches a host with the text before and after it. */
 const hostPattern = new RegExp(
-  `(://|@|lookup |ENOTFOUND |EAI_AGAIN |-h |-z |--host[= ]|host=)?(?<![\\w.$-])(${label}(?:\\.${label}){0,6})\\.?(?![\\w-])(?::(\\d{2,5})(?![\\w.:@-]))?`,
+  `(://|@|lookup |ENOTFOUND |EAI_AGAIN |-h |-z |--host[= ]|host='?|(?:bad address|resolve) '|(?:in upstream|host name) "|(?:resolve host|UnknownHostException): )?(?<![\\w.$-])(${label}(?:\\.${label}){0,6})\\.?(?![\\w-])(?::(\\d{2,5})(?![\\w.:@-]))?`,
   "g",
 );
 const hostSettingPattern = /(?:host|hostname|addr|address|server|service|endpoint|url|uri|upstream|backend|broker)s?$/i;
@@ -114,7 +114,7 @@ export function podAddresses(sources: Sources, pod: KubeObject): readonly Addres
 export const logSource = "Its log";
 
 const failedCallPattern =
-  /refused|timed? ?out|deadline exceeded|unreachable|no route to host|no such host|reset by peer|ECONN|ENOTFOUND|EAI_AGAIN|NXDOMAIN|UnknownHost|not known|resol(?:ve|ution)|(?:not|n't|unable to|failed to) (?:connect|reach|translate)|unavailable|waiting for|bad address|no response|\b50[234]\b/i;
+  /refused|timed? ?out|deadline exceeded|unreachable|no route to host|no such host|host not found|reset by peer|ECONN|ENOTFOUND|EAI_AGAIN|NXDOMAIN|UnknownHost|not known|resol(?:ve|ution)|(?:not|n't|unable to|failed to) (?:connect|reach|translate)|unavailable|waiting for|bad address|no response|\b50[234]\b/i;
 
 /** Returns the last log lines about failed calls. */
 export const failedCallLines = (sources: Sources, pod: KubeObject): readonly string[] =>

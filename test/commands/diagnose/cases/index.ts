@@ -9,6 +9,7 @@ import { databaseCases } from "./databases.ts";
 import { endedCases } from "./ended.ts";
 import { ingressCases } from "./ingresses.ts";
 import { jobCases } from "./jobs.ts";
+import { kubeletCases } from "./kubelet.ts";
 import { nodeCases } from "./nodes.ts";
 import { podCases } from "./pods.ts";
 import { refusedCases } from "./refused.ts";
@@ -27,6 +28,7 @@ import { workloadCases } from "./workloads.ts";
 export const cases: readonly Case[] = [
   ...containerCases,
   ...endedCases,
+  ...kubeletCases,
   ...repeatedCases,
   ...settingsCases,
   ...schedulingCases,

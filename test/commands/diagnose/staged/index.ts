@@ -46,6 +46,8 @@ export const notStaged: Readonly<Record<string, string>> = {
   "cron-last-run-failed": "It is a day older than the Job of job-failed, which is staged.",
   "failed-earlier": "It is a day older than the Job of job-failed, which is staged.",
   "pod-not-ready": "It is what remains when no cause is found, and each staged pod has one.",
+  "hook-hangs": "It needs a real kubelet: test/node/diagnose.node.ts.",
+  "memory-limit-unit": "It needs a real kubelet: test/node/diagnose.node.ts.",
   "readiness-flaps": "It needs a kubelet that probes a pod for some minutes.",
   "evicted-repeatedly": "It needs a kubelet that evicts pods for some minutes.",
   "symptom-without-cause": "It is what remains when no cause is found, and each staged workload has one.",
