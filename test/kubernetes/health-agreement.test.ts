@@ -53,7 +53,7 @@ function verdictOf(story: Story): string {
 const headlines = {
   failing: /(is|may be) failing/,
   recovering: /has recovered for now/,
-  unsettled: /looks well|is rolling out/,
+  unsettled: /looks well|is starting|is rolling out/,
   well: /looks well/,
   "scaled-to-zero": /is scaled to 0/,
 };

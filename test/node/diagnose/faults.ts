@@ -176,7 +176,8 @@ const probes: Rows = {
 };
 
 const starts: Rows = {
-  "poststart-hangs": { lifecycle: { postStart: exec("sleep", "9999") }, says: /postStart hook.*not returned/ },
+  // The kubelet deletes no pod while its hook runs, so this one ends after the test.
+  "poststart-hangs": { lifecycle: { postStart: exec("sleep", "540") }, says: /postStart hook.*not returned/ },
   "memory-512m": { resources: { limits: { memory: "512m" } }, says: /512m/, adds: /512Mi/ },
   "poststart-fails": { lifecycle: { postStart: exec("/app/register") }, says: /postStart hook fails/ },
   "init-fails": {

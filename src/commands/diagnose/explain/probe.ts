@@ -31,7 +31,7 @@ export function reportProbe(raw: ContainerError, kind: string): ProbeReport {
       ...(timedOut.test(error) ? [{ message: `The probe's timeoutSeconds is ${seconds}.`, weight: 0 }] : []),
     ],
     next: fixSteps(explanation),
-    isSymptom: explanation === null && logged === "",
+    isSymptom: explanation === null,
   };
 }
 
