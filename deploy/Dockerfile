@@ -3,8 +3,8 @@
 #     -t "registry.example/countersign:$(npm run -s countersign -- version --image-tag)" .
 # The bases are arguments, so that a registry of your own and digests can be named.
 ARG HELM_BASE=docker.io/library/golang:1.26-bookworm
-ARG BUILD_BASE=docker.io/library/node:24-bookworm-slim
-ARG RUN_BASE=gcr.io/distroless/cc-debian12:nonroot
+ARG BUILD_BASE=docker.io/library/node:24-trixie-slim
+ARG RUN_BASE=gcr.io/distroless/cc-debian13:nonroot
 
 # The Helm that the tests use. Go checks every module against go.sum, and compiles for another processor without emulation.
 FROM --platform=$BUILDPLATFORM ${HELM_BASE} AS helm
@@ -25,22 +25,31 @@ RUN CGO_ENABLED=0 GOTOOLCHAIN=local GOARCH="$TARGETARCH" go build -mod=readonly 
   -ldflags "-s -w -X sigs.k8s.io/kustomize/api/provenance.version=$(cat kustomize-version)" -o kustomize sigs.k8s.io/kustomize/kustomize/v5
 RUN cp "$(go list -m -f '{{.Dir}}' sigs.k8s.io/kustomize/kustomize/v5)/LICENSE" KUSTOMIZE-LICENSE
 
-FROM ${BUILD_BASE} AS build
+# The bundle is the same for every processor, so it is built once, without emulation.
+FROM --platform=$BUILDPLATFORM ${BUILD_BASE} AS build
 WORKDIR /src
-RUN apt-get update && apt-get install -y --no-install-recommends tini && rm -rf /var/lib/apt/lists/*
 COPY package.json package-lock.json .npmrc ./
-RUN npm ci
+RUN npm ci --ignore-scripts
 COPY tsconfig.json manifest.json countersign.schema.json ./
 COPY deploy/ascii.ts deploy/build.ts deploy/bundle.ts deploy/compact.ts deploy/compiled-schema.ts deploy/late-libraries.ts deploy/
-COPY deploy/image-cache.ts deploy/image-sbom.ts deploy/notices.ts deploy/sbom.ts deploy/up-to-date.ts deploy/
+COPY deploy/notices.ts deploy/sbom.ts deploy/up-to-date.ts deploy/
 COPY deploy/libpg-query-notices.txt deploy/
 COPY src src
 COPY demo demo
 # The context has no .git. Without this argument, `--version` says that the commit is unknown.
 ARG COMMIT
 RUN npm run build -- --commit="$COMMIT"
-# Node is one of the locked packages, for this machine's kind.
+
+# What differs by processor: tini, Node, and the code that this Node compiles.
+FROM ${BUILD_BASE} AS runtime
+WORKDIR /src
+RUN apt-get update && apt-get install -y --no-install-recommends tini && rm -rf /var/lib/apt/lists/*
+COPY package.json package-lock.json .npmrc ./
+# Of the locked packages, this leaves only Node.
+RUN npm pkg delete dependencies bundleDependencies devDependencies && npm ci --ignore-scripts
 RUN cp -L node_modules/.bin/node node
+COPY deploy/image-cache.ts deploy/image-sbom.ts deploy/
+COPY --from=build /src/dist dist
 RUN ./node deploy/image-cache.ts dist 65532
 COPY --from=helm /src/helm-version helm-version
 COPY --from=kustomize /src/kustomize-version kustomize-version
@@ -48,15 +57,16 @@ RUN ./node deploy/image-sbom.ts "$(cat helm-version)" "$(cat kustomize-version)"
 
 FROM ${RUN_BASE}
 WORKDIR /app
-COPY --from=build /usr/bin/tini-static /usr/bin/tini
-COPY --from=build /src/node /usr/bin/node
+COPY --from=runtime /usr/bin/tini-static /usr/bin/tini
+COPY --from=runtime /src/node /usr/bin/node
 COPY --from=helm /src/helm /usr/bin/helm
 COPY --from=helm /src/HELM-LICENSE HELM-LICENSE
 COPY --from=kustomize /src/kustomize /usr/bin/kustomize
 COPY --from=kustomize /src/KUSTOMIZE-LICENSE KUSTOMIZE-LICENSE
-COPY --from=build /src/sbom.cdx.json sbom.cdx.json
-COPY --from=build /src/dist dist
+COPY --from=runtime /src/sbom.cdx.json sbom.cdx.json
+COPY --from=runtime /src/dist dist
 COPY package.json LICENSE manifest.json countersign.schema.json countersign.example.yaml ./
+COPY deploy/reaper.yaml deploy/
 # By number, so that a cluster that demands a user other than root can see that it is one.
 USER 65532:65532
 # The bot looks for helm and kustomize on the PATH, and gives them a home below /tmp.

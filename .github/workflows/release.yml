@@ -15,7 +15,6 @@ jobs:
   release:
     name: release
     runs-on: ubuntu-24.04
-    # The bundle for arm64 is built under emulation.
     timeout-minutes: 120
     permissions:
       contents: write # the release and its files
@@ -38,6 +37,7 @@ jobs:
           init-shell: none
           environment-name: release
           create-args: cosign=3.0.4 syft=1.44.0 kubernetes-helm=4.2.0 gh=2.102.0
+      # For the Dockerfile's stage "runtime", which runs the image's own Node.
       - uses: docker/setup-qemu-action@96fe6ef7f33517b61c61be40b68a1882f3264fb8 # v4.2.0
         with:
           platforms: arm64

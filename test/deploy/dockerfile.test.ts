@@ -1,6 +1,6 @@
 // Checks the Dockerfile: copied files exist, it runs the package's scripts, and its user is unprivileged.
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { cliCommands } from "../../src/cli/commands.ts";
@@ -47,7 +47,7 @@ test("what is run are the commands of npm and Go, and the package's scripts", ()
   const scripts = steps.flatMap((step) => /^npm run (\S+)/.exec(step)?.[1] ?? []);
   assert.ok(scripts.length > 0 && scripts.every((script) => Object.hasOwn(manifest.scripts, script)), scripts.join());
   const known = [
-    /^npm (ci|run)\b/,
+    /^npm (ci|run|pkg delete)\b/,
     /^apt-get (update|install)\b/,
     /^rm -rf \/var\/lib\/apt\/lists\/\*$/,
     /^cp /,
@@ -68,7 +68,7 @@ test("every stage that is copied from is there, with every path made in it", () 
     assert.ok(stage, flags.from);
     const [path = ""] = words;
     if (!path.startsWith("/src/")) continue;
-    const made = path === "/src/dist" ? "npm run build" : path.replace("/src/", "");
+    const made = flags.from === "build" ? "npm run build" : path.replace("/src/", "");
     assert.ok(
       stage.instructions.some(({ name, text }) => name === "RUN" && text.includes(made)),
       path,
@@ -88,7 +88,7 @@ test("it runs as nobody, by number, with an init before the program, and without
     false,
     "the last stage has nothing to run with",
   );
-  assert.match(last?.base ?? "", /distroless.*:nonroot$/);
+  assert.match(last?.base ?? "", /distroless\/cc-debian13:nonroot$/);
 });
 
 test("no stage takes files from elsewhere, and each base names its version", () => {
@@ -101,4 +101,26 @@ test("no stage takes files from elsewhere, and each base names its version", () 
     const go = /^go (\d+\.\d+)/m.exec(readFileSync(`test/cluster/go/${program}/go.mod`, "utf8"))?.[1];
     assert.ok(baseOf(program).includes(`/golang:${go}-`), program);
   }
+});
+
+test("the bundle is built on the builder's processor, and Node and tini are those of the image's", () => {
+  const platformOf = (step: string) =>
+    stages
+      .filter(({ instructions }) => instructions.some(({ text }) => text.includes(step)))
+      .map(({ platform }) => platform);
+  assert.deepEqual(platformOf("npm run build"), ["$BUILDPLATFORM"]);
+  for (const step of ["node_modules/.bin/node", "apt-get install", "./node deploy/image-cache.ts"])
+    assert.deepEqual(platformOf(step), [null], step);
+});
+
+test("the image has every file that the program looks for beside itself", () => {
+  const wanted = globSync("{src,demo}/**/*.ts").flatMap((file) =>
+    [...readFileSync(file, "utf8").matchAll(/packageFile\("([^"]+\.\w+)"\)/g)].map(([, name = ""]) => name),
+  );
+  const copied = last?.instructions.flatMap(({ name, words }) => (name === "COPY" ? words : [])) ?? [];
+  assert.ok(wanted.includes("deploy/reaper.yaml"));
+  assert.deepEqual(
+    wanted.filter((name) => !copied.includes(name)),
+    [],
+  );
 });

@@ -11,13 +11,15 @@ export interface Instruction {
 export interface Stage {
   readonly name: string | null;
   readonly base: string;
+  /** Null for that of the image. */
+  readonly platform: string | null;
   readonly instructions: readonly Instruction[];
 }
 
 /** Throws for what it does not understand, so that nothing goes by unread. */
 export function stagesOf(text: string): readonly Stage[] {
   const args = new Map<string, string>();
-  const stages: { name: string | null; base: string; instructions: Instruction[] }[] = [];
+  const stages: { name: string | null; base: string; platform: string | null; instructions: Instruction[] }[] = [];
   for (const line of linesOf(text)) {
     const instruction = instructionOf(line);
     const current = stages.at(-1);
@@ -27,6 +29,7 @@ export function stagesOf(text: string): readonly Stage[] {
       stages.push({
         name,
         base: base.replace(/\$\{(\w+)\}/g, (_, arg: string) => args.get(arg) ?? ""),
+        platform: instruction.flags.platform ?? null,
         instructions: [],
       });
     } else if (current !== undefined) current.instructions.push(instruction);

@@ -1,7 +1,7 @@
 // Runs the Dockerfile's steps in a temporary directory and tests that the result starts on its own.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { test } from "node:test";
@@ -26,6 +26,12 @@ test("the steps of the Dockerfile make a program that runs with nothing else, an
   assert.match(run("--help"), /^ {2}start +run the bot$/m);
   assert.equal(run("--version"), `countersign ${readVersion()} (commit ${buildArgs.COMMIT?.slice(0, 12)})\n`);
   assert.match(run("risk", "--help"), /countersign risk/);
+  const config = join(image, "app/countersign.example.yaml");
+  assert.match(
+    run("rbac", "--config", config, "--reaper", "registry.example/bot:1"),
+    /image: "?registry\.example\/bot:1/,
+  );
+  assert.ok(globSync("app/dist/compile-cache/*-65532/*", { cwd: image }).length > 10, "the bot is compiled");
   assert.ok(!existsSync(join(image, "app/node_modules")), "the program has its libraries in it");
   for (const file of [
     "manifest.json",
