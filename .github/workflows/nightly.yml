@@ -1,4 +1,4 @@
-# Every file of every tier: .ci/run --all, each night and on request.
+# Each night and on request: .ci/run --all, the README's commands on macOS, and an audit of the libraries.
 name: Nightly
 
 on:
@@ -18,6 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
+        # Without "node", which has not run on cgroup v2.
         tier: [default, real, postgres, queues, systems, browser, faults, bench, controllers, image]
     runs-on: ubuntu-24.04
     # As in ci.yml, which says why. Only the tier "image" may mount.
@@ -41,3 +42,54 @@ jobs:
       - run: bash .ci/run --all "$TIER"
         env:
           TIER: ${{ matrix.tier }}
+
+  macos:
+    name: README on ${{ matrix.runner }}
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-15, macos-15-intel]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 20 # the oldest that the README allows
+          package-manager-cache: false
+      - run: npm ci
+      - name: The demo serves its page
+        shell: bash
+        run: |
+          set -m
+          npm run demo > demo.log 2>&1 &
+          trap 'cat demo.log; kill -- "-$!"' EXIT
+          until grep -qs Ctrl-C demo.log; do kill -0 "$!"; sleep 1; done
+          curl --fail --silent --show-error "$(grep -Eom1 'http://127\.0\.0\.1:[0-9]+/' demo.log)" | grep '<title>'
+      - name: The rollback in a terminal
+        shell: bash
+        run: |
+          npm run say -- "ana: alerts" "ana: press Why? #1" "ana: press Roll back to 41" "ben: approve" "finn: approve" "ana: metrics errors checkout --share" | tee say.log
+          grep -q 'Done and verified' say.log
+      - run: npm test
+
+  audit:
+    name: audit
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+          package-manager-cache: false
+      # It reads the lock file, so nothing is installed.
+      - run: npm audit --omit=dev

@@ -128,6 +128,19 @@ test("the workflows have a job for each tier of their run", () => {
     const tiers = Object.values<{ strategy?: { matrix: { tier: string[] } } }>(jobs).flatMap(
       (job) => job.strategy?.matrix.tier ?? [],
     );
-    assert.deepEqual(tiers.toSorted(), tierNames(isAll).toSorted(), file);
+    // The real node has not run on cgroup v2, which GitHub's runners have.
+    const wanted = tierNames(isAll).filter((name) => name !== "node");
+    assert.deepEqual(tiers.toSorted(), wanted.toSorted(), file);
   }
+});
+
+test("the nightly workflow runs the README's commands on macOS", () => {
+  const { jobs } = parse(readFileSync(".github/workflows/nightly.yml", "utf8"));
+  const script = jobs.macos.steps.map(({ run = "" }) => run).join("\n");
+  const commands =
+    readFileSync("README.md", "utf8")
+      .split("\n## ")[0]
+      ?.match(/^npm .*?(?= +# |$)/gm) ?? [];
+  assert.ok(commands.length >= 4);
+  for (const command of commands) assert.ok(script.includes(command), command);
 });
