@@ -3,7 +3,7 @@
 import nodeModule from "node:module";
 import { fileURLToPath } from "node:url";
 import { clearHeapFlags, findHeapUser, missingHeapFlags, restartWithHeapFlags } from "./cli/heap.ts";
-import { followParentSignals, isTooOld, runWithPackagedNode } from "./cli/node-24.ts";
+import { followParentSignals, isTooOld, outdatedNodeWarning, runWithPackagedNode } from "./cli/node-24.ts";
 
 const heapUser = import.meta.url.endsWith(".js") ? findHeapUser(process.argv.slice(2)) : null;
 
@@ -12,6 +12,8 @@ async function run(): Promise<number> {
     restartWithHeapFlags(process.env, heapUser);
     await clearHeapFlags();
   }
+  const warning = outdatedNodeWarning(process.versions.node);
+  if (warning !== null) process.stderr.write(`${warning}\n`);
   if (heapUser === "bot") {
     // This is safe, since whoever can write there can change the program too. If it is read-only, there is no cache.
     nodeModule.enableCompileCache(fileURLToPath(new URL("../compile-cache", import.meta.url)));

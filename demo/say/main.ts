@@ -25,7 +25,8 @@ async function say(args: readonly string[]): Promise<number> {
   return runSession(options, directory);
 }
 
-if (import.meta.main) {
+// An early Node 24 does not set it.
+if (import.meta.main !== false) {
   process.exitCode = await say(process.argv.slice(2)).catch((error: unknown) => {
     process.stderr.write(
       `${error instanceof Error ? error.message : String(error)}\nThe manual: npm run say -- --help\n`,

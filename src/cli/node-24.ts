@@ -3,6 +3,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { createRequire } from "node:module";
 
 const minNodeVersion = 24;
+/** No platform's packaged Node is older. */
+const oldestSupported = "24.18.1";
 
 /** The optional packages of package.json that hold a Node: npm installs the one that fits the machine. */
 export const packagedNodes = [
@@ -15,6 +17,16 @@ export const packagedNodes = [
 
 export function isTooOld(version: string): boolean {
   return Number.parseInt(version, 10) < minNodeVersion;
+}
+
+/**
+ * An early Node 24 gets a warning, and is not replaced: the bot may rely on what only that build has, such as a
+ * distribution's certificates.
+ */
+export function outdatedNodeWarning(version: string): string | null {
+  const order = (text: string) => text.split(".", 3).reduce((sum, part) => sum * 1000 + Number.parseInt(part, 10), 0);
+  if (order(version) >= order(oldestSupported)) return null;
+  return `Node ${version} is too old: Countersign supports ${oldestSupported} and newer. Update it from https://nodejs.org/.`;
 }
 
 /** Runs the same command line with the packaged Node, and returns its exit status. */

@@ -77,4 +77,5 @@ function hasOnly(value: unknown, keys: readonly string[]): boolean {
   return typeof value === "object" && value !== null && Object.keys(value).every((key) => keys.includes(key));
 }
 
+if (import.meta.main === undefined) throw new Error(`Node ${process.versions.node} is too old. Use a current Node 24.`);
 if (import.meta.main) extAuthz(process.env).listen(Number(process.env.PORT ?? 9002));
