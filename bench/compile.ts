@@ -27,7 +27,7 @@ export async function packageBot(): Promise<string> {
   return tree;
 }
 
-/** The `countersign` program as the package has it. `npm ci` builds one, which is taken unless a source is newer. */
+/** The `countersign` program as the package has it. An earlier build is taken unless a source is newer. */
 export async function builtProgram(): Promise<string> {
   if (!isUpToDate(root, join("dist", lastBuilt))) await build(join(root, "dist"));
   return join(root, "dist", "src", "cli.js");

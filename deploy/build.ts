@@ -9,7 +9,7 @@ import { type BuildInfo, buildInfoName } from "../src/app/version.ts";
 import { bundle, workers } from "./bundle.ts";
 import { noticesOf } from "./notices.ts";
 import { sbomOf } from "./sbom.ts";
-import { lastBuilt, markAs, typeCheckFlags } from "./up-to-date.ts";
+import { lastBuilt, typeCheckFlags } from "./up-to-date.ts";
 
 const repository = fileURLToPath(new URL("..", import.meta.url));
 
@@ -23,8 +23,6 @@ const declaring = "--declaration --emitDeclarationOnly --noCheck --module nodene
 export async function build(dist: string, commit = detectCommit(repository)): Promise<void> {
   if (commit !== null && !isCommit(commit))
     throw new Error(`“${commit}” is not a whole commit id. Give what this prints: countersign version --commit`);
-  const isPacked = dist === join(repository, "dist");
-  if (isPacked) markAs("unbuilt", repository);
   rmSync(dist, { recursive: true, force: true });
   const compiler = join(repository, "node_modules", ".bin", "tsc");
   execFileSync(compiler, typeCheckFlags, { cwd: repository, stdio: "inherit" });
@@ -39,7 +37,6 @@ export async function build(dist: string, commit = detectCommit(repository)): Pr
     filter: (path) => !path.endsWith(".d.ts") && !path.endsWith(".md"),
   });
   writeFileSync(join(dist, buildInfoName), `${JSON.stringify({ commit } satisfies BuildInfo, null, 2)}\n`);
-  if (isPacked) markAs("built", repository);
   writeFileSync(join(dist, lastBuilt), `${JSON.stringify(sbomOf(repository, files), null, 2)}\n`);
 }
 

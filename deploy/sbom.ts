@@ -1,4 +1,4 @@
-// Lists the bundled libraries as a CycloneDX document. `npm sbom` can't: to npm they are development dependencies.
+// Lists the bundled libraries as a CycloneDX document. `npm sbom` would also list those that the bundler left out.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageFolders } from "./notices.ts";

@@ -1,5 +1,5 @@
-// Tells whether something that was built is newer than everything that it is built from, and tells npm whether there is a build.
-import { globSync, rmSync, statSync, writeFileSync } from "node:fs";
+// Tells whether something that was built is newer than everything that it is built from.
+import { globSync, statSync } from "node:fs";
 import { join } from "node:path";
 
 /** The file that a build writes last, so that an interrupted one does not count. */
@@ -14,11 +14,4 @@ export function isUpToDate(root: string, built: string, more: readonly string[] 
   const builtAt = changedAt(built);
   const sources = globSync(["{src,demo}/**", "deploy/*.ts", "package-lock.json", ...more], { cwd: root });
   return sources.every((file) => changedAt(file) < builtAt);
-}
-
-/** Lets `npm pack` work, or makes it fail: deploy/unbuilt/.npmignore/README.md says how. */
-export function markAs(state: "built" | "unbuilt", root: string): void {
-  const file = join(root, "deploy", ".npmignore");
-  if (state === "built") writeFileSync(file, "/unbuilt\n");
-  else rmSync(file, { force: true });
 }

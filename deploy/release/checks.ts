@@ -4,7 +4,7 @@ import { attempt, type Ran } from "./program.ts";
 import type { Target } from "./target.ts";
 
 /** Git's ignored files in these folders would be built in or packed, such as a `countersign.env` among the examples. */
-const shipped = ["src", "demo", "deploy", "docs", "examples", ":!deploy/.npmignore"];
+const shipped = ["src", "demo", "deploy", "docs", "examples"];
 
 export function checkCheckout({ tag, commit }: Target): string | null {
   const status = ["status", "--porcelain", "--untracked-files=normal"];

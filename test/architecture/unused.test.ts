@@ -5,6 +5,9 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { test } from "node:test";
+import manifest from "../../package.json" with { type: "json" };
+import { assets } from "../../src/integrations/pictures/assets.ts";
+import { sources } from "./graph.ts";
 
 test("no file, export or dependency is unused, and every imported package is declared", () => {
   const knip = ["node_modules/knip/bin/knip.js", "--no-progress", "--treat-config-hints-as-errors"];
@@ -14,4 +17,11 @@ test("no file, export or dependency is unused, and every imported package is dec
     0,
     `Remove what knip lists, or drop its \`export\`. To check again: npx knip\n${stdout}${stderr}`,
   );
+});
+
+test("dependencies names exactly the libraries that src uses, so that audits see them", () => {
+  const used = [...sources.flatMap(({ imports }) => imports.map(({ target }) => target)), ...Object.values(assets)]
+    .filter((target) => !/^(node:|src\/|demo\/|[^/]+\.json$)/.test(target))
+    .map((target) => /^(@[^/]+\/)?[^/]+/.exec(target)?.[0]);
+  assert.deepEqual(new Set(used), new Set(Object.keys(manifest.dependencies)));
 });

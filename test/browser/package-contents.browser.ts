@@ -44,6 +44,16 @@ test("the SBOM and the licence notices name the same libraries: those in the bun
   for (const { name, hashes } of components) assert.match(hashes?.[0]?.content ?? "", /^[0-9a-f]{128}$/, name);
 });
 
+test("an audit without development packages covers every library in the bundle", () => {
+  const { components } = JSON.parse(read("dist/sbom.cdx.json")) as Sbom;
+  const query = execFileSync("npm", ["query", "--package-lock-only", ":not(.dev)"], { cwd: repository });
+  const audited = new Set(JSON.parse(String(query)).map(({ name, version }) => `${name} ${version}`));
+  assert.deepEqual(
+    components.filter(({ name, version }) => !audited.has(`${name} ${version}`)),
+    [],
+  );
+});
+
 test("an operator that imports the kit compiles against its types, and runs", () => {
   const operator = `
     import { manifestOf, type Operator, serveOperator } from "countersign/operator-kit";

@@ -1,14 +1,12 @@
 // Tests what `npm run package` packs: never a package without the built program, and no links to files that it leaves out.
 import assert from "node:assert/strict";
-import { execFileSync, spawnSync } from "node:child_process";
-import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { pack } from "../../deploy/package.ts";
-import { markAs } from "../../deploy/up-to-date.ts";
 import { readVersion } from "../../src/app/version.ts";
-import { plainEnv } from "../support/installed.ts";
 
 const packageName = `countersign-${readVersion()}.tgz`;
 
@@ -22,24 +20,6 @@ test("nothing is packed where the program was not built", (t) => {
   writeFileSync(join(directory, "dist", "src", "cli.js"), "");
   assert.equal(pack(directory, []), packageName);
   assert.ok(existsSync(join(directory, packageName)));
-});
-
-test("plain npm pack fails in a fresh clone, and packs the program after a build", (t) => {
-  const directory = mkdtempSync(join(tmpdir(), "countersign-pack-"));
-  t.after(() => rmSync(directory, { recursive: true, force: true }));
-  for (const path of ["package.json", ".npmrc", ".gitignore", "deploy"])
-    cpSync(path, join(directory, path), { recursive: true });
-  markAs("unbuilt", directory);
-  const npmPack = () => spawnSync("npm", ["pack"], { cwd: directory, env: plainEnv(process.env), encoding: "utf8" });
-  const { status, stderr } = npmPack();
-  assert.notEqual(status, 0);
-  assert.match(stderr, /EISDIR/);
-  assert.equal(existsSync(join(directory, packageName)), false);
-  mkdirSync(join(directory, "dist", "src"), { recursive: true });
-  writeFileSync(join(directory, "dist", "src", "cli.js"), "");
-  markAs("built", directory);
-  assert.equal(npmPack().status, 0);
-  assert.match(String(execFileSync("tar", ["-tzf", join(directory, packageName)])), /^package\/dist\/src\/cli\.js$/m);
 });
 
 test("a link to a file that is not packed becomes its path, and other links stay", (t) => {

@@ -2,12 +2,15 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { packagedNodes } from "../../src/cli/node-24.ts";
 
 interface Locked {
   readonly version?: string;
   readonly resolved?: string;
   readonly integrity?: string;
   readonly hasInstallScript?: boolean;
+  readonly dev?: boolean;
+  readonly inBundle?: boolean;
   readonly link?: boolean;
   readonly optionalDependencies?: Readonly<Record<string, string>>;
 }
@@ -37,17 +40,18 @@ test("Guarantee (packages): Installation runs no package's install script", () =
   const scripted = installed.filter(([, one]) => one.hasInstallScript === true);
   assert.deepEqual(
     scripted.map(([path]) => path),
-    // Looks whether its prebuilt part for the platform is there, and else builds it: BullMQ works without either.
-    ["node_modules/msgpackr-extract"],
+    [],
+    // BullMQ works without it. npm has no setting that leaves out one optional package.
+    "If an update brought msgpackr-extract back, delete msgpackr's optionalDependencies in the lock, and run npm install.",
   );
-  assert.match(readFileSync(".npmrc", "utf8"), /^ignore-scripts=true$/m);
+  assert.match(readFileSync(".npmrc", "utf8"), /^strict-allow-scripts=true$/m);
+  assert.deepEqual(Object.values(manifest.allowScripts ?? {}).filter(Boolean), []);
   const own = Object.keys(manifest.scripts ?? {});
   assert.deepEqual(
     own.filter((name) => /^(pre|post)?(install|prepare)$/.test(name)),
-    // npm runs it for whoever installs from a git URL, and for nobody else: it builds what the package holds.
+    // It builds the program for whoever installs from a git URL.
     ["prepare"],
   );
-  assert.equal(manifest.scripts?.prepare, manifest.scripts?.build);
 });
 
 test("Guarantee (packages): Every dependency is pinned to one exact version", () => {
@@ -56,11 +60,12 @@ test("Guarantee (packages): Every dependency is pinned to one exact version", ()
   }
 });
 
-test("the package depends only on the builds of Node for each platform, since its libraries are bundled", () => {
-  assert.equal(manifest.dependencies, undefined, "Add a library with npm install --save-dev --save-exact.");
+test("every library counts as bundled, so an install from a git URL fetches only Node beside the program", () => {
+  const fetched = installed.filter(([, { dev, inBundle }]) => !dev && !inBundle).map(([path]) => path);
   assert.deepEqual(
-    Object.keys(manifest.optionalDependencies ?? {}).filter((name) => !/^node-(bin-)?(darwin|linux|win)-/.test(name)),
-    [],
+    fetched.toSorted(),
+    packagedNodes.map((file) => `node_modules/${file.split("/")[0]}`).toSorted(),
+    "Add a library with --save-bundle or --save-dev.",
   );
 });
 
