@@ -34,7 +34,7 @@ export function pack(directory: string, words: readonly string[], finish?: (copy
 }
 
 /** The libraries are in dist/. The scripts need a checkout, and npm warns at install about `prepare`. */
-const sourceOnlyKeys = ["dependencies", "bundleDependencies", "devDependencies", "scripts", "allowScripts"];
+const sourceOnlyKeys = ["dependencies", "bundleDependencies", "devDependencies", "scripts"];
 
 export function packagedManifest(manifest: string): string {
   const kept = Object.entries(JSON.parse(manifest) as object).filter(([key]) => !sourceOnlyKeys.includes(key));

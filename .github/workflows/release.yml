@@ -43,7 +43,7 @@ jobs:
           platforms: arm64
           cache-image: false
       - run: docker buildx create --use --driver docker-container
-      - run: npm ci
+      - run: npm ci --ignore-scripts
       # Helm, cosign and syft use Docker's login too.
       - run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$TOKEN"
         env:

@@ -44,8 +44,9 @@ test("Guarantee (packages): Installation runs no package's install script", () =
     // BullMQ works without it. npm has no setting that leaves out one optional package.
     "If an update brought msgpackr-extract back, delete msgpackr's optionalDependencies in the lock, and run npm install.",
   );
-  assert.match(readFileSync(".npmrc", "utf8"), /^strict-allow-scripts=true$/m);
-  assert.deepEqual(Object.values(manifest.allowScripts ?? {}).filter(Boolean), []);
+  // These install before this test has seen the lock.
+  for (const file of [".ci/run", ".github/workflows/release.yml", "deploy/Dockerfile"])
+    assert.doesNotMatch(readFileSync(file, "utf8"), /npm ci(?! --ignore-scripts)/, file);
   const own = Object.keys(manifest.scripts ?? {});
   assert.deepEqual(
     own.filter((name) => /^(pre|post)?(install|prepare)$/.test(name)),
