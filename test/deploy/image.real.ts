@@ -28,7 +28,7 @@ test("the steps of the Dockerfile make a program that runs with nothing else, an
   assert.match(run("risk", "--help"), /countersign risk/);
   const config = join(image, "app/countersign.example.yaml");
   assert.match(
-    run("rbac", "--config", config, "--reaper", "registry.example/bot:1"),
+    run("rbac", "--config", config, "--cluster=production", "--kubectl", "--reaper", "registry.example/bot:1"),
     /image: "?registry\.example\/bot:1/,
   );
   assert.ok(globSync("app/dist/compile-cache/*-65532/*", { cwd: image }).length > 10, "the bot is compiled");
