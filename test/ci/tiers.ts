@@ -65,7 +65,7 @@ export const ciTiers: readonly CiTier[] = [
         "unzip",
         "zstd",
       ],
-      programs: ["argo-rollouts", "kube-state-metrics", "exec-runtime"],
+      programs: ["argo-rollouts", "kube-state-metrics", "exec-runtime", "spark-operator"],
     },
     usesPackage: true,
   },
@@ -86,7 +86,7 @@ export const ciTiers: readonly CiTier[] = [
         "unzip",
         "zstd",
       ],
-      programs: ["helm", "victoria-logs", "nats-server"],
+      programs: ["helm", "victoria-logs", "nats-server", "jaeger"],
     },
   },
   {

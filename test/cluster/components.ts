@@ -17,6 +17,8 @@ export type Component = {
     | "flux"
     | "helm-controller"
     | "kube-state-metrics"
+    | "jaeger"
+    | "spark"
     | "nats-server";
   readonly package: string;
   readonly requires: string;
@@ -47,8 +49,10 @@ export type ComponentName =
   | "kube-state-metrics"
   | "exec-runtime"
   | "helm"
+  | "jaeger"
   | "kubelet"
   | "nats-server"
+  | "spark-operator"
   | "victoria-logs";
 
 const kubernetesProgram = (
@@ -147,6 +151,20 @@ export const components: readonly Component[] = [
     module: "nats-server",
     package: "github.com/nats-io/nats-server/v2",
     requires: "github.com/nats-io/nats-server/v2",
+    stamp: () => [],
+  },
+  {
+    name: "jaeger",
+    module: "jaeger",
+    package: "github.com/jaegertracing/jaeger/cmd/jaeger",
+    requires: "github.com/jaegertracing/jaeger",
+    stamp: () => [],
+  },
+  {
+    name: "spark-operator",
+    module: "spark",
+    package: "github.com/kubeflow/spark-operator/v2/cmd/operator",
+    requires: "github.com/kubeflow/spark-operator/v2",
     stamp: () => [],
   },
 ];

@@ -12,6 +12,8 @@ export interface TraceHarness {
   readonly traces: TraceSearch;
   /** The end of what it holds. */
   readonly untilMs: number;
+  /** The server sends traces of every namespace and cluster. The bot leaves them out, and says so. */
+  readonly ignoresAttributes?: true;
 }
 
 const minuteMs = 60_000;
@@ -31,6 +33,9 @@ const ofCheckout = (untilMs: number, more: Partial<TraceSearchQuery> & { readonl
 const what = ({ span, cause }: FoundTrace): readonly unknown[] => [
   ...[span.name.toLowerCase(), span.tookMs, cause.service, cause.name.toLowerCase(), cause.tookMs],
 ];
+
+const leftOut = "Some traces were left out";
+const headsOf = (warnings: readonly string[]) => warnings.map((warning) => warning.split(":")[0]);
 
 export function traceSearchContract(name: string, open: (t: TestContext) => Promise<TraceHarness>): void {
   test(`${name}: requests that failed come newest first, with where they failed, in milliseconds`, async (t) => {
@@ -71,10 +76,11 @@ export function traceSearchContract(name: string, open: (t: TestContext) => Prom
   });
 
   test(`${name}: no match is an empty answer and no refusal`, async (t) => {
-    const { traces, untilMs } = await open(t);
+    const { traces, untilMs, ignoresAttributes } = await open(t);
     for (const more of [{ service: "nowhere" }, { operation: "GET /nothing" }, { namespace: "elsewhere" }]) {
       const { failed, slow, warnings } = given(await traces.find(ofCheckout(untilMs, more), 5));
-      assert.deepEqual([failed, slow, warnings], [[], [], []]);
+      assert.deepEqual([failed, slow], [[], []]);
+      assert.deepEqual(headsOf(warnings), ignoresAttributes && "namespace" in more ? [leftOut] : []);
     }
   });
 
@@ -99,14 +105,14 @@ export function traceSearchContract(name: string, open: (t: TestContext) => Prom
   });
 
   test(`${name}: only traces with one of the cluster's values are found`, async (t) => {
-    const { traces, untilMs } = await open(t);
+    const { traces, untilMs, ignoresAttributes } = await open(t);
     const find = async (values: readonly string[]) => {
       const sought = ofCheckout(untilMs, { cluster: { label: "cluster", values } });
       const { failedCount, warnings } = given(await traces.find(sought, 5));
-      return [failedCount, warnings];
+      return [failedCount, headsOf(warnings)];
     };
     assert.deepEqual(await find(["production", sampleCluster]), [2, []]);
-    assert.deepEqual(await find(["staging"]), [0, []]);
+    assert.deepEqual(await find(["staging"]), [0, ignoresAttributes ? [leftOut] : []]);
   });
 
   test(`${name}: its services are known, also one whose last trace is hours old`, async (t) => {

@@ -101,3 +101,34 @@ test("Jaeger before 2.19: where not all traces can be read, the answer does not 
   const answer = await oldJaeger(t, 200);
   assert.match(answer, /none failed of the newest traces[\s\S]*only the newest were looked at/);
 });
+
+test("Jaeger 1.31: a search and the sample for doctor say that it is too old", async (t) => {
+  const fake = await loadFake(jaeger);
+  // As the real one answers. Without attributes it sends spans under a name that OTLP has given up.
+  const answer: typeof fake.answer = ({ query }) => {
+    const message = `more than one value provided for key ${query.get("query.attributes")} in map Attributes`;
+    return query.has("query.attributes")
+      ? { status: 400, body: { error: message, code: 3, message } }
+      : { status: 200, body: { result: { resourceSpans: [{ instrumentationLibrarySpans: [] }] } } };
+  };
+  const port = portOf(t, jaeger, await serveFake(t, { ...fake, answer }), { settings: {} });
+  for (const result of [await port.find(sought, 5), await port.sample("checkout", sought)])
+    assert.match(refused(result), /Jaeger is too old.*version 2/);
+});
+
+test("Jaeger: the side that was called is found where both sides of a call share one id, at its exact time", async (t) => {
+  const startMs = untilMs - 999;
+  const span = (stringValue: string, ms: number, more: object) => {
+    const times = { startTimeUnixNano: `${startMs}000000`, endTimeUnixNano: `${startMs + ms}000000` };
+    const resource = { attributes: [{ key: "service.name", value: { stringValue } }] };
+    return { resource, scopeSpans: [{ spans: [{ traceId: "1", status: { code: 2 }, ...times, ...more }] }] };
+  };
+  const resourceSpans = [
+    span("checkout", 90, { spanId: "a", kind: 2 }),
+    span("checkout", 80, { spanId: "b", parentSpanId: "a", kind: 3 }),
+    span("cart", 70, { spanId: "b", parentSpanId: "a", kind: 2 }),
+  ];
+  const api = await serveFake(t, { answer: () => ({ status: 200, body: { result: { resourceSpans } } }) });
+  const [trace] = given(await portOf(t, jaeger, api, { settings: {} }).find(sought, 1)).failed;
+  assert.deepEqual([trace?.cause.service, trace?.span.startMs], ["cart", startMs]);
+});

@@ -1,4 +1,4 @@
-// A fake Jaeger with the sample shop's traces.
+// A fake Jaeger with the sample shop's traces. It searches by attribute, as Jaeger does from 2.19 on.
 
 import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
 import { resourceSpansOf } from "../system/sample-otlp.ts";
@@ -12,9 +12,10 @@ function answer({ path, query, trouble }: FakeSystemCall): FakeSystemAnswer {
   if (path !== "/api/v3/traces") return { status: 404, text: "404 page not found" };
   const asked = (name: string): string => query.get(`query.${name}`) ?? "";
   const [fromMs, untilMs] = [Date.parse(asked("start_time_min")), Date.parse(asked("start_time_max"))];
-  if (Number.isNaN(fromMs) || Number.isNaN(untilMs)) return failed(400, "start time min and max are required");
+  if (Number.isNaN(fromMs) || Number.isNaN(untilMs))
+    return failed(400, "query.start_time_min and query.start_time_max are required");
   const max = Number(asked("num_traces"));
-  if (!(max > 0)) return failed(500, "search depth must be greater than 0");
+  if (!(max > 0)) return failed(500, "search depth must be greater than 0 and less than max traces");
   const attributes = JSON.parse(asked("attributes") || "{}") as Readonly<Record<string, string>>;
   const found = tracesLike({
     service: asked("service_name"),

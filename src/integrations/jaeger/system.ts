@@ -3,7 +3,7 @@
 
 import * as s from "../../core/config/settings.ts";
 import { at, isJsonObject, listAt } from "../../core/json/json.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { parseSpans } from "../system/otlp-spans.ts";
@@ -28,6 +28,16 @@ export const system = defineSystem<Traces, s.ValueOf<typeof settings>>({
   traces: (port) => port,
 });
 
+/** Before 1.53 Jaeger has an API v3 too, with other answers. Its grpc-gateway says this of attributes in JSON. */
+const oldGatewayError = "more than one value provided for key";
+
+const tooOld = ({ system }: JsonApi): Refusal =>
+  refuse(
+    "target-refuses",
+    `${system} is too old: the bot needs version 2 or newer.`,
+    "Ask whoever runs it to upgrade it.",
+  );
+
 function createTraceSystem(api: JsonApi, page: string | undefined): TraceSystem {
   return {
     title: api.system,
@@ -41,7 +51,7 @@ function createTraceSystem(api: JsonApi, page: string | undefined): TraceSystem 
     },
     async search(search) {
       const read = await api.read("/api/v3/traces", { query: buildQuery(search) });
-      if (isRefusal(read)) return read;
+      if (isRefusal(read)) return read.message.includes(oldGatewayError) ? tooOld(api) : read;
       // A 404 means that it found no trace.
       if (read === null) return { found: [], warnings: [] };
       if (!isJsonObject(at(read, "result"))) return api.unreachable("its answer is not understood");
@@ -63,8 +73,11 @@ function buildQuery(search: TraceSystemQuery): Readonly<Record<string, string>> 
     "query.start_time_min": new Date(fromMs).toISOString(),
     "query.start_time_max": new Date(untilMs).toISOString(),
     "query.num_traces": String(max),
+    // Otherwise Jaeger 2.12 tidies traces inside its memory store, where two searches at once damage them for good.
+    "query.raw_traces": "true",
     ...(minMs === 0 ? {} : { "query.duration_min": `${Math.floor(minMs * 1_000)}us` }),
     // Versions before 2.19 ignore attributes, so the answer may hold other traces.
-    ...(Object.keys(attributes).length === 0 ? {} : { "query.attributes": JSON.stringify(attributes) }),
+    // They are sent even if empty, so that a version that is too old refuses every search.
+    "query.attributes": JSON.stringify(attributes),
   };
 }

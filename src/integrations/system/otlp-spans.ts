@@ -3,14 +3,25 @@
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { StoredSpan } from "./trace-spans.ts";
 
+const [serverKind, clientKind] = [2, 3];
+
 /** Takes OTLP's `resourceSpans` list. */
 export function parseSpans(resourceSpans: readonly Json[]): readonly StoredSpan[] {
-  return resourceSpans.flatMap((resource) => {
+  const spans = resourceSpans.flatMap((resource) => {
     const attribute = parseAttributes(at(resource, "resource"));
     const origin = { service: attribute("service.name"), attribute };
     return listAt(resource, "scopeSpans").flatMap((scope) =>
-      listAt(scope, "spans").map((span) => ({ ...parseSpan(span), ...origin })),
+      listAt(scope, "spans").map((span) => ({ ...parseSpan(span), ...origin, kind: at(span, "kind") })),
     );
+  });
+  // Zipkin's libraries give both sides of a call one id. The caller gets its own, and becomes the parent.
+  const idsOf = (wanted: number) =>
+    new Set(spans.filter(({ kind }) => kind === wanted).map(({ traceId, id }) => traceId + id));
+  const sides = [clientKind, serverKind].map(idsOf);
+  return spans.map(({ kind, ...span }) => {
+    if (!sides.every((ids) => ids.has(span.traceId + span.id))) return span;
+    const callerId = `${span.id} caller`;
+    return kind === clientKind ? { ...span, id: callerId } : { ...span, parentId: callerId };
   });
 }
 
@@ -46,6 +57,7 @@ function nanosecondsAt(span: Json, key: string): bigint {
   return /^\d{1,20}$/.test(text) ? BigInt(text) : 0n;
 }
 
-const toMs = (nanoseconds: bigint): number => Number(nanoseconds) / 1e6;
+/** In two parts, so that a whole millisecond stays whole. */
+const toMs = (nanoseconds: bigint): number => Number(nanoseconds / 1_000_000n) + Number(nanoseconds % 1_000_000n) / 1e6;
 
 export const msAt = (span: Json, key: string): number => toMs(nanosecondsAt(span, key));

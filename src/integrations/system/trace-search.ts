@@ -60,7 +60,11 @@ export interface Traces extends TraceSearch {
 export function createTraceSearch(system: TraceSystem): Traces {
   return {
     [checked]: true,
-    services: (range) => system.services(range),
+    async services(range) {
+      const services = await system.services(range);
+      // Jaeger gives them in another order each time.
+      return isRefusal(services) ? services : services.toSorted();
+    },
     async sample(service, range) {
       const place = { service, operation: null, namespace: null, cluster: null, attributes: {} };
       const answer = await system.search({ ...place, ...range, minMs: 0, isFailed: false, max: sampledTraces });
