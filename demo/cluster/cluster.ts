@@ -47,7 +47,7 @@ export interface SampleClusterOptions {
   readonly crashBackOffMs?: number;
   /** Images whose containers crash. */
   readonly brokenImages?: readonly string[];
-  /** Other trouble by image: `crash`, `unready`, `missing` or `oom`. */
+  /** Other trouble by image. */
   readonly imageTrouble?: Readonly<Record<string, ImageProblem>>;
   /** Stands for what the containers of Jobs run. */
   readonly program?: Program | undefined;

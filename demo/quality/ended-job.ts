@@ -46,10 +46,12 @@ export function putEndedJob(objects: ObjectAccess, cron: KubeObject, startMs: nu
     },
   });
   const ending = { reason: exitCode === 0 ? "Completed" : "Error", exitCode, startedAt, finishedAt } as const;
+  const life = { state: { kind: "terminated", end: ending }, last: undefined, restarts: 0 } as const;
   const where = { kind: "Pod", namespace, name: pod.metadata.name };
   const status = podStatus({
     pod,
-    life: { state: { kind: "terminated", end: ending }, last: undefined, restarts: 0 },
+    init: [],
+    apps: asObjects(at(pod, "spec", "containers")).map((container) => ({ spec: container, life })),
     phase: exitCode === 0 ? "Succeeded" : "Failed",
     hostIp: "172.18.0.2",
     podIp: "10.244.0.9",

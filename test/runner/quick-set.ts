@@ -120,6 +120,7 @@ export const slowFiles: readonly string[] = [
   "test/contracts/helm-fake.test.ts",
   "test/contracts/identity-provider-certified.test.ts",
   "test/contracts/incident-channels.test.ts",
+  "test/contracts/kubelet-sample.test.ts",
   "test/contracts/rights-sample.test.ts",
   "test/contracts/rollouts-sample.test.ts",
   "test/contracts/trackers.test.ts",

@@ -16,7 +16,8 @@ interface PodTiming {
   readonly crashBackOffMs: number;
 }
 
-export type ImageProblem = "crash" | "unready" | "missing" | "oom";
+/** `unready` never ends, and fails startup and readiness probes. `disk` exceeds any limit of ephemeral storage. */
+export type ImageProblem = "crash" | "unready" | "missing" | "oom" | "disk";
 
 /** What a pod that runs to its end prints, and its exit code; undefined for a pod of another program. */
 export type Program = (pod: KubeObject, objects: ObjectAccess) => Output | undefined;

@@ -1,4 +1,5 @@
-// The Job controller: creates pods until enough have succeeded or too many have failed.
+// The Job controller: creates pods until enough have succeeded, too many have failed, or its time is up.
+import { dayMs } from "../../../src/core/time/duration.ts";
 import { asNumber, asObject, asObjects, asString, at, type JsonObject } from "../json.ts";
 import { controllerOf, type KubeObject, keyOf } from "../object.ts";
 import {
@@ -8,6 +9,7 @@ import {
   isPodReady,
   kindOf,
   now,
+  nowMs,
   numberAt,
   owned,
   record,
@@ -24,6 +26,32 @@ const phaseIs =
   (pod: KubeObject): boolean =>
     asString(at(pod, "status", "phase")) === phase;
 
+interface Failure {
+  readonly reason: string;
+  readonly message: string;
+}
+
+function failureOf(job: KubeObject, pods: readonly KubeObject[], leftMs: number): Failure | undefined {
+  const limit = numberAt(job, "spec", "backoffLimit");
+  const restarts = pods
+    .filter((pod) => isPodActive(pod) && specOf(pod).restartPolicy === "OnFailure")
+    .flatMap((pod) =>
+      ["initContainerStatuses", "containerStatuses"].flatMap((list) => asObjects(at(pod, "status", list))),
+    )
+    .reduce((sum, status) => sum + asNumber(status.restartCount), 0);
+  if (pods.filter(phaseIs("Failed")).length > limit || restarts >= Math.max(limit, 1))
+    return { reason: "BackoffLimitExceeded", message: "Job has reached the specified backoff limit" };
+  return leftMs > 0
+    ? undefined
+    : { reason: "DeadlineExceeded", message: "Job was active longer than specified deadline" };
+}
+
+function timeLeftMs(context: ControllerContext, job: KubeObject): number {
+  const { activeDeadlineSeconds: seconds, suspend } = specOf(job);
+  if (typeof seconds !== "number" || suspend === true) return Number.POSITIVE_INFINITY;
+  return Date.parse(asString(at(job, "status", "startTime"), now(context))) + seconds * 1000 - nowMs(context);
+}
+
 export function reconcileJob(context: ControllerContext, job: KubeObject): void {
   if (job.metadata.deletionTimestamp !== undefined) return;
   if (condition(job, "Complete") !== undefined || condition(job, "Failed") !== undefined) return;
@@ -32,8 +60,12 @@ export function reconcileJob(context: ControllerContext, job: KubeObject): void 
   const failed = pods.filter(phaseIs("Failed")).length;
   const active = pods.filter(isPodActive);
   const completions = asNumber(at(job, "spec", "completions"), 1);
-  const isFailed = failed > numberAt(job, "spec", "backoffLimit");
   const isComplete = succeeded >= completions;
+  const leftMs = timeLeftMs(context, job);
+  // Node's timers overflow after 24 days.
+  if (leftMs > 0 && Number.isFinite(leftMs)) context.again(RESOURCE, keyOf(job), Math.min(leftMs, dayMs));
+  const failure = isComplete ? undefined : failureOf(job, pods, leftMs);
+  const isFailed = failure !== undefined;
   const suspended = specOf(job).suspend === true;
   const wanted =
     isComplete || isFailed || suspended ? 0 : Math.min(numberAt(job, "spec", "parallelism"), completions - succeeded);
@@ -43,20 +75,14 @@ export function reconcileJob(context: ControllerContext, job: KubeObject): void 
   const counts = {
     active: owned(context, "/pods", job).filter(isPodActive).length,
     succeeded,
-    failed,
-    ready: active.filter(isPodReady).length,
+    failed: failed + (isFailed ? active.length : 0),
+    ready: active.slice(0, wanted).filter(isPodReady).length,
   };
-  setStatus(context, RESOURCE, job, statusOf(context, job, { ...counts, isComplete, isFailed, suspended }));
+  setStatus(context, RESOURCE, job, statusOf(context, job, { ...counts, isComplete, failure, suspended }));
   if (isComplete) tellCronJob(context, job);
   if (isComplete)
     record(context, job, { type: "Normal", reason: "Completed", message: "Job completed", component: COMPONENT });
-  if (isFailed)
-    record(context, job, {
-      type: "Warning",
-      reason: "BackoffLimitExceeded",
-      message: "Job has reached the specified backoff limit",
-      component: COMPONENT,
-    });
+  if (isFailed) record(context, job, { type: "Warning", ...failure, component: COMPONENT });
 }
 
 /** Also of a Job that was started by hand (pkg/controller/cronjob/cronjob_controllerv2.go). */
@@ -74,7 +100,7 @@ interface Counts {
   readonly failed: number;
   readonly ready: number;
   readonly isComplete: boolean;
-  readonly isFailed: boolean;
+  readonly failure: Failure | undefined;
   readonly suspended: boolean;
 }
 
@@ -88,18 +114,16 @@ function statusOf(context: ControllerContext, job: KubeObject, counts: Counts): 
     reason,
     message,
   });
+  const { failure } = counts;
   const reached = "Reached expected number of succeeded pods";
   const conditions = [
     ...asObjects(at(job, "status", "conditions")).filter((one) => one.type !== "Suspended"),
     ...(counts.isComplete
       ? [made("SuccessCriteriaMet", "CompletionsReached", reached), made("Complete", "CompletionsReached", reached)]
       : []),
-    ...(counts.isFailed
-      ? [
-          made("FailureTarget", "BackoffLimitExceeded", "Job has reached the specified backoff limit"),
-          made("Failed", "BackoffLimitExceeded", "Job has reached the specified backoff limit"),
-        ]
-      : []),
+    ...(failure === undefined
+      ? []
+      : ["FailureTarget", "Failed"].map((type) => made(type, failure.reason, failure.message))),
     ...(counts.suspended ? [made("Suspended", "JobSuspended", "Job suspended")] : []),
   ];
   const count = (number: number): number | undefined => (number === 0 ? undefined : number);

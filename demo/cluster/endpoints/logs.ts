@@ -1,8 +1,9 @@
 // Serves pods/NAME/log: a container's log, trimmed as the query asks, or streamed.
 import type { Answer, Backend, Call } from "../call.ts";
-import { asNumber, asObjects, asString, at } from "../json.ts";
+import { asNumber, asObjects, asString, at, type JsonObject } from "../json.ts";
 import { type KubeObject, microTime } from "../object.ts";
 import type { ContainerRun, LogLine } from "../pods/log-store.ts";
+import { containerId } from "../pods/pod-status.ts";
 import { isYes } from "../request.ts";
 import { badRequest, type FieldError, invalid, wrongValue } from "../status.ts";
 
@@ -22,19 +23,34 @@ function containerOf(call: Call, pod: KubeObject): string {
   throw badRequest(`a container name must be specified for pod ${name}, choose one of: [${names.join(" ")}]${init}`);
 }
 
+const waitMessages: Readonly<Record<string, string>> = {
+  "": "ContainerCreating",
+  ErrImagePull: "image can't be pulled",
+  ImagePullBackOff: "trying and failing to pull image",
+};
+
+function statusOf(pod: KubeObject, container: string): JsonObject | undefined {
+  const lists = ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"];
+  return lists.flatMap((list) => asObjects(at(pod, "status", list))).find((one) => one.name === container);
+}
+
+function isRunning(pod: KubeObject, { container, run }: ContainerRun): boolean {
+  const status = statusOf(pod, container);
+  return asNumber(status?.restartCount) === run && at(status, "state", "running") !== undefined;
+}
+
 function runOf(call: Call, pod: KubeObject, container: string): ContainerRun {
-  const lists = ["containerStatuses", "ephemeralContainerStatuses"];
-  const status = lists.flatMap((list) => asObjects(at(pod, "status", list))).find((one) => one.name === container);
+  const status = statusOf(pod, container);
   const restarts = asNumber(status?.restartCount);
   const { name, uid = "" } = pod.metadata;
   const waiting = asString(at(status, "state", "waiting", "reason"));
-  if (status === undefined || (waiting !== "" && at(status, "lastState", "terminated") === undefined))
-    throw badRequest(
-      `container "${container}" in pod "${name}" is waiting to start: ${waiting || "ContainerCreating"}`,
-    );
-  if (!isYes(call.query.get("previous"))) return { podUid: uid, container, run: restarts };
-  if (at(status, "lastState", "terminated") === undefined)
-    throw badRequest(`previous terminated container "${container}" in pod "${name}" not found`);
+  const isPrevious = isYes(call.query.get("previous"));
+  const hasEnded = at(status, "lastState", "terminated") !== undefined;
+  const named = `container "${container}" in pod "${name}"`;
+  if (isPrevious && !hasEnded) throw badRequest(`previous terminated ${named} not found`);
+  if (status === undefined || (waiting !== "" && !hasEnded))
+    throw badRequest(`${named} is waiting to start: ${waitMessages[waiting] ?? waiting}`);
+  if (!isPrevious) return { podUid: uid, container, run: restarts };
   // While a container waits to be restarted, its last run is both the current and the previous one.
   return { podUid: uid, container, run: waiting === "" ? Math.max(0, restarts - 1) : restarts };
 }
@@ -92,8 +108,13 @@ export function readLogs(backend: Backend, call: Call): Answer {
   const pod = registry.get(call.kind, call.path);
   const run = runOf(call, pod, containerOf(call, pod));
   const cut = readCut(call, registry.timeline.now());
-  const text = cutText(logs.read(run), cut);
-  if (!isYes(call.query.get("follow"))) return { kind: "text", code: 200, body: text };
+  const lines = logs.read(run);
+  // The kubelet has sent 200 by the time that it misses the container.
+  const text =
+    lines === null
+      ? `unable to retrieve container logs for ${containerId(pod, run.container, run.run)}`
+      : cutText(lines, cut);
+  if (!isYes(call.query.get("follow")) || !isRunning(pod, run)) return { kind: "text", code: 200, body: text };
   const { response } = call;
   response.writeHead(200, { "Content-Type": "text/plain" });
   response.flushHeaders();
@@ -101,13 +122,7 @@ export function readLogs(backend: Backend, call: Call): Answer {
   const stop = logs.follow(run, (line) => void response.write(lineText(line, cut)));
   const stopWatching = registry.storage.onChange((event) => {
     const isPod = event.object.metadata.uid === run.podUid;
-    const restarts = asNumber(
-      at(
-        asObjects(at(event.object, "status", "containerStatuses")).find((one) => one.name === run.container),
-        "restartCount",
-      ),
-    );
-    if (isPod && (event.type === "DELETED" || restarts > run.run)) response.end();
+    if (isPod && (event.type === "DELETED" || !isRunning(event.object, run))) response.end();
   });
   response.on("close", () => {
     stop();

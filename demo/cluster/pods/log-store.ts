@@ -13,22 +13,34 @@ export interface ContainerRun {
 }
 
 const id = (of: ContainerRun): string => `${of.podUid}/${of.container}/${of.run}`;
-const KEPT_LINES = 5000;
+/** The kubelet's default `containerLogMaxSize`. */
+const MAX_BYTES = 10 * 2 ** 20;
 
 export class PodLogs {
-  readonly #lines = new Map<string, LogLine[]>();
+  readonly #files = new Map<string, { readonly lines: LogLine[]; bytes: number } | null>();
   readonly #listeners = new Map<string, Set<(line: LogLine) => void>>();
 
   write(of: ContainerRun, line: LogLine): void {
-    const lines = this.#lines.get(id(of)) ?? [];
-    this.#lines.set(id(of), lines);
-    lines.push(line);
-    if (lines.length > KEPT_LINES) lines.splice(0, lines.length - KEPT_LINES);
+    const file = this.#files.get(id(of)) ?? { lines: [], bytes: 0 };
+    this.#files.set(id(of), file);
+    file.lines.push(line);
+    file.bytes += Buffer.byteLength(line.text) + 1;
     for (const listener of this.#listeners.get(id(of)) ?? []) listener(line);
   }
 
-  read(of: ContainerRun): readonly LogLine[] {
-    return this.#lines.get(id(of)) ?? [];
+  /** Null if the container was removed. */
+  read(of: ContainerRun): readonly LogLine[] | null {
+    const file = this.#files.get(id(of));
+    return file === null ? null : (file?.lines ?? []);
+  }
+
+  /** The kubelet serves only the newest file, so all earlier lines are lost. */
+  rotateIfFull(of: ContainerRun): void {
+    if ((this.#files.get(id(of))?.bytes ?? 0) >= MAX_BYTES) this.#files.delete(id(of));
+  }
+
+  remove(of: ContainerRun): void {
+    this.#files.set(id(of), null);
   }
 
   /** Calls for every later line; the answer stops that. */
@@ -40,6 +52,6 @@ export class PodLogs {
   }
 
   forgetPod(podUid: string): void {
-    for (const key of [...this.#lines.keys()]) if (key.startsWith(`${podUid}/`)) this.#lines.delete(key);
+    for (const key of [...this.#files.keys()]) if (key.startsWith(`${podUid}/`)) this.#files.delete(key);
   }
 }

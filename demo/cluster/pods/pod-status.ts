@@ -6,7 +6,7 @@ import { qosClass } from "../strategy.ts";
 
 type ContainerState =
   | { readonly kind: "waiting"; readonly reason: string; readonly message?: string }
-  | { readonly kind: "running"; readonly startedAt: string; readonly ready: boolean }
+  | { readonly kind: "running"; readonly startedAt: string; readonly started: boolean; readonly ready: boolean }
   | { readonly kind: "terminated"; readonly end: Ending };
 
 export interface Ending {
@@ -23,6 +23,11 @@ export interface ContainerLifecycle {
   readonly restarts: number;
 }
 
+interface ContainerFacts {
+  readonly spec: JsonObject;
+  readonly life: ContainerLifecycle;
+}
+
 const endingJson = (end: Ending, containerId: string): JsonObject => ({
   exitCode: end.exitCode,
   reason: end.reason,
@@ -32,7 +37,7 @@ const endingJson = (end: Ending, containerId: string): JsonObject => ({
   containerID: containerId,
 });
 
-function containerId(pod: KubeObject, container: string, restarts: number): string {
+export function containerId(pod: KubeObject, container: string, restarts: number): string {
   const text = Buffer.from(`${pod.metadata.uid}/${container}/${restarts}`).toString("hex").padEnd(64, "0").slice(-64);
   return `containerd://${text}`;
 }
@@ -59,11 +64,11 @@ function stateJson(life: ContainerLifecycle, id: string): JsonObject {
   }
 }
 
-function containerStatus(pod: KubeObject, container: JsonObject, life: ContainerLifecycle): JsonObject {
+function containerStatus(pod: KubeObject, { spec: container, life }: ContainerFacts): JsonObject {
   const name = asString(container.name);
   const id = containerId(pod, name, life.restarts);
   const isWaiting = life.state.kind === "waiting";
-  const started = life.state.kind === "running";
+  const started = life.state.kind === "running" && life.state.started;
   const lastId = containerId(pod, name, isWaiting ? life.restarts : life.restarts - 1);
   const hasRun = !isWaiting || life.last !== undefined;
   return {
@@ -82,7 +87,8 @@ function containerStatus(pod: KubeObject, container: JsonObject, life: Container
 
 export interface PodFacts {
   readonly pod: KubeObject;
-  readonly life: ContainerLifecycle;
+  readonly init: readonly (ContainerFacts & { readonly letsNextStart: boolean })[];
+  readonly apps: readonly ContainerFacts[];
   readonly phase: "Pending" | "Running" | "Succeeded" | "Failed";
   readonly hostIp: string;
   readonly podIp: string;
@@ -100,35 +106,47 @@ function conditionJson(
   return { ...next, lastProbeTime: null, lastTransitionTime: since, observedGeneration: pod.metadata.generation ?? 1 };
 }
 
-/** The whole status: phase, conditions with their transition times, and one entry per container. */
-export function podStatus(facts: PodFacts): JsonObject {
-  const { pod, life, phase, time } = facts;
-  const containers = asObjects(at(pod, "spec", "containers"));
-  const names = containers.map((one) => asString(one.name)).join(" ");
-  const isReady = life.state.kind === "running" && life.state.ready;
-  const isStarted = life.state.kind !== "waiting" || life.last !== undefined;
-  const reason = phase === "Succeeded" ? "PodCompleted" : phase === "Failed" ? "PodFailed" : "ContainersNotReady";
-  const unready =
-    phase === "Succeeded" || phase === "Failed"
-      ? { reason }
-      : { reason, message: `containers with unready status: [${names}]` };
-  const ready = isReady ? { status: "True" } : { status: "False", ...unready };
-  const ephemeral = at(pod, "status", "ephemeralContainerStatuses");
-  const conditions = [
-    { type: "PodReadyToStartContainers", status: phase === "Succeeded" || phase === "Failed" ? "False" : "True" },
-    { type: "Initialized", status: "True", ...(phase === "Succeeded" ? { reason } : {}) },
+function conditionsOf({ pod, init, phase, time }: PodFacts, statuses: readonly JsonObject[]): JsonObject[] {
+  const unless = (containers: readonly JsonObject[], reason: string, word: string) => {
+    const message = `containers with ${word} status: [${containers.map(({ name }) => asString(name)).join(" ")}]`;
+    return containers.length === 0 ? { status: "True" } : { status: "False", reason, message };
+  };
+  const isOver = phase === "Succeeded" || phase === "Failed";
+  const reason = phase === "Succeeded" ? "PodCompleted" : "PodFailed";
+  const runOnce = init.filter(({ spec }) => spec.restartPolicy !== "Always").map(({ spec }) => spec.name);
+  const unready = statuses.filter(({ name, ready }) => ready !== true && !runOnce.includes(name));
+  const ready = isOver ? { status: "False", reason } : unless(unready, "ContainersNotReady", "unready");
+  const incomplete = init.filter((one) => !one.letsNextStart).map(({ spec }) => spec);
+  const initialized = unless(incomplete, "ContainersNotInitialized", "incomplete");
+  return [
+    { type: "PodReadyToStartContainers", status: isOver ? "False" : "True" },
+    { type: "Initialized", ...initialized, ...(phase === "Succeeded" ? { reason } : {}) },
     { type: "Ready", ...ready },
     { type: "ContainersReady", ...ready },
     { type: "PodScheduled", status: "True" },
-  ];
+  ].map((one) => conditionJson(pod, one, time));
+}
+
+/** The whole status: phase, conditions with their transition times, and one entry per container. */
+export function podStatus(facts: PodFacts): JsonObject {
+  const { pod, init, apps, phase } = facts;
+  const containerStatuses = apps.map((one) => containerStatus(pod, one));
+  const initContainerStatuses = init.map((one) => ({
+    ...containerStatus(pod, one),
+    ...(one.spec.restartPolicy === "Always" ? {} : { ready: one.letsNextStart }),
+  }));
+  // Only the first wait has no message. Pulls and starts fail after the pod has its network.
+  const hasAddress = [...init, ...apps].some(({ life: { state } }) => state.kind !== "waiting" || "message" in state);
+  const ephemeral = at(pod, "status", "ephemeralContainerStatuses");
   return {
     phase,
-    conditions: conditions.map((one) => conditionJson(pod, one, time)),
+    conditions: conditionsOf(facts, [...initContainerStatuses, ...containerStatuses]),
     hostIP: facts.hostIp,
     hostIPs: [{ ip: facts.hostIp }],
-    ...(isStarted ? { podIP: facts.podIp, podIPs: [{ ip: facts.podIp }] } : {}),
+    ...(hasAddress ? { podIP: facts.podIp, podIPs: [{ ip: facts.podIp }] } : {}),
     startTime: facts.startTime,
-    containerStatuses: containers.map((container) => containerStatus(pod, container, life)),
+    ...(init.length === 0 ? {} : { initContainerStatuses }),
+    containerStatuses,
     ...(ephemeral === undefined ? {} : { ephemeralContainerStatuses: ephemeral }),
     qosClass: qosClass(pod),
     observedGeneration: pod.metadata.generation ?? 1,

@@ -24,7 +24,8 @@ const start = (): Promise<SampleCluster> =>
 let cluster: SampleCluster;
 before(async () => {
   cluster = await start();
-  cluster.advance(30_000);
+  // A younger crash loop mostly shows Error.
+  cluster.advance(150_000);
 });
 after(async () => {
   await cluster.stop();

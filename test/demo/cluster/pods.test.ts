@@ -48,6 +48,8 @@ test("a pod is scheduled, pulls, starts and becomes ready, with an event for eac
 test("a broken image crash-loops: restarts, the last end, the back-off and its event", () => {
   run("crash", "c:broken");
   on.cluster.advance(5000);
+  assert.equal(at(container("crash"), "state", "terminated", "reason"), "Error");
+  on.cluster.advance(8000);
   assert.equal(at(container("crash"), "state", "waiting", "reason"), "CrashLoopBackOff");
   const waiting = asString(at(container("crash"), "state", "waiting", "message"));
   assert.match(waiting, /^back-off 10s restarting failed container=c pod=crash-.*_shop\([0-9a-f-]+\)$/);
@@ -74,11 +76,29 @@ test("an image that is not there waits in ErrImagePull and ImagePullBackOff", ()
 });
 
 test("a pod whose probe fails runs but is not ready, and says Unhealthy", () => {
-  run("unready", "c:unready");
+  const containers = [{ name: "c", image: "c:unready", readinessProbe: { httpGet: { port: 8080 } } }];
+  const template = { metadata: { labels: { app: "unready" } }, spec: { containers } };
+  on.cluster.objects.put(deployment("unready", "c:unready", { replicas: 1, template }));
   on.cluster.advance(15_000);
   assert.equal(at(podsOf("unready")[0], "status", "phase"), "Running");
   assert.equal(container("unready")?.ready, false);
   assert.ok(reasons(nameOf(podsOf("unready")[0])).includes("Unhealthy"));
+});
+
+test("a kept cluster's pods go on: a ready one crashes or completes, and a missing image stays missing", async (t) => {
+  const imageTrouble = { broken: "crash", missing: "missing" } as const;
+  const { cluster: first } = await startFixture({ imageTrouble });
+  t.after(() => first.stop());
+  for (const name of ["broken", "good", "missing"]) {
+    const spec = { restartPolicy: "Never", containers: [{ name: "c", image: `c:${name}` }] };
+    first.objects.put({ apiVersion: "v1", kind: "Pod", metadata: { name, namespace: "shop" }, spec });
+  }
+  first.advance(700);
+  const { cluster: second } = await startFixture({ imageTrouble, from: first.kept() });
+  t.after(() => second.stop());
+  second.advance(5000);
+  const phases = second.objects.list("Pod", "shop").map((pod) => at(pod, "status", "phase"));
+  assert.deepEqual(phases, ["Failed", "Succeeded", "Pending"]);
 });
 
 test("a pod that fits no node says why", () => {
@@ -118,7 +138,9 @@ test("logs are cut by lines, bytes and time, and carry times when asked", async 
 });
 
 test("the log of a crashed run can be read as the previous one", async () => {
-  const previous = await on.ask("GET", `${PODS}/${nameOf(podsOf("crash")[0])}/log?previous=true`);
+  run("again", "c:broken");
+  on.cluster.advance(13_000);
+  const previous = await on.ask("GET", `${PODS}/${nameOf(podsOf("again")[0])}/log?previous=true`);
   assert.match(previous.text, /panic: capabilities/);
   const good = nameOf(podsOf("good")[0]);
   const none = await on.ask("GET", `${PODS}/${good}/log?previous=true`);

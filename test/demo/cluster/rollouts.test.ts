@@ -12,10 +12,10 @@ after(() => on.cluster.stop());
 
 const put = (manifest: JsonObject): void => void on.cluster.objects.put(manifest);
 const get = (kind: string, name: string): JsonObject => on.cluster.objects.get({ kind, namespace: "shop", name }) ?? {};
-const setImage = (kind: string, name: string, image: string): void =>
+const setImage = (kind: string, name: string, image: string, more: JsonObject = {}): void =>
   void on.cluster.objects.edit(
     { kind, namespace: "shop", name },
-    { spec: { template: { spec: { containers: [{ name: "c", image }] } } } },
+    { spec: { template: { spec: { containers: [{ name: "c", image, ...more }] } } } },
   );
 const condition = (name: string, type: string): JsonObject | undefined =>
   asObjects(at(get("Deployment", name), "status", "conditions")).find((one) => one.type === type);
@@ -85,7 +85,7 @@ test("revisions are counted, and a template that returns gets a new number", () 
 test("a broken release stalls, keeps the old pods serving and passes its deadline", () => {
   put(deployment("stuck", "c:1", { replicas: 4, progressDeadlineSeconds: 60 }));
   on.cluster.advance(3000);
-  setImage("Deployment", "stuck", "c:broken");
+  setImage("Deployment", "stuck", "c:broken", { readinessProbe: { tcpSocket: { port: 8080 } } });
   on.cluster.advance(30_000);
   assert.equal(at(get("Deployment", "stuck"), "status", "availableReplicas"), 3);
   assert.equal(condition("stuck", "Progressing")?.status, "True");
@@ -126,7 +126,7 @@ test("scaling is recorded with the numbers", () => {
   on.cluster.objects.edit({ kind: "Deployment", namespace: "shop", name: "sized" }, { spec: { replicas: 5 } });
   on.cluster.advance(2000);
   const name = at(sets("sized")[0], "metadata", "name");
-  assert.deepEqual(events("sized"), [
+  assert.deepEqual(events("sized").toSorted(), [
     `Scaled up replica set ${name} from 0 to 2`,
     `Scaled up replica set ${name} from 2 to 5`,
   ]);
