@@ -103,7 +103,7 @@ function seed(objects: ObjectAccess): void {
 function isSettled({ objects }: SampleCluster): boolean {
   const pods = objects.list("Pod").map((pod) => JSON.stringify(pod.status ?? {}));
   const ready = pods.filter((status) => status.includes('"ready":true')).length;
-  const crashed = pods.filter((status) => /"restartCount":[1-9]/.test(status)).length;
+  const crashed = pods.filter((status) => status.includes("CrashLoopBackOff")).length;
   return ready === perTeam.workloads * perTeam.pods && crashed === 3;
 }
 

@@ -20,6 +20,16 @@ async function jobEnd(on: PodSteps, type: "Complete" | "Failed") {
   return [conditionOf(job, type).reason, at(job, "status", "succeeded") ?? 0, at(job, "status", "failed") ?? 0];
 }
 
+/** The state in which the container is seen most often between its first and third restart. */
+async function usualCrashState(on: PodSteps): Promise<string | undefined> {
+  const counts = new Map<string, number>();
+  await on.podWhere((pod) => {
+    if (restartsOf(pod) > 0) counts.set(stateOf(pod), (counts.get(stateOf(pod)) ?? 0) + 1);
+    return restartsOf(pod) >= 3;
+  });
+  return [...counts].sort((a, b) => b[1] - a[1])[0]?.[0];
+}
+
 export const kubeletContract: Readonly<Record<string, (on: PodSteps) => Promise<void>>> = {
   async "without a readiness probe a crashing container is ready while it runs, and its rollout completes"(on) {
     await on.deploy(1, { containers: [on.container("crashes")] });
@@ -51,15 +61,15 @@ export const kubeletContract: Readonly<Record<string, (on: PodSteps) => Promise<
     assert.equal(await on.row(pod), "2/3 Running");
   },
 
-  async "a young crash loop mostly shows Error, and seldom CrashLoopBackOff"(on) {
+  async "with a liveness probe a young crash loop mostly shows CrashLoopBackOff"(on) {
+    const livenessProbe = { ...probe, initialDelaySeconds: 10 };
+    await on.runPod({ containers: [on.container("crashes", { livenessProbe })] });
+    assert.equal(await usualCrashState(on), "CrashLoopBackOff");
+  },
+
+  async "without probes a young crash loop mostly shows Error"(on) {
     await on.runPod({ containers: [on.container("crashes")] });
-    const seen: string[] = [];
-    await on.podWhere((pod) => {
-      seen.push(stateOf(pod));
-      return restartsOf(pod) >= 3;
-    });
-    const count = (state: string) => seen.filter((one) => one === state).length;
-    assert.ok(count("Error 1") > count("CrashLoopBackOff"), seen.join());
+    assert.equal(await usualCrashState(on), "Error 1");
     await on.event(/^Warning BackOff: Back-off restarting failed container app in pod /);
   },
 
@@ -183,7 +193,7 @@ export const kubeletContract: Readonly<Record<string, (on: PodSteps) => Promise<
     assert.equal(at(event, "involvedObject", "fieldPath"), "spec.initContainers{proxy}");
   },
 
-  async "a Job completes with its main container: the sidecar is stopped, and a followed log ends"(on) {
+  async "a Job completes with its main container: the sidecar is stopped, and the log stays"(on) {
     const proxy = on.container("serves", { ...sidecar, startupProbe: probe });
     await on.runJob(
       {},

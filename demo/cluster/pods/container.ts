@@ -237,11 +237,14 @@ export class Container {
     this.#host.changed();
   }
 
-  /** The status shows the back-off only at the pod's next sync: after a minute, or just before the restart. */
+  /**
+   * The status shows the back-off only at the pod's next sync. A liveness probe that finds the container dead causes one.
+   * Otherwise it comes after a minute, or just before the restart.
+   */
   #backOff(last: Ending): void {
     const firstMs = this.#context.pace.crashBackOffMs;
     const waitMs = backoffMs(this.life.restarts - 1, { firstMs, maxMs: firstMs * 30 });
-    const syncMs = Math.min(firstMs * 6, waitMs - firstMs / 10);
+    const syncMs = this.spec.livenessProbe === undefined ? Math.min(firstMs * 6, waitMs - firstMs / 10) : 0;
     const { name, namespace, uid } = this.#host.pod.metadata;
     const where = `${name}_${namespace}(${uid})`;
     this.#event("Warning", "BackOff", `Back-off restarting failed container ${this.#name} in pod ${where}`);

@@ -24,8 +24,7 @@ const start = (): Promise<SampleCluster> =>
 let cluster: SampleCluster;
 before(async () => {
   cluster = await start();
-  // A younger crash loop mostly shows Error.
-  cluster.advance(150_000);
+  cluster.advance(30_000);
 });
 after(async () => {
   await cluster.stop();
