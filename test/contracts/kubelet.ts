@@ -165,6 +165,13 @@ export const kubeletContract: Readonly<Record<string, (on: PodSteps) => Promise<
     assert.ok((await on.log(pod)).length < 2 ** 20);
   },
 
+  async "a followed log ends with its container"(on) {
+    await on.runPod({ restartPolicy: "Never", containers: [on.container("crashes")] });
+    const followed = on.log(await on.podWhere((pod) => phaseOf(pod) !== "Pending"), "follow=true");
+    await on.podWhere((pod) => phaseOf(pod) === "Failed");
+    assert.match(await followed, /^200 .*panic: /s);
+  },
+
   async "a failing startup probe restarts the container, which is neither started nor ready"(on) {
     await on.runPod({ containers: [on.container("hangs", { startupProbe: probe })] });
     const { started, ready } = statusOf(await on.podWhere((pod) => isRunning(pod) && restartsOf(pod) > 0));
