@@ -67,7 +67,15 @@ function runsAtOnce(config: Config, people: readonly PolicyRequester[], attempt:
   );
   return matchingRequesters(rule.match, people).some((who) =>
     commands.some((command) => {
-      const question = simulateQuestion(deps, { ...command, verb, risks: [], dryRun: false, who, now: 0 });
+      const question = simulateQuestion(deps, {
+        ...command,
+        verb,
+        risks: [],
+        dryRun: false,
+        who,
+        beneficiary: null,
+        now: 0,
+      });
       return times.some((now) => {
         const decision = decidePolicy(config.policy, { ...question, now });
         return decision.kind === "allow" && decision.rules.includes(rule.name);
