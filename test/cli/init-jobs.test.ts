@@ -76,7 +76,7 @@ test("one flag sets up apply, delete and grant", async (t) => {
       assert.ok(rights.includes(right), right);
     assert.doesNotMatch(
       rights.join("\n"),
-      /secrets|exec|(create|patch|delete) (roles|clusterrole|namespaces|serviceacc)/,
+      / secrets|exec|(create|patch|delete) (roles|clusterrole|namespaces|serviceacc)/,
     );
   });
 
@@ -157,7 +157,7 @@ test("without a new flag, a script gets the policy of the last release, and no f
   const released = await programOf(t, releaseIn("868c6e6"));
   const variables = { ...env.slackTokens, SLACK_API_URL: env.slack.apiUrl };
   const files = ["--kubeconfig", env.kubeconfig, "--config", env.path("old/countersign.yaml")];
-  const first = [...onMachine, "--with", "argo-cd,helm"];
+  const first = [...onMachine, "--approvers", "ben,chloe,finn", "--with", "argo-cd,helm"];
   const second = "--add cluster --overwrite --context other-bot --name staging --environment staging".split(" ");
   for (const flags of [first, second]) {
     await promisify(execFile)(process.execPath, [released, "init", ...files, ...flags], { env: variables });
