@@ -46,7 +46,7 @@ test("the SBOM and the licence notices name the same libraries: those in the bun
 
 test("an audit without development packages covers every library in the bundle", () => {
   const { components } = JSON.parse(read("dist/sbom.cdx.json")) as Sbom;
-  const query = execFileSync("npm", ["query", "--package-lock-only", ":not(.dev)"], { cwd: repository });
+  const query = execFileSync("npm", ["query", "--package-lock-only", ".prod"], { cwd: repository });
   const audited = new Set(JSON.parse(String(query)).map(({ name, version }) => `${name} ${version}`));
   assert.deepEqual(
     components.filter(({ name, version }) => !audited.has(`${name} ${version}`)),
