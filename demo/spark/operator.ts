@@ -1,5 +1,4 @@
-// A fake Spark Operator 2.5 (internal/controller/sparkapplication) that advances one state at a time.
-// It is pure, so it can run against any API server.
+// A fake Spark Operator 2.6 (internal/controller/sparkapplication) that advances one state at a time.
 import { canonicalJson } from "../../src/core/json/digest.ts";
 import { type JsonObject, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import { isSuspended } from "../../src/kubernetes/spark/application.ts";

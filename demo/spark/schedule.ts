@@ -6,17 +6,19 @@ import { type JsonObject, mapAt, textAt } from "../../src/core/json/json.ts";
 import { isSuspended } from "../../src/kubernetes/spark/application.ts";
 import { apiTime } from "../cluster/object.ts";
 
-/** null: nothing to do. Like the real one it says nothing of a suspension, and never leaves FailedValidation. */
+/** null: nothing to do. Like the real one it says nothing of a suspension. */
 export function scheduleStep(
   schedule: JsonObject,
   now: number,
 ): { readonly status: JsonObject; readonly run?: JsonObject } | null {
   const state = textAt(schedule, "status", "scheduleState");
-  if (isSuspended(schedule) || state === "FailedValidation") return null;
+  if (isSuspended(schedule)) return null;
   const nextRun = nextAfter(schedule, now);
   if (nextRun === null)
-    return { status: { scheduleState: "FailedValidation", reason: "failed to parse the schedule" } };
-  if (state === "") return { status: { scheduleState: "Scheduled", nextRun } };
+    return state === "FailedValidation"
+      ? null
+      : { status: { scheduleState: "FailedValidation", reason: "failed to parse the schedule" } };
+  if (state !== "Scheduled") return { status: { scheduleState: "Scheduled", nextRun } };
   if (Date.parse(textAt(schedule, "status", "nextRun")) > now) return null;
   const { name = "", namespace = "", uid = "" } = mapAt(schedule, "metadata");
   const apiVersion = textAt(schedule, "apiVersion");

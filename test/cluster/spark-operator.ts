@@ -1,79 +1,58 @@
-// Runs the stand-in for the Spark Operator against a real API server, in one namespace.
-import { randomUUID } from "node:crypto";
-import { type Specs, stepOf } from "../../demo/spark/operator.ts";
-import { scheduleStep } from "../../demo/spark/schedule.ts";
-import { asClusterName } from "../../src/core/ids.ts";
-import { isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../src/core/json/json.ts";
-import { isRefusal } from "../../src/core/refusal.ts";
-import { systemClock } from "../../src/core/time/system-clock.ts";
-import { Api, defaultTiming } from "../../src/integrations/kubernetes/api.ts";
-import { connect } from "../../src/integrations/kubernetes/connect.ts";
-import { ClusterHttp } from "../../src/integrations/kubernetes/request.ts";
-import { appLabel } from "../../src/kubernetes/spark/application.ts";
+// Starts the real Spark Operator's controller for one namespace of a test cluster. spark-runs.ts plays Spark.
+import { mkdir, mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Teardown } from "../support/test-env.ts";
+import { programsFor } from "./build.ts";
+import { startProcess } from "./component-process.ts";
+import { filesOfModule } from "./operator-crds.ts";
+import { playSpark } from "./spark-runs.ts";
+import { output, type TestCluster } from "./test-cluster.ts";
 
-const nameOf = (object: JsonObject): string => textAt(object, "metadata", "name");
+const kinds = ["sparkapplications", "scheduledsparkapplications", "sparkconnects"];
 
-export async function startSparkOperator(kubeconfig: string, namespace: string) {
-  const connection = await connect({ kind: "kubeconfig", file: kubeconfig, context: null }, systemClock);
-  const api = new Api(asClusterName("stand-in"), new ClusterHttp(connection, systemClock, "stand-in"), defaultTiming);
-  const [core, spark] = ["/api/v1", "/apis/sparkoperator.k8s.io/v1beta2"].map(
-    (root) => `${root}/namespaces/${namespace}`,
-  );
-  const errors: string[] = [];
-  const specs: Specs = new Map();
-  /** What is there already, or gone, is no error. */
-  const send = async (method: "POST" | "PATCH" | "DELETE", path: string, body: unknown, type = "json") => {
-    const ask = { method, path, contentType: `application/${type}`, body: JSON.stringify(body), deadlineMs: 30_000 };
-    const answer = await api.send({ ...ask, query: method === "DELETE" ? {} : { fieldValidation: "Strict" } });
-    if (isRefusal(answer) || answer.kind !== "answer" || (answer.status >= 300 && ![404, 409].includes(answer.status)))
-      errors.push(`${method} ${path}: ${JSON.stringify(answer)}`);
+/** It acts as admin, opens no port, and dials only the API server. */
+export async function startSparkOperator(t: Teardown, cluster: TestCluster, namespace: string) {
+  const say = (line: string) => process.stderr.write(`test bed: ${line}\n`);
+  const programs = await programsFor({ environment: process.env, say }, ["spark-operator"]);
+  const paths = kinds.map((kind) => `config/crd/bases/sparkoperator.k8s.io_${kind}.yaml`);
+  const crds = await filesOfModule("spark", "github.com/kubeflow/spark-operator/v2", paths);
+  const withCrds = (...args: readonly string[]) => output(cluster.kubectlWithInput("admin", crds, ...args, "-f", "-"));
+  await withCrds("apply", "--server-side");
+  await withCrds("wait", "--for=condition=Established");
+  const directory = await mkdtemp(join(tmpdir(), "countersign-spark-"));
+  await mkdir(join(directory, "bin"));
+  const spark = await playSpark(cluster.kubeconfig("admin"), namespace, directory);
+  const { hostname, port } = new URL(cluster.server);
+  const start = () =>
+    startProcess({
+      name: "spark-operator",
+      program: programs.get("spark-operator") ?? "",
+      args: ["controller", "start", `--namespaces=${namespace}`, "--health-probe-bind-address=0"],
+      logFile: join(directory, "spark-operator.log"),
+      directory,
+      environment: {
+        PATH: "/usr/bin:/bin",
+        HOME: directory,
+        SPARK_HOME: directory,
+        KUBECONFIG: cluster.kubeconfig("admin"),
+        KUBERNETES_SERVICE_HOST: hostname,
+        KUBERNETES_SERVICE_PORT: port,
+      },
+    });
+  let operator = await start();
+  t.after(async () => {
+    await operator.stop();
+    await spark.stop();
+    await rm(directory, { recursive: true, force: true });
+    // The diagnoses of later tests would list these kinds.
+    await withCrds("delete");
+  });
+  return {
+    spark,
+    stop: () => operator.stop(),
+    async startAgain(): Promise<void> {
+      operator = await start();
+    },
   };
-  const list = async (path: string) => {
-    const body = await api.get(path);
-    return isRefusal(body) ? [] : listAt(body, "items").filter(isJsonObject);
-  };
-  const setStatus = (path: string, value: JsonObject) =>
-    send("PATCH", `${path}/status`, [{ op: "add", path: "/status", value }], "json-patch+json");
-
-  async function reconcile(app: JsonObject): Promise<void> {
-    const pods = (await list(`${core}/pods`)).filter(
-      (pod) => textAt(pod, "metadata", "labels", appLabel) === nameOf(app),
-    );
-    const step = stepOf({ app, pods, now: Date.now(), id: randomUUID() }, specs);
-    if (step === null || textAt(app, "metadata", "deletionTimestamp") !== "") return;
-    for (const pod of step.pods ?? []) {
-      await send("POST", `${core}/pods`, pod);
-      await send("PATCH", `${core}/pods/${nameOf(pod)}/status`, { status: pod.status }, "merge-patch+json");
-    }
-    for (const name of step.deletes ?? []) await send("DELETE", `${core}/pods/${name}`, {});
-    const involvedObject = { kind: "SparkApplication", namespace, name: nameOf(app), uid: mapAt(app, "metadata").uid };
-    for (const message of step.events ?? [])
-      await send("POST", `${core}/events`, {
-        metadata: { generateName: "spark-" },
-        involvedObject,
-        type: "Warning",
-        reason: "SparkExecutorFailed",
-        message,
-      });
-    await setStatus(`${spark}/sparkapplications/${nameOf(app)}`, step.status);
-  }
-
-  const stopping = new AbortController();
-  const running = (async () => {
-    while (!stopping.signal.aborted) {
-      for (const app of await list(`${spark}/sparkapplications`)) await reconcile(app);
-      for (const schedule of await list(`${spark}/scheduledsparkapplications`)) {
-        const step = scheduleStep(schedule, Date.now());
-        if (step?.run !== undefined) await send("POST", `${spark}/sparkapplications`, step.run);
-        if (step !== null) await setStatus(`${spark}/scheduledsparkapplications/${nameOf(schedule)}`, step.status);
-      }
-      await systemClock.wait(100, stopping.signal);
-    }
-    await connection.close();
-  })();
-  const stop = (): Promise<void> => {
-    stopping.abort();
-    return running;
-  };
-  return { errors, stop };
 }

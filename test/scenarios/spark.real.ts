@@ -1,16 +1,16 @@
-// Tests the Spark verbs on a real API server with the real CRDs, as a read-only user with the printed RBAC.
+// Tests the Spark verbs on a real API server with the real Spark Operator, as a read-only user with the printed RBAC.
 import assert from "node:assert/strict";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { sparkSamples } from "../../demo/spark/seed.ts";
-import { filesOfModule } from "../cluster/operator-crds.ts";
+import { sparkApplication, sparkSamples } from "../../demo/spark/seed.ts";
 import { startSparkOperator } from "../cluster/spark-operator.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { oneApproval, sendCommand } from "../support/chat.ts";
+import { waitForMatch } from "../support/gitops-story.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
@@ -37,21 +37,11 @@ const apply = (items: readonly unknown[]) =>
     "apply",
   );
 
-test("the Spark Operator's real schemas take each write, and the API server sees the person", async (t) => {
+test("the real Spark Operator acts on each write, and the API server sees the person", async (t) => {
   const kinds = ["sparkapplications", "scheduledsparkapplications"];
-  const crds = await filesOfModule(
-    "spark",
-    "github.com/kubeflow/spark-operator/v2",
-    kinds.map((kind) => `config/crd/bases/sparkoperator.k8s.io_${kind}.yaml`),
-  );
-  await send(crds, "apply", "--server-side");
-  // The diagnoses of later tests would list these kinds.
-  t.after(() => admin("delete", "crd", ...kinds.map((kind) => `${kind}.sparkoperator.k8s.io`)));
-  await send(crds, "wait", "--for=condition=Established");
   await createNamespace(cluster, namespace);
+  const operator = await startSparkOperator(t, cluster, namespace);
   await apply(sparkSamples(namespace));
-  const operator = await startSparkOperator(cluster.kubeconfig("admin"), namespace);
-  t.after(operator.stop);
   await admin("create", "role", "spark", "--verb=get,list,watch", `--resource=${kinds.join()}`);
   await admin("create", "rolebinding", "spark", "--role=spark", "--group=oidc:analysts");
   await admin("create", "rolebinding", "view", "--clusterrole=view", "--group=oidc:analysts");
@@ -81,8 +71,46 @@ test("the Spark Operator's real schemas take each write, and the API server sees
 
   await sparkStory(place, namespace);
   assert.match(await sendCommand(place, ana, "spark list default"), /No Spark applications could be read/);
+  const { spark } = operator;
+  const shows = (text: string, words: RegExp) => waitForMatch(text, () => sendCommand(place, ana, text), words);
+
+  await t.test("the sizes on the card reach spark-submit", () => {
+    const args = spark.submissions.get("orders-rollup") ?? "";
+    assert.match(args, /^spark\.executor\.memory=5g$/m);
+    assert.match(args, /^spark\.executor\.memoryOverhead=2g$/m);
+  });
+
+  await t.test("a refused schedule is diagnosed, and is planned again once it is corrected", async () => {
+    const setZone = (timeZone: string) =>
+      admin("patch", "scheduledsparkapp/daily-revenue", "--type=merge", "-p", JSON.stringify({ spec: { timeZone } }));
+    await setZone("Nowhere");
+    await shows("diagnose daily-revenue", /refuses the schedule.*Invalid timezone/s);
+    await setZone("UTC");
+    await shows("diagnose daily-revenue", /looks well/);
+  });
+
+  await t.test("executors that fail together share one event, and the answers count all of them", async () => {
+    await apply([sparkApplication("sessions", "for ever", namespace)]);
+    await shows("spark executors sessions", /3 running/);
+    await shows("spark status sessions", /RUNNING/);
+    const pods = (await admin("get", "pods", "-o", "name")).match(/sessions-\w+-exec-\d/g) ?? [];
+    // So that it sees them in one pass.
+    await operator.stop();
+    for (const pod of pods) await spark.failExecutor(pod, { exitCode: 137, reason: "OOMKilled" });
+    await operator.startAgain();
+    await shows("spark executors sessions", /3 failed/);
+    for (const pod of [...pods, "sessions-driver"]) await spark.remove(pod);
+    await shows("spark status sessions", /FAILED/);
+    await shows("spark executors sessions", /OOMKilled/);
+    assert.match(await sendCommand(place, ana, "spark executors sessions"), /FAILED\s+unknown/);
+    assert.match(
+      await sendCommand(place, ana, "diagnose sessions"),
+      /killed by the kernel.*\d more failed for an unknown/,
+    );
+  });
+
   await operator.stop();
-  assert.deepEqual(operator.errors, []);
+  assert.deepEqual(spark.errors, []);
   await rerunIsNotConfirmed(place, clock, "orders-rollup");
 
   const writers = (await cluster.auditEvents())

@@ -45,7 +45,8 @@ export const sparkExecutors = defineRead({
       const exit = state === "FAILED" ? executorExit(name, pod, eventObjects) : null;
       const waits =
         pod === undefined ? "" : (containersOf(pod).find((container) => container.waits !== "")?.waits ?? "");
-      return [String(id), state, exit === null ? waits : formatExit(exit), textAt(pod, "spec", "nodeName")];
+      const reason = exit === null ? waits || (state === "FAILED" ? "unknown" : "") : formatExit(exit);
+      return [String(id), state, reason, textAt(pod, "spec", "nodeName")];
     });
     const title = `Executors of ${formatObjectInProse(run.ref)}: ${formatExecutorStates(run.object) || "none"}`;
     const layout = { verdict: ["STATE"], isProblem: ([, state]: readonly string[]) => state === "FAILED" };

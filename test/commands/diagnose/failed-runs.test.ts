@@ -77,3 +77,21 @@ test("a CronJob is offered to run again unless the same image would meet the sam
   assert.match(firstOf(failedJob(missing, "load:2")).steps, /Run again/);
   assert.match(firstOf(failedJob("TimeoutError: db", "load:1")).steps, /Run again/);
 });
+
+test("Spark executors that share one event are counted by the driver's log, or else as unexplained", () => {
+  const lost = (id: number) =>
+    `The executor with id ${id} exited with exit code 137(SIGKILL, possible container OOM).\n\t termination reason: OOMKilled\n`;
+  const evidenceOf = (state: string, log: string) => {
+    const app = sparkApp(state, state === "FAILED" ? exited(1) : "", ["FAILED", "FAILED", "FAILED"]);
+    const told = event(
+      app,
+      "SparkExecutorFailed",
+      "Executor rollup-b-exec-1 failed with ExitCode: 137, Reason: OOMKilled",
+    );
+    const facts = withLog(app, log);
+    return firstOf({ ...facts, objects: [...facts.objects, told] }).evidence;
+  };
+  // Spark repeats an executor's end for each task that it ran.
+  assert.match(evidenceOf("RUNNING", [1, 2, 2, 3].map(lost).join("")), /^3 executors were killed(?!.*unknown)/);
+  assert.match(evidenceOf("FAILED", ""), /^An executor was killed.*2 more failed for an unknown reason\./);
+});

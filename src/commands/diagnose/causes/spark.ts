@@ -68,7 +68,7 @@ const invalidSchedule: Cause = {
   layer: "job",
   means: "The Spark Operator can't read a schedule or its time zone, and starts no runs.",
   shownBy: "FailedValidation in the status of the ScheduledSparkApplication.",
-  fix: "Correct it, then delete and apply it: the operator never leaves this state.",
+  fix: "Correct it. An operator before 2.6 never leaves this state: there, delete the schedule and apply it again.",
   find: (snapshot) =>
     snapshot
       .all("ScheduledSparkApplication")
@@ -84,7 +84,8 @@ const invalidSchedule: Cause = {
         next: [
           {
             kind: "edit",
-            message: "Correct spec.schedule or spec.timeZone, then delete the schedule and apply it again.",
+            message:
+              "Correct spec.schedule or spec.timeZone. With an operator before 2.6, also delete the schedule and apply it again.",
           },
         ],
       })),

@@ -13,8 +13,19 @@ export function sparkContainer(pod: KubeObject) {
 
 export const podExit = (pod: KubeObject | undefined): Exit | null => (pod && sparkContainer(pod)?.end) ?? null;
 
-/** Spark deletes a failed executor's pod. The operator's event about it stays for an hour. */
+/**
+ * Spark deletes a failed executor's pod. The operator's event about it stays for an hour.
+ * From 2.6 on, executors that fail together share one event, which names only one of them.
+ */
 export function executorExit(name: string, pod: KubeObject | undefined, events: readonly KubeObject[]): Exit | null {
   const exitEvent = events.find((event) => textAt(event, "message").startsWith(`Executor ${name} failed`));
   return podExit(pod) ?? parseExit(textAt(exitEvent, "message"));
+}
+
+/** From the driver's report on a lost executor. Its reason is that of the first container that ended. */
+export function loggedExit(id: number, log: string): Exit | null {
+  const report = log.split("The executor with id ").find((part) => part.startsWith(`${id} exited`)) ?? "";
+  const [, code] = /^\d+ exited with exit code (-?\d{1,3})/.exec(report) ?? [];
+  const [, reason = ""] = /termination reason: (\w{1,40})/.exec(report) ?? [];
+  return code === undefined ? null : { exitCode: Number(code), reason };
 }

@@ -4,7 +4,7 @@ import { adviceFor, type MemoryShortage, memoryFormula } from "../../../kubernet
 import { type Role, runSpecOf } from "../../../kubernetes/spark/application.ts";
 import { sparkAmount } from "../../../kubernetes/spark/memory.ts";
 import { runSize } from "../../../kubernetes/spark/size.ts";
-import { hasFailed } from "../../../kubernetes/spark/state.ts";
+import { hasFailed, listExecutors } from "../../../kubernetes/spark/state.ts";
 import type { Evidence } from "../finding.ts";
 import { type SparkProblem, sparkStep } from "./problem.ts";
 import type { SparkRunFacts } from "./runs.ts";
@@ -60,13 +60,16 @@ function executorProblem(run: SparkRunFacts, heapLines: readonly string[]): Spar
     : count > 1;
   if (count === 0 || !isBlamed) return null;
   const subject = count === 1 ? "An executor" : `${count} executors`;
+  const unexplained =
+    listExecutors(app).filter(({ state }) => state === "FAILED").length - Math.max(count, exits.length);
+  const others = unexplained > 0 ? ` ${unexplained} more failed for an unknown reason.` : "";
   return killedCount >= heapOomCount
     ? memoryShortage(run, "executor", "overhead", {
-        message: `${subject} ${count === 1 ? "was" : "were"} killed by the kernel (OOMKilled).`,
+        message: `${subject} ${count === 1 ? "was" : "were"} killed by the kernel (OOMKilled).${others}`,
         weight: 90,
       })
     : memoryShortage(run, "executor", "heap", {
-        message: `${subject} ended with Java's OutOfMemoryError.`,
+        message: `${subject} ended with Java's OutOfMemoryError.${others}`,
         weight: 90,
       });
 }

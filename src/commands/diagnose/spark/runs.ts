@@ -18,7 +18,7 @@ import { nameOf, objectKey } from "../object-names.ts";
 import { isOutdatedFailure } from "../past-failures.ts";
 import { nameInSameNamespace } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
-import { executorExit, podExit, sparkContainer } from "./exits.ts";
+import { executorExit, loggedExit, podExit, sparkContainer } from "./exits.ts";
 
 export interface SparkRunFacts {
   readonly app: KubeObject;
@@ -62,16 +62,20 @@ export function collectRun(snapshot: Snapshot, app: KubeObject): SparkRunFacts {
   const pod = (podName: string) => snapshot.get(nameInSameNamespace(app, "Pod", podName));
   const driver = pod(driverPodName(app));
   const failed = listExecutors(app).filter(({ state }) => state === "FAILED");
+  const log = driver === undefined ? "" : snapshot.log(driver, sparkContainer(driver)?.name ?? "");
   return {
     app,
     driver,
     pods: snapshot
       .all("Pod")
       .filter((candidate) => nameOf(candidate).namespace === namespace && labelsOf(candidate)[appLabel] === name),
-    log: driver === undefined ? "" : snapshot.log(driver, sparkContainer(driver)?.name ?? ""),
+    log,
     exit: podExit(driver) ?? parseExit(appError(app)),
     exits: failed.flatMap(
-      (executor) => executorExit(executor.pod, pod(executor.pod), snapshot.events(nameOf(app))) ?? [],
+      (executor) =>
+        executorExit(executor.pod, pod(executor.pod), snapshot.events(nameOf(app))) ??
+        loggedExit(executor.id, log) ??
+        [],
     ),
   };
 }
