@@ -6,7 +6,7 @@ import { recordTranscript } from "../../demo/say/transcript.ts";
 import type { LocalSlack } from "../../demo/slack/local-slack.ts";
 import { until } from "../cluster/until.ts";
 
-export function openChat(slack: LocalSlack, auditChannel = "#audit") {
+export function openChat(slack: LocalSlack, auditChannel = "#countersign-audit") {
   const transcript = recordTranscript(slack, auditChannel);
   let seen: string[] = [];
   const print = (lines) => {

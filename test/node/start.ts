@@ -1,4 +1,5 @@
 // Starts a registry, containerd and a kubelet in the sandbox, and makes that node the cluster's only one.
+import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { access } from "node:fs/promises";
 import { join } from "node:path";
@@ -75,6 +76,8 @@ function storage() {
   const volumes = ["a", "b", "c", "d"].map((name) => {
     const path = `/var/lib/volumes/${name}`;
     mkdirSync(path, { recursive: true });
+    // A file system of its own, as a cloud's disk is.
+    execFileSync("mount", ["-t", "tmpfs", "-o", "mode=755", "tmpfs", path]);
     const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions }] } };
     const spec = {
       storageClassName: "local",

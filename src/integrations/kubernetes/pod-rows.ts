@@ -70,7 +70,8 @@ export class PodCounter {
   #failed = 0;
 
   add(pod: PodRow, sign: 1 | -1): void {
-    if (pod.phase === "Succeeded") return;
+    // A deleted pod is Failed for a moment if its program ends by a signal, as in many a good rollout.
+    if (pod.phase === "Succeeded" || (pod.phase === "Failed" && pod.reason === "Terminating")) return;
     this.#total += sign;
     if (pod.ready) this.#ready += sign;
     if (pod.phase === "Pending") this.#pending += sign;

@@ -14,8 +14,6 @@ test("the four main jobs after init", async (t) => {
     assert.ok(megabytes <= 200);
   });
 
-  await t.test("doctor is clean", async () => assert.match(await run(`${inPod} doctor`), / 0 warnings, 0 failed/));
-
   await t.test("apply", async () => {
     for (const version of ["v1", "v2"]) {
       await change(`@countersign apply because ${version} is ready < checkout.yaml`, checkoutManifest(version));
@@ -23,7 +21,7 @@ test("the four main jobs after init", async (t) => {
     }
   });
 
-  await t.test("status", async () => assert.match(await say("ana: status checkout"), /1\/1|1 of 1/));
+  await t.test("status", async () => assert.match(await say("ana: status checkout"), /1 of 1 pod ready$/m));
 
   await t.test("rollback", async () => {
     await change("rollback checkout because v2 has wrong prices");
@@ -31,7 +29,7 @@ test("the four main jobs after init", async (t) => {
   });
 
   await t.test("delete a pod", async () => {
-    const pod = (await run("kubectl -n shop get pods -o name")).trim();
+    const pod = (await run("kubectl -n shop get pods --field-selector status.phase=Running -o name")).trim();
     await change(`delete ${pod} -n shop because it is stuck`);
     assert.ok(!(await run("kubectl -n shop get pods -o name")).includes(pod));
   });
@@ -59,8 +57,9 @@ test("the four main jobs after init", async (t) => {
     }
   });
 
-  await t.test("the audit log is whole, and the bot logged no warning", async () => {
-    await run(`${inPod} audit verify`);
+  await t.test("the audit log is whole, doctor is clean, and the bot logged no warning", async () => {
+    await until({ what: "the first checkpoint", withinMs: 90_000, everyMs: 5_000 }, () => run(`${inPod} audit verify`));
+    assert.match(await run(`${inPod} doctor`), / 0 warnings, 0 failed/);
     assert.doesNotMatch(await run("kubectl -n countersign logs deployment/countersign"), /"level":"(warn|error)"/);
   });
 });

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { checkoutManifest, initFlags, inPod, startCompany } from "./company.ts";
 
 test("a rollback that waits in 868c6e6 is approved and runs after the upgrade", async (t) => {
-  const { slack, run, init, follow, say, waitFor, servedVersion } = await startCompany(t);
+  const { cluster, slack, change, run, init, follow, say, waitFor, servedVersion } = await startCompany(t);
   for (const version of ["v1", "v2"])
     await run(`echo '${checkoutManifest(version)}' | kubectl apply -f -; kubectl -n shop rollout status deployment`);
   await init(initFlags, "released");
@@ -26,4 +26,18 @@ test("a rollback that waits in 868c6e6 is approved and runs after the upgrade", 
   await waitFor(/done and verified/i);
   assert.equal(await servedVersion(), "v1");
   assert.match(await follow("operate/upgrade", "Check it"), / 0 failed/);
+
+  await t.test("what a refusal names sets up grants and commands in pods", async () => {
+    const grant = "grant me view on shop for 1h because I look for the cause";
+    const exec = "exec checkout because I check the version -- cat /www/index.html";
+    assert.match(await say(`ana: ${grant}`), /countersign init --add access/);
+    assert.match(await say(`ana: ${exec}`), /countersign init --add exec/);
+    await init("--add access --cluster-users ana=alice --overwrite");
+    await init("--add exec --overwrite");
+    await change("policy apply because we need access");
+    await change(grant);
+    assert.equal((await cluster.kubectl("alice", "-n", "shop", "get", "pods")).code, 0);
+    for (const step of [`ana: ${exec}`, "ben: approve", "chloe: approve"]) await say(step);
+    await waitFor(/^\s*v1$/m);
+  });
 });
