@@ -12,8 +12,7 @@ test("a rollback that waits in 868c6e6 is approved and runs after the upgrade", 
   await say("ana: status shop");
   await say("ana: rollback checkout because v2 has wrong prices");
   await say("ben: approve");
-  const rights =
-    "kubectl auth can-i --list --as system:serviceaccount:countersign:countersign | grep -E 'create|patch|delete|bind' | tr -s ' ' | sort";
+  const rights = "kubectl get clusterrole countersign -o jsonpath={.rules}";
   const before = await run(rights);
 
   await follow("operate/upgrade", "Prepare");
