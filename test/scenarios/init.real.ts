@@ -141,9 +141,10 @@ test("from an empty folder, by init in a terminal, to a rollback that two people
   assert.equal(await init.exitCode, 0, init.screen());
   assert.match(
     init.screen(),
-    / 0 warnings, 0 failed\n\nNext:\n1\. Start the bot:\n +countersign start\n2\. .*reaper.*\n3\. In Slack, type: \/ops status\n/,
+    / 0 failed\n\nNext:\n1\. Start the bot:\n +countersign start\n2\. .*reaper.*\n3\. In Slack, type: \/ops status\n/,
   );
-  assert.doesNotMatch(init.screen(), /^skip /m);
+  // Only the chart pins the store.
+  assert.deepEqual(init.screen().match(/^(warn|skip) .*?:/gm), ["warn  choice of the store:"]);
   assert.match(readFileSync(join(shell.cwd, "rbac-production.yaml"), "utf8"), /can allow: apply, .*delete, grant/);
   assert.ok(!init.screen().includes(slack.botToken));
 
