@@ -93,18 +93,6 @@ test("grants to mapped cluster users", async (t) => {
     assert.match(await formOf(chloe, strict), /not signed in/);
   });
 
-  await t.test("a severity that was set by somebody with that user relaxes nothing", async () => {
-    const incident = await declareIncident(testEnv, "checkout is failing");
-    const askAfter = async (setter: string, length: string) => {
-      await say(setter, `incident severity ${incident.id} P0`);
-      const text = grant.replace("shop for 1h", `production:shop/ for ${length}`);
-      await slack.as(ana).command(incident.room, "/ops", text);
-      return messageText(await waitForPost(testEnv, card.channel, new RegExp(`for ${length} waits`)));
-    };
-    assert.match(await askAfter(ben, "3h"), /from payments-leads or platform/);
-    assert.doesNotMatch(await askAfter(chloe, "4h"), /from payments-leads or platform/);
-  });
-
   await t.test(
     "Guarantee (approvals): If the map changes who gets a waiting grant, it needs new approvals",
     async () => {
@@ -149,6 +137,19 @@ test("grants to mapped cluster users", async (t) => {
     await breakGlass(testEnv, ana, { id: idOf(urgent), target: `countersign-grant-${idOf(urgent)}` });
     await waitForCardText(testEnv, urgent, /is done and verified/);
     assert.match(await say(ben, `review ${idOf(urgent)} ok because it was urgent`), /got access by it/);
+  });
+
+  // This comes last, because an open incident adds the demands of its rule to every grant.
+  await t.test("a severity that was set by somebody with that user relaxes nothing", async () => {
+    const incident = await declareIncident(testEnv, "checkout is failing");
+    const askAfter = async (setter: string, length: string) => {
+      await say(setter, `incident severity ${incident.id} P0`);
+      const text = grant.replace("shop for 1h", `production:shop/ for ${length}`);
+      await slack.as(ana).command(incident.room, "/ops", text);
+      return messageText(await waitForPost(testEnv, card.channel, new RegExp(`for ${length} waits`)));
+    };
+    assert.match(await askAfter(ben, "3h"), /from payments-leads or platform/);
+    assert.doesNotMatch(await askAfter(chloe, "4h"), /from payments-leads or platform/);
   });
 
   assert.deepEqual([...errorsOf(testEnv), ...slackViolationsOf(slack)], []);
