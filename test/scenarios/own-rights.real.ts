@@ -146,7 +146,7 @@ test("a rule that names helm rollback is enough to roll a release back", async (
 
 test("a mapped person gets access that works with their own kubeconfig, and the bot can't act as them", async (t) => {
   const namespace = "own-grants";
-  const place = await prepare(t, namespace, "verbs: grant");
+  const place = await prepare(t, namespace, "verbs: [grant, extend]");
   const access = `access: { clusterUsers: { ${ana}: stranger }, roles: [{ name: view, title: View, clusterRole: view }] }`;
   writeFileSync(place.configFile, `${readFileSync(place.configFile, "utf8")}${access}\n`);
   await applyPrinted(place, namespace, "--namespaces", namespace);
