@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, mock, test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";
 import { namespace } from "../../demo/cluster/seed/workload.ts";
+import { definition } from "../../demo/gitops/seed.ts";
 import { findOperator } from "../../src/commands/cluster/edits/other-owner.ts";
 import { findVerticalAutoscaler } from "../../src/commands/cluster/resources/vertical-autoscaler.ts";
 import { setResources } from "../../src/commands/cluster/set-resources.ts";
@@ -19,7 +20,7 @@ import { refusedAs } from "./make.ts";
 /** The kinds that the policy denies, and those that the cluster refuses to list. */
 const [denied, forbidden] = [new Set<string>(), new Set<string>()];
 const checks = { denies: (_verb, _places, { kind }) => (denied.has(kind) ? "A rule denies it." : null) };
-const bench = await openVerbHarness({ checks });
+const bench = await openVerbHarness({ checks }, [definition("autoscaling.k8s.io", "v1", "VerticalPodAutoscaler")]);
 after(() => bench.close());
 
 // A shared list may be a second old, and these tests are faster.
@@ -227,13 +228,7 @@ test("the card names a new QoS class, a heap above the limit, and the autoscaler
 });
 
 test("Guarantee (kubernetes): A request or limit that a VerticalPodAutoscaler sets is refused with its name", async () => {
-  const names = { kind: "VerticalPodAutoscaler", singular: "verticalpodautoscaler", plural: "verticalpodautoscalers" };
-  const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
-  const [group, versions] = ["autoscaling.k8s.io", [{ name: "v1", served: true, storage: true, schema }]];
-  const spec = { group, scope: "Namespaced", names, versions };
-  const definition = named("apiextensions.k8s.io/v1", "CustomResourceDefinition", spec);
-  bench.sample.objects.put({ ...definition, metadata: { name: `${names.plural}.${group}` } });
-  await bench.ports.clusters.get("production")?.kindOf(names.plural);
+  const [group, kind] = ["autoscaling.k8s.io", "VerticalPodAutoscaler"];
   const targetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
   const policies = (...containerPolicies: JsonObject[]) => ({ resourcePolicy: { containerPolicies } });
   const cases: readonly (readonly [JsonObject, string])[] = [
@@ -253,14 +248,14 @@ test("Guarantee (kubernetes): A request or limit that a VerticalPodAutoscaler se
   };
   const web = named("apps/v1", "Deployment", {});
   for (const [more, refused] of cases) {
-    const autoscalers = [named(`${group}/v1`, names.kind, { targetRef, ...more })];
+    const autoscalers = [named(`${group}/v1`, kind, { targetRef, ...more })];
     const isSet = (field: string, containers = "containers") =>
       findVerticalAutoscaler(autoscalers, web, [[containers, { name: "app" }, "resources", ...field.split("/")]]);
     const found = Object.entries(fields).flatMap(([name, field]) => (isSet(field) ? [name] : []));
     assert.equal(found.join(" "), refused, JSON.stringify(more));
     assert.equal(isSet(fields.request, "initContainers"), undefined);
   }
-  const { plan, planned } = stage({ app: sized("10m", "128Mi") }, [named(`${group}/v1`, names.kind, { targetRef })]);
+  const { plan, planned } = stage({ app: sized("10m", "128Mi") }, [named(`${group}/v1`, kind, { targetRef })]);
   assert.match(
     refusedAs(await plan("--limits memory=1Gi")),
     /^operator-owns: VerticalPodAutoscaler web sets .*minAllowed/,
