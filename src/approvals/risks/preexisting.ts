@@ -1,6 +1,6 @@
 // Marks the risks that a pod already had before a change.
 // A new label on an old privileged DaemonSet, for example, adds no risk.
-import type { Json } from "../../core/json/json.ts";
+import { at, type Json } from "../../core/json/json.ts";
 import { baselineViolations, hostPaths } from "../../core/kube/pod-security/baseline.ts";
 import { containersOf, type PodSpec } from "../../core/kube/pod-security/pod-spec.ts";
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
@@ -19,12 +19,7 @@ const reasonsByKind: Readonly<Partial<Record<RiskKind, (pod: PodSpec) => readonl
 };
 
 /** These give control of the node or cluster to the pod's code, so different code is a new risk. */
-const controlRiskKinds: ReadonlySet<RiskKind> = new Set([
-  "pod-privileged",
-  "host-path",
-  "host-namespace",
-  "service-account-power",
-]);
+const controlRiskKinds = new Set<RiskKind>(["pod-privileged", "host-path", "host-namespace", "service-account-power"]);
 
 /** A risk stays new if any of its reasons is new, or if there was no earlier pod. */
 export function markPreexisting(fact: RiskFact, pod: PodSpec, oldPod: PodSpec | undefined): RiskFact {
@@ -35,8 +30,12 @@ export function markPreexisting(fact: RiskFact, pod: PodSpec, oldPod: PodSpec | 
   return reason(pod).every((reason) => before.has(reason)) ? { ...fact, isKnown: true } : fact;
 }
 
+/** Hooks and probes run commands too, and a volume may hold the program. */
 function containerCode(pod: PodSpec): Json {
-  return containersOf(pod).map(({ name, container: { image, command, args, env, envFrom, volumeMounts } }) =>
-    [name, image, command, args, env, envFrom, volumeMounts].map((value) => value ?? null),
-  );
+  const fields = ["name", "image", "command", "args", "workingDir", "env", "envFrom", "volumeMounts", "lifecycle"];
+  const containers = containersOf(pod).map(({ container }) => [
+    ...fields.map((field) => container[field] ?? null),
+    ...["startupProbe", "readinessProbe", "livenessProbe"].map((probe) => at(container, probe, "exec") ?? null),
+  ]);
+  return [containers, pod.spec.volumes ?? null];
 }

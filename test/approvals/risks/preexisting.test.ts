@@ -54,6 +54,23 @@ test("other code in a privileged pod is a new risk, for the same reasons", () =>
   assert.deepEqual(known(runs({ image: "agent:v1" }), runs({ image: "other:v1" })), ["mutable-tag"]);
 });
 
+test("so is code that comes by a hook, a probe, a directory or a volume, but not a probe's timing", () => {
+  const exec = { command: ["true"] };
+  const volumes = (name: string) => [{ name: "scripts", configMap: { name } }];
+  const runs = (container: object, scripts = "ours") =>
+    daemonSet(podSpec({ volumes: volumes(scripts) }, { livenessProbe: { exec }, ...container }, { privileged: true }));
+  for (const after of [
+    runs({ lifecycle: { postStart: { exec } } }),
+    runs({ startupProbe: { exec } }),
+    runs({ readinessProbe: { exec } }),
+    runs({ livenessProbe: { exec: { command: ["other"] } } }),
+    runs({ workingDir: "/scripts" }),
+    runs({}, "theirs"),
+  ])
+    assert.equal(asks({ newRisks: ["pod-privileged"] }, risksOf(runs({}), after)), "approvals", JSON.stringify(after));
+  assert.deepEqual(known(runs({}), runs({ livenessProbe: { exec, periodSeconds: 5 } })), ["pod-privileged"]);
+});
+
 test("another version of an image is no new risk; a first tag, and a first :latest, are", () => {
   const image = (name: string) => daemonSet(podSpec({}, { image: name }));
   assert.deepEqual(known(image("app:v1"), image("app:v2")), ["mutable-tag"]);
