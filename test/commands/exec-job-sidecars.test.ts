@@ -63,6 +63,21 @@ test("a Job that an earlier release planned keeps its probes, and so its votes",
   }
 });
 
+test("a step of a runbook or a schedule keeps the template's probes, also in its preview", () => {
+  const job = input([{ readinessProbe: http(5432) }, { startupProbe: http(9090) }]);
+  for (const context of [{ isStep: true }, { isAhead: true }])
+    assert.deepEqual(probesOf(withApprovedProbes(job, context)), [undefined, http(9090)]);
+  assert.deepEqual(probesOf(withApprovedProbes(job, {})), [listens(5432), http(9090)]);
+});
+
+test("no sidecar holds back a later one that it may need", () => {
+  const worker = { readinessProbe: http(9000), args: ["--database=localhost:5432"] };
+  const proxy = { readinessProbe: http(5432) };
+  assert.deepEqual(probesOf(input([worker, proxy])), [undefined, listens(5432)]);
+  assert.deepEqual(probesOf(input([proxy], [{ ...worker, restartPolicy: "Always" }])), [undefined, listens(5432)]);
+  assert.deepEqual(probesOf(input([proxy, worker])), [listens(5432), listens(9000)]);
+});
+
 test("the bot gives up only on a sidecar that holds the start, after two restarts and two minutes", () => {
   const waiting = { waiting: { reason: "PodInitializing" } };
   const judge = (restartCount, now, next = waiting) => {

@@ -72,13 +72,20 @@ export function draftJobCommand(
   });
 }
 
-/** Earlier releases copied the template's startup probes. A Job that was approved so runs so, and keeps its votes. */
-export function withApprovedProbes(job: JobInput, { approved = [] }: Pick<CommandContext, "approved">): JobInput {
+/**
+ * Earlier releases copied the template's startup probes. A Job that was approved so runs so, and keeps its votes.
+ * So does every step: people approved its runbook or schedule, and nobody is there to add `--no-wait`.
+ */
+export function withApprovedProbes(
+  job: JobInput,
+  { approved = [], isStep, isAhead }: Pick<CommandContext, "approved" | "isStep" | "isAhead">,
+): JobInput {
+  const copied: JobInput = { ...job, onlyProbes: "all" };
+  if (isStep || isAhead) return copied;
   const [creation] = objectChanges(approved);
   if (creation === undefined) return job;
   const probes = (spec: Json | undefined) =>
     digestOf(listAt(spec, "template", "spec", "initContainers").map((item) => at(item, "startupProbe") ?? null));
-  const copied: JobInput = { ...job, onlyProbes: "all" };
   return probes(at(creation.call.body, "spec")) === probes(buildJobSpec(copied)) ? copied : job;
 }
 

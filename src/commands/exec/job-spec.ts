@@ -108,7 +108,10 @@ function buildInitContainers(input: JobInput): readonly JsonObject[] {
   const init = listAt(spec, "initContainers");
   const { kept } = sortOthers(input);
   const absent = listAt(spec, "containers").filter((item) => !kept.includes(item));
-  const added = (item: Json) => (onlyProbes === undefined ? probeFromReadiness(item, absent) : undefined);
+  // They start in this order, so a later one is absent too until the probe has passed.
+  const ordered = [...init, ...kept];
+  const absentFor = (item: Json) => [...absent, ...ordered.slice(ordered.lastIndexOf(item) + 1)];
+  const added = (item: Json) => (onlyProbes === undefined ? probeFromReadiness(item, absentFor(item)) : undefined);
   const probeOfKept = (item: Json) => {
     if (onlyProbes === undefined) return ownStartupProbe(item, absent) ?? added(item);
     return onlyProbes === "all" ? at(item, "startupProbe") : undefined;
