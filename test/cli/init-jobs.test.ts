@@ -184,3 +184,16 @@ test("a read-only installation that adds access gets approvals and halt, and no 
     ["apply", `shop/${workload}`, "deny"],
   ]);
 });
+
+test("where the admin has narrowed staging, the jobs need approval", async (t) => {
+  const env = await startInitEnv(t);
+  await init(env, "--environment staging", inCluster);
+  const config = env.yaml("countersign.yaml");
+  config.policy.rules.find(({ name }) => name === "staging").when.namespaces = "shop";
+  writeFileSync(env.path("countersign.yaml"), JSON.stringify(config));
+  assert.match(await init(env, "--add jobs --jobs apply,delete"), /production-protected closes kube-system/);
+  await assertDecisions(env, "production", [
+    ["apply", `bank/${workload}`, approved],
+    ["delete", "bank/pod/a", approved],
+  ]);
+});

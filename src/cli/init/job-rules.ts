@@ -12,6 +12,8 @@ export interface JobScope {
   readonly count: number;
   /** Whether ordinary changes run at once there. */
   readonly isRelaxed: boolean;
+  /** They do so for all engineers and namespaces. Where the admin has narrowed that, each job needs approval. */
+  readonly isOpenToAll: boolean;
   /** The rule that denies manifests there, if it exists. */
   readonly manifestsRule: string | null;
 }
@@ -29,7 +31,7 @@ const kinds = jobResources.map(singularOf);
 /** With these, a pod or a Service reaches beyond its namespace, and so into the protected ones. */
 const escapeRisks = ["pod-privileged", "host-path", "host-namespace", "service-account-power", "network-exposure"];
 
-export function jobRules(job: Job, { cluster, count, isRelaxed, manifestsRule }: JobScope): readonly NamedEntry[] {
+export function jobRules(job: Job, { cluster, count, isOpenToAll, manifestsRule }: JobScope): readonly NamedEntry[] {
   const [approved, allowed] = [{ approvals: { count, from: "approvers" } }, { allow: true }];
   const rule = (purpose: string, when: JsonObject, effect: JsonObject = approved): NamedEntry => ({
     name: `${cluster}-${purpose}`,
@@ -40,13 +42,13 @@ export function jobRules(job: Job, { cluster, count, isRelaxed, manifestsRule }:
   switch (job) {
     case "apply":
       return [
-        rule("apply", { verbs: "apply", kinds }, { ...(isRelaxed ? allowed : approved), ...replaces }),
-        ...(isRelaxed ? [rule("risky", { verbs: ["apply", "set image"], kinds, newRisks: escapeRisks })] : []),
+        rule("apply", { verbs: "apply", kinds }, { ...(isOpenToAll ? allowed : approved), ...replaces }),
+        ...(isOpenToAll ? [rule("risky", { verbs: ["apply", "set image"], kinds, newRisks: escapeRisks })] : []),
       ];
     case "delete":
       return [
-        rule("delete", { verbs: "delete", kinds: kinds.filter((kind) => !isRelaxed || kind !== "pod") }),
-        ...(isRelaxed ? [rule("delete-pods", { verbs: "delete", kinds: "pod" }, allowed)] : []),
+        rule("delete", { verbs: "delete", kinds: kinds.filter((kind) => !isOpenToAll || kind !== "pod") }),
+        ...(isOpenToAll ? [rule("delete-pods", { verbs: "delete", kinds: "pod" }, allowed)] : []),
       ];
     case "grant":
       return [rule("grant", { verbs: ["grant", "extend"] })];
@@ -80,14 +82,14 @@ export function wideGrantsRule({ cluster }: JobScope): NamedEntry {
   };
 }
 
-export function jobCases(job: Job, { cluster, count, isRelaxed }: JobScope): readonly NamedEntry[] {
+export function jobCases(job: Job, { cluster, count, isOpenToAll }: JobScope): readonly NamedEntry[] {
   const object = job === "grant" ? "" : "deployment.apps/checkout";
   const given = (namespace: string) => ({
     who: { groups: "engineers" },
     verb: job,
     places: [`${cluster}:${namespace}/${object}`],
   });
-  const runsAtOnce = isRelaxed && job === "apply";
+  const runsAtOnce = isOpenToAll && job === "apply";
   return [
     {
       name: `${job} in ${cluster} ${runsAtOnce ? "runs at once" : "needs approval"}`,

@@ -1,5 +1,6 @@
 // Sets up apply, delete, grant and exec in a cluster: names the rights that each gives the bot, and writes its rules.
-import { at, listAt, textAt } from "../../core/json/json.ts";
+import { isDeepStrictEqual } from "node:util";
+import { at, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { UsageError } from "../args.ts";
 import { accountNamespace } from "../bot-namespace.ts";
@@ -79,11 +80,14 @@ async function askClusters({ questions, draft }: InitContext): Promise<readonly 
 function jobScope({ config }: Draft, cluster: string, approvals: Approvals): JobScope {
   const environment = textAt(config.json, ...(config.find(["clusters"], cluster) ?? []), "environment");
   const rule = config.find(rulesPath, environment);
+  const { allow, when } = mapAt(rule && at(config.json, ...rule));
+  const { verbs: _, ...scope } = mapAt(when);
   const manifestsRule = `${cluster}-manifests`;
   return {
     cluster,
     count: approvals ?? 1,
-    isRelaxed: rule !== null && at(config.json, ...rule, "allow") === true,
+    isRelaxed: allow === true,
+    isOpenToAll: allow === true && isDeepStrictEqual(scope, { environments: environment, groups: allGroups }),
     manifestsRule: config.find(rulesPath, manifestsRule) === null ? null : manifestsRule,
   };
 }
@@ -92,6 +96,10 @@ function writeJobs({ questions, draft }: InitContext, jobs: readonly Job[], scop
   const { config, cases } = draft;
   const { cluster } = scope;
   const protection = protectionRule(scope, protectedNamespaces(draft, cluster));
+  if (config.find(rulesPath, protection.name) === null)
+    questions.say(
+      `The rule ${protection.name} closes kube-system and the bot's namespaces, also to a sync or a drain that reaches them.`,
+    );
   config.addNamed(rulesPath, protection, "the “if” leaves out outside systems");
   config.addNamed(rulesPath, wideGrantsRule(scope));
   if (clusterSetup(draft, cluster) === null)
