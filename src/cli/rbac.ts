@@ -92,6 +92,9 @@ export const rbac: CliRun = async (argv, env) => {
   const merged = { bot, ...saved, ...optionsFromFlags(values), isOfInit: setup !== null };
   // Mistakes in the flags are reported without waiting for the cluster.
   for (const kind of merged.kinds ?? []) parseKind(kind);
+  const dropped = (saved.kinds ?? []).filter((kind) => !merged.kinds?.includes(kind));
+  if (dropped.length > 0)
+    process.stderr.write(`--kinds replaces the saved list. To keep these, name them too: ${dropped.join()}\n`);
   checkGroupsListed(cluster, merged.groups);
   const rbacOptions = { ...merged, constrained: merged.constrained ?? (await isConstrained(config, cluster)) };
   if (values["replace-bot"] !== true && !isDeepStrictEqual(merged.bot, saved.bot ?? bot))

@@ -80,3 +80,9 @@ test("for the cluster that the bot runs in it gives Helm's command, unless kubec
   assert.ok((await rbac("--write", "--kubectl")).out.endsWith(`kubectl --context admin apply -f ${file}\n`));
   assert.match((await rbac()).out, /^# .*apply with kubectl apply -f -$/m);
 });
+
+test("--kinds names the saved kinds that it drops", async (t) => {
+  const { rbac } = folder(t, setup);
+  await rbac("--kinds", "services,configmaps", "--write");
+  assert.match((await rbac("--kinds", "configmaps,pods")).err, /name them too: services\n/);
+});

@@ -60,7 +60,7 @@ const refused: readonly (readonly [retention: string, more: string, says: readon
   ],
   [
     "retention: { requests: 12d }",
-    "access: { maxFor: 30d, roles: [{ name: edit, title: Edit, clusterRole: edit }] }",
+    "access: { maxFor: 30d, clusterUsers: { U0ANA0001: ana }, roles: [{ name: edit, title: Edit, clusterRole: edit }] }",
     ["retention.requests: “12d” is too short: at least 30d, the longest grant of the role edit."],
   ],
   [

@@ -141,6 +141,18 @@ export const canI = defineRead({
             } as const,
           ]
         : byKindParts(verb, target, { all: decision, common: ofCommonKind })),
+      ...(decision.kind === "deny" &&
+      target.kind !== "namespace" &&
+      target.kind !== "object" &&
+      lines.some((line) => line.includes("✓ namespace: any"))
+        ? [
+            {
+              kind: "text",
+              icon: "info",
+              text: ["This asks about all namespaces at once. For one, add -n NAMESPACE."],
+            } as const,
+          ]
+        : []),
       ...(opens === null ? [] : [{ kind: "text", icon: "wait", text: [opens] } as const]),
       // The first line of the other decisions repeats the answer.
       ...(decision.kind === "approvals" ? [{ kind: "text", text: lines.slice(0, 1) } as const] : []),
@@ -180,7 +192,7 @@ function byKindParts(
   const example = `can-i ${verb.replaceAll(" ", "-")} KIND${namespace}${cluster === null ? "" : ` --cluster ${cluster}`}`;
   return [
     { kind: "text", icon: "info", text: ["It depends on the kind."] },
-    { kind: "text", icon: "stop", text: [bold("For every kind"), " · ", ...formatDecision(all, verb)] },
+    { kind: "text", icon: "stop", text: [bold("For all kinds at once"), " · ", ...formatDecision(all, verb)] },
     { kind: "text", icon: "ok", text: [bold(`For ${commonKind}`), " · ", ...formatDecision(common, verb)] },
     { kind: "text", text: sentence(`To ask about one kind: \`/ops ${example}\``) },
   ];

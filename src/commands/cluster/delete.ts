@@ -9,6 +9,7 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { deployingResources } from "../../kubernetes/affected/apps.ts";
 import { deletesDeployed } from "../../kubernetes/gitops/cascade.ts";
+import { controllerReference } from "../../kubernetes/gitops/claimed-owners.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { noNeighbours } from "../../kubernetes/live/neighbours.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
@@ -44,6 +45,7 @@ export const deleteObject = defineChange({
     }
     const isApp = deployingResources.includes(resourceName(live.ref));
     const takesOthers = isApp ? deletesDeployed(live.object) : containerKinds.includes(live.ref.kind.kind);
+    const finalizers = listAt(live.object, "metadata", "finalizers");
     return draft({
       title: `Delete ${kindTitle(live.ref.kind)} ${formatObjectInProse(live.ref)}`,
       changes: [
@@ -63,19 +65,26 @@ export const deleteObject = defineChange({
         },
       ],
       goals: [{ kind: "gone", object: live.ref }],
-      undo: {
-        kind: "none",
-        because: containerKinds.includes(live.ref.kind.kind)
-          ? "create it, and each object that was deleted with it, again. That restores no data."
-          : `apply the object's manifest again.${takesOthers ? " That restores no data." : ""}`,
-      },
+      undo: { kind: "none", because: formatWayBack(live.object, takesOthers) },
       risks: ownershipFacts(live.object, name, noNeighbours),
-      notes: isApp || takesOthers ? [] : ["Objects that it owns are deleted too."],
+      notes: [
+        ...(isApp || takesOthers ? [] : ["Objects that it owns are deleted too."]),
+        ...(finalizers.length === 0 ? [] : [`It stays until its finalizers are removed: ${finalizers.join(", ")}.`]),
+      ],
       ...(isApp && !takesOthers && { highlights: ["What it deploys is not deleted, and stops following its source."] }),
       verifyWithinMs: deletionWithinMs,
     });
   },
 });
+
+function formatWayBack(object: KubeObject, takesOthers: boolean): string {
+  const owner = textAt(controllerReference(object), "kind");
+  if (object.kind === "Pod" && owner.endsWith("Set"))
+    return `not needed. Its ${owner} replaces the pods that it lacks.`;
+  if (containerKinds.includes(String(object.kind)))
+    return "create it, and each object that was deleted with it, again. That restores no data.";
+  return `apply the object's manifest again.${takesOthers ? " That restores no data." : ""}`;
+}
 
 function formatFinalizers(object: KubeObject): string {
   const finalizers = listAt(object, "metadata", "finalizers");

@@ -46,7 +46,7 @@ function denialRefusal(decision: Denial, context: DenialContext): Refusal {
     return refuse(decision.code, message, `Rule: ${decision.rule}. To see the gates: \`/ops quality\``);
   const rules = decision.rule === "" ? "An admin can change the rules" : `Rule: ${decision.rule}`;
   // `can-i` takes no manifest, so it may answer yes where a rule refuses one of the objects.
-  if (decision.code === "cannot-wait" || context.verb === "apply" || context.verb === "diff")
+  if (decision.code === "cannot-wait" || ["apply", "diff", "can-i"].includes(context.verb))
     return refuse(decision.code, message, `${rules}, in the configuration under policy.rules.`);
   if (decision.code === "no-rule" && context.narrower !== undefined)
     return refuse(

@@ -2,9 +2,12 @@
 
 import { allowingRules } from "../../approvals/policy/may-ever.ts";
 import type { Config } from "../../core/config/config.ts";
+import { singularOf } from "../../core/kube/kube.ts";
 import { execVerb } from "../../core/policy/pod-commands.ts";
+import type { Rule } from "../../core/policy/policy.ts";
 import { watchRule } from "../../core/records/watch.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { noSignInHint } from "../../core/text/no-sign-in.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { targetCluster } from "../../core/verbs/params.ts";
@@ -56,11 +59,30 @@ export function withPolicyCause(
   if (refusal.code !== "cluster-forbids" || action.access === undefined) return refusal;
   const [target] = Object.values(targets);
   const cluster = clusters.get((target === undefined ? invocation.args.cluster : targetCluster(target)) ?? "")?.info;
-  if (cluster === undefined || allowingRules(policy(), action, cluster).length > 0) return refusal;
+  if (cluster === undefined) return refusal;
+  const rules = allowingRules(policy(), action, cluster);
+  if (rules.length > 0) return withKindCause(action.name, rules, refusal);
   const byPolicy = refuse(
     refusal.code,
     `The policy lets nobody run “${action.name}” in cluster ${cluster.name}, and the bot lacks the rights for it there.`,
     `Details: \`/ops can-i ${action.name.replaceAll(" ", "-")} ${cluster.name}:\``,
   );
   return withInitHint({ policy: policy(), clusters: [cluster] }, action, byPolicy);
+}
+
+/** The same for a kind that no rule of `apply` or `delete` lists. */
+function withKindCause(verb: string, rules: readonly Rule[], refusal: Refusal): Refusal {
+  const [, resource, group] = / cannot [a-z]+ resource "([a-z]+)" in API group "([^"]*)"/.exec(refusal.message) ?? [];
+  if (resource === undefined || refusal.byOthers === true || (verb !== "apply" && verb !== "delete")) return refusal;
+  const kind = singularOf(`${resource}.${group}`);
+  // Some plurals don't tell their singular, such as prometheuses and endpoints.
+  const spellings = [kind, ...[resource, resource.slice(0, -2)].map((word) => kind.replace(/^[a-z]+/, word))];
+  const fits = (listed: string): boolean => spellings.some((word) => matchesAnyWildcard([listed], word));
+  if (rules.some(({ match: { kinds } }) => kinds.length === 0 || kinds.some(fits))) return refusal;
+  const document = /^Document \d+[^:]*: /.exec(refusal.message)?.[0] ?? "";
+  return refuse(
+    refusal.code,
+    `${document}The policy lets nobody ${verb} ${resource} there, and the bot lacks the rights for it.`,
+    `${verb === "apply" ? "Leave them out of the manifest, or ask" : "Ask"} the bot's admin to allow that kind.`,
+  );
 }

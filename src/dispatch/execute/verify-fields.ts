@@ -32,6 +32,8 @@ export async function verifyFields(
   if (isRefusal(live)) return { kind: "aborted", message: live.message };
   if (live === null) return { kind: "failed", message: `${name} is gone again.` };
   const paths = pathsChangedSince(change, live, unstablePaths);
-  if (paths.length === 0) return { kind: "reached", message: `${name} is as written.` };
+  const runs = change.operation === "create" && ["Job", "Pod"].includes(goal.object.kind.kind);
+  const created = `${name} is created. The bot does not check how it runs: \`/ops describe ${name}\``;
+  if (paths.length === 0) return { kind: "reached", message: runs ? created : `${name} is as written.` };
   return { kind: "failed", message: `${name} was written, but somebody changed ${paths.join(", ")} afterwards.` };
 }

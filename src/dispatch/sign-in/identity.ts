@@ -110,7 +110,7 @@ function refuseSignInOff(): Refusal {
   return refuse(
     "sign-in-off",
     "This bot has no sign-in: it knows people only by their Slack accounts.",
-    "The admin of the bot can set up “identity” in the configuration.",
+    "The admin of the bot can set up “identity” in the configuration: `countersign init --add sign-in`",
   );
 }
 

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { until } from "../../cluster/until.ts";
+import { busybox } from "../images.ts";
 import { checkoutManifest, initFlags, inPod, startCompany } from "./company.ts";
 
 test("the four main jobs after init", async (t) => {
@@ -21,6 +22,21 @@ test("the four main jobs after init", async (t) => {
     }
   });
 
+  await t.test("a kind that is not set up is named, and a Job is only called created", async () => {
+    const apply = "@countersign apply because we need it < more.yaml";
+    for (const kind of ["Secret", "ServiceAccount"]) {
+      const answer = await say(
+        `ana: ${apply}`,
+        `{ apiVersion: v1, kind: ${kind}, metadata: { name: a, namespace: shop } }`,
+      );
+      assert.match(answer, new RegExp(`lets nobody apply ${kind}s.*Leave them out`, "is"));
+    }
+    const job = await run(`kubectl -n default create job fails --image ${busybox} --dry-run=client -o yaml -- false`);
+    assert.match(await change(apply, job), /is created. The bot does not check how it runs/);
+    await run("kubectl -n default delete job fails");
+    assert.match(await say("ana: can-i apply"), /all namespaces at once/);
+  });
+
   await t.test("status", async () => assert.match(await say("ana: status checkout"), /1 of 1 pod ready$/m));
 
   await t.test("rollback", async () => {
@@ -30,7 +46,7 @@ test("the four main jobs after init", async (t) => {
 
   await t.test("delete a pod", async () => {
     const pod = (await run("kubectl -n shop get pods --field-selector status.phase=Running -o name")).trim();
-    await change(`delete ${pod} -n shop because it is stuck`);
+    assert.match(await change(`delete ${pod} -n shop because it is stuck`), /Its ReplicaSet replaces/);
     assert.ok(!(await run("kubectl -n shop get pods -o name")).includes(pod));
   });
 
