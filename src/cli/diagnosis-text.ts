@@ -8,6 +8,7 @@ import { checksTitle, followUpChecks } from "../commands/diagnose/gather/follow-
 import { objectKey } from "../commands/diagnose/object-names.ts";
 import type { RankedFinding } from "../commands/diagnose/rank.ts";
 import type { JsonObject } from "../core/json/json.ts";
+import { redact, redactJson } from "../core/secrets/secrets.ts";
 import { visible } from "../core/text/visible.ts";
 
 /** Raise it when a member is removed or changes its meaning, but not when one is added. */
@@ -15,7 +16,7 @@ const version = 1;
 
 export function diagnosisJson({ cluster, diagnosis }: DiagnosisResult): JsonObject {
   const { at, target, state, since, causes, risks, unaffected, unread } = diagnosis;
-  return {
+  return redactJson({
     version,
     cluster,
     target: target === null ? null : { ...target },
@@ -26,7 +27,7 @@ export function diagnosisJson({ cluster, diagnosis }: DiagnosisResult): JsonObje
     risks: risks.map((risk) => causeJson(risk, cluster)),
     unaffected,
     unread,
-  };
+  });
 }
 
 function causeJson(ranked: RankedFinding, cluster: string) {
@@ -88,7 +89,7 @@ export function diagnosisLines({ cluster, diagnosis }: DiagnosisResult, isVerbos
       : []),
     ...(unread.length > 0 ? ["", ...unread] : []),
   ];
-  return `${lines.map(visible).join("\n")}\n`;
+  return `${lines.map((line) => visible(redact(line))).join("\n")}\n`;
 
   function detailLines(cause: RankedFinding): readonly string[] {
     const { evidence, explains, next } = cause;

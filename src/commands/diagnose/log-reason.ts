@@ -9,6 +9,8 @@ import { redactAndShorten } from "./brief.ts";
 
 /** Evidence that quotes a log begins with this. */
 export const logPreface = "Its log says: ";
+/** In a headline, this leads to a last line that may be no error. */
+export const lastWordsPreface = " after it logged";
 
 /** Spark names a misspelt column and the right ones in about 200 characters. */
 const maxReasonLength = 240;

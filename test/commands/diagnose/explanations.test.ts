@@ -1,7 +1,7 @@
 // Tests how a container's error is explained by its spec. test/node/diagnose.node.ts stages most of these for real.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { diagnosisLines } from "../../../src/cli/diagnosis-text.ts";
+import { diagnosisJson, diagnosisLines } from "../../../src/cli/diagnosis-text.ts";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import { causesForRequests } from "../../../src/commands/diagnose/gather/causes-for-requests.ts";
 import { render } from "../../../src/commands/diagnose/gather/render.ts";
@@ -35,6 +35,7 @@ const refused = (message: string, container = {}) =>
 const unready = (log: string, said = "dial tcp 10.0.0.5:8080: connect: connection refused", container = {}) =>
   ask({ ready: false }, container, log, said);
 const asUser = { securityContext: { runAsUser: 7 } };
+const execProbe = { readinessProbe: { exec: {} } };
 
 // A headline that must end with `$` right after the error is a near miss, which gets no explanation.
 const headlines = [
@@ -83,7 +84,22 @@ const headlines = [
   [unready("Listening on http://127.0.0.1:8080"), /127\.0\.0\.1 only/],
   [unready("Running on http://127.0.0.1:8080\nRunning on http://10.0.0.5:8080"), /nothing listens on its port$/],
   [unready("10:00:01 Listening on :3000"), /names port 3000/],
-  [unready("", 'exec: "curl": executable file not found', { readinessProbe: { exec: {} } }), /no command curl/],
+  [unready("", 'exec: "curl": executable file not found', execProbe), /no command curl/],
+  [unready("", "sh: 1: wget: not found", execProbe), /no command wget/],
+  [unready("", "error: orders: not found", execProbe), /says: error: orders: not found$/],
+  [unready("", 'exec: "/app/check": no such file', { ...execProbe, ...mount("/app") }), /no entry check/],
+  [unready("Listening on :8080", "dial tcp 10.9.9.9:5432: connect: connection refused", execProbe), /says: dial/],
+  [unready("Listening to amqp://10.1.1.1:5672"), /on its port$/],
+  [crash("exec /entrypoint: exec format error"), /processor, or is a script/],
+  [crash("ValueError: invalid literal for int(): 'tcp://10.0.0.1:80'"), /NAME_PORT/],
+  [crash("Error: invalid password for tcp://10.0.0.1:6379"), /6379$/],
+  [crash("Error: cannot parse tcp://10.0.0.1:81", { env: [{ name: "A", value: "tcp://10.0.0.1:81" }] }), /81$/],
+  [crash("Error: GET /v1/kv: 403 permission denied", asUser), /denied$/],
+  [crash("Error: connect ECONNREFUSED 127.0.0.1:5432"), /the pod itself/],
+  [crash("Error: origin localhost was refused"), /refused$/],
+  [crash("Error: spawn git ENOENT", { workingDir: "/app" }), /ENOENT$/],
+  [crash("Error: ENOENT: copyfile '/a' -> '/conf/b'", mount("/conf")), /b'$/],
+  [refused('exec: "login ana hunter2": executable file not found'), /“login …” is one word/],
 ] as const;
 
 for (const [found, says] of headlines)
@@ -102,7 +118,10 @@ test("Slack and the terminal say when only the symptom is known", () => {
 
 test("who may not read logs gets no part of one through its explanation", () => {
   for (const log of ["open /conf/private: no such file", "private words"])
-    assert.doesNotMatch(causesForRequests(crash(log, mount("/conf")), "a")[0].withoutLog, /private/);
+    assert.equal(
+      causesForRequests(crash(log, mount("/conf")), "a")[0].withoutLog,
+      "Container app ends with exit code 1",
+    );
 });
 
 test("a password in a command is not repeated", () => {
@@ -135,4 +154,10 @@ test("a deleted pod that hangs in its hook does not blame its healthy node", () 
   const deleted = { ...one, metadata: { ...(one.metadata as JsonObject), deletionTimestamp: ago(3) } };
   const [first] = diagnose(factsOf([deleted, event(one, "Started", ""), node("node-1")])).causes;
   assert.match(first.message, /can't end: the postStart hook/);
+});
+
+test("the terminal hides a password in a probe's event", () => {
+  const result = { cluster: "a", diagnosis: unready("", 'Get "http://10.0.0.5/?password=hunter2": EOF') } as never;
+  for (const text of [diagnosisLines(result, true), JSON.stringify(diagnosisJson(result))])
+    assert.doesNotMatch(text, /hunter2/);
 });

@@ -7,6 +7,7 @@ import type { Json } from "../../../src/core/json/json.ts";
 import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { knownSecrets } from "../../../src/kubernetes/redact-known.ts";
 import { fakeCluster } from "./fake-cluster.ts";
+import { event, pod } from "./objects.ts";
 
 test("a token that begins before the end of a long line is not shown in half", () => {
   const token = `ghp_${"a1B2".repeat(9)}`;
@@ -28,4 +29,20 @@ test("what a Secret holds that was read beside a log is not shown of the log", a
   const [log] = gathering.facts({ at: 0, target: null }).logs;
   assert.match(log?.text ?? "", /^error: .+ is the wrong password$/);
   assert.ok(!log?.text.includes("hunter2"));
+});
+
+test("a Secret's value is also hidden in a termination message, a refused command and a probe's output", () => {
+  const { learn, hide } = knownSecrets(Buffer.alloc(32, 1));
+  const gathering = new Gathering({ ...fakeCluster([]).cluster, hide }, systemClock, 1_000);
+  const message = "login ana hunter2hunter2";
+  const status = {
+    state: { waiting: { reason: "RunContainerError", message } },
+    lastState: { terminated: { exitCode: 1, message } },
+  };
+  const one = pod("checkout-1-a", { status });
+  gathering.add([one, { ...event(one, "Unhealthy", ""), message }]);
+  learn({ apiVersion: "v1", kind: "Secret", stringData: { password: "hunter2hunter2" } });
+  const text = JSON.stringify(gathering.facts({ at: 0, target: null }));
+  assert.equal(text.match(/login ana/g)?.length, 3);
+  assert.doesNotMatch(text, /hunter2/);
 });

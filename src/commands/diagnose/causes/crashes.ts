@@ -9,7 +9,7 @@ import { explainSplitScript } from "../explain/command.ts";
 import { explainCrash } from "../explain/crash.ts";
 import { fixSteps } from "../explain/explanation.ts";
 import type { Evidence, NextStep } from "../finding.ts";
-import { findExitReason, findLastWords, lastLogLine, logPreface } from "../log-reason.ts";
+import { findExitReason, findLastWords, lastLogLine, lastWordsPreface, logPreface } from "../log-reason.ts";
 import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, workloadFindingFields } from "../pod-groups.ts";
 import { findBlamedRelease, rollbackSteps } from "../release.ts";
@@ -31,7 +31,7 @@ export const crashes: Cause = {
       const [why, warning] = lastWords === "" ? [group.sign.why, ""] : ["", group.sign.why];
       const release = findBlamedRelease(snapshot, group);
       const explanation = explainCrash({ snapshot, pod, container, error: why || lastWords });
-      const quoted = why === "" ? lastWords && ` after it logged: ${lastWords}` : `: ${why}`;
+      const quoted = why === "" ? lastWords && `${lastWordsPreface}: ${lastWords}` : `: ${why}`;
       const explained =
         explanation === null ? "" : `${quoted.endsWith(".") ? "" : "."} ${capitalize(explanation.what)}`;
       const containerSuffix = containersOf(pod).length > 1 ? `: ${containerText(container)}` : "";

@@ -28,7 +28,7 @@ export function explainCommand(failure: ContainerError): Explanation {
     return /\.(?:sh|py|js|rb|pl)$/.test(command)
       ? { what: `${command} has no #! line, or its image is built for another kind of processor` }
       : {
-          what: `${subject} is built for another kind of processor`,
+          what: `${subject} is built for another kind of processor, or is a script without a #! line`,
           fix: "Build it for the node's processor. If it is a script, give it a #! line.",
         };
   // runc has found the file before it writes this to the log.
@@ -56,7 +56,7 @@ export const explainSplitScript: Explainer = ({ container: { spec } }) => {
     : null;
 };
 
-function explainNotFound(failure: ContainerError, command: string): Explanation {
+export function explainNotFound(failure: ContainerError, command: string): Explanation {
   const { spec } = failure.container;
   if (command === "") return { what: failure.error };
   if (command.startsWith("-") && listAt(spec, "command").length > 0 && failure.error.includes('exec: "'))
@@ -69,9 +69,10 @@ function explainNotFound(failure: ContainerError, command: string): Explanation 
       what: `args replace the image's CMD, so ${command} is run as the program`,
       fix: "Name the program in command.",
     };
+  // The arguments may hold a password that no pattern knows.
   if (/\s/.test(command))
     return {
-      what: `“${command}” is one word, and is taken for the program's name`,
+      what: `“${command.trim().split(/\s/)[0]} …” is one word, and is taken for the program's name`,
       fix: "Make each argument an item of its own in the list.",
     };
   if (!command.includes("/"))

@@ -12,13 +12,14 @@ import { type ContainerError, type Explainer, firstOf } from "./explanation.ts";
 import { explainFileError } from "./files.ts";
 import { failingPath, mountOf } from "./mounts.ts";
 
-/** `Permission denied (publickey)` and `permission denied for table` come from a server. */
-const deniedByKernel = /permission denied(?! \(publickey| for | to |, please)|EACCES|operation not permitted|EPERM/i;
+const denial = /permission denied|EACCES|operation not permitted|EPERM/i;
+/** SSH, databases, HTTP and gRPC use the kernel's words. */
+const deniedByServer = /denied(?: \(publickey| for | to | on resource|, please)|(?:^|\s)40[13]\b|rpc error/i;
 
 const denied: Explainer = (failure) => {
   const { pod, container, error } = failure;
-  if (!deniedByKernel.test(error) || !/errno|EACCES|EPERM|Permission denied|not permitted|bind|\s\//.test(error))
-    return null;
+  if (!denial.test(error) || deniedByServer.test(error)) return null;
+  if (!/errno|EACCES|EPERM|Permission denied|not permitted|bind|\s\//.test(error)) return null;
   const user = numberAt(
     container.spec,
     numberAt(pod, 0, "spec", "securityContext", "runAsUser"),
@@ -56,9 +57,12 @@ function accessFix(failure: ContainerError): string {
 }
 
 /** The kubelet gives each pod a variable such as REDIS_PORT=tcp://10.0.0.1:6379 for each Service of its namespace. */
-const serviceLink: Explainer = ({ pod, error }) =>
+const serviceLink: Explainer = ({ pod, container, error }) =>
   /tcp:\/\/[\d.]+:\d+/.test(error) &&
-  /invalid|pars|number|integer|convert/i.test(error) &&
+  /invalid (?:port|value|literal|syntax)|pars|number|\bint(?:eger)?\b|convert/i.test(error) &&
+  !listAt(container.spec, "env")
+    .map((variable) => textAt(variable, "value"))
+    .some((value) => value.startsWith("tcp://") && error.includes(value)) &&
   at(pod, "spec", "enableServiceLinks") !== false
     ? {
         what: "Kubernetes puts such an address into the variable NAME_PORT of each Service",
@@ -153,7 +157,12 @@ const sharedNetwork: Explainer = ({ pod, container, error }) => {
     const sharers = isOnHost ? "its node" : `container ${others.map(({ name }) => name).join(", ")}`;
     return { what: `it shares its ports with ${sharers}`, fix: "Give each program a port of its own." };
   }
-  if (isOnHost || !/refused/i.test(error) || !/127\.0\.0\.1|localhost|(?<!\w)::1\b/.test(error)) return null;
+  if (
+    isOnHost ||
+    !/conn(?:ection)? ?refused|:\d+ refused/i.test(error) ||
+    !/127\.0\.0\.1|localhost|(?<!\w)::1\b/.test(error)
+  )
+    return null;
   if (container.isInit && !container.isSidecar && !others.some(({ isSidecar }) => isSidecar))
     return { what: "that address is the pod itself, whose other containers start only after this one" };
   if (others.length > 0) return null;

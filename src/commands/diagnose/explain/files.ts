@@ -68,7 +68,11 @@ function mountedElsewhere(failure: ContainerError, file: string): Explanation | 
   return { what: `${mount.title} puts ${name} into ${mount.path}`, fix: "Correct mountPath, or the program's path." };
 }
 
+/** A copy or a move doesn't say which of its paths is missing, and a program's bare name is looked up on the PATH. */
+const unclearPath = /' -> '|\bspawn(?:Sync)? [\w.-]+ ENOENT/;
+
 const missingFile: Explainer = (failure) =>
+  !unclearPath.test(failure.error) &&
   /no such file|ENOENT|cannot find module '\/|NoSuchFileException|unable to access jarfile/i.test(failure.error)
     ? (explainMissingFile(failure, failingPath(failure.error)) ?? inWorkingDir(failure))
     : null;

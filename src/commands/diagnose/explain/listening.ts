@@ -12,7 +12,8 @@ const maxLineLength = 300;
 
 /** True for a log line with which a server says where it listens. */
 export const announcesServer = (line: string): boolean =>
-  announcement.test(line) && !/debugger|metrics|pprof|waiting|\bnot\b|\?/i.test(line);
+  announcement.test(line) &&
+  !/debugger|metrics|pprof|waiting|\bnot\b|\?|\b(?:amqp|redis|nats|mqtt|kafka|postgres)\w{0,2}:\/\//i.test(line);
 
 /** The most reliable source comes first. */
 function listSources(

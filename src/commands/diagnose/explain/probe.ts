@@ -3,7 +3,7 @@ import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import { redactAndShorten } from "../brief.ts";
 import type { Evidence, NextStep } from "../finding.ts";
 import { findExitReason, logPreface } from "../log-reason.ts";
-import { namedCommand } from "./command.ts";
+import { explainNotFound, namedCommand } from "./command.ts";
 import { type ContainerError, type Explanation, fixSteps } from "./explanation.ts";
 import { explainRefusal } from "./listening.ts";
 
@@ -20,7 +20,9 @@ export function reportProbe(raw: ContainerError, kind: string): ProbeReport {
   const failure = { ...raw, error: redactAndShorten(raw.error, 1_000) };
   const { snapshot, pod, container, error } = failure;
   const status = /statuscode: (\d+)/.exec(error)?.[1];
-  const explanation = explainRefusal(failure) ?? explainProbe(failure, kind, status);
+  // A probe's command may dial any server.
+  const isCommand = at(container.spec, `${kind}Probe`, "exec") !== undefined;
+  const explanation = (isCommand ? null : explainRefusal(failure)) ?? explainProbe(failure, kind, status);
   const what = explanation?.what ?? summarize(error);
   const logged = findExitReason(snapshot.log(pod, container.name));
   const seconds = numberAt(container.spec, 1, `${kind}Probe`, "timeoutSeconds");
@@ -35,12 +37,16 @@ export function reportProbe(raw: ContainerError, kind: string): ProbeReport {
   };
 }
 
+/** The words of the runtime or of a shell. A command that runs may say “not found” too. */
+const missingCommand =
+  /exec: .*(?:not found|no such file)|command not found|(?:\b(?:[bd]?a)?sh|(?:line|:) \d+): \S+: not found/;
 const timedOut = /deadline exceeded|timeout|timed out/i;
 
 const summarize = (error: string): string =>
   /connection refused/.test(error) ? "nothing listens on its port" : timedOut.test(error) ? "no answer in time" : "";
 
-function explainProbe({ container, error }: ContainerError, kind: string, status = ""): Explanation | null {
+function explainProbe(failure: ContainerError, kind: string, status = ""): Explanation | null {
+  const { container, error } = failure;
   const probe = at(container.spec, `${kind}Probe`);
   const path = textAt(probe, "httpGet", "path").split("?")[0] || "the probe's path";
   const host = textAt(probe, "httpGet", "host") || textAt(probe, "tcpSocket", "host");
@@ -60,9 +66,8 @@ function explainProbe({ container, error }: ContainerError, kind: string, status
       fix: "Probe it with the scheme HTTPS, grpc or tcpSocket.",
     };
   if (at(probe, "exec") === undefined || timedOut.test(error)) return null;
-  const command = /not found|exec: .*no such file/.test(error) ? namedCommand(error) : "";
-  if (command !== "")
-    return { what: `its image has no command ${command}`, fix: `Correct the command of ${kind}Probe.` };
+  const command = missingCommand.test(error) ? namedCommand(error) : "";
+  if (command !== "") return { fix: `Correct the command of ${kind}Probe.`, ...explainNotFound(failure, command) };
   const output =
     error
       .replace(/^.*container process:|^[^:]*:?/s, "")

@@ -2,7 +2,7 @@
 
 import type { DiagnosedCause } from "../../../core/records/diagnosed-cause.ts";
 import type { Diagnosis } from "../diagnose.ts";
-import { logPreface } from "../log-reason.ts";
+import { lastWordsPreface, logPreface } from "../log-reason.ts";
 import { objectKey } from "../object-names.ts";
 import type { RankedFinding } from "../rank.ts";
 import { formatCommand } from "./command.ts";
@@ -36,5 +36,5 @@ function messageWithoutLog({ message, evidence }: RankedFinding): string | null 
   // What follows the quote explains it, and may repeat parts of it.
   return logged === undefined || !message.includes(`: ${logged}`)
     ? null
-    : message.slice(0, message.indexOf(`: ${logged}`));
+    : message.slice(0, message.indexOf(`: ${logged}`)).replace(lastWordsPreface, "");
 }

@@ -8,6 +8,7 @@ import { type Certificate, type Facts, type HelmRelease, type LogTail, listKey, 
 import { nameOf, type ObjectName, objectIdentity, objectKey } from "../object-names.ts";
 import type { FactSource } from "./fact-source.ts";
 import { beginsInTrace, traceLines, withWholeTrace } from "./long-trace.ts";
+import { hideInProgramOutput } from "./program-output.ts";
 
 /** The kinds that a diagnosis reads, with their API versions. */
 const apiVersions = {
@@ -333,7 +334,7 @@ export class Gathering {
     ];
     return {
       ...subject,
-      objects: [...this.#objects.values()],
+      objects: this.all().map((object) => hideInProgramOutput(object, this.#cluster.hide)),
       absent: [...this.#absent.values()],
       // Hide the values of Secrets that were read too, because programs print what they are given.
       logs: this.#logs.map((entry) => ({ ...entry, text: this.#cluster.hide(entry.text) })),
