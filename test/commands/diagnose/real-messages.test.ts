@@ -52,3 +52,11 @@ test("a StorageClass that came after its claim does not hide that no volume is m
   );
   assert.equal(found?.cause, "volume-not-provisioned");
 });
+
+test("a webhook's address is not taken for its failure", () => {
+  const says = (why: string) =>
+    refused(`failed calling webhook "a.example": Post "https://a.shop.svc:443/certificates?timeout=10s": ${why}`)
+      .message;
+  assert.match(says("connect: connection refused"), /does not answer$/);
+  assert.match(says("context deadline exceeded"), /in time$/);
+});

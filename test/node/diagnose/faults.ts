@@ -271,4 +271,34 @@ const programs: Rows = {
   },
 };
 
-export const faults: Rows = { ...commands, ...volumes, ...permissions, ...probes, ...starts, ...programs };
+const webhook = {
+  name: "check.policy.example",
+  sideEffects: "None",
+  admissionReviewVersions: ["v1"],
+  clientConfig: { service: { namespace: "webhook-without-pods", name: "policy" } },
+  namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "webhook-without-pods" } },
+  rules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] }],
+};
+
+const admission: Rows = {
+  "webhook-without-pods": {
+    objects: [
+      object("ValidatingWebhookConfiguration", "policy", {
+        apiVersion: "admissionregistration.k8s.io/v1",
+        webhooks: [webhook],
+      }),
+      object("Service", "policy", { spec: { selector: { app: "policy" }, ports: [{ port: 443 }] } }),
+    ],
+    says: /webhook.*no pod of it is ready/,
+  },
+};
+
+export const faults: Rows = {
+  ...commands,
+  ...volumes,
+  ...permissions,
+  ...probes,
+  ...starts,
+  ...programs,
+  ...admission,
+};

@@ -23,6 +23,14 @@ const failureReasons: readonly (readonly [RegExp, string])[] = [
   [/deadline exceeded|timeout/i, "it does not answer in time"],
 ];
 
+/** A Service without pods refuses a call or lets it time out, depending on the cluster's network. */
+function failureReason(snapshot: Snapshot, why: string, service: ObjectName | null): string {
+  if (service !== null && isDown(snapshot, service)) return downReason(snapshot, service);
+  // Every address ends with `?timeout=`.
+  const error = why.replace(/https:\/\/\S+/g, "");
+  return failureReasons.find(([pattern]) => pattern.test(error))?.[1] ?? "it does not answer";
+}
+
 const webhookFails: Cause = {
   slug: "webhook-fails",
   layer: "control plane",
@@ -39,7 +47,7 @@ const webhookFails: Cause = {
       const [first] = group;
       if (first === undefined) return [];
       const service = parseService(first.why);
-      const reason = failureReasons.find(([pattern]) => pattern.test(first.why))?.[1] ?? "it does not answer";
+      const reason = failureReason(snapshot, first.why, service);
       return [
         {
           object: service ?? nameOf(first.workload),
@@ -94,13 +102,16 @@ const webhookWithoutServer: Cause = {
           object: nameOf(configuration),
           since: null,
           harmed: [nameOf(configuration), service],
-          message: `Changes that the webhook ${name} checks are refused: ${snapshot.isAbsent(service) ? "its service does not exist" : "no pod of it is ready"}`,
+          message: `Changes that the webhook ${name} checks are refused: ${downReason(snapshot, service)}`,
           evidence: [{ message: `It must be asked, at ${objectKey(service)}.`, weight: 80 }],
           next: ignoreFailureSteps(snapshot, name),
         })),
     );
   },
 };
+
+const downReason = (snapshot: Snapshot, service: ObjectName): string =>
+  snapshot.isAbsent(service) ? "its service does not exist" : "no pod of it is ready";
 
 function isDown(snapshot: Snapshot, serviceName: ObjectName): boolean {
   const service = snapshot.get(serviceName);
