@@ -1,5 +1,5 @@
 // Opens the SQLite store of a data directory: one process, one file, and durable commits.
-import { chmodSync, mkdirSync } from "node:fs";
+import { chmodSync, mkdirSync, statSync } from "node:fs";
 import type { RandomBytes } from "../core/ids.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { Store } from "../core/ports/store.ts";
@@ -38,7 +38,10 @@ export async function openStore(options: OpenStoreOptions): Promise<Store> {
   try {
     chmodSync(directory, 0o700);
   } catch {
-    log.warn("data directory belongs to another user: its mode was not changed", { directory });
+    // The kubelet gives a volume to the pod's group, and its root to the user root.
+    const { uid, gid } = statSync(directory);
+    const level = uid === 0 && process.getgroups?.().includes(gid) ? "info" : "warn";
+    log[level]("data directory belongs to another user: its mode was not changed", { directory });
   }
   const worker = await WorkerClient.open({
     directory,

@@ -14,7 +14,7 @@ test("a grant ends by itself, no quiet watch breaks meanwhile, and the pod stays
     return stderr.includes("Forbidden") || undefined;
   });
   assert.ok(Date.now() - grantedAt > 540_000, "it ended early");
-  assert.doesNotMatch(await run("kubectl -n countersign logs deployment/countersign"), /"level":"(warn|error)"/);
+  assert.doesNotMatch(await run("kubectl -n countersign logs deployment/countersign"), /"level":[456]0/);
   const megabytes = await podMegabytes();
   t.diagnostic(`${megabytes} MB`);
   assert.ok(megabytes <= 200);

@@ -76,6 +76,6 @@ test("the four main jobs after init", async (t) => {
   await t.test("the audit log is whole, doctor is clean, and the bot logged no warning", async () => {
     await until({ what: "the first checkpoint", withinMs: 90_000, everyMs: 5_000 }, () => run(`${inPod} audit verify`));
     assert.match(await run(`${inPod} doctor`), / 0 warnings, 0 failed/);
-    assert.doesNotMatch(await run("kubectl -n countersign logs deployment/countersign"), /"level":"(warn|error)"/);
+    assert.doesNotMatch(await run("kubectl -n countersign logs deployment/countersign"), /"level":[456]0/);
   });
 });
