@@ -35,7 +35,7 @@ export interface WatchOptions {
 
 /**
  * Less than `silentMs`, so that only a dead connection stays silent that long. Bookmarks are no heartbeat: for a kind
- * that nobody writes, the server sends one only after etcd has reported progress, by default every ten minutes.
+ * that nobody writes, the server sends one only after etcd has reported progress. With etcd 3.4.16 that takes minutes.
  */
 const timeoutSeconds = "120";
 

@@ -1,4 +1,4 @@
-// Tests a watch of a kind that nobody writes, for which a real API server sends no bookmark.
+// Tests a watch of a kind that nobody writes, for which an API server with an old etcd sends no bookmark.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultTiming } from "../../../src/integrations/kubernetes/api.ts";
