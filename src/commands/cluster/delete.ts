@@ -69,7 +69,7 @@ export const deleteObject = defineChange({
       risks: ownershipFacts(live.object, name, noNeighbours),
       notes: [
         ...(isApp || takesOthers ? [] : ["Objects that it owns are deleted too."]),
-        ...(finalizers.length === 0 ? [] : [`It stays until its finalizers are removed: ${finalizers.join(", ")}.`]),
+        ...(finalizers.length === 0 ? [] : [`The deletion waits for its finalizers: ${finalizers.join(", ")}.`]),
       ],
       ...(isApp && !takesOthers && { highlights: ["What it deploys is not deleted, and stops following its source."] }),
       verifyWithinMs: deletionWithinMs,
