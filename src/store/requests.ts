@@ -9,6 +9,7 @@ import type { Request } from "../core/records/request.ts";
 import { openStates, type RequestState } from "../core/records/request-states.ts";
 import { findStatementChange } from "../core/records/statement.ts";
 import { fromStoredPlan, type StoredPlan, toStoredPlan } from "../core/records/stored-plan.ts";
+import { reachKey } from "../core/records/workload-history.ts";
 import type { Transaction } from "./backend.ts";
 import { type Database, paddedList, toStatement } from "./dialect.ts";
 import { decryptRequest, type Encryptor, encryptRequest } from "./encryption.ts";
@@ -138,7 +139,9 @@ function objectNames(request: Request): string[] {
   const agentKeys =
     proposed === undefined ? [] : [proposalsKey(requester.userId), ...proposed.keys.map(({ name }) => name)];
   const callerKeys = findStatementChange(request.plan)?.system ?? [];
-  return [...new Set([names, effectKeys, agentKeys, callerKeys].flat())];
+  const checked = request.afterChange?.workloads.map(({ object }) => fullName(object)) ?? [];
+  const reachKeys = checked.filter((name) => !names.includes(name)).map(reachKey);
+  return [...new Set([names, reachKeys, effectKeys, agentKeys, callerKeys].flat())];
 }
 
 function toRow(request: Request, sealer: Encryptor): NextRequestRow {

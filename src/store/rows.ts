@@ -4,7 +4,7 @@ import type { RowReads, RowWrites } from "../core/ports/rows.ts";
 import type { Transaction } from "./backend.ts";
 import type { Database } from "./dialect.ts";
 
-type Table = "timed_changes" | "timed_edits" | "watches" | "watch_notices" | "watch_states";
+type Table = "timed_changes" | "timed_edits" | "watches" | "watch_notices" | "watch_states" | "workloads";
 
 export function rowReads<T>(input: { readonly database: Database }, table: Table): RowReads<T> {
   const rows = () => input.database.selectFrom(table).select("body");

@@ -8,6 +8,7 @@ import type { Request } from "../core/records/request.ts";
 import type { TemporaryChange } from "../core/records/temporary-change.ts";
 import type { TimedEdit } from "../core/records/timed-edit.ts";
 import type { Notice, Watch, WatchState } from "../core/records/watch.ts";
+import type { WorkloadRecord } from "../core/records/workload-history.ts";
 import { append, auditReads, type HashRecord, prune } from "./audit.ts";
 import type { Transaction, Writes } from "./backend.ts";
 import { readChanges } from "./changes.ts";
@@ -139,6 +140,7 @@ export function createStore(backend: Backend, options: StoreOptions): Store {
     incidents: incidentReads(backend),
     temporaryChanges: rowReads(backend, "timed_changes"),
     timedEdits: rowReads(backend, "timed_edits"),
+    workloads: rowReads(backend, "workloads"),
     watches: rowReads(backend, "watches"),
     watchNotices: rowReads(backend, "watch_notices"),
     watchStates: rowReads(backend, "watch_states"),
@@ -233,6 +235,9 @@ function createTx(transaction: Transaction, { clock, seal }: StoreOptions, conte
     },
     get timedEdits() {
       return rowOperations<TimedEdit>(transaction, "timed_edits");
+    },
+    get workloads() {
+      return rowOperations<WorkloadRecord>(transaction, "workloads");
     },
     get watches() {
       return rowOperations<Watch>(transaction, "watches");

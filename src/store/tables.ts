@@ -55,6 +55,7 @@ export interface Tables {
   readonly private_requests: { request: string; incident: string };
   readonly timed_changes: { id: string; body: string };
   readonly timed_edits: { id: string; body: string };
+  readonly workloads: { id: string; body: string };
   readonly watches: { id: string; body: string };
   readonly watch_notices: { id: string; body: string };
   readonly watch_states: { id: string; body: string };

@@ -2,12 +2,12 @@
 import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { containersOf, containerText } from "../../kubernetes/health/containers.ts";
+import { podDependencies } from "../../kubernetes/pod-dependencies.ts";
 import { cpuMillicores, parseQuantity } from "../../kubernetes/quantity.ts";
 import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
 import { selectorText } from "../../kubernetes/selectors/text.ts";
 import type { Evidence } from "./finding.ts";
 import { isCordoned, maxAllocatable, selectsNode, taintText, untoleratedTaints } from "./node-rules.ts";
-import { podDependencies } from "./pod-dependencies.ts";
 import type { Snapshot } from "./snapshot.ts";
 import type { UnscheduledPod } from "./unscheduled.ts";
 

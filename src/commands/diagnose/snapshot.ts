@@ -4,13 +4,13 @@ import { memoizeWeak } from "../../core/async/memoize.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { lastSeen } from "../../kubernetes/health/events.ts";
+import { podDependencies } from "../../kubernetes/pod-dependencies.ts";
 import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
 import { findRunningInitContainer, isAwaitedByPod } from "./awaited-jobs.ts";
 import { isRoute, servedObjects } from "./custom/references.ts";
 import { isArgoRollout, reportsOwnState } from "./custom.ts";
 import { type Certificate, type Facts, listKey } from "./facts.ts";
 import { nameOf, type ObjectName, objectIdentity, objectKey } from "./object-names.ts";
-import { podDependencies } from "./pod-dependencies.ts";
 
 export interface Snapshot extends Pick<Facts, "at" | "target" | "helmReleases" | "signals"> {
   readonly watched: NonNullable<Facts["watched"]>;

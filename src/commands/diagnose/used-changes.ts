@@ -2,12 +2,12 @@
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { minuteMs } from "../../core/time/duration.ts";
+import { podSettings } from "../../kubernetes/pod-dependencies.ts";
 import { createdAt } from "../../kubernetes/revisions/last-write.ts";
 import { managedWrites, secondsAt } from "../../kubernetes/writers.ts";
 import type { Facts } from "./facts.ts";
 import type { Finding } from "./finding.ts";
 import { nameOf, type ObjectName, objectKey } from "./object-names.ts";
-import { podSettings } from "./pod-dependencies.ts";
 import { formatMinutesBefore } from "./recent-change.ts";
 import type { Snapshot } from "./snapshot.ts";
 

@@ -18,11 +18,12 @@ export interface Gauge extends ContainerHistory {
   served(workload: ObjectRef, range: TimeRange): Promise<ServedRequests | null | Refusal>;
   /** A workload's requests over time, around a change. null without data from before it. */
   traffic(workload: ObjectRef, query: TrafficQuery): Promise<Traffic | null | Refusal>;
-  /** The requests of each other workload in its namespace, in two times. */
+  /** The requests of each other workload in its namespace, or in the cluster's other namespaces, in two times. */
   neighbours(
     workload: ObjectRef,
     times: BeforeAndAfter<TimeRange>,
-  ): Promise<readonly BeforeAndAfter<Requests>[] | Refusal>;
+    scope?: "other-namespaces",
+  ): Promise<readonly NeighbourRequests[] | Refusal>;
   /** The share of a workload's requests that failed, over time. null where it can't be read. */
   errorPlot(workload: ObjectRef, range: TimeRange & { readonly zone: string }): Promise<Picture | null>;
 }
@@ -42,6 +43,11 @@ export interface ServedRequests {
 export interface BeforeAndAfter<T> {
   readonly before: T;
   readonly after: T;
+}
+
+export interface NeighbourRequests extends BeforeAndAfter<Requests> {
+  readonly namespace: string;
+  readonly name: string;
 }
 
 /** `before` ends at the change. The last point of each range is at its end. */

@@ -1,7 +1,9 @@
 // The port that lists the bot's past changes to an object, limited to what anybody may be shown.
+import { fullName, type Locator } from "../kube/kube.ts";
 import type { Invocation, Plan } from "../records/plan.ts";
 import type { RequestState } from "../records/request-states.ts";
 import type { TemporaryChange } from "../records/temporary-change.ts";
+import type { History } from "../records/workload-history.ts";
 
 export interface PastChange {
   readonly invocation: Invocation;
@@ -23,6 +25,8 @@ export interface PastChanges {
   list(object: string): Promise<readonly PastChange[]>;
   /** The `credit` of this request; empty where it is not known. */
   creditFor(request: string): Promise<string>;
+  /** It has private requests too, so a verb names a request only by its `credit`. */
+  history(object: Locator): Promise<History>;
   held(): Promise<readonly HeldField[]>;
   /** The plan of a request that wrote all its changes, with the private incident that it belongs to. */
   get(request: string): Promise<{ readonly plan: Plan; readonly privateTo: string | undefined } | null>;
@@ -32,6 +36,7 @@ export interface PastChanges {
 export const noPastChanges: PastChanges = {
   list: async () => [],
   creditFor: async () => "",
+  history: async (object) => ({ id: fullName(object), writes: [], harms: [], owed: [] }),
   held: async () => [],
   get: async () => null,
 };

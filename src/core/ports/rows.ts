@@ -3,6 +3,7 @@
 import type { TemporaryChange } from "../records/temporary-change.ts";
 import type { TimedEdit } from "../records/timed-edit.ts";
 import type { Notice, Watch, WatchState } from "../records/watch.ts";
+import type { WorkloadRecord } from "../records/workload-history.ts";
 
 export interface RowReads<T> {
   get(id: string): Promise<T | null>;
@@ -23,6 +24,7 @@ interface Documents {
   readonly watches: Watch;
   readonly watchNotices: Notice;
   readonly watchStates: WatchState;
+  readonly workloads: WorkloadRecord;
 }
 
 export type TableReads = { readonly [K in keyof Documents]: RowReads<Documents[K]> };

@@ -24,7 +24,7 @@ export interface AfterChange {
    * When a check found that the rollout failed because of the change's own pods, and not, for example, because no node
    * had room.
    */
-  readonly ownFailureAt?: number;
+  readonly ownFailureAt?: number | undefined;
   /** When the requester was told that it is better. */
   readonly toldBetterAt?: number;
   /** When the check ended. The verdict is final then. */
@@ -35,9 +35,11 @@ export interface CheckedWorkload {
   readonly object: ObjectRef;
   /** null: its pods could not be read. */
   readonly before: PodsBefore | null;
-  /** Its spec as the change left it, without `replicas`. Absent where the plan does not say: the first check adds it. */
+  /** Its spec as the change left it, without `replicas`. Absent where the plan does not say. */
   readonly spec?: Digest;
   readonly replicas?: number;
+  /** The change leaves the pod template as it is, so all pods count as its own. */
+  readonly keepsTemplate?: true;
 }
 
 /** Pods that are being deleted or have ended are not counted. */
@@ -64,6 +66,8 @@ export interface PodsBefore extends PodFigures {
   readonly mostRestarts?: number;
   /** The longest that a pod took to become ready. */
   readonly startMs?: number;
+  /** When the youngest pod was created. */
+  readonly lastPodAt?: number;
 }
 
 export interface ChangeVerdict {
@@ -76,6 +80,14 @@ export interface ChangeVerdict {
   readonly isOutage?: true;
   /** For `mixed`: something else explains the problem, so the verdict does not become `worse` while that lasts. */
   readonly hasOtherCause?: true;
+  /** For `same`: the trouble from before has shown itself again since the change. */
+  readonly isUnfixed?: true;
+  /** For `better`: a later change may be the reason, so nobody is told. */
+  readonly isShared?: true;
+  /** The changes that may be the cause, oldest first. Absent if there is none but this one. */
+  readonly suspects?: readonly Suspect[];
+  /** The workload that the verdict is about. */
+  readonly workload?: ObjectRef;
   /** An earlier verdict was `worse` or `mixed`. */
   readonly hadTrouble?: true;
   /** "Errors fell from 31 % to 0.2 %." Shown only to people who may read its sources. */
@@ -86,9 +98,23 @@ export interface ChangeVerdict {
   readonly isOnCard: boolean;
   /** The keys of the metrics servers whose figures are in `says`. */
   readonly servers: readonly string[];
-  /** One of the workloads was changed, replaced or deleted after this change. The check ends with that. */
+  /** A later write has replaced one of its fields, or the workload is gone. The check ends once no field is left. */
   readonly isChangedSince: boolean;
   readonly at: number;
+}
+
+export interface Suspect {
+  readonly at: number;
+  /** The id of its request, or the name of the object that was written from outside. */
+  readonly key: string;
+  /** Absent for a private request that none of this one's channels knows. */
+  readonly title?: string;
+  readonly userId?: string;
+  readonly undoCommand?: string;
+  /** Whoever may see the changes of this object may see this one. Absent for a private request. */
+  readonly object?: ObjectRef;
+  /** The channels, of the card and of the command, whose members may all see it. */
+  readonly shownIn: readonly string[];
 }
 
 /** Formats the verdict for the request's card. */

@@ -1,18 +1,21 @@
 // Repeats the check after a change in memory, so that only a new verdict costs a store write.
 // The stored job guarantees the final verdict, and a starting process resumes the checks of all open windows.
 
+import { toChangedObject } from "../../changes/history/fields.ts";
+import { judgeHistory } from "../../changes/history/judge.ts";
 import type { RequestId } from "../../core/ids.ts";
-import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Job } from "../../core/ports/store.ts";
-import { objectChanges } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import type { Deps } from "../deps.ts";
 import type { ChangeChecks } from "../handling.ts";
+import { withRequests } from "../history/read.ts";
+import { listWatched } from "../history/update.ts";
 import { ReadsOnce } from "../plan/reads-once.ts";
+import { isTrouble } from "./attribute.ts";
 import { noteBefore } from "./before.ts";
 import { checkChange, isBeingChecked } from "./check.ts";
-import { cachedPods } from "./pods.ts";
+import { cachedOverview, cachedPods } from "./pods.ts";
 import { recordCheck } from "./record.ts";
 import { checkJob, checkWindowEnd } from "./schedule.ts";
 
@@ -91,15 +94,23 @@ export function makeChangeChecks(deps: Deps): RunningChecks {
   };
 }
 
-/** Whether a later request changed the same workload. If the card has no verdict to correct, the job can report that later. */
-function isOvertaken({ afterChange, execution, state }: Request, later: Request): boolean {
-  if (state !== "done" || afterChange === undefined || afterChange.verdict !== undefined) return false;
-  if ((execution?.startedAt ?? 0) >= (later.execution?.startedAt ?? 0)) return false;
-  const isChanged = (object: ObjectRef): boolean =>
-    objectChanges(later.plan.changes).some(
-      (item) => item.object.uid === object.uid && item.object.name === object.name,
-    );
-  return afterChange.workloads.some(({ object }) => isChanged(object));
+/** Whether a later request replaced all that it wrote. If the card has nothing to correct, the job can report that later. */
+function isOvertaken(earlier: Request, later: Request): boolean {
+  const { afterChange, state, autoUndo } = earlier;
+  if (state !== "done" || afterChange === undefined || (afterChange.verdict ?? autoUndo) !== undefined) return false;
+  return afterChange.workloads.every(({ object }) => {
+    if (!later.afterChange?.workloads.some((other) => other.object.name === object.name)) return false;
+    return judgeHistory(withRequests(null, object, [earlier, later])).standing(earlier.id).kind === "replaced";
+  });
+}
+
+/** A card that promises an undo, or offers one, must follow each write at once. */
+async function isWrittenSince(deps: Deps, { afterChange, autoUndo }: Request, since: number): Promise<boolean> {
+  if (afterChange === undefined || (afterChange.verdict ?? autoUndo) === undefined) return false;
+  const found = afterChange.workloads.map(({ object }) =>
+    listWatched(deps, object.cluster, { since, namespace: object.namespace, about: [toChangedObject(object)] }),
+  );
+  return (await Promise.all(found)).some((changes) => changes.length > 0);
 }
 
 async function checkAndRecord(deps: Deps, request: Request, signal: AbortSignal): Promise<Request | null> {
@@ -111,6 +122,7 @@ async function checkAndRecord(deps: Deps, request: Request, signal: AbortSignal)
 /** Stops before the window ends, because the job gives the final verdict. */
 async function keepChecking(deps: Deps, entry: RunningCheck, signal: AbortSignal): Promise<void> {
   let request: Request | null = entry.request;
+  let checkedAt = deps.clock.now();
   for (let tick = 1; isBeingChecked(request); tick += 1) {
     const { windowMs, workloads, verdict } = request.afterChange;
     await deps.clock.wait(Math.max(minTickMs, Math.min(maxTickMs, windowMs / 60)), signal);
@@ -119,11 +131,17 @@ async function keepChecking(deps: Deps, entry: RunningCheck, signal: AbortSignal
       const currentPods = cachedPods(deps, object);
       if (currentPods === null || before === null) return false;
       const isOutage = currentPods.ready === 0 && before.ready > 0 && replicas !== 0 && verdict?.isOutage !== true;
-      return isOutage || currentPods.restarting > before.restarting || currentPods.stuck > before.stuck;
+      const hasExited = cachedOverview(deps, object)?.eachPod?.some(
+        (pod) => 1_000 * (pod.restartedSeconds + 1) > checkedAt,
+      );
+      return isOutage || hasExited || currentPods.restarting > before.restarting || currentPods.stuck > before.stuck;
     });
-    const isReported = verdict?.kind === "worse" || (verdict?.kind === "mixed" && request.autoUndo?.state !== "armed");
-    if (tick % ticksPerCheck !== 0 && (!hasTrouble || isReported)) continue;
+    const isReported =
+      verdict !== undefined && isTrouble(verdict) && (verdict.kind === "worse" || request.autoUndo?.state !== "armed");
+    const isDue = tick % ticksPerCheck === 0 || (hasTrouble && !isReported);
     try {
+      if (!isDue && !(await isWrittenSince(deps, request, checkedAt))) continue;
+      checkedAt = deps.clock.now();
       request = await checkAndRecord(deps, request, signal);
       entry.request = request ?? entry.request;
     } catch (error) {

@@ -7,6 +7,7 @@ export const otherCauses = {
   moreLoad: "it also gets far more requests",
   neighbourErrs: "they also rose for another workload in its namespace",
   neighbourFails: "an unchanged workload in its namespace has begun to fail too",
+  othersFail: "an unchanged workload in another namespace began to fail at the same time",
   oldPodsFail: "the pods of the earlier revision fail too",
   registry: "the registry does not answer",
   nodeLost: "pods were lost with their node",
@@ -24,6 +25,9 @@ export const openDoubts = {
   oneNode: "only on one node",
   noNode: "pods wait for a node",
   neighboursUnread: "the other workloads in its namespace could not be compared",
+  otherChange: "another change may be the cause",
+  beganEarlier: "that began before this change",
+  changesUnread: "not all other changes are known",
   beforeUnread: "its pods could not be read before the change",
 } as const;
 

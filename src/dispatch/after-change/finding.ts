@@ -4,7 +4,13 @@ import type { ChangeVerdict } from "../../core/records/after-change.ts";
 import type { RequestState } from "../../core/records/request-states.ts";
 import { type Doubt, isOtherCause } from "./doubts.ts";
 
-export type Finding = Pick<ChangeVerdict, "kind" | "says" | "brief" | "isOutage" | "hasOtherCause" | "hadTrouble"> & {
+export type Finding = Pick<
+  ChangeVerdict,
+  "kind" | "says" | "brief" | "isOutage" | "hasOtherCause" | "hadTrouble" | "isUnfixed" | "isShared"
+> & {
+  /** For `worse`: what was seen, and for any finding whether the requests showed it. */
+  readonly observed?: SymptomText;
+  readonly isByTraffic?: true;
   /** The pods could not be read, so this finding does not withdraw an earlier verdict. */
   readonly isUnread?: true;
 };

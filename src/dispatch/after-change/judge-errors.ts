@@ -20,12 +20,27 @@ export function judgeErrors(before: ServedRequests, after: ServedRequests): Find
   const isLargeGap = gap >= 0.1 || (gap >= 0.01 && high.errors >= 2 * low.errors);
   const fewest = Math.min(low.count, high.count);
   if (fewest < minRequests && (gap < 0.5 || fewest < minOutageRequests)) return null;
-  if (!isLargeGap)
-    return { kind: "same", says: `No change: ${to} of requests fail, ${from} before.`, brief: "No change." };
+  if (!isLargeGap) return describeSmallGap(before, after);
   if (!isSignificant(low, high)) return null;
   return high === after
     ? { kind: "worse", says: `Worse: errors rose from ${from} to ${to}.`, brief: "Worse than before." }
     : { kind: "better", says: `Errors fell from ${from} to ${to}.`, brief: "Better than before." };
+}
+
+/** With this share of errors, a workload is not well, whatever it was before. */
+const failingShare = 0.1;
+
+function describeSmallGap(before: ServedRequests, after: ServedRequests): Finding {
+  const figures = `${shareText(after)} of requests fail, ${shareText(before)} before.`;
+  const gap = after.errors - before.errors;
+  const isEqual = Math.abs(gap) < Math.max(0.0005, before.errors / 5);
+  if (Math.min(before.errors, after.errors) >= failingShare) {
+    const state = isEqual || gap > 0 ? "Not better" : "Better, but not well";
+    return { kind: "same", isUnfixed: true, says: `${state}: ${figures}`, brief: `${state}: requests still fail.` };
+  }
+  const direction = gap > 0 ? "Slightly more errors" : "Slightly fewer errors";
+  const summary = isEqual ? "No change" : isSignificant(before, after) ? direction : "No clear difference";
+  return { kind: "same", says: `${summary}: ${figures}`, brief: `${summary}.` };
 }
 
 export const hasHigherErrorRate = (before: ServedRequests, after: ServedRequests): boolean =>

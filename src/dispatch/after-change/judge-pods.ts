@@ -45,7 +45,12 @@ export function judgePods(evidence: Signs): Finding {
   const harm = findHarm(evidence);
   const doubt = harm && (doubtAboutHarm(evidence, harm) ?? (moment.hasOtherCause ? otherCauses.seenEarlier : null));
   if (harm !== null && doubt === null)
-    return { kind: "worse", says: `Worse: ${harm.message} (${ready}).`, brief: `Worse: ${harm.message}.` };
+    return {
+      kind: "worse",
+      says: `Worse: ${harm.message} (${ready}).`,
+      brief: `Worse: ${harm.message}.`,
+      observed: observe(harm.message),
+    };
   if (isOutage(evidence)) return { ...mixedFinding(observe("no pod is ready"), doubt), isOutage: true };
   const signs = evidence.signs.filter((sign) => isNoteworthy(sign, evidence));
   const wasDown = before.total > 0 && before.ready === 0;
@@ -58,10 +63,12 @@ export function judgePods(evidence: Signs): Finding {
   if (worst !== undefined) return mixedFinding(observe(worst[1]));
   if (moment.isFinal && health.ready < Math.min(before.ready, health.desired))
     return mixedFinding(observe("fewer pods are ready"));
-  const lasting = signs.find((sign) => sign.level !== "noted" && !newSigns.includes(sign));
+  const again = evidence.signs.find((sign) => earlierTroubles.includes(sign.trouble) && isNewFailure(sign, evidence));
+  const lasting = again ?? signs.find((sign) => sign.level !== "noted" && !newSigns.includes(sign));
   if (lasting !== undefined) {
-    const brief = `Not better: ${troubleTexts[lasting.trouble].still}`;
-    return { kind: "same", says: `${brief} (${ready}).`, brief: `${brief}.` };
+    const memory = lasting.kind === "out-of-memory" ? ", killed for memory" : "";
+    const brief = `Not better: ${troubleTexts[lasting.trouble].still}${memory}`;
+    return { kind: "same", says: `${brief} (${ready}).`, brief: `${brief}.`, ...(again && { isUnfixed: true }) };
   }
   if (signs.length > 0 || health.state === "failing" || health.state === "unsettled")
     return unknownFinding("its pods have not settled", ` Now: ${ready}.`);
@@ -71,7 +78,20 @@ export function judgePods(evidence: Signs): Finding {
     return unknownFinding("it is too early");
   if (recoveryText !== undefined)
     return { kind: "better", says: `Better: ${recoveryText} (${ready}).`, brief: `Better: ${recoveryText}.` };
+  if (health.ready !== before.ready)
+    return { kind: "same", says: `No harm seen: ${ready}, ${before.ready} before.`, brief: "No harm seen." };
   return { kind: "same", says: `No change: ${ready}.`, brief: "No change." };
+}
+
+/** A failure of the change's own pods, after the change. An exit that a start has got over is none. */
+function isNewFailure(sign: Sign, { moment }: Signs): boolean {
+  const { isOfChange, isYoung, kind, trouble, level, lastAt, lastedMs, count, usualRestarts } = sign;
+  // Running pods get a ConfigMap's files, or relief by more pods, only after a while.
+  if (!isOfChange || (!isYoung && lastAt < moment.startedAt + scaleToWindow(2 * minuteMs, moment))) return false;
+  if (kind === "out-of-memory" || kind === "evicted") return level !== "recovering";
+  if (trouble === "restarts")
+    return count > usualRestarts && (sign.isPresent || level === "failing" || isLateCrash(sign));
+  return level === "failing" && (trouble === "start" || lastedMs >= scaleToWindow(2 * minuteMs, moment));
 }
 
 /** Whether the rollout failed because of the change's own pods, and not, for example, for lack of a node. */

@@ -3,6 +3,7 @@
 import type { Traffic, TrafficPoint } from "../../core/ports/gauge.ts";
 import { valueText } from "../../core/text/value-text.ts";
 import { minuteMs } from "../../core/time/duration.ts";
+import { listDifferences, withDifferences } from "./differences.ts";
 import type { Doubt } from "./doubts.ts";
 import {
   type CheckTiming,
@@ -67,7 +68,7 @@ export function judgeTraffic(
   const blame = (rise: Rise, observed: SymptomText): Finding => {
     const why = doubt ?? doubtAboutRise(traffic, rise, neighbours);
     return why === null
-      ? { kind: "worse", says: `Worse: ${observed.message}.`, brief: "Worse than before." }
+      ? { kind: "worse", says: `Worse: ${observed.message}.`, brief: "Worse than before.", observed }
       : mixedFinding(observed, why);
   };
   const [errors, refusals] = [measureRise(failed), measureRise(failedOrRejected)];
@@ -81,7 +82,12 @@ export function judgeTraffic(
     return isHeld || moment.isFinal ? mixedFinding(observed) : unknownFinding("its requests have not settled");
   const passing = findTransientRise(points, errors);
   const rise = passing ?? findMinorRise(errors);
-  if (rise === null) return judgeErrors(errors.before, errors.after);
+  if (rise === null) {
+    const found = judgeErrors(errors.before, errors.after);
+    // A fix needs some time to show in the metrics.
+    if (found?.isUnfixed === true && !isHeld && !moment.isFinal) return unknownFinding("its errors have not settled");
+    return found && withDifferences(found, listDifferences({ traffic, neighbours }, errors.present));
+  }
   return moment.isFinal ? mixedFinding(rise) : unknownFinding("its errors have not settled");
 }
 
@@ -133,7 +139,8 @@ function findSlowdown({ latency, after }: Traffic): SymptomText | null {
 
 /** Finds a rise that is too small, or has too few requests, to justify an undo, but is too large for "No change". */
 function findMinorRise({ before, after }: Rise): SymptomText | null {
-  if (after.errors - before.errors < 0.05 || !isSignificant(before, after)) return null;
+  const gap = after.errors - before.errors;
+  if (gap < Math.min(0.05, Math.max(0.005, 2 * before.errors)) || !isSignificant(before, after)) return null;
   return { message: `errors rose ${formatRise({ before, after })}`, brief: "errors rose" };
 }
 

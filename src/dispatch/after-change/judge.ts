@@ -3,6 +3,7 @@
 import type { Traffic } from "../../core/ports/gauge.ts";
 import type { PodsBefore } from "../../core/records/after-change.ts";
 import { counted } from "../../core/text/plural.ts";
+import { failingNeighbour, withDifferences } from "./differences.ts";
 import { openDoubts } from "./doubts.ts";
 import { type CheckTiming, type Finding, mixedFinding, unknownFinding, withNote } from "./finding.ts";
 import { isOwnFailure, judgePods, readyText } from "./judge-pods.ts";
@@ -28,7 +29,7 @@ export interface Reading {
 }
 
 /** The fallback if the earlier state is unknown. With it, no harm to the pods is certain. */
-const unknownBefore: PodsBefore = { total: 0, ready: 0, restarting: 0, stuck: 0 };
+export const unknownBefore: PodsBefore = { total: 0, ready: 0, restarting: 0, stuck: 0 };
 
 export function judgeWorkload({ before, pods, metrics }: Reading, moment: CheckTiming): Finding {
   // Without the pods, the bot can't tell what else may have caused errors.
@@ -37,27 +38,31 @@ export function judgeWorkload({ before, pods, metrics }: Reading, moment: CheckT
   const podFinding = judgePods(signs);
   if (pods.health.state === "scaled-to-zero") return podFinding;
   const byPods = before === null ? withoutBaseline(podFinding, signs) : podFinding;
-  const byTraffic =
+  const measured =
     metrics.kind === "read" ? judgeTraffic({ ...metrics, doubt: doubtAboutErrors(signs) }, moment) : null;
-  if (byTraffic !== null && typeof byTraffic !== "string") {
+  if (measured !== null && typeof measured !== "string") {
+    const byTraffic: Finding = { ...measured, isByTraffic: true };
     // Pods that are down report no errors, so the pods come first.
     const first = [byPods, byTraffic].toSorted((a, b) => findingRank(a) - findingRank(b))[0] ?? byPods;
     const doubted = [byPods, byTraffic].find(({ hasOtherCause }) => hasOtherCause);
     if (doubted !== undefined) return first.isOutage ? { ...first, hasOtherCause: true } : doubted;
-    if (first.kind === "worse" || first.kind === "mixed") return first;
+    if (first.kind === "worse" || first.kind === "mixed" || first.isUnfixed) return first;
     const isHealthy = podFinding.kind === "better" || (podFinding.kind === "same" && pods.health.state !== "failing");
     if (!isHealthy)
       return byTraffic.kind === "better" ? { ...byPods, says: `${byPods.says} ${byTraffic.says}` } : byPods;
     return byTraffic.kind === "same" && byPods.kind !== "same" ? byPods : byTraffic;
   }
-  const why = metrics.kind === "read" ? (byTraffic ?? "there are too few requests") : metrics.why;
-  if (byPods.kind === "unknown" || byPods.kind === "mixed") return byPods;
+  const why = metrics.kind === "read" ? (measured ?? "there are too few requests") : metrics.why;
+  if (byPods.kind === "unknown" || byPods.kind === "mixed" || byPods.isUnfixed) return byPods;
   if (metrics.kind === "none" && metrics.manyFail && byPods.kind !== "worse")
     return mixedFinding({ message: "many of its requests fail", brief: "many of its requests fail" });
   // Metrics that are missing now may still come.
   const isPremature = byPods.kind === "same" || (byPods.kind === "better" && !moment.isFinal);
-  if (isPremature && (metrics.kind === "missing" || byTraffic !== null)) return unknownFinding(why);
-  return withNote(byPods, `Judged by the pods, since ${why}.`);
+  if (isPremature && (metrics.kind === "missing" || measured !== null)) return unknownFinding(why);
+  return withNote(
+    withDifferences(byPods, pods.neighboursFail ? [failingNeighbour] : []),
+    `Judged by the pods, since ${why}.`,
+  );
 }
 
 function withoutBaseline(found: Finding, signs: Signs): Finding {
@@ -70,10 +75,14 @@ function withoutBaseline(found: Finding, signs: Signs): Finding {
 
 /** `unknown` ranks before `better`, so that one workload's improvement does not hide that nothing is known of another. */
 const order: readonly Finding["kind"][] = ["worse", "mixed", "unknown", "better", "same"];
-const findingRank = ({ kind, isOutage }: Finding): number => order.indexOf(kind) - (isOutage === true ? 0.5 : 0);
+const findingRank = ({ kind, isOutage, isUnfixed }: Finding): number =>
+  isUnfixed ? order.indexOf("mixed") + 0.5 : order.indexOf(kind) - (isOutage ? 0.5 : 0);
 
-export function judgeAll(readings: readonly Reading[], moment: CheckTiming, leftOut = 0): Finding & { of?: Reading } {
-  const all = readings.map((of) => ({ ...judgeWorkload(of, moment), of }));
+/** Returns the finding of the workload that fares worst. */
+export function judgeAll(
+  all: readonly (Finding & { readonly of: Reading })[],
+  leftOut = 0,
+): Finding & { of?: Reading } {
   // Ignore a workload that is scaled to zero next to others, such as the Deployment of a Rollout.
   const running = all.filter(({ of: { pods } }) => typeof pods === "string" || pods.health.state !== "scaled-to-zero");
   const judged = running.length > 0 ? running : all;

@@ -7,24 +7,29 @@ import { type CheckTiming, type Finding, unknownFinding, withNote } from "./find
 interface VerdictContext extends CheckTiming {
   /** An automatic undo would still act on "Worse", so that verdict must last only while it is true. */
   readonly mayStillUndo?: boolean;
+  /** A change may be the cause that the card does not name yet. */
+  readonly hasNewSuspect?: boolean;
 }
 
 /** The verdict to store now, or null if the card stays as it is. */
 export function nextVerdict(shown: ChangeVerdict | undefined, found: Finding, moment: VerdictContext): Finding | null {
-  const { isFinal, mayStillUndo } = moment;
+  const { isFinal, mayStillUndo, hasNewSuspect } = moment;
   if (found.kind === "worse" && shown?.hasOtherCause === true) return null;
   if (found.kind === "worse") return shown?.kind !== "worse" || isFinal ? found : null;
   if (shown?.kind === "worse") {
     // Missing data does not take back what was seen.
-    if (found.kind === "unknown" || (!isFinal && mayStillUndo !== true)) return null;
-    return found.kind === "mixed" ? found : afterTrouble(found, "It was worse for a while.");
+    if (found.kind === "unknown" || (!isFinal && mayStillUndo !== true && !hasNewSuspect)) return null;
+    return found.kind === "mixed" || found.isUnfixed ? found : afterTrouble(found, "It was worse for a while.");
   }
   if (found.kind === "mixed") {
     const next: Finding = shown?.hasOtherCause === true ? { ...found, hasOtherCause: true } : found;
     const isSame =
       shown?.kind === "mixed" && shown.isOutage === next.isOutage && shown.hasOtherCause === next.hasOtherCause;
-    return isSame && !isFinal ? null : next;
+    return isSame && !isFinal && !hasNewSuspect ? null : next;
   }
+  if (found.isUnfixed && shown?.kind === "better") return withNote(found, "The improvement did not last.");
+  if (found.isUnfixed) return (shown?.isUnfixed || shown?.hasOtherCause) && !isFinal ? null : found;
+  if (shown?.isUnfixed) return found.kind === "better" || (isFinal && found.kind === "same") ? found : null;
   if (shown?.kind === "mixed") {
     const isOver = found.kind !== "unknown" || (shown.isOutage === true && found.isUnread !== true);
     return isOver ? afterTrouble(found, troubleNote) : null;
@@ -43,7 +48,8 @@ const troubleNote = "There was trouble for a while.";
 
 /** Rewords "No change", which would not be true of the whole window. */
 function afterTrouble(found: Finding, note: string): Finding {
-  const reword = (text: string): string => text.replace(/^No change/, "As before again");
+  const reword = (text: string): string =>
+    text.replace(/^No change/, "As before again").replace(/^No harm seen/, "Well again");
   return { ...withNote({ ...found, says: reword(found.says), brief: reword(found.brief) }, note), hadTrouble: true };
 }
 

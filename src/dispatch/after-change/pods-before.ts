@@ -8,6 +8,7 @@ import { type Container, containersOf, isActivePod, isLost, runLengthMs } from "
 import { revisionOfPod } from "../../kubernetes/health/pod-past.ts";
 import { podStartTime, slowStartMs } from "../../kubernetes/health/starting.ts";
 import type { Symptom } from "../../kubernetes/health/symptom.ts";
+import { createdAt } from "../../kubernetes/revisions/last-write.ts";
 import type { PodsRead } from "./pods.ts";
 import { findTrouble, podName } from "./signs.ts";
 
@@ -34,6 +35,7 @@ export function podsBefore({ pods: all, health }: PodsRead): PodsBefore {
     ...(revision !== "" && others.length === 0 && { revision }),
     startRestarts: maxOf(containers.map(restartsAtStart)),
     mostRestarts: maxOf(containers.map(({ restarts }) => restarts)),
+    ...(pods.length > 0 && { lastPodAt: 1_000 * maxOf(pods.map(createdAt)) }),
     startMs: maxOf(pods.map(startupDurationMs)),
   };
 }

@@ -58,8 +58,8 @@ async function readFrom(
   }
   const metrics = { kind: "read", server: key, traffic, neighbours: [] } as const;
   const found = judgeTraffic(metrics, moment);
-  if (typeof found === "string" || found?.kind !== "worse") return metrics;
-  // The whole namespace is queried only if the result could clear the change of blame.
+  if (typeof found === "string" || (found?.kind !== "worse" && !moment.isFinal)) return metrics;
+  // The whole namespace is queried only for the final verdict, or if the result could clear the change of blame.
   const recent = { fromMs: untilMs - scaleToWindow(holdMs, moment) - traffic.spanMs, untilMs };
   const neighbours = await gauge.neighbours(workload, { before, after: recent });
   return { ...metrics, neighbours: isRefusal(neighbours) ? null : neighbours };

@@ -3,11 +3,11 @@
 import { withTimeout } from "../../core/async/timeout.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
 import type { CheckedWorkload } from "../../core/records/after-change.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { mayRead } from "../decide/may-read.ts";
 import type { Deps } from "../deps.ts";
-import { isChangedSince } from "./changed-since.ts";
 import type { CheckTiming } from "./finding.ts";
 import { hasFailedByItself, judgeWorkload, type Metrics, type Reading } from "./judge.ts";
 import { areNeighboursFailing } from "./neighbours.ts";
@@ -17,10 +17,8 @@ import { readMetrics } from "./read-metrics.ts";
 const metricsTimeoutMs = 10_000;
 
 export interface WorkloadRead {
-  readonly workload: CheckedWorkload;
-  /** null: there is no such object. Absent: it could not be read. */
-  readonly live?: KubeObject | null;
-  readonly isChanged?: boolean;
+  /** Absent if it could not be read. `live` is null if there is no such object. */
+  readonly found?: { readonly cluster: Cluster; readonly live: KubeObject | null; readonly readAt: number };
   readonly reading: Reading;
 }
 
@@ -38,7 +36,6 @@ export async function readWorkload(
   const { object, before } = workload;
   // Without the object, the metrics can't be attributed to this change.
   const unread = (why: string): WorkloadRead => ({
-    workload,
     reading: { name: object.name, before, pods: why, metrics: { kind: "missing", why } },
   });
   const cluster = deps.clusters.as({ kind: "person", person, role: null }).get(object.cluster);
@@ -49,19 +46,23 @@ export async function readWorkload(
   const metrics = await withTimeout(deps.clock, metricsTimeoutMs, readMetrics(deps, object, query), timedOut);
   const first = await cluster.read(object);
   if (isRefusal(first)) return unread(unreadReason(first));
-  const isChanged = (live: KubeObject | null): Promise<boolean> =>
-    isChangedSince(cluster, workload, { live, since: moment.startedAt });
-  if (first === null) return { ...unread("it does not exist"), live: null, isChanged: await isChanged(null) };
+  if (first === null) return { ...unread("it does not exist"), found: { cluster, live: null, readAt: moment.now } };
   const read = await readPods(deps, cluster, { object, live: first });
   const withPods = (neighboursFail: boolean | null): Reading => {
-    const pods = isRefusal(read) ? unreadReason(read) : { ...read, isScale, neighboursFail };
+    const pods = isRefusal(read)
+      ? unreadReason(read)
+      : { ...read, isScale: isScale || workload.keepsTemplate === true, neighboursFail };
     return { name: object.name, before, pods, metrics };
   };
-  // The whole namespace is listed only if the result could clear the change of blame.
+  // The whole namespace is listed only if the result could clear the change of blame, or belongs in the final verdict.
   const alone = withPods(false);
-  const isBlamed = judgeWorkload(alone, moment).kind === "worse" || hasFailedByItself(alone, moment);
-  const reading = isBlamed ? withPods(await areNeighboursFailing(cluster, object, moment)) : alone;
+  const isBlamed =
+    judgeWorkload(alone, { ...moment, hasOtherCause: false }).kind === "worse" || hasFailedByItself(alone, moment);
+  const scope = { kind: "namespace", namespace: object.namespace ?? "" } as const;
+  const hasFailingPods = moment.isFinal && !!deps.clusters.get(object.cluster)?.overview(scope)?.troubled.length;
+  const reading = isBlamed || hasFailingPods ? withPods(await areNeighboursFailing(cluster, object, moment)) : alone;
   // Read last, so that a later change is seen before anything that it caused.
+  const readAt = deps.clock.now();
   const live = await cluster.read(object);
-  return isRefusal(live) ? unread(unreadReason(live)) : { workload, live, isChanged: await isChanged(live), reading };
+  return isRefusal(live) ? unread(unreadReason(live)) : { found: { cluster, live, readAt }, reading };
 }

@@ -5,7 +5,9 @@ import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { statusRights } from "../lookups/health.ts";
 import { cardReaders, createAudience } from "../lookups/readers.ts";
+import { suspectName } from "../render/suspects.ts";
 import { mayReadErrors } from "./metrics.ts";
+import { maySee } from "./suspects.ts";
 
 /** A person who can't be checked may not read them. */
 async function mayReadFigures(
@@ -31,5 +33,10 @@ export async function verdictTextFor(deps: Deps, request: Request, reader: Perso
   const verdict = request.afterChange?.verdict;
   if (verdict === undefined) return null;
   const mayRead = await mayReadFigures(deps, request, { servers: verdict.servers, readers: [reader] });
-  return mayRead ? verdict.says : verdict.brief;
+  const names = (verdict.suspects ?? []).map(async (suspect) => {
+    if (suspect.key === request.id) return "this change";
+    return (await maySee(deps, suspect, [reader])) ? suspectName(suspect) : "a change that is not shown here";
+  });
+  const list = names.length === 0 ? "" : ` Possible causes, oldest first: ${(await Promise.all(names)).join("; ")}.`;
+  return (mayRead ? verdict.says : verdict.brief) + list;
 }

@@ -1,15 +1,18 @@
 // Stores what a check after a change found, with the card and the messages that follow from it, in one transaction.
 
+import { parseRequestId } from "../../core/ids.ts";
+import { fullName } from "../../core/kube/kube.ts";
 import type { Attachment } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { AfterChange, ChangeVerdict } from "../../core/records/after-change.ts";
-import { changeStartedAt, type Request } from "../../core/records/request.ts";
+import { changeStartedAt, isApprovedWithRun, type Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { buildCard } from "../request/messages.ts";
-import { improvementNotice, troubleNotice } from "./notice.ts";
+import { isTrouble } from "./attribute.ts";
+import { improvementNotice, suspectedNotice, troubleNotice } from "./notice.ts";
 
 /** The parts that changed. With `closedAt`, the check is over. */
-export type CheckUpdate = Partial<Pick<AfterChange, "workloads" | "verdict" | "ownFailureAt" | "closedAt">> & {
+export type CheckUpdate = Partial<Pick<AfterChange, "verdict" | "ownFailureAt" | "closedAt">> & {
   readonly plot?: Attachment;
 };
 
@@ -30,16 +33,21 @@ export async function recordCheck(
     if (request.state !== read.state || before.verdict?.at !== read.afterChange?.verdict?.at) return request;
     // Once the automatic undo has begun, it is the later change, and the card already says so.
     const verdict = (await hasUndoBegun(tx, request)) ? undefined : judged;
-    const isFirstBetter = verdict?.kind === "better" && !verdict.isChangedSince && before.toldBetterAt === undefined;
+    const isFirstBetter =
+      verdict?.kind === "better" && !verdict.isChangedSince && !verdict.isShared && before.toldBetterAt === undefined;
     const found = { ...more, ...(verdict && { verdict }), ...(isFirstBetter && { toldBetterAt: verdict.at }) };
     const next: Request = { ...request, revision: request.revision + 1, afterChange: { ...before, ...found } };
     if (!(await tx.requests.replace(next, request.revision)))
       throw new Error(`request ${id} changed within its own transaction`);
+    if (next.autoUndo?.state === "armed")
+      await tx.jobs.put({ id: `auto-undo:${id}`, kind: "auto-undo", request: id, dueAt: deps.clock.now() });
     if (verdict === undefined) return next;
+    if (needsNotice(next, before.verdict)) await notifyOfTrouble(deps, tx, next);
+    // A step of a run has no card.
+    if (isApprovedWithRun(request)) return next;
     const card = buildCard(deps, next, { halted: null });
     const attachments = plot === undefined || request.moves !== read.moves ? [] : [plot];
     await tx.outbox.put({ ...card, message: { ...card.message, attachments } });
-    if (needsNotice(next, before.verdict)) await tx.outbox.put(troubleNotice(deps, next));
     if (isFirstBetter || hasNotLasted(before, verdict)) await tx.outbox.put(improvementNotice(next, verdict));
     return next;
   });
@@ -47,9 +55,24 @@ export async function recordCheck(
   return stored;
 }
 
+/** The requesters of other changes may not be in that channel. They are told where they asked, unless their own check does so. */
+async function notifyOfTrouble(deps: Deps, tx: Tx, request: Request): Promise<void> {
+  await tx.outbox.put(troubleNotice(deps, request));
+  const { suspects = [], workload } = request.afterChange?.verdict ?? {};
+  for (const { key } of suspects) {
+    const id = parseRequestId(key);
+    const other = id === null || id === request.id ? null : await tx.requests.get(id);
+    if (other === null || other.askedIn.channelId === request.askedIn.channelId) continue;
+    const isChecked = other.afterChange?.workloads.some(
+      ({ object }) => workload && fullName(object) === fullName(workload),
+    );
+    if (!isChecked) await tx.outbox.put(suspectedNotice(deps, other));
+  }
+}
+
 /** The requester was told that it is better, and that is no longer true. Trouble has a notice of its own. */
-const hasNotLasted = ({ verdict: shown, toldBetterAt }: AfterChange, { kind }: ChangeVerdict): boolean =>
-  toldBetterAt !== undefined && shown?.kind === "better" && kind === "same";
+const hasNotLasted = ({ verdict: shown, toldBetterAt }: AfterChange, { kind, isUnfixed }: ChangeVerdict): boolean =>
+  toldBetterAt !== undefined && shown?.kind === "better" && kind === "same" && !isUnfixed;
 
 async function hasUndoBegun(tx: Tx, { autoUndo }: Request): Promise<boolean> {
   const id = autoUndo?.state === "armed" ? undefined : autoUndo?.by;
@@ -61,7 +84,9 @@ async function hasUndoBegun(tx: Tx, { autoUndo }: Request): Promise<boolean> {
 function needsNotice(request: Request, shown: ChangeVerdict | undefined): boolean {
   const verdict = request.afterChange?.verdict;
   if (verdict?.kind === "worse") return shown?.kind !== "worse" && !isLeftToUndo(request);
-  if (verdict?.kind !== "mixed" || verdict.isChangedSince) return false;
+  if (verdict?.isUnfixed) return shown === undefined || !isTrouble(shown);
+  if (verdict?.kind !== "mixed") return false;
+  if ((verdict.suspects?.length ?? 0) > (shown?.suspects?.length ?? 0)) return true;
   return shown?.kind !== "mixed" || (verdict.isOutage === true && shown.isOutage !== true);
 }
 

@@ -6,6 +6,7 @@ import { buttonRow } from "../../core/messages/notice.ts";
 import { type ChangeVerdict, verdictOnCard } from "../../core/records/after-change.ts";
 import type { Request } from "../../core/records/request.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
+import { suspectButtons, suspectParts, suspectsIn } from "./suspects.ts";
 
 const icons: Readonly<Record<ChangeVerdict["kind"], Icon>> = {
   worse: "warn",
@@ -17,9 +18,14 @@ const icons: Readonly<Record<ChangeVerdict["kind"], Icon>> = {
 
 export function verdictParts(request: Request): readonly Part[] {
   const verdict = request.afterChange?.verdict;
-  return verdict === undefined
-    ? []
-    : [{ kind: "text", icon: icons[verdict.kind], text: sentence(verdictLine(request, verdict, true)) }];
+  if (verdict === undefined) return [];
+  const icon = verdict.isUnfixed ? "warn" : icons[verdict.kind];
+  // People outside a private incident have copies of its cards.
+  const suspects = suspectsIn(verdict.suspects ?? [], request.directTo === undefined ? request.card.channelId : null);
+  return [
+    { kind: "text", icon, text: sentence(verdictLine(request, verdict, true)) },
+    ...suspectParts(suspects, "left out"),
+  ];
 }
 
 /** Only the readers of the card's own channel were checked for the right to read the figures. */
@@ -68,10 +74,29 @@ export function troubleMessage(
   const isMixed = afterChange?.verdict?.kind === "mixed";
   const isWaiting = isMixed && request.autoUndo?.state === "armed";
   const undecided = `The bot has not undone it, since it is not sure that the change did harm.${afterChange?.closedAt === undefined ? " It keeps checking." : ""}`;
-  return message(`${isMixed ? "Trouble" : "Worse"} after ${id}: ${plan.title}`, [
+  const suspects = suspectsIn(afterChange?.verdict?.suspects ?? [], request.askedIn.channelId);
+  const summary = afterChange?.verdict?.isUnfixed ? "Not better" : isMixed ? "Trouble" : "Worse";
+  const undos = suspects.length === 0 ? undoButtons(request, undoCommand) : suspectButtons(suspects);
+  const more: Button = { action: "show-request", label: "Show what I may see", value: id };
+  return message(`${summary} after ${id}: ${plan.title}`, [
     { kind: "text", icon: "warn", text },
+    ...suspectParts(suspects, "mentioned"),
     ...(isWaiting ? [{ kind: "text", icon: "undo", text: [undecided] } as const] : []),
     ...(request.autoUndo?.state === "not-undone" ? autoUndoParts(request) : []),
-    ...buttonRow(undoButtons(request, undoCommand)),
+    ...buttonRow([...undos, ...(suspects.some(({ title }) => title === undefined) ? [more] : [])]),
+  ]);
+}
+
+/** For the requester of a change who asked in another channel. It names nothing but their own change. */
+export function suspectedMessage({ id, requester, plan }: Request, undoCommand: string | null): Message {
+  const text = [
+    person(requester.userId),
+    " ",
+    code(id),
+    ` ${plan.title}. A workload has trouble since, and this change may be the cause.`,
+  ];
+  return message(`Trouble after ${id}: ${plan.title}`, [
+    { kind: "text", icon: "warn", text },
+    ...buttonRow(undoCommand === null ? [] : [{ action: "run-command", label: "Plan the undo", value: undoCommand }]),
   ]);
 }

@@ -4,6 +4,7 @@ import { parseRequestId } from "../../core/ids.ts";
 import type { PastChanges } from "../../core/ports/past-changes.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
+import { readHistory } from "../history/read.ts";
 import { isUnsuspended } from "../temporary/record.ts";
 
 const states = ["verifying", "done", "failed", "unconfirmed", "superseded"] as const;
@@ -41,6 +42,7 @@ export function pastChangesPort(deps: Pick<Deps, "store">): PastChanges {
       const hidden = await deps.store.incidents.privateIncidentsFor([request.id]);
       return { plan: request.plan, privateTo: hidden.get(request.id) };
     },
+    history: (object) => readHistory(deps.store, object),
     held: async () =>
       (await deps.store.temporaryChanges.all())
         .filter((temporary) => temporary.write !== "none" && temporary.outcome === null && !isUnsuspended(temporary))

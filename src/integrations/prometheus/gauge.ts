@@ -53,7 +53,7 @@ export function gauge(port: Prometheus): Gauge {
       return Object.values(served).every(Number.isFinite) ? served : null;
     },
     traffic: (object, query) => readTraffic(port, object, query),
-    neighbours: (object, times) => readNeighbours(port, object, times),
+    neighbours: (object, times, scope) => readNeighbours(port, object, { ...times, isInverted: scope !== undefined }),
     containerUse: async (query) => (await import("./container-use/read.ts")).readContainerUse(port, query),
     containerUseLine: async (query) => (await import("./container-use/read.ts")).readUseLine(port, query),
     async errorPlot(object, { zone, ...times }) {

@@ -8,6 +8,8 @@ export interface Place {
   readonly workload: string | null;
   /** A pattern of whole names; null: all pods. */
   readonly pods: string | null;
+  /** All namespaces but this one. */
+  readonly isInverted?: boolean;
 }
 
 /** Returns null for a target that is not in a namespace. */
@@ -22,7 +24,10 @@ export const placeText = ({ namespace, workload }: Place): string =>
   workload === null ? namespace : `${namespace}/${workload}`;
 
 /** Builds the selector for its pods' metrics, with further matchers, in braces. */
-export function selector({ namespace, pods }: Place, ...more: readonly string[]): string {
-  const placeMatchers = [`namespace=${quote(namespace)}`, ...(pods === null ? [] : [`pod=~${quote(pods)}`])];
+export function selector({ namespace, pods, isInverted }: Place, ...more: readonly string[]): string {
+  const placeMatchers = [
+    `namespace${isInverted ? "!=" : "="}${quote(namespace)}`,
+    ...(pods === null ? [] : [`pod=~${quote(pods)}`]),
+  ];
   return `{${[...placeMatchers, ...more].join(",")}}`;
 }

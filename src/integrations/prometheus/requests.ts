@@ -55,8 +55,11 @@ const families: readonly Family[] = [
   },
 ];
 
-function meshSelector({ namespace, workload }: Place, ...more: readonly string[]): string {
-  const baseMatchers = ['reporter="destination"', `destination_workload_namespace=${quote(namespace)}`];
+function meshSelector({ namespace, workload, isInverted }: Place, ...more: readonly string[]): string {
+  const baseMatchers = [
+    'reporter="destination"',
+    `destination_workload_namespace${isInverted ? "!=" : "="}${quote(namespace)}`,
+  ];
   const workloadMatchers = workload === null ? [] : [`destination_workload=${quote(workload)}`];
   return `{${[...baseMatchers, ...workloadMatchers, ...more].join(",")}}`;
 }

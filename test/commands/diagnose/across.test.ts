@@ -1,9 +1,9 @@
 // Tests causes that lie in another object than the one that fails, from the question to the answer.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { podAddresses } from "../../../src/commands/diagnose/network/addresses.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
+import { podAddresses } from "../../../src/kubernetes/network/addresses.ts";
 import { app, askAbout, inNamespace, type Question } from "./apps.ts";
 import { caller, ingress, pods, policy, unready } from "./cases/calls.ts";
 import { condition, gateway, route, scaler } from "./cases/conditions.ts";

@@ -198,9 +198,9 @@ test("errors count only where the difference is large, and chance does not expla
 test("of several workloads the worst is named, and one that is not known hides an improvement", () => {
   const better = reading([well, well], { before: sick })(moment(3));
   const worse = reading([well, crashing], { name: "api" })(moment(3));
-  assert.match(judgeAll([better, worse], moment(3)).says, /^Worse: pods restart.*This is for api\.$/);
-  assert.equal(judgeAll([better, reading([], { pods: "unread" })(moment(11))], moment(11)).kind, "unknown");
-  assert.match(judgeAll([better, better], moment(11), 3).says, /1 more workload\. Not checked: 3 more workloads\.$/);
+  assert.match(judgeEach([better, worse], moment(3)).says, /^Worse: pods restart.*This is for api\.$/);
+  assert.equal(judgeEach([better, reading([], { pods: "unread" })(moment(11))], moment(11)).kind, "unknown");
+  assert.match(judgeEach([better, better], moment(11), 3).says, /1 more workload\. Not checked: 3 more workloads\.$/);
 });
 
 test("harm is shown at once, an improvement once it has held, and the rest at the end", () => {
@@ -241,3 +241,10 @@ test("a workload counts as changed by its spec, its uid or its deletion, but not
   for (const one of [live({}), live({ replicas: 5 }, "kube-controller-manager")])
     assert.equal(await isChangedSince(cluster, workload, { live: one, since: 0 }), false);
 });
+
+function judgeEach(readings, at, leftOut = 0) {
+  return judgeAll(
+    readings.map((of) => ({ ...judgeWorkload(of, at), of })),
+    leftOut,
+  );
+}

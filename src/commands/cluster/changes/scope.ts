@@ -12,7 +12,7 @@ import { clusterFor } from "../../../kubernetes/live/cluster-scope.ts";
 import { refuseGone, requireCluster } from "../../../kubernetes/live/live.ts";
 import { readReferred } from "../../../kubernetes/live/rollouts.ts";
 import { rolloutsRunning } from "../../../kubernetes/live/with-rollouts.ts";
-import { settingsUsedBy } from "../../diagnose/pod-dependencies.ts";
+import { settingsUsedBy } from "../../../kubernetes/pod-dependencies.ts";
 
 export interface ChangesScope {
   readonly cluster: Cluster;

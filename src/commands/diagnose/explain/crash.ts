@@ -4,7 +4,7 @@ import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../../core/js
 import { isSecretName } from "../../../core/secrets/secret-names.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import { containersOf } from "../../../kubernetes/health/containers.ts";
-import { podAddresses } from "../network/addresses.ts";
+import { podAddresses } from "../../../kubernetes/network/addresses.ts";
 import { nameInSameNamespace } from "../pod-groups.ts";
 import { findMissingVariable } from "../variable-steps.ts";
 import { explainSplitScript } from "./command.ts";

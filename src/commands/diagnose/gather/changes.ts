@@ -1,9 +1,9 @@
 // Finds recent changes to the ConfigMaps and Secrets that the diagnosed pods use.
 import type { Clock } from "../../../core/ports/clock.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { settingsUsedBy } from "../../../kubernetes/pod-dependencies.ts";
 import type { UsedChange } from "../facts.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
-import { settingsUsedBy } from "../pod-dependencies.ts";
 import type { ClusterFacts } from "./collect.ts";
 import type { FactSource } from "./fact-source.ts";
 

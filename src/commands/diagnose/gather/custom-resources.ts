@@ -3,6 +3,7 @@ import { at, textAt } from "../../../core/json/json.ts";
 import { type Kind, type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { isBuiltInGroup } from "../../../core/policy/built-in-groups.ts";
 import { workloadState } from "../../../kubernetes/health/workload-status.ts";
+import { podDependencies } from "../../../kubernetes/pod-dependencies.ts";
 import { sparkGroup } from "../../../kubernetes/spark/application.ts";
 import {
   dependenciesOf,
@@ -15,7 +16,6 @@ import {
 import { failuresOf } from "../custom/status.ts";
 import { reportsOwnState } from "../custom.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
-import { podDependencies } from "../pod-dependencies.ts";
 import { selects, templateLabels } from "../snapshot.ts";
 import type { Gathering } from "./gathering.ts";
 

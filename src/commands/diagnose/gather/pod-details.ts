@@ -2,8 +2,8 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { type Container, containersOf, isFailing } from "../../../kubernetes/health/containers.ts";
+import { podDependencies, podSettings } from "../../../kubernetes/pod-dependencies.ts";
 import { nameOf, objectKey } from "../object-names.ts";
-import { podDependencies, podSettings } from "../pod-dependencies.ts";
 import type { Gathering } from "./gathering.ts";
 
 /** Pods of one workload fail alike, so only this many of them are inspected. */

@@ -6,12 +6,12 @@ import { dayMs, minuteMs } from "../../../core/time/duration.ts";
 import { isTrue } from "../../../kubernetes/health/conditions.ts";
 import { containersOf, isActivePod } from "../../../kubernetes/health/containers.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
+import { type Address, failedCallLines, logSource, podAddresses } from "../../../kubernetes/network/addresses.ts";
 import { findRunningInitContainer } from "../awaited-jobs.ts";
 import { logLines } from "../log-lines.ts";
 import { nameOf, objectKey } from "../object-names.ts";
 import { isHarmlessLeftover } from "../past-failures.ts";
 import { type Snapshot, selects } from "../snapshot.ts";
-import { type Address, failedCallLines, logSource, podAddresses } from "./addresses.ts";
 
 export interface Call extends Address {
   readonly workload: KubeObject;

@@ -20,7 +20,7 @@ const withMetrics: readonly Story[] = [
     scaleTo: 6,
     metrics: { web: relieved },
     ends: "kept",
-    says: /^(Errors fell from \d+ % to 15 %|No change: 15 % of requests fail, 2\d % before)/,
+    says: /^(Errors fell from \d+ % to 15 %|Better, but not well: 15 % of requests fail, 2\d % before)/,
   },
   {
     name: "the same, scraped once a minute",
@@ -33,7 +33,7 @@ const withMetrics: readonly Story[] = [
     name: "a release 40 s into a dependency's outage",
     metrics: { web: outageFrom(-40, 0.3), scrapeEvery: 5 },
     ends: "kept",
-    says: /^No change: 30 % of requests fail, (29|30) % before/,
+    says: /^Not better: 30 % of requests fail, (29|30) % before/,
   },
   {
     name: "a slow release 5 s into an outage that no scrape has shown",
@@ -52,7 +52,7 @@ const withMetrics: readonly Story[] = [
     name: "a release eight minutes into an outage",
     metrics: { web: outageFrom(-480, 0.25) },
     ends: "kept",
-    says: /^No change: 25 % of requests fail/,
+    says: /^Not better: 25 % of requests fail/,
   },
   {
     name: "a release into an outage at six requests a minute",
@@ -123,7 +123,7 @@ const withMetrics: readonly Story[] = [
     name: "a scanner adds 404s",
     metrics: { web: (at) => ({ 200: 100, 404: at < 60 ? 1 : 400 }) },
     ends: "kept",
-    says: /^No change/,
+    says: /^Since the change, answers with 4xx rose.*Otherwise as before/,
   },
   {
     name: "a new rate limit turns a flood away",
@@ -168,14 +168,14 @@ const withAutoscaler: readonly Story[] = [
     name: "the HPA scales replicas that no manager owns",
     scaling: { at: 60, to: 4, by: "hpa", isOwned: false },
     ends: "kept",
-    says: /^No change: 4 of 4 pods ready/,
+    says: /^No harm seen: 4 of 4 pods ready/,
   },
   {
     name: "the HPA scales down",
     replicas: 4,
     scaling: { at: 90, to: 2, by: "hpa", isOwned: false },
     ends: "kept",
-    says: /^No change: 2 of 2 pods ready/,
+    says: /^No harm seen: 2 of 2 pods ready/,
   },
   {
     name: "KEDA scales it to 0",
@@ -186,14 +186,14 @@ const withAutoscaler: readonly Story[] = [
   {
     name: "somebody scales beside the HPA",
     scaling: { at: 60, to: 5, by: "kubectl", isOwned: true },
-    ends: "dropped",
-    says: /changed again/,
+    ends: "kept",
+    says: /^No harm seen: 5 of 5 pods ready, 2 before/,
   },
   {
     name: "the same, where no manager owns the replicas",
     scaling: { at: 60, to: 5, by: "kubectl", isOwned: false },
-    ends: "dropped",
-    says: /changed again/,
+    ends: "kept",
+    says: /^No harm seen: 5 of 5 pods ready, 2 before/,
   },
 ];
 

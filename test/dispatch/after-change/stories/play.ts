@@ -37,6 +37,19 @@ const allow = { kind: "allow" } as const;
 const policy = makePolicy([makeRule("all", {}, allow), makeRule("metrics", { system: ["prometheus"] }, allow)]);
 const groups = { pods: "", events: "", horizontalpodautoscalers: "autoscaling", scaledobjects: "keda.sh" };
 const kinds = Object.entries(groups).map(([resource, group]) => ({ resource, group }) as Kind);
+const uses = { envFrom: [{ configMapRef: { name: "settings" } }], env: [{ name: "DB_HOST", value: "db" }] };
+
+/** It has the workload's history, and no other request. */
+function storeInMemory() {
+  const rows = new Map();
+  const workloads = { get: async (id) => rows.get(id) ?? null, put: async (row) => rows.set(row.id, row) };
+  return {
+    workloads,
+    requests: { list: async () => [], get: async () => null },
+    incidents: { privateIncidentsFor: async () => new Map() },
+    transact: (work) => work({ workloads }),
+  };
+}
 
 function worldOf(story: Story, stage: Stage) {
   const rollout = rollOut(story);
@@ -51,7 +64,7 @@ function worldOf(story: Story, stage: Stage) {
   const events = () => there("web").flatMap((pod) => eventsOf(pod, time.at, stamp));
   const deployment = (at: number, managedFields: Autoscaling["managedFields"] = []): KubeObject => {
     const template = {
-      spec: { containers: [{ image: at < 0 || story.scaleTo !== undefined ? "web:old" : "web:new" }] },
+      spec: { containers: [{ image: at < 0 || story.scaleTo !== undefined ? "web:old" : "web:new", ...uses }] },
     };
     const hasFailed = rollout.end.state === "failed" && at >= rollout.end.at;
     return {
@@ -68,9 +81,22 @@ function worldOf(story: Story, stage: Stage) {
   const cluster = {
     info: { name: "production", environment: "production", isDefault: true },
     kinds: async () => kinds,
-    kindOf: async (word: string) => kinds.find(({ resource }) => resource === word),
+    kindOf: async (word: string) =>
+      kinds.find(({ resource }) => resource === word) ?? { resource: word, kind: word, singular: word, group: "" },
+    changes: async ({ writes }) => ({
+      changes: (writes ? [] : (story.writes ?? []))
+        .filter(({ at }) => at <= time.at)
+        .map((write) => ({ ...write, at: stage.changedAt + write.at * 1_000 }))
+        .map((write) => ({
+          ...write,
+          firstAt: write.at,
+          times: 1,
+          by: "kubectl",
+          namespace: stage.namespace ?? "shop",
+        })),
+    }),
     overview: () => null,
-    read: async () => deployment(time.at, (await scaled()).managedFields),
+    read: async ({ name }) => (name === "web" ? deployment(time.at, (await scaled()).managedFields) : null),
     list,
   } as unknown as Cluster;
   const clusters: Clusters = { all: () => [cluster.info], get: () => cluster, as: () => clusters };
@@ -93,7 +119,7 @@ export async function play(story: Story, stage: Stage): Promise<void> {
     ? [{ key: "p", title: "Prometheus", system: "prometheus", clusters: [], gauge: gauge(port) }]
     : [];
   const deps = depsOn(
-    null as never,
+    storeInMemory() as never,
     {
       clusters,
       policy: () => policy,
@@ -102,6 +128,7 @@ export async function play(story: Story, stage: Stage): Promise<void> {
         afterChange: { enabled: true, windowMs: 600_000 },
         clusters: [{ name: "production", unstablePaths: [] }],
       },
+      incidentChannels: { members: async () => null },
       verbs: new Map([["status", status]]),
       systems: { gauges: () => servers },
     } as never,
@@ -143,7 +170,7 @@ export async function play(story: Story, stage: Stage): Promise<void> {
   }
   const log = shown.map(({ second, says }) => `${second} s: ${says}`).join("\n");
   const told = shown.find(({ kind }) => kind === "mixed" || kind === "worse");
-  const ends = undone ? "undone" : shown.at(-1)?.isChangedSince ? "dropped" : told ? "told" : "kept";
+  const ends = undone ? "undone" : told ? "told" : "kept";
   assert.equal(ends, story.ends, `it is ${ends}, not ${story.ends}:\n${log}`);
   assert.match(undone?.why ?? shown.at(-1)?.says ?? "", story.says);
   assert.ok(((undone ?? told)?.second ?? 0) <= (story.by ?? over), `too late:\n${log}`);

@@ -23,7 +23,11 @@ export function scrape(metrics: Metrics, { pods, end }: Rollout, namespace: stri
     const key = Object.values(more).join();
     // A counter appears with its first request.
     if (added === 0 && !ofPod.has(key)) return;
-    const series = ofPod.get(key) ?? { labels: { namespace, pod, ...more }, samples: [], count: 0 };
+    const series = ofPod.get(key) ?? {
+      labels: { namespace: pod.startsWith("mail") ? `${namespace}-other` : namespace, pod, ...more },
+      samples: [],
+      count: 0,
+    };
     series.count += added;
     targets.set(pod, ofPod.set(key, series));
   };
@@ -44,6 +48,7 @@ export function scrape(metrics: Metrics, { pods, end }: Rollout, namespace: stri
     for (const pod of serving)
       answer(nameOf(pod), metrics.web(at, pod.revision), 1 / serving.length, takes?.(pod.revision));
     if (metrics.cart !== undefined) answer(cart, metrics.cart(at), 1);
+    if (metrics.mail !== undefined) answer(`mail-${hashes.old}-zzzzz`, metrics.mail(at), 1);
     for (const [index, [name, ofPod]] of [...targets].entries()) {
       const pod = web.find((one) => one.name === name);
       if ((at + 7 * index + 4) % scrapeEvery !== 0 || (pod !== undefined && !isRunning(pod, at))) continue;

@@ -4,8 +4,8 @@ export interface Story {
   readonly name: string;
   /** Nothing reassuring may ever stand on its card. */
   readonly isBad?: true;
-  /** `kept`: nobody is troubled. `told`: the requester is mentioned, and nothing is undone. `dropped`: somebody changed it. */
-  readonly ends: "kept" | "told" | "undone" | "dropped";
+  /** `kept`: nobody is troubled. `told`: the requester is mentioned, and nothing is undone. */
+  readonly ends: "kept" | "told" | "undone";
   /** The last line on the card, or the reason of the undo. */
   readonly says: RegExp;
   /** It is told, or undone, by then. */
@@ -24,6 +24,8 @@ export interface Story {
   /** The one pod of another Deployment, `cart`. */
   readonly neighbour?: Fate;
   readonly scaling?: Scaling;
+  /** What the watches see besides the change. `web` uses the ConfigMap `settings`, and calls `db`. */
+  readonly writes?: readonly { at: number; kind: string; name: string; what: string; to?: string }[];
   readonly metrics?: Metrics;
 }
 
@@ -60,6 +62,8 @@ export interface Metrics {
   /** Of the whole workload, if all of its pods were of that revision. */
   readonly web: (at: number, revision: "old" | "new") => Answers;
   readonly cart?: (at: number) => Answers;
+  /** A workload in another namespace. */
+  readonly mail?: (at: number) => Answers;
   /** In seconds. */
   readonly takes?: (revision: "old" | "new") => number;
   /** 15 by default. */

@@ -1,15 +1,14 @@
 // Finds the addresses of Services that a pod names in its environment, arguments, ConfigMaps and logs.
-import { type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
-import { listContainers } from "../../../core/kube/containers.ts";
-import type { KubeObject } from "../../../core/kube/kube.ts";
-import { isSecretName } from "../../../core/secrets/secret-names.ts";
-import { maskText } from "../../../core/secrets/secrets.ts";
-import { nameOf, type ObjectName } from "../object-names.ts";
-import { podDependencies } from "../pod-dependencies.ts";
+import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { listContainers } from "../../core/kube/containers.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { isSecretName } from "../../core/secrets/secret-names.ts";
+import { maskText } from "../../core/secrets/secrets.ts";
+import { type PodDependency, podDependencies } from "../pod-dependencies.ts";
 
 export interface Address {
   /** The Service need not exist: `host.example` may also be a host outside the cluster. */
-  readonly service: ObjectName & { readonly kind: "Service" };
+  readonly service: { readonly kind: "Service"; readonly namespace: string; readonly name: string };
   readonly host: string;
   readonly port: number | null;
   /** It ends in `.svc`, so it can only mean a Service. */
@@ -21,7 +20,7 @@ export interface Address {
 }
 
 export interface Sources {
-  get(named: ObjectName): KubeObject | undefined;
+  get(named: PodDependency): KubeObject | undefined;
   log(pod: KubeObject, container: string): string;
 }
 
@@ -95,7 +94,7 @@ function containerAddresses(container: Json, namespace: string): readonly Addres
 
 /** Addresses from the pod's spec come first. */
 export function podAddresses(sources: Sources, pod: KubeObject): readonly Address[] {
-  const { namespace } = nameOf(pod);
+  const namespace = textAt(pod, "metadata", "namespace");
   const containers = listContainers(pod.spec, "init-first");
   const withSource = (source: string) => (found: FoundAddress) => ({ ...found, source, container: "" });
   return [

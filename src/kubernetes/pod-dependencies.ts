@@ -1,11 +1,15 @@
 // Lists the ConfigMaps, Secrets and volume claims that a pod's spec refers to.
-import { at, listAt, textAt } from "../../core/json/json.ts";
-import { listContainers } from "../../core/kube/containers.ts";
-import type { KubeObject } from "../../core/kube/kube.ts";
-import type { ObjectName } from "./object-names.ts";
+import { at, listAt, textAt } from "../core/json/json.ts";
+import { listContainers } from "../core/kube/containers.ts";
+import type { KubeObject } from "../core/kube/kube.ts";
 
 export type DependencyKind = "ConfigMap" | "Secret" | "PersistentVolumeClaim";
-export type PodDependency = ObjectName & { readonly kind: DependencyKind };
+
+export interface PodDependency {
+  readonly kind: DependencyKind;
+  readonly namespace: string;
+  readonly name: string;
+}
 
 export function podDependencies(pod: KubeObject): readonly PodDependency[] {
   const spec = pod.spec;

@@ -1,0 +1,102 @@
+// Describes a request of the bot as a write in a workload's history.
+
+import { at, numberAt } from "../../core/json/json.ts";
+import { fullName, type Locator } from "../../core/kube/kube.ts";
+import type { CheckedWorkload } from "../../core/records/after-change.ts";
+import { type Edit, replicasPath } from "../../core/records/edit.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { allObjectChanges, objectChanges } from "../../core/records/plan.ts";
+import { changeStartedAt, isOver, type Request } from "../../core/records/request.ts";
+import type { Write, WriteRequest } from "../../core/records/workload-history.ts";
+import { editsBetween } from "../../kubernetes/edits.ts";
+import { fieldName, isWithin, toChangedObject } from "./fields.ts";
+
+/** Beyond this number, the fields count as their common part, such as `spec.template`. */
+const maxFields = 30;
+
+/** Returns null if the request has written nothing that affects the object. */
+export function toWrite(request: Request, object: Locator): Write | null {
+  const startedAt = changeStartedAt(request);
+  const checked = request.afterChange?.workloads.find((workload) => fullName(workload.object) === fullName(object));
+  const own = findChange(request, object);
+  const change = own ?? (checked && allObjectChanges(request.plan.changes)[0]);
+  const progress = findProgress(request, object);
+  if (startedAt === null || change === undefined || progress === "none") return null;
+  const fields = fieldNames(change);
+  if (fields.length === 0 && checked === undefined && change.object.kind.kind !== "Secret") return null;
+  const { spec, replicas } = checked ?? {};
+  return {
+    at: startedAt,
+    endedAt: request.endedAt,
+    object: toChangedObject(change.object),
+    fields: progress === "written" ? fields : [],
+    effect: findEffect(change, fields, checked),
+    ...(spec && progress === "written" && { left: { spec, ...(replicas !== undefined && { replicas }) } }),
+    request: summarize(request, checked, own),
+  };
+}
+
+export const findChange = ({ plan }: Request, object: Locator): PreviewedChange | undefined =>
+  allObjectChanges(plan.changes).findLast((change) => fullName(change.object) === fullName(object));
+
+/** A plan that stopped halfway did not reach all of its objects. A failed upgrade may have reached any. */
+export function findProgress(request: Request, object: Locator): "none" | "unsure" | "written" {
+  const { changes } = request.plan;
+  const own = changes.findLastIndex((one) => one.kind === "object" && fullName(one.object) === fullName(object));
+  const steps = request.execution?.steps.filter(({ index }) => own === -1 || index === own) ?? [];
+  if (steps.some(({ state }) => state === "written" || state === "found-done")) return "written";
+  const isUnsent = steps.every(
+    ({ state, index }) => state === "not-started" || (state === "refused" && changes[index]?.kind !== "release"),
+  );
+  return isUnsent && isOver(request) ? "none" : "unsure";
+}
+
+/** Labels and annotations of the object itself change nothing that runs. */
+export function contentEdits({ before, after }: PreviewedChange): readonly Edit[] {
+  if (after?.kind === "Scale") {
+    // A Scale leaves out a zero.
+    const [from, to] = [before, after].map((side) => numberAt(side, 0, "spec", "replicas"));
+    return editsBetween(from, to, replicasPath);
+  }
+  return ["spec", "data", "binaryData"].flatMap((key) => editsBetween(at(before, key), at(after, key), [key]));
+}
+
+function fieldNames(change: PreviewedChange): readonly string[] {
+  // What a sync writes is not in its plan, and the next sync replaces it.
+  if (change.deploys !== undefined) return ["sync"];
+  const paths = contentEdits(change).flatMap(({ path, before, after }) => {
+    // Two writes may each add a key to a map that was missing.
+    const isNewMap = typeof path.at(-1) === "string" && path.length > 1 && before === undefined;
+    return isNewMap ? editsBetween({}, after, path).map((edit) => edit.path) : [path];
+  });
+  const depth = [Number.POSITIVE_INFINITY, 2].find(
+    (length) => new Set(paths.map((path) => fieldName(path.slice(0, length)))).size <= maxFields,
+  );
+  return [...new Set(paths.map((path) => fieldName(path.slice(0, depth ?? 1))))];
+}
+
+export const isReadAtStart = (kind: string): boolean => ["ConfigMap", "Secret", "NetworkPolicy"].includes(kind);
+
+function findEffect(change: PreviewedChange, fields: readonly string[], checked?: CheckedWorkload): Write["effect"] {
+  if (fields.join() === "spec.paused") return at(change.after, "spec", "paused") === true ? "none" : "template";
+  if (fields.join() === "spec.replicas") return "at-once";
+  if (checked === undefined ? fields.some((field) => isWithin(field, "spec.template")) : !checked.keepsTemplate)
+    return "template";
+  return isReadAtStart(change.object.kind.kind) ? "at-start" : "at-once";
+}
+
+function summarize(request: Request, checked?: CheckedWorkload, own?: PreviewedChange): WriteRequest {
+  const { id, state, plan, autoUndo, undoes, afterChange } = request;
+  const before = checked?.before;
+  const reverts = plan.returns?.request ?? undoes?.request;
+  const hadTrouble = !before || before.ready === 0 || before.restarting + before.stuck > 0 || !!before.troubles?.length;
+  return {
+    id,
+    isDone: state === "done",
+    isIndirect: own === undefined || !objectChanges(plan.changes).includes(own),
+    hasArmedUndo: autoUndo?.state === "armed",
+    wasWell: !hadTrouble && afterChange?.toldBetterAt === undefined,
+    ...(reverts && { reverts }),
+    ...(before?.lastPodAt !== undefined && { lastPodAt: before.lastPodAt }),
+  };
+}

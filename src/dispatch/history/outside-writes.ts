@@ -1,0 +1,96 @@
+// Turns what the watches saw, and what objects show in their metadata, into writes of a workload's history. Pure.
+
+import { isSameObject } from "../../changes/history/fields.ts";
+import { isReadAtStart } from "../../changes/history/request-write.ts";
+import { textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import type { ChangedObject, RecentChange } from "../../core/ports/recent-changes.ts";
+import type { Write } from "../../core/records/workload-history.ts";
+import { isAutoscalerManager } from "../../kubernetes/autoscaled.ts";
+import { createdAt } from "../../kubernetes/revisions/last-write.ts";
+import { managedWrites, secondsAt } from "../../kubernetes/writers.ts";
+import { nameOf, workloadKinds } from "./related.ts";
+
+export const outsideWrite = ({ kind, namespace, name }: ChangedObject, at: number, effect: Write["effect"]): Write => ({
+  at,
+  endedAt: at,
+  object: { kind, namespace, name },
+  fields: [],
+  effect,
+});
+
+export interface Watched {
+  readonly changes: readonly RecentChange[];
+  /** The single writes in the workload's namespace, which have their fields. */
+  readonly details: readonly RecentChange[];
+}
+
+export function watchedWrites(
+  { changes, details }: Watched,
+  workload: ChangedObject,
+  related: readonly ChangedObject[],
+): readonly Write[] {
+  return changes.flatMap((change) => {
+    const effect = isSameObject(change, workload) ? ownEffect(change) : otherEffect(change, workload, related);
+    if (effect === null) return [];
+    const single = details.filter(
+      (one) =>
+        isSameObject(one, change) && one.by === change.by && one.at >= change.firstAt - 50 && one.at <= change.at,
+    );
+    return [...single, { ...change, at: change.firstAt }, change].map((one) => ({
+      ...outsideWrite(change, one.at, effect),
+      manager: change.by,
+      fields: exactFields(one),
+    }));
+  });
+}
+
+/** The log names the parent of a removed field, whose other fields were not written. So only these ends count. */
+const exactFields = ({ write }: RecentChange): readonly string[] =>
+  write?.isExact === true
+    ? write.fields.filter((field) =>
+        /^data.|^spec\.(?:replicas|template.*(?:\.(?:image|value|cpu|memory)|env\[.*\]))$/.test(field),
+      )
+    : [];
+
+/** A scale without a manager may be an autoscaler's, and a mere "changed" an annotation. Comparing the object tells. */
+function ownEffect({ what, by }: RecentChange): Write["effect"] | null {
+  if (what === "scaled") return by === null || isAutoscalerManager(by) ? null : "at-once";
+  if (what === "paused") return "none";
+  return ["image", "template", "restarted", "resumed"].includes(what) ? "template" : null;
+}
+
+function otherEffect(
+  change: RecentChange,
+  workload: ChangedObject,
+  related: readonly ChangedObject[],
+): Write["effect"] | null {
+  const { what, kind, by, from, to } = change;
+  if (what === "created" || what === "paused" || (what === "scaled" && isAutoscalerManager(by))) return null;
+  const isSwitchedOff = workloadKinds.includes(kind) && (what === "deleted" || (what === "scaled" && to === "0"));
+  // An address may be in a Secret or in the program, so a neighbour that is switched off counts without one.
+  if (!related.some((object) => isSameObject(object, change)))
+    return isSwitchedOff && change.namespace === workload.namespace ? "at-once" : null;
+  if (isSwitchedOff || isReadAtStart(kind)) return "at-start";
+  return what === "scaled" && change.times === 1 && Number(to) > Number(from) ? null : "at-once";
+}
+
+/** An object that is created this soon after its workload, or before it, was installed with it. */
+const installSeconds = 2;
+
+/** Each field manager has the time of its last write. */
+export function writesInMetadata(object: KubeObject, workload: KubeObject): readonly Write[] {
+  const named = nameOf(object);
+  const entries = managedWrites(object).map((entry) => [secondsAt(entry, "time"), textAt(entry, "manager")] as const);
+  // Pods can't start without their ConfigMap, and a new Service takes nothing away. A new policy may.
+  const newest = Math.max(
+    createdAt(workload) + installSeconds,
+    named.kind === "NetworkPolicy" ? 0 : createdAt(object) + 1,
+  );
+  return (entries.length > 0 ? entries : [[createdAt(object), null] as const])
+    .filter(([seconds]) => seconds > newest)
+    .map(([seconds, manager]) => ({
+      ...outsideWrite(named, seconds * 1_000, isReadAtStart(named.kind) ? "at-start" : "at-once"),
+      manager,
+    }));
+}

@@ -1,0 +1,44 @@
+// Reads a workload's history from the store: its record, brought up to date with the bot's requests and returns.
+
+import { addWrites } from "../../changes/history/add-writes.ts";
+import { toWrite } from "../../changes/history/request-write.ts";
+import { fullName, type Locator } from "../../core/kube/kube.ts";
+import type { Store } from "../../core/ports/store.ts";
+import type { Request } from "../../core/records/request.ts";
+import { type History, reachKey, type WorkloadRecord } from "../../core/records/workload-history.ts";
+
+const states = ["executing", "verifying", "done", "failed", "unconfirmed", "unknown", "superseded"] as const;
+/** The record keeps the earlier ones. */
+const maxRequests = 20;
+
+export const listStarted = ({ requests }: Pick<Store, "requests">, key: string): Promise<readonly Request[]> =>
+  requests.list({ object: key, states, limit: maxRequests });
+
+/** A request is stored before its write, so no crash and no older replica can leave one out. */
+export async function listRequests(store: Store, object: Locator): Promise<readonly Request[]> {
+  const name = fullName(object);
+  return (await Promise.all([name, reachKey(name)].map((key) => listStarted(store, key)))).flat();
+}
+
+export async function readHistory(store: Store, object: Locator): Promise<History> {
+  const name = fullName(object);
+  const [record, requests, edits] = await Promise.all([
+    store.workloads.get(name),
+    listRequests(store, object),
+    store.timedEdits.all(),
+  ]);
+  const owed = edits.filter((edit) => [edit.object, ...edit.scope.objects].some((one) => fullName(one) === name));
+  return { ...withRequests(record, object, requests), owed };
+}
+
+/** It leaves `owed` empty. */
+export function withRequests(record: WorkloadRecord | null, object: Locator, requests: readonly Request[]): History {
+  const found = new Map(requests.map((request) => [request.id, toWrite(request, object)]));
+  // A request that was under way may have ended without a write.
+  const writes = record?.writes.filter(({ request }) => request === undefined || found.get(request.id) !== null) ?? [];
+  const history = { id: fullName(object), harms: [], ...record, writes, owed: [] };
+  return addWrites(
+    history,
+    [...found.values()].filter((write) => write !== null),
+  );
+}
