@@ -24,6 +24,8 @@ const afterFaultMs = 1_000;
 const batchSize = 1_000;
 /** If slots become free at least this often, due jobs wait here for one, because the queue costs more than a short job. */
 const turnoverMs = 1_000;
+/** Nothing announces the end of a run in another process, so a job that must then run again is polled for. */
+const rerunPollMs = 500;
 
 export interface FeederParts {
   readonly options: JobsOptions;
@@ -40,6 +42,8 @@ export class Feeder {
   readonly #addedAt = new Map<string, number>();
   /** A job does not inherit the trace or the priority of the command that stored it. */
   readonly #inCleanContext = AsyncLocalStorage.snapshot();
+  /** Jobs that were stored while this process ran them. Their hints come too early. */
+  readonly #storedWhileRunning = new Set<string>();
   #toAdd: Job[] = [];
   #adding: Promise<void> | null = null;
   #sleep = new AbortController();
@@ -63,9 +67,11 @@ export class Feeder {
 
   /** A job of this pool ended, so jobs that waited for its target or its slot may start. */
   ended(): void {
-    const { hintConsumer, connection, options } = this.#parts;
+    const { hintConsumer, connection, options, work } = this.#parts;
     this.#lastEndAt = options.clock.now();
-    const isMissed = hintConsumer.hasMissed(this.#pool);
+    const reruns = [...this.#storedWhileRunning].filter((id) => !work.has(id));
+    for (const id of reruns) this.#storedWhileRunning.delete(id);
+    const isMissed = hintConsumer.hasMissed(this.#pool) || reruns.length > 0;
     if (this.#pool !== "executions" && !isMissed && !this.#hasWaitingJobs && connection.state.kind !== "away") return;
     this.#hasFreedSlot = true;
     this.look();
@@ -84,8 +90,12 @@ export class Feeder {
 
   async #startHere(job: Job): Promise<void> {
     const { hintConsumer, work } = this.#parts;
-    const isStarted = work.room(this.#pool) > 0 && (await hintConsumer.start(this.#pool, job.id));
-    if (isStarted) return;
+    if (work.has(job.id)) this.#storedWhileRunning.add(job.id);
+    const hasRoom = work.room(this.#pool) > 0;
+    if (hasRoom && (await hintConsumer.start(this.#pool, job.id))) return;
+    // Another process may be running it. That one polls after each execution, but not after other jobs.
+    if (hasRoom && this.#pool !== "executions" && !this.#storedWhileRunning.has(job.id) && work.room(this.#pool) > 0)
+      this.look();
     if (!this.#keepsDueJobs()) return this.#addSoon(job);
     // The round sets a short timer, in case no further slot becomes free. A running round may have missed this job.
     const isInRound = this.#wakesAt === Number.POSITIVE_INFINITY;
@@ -135,7 +145,9 @@ export class Feeder {
     const free = queued.filter(({ id, claim }) => !work.has(id) && (claim === null || claim.until <= now));
     const keepsDueJobs = this.#keepsDueJobs();
     const due = free.filter(({ dueAt }) => dueAt <= now);
-    const startHere = due.filter(({ dueAt }) => startsAll || keepsDueJobs || now - dueAt >= times.waitLimitMs);
+    const startHere = due.filter(
+      ({ dueAt, rerunAt }) => startsAll || keepsDueJobs || rerunAt !== undefined || now - dueAt >= times.waitLimitMs,
+    );
     this.#hasWaitingJobs = due.length > Math.min(startHere.length, work.room(this.#pool));
     const started = await work.begin(
       this.#pool,
@@ -151,9 +163,11 @@ export class Feeder {
   /** The time of the next poll. While the queue is down, that is when the next job is due. */
   #nextPollAt(queued: readonly QueuedJob[], now: number): number {
     const { connection, times } = this.#parts;
-    if (connection.state.kind !== "away") return now + times.sweepMs;
+    const awaitsRerun = queued.some(({ claim, rerunAt = Infinity }) => claim !== null && rerunAt <= now);
+    const sweepAt = now + (awaitsRerun ? Math.min(rerunPollMs, times.sweepMs) : times.sweepMs);
+    if (connection.state.kind !== "away") return sweepAt;
     const next = Math.min(...queued.map(({ dueAt }) => dueAt).filter((dueAt) => dueAt > now));
-    return Math.min(now + times.sweepMs, next);
+    return Math.min(sweepAt, next);
   }
 
   async #add(jobs: readonly Hint[]): Promise<void> {

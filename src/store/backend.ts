@@ -15,6 +15,8 @@ export interface Transaction {
   waitingRequests(): readonly string[];
   /** Queues writes whose results nobody needs. A statement's `mustChange` is still checked. */
   later(...statements: readonly Statement[]): void;
+  /** As `later`, for two writes that have no row in common. PostgreSQL gets them as one statement. */
+  laterTogether(first: Statement, second: Statement): void;
   /** The log's head as this transaction sees it. */
   readHead(): Promise<AuditHead>;
   /** The backend writes the head's row before it commits. */

@@ -1,19 +1,43 @@
 // Stores jobs, one row per id: what is due when, and which process has claimed it.
+import { sql } from "kysely";
 import type { RequestId } from "../core/ids.ts";
 import type { Claim, Job, JobKind, JobReads, JobRetry, QueuedJob } from "../core/ports/store.ts";
 import type { Transaction } from "./backend.ts";
 import { type Database, paddedList, toStatement } from "./dialect.ts";
 import type { JobTableRow } from "./tables.ts";
 
-// The three statements that every job needs are plain SQL: building them each time took a fifth of a job's time.
+// The statements that every job needs are plain SQL: building them each time took a fifth of a job's time.
 
-export function putJob(transaction: Transaction, { id, kind, request, dueAt, targets }: Job): void {
+/**
+ * Storing a claimed job appends this to `claimed_by`. A replica of an older version, which knows no `rerun_at`, then
+ * can't delete or postpone the job. Its claim expires, and the job runs again.
+ */
+const rerunMark = "+";
+const holder = `rtrim(jobs.claimed_by, '${rerunMark}')`;
+
+/** After this many reruns in a row each further one waits, so that a handler which always stores its job can't spin. */
+const maxPromptReruns = 10;
+const rerunPauseMs = 1_000;
+
+/** SQL for the earlier of two times, of which the first may be null. */
+const earlier = (a: string, b: string): string => `CASE WHEN ${a} < ${b} THEN ${a} ELSE ${b} END`;
+
+const rerunAt = `(CASE WHEN jobs.reruns < ${maxPromptReruns} THEN excluded.due_at ELSE ? END)`;
+const putSql = `INSERT INTO jobs (id, kind, request, due_at, since, targets, failures, claimed_by, claimed_until)
+  VALUES (?, ?, ?, ?, ?, ?, 0, NULL, 0)
+  ON CONFLICT (id) DO UPDATE SET
+    due_at = ${earlier("jobs.due_at", "excluded.due_at")},
+    rerun_at = CASE WHEN jobs.claimed_by IS NULL THEN jobs.rerun_at ELSE ${earlier("jobs.rerun_at", rerunAt)} END,
+    claimed_by = ${holder} || '${rerunMark}'
+  WHERE jobs.due_at > excluded.due_at OR jobs.claimed_by IS NOT NULL`;
+
+export function putJob(transaction: Transaction, { id, kind, request, dueAt, targets }: Job, now: number): void {
+  const afterPause = Math.max(dueAt, now + rerunPauseMs);
+  const targetList = targets === undefined ? null : JSON.stringify(targets);
   transaction.wrote.jobs += 1;
   transaction.later({
-    sql: `INSERT INTO jobs (id, kind, request, due_at, since, targets, failures, claimed_by, claimed_until)
-      VALUES (?, ?, ?, ?, ?, ?, 0, NULL, 0)
-      ON CONFLICT (id) DO UPDATE SET due_at = excluded.due_at WHERE jobs.due_at > excluded.due_at`,
-    params: [id, kind, request, dueAt, dueAt, targets === undefined ? null : JSON.stringify(targets)],
+    sql: putSql,
+    params: [id, kind, request, dueAt, dueAt, targetList, afterPause, afterPause],
     writes: `jobs/${id}`,
   });
 }
@@ -26,9 +50,11 @@ export function claimJobs(
   if (ids.length === 0) return;
   const { places, params } = paddedList(ids);
   transaction.later({
-    sql: `UPDATE jobs SET claimed_by = ?, claimed_until = ?
-      WHERE id IN ${places} AND due_at <= ? AND (claimed_by IS NULL OR claimed_by = ? OR claimed_until <= ?)`,
-    params: [claim.by, claim.until, ...params, claim.now, claim.by, claim.now],
+    sql: `UPDATE jobs SET claimed_by = ?, claimed_until = ?,
+        reruns = CASE WHEN rerun_at <= ? THEN reruns + 1 ELSE 0 END,
+        rerun_at = CASE WHEN rerun_at > ? THEN rerun_at END
+      WHERE id IN ${places} AND due_at <= ? AND (claimed_by IS NULL OR ${holder} = ? OR claimed_until <= ?)`,
+    params: [claim.by, claim.until, claim.now, claim.now, ...params, claim.now, claim.by, claim.now],
   });
 }
 
@@ -43,20 +69,28 @@ export async function renewJobs(
     .updateTable("jobs")
     .set({ claimed_until: claim.until })
     .where("id", "in", ids)
-    .where("claimed_by", "=", claim.by);
+    .where(sql.raw(holder), "=", claim.by);
   transaction.later(toStatement(change.compile()));
   const claimedQuery = database
     .selectFrom("jobs")
     .select("id")
     .where("id", "in", ids)
-    .where("claimed_by", "=", claim.by);
+    .where(sql.raw(holder), "=", claim.by);
   return (await claimedQuery.execute()).map(({ id }) => id);
 }
 
 export function endJobs(transaction: Transaction, ids: readonly string[], by: string): void {
   if (ids.length === 0) return;
   const { places, params } = paddedList(ids);
-  transaction.later({ sql: `DELETE FROM jobs WHERE id IN ${places} AND claimed_by = ?`, params: [...params, by] });
+  const isHeld = `id IN ${places} AND ${holder} = ?`;
+  transaction.laterTogether(
+    { sql: `DELETE FROM jobs WHERE ${isHeld} AND rerun_at IS NULL`, params: [...params, by] },
+    {
+      sql: `UPDATE jobs SET due_at = rerun_at, since = rerun_at, failures = 0, claimed_by = NULL, claimed_until = 0
+        WHERE ${isHeld} AND rerun_at IS NOT NULL`,
+      params: [...params, by],
+    },
+  );
 }
 
 /** Deletes by ranges of the primary key, since `request` has no index. A semicolon is the character after the colon. */
@@ -74,13 +108,14 @@ export function postponeJob(
   id: string,
   { by, again }: { readonly by: string; readonly again: JobRetry },
 ): void {
-  const change = transaction.database
-    .updateTable("jobs")
-    .set({ due_at: again.at, failures: again.failures, claimed_by: null, claimed_until: 0 })
-    .where("id", "=", id)
-    .where("claimed_by", "=", by);
+  // After a failure, the retry is also the rerun. An earlier one would defeat the back-off.
+  const [dueAt, times] = again.failures > 0 ? ["?", [again.at]] : [earlier("rerun_at", "?"), [again.at, again.at]];
   transaction.wrote.jobs += 1;
-  transaction.later(toStatement(change.compile()));
+  transaction.later({
+    sql: `UPDATE jobs SET due_at = ${dueAt}, failures = ?, claimed_by = NULL, claimed_until = 0
+      WHERE id = ? AND ${holder} = ?`,
+    params: [...times, again.failures, id, by],
+  });
 }
 
 export function releaseJobs(transaction: Transaction): void {
@@ -118,7 +153,11 @@ export function jobReads(database: Database): JobReads {
     },
     async claimed(ids, { by, until }) {
       if (ids.length === 0) return [];
-      const claimedQuery = database.selectFrom("jobs").selectAll().where("id", "in", ids).where("claimed_by", "=", by);
+      const claimedQuery = database
+        .selectFrom("jobs")
+        .selectAll()
+        .where("id", "in", ids)
+        .where(sql.raw(holder), "=", by);
       return (await claimedQuery.where("claimed_until", "=", until).execute()).map(toQueuedJob);
     },
     async next() {
@@ -148,6 +187,8 @@ function toJob(row: JobTableRow): Job {
 }
 
 function toQueuedJob(row: JobTableRow): QueuedJob {
-  const claim = row.claimed_by === null ? null : { by: row.claimed_by, until: row.claimed_until };
-  return { ...toJob(row), since: row.since, failures: row.failures, claim };
+  const by = row.claimed_by?.endsWith(rerunMark) ? row.claimed_by.slice(0, -1) : row.claimed_by;
+  const claim = by === null ? null : { by, until: row.claimed_until };
+  const rerun = typeof row.rerun_at === "number" ? { rerunAt: row.rerun_at } : {};
+  return { ...toJob(row), since: row.since, failures: row.failures, claim, ...rerun };
 }

@@ -194,7 +194,7 @@ function createTx(transaction: Transaction, { clock, seal }: StoreOptions, conte
       counts: (now) => jobReads(transaction.database).counts(now),
       claimed: (ids, claim) => jobReads(transaction.database).claimed(ids, claim),
       put: async (job) => {
-        putJob(transaction, job);
+        putJob(transaction, job, clock.now());
         context.put.push(job);
       },
       claim: async (ids, claim) => claimJobs(transaction, ids, claim),

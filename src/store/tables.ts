@@ -137,6 +137,10 @@ export interface JobTableRow {
   failures: number;
   claimed_by: string | null;
   claimed_until: number;
+  /** The earliest time for which it was stored during a run. The first claim from then on clears it. */
+  rerun_at: number | null;
+  /** How many runs in a row were reruns. */
+  reruns: number;
 }
 
 interface ReviewRow {

@@ -54,6 +54,11 @@ export class Transaction {
     this.#buffered.push(...statements);
   }
 
+  laterTogether(first: Statement, second: Statement): void {
+    this.later(first);
+    this.later(second);
+  }
+
   /** The log's head as this transaction sees it. */
   async readHead(): Promise<AuditHead> {
     this.#head ??= await readAuditHead(this.database);

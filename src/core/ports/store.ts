@@ -94,7 +94,7 @@ export interface Tx extends TableWrites {
     dropEdits(): Promise<void>;
   };
   readonly jobs: JobReads & {
-    /** Idempotent by id. A later `dueAt` does not postpone the job, and its queue position never changes. */
+    /** A waiting job of this id keeps its queue position and the earlier `dueAt`. A running one runs again afterwards. */
     put(job: Job): Promise<void>;
     /**
      * Compare-and-set: claims those of the jobs that are due and not claimed by another runner. Ask `claimed` after the
@@ -103,9 +103,9 @@ export interface Tx extends TableWrites {
     claim(ids: readonly string[], claim: Claim & { readonly now: number }): Promise<void>;
     /** Extends the claims that the claimant still holds, and returns their ids. */
     renew(ids: readonly string[], claim: Claim): Promise<readonly string[]>;
-    /** Marks the jobs as done, except those that another runner has claimed since. */
+    /** Marks the jobs as done, except those that were stored again or that another runner has claimed since. */
     end(ids: readonly string[], by: string): Promise<void>;
-    /** Releases the job and makes it due again at that time, unless another runner has claimed it since. */
+    /** Releases its holder's job until that time. Unless it failed, an earlier time that was stored meanwhile counts. */
     postpone(id: string, by: string, again: JobRetry): Promise<void>;
     /** Deletes the request's unclaimed jobs of these kinds. Finds them by their ids, which begin with `KIND:REQUEST:`. */
     drop(request: RequestId, kinds: readonly JobKind[]): Promise<void>;

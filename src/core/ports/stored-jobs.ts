@@ -57,6 +57,8 @@ export interface QueuedJob extends Job {
   readonly failures: number;
   /** The runner's claim, which expires at `until`. */
   readonly claim: Claim | null;
+  /** It was stored for this time during a run, and has not run for that yet. */
+  readonly rerunAt?: number;
 }
 
 export interface Claim {

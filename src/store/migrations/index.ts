@@ -23,6 +23,7 @@ import { refreshTokens } from "./0019-refresh-tokens.ts";
 import { watches } from "./0020-watches.ts";
 import { timedEdits } from "./0021-timed-edits.ts";
 import { outputs } from "./0022-outputs.ts";
+import { jobReruns } from "./0023-job-reruns.ts";
 import { workloads } from "./0024-workloads.ts";
 
 export const migrations: readonly Migration[] = [
@@ -48,5 +49,6 @@ export const migrations: readonly Migration[] = [
   watches,
   timedEdits,
   outputs,
+  jobReruns,
   workloads,
 ];

@@ -42,6 +42,10 @@ export class UnitOfWork implements Transaction {
     this.#unsent.push(...statements);
   }
 
+  laterTogether(first: Statement, second: Statement): void {
+    this.later({ sql: `WITH other AS (${first.sql}) ${second.sql}`, params: [...first.params, ...second.params] });
+  }
+
   async ask(statement: Statement): Promise<StatementResult> {
     this.later(statement);
     const last = (await this.#send()).at(-1);
