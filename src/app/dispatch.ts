@@ -93,7 +93,7 @@ export interface DispatchOptions {
 
 export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
   const watchers: Watchers = new Map();
-  const checks = makeChangeChecks(deps);
+  const checks = makeChangeChecks(deps, (context, target) => diagnoseFor(commandDeps)(context, target));
   const commandDeps: CommandDeps = {
     deps,
     watchers,

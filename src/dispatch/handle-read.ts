@@ -12,6 +12,7 @@ import type { Denial } from "./decide/denied.ts";
 import { refuseDenied } from "./decide/denied.ts";
 import { withExpiredGroupsNote } from "./decide/expired-groups.ts";
 import type { CommandDeps, ResolvedCommand } from "./handling.ts";
+import { withSuspects } from "./history/in-diagnosis.ts";
 import { rememberDiagnosis } from "./lookups/diagnoses.ts";
 import { pickPorts } from "./plan/prepare.ts";
 import { questionOfRead } from "./plan/read-question.ts";
@@ -34,9 +35,11 @@ export async function answerAs(commandDeps: CommandDeps, command: ReadContext): 
   if (isRefusal(targets)) return targets;
   const context = { person, now: commandContext.requestedAt, dryRun: false };
   const decision = decidePolicy(deps.policy(), questionOfRead(deps.clusters, invoked, context, targets));
-  return decision.kind === "deny"
-    ? refuseDeniedCommand(commandDeps, command, decision)
-    : withExpiredGroupsNote(deps, await filteredAnswer(commandDeps, command), { person, action: invoked.action });
+  if (decision.kind === "deny") return refuseDeniedCommand(commandDeps, command, decision);
+  const answer = await filteredAnswer(commandDeps, command);
+  const isFailure = !isRefusal(answer) && typeof answer.gist?.cause === "string";
+  const whole = isFailure ? await withSuspects(deps, answer, { person, target: invoked.targets.target }) : answer;
+  return withExpiredGroupsNote(deps, whole, { person, action: invoked.action });
 }
 
 export function noteRead(

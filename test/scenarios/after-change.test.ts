@@ -139,7 +139,11 @@ describe("after a change", { concurrency: 3 }, () => {
     const card = await done(testEnv, "scale shop/search 3");
     const template = { spec: { containers: [{ name: "search", image: missing }] } };
     testEnv.cluster.objects.edit({ kind: "Deployment", namespace: "shop", name: "search" }, { spec: { template } });
-    await cardSaying(testEnv, card, /Not known whether it helped: it was changed again meanwhile\./);
+    await cardSaying(
+      testEnv,
+      card,
+      /Needs a look: pods can't pull.*another change may be the cause.*Deployment search in shop was changed/,
+    );
   });
 
   test("Guarantee (crashes): The check after a change ends with its verdict after a restart, and stores nothing before", async (t) => {
@@ -207,7 +211,7 @@ describe("after a change", { concurrency: 3 }, () => {
     const card = await cardOf(testEnv, id);
     await approve(testEnv, ben, card);
     await approve(testEnv, finn, card);
-    await cardSaying(testEnv, card, /No change/);
-    assert.match(textOf(await callTool(agent, "get_plan", { plan_id: id })), /No change: 3 of 3 pods ready/);
+    await cardSaying(testEnv, card, /No harm seen/);
+    assert.match(textOf(await callTool(agent, "get_plan", { plan_id: id })), /No harm seen: 3 of 3 pods ready/);
   });
 });

@@ -82,6 +82,8 @@ export interface ChangeVerdict {
   readonly hasOtherCause?: true;
   /** For `same`: the trouble from before has shown itself again since the change. */
   readonly isUnfixed?: true;
+  /** With `isUnfixed`: the command that `diagnose` offers now. */
+  readonly nextFix?: string;
   /** For `better`: a later change may be the reason, so nobody is told. */
   readonly isShared?: true;
   /** The changes that may be the cause, oldest first. Absent if there is none but this one. */

@@ -7,14 +7,18 @@ import type { RequestId } from "../../core/ids.ts";
 import type { Job } from "../../core/ports/store.ts";
 import type { Request } from "../../core/records/request.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
+import { dayMs } from "../../core/time/duration.ts";
 import type { Deps } from "../deps.ts";
 import type { ChangeChecks } from "../handling.ts";
+import { pruneHistories } from "../history/prune.ts";
 import { withRequests } from "../history/read.ts";
 import { listWatched } from "../history/update.ts";
+import type { DiagnoseAs } from "../lookups/finding-for-voter.ts";
 import { ReadsOnce } from "../plan/reads-once.ts";
 import { isTrouble } from "./attribute.ts";
 import { noteBefore } from "./before.ts";
 import { checkChange, isBeingChecked } from "./check.ts";
+import { withNextFix } from "./next-fix.ts";
 import { cachedOverview, cachedPods } from "./pods.ts";
 import { recordCheck } from "./record.ts";
 import { checkJob, checkWindowEnd } from "./schedule.ts";
@@ -35,13 +39,17 @@ export interface RunningChecks extends ChangeChecks {
   stop(): Promise<void>;
 }
 
+type Check = (request: Request, signal: AbortSignal) => Promise<Request | null>;
+
 interface RunningCheck {
   readonly abort: AbortController;
   /** The request as it was last read or stored. */
   request: Request;
 }
 
-export function makeChangeChecks(deps: Deps): RunningChecks {
+export function makeChangeChecks(deps: Deps, diagnose: DiagnoseAs): RunningChecks {
+  const check: Check = (request, signal) => checkAndRecord(deps, diagnose, { request, signal });
+  let prunedAt = 0;
   const running = new Map<RequestId, RunningCheck>();
   let isStopped = false;
   const start = (request: Request, until?: AbortSignal): void => {
@@ -54,7 +62,7 @@ export function makeChangeChecks(deps: Deps): RunningChecks {
     const entry: RunningCheck = { abort, request };
     running.set(request.id, entry);
     const signal = until === undefined ? abort.signal : AbortSignal.any([abort.signal, until]);
-    void keepChecking(deps, entry, signal).finally(() => {
+    void keepChecking(deps, entry, { check, signal }).finally(() => {
       if (running.get(request.id) === entry) running.delete(request.id);
     });
   };
@@ -63,9 +71,13 @@ export function makeChangeChecks(deps: Deps): RunningChecks {
     start,
     async job({ request: id }, signal) {
       const stored = await deps.store.requests.get(id);
-      const request = stored === null ? null : await unlessAborted(signal, checkAndRecord(deps, stored, signal));
+      const request = stored === null ? null : await unlessAborted(signal, check(stored, signal));
       if (signal.aborted) return { againAt: deps.clock.now() };
       if (request !== null) start(request);
+      if (!isBeingChecked(request) && deps.clock.now() - prunedAt > dayMs) {
+        prunedAt = deps.clock.now();
+        await pruneHistories(deps);
+      }
       return isBeingChecked(request) ? { againAt: checkWindowEnd(request) ?? deps.clock.now() + maxTickMs } : undefined;
     },
     async resume() {
@@ -113,14 +125,25 @@ async function isWrittenSince(deps: Deps, { afterChange, autoUndo }: Request, si
   return (await Promise.all(found)).some((changes) => changes.length > 0);
 }
 
-async function checkAndRecord(deps: Deps, request: Request, signal: AbortSignal): Promise<Request | null> {
+async function checkAndRecord(
+  deps: Deps,
+  diagnose: DiagnoseAs,
+  { request, signal }: { readonly request: Request; readonly signal: AbortSignal },
+): Promise<Request | null> {
   if (!isBeingChecked(request)) return request;
   const found = await checkChange(deps, request);
-  return signal.aborted || Object.keys(found).length === 0 ? request : recordCheck(deps, request, found);
+  const verdict = found.verdict && { verdict: await withNextFix(deps, diagnose, { request, verdict: found.verdict }) };
+  return signal.aborted || Object.keys(found).length === 0
+    ? request
+    : recordCheck(deps, request, { ...found, ...verdict });
 }
 
 /** Stops before the window ends, because the job gives the final verdict. */
-async function keepChecking(deps: Deps, entry: RunningCheck, signal: AbortSignal): Promise<void> {
+async function keepChecking(
+  deps: Deps,
+  entry: RunningCheck,
+  { check, signal }: { readonly check: Check; readonly signal: AbortSignal },
+): Promise<void> {
   let request: Request | null = entry.request;
   let checkedAt = deps.clock.now();
   for (let tick = 1; isBeingChecked(request); tick += 1) {
@@ -142,7 +165,7 @@ async function keepChecking(deps: Deps, entry: RunningCheck, signal: AbortSignal
     try {
       if (!isDue && !(await isWrittenSince(deps, request, checkedAt))) continue;
       checkedAt = deps.clock.now();
-      request = await checkAndRecord(deps, request, signal);
+      request = await check(request, signal);
       entry.request = request ?? entry.request;
     } catch (error) {
       if (!signal.aborted)

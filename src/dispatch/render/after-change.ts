@@ -81,10 +81,19 @@ export function troubleMessage(
   return message(`${summary} after ${id}: ${plan.title}`, [
     { kind: "text", icon: "warn", text },
     ...suspectParts(suspects, "mentioned"),
+    ...nextFixParts(afterChange?.verdict),
     ...(isWaiting ? [{ kind: "text", icon: "undo", text: [undecided] } as const] : []),
     ...(request.autoUndo?.state === "not-undone" ? autoUndoParts(request) : []),
     ...buttonRow([...undos, ...(suspects.some(({ title }) => title === undefined) ? [more] : [])]),
   ]);
+}
+
+function nextFixParts(verdict: ChangeVerdict | undefined): readonly Part[] {
+  if (verdict?.nextFix === undefined) return [];
+  return [
+    { kind: "text", text: ["The diagnosis now offers ", code(`/ops ${verdict.nextFix}`)] },
+    ...buttonRow([{ action: "run-command", label: "Request that", value: verdict.nextFix }]),
+  ];
 }
 
 /** For the requester of a change who asked in another channel. It names nothing but their own change. */

@@ -4,7 +4,6 @@ import { test } from "node:test";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import type { TrafficPoint } from "../../../src/core/ports/gauge.ts";
 import type { ChangeVerdict } from "../../../src/core/records/after-change.ts";
-import { isChangedSince, specFingerprint } from "../../../src/dispatch/after-change/changed-since.ts";
 import type { CheckTiming, Finding } from "../../../src/dispatch/after-change/finding.ts";
 import { judgeAll, judgeWorkload, type Reading } from "../../../src/dispatch/after-change/judge.ts";
 import { judgeErrors } from "../../../src/dispatch/after-change/judge-errors.ts";
@@ -220,26 +219,6 @@ test("harm is shown at once, an improvement once it has held, and the rest at th
   assert.equal(next("same", "better", 6), undefined);
   assert.equal(next("worse", "same", 11), "same. It was worse for a while.");
   assert.equal(next("worse", "unknown", 11), undefined);
-});
-
-test("a workload counts as changed by its spec, its uid or its deletion, but not by an autoscaler", async () => {
-  const live = (spec: object, manager = "kubectl", uid = "a") => ({
-    kind: "Deployment",
-    metadata: { uid, managedFields: [{ manager, fieldsV1: { "f:spec": { "f:replicas": {} } } }] },
-    spec: { replicas: 2, template: { image: "v1" }, ...spec },
-  });
-  const workload = { object: { uid: "a" } as never, before: null, ...specFingerprint(live({})) };
-  const changed = [
-    live({ template: { image: "v2" } }),
-    live({ replicas: 5 }),
-    live({ paused: true }),
-    live({}, "x", "b"),
-    null,
-  ];
-  const cluster = { kinds: async () => [] } as never;
-  for (const one of changed) assert.equal(await isChangedSince(cluster, workload, { live: one, since: 0 }), true);
-  for (const one of [live({}), live({ replicas: 5 }, "kube-controller-manager")])
-    assert.equal(await isChangedSince(cluster, workload, { live: one, since: 0 }), false);
 });
 
 function judgeEach(readings, at, leftOut = 0) {

@@ -1,0 +1,94 @@
+// Adds to a diagnosis the changes that the failing workload's history blames, so that it agrees with their cards.
+
+import { findStanding, isSameObject, toChangedObject } from "../../changes/history/fields.ts";
+import { judgeHistory } from "../../changes/history/judge.ts";
+import { withTimeout } from "../../core/async/timeout.ts";
+import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
+import type { DiagnosedProblem, Message, Part } from "../../core/messages/message.ts";
+import { buttonRow } from "../../core/messages/notice.ts";
+import type { Person } from "../../core/person.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { hourMs } from "../../core/time/duration.ts";
+import type { Target } from "../../core/verbs/params.ts";
+import { listSuspects, maySee } from "../after-change/suspects.ts";
+import type { Deps } from "../deps.ts";
+import { anonymous, suspectButtons, suspectParts } from "../render/suspects.ts";
+import { readHistory } from "./read.ts";
+import { locate, workloadKinds } from "./related.ts";
+
+/** `diagnose` must answer while the store is away. */
+const timeoutMs = 1_000;
+const maxProblems = 10;
+
+/** Watches post the problems of the answer, so they get the same lines and buttons. */
+export function withSuspects(
+  deps: Deps,
+  answer: Message,
+  asked: { person: Person; target?: Target | undefined },
+): Promise<Message> {
+  return withTimeout(deps.clock, timeoutMs, addSuspects(deps, answer, asked), () => answer).catch(() => answer);
+}
+
+async function addSuspects(
+  deps: Deps,
+  answer: Message,
+  { person, target }: Parameters<typeof withSuspects>[2],
+): Promise<Message> {
+  const { gist, parts } = answer;
+  if (gist?.problems === undefined) return answer;
+  const added = await Promise.all(
+    gist.problems.slice(0, maxProblems).map(async (problem) => {
+      const object = await findWorkload(deps, problem);
+      return object === null ? [] : describeBlame(deps, person, { ...problem, object });
+    }),
+  );
+  // Errors alone are no problem for a watch.
+  const ofTarget = async () =>
+    target?.kind === "object" ? describeBlame(deps, person, { object: target.object, since: gist.since }) : [];
+  const shown = added[0] ?? (await ofTarget());
+  const problems = gist.problems.map((problem, index) => ({
+    ...problem,
+    steps: [...(added[index] ?? []), ...problem.steps],
+  }));
+  const buttons = parts.findIndex(({ kind }) => kind === "buttons");
+  return {
+    ...answer,
+    gist: { ...gist, problems },
+    parts: parts.toSpliced(buttons === -1 ? parts.length : buttons, 0, ...shown),
+  };
+}
+
+async function findWorkload({ clusters }: Deps, { object, workloads }: DiagnosedProblem): Promise<ObjectRef | null> {
+  const workload = [object, ...workloads].find(({ kind }) => workloadKinds.includes(kind));
+  const cluster = workload && clusters.get(workload.cluster);
+  const found = workload && cluster ? await locate(cluster, workload) : null;
+  return isRefusal(found) ? null : found;
+}
+
+type Failing = Pick<DiagnosedProblem, "since" | "release"> & { readonly object: ObjectRef };
+
+async function describeBlame(
+  deps: Deps,
+  person: Person,
+  { object, since, release }: Failing,
+): Promise<readonly Part[]> {
+  // No check may have been running when a harm ended, so a much later failure is another one.
+  const harm = (await deps.store.workloads.get(fullName(object)))?.harms.findLast(
+    ({ seenAt }) => (since ?? deps.clock.now()) < seenAt + hourMs,
+  );
+  if (harm === undefined) return [];
+  const history = await readHistory(deps.store, object);
+  const { suspects: writes, cause } = judgeHistory(history).blame(harm, deps.config.afterChange.windowMs);
+  const isLastRelease =
+    cause === history.writes.findLast(({ effect }) => effect === "template") &&
+    isSameObject(cause.object, toChangedObject(object));
+  // The diagnosis names that release itself, and offers its rollback.
+  if (isLastRelease && release !== undefined) return [];
+  if (writes.every((write) => findStanding(write, history.writes).kind === "replaced")) return [];
+  const all = await listSuspects(deps, { object, suspects: writes, history });
+  const suspects = await Promise.all(
+    all.map(async (one) => ((await maySee(deps, one, [person])) ? one : anonymous(one))),
+  );
+  if (suspects.every(({ title }) => title === undefined)) return [];
+  return [...suspectParts(suspects, "left out"), ...buttonRow(suspectButtons(suspects))];
+}

@@ -1,0 +1,101 @@
+// Tests the judgement of a workload's history: which writes hold, and which may have done a harm. Times are in seconds.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { addHealth } from "../../src/changes/history/add-health.ts";
+import { addWrites, maxWrites } from "../../src/changes/history/add-writes.ts";
+import { judgeHistory } from "../../src/changes/history/judge.ts";
+
+const ms = (second) => 1_800_000_000_000 + second * 1_000;
+const windowMs = 600_000;
+const web = { kind: "Deployment", namespace: "shop", name: "web" };
+const settings = { ...web, kind: "ConfigMap" };
+const [image, level, memory] = ["image", "env[LEVEL]", "resources.limits.memory"].map(
+  (end) => `spec.template.spec.containers[web].${end}`,
+);
+const byBot = (id, second, field, more = {}) => ({
+  at: ms(second),
+  endedAt: ms(second + 10),
+  object: web,
+  fields: [field].flat(),
+  effect: "template",
+  request: { id, isDone: true, isIndirect: false, wasWell: true, ...more },
+});
+const outside = (manager, second, object = web) => ({
+  at: ms(second),
+  endedAt: ms(second),
+  object,
+  fields: [],
+  effect: object === web ? "template" : "at-start",
+  manager,
+});
+const release = byBot("release", 0, image, { lastPodAt: ms(-5_000) });
+const harm = (second, more = {}) => ({
+  kind: "pods",
+  from: ms(second),
+  by: ms(second + 1),
+  seenAt: ms(second + 60),
+  ...more,
+});
+const historyOf = (...writes) => addWrites({ id: "web", writes: [], harms: [], owed: [] }, writes);
+const names = (writes) => writes.map(({ request, manager }) => request?.id ?? manager).join(" ");
+const timed = (field, until, more = {}) => [
+  byBot("timed", -30, field, more),
+  byBot("return", until, field, { reverts: "timed" }),
+];
+
+for (const [name, others, onset, expected] of [
+  ["a write after the harm", [byBot("env", 60, level)], harm(20), "release"],
+  ["a write just before the harm", [byBot("env", 20, level)], harm(60), "release env"],
+  ["a write that the failing pods don't have", [byBot("env", 20, level)], harm(60, { podAt: ms(1) }), "release"],
+  ["a write whose pods fail at once, minutes later", [byBot("env", 240, level)], harm(245), "env"],
+  ["a ConfigMap, minutes later", [outside("kubectl", 240, settings)], harm(245), "release kubectl"],
+  ["a ConfigMap that no pod had read", [outside("kubectl", -4_000, settings)], harm(5), "kubectl release"],
+  ["a ConfigMap that pods had read", [outside("kubectl", -6_000, settings)], harm(5), "release"],
+  ["a variable beside a missing image", [byBot("env", 2, level)], harm(5, { isImage: true }), "release"],
+  ["a return to what ran well", timed(level, 30), harm(50), "release"],
+  ["a return to what was in trouble", timed(level, 30, { wasWell: false }), harm(70), "release return"],
+  ["a return of memory", timed(memory, 30), harm(70), "release return"],
+  ["a return after the release has run well", timed(level, 300), harm(305), "return"],
+  ["a value whose return did not help", timed(level, 100), harm(50, { seenAt: ms(300) }), "release"],
+  ["a value whose return may yet help", timed(level, 100), harm(50, { seenAt: ms(150) }), "timed release"],
+])
+  test(`${name} leaves as suspects: ${expected}`, () => {
+    const { suspects, cause } = judgeHistory(historyOf(release, ...others)).blame(onset, windowMs);
+    assert.equal(names(suspects), expected);
+    assert.equal(cause !== null, suspects.length === 1);
+  });
+
+test("only a write of the same fields replaces a change", () => {
+  const standing = (...later) =>
+    judgeHistory(historyOf(byBot("both", 0, [image, level]), ...later)).standing("both").kind;
+  assert.equal(standing(byBot("other", 5, [memory, `${image}PullPolicy`])), "holds");
+  assert.equal(standing(byBot("one", 5, image)), "partly-replaced");
+  assert.equal(standing(byBot("one", 5, image), byBot("two", 6, `${level}.value`)), "replaced");
+});
+
+test("a write is listed once, whoever reports it", () => {
+  assert.equal(
+    names(historyOf(outside("countersign", 1), release, outside("kubectl", 5), outside("kubectl", 5.2)).writes),
+    "release kubectl",
+  );
+  const commit = byBot("commit", 0, image, { isIndirect: true });
+  assert.equal(names(historyOf(commit, outside("argocd", 3), outside("argocd", 8)).writes), "commit argocd");
+});
+
+test("Guarantee (execution): A workload's history is bounded, and blames no change once recent writes had to make room", () => {
+  const flood = Array.from({ length: maxWrites - 1 }, (_, index) => outside("operator", 30 + 2 * index, settings));
+  const history = historyOf(outside("kubectl", -5), release, ...flood);
+  assert.equal(history.writes.length, maxWrites);
+  assert.deepEqual(judgeHistory(history).blame(harm(20), windowMs), { suspects: [release], cause: null });
+});
+
+test("a harm keeps its onset when its pods are replaced, until its cause is replaced too", () => {
+  const onsetAfter = (write) =>
+    addHealth(
+      { ...historyOf(release, write), harms: [harm(20)] },
+      { at: ms(90), onsets: [harm(70)], absent: [] },
+      windowMs,
+    ).harms[0].from;
+  assert.equal(onsetAfter(byBot("env", 60, level)), ms(20));
+  assert.equal(onsetAfter(byBot("next", 60, image)), ms(70));
+});
