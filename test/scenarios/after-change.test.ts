@@ -142,7 +142,7 @@ describe("after a change", { concurrency: 3 }, () => {
     await cardSaying(
       testEnv,
       card,
-      /Needs a look: pods can't pull.*another change may be the cause.*Deployment search in shop was changed/,
+      /Needs a look: pods can't pull.*Possible causes.*Deployment search in shop was changed/,
     );
   });
 

@@ -58,6 +58,7 @@ function withoutOwnWrites(writes: readonly Write[]): readonly Write[] {
 
 function mayBePartOf({ at, manager, object }: Write, write: Write): boolean {
   if (manager === undefined || at < write.at - roundingMs || at > (write.endedAt ?? at) + roundingMs) return false;
+  if (write.request?.names?.includes(object.name) === false) return false;
   if (manager === fieldManager) return true;
   if (write.request?.isIndirect !== true) return manager === null && isSameObject(object, write.object);
   return manager === null || isControllerManager(manager) || isHelmManager(manager);

@@ -90,8 +90,12 @@ function summarize(request: Request, checked?: CheckedWorkload, own?: PreviewedC
   const before = checked?.before;
   const reverts = plan.returns?.request ?? undoes?.request;
   const hadTrouble = !before || before.ready === 0 || before.restarting + before.stuck > 0 || !!before.troubles?.length;
+  const changes = allObjectChanges(plan.changes);
+  const names = [...new Set([...changes, ...(afterChange?.workloads ?? [])].map(({ object }) => object.name))];
+  const isListed = names.length <= maxFields && changes.every(({ deploys }) => deploys === undefined);
   return {
     id,
+    ...(isListed && { names }),
     isDone: state === "done",
     isIndirect: own === undefined || !objectChanges(plan.changes).includes(own),
     hasArmedUndo: autoUndo?.state === "armed",

@@ -1,0 +1,142 @@
+// Tests what the bot says and does when several changes reach one workload.
+import assert from "node:assert/strict";
+import { describe, test } from "node:test";
+import { selectorOf } from "../../demo/cluster/seed/workload.ts";
+import { dayMs } from "../../src/core/time/duration.ts";
+import { pruneHistories } from "../../src/dispatch/history/prune.ts";
+import { requestIn, sendCommand } from "../support/chat.ts";
+import {
+  declareIncident,
+  lineOf,
+  pressLabel,
+  startIncidentTestEnv,
+  waitForEphemeral,
+  waitForPost,
+  withIncidents,
+} from "../support/incidents.ts";
+import { pause } from "../support/pause.ts";
+import { shop } from "../support/scenario-steps.ts";
+import { ana, eve, withStore } from "../support/test-env.ts";
+import { crashOnePod, podsOf, seedHealthy, setImage, writtenTo } from "../support/undo-if-worse.ts";
+
+const atOnce = {
+  name: "at-once",
+  when: { verbs: ["set image", "set env", "set config", "scale", "restart"] },
+  allow: true,
+  replaces: "two-people",
+};
+
+/** `web` mounts the ConfigMap `settings`, and calls `postgres` by the Service `db`. */
+async function arrive(t) {
+  const env = await startIncidentTestEnv(t, {
+    config: (text) => `${withIncidents({}, [atOnce])(text)}afterChange: { window: 1m }\n`,
+  });
+  const { objects } = env.cluster;
+  await env.stopBot();
+  objects.put({
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { namespace: "shop", name: "settings" },
+    data: { MODE: "fast" },
+  });
+  const spec = { selector: selectorOf("postgres"), ports: [{ port: 5432 }] };
+  objects.put({ apiVersion: "v1", kind: "Service", metadata: { namespace: "shop", name: "db" }, spec });
+  await Promise.all(["web", "postgres"].map((name) => seedHealthy(env, name)));
+  const [container] = objects.get(shop("web")).spec.template.spec.containers;
+  const uses = {
+    env: [{ name: "DATABASE_URL", value: "postgres://app:Zq17vK7mTx4Rw9Lp@db:5432/shop" }],
+    volumeMounts: [{ name: "settings", mountPath: "/etc/web" }],
+  };
+  const volumes = [{ name: "settings", configMap: { name: "settings" } }];
+  objects.edit(shop("web"), { spec: { template: { spec: { containers: [{ ...container, ...uses }], volumes } } } });
+  while (podsOf(env, "web").some((pod) => pod.spec.containers[0].env === undefined)) await pause();
+  await env.start();
+  const change = async (user, command) => {
+    const id = requestIn(await sendCommand(env, user, command));
+    await waitForPost(env, "#general", new RegExp(`is done and verified .${id}`));
+    return id;
+  };
+  return { env, change, release: () => change(ana, `${setImage("web", "v2")} --undo-if-worse`) };
+}
+
+describe("several changes", { concurrency: 3 }, () => {
+  for (const command of ["set config shop/settings MODE=broken --restart needed", "scale shop/postgres 1"])
+    test(`a release is not undone for harm after “${command}”, and both are named with their undo`, async (t) => {
+      const { env, change, release } = await arrive(t);
+      const [first, second] = [await release(), await change(eve, command)];
+      await env.stopBot();
+      crashOnePod(env, "web");
+      await env.start();
+      const told = await waitForPost(
+        env,
+        "#general",
+        new RegExp(`Trouble after ${first}.*Possible causes.*${first}.*${ana}.*${second}.*${eve}`),
+      );
+      assert.match(lineOf(told), new RegExp(`Undo ${first}.*Undo ${second}`));
+      assert.match(await sendCommand(env, ana, "diagnose shop/web"), new RegExp(`Undo ${first}.*Undo ${second}`, "s"));
+      await waitForEphemeral(env, eve, /MODE to fast|from 1 to 2/, () => pressLabel(env, eve, told, `Undo ${second}`));
+      assert.deepEqual(writtenTo(env, "web"), ["v2"]);
+      assert.deepEqual(env.faults, []);
+    });
+
+  test("a NetworkPolicy from outside is named beside the release", async (t) => {
+    const { env, release } = await arrive(t);
+    env.cluster.objects.backdate(shop("web"), Date.now() - dayMs);
+    await release();
+    const spec = { podSelector: { matchLabels: selectorOf("postgres") }, policyTypes: ["Ingress"] };
+    env.cluster.objects.put({
+      apiVersion: "networking.k8s.io/v1",
+      kind: "NetworkPolicy",
+      metadata: { namespace: "shop", name: "closed" },
+      spec,
+    });
+    crashOnePod(env, "web");
+    await waitForPost(
+      env,
+      "#general",
+      /Trouble after.*another change may be the cause.*(NetworkPolicy closed|not shown here)/,
+    );
+    assert.match(await sendCommand(env, ana, "diagnose shop/web"), /NetworkPolicy closed in shop was changed/);
+    assert.deepEqual(writtenTo(env, "web"), ["v2"]);
+  });
+
+  test("Guarantee (incidents): A private change that may have done harm stops an undo, and is named only in its incident", async (t) => {
+    const { env, release } = await arrive(t);
+    const { room } = await declareIncident(env, "a leak --private", eve);
+    const first = await release();
+    await env.slack.as(eve).command(room, "/ops", "scale shop/postgres 1");
+    const hidden = requestIn((await waitForPost(env, room, /Scale postgres.*one and verified/)).text);
+    crashOnePod(env, "web");
+    await waitForPost(env, "#general", /Trouble after.*A change that is not shown here/);
+    await waitForPost(env, room, new RegExp(`${eve}.*${hidden}.*this change may be the cause`));
+    const answers = [await sendCommand(env, ana, `request ${first}`), await sendCommand(env, ana, "diagnose shop/web")];
+    assert.doesNotMatch(
+      JSON.stringify([answers, env.slack.messages("#general")]),
+      new RegExp(`${hidden}|Scale postgres`),
+    );
+    assert.deepEqual(writtenTo(env, "web"), ["v2"]);
+  });
+
+  test("Guarantee (secrets): A workload's history holds no value, and is removed when it is old", async (t) => {
+    const { env, change } = await arrive(t);
+    const id = await change(ana, "set config shop/settings MODE=broken");
+    crashOnePod(env, "web");
+    await waitForPost(env, "#general", new RegExp(`Worse after ${id}.*${ana}.*pods restart`));
+    assert.match(
+      await sendCommand(env, ana, "diagnose shop/web"),
+      new RegExp(`The trouble began after.*Undo ${id}`, "s"),
+    );
+    await env.stopBot();
+    await withStore(env.directory, async (store) => {
+      const after = (days) =>
+        pruneHistories({ store, clock: { now: () => Date.now() + days * dayMs } }).then(store.workloads.all);
+      const records = await after(7);
+      assert.deepEqual(
+        records.map(({ writes }) => writes.map(({ fields }) => fields)),
+        [[["data.MODE"]]],
+      );
+      assert.doesNotMatch(JSON.stringify(records), /broken|fast|Zq17/);
+      assert.deepEqual(await after(9), []);
+    });
+  });
+});
