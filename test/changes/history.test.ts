@@ -78,6 +78,7 @@ test("a write is listed once, whoever reports it", () => {
     names(historyOf(outside("countersign", 1), release, outside("kubectl", 5), outside("kubectl", 5.2)).writes),
     "release kubectl",
   );
+  assert.equal(names(historyOf(byBot("apply", 0, image, { isApply: true }), outside("kubectl", 1)).writes), "apply");
   const commit = byBot("commit", 0, image, { isIndirect: true });
   assert.equal(names(historyOf(commit, outside("argocd", 3), outside("argocd", 8)).writes), "commit argocd");
 });

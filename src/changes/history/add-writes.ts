@@ -3,6 +3,7 @@
 import { fieldManager } from "../../core/kube/kube.ts";
 import type { History, Write } from "../../core/records/workload-history.ts";
 import { dayMs } from "../../core/time/duration.ts";
+import { applyManager } from "../../kubernetes/field-managers.ts";
 import { isControllerManager, isHelmManager } from "../../kubernetes/manager-names.ts";
 import { isSameObject } from "./fields.ts";
 import { roundingMs } from "./suspects.ts";
@@ -59,7 +60,6 @@ function withoutOwnWrites(writes: readonly Write[]): readonly Write[] {
 function mayBePartOf({ at, manager, object }: Write, write: Write): boolean {
   if (manager === undefined || at < write.at - roundingMs || at > (write.endedAt ?? at) + roundingMs) return false;
   if (write.request?.names?.includes(object.name) === false) return false;
-  if (manager === fieldManager) return true;
-  if (write.request?.isIndirect !== true) return manager === null && isSameObject(object, write.object);
-  return manager === null || isControllerManager(manager) || isHelmManager(manager);
+  if (manager === fieldManager || manager === null || (manager === applyManager && write.request?.isApply)) return true;
+  return write.request?.isIndirect === true && (isControllerManager(manager) || isHelmManager(manager));
 }

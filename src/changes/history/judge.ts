@@ -5,7 +5,7 @@ import type { HarmOnset, History, Write } from "../../core/records/workload-hist
 import { findStanding, type Standing } from "./fields.ts";
 import { findSuspects } from "./suspects.ts";
 
-export interface Blame {
+interface Blame {
   /** Oldest first. */
   readonly suspects: readonly Write[];
   /** The one write that explains the harm. The bot acts on no other. */

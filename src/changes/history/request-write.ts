@@ -9,6 +9,7 @@ import { allObjectChanges, objectChanges } from "../../core/records/plan.ts";
 import { changeStartedAt, isOver, type Request } from "../../core/records/request.ts";
 import type { Write, WriteRequest } from "../../core/records/workload-history.ts";
 import { editsBetween } from "../../kubernetes/edits.ts";
+import { applyManager } from "../../kubernetes/field-managers.ts";
 import { fieldName, isWithin, toChangedObject } from "./fields.ts";
 
 /** Beyond this number, the fields count as their common part, such as `spec.template`. */
@@ -96,6 +97,7 @@ function summarize(request: Request, checked?: CheckedWorkload, own?: PreviewedC
   return {
     id,
     ...(isListed && { names }),
+    ...(changes.some(({ call }) => call.query.fieldManager === applyManager) && { isApply: true }),
     isDone: state === "done",
     isIndirect: own === undefined || !objectChanges(plan.changes).includes(own),
     hasArmedUndo: autoUndo?.state === "armed",

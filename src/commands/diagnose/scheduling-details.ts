@@ -1,8 +1,8 @@
 // Names what keeps a pod off the nodes: the label, the topology key, the port, the volume or the request.
 import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
+import { podDependencies } from "../../kubernetes/config-maps/pod-dependencies.ts";
 import { containersOf, containerText } from "../../kubernetes/health/containers.ts";
-import { podDependencies } from "../../kubernetes/pod-dependencies.ts";
 import { cpuMillicores, parseQuantity } from "../../kubernetes/quantity.ts";
 import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
 import { selectorText } from "../../kubernetes/selectors/text.ts";

@@ -3,8 +3,8 @@
 import { memoizeWeak } from "../../core/async/memoize.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
+import { podDependencies } from "../../kubernetes/config-maps/pod-dependencies.ts";
 import { lastSeen } from "../../kubernetes/health/events.ts";
-import { podDependencies } from "../../kubernetes/pod-dependencies.ts";
 import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
 import { findRunningInitContainer, isAwaitedByPod } from "./awaited-jobs.ts";
 import { isRoute, servedObjects } from "./custom/references.ts";

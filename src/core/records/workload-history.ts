@@ -56,6 +56,8 @@ export interface WriteRequest {
   readonly isDone: boolean;
   /** Helm, a GitOps controller or Reloader writes for it. */
   readonly isIndirect: boolean;
+  /** It writes under the field manager of kubectl. */
+  readonly isApply?: true;
   /** The names of the objects that it reaches. Absent if they are many or not known, as for a sync. */
   readonly names?: readonly string[];
   readonly hasArmedUndo: boolean;

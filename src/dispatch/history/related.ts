@@ -7,8 +7,8 @@ import type { Cluster } from "../../core/ports/clusters.ts";
 import type { ChangedObject } from "../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { isSelectedBy } from "../../kubernetes/affected/workloads.ts";
+import { podSettings } from "../../kubernetes/config-maps/pod-dependencies.ts";
 import { podAddresses } from "../../kubernetes/network/addresses.ts";
-import { podSettings } from "../../kubernetes/pod-dependencies.ts";
 import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
 
 export interface Related {
@@ -19,7 +19,7 @@ export interface Related {
   readonly gap: "forbidden" | "failed" | null;
 }
 
-export const resourceByKind: Readonly<Record<string, string>> = {
+const resourceByKind: Readonly<Record<string, string>> = {
   ConfigMap: "configmaps",
   Secret: "secrets",
   Service: "services",

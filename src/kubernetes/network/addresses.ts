@@ -4,7 +4,7 @@ import { listContainers } from "../../core/kube/containers.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { isSecretName } from "../../core/secrets/secret-names.ts";
 import { maskText } from "../../core/secrets/secrets.ts";
-import { type PodDependency, podDependencies } from "../pod-dependencies.ts";
+import { type PodDependency, podDependencies } from "../config-maps/pod-dependencies.ts";
 
 export interface Address {
   /** The Service need not exist: `host.example` may also be a host outside the cluster. */

@@ -2,8 +2,8 @@
 import { at, textAt } from "../../../core/json/json.ts";
 import { type Kind, type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { isBuiltInGroup } from "../../../core/policy/built-in-groups.ts";
+import { podDependencies } from "../../../kubernetes/config-maps/pod-dependencies.ts";
 import { workloadState } from "../../../kubernetes/health/workload-status.ts";
-import { podDependencies } from "../../../kubernetes/pod-dependencies.ts";
 import { sparkGroup } from "../../../kubernetes/spark/application.ts";
 import {
   dependenciesOf,

@@ -1,7 +1,7 @@
 // Finds the pods that show whether a workload, service, ingress, node, ConfigMap, Secret or claim is healthy.
 import { at, isJsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { type DependencyKind, podDependencies } from "../../../kubernetes/pod-dependencies.ts";
+import { type DependencyKind, podDependencies } from "../../../kubernetes/config-maps/pod-dependencies.ts";
 import { selectorText } from "../../../kubernetes/selectors/text.ts";
 import { isRoute, servedObjects } from "../custom/references.ts";
 import { isArgoRollout, reportsOwnState } from "../custom.ts";

@@ -105,7 +105,10 @@ function detectChanges(before: WorkloadSnapshot, now: WorkloadSnapshot): readonl
   if (before.replicas !== now.replicas)
     changes.push({ what: "scaled", field: "replicas", from: String(before.replicas), to: String(now.replicas) });
   if (before.isPaused !== now.isPaused) changes.push({ what: now.isPaused ? "paused" : "resumed" });
-  return changes.length === 0 ? [{ what: "changed" }] : changes;
+  // A Deployment's generation also counts the last-applied annotation, which `apply` corrects by a second call.
+  const isSame =
+    before.specFields.join() === now.specFields.join() && before.metadataFields.join() === now.metadataFields.join();
+  return changes.length === 0 && !isSame ? [{ what: "changed" }] : changes;
 }
 
 function templateChanges(before: WorkloadSnapshot, now: WorkloadSnapshot): readonly DetectedChange[] {

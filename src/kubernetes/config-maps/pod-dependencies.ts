@@ -1,7 +1,7 @@
 // Lists the ConfigMaps, Secrets and volume claims that a pod's spec refers to.
-import { at, listAt, textAt } from "../core/json/json.ts";
-import { listContainers } from "../core/kube/containers.ts";
-import type { KubeObject } from "../core/kube/kube.ts";
+import { at, listAt, textAt } from "../../core/json/json.ts";
+import { listContainers } from "../../core/kube/containers.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
 
 export type DependencyKind = "ConfigMap" | "Secret" | "PersistentVolumeClaim";
 
