@@ -227,3 +227,17 @@ test("without the right to watch Secrets the bot does not try", async () => {
     await at.close();
   }
 });
+
+test("a new last-applied annotation is no change, though it raises the generation", () => {
+  const { recent, told } = begun();
+  const sink = recent.workloadSink({ kind: "Deployment", resource: "deployments" });
+  const annotated = (generation: number, key: string) =>
+    written("web", { at: 0, more: { generation, annotations: { [key]: String(generation) } } });
+  sink.listing();
+  sink.put(annotated(1, "kubectl.kubernetes.io/last-applied-configuration"));
+  sink.listed();
+  sink.put(annotated(2, "kubectl.kubernetes.io/last-applied-configuration"));
+  assert.deepEqual(told(), []);
+  sink.put(annotated(3, "owner"));
+  assert.deepEqual(told(), ["web changed"]);
+});
