@@ -58,7 +58,7 @@ test("the approvals complete: one transition, recorded, one job of the request's
   assert.equal(request.startBy, start + 15 * minute);
   assert.deepEqual(codes(effects), ["vote.cast", "request.approved"]);
   const jobs = effects.flatMap((effect) => (effect.kind === "schedule" ? [effect.id] : []));
-  assert.deepEqual(jobs, [`execute:${request.id}:1:${start}`, `expire:${request.id}:1:${start + 15 * minute}`]);
+  assert.deepEqual(jobs, [`execute:${request.id}:1`, `expire:${request.id}:1:${start + 15 * minute}`]);
 });
 
 test("complete again after a vote was taken back is a job of its own: the ending one can't take it along", () => {

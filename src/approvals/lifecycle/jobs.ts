@@ -3,13 +3,9 @@ import type { Request } from "../../core/records/request.ts";
 import { hourMs, minuteMs } from "../../core/time/duration.ts";
 import type { Effect } from "./events.ts";
 
-/**
- * One job each time the approvals are complete, so that a vote withdrawn and cast again is not lost with a job that is
- * just ending. The claim makes sure that it still executes once.
- */
+/** One job per version, since each has its own targets. The claim makes sure that the request executes once. */
 export function executeJob(request: Request, dueAt: number): Effect {
-  const id = `execute:${request.id}:${request.version}:${request.quorumAt ?? dueAt}`;
-  return { kind: "schedule", job: "execute", id, dueAt };
+  return { kind: "schedule", job: "execute", id: `execute:${request.id}:${request.version}`, dueAt };
 }
 
 export function expireJob(request: Request, dueAt: number): Effect {
@@ -27,7 +23,7 @@ export const noApprovalExpiresInMs = 2 * hourMs;
 
 /** Updates the direct messages of everybody who was asked to approve. */
 export function digestJob(request: Request, now: number): Effect {
-  return { kind: "schedule", job: "digest", id: `digest:${request.id}:${request.revision}`, dueAt: now };
+  return { kind: "schedule", job: "digest", id: `digest:${request.id}:all`, dueAt: now };
 }
 
 /** The job repeats until the undo is requested or no longer armed. */

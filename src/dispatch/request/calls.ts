@@ -191,7 +191,7 @@ export async function callIfRaised(deps: Deps, tx: Tx, before: Incident | null, 
     const isRelated =
       [after.id, ...after.merged].includes(requestIncidentId(request) ?? "") || isAboutService(after, request);
     if (!isRelated) continue;
-    const id = escalationJobId(request, `raised-${after.id}-${after.revision}`);
+    const id = escalationJobId(request, `raised-${after.id}`);
     await tx.jobs.put({ id, kind: "remind", request: request.id, dueAt: deps.clock.now() });
   }
 }

@@ -54,14 +54,13 @@ export async function updateDigests(deps: DigestDeps, job: Job): Promise<undefin
  * request has changed again, the job is due at once instead. Never rejects: after an error the job runs at its time.
  */
 export async function updateDigestsNow(deps: DigestDeps, request: Request): Promise<void> {
-  const { id, revision } = request;
+  const { id } = request;
   try {
     const readers = await findReaders(deps, request);
     await deps.store.transact(
       async (tx) => {
         if (!isRefusal(readers) && (await writeDigests(deps, tx, request, readers))) await tx.jobs.drop(id, ["digest"]);
-        else
-          await tx.jobs.put({ id: `digest:${id}:${revision}`, kind: "digest", request: id, dueAt: deps.clock.now() });
+        else await tx.jobs.put({ id: `digest:${id}:all`, kind: "digest", request: id, dueAt: deps.clock.now() });
       },
       { request: id },
     );

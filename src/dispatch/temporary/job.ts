@@ -25,8 +25,6 @@ export async function advanceTemporaryChange(
   if (temporary.outcome === null) await (temporary.ending === null ? watch : undoTemporaryChange)(deps, temporary);
   const latest = await store.temporaryChanges.get(id);
   if (latest === null) return undefined;
-  // It ended during this poll, so the undo is due at once.
-  if (temporary.ending === null && latest.ending !== null) return { againAt: clock.now() };
   if ((await isNeeded(deps, latest)) || latest.outcome === null) return { againAt: clock.now() + pollIntervalMs };
   await store.transact((tx) => tx.temporaryChanges.remove(id));
   return undefined;

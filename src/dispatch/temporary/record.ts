@@ -15,7 +15,6 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { onTemporaryChange } from "../hooks.ts";
 
-/** A job that is stored while it runs is lost. That costs one poll, because the job repeats until the record is gone. */
 export const temporaryChangeJob = (id: RequestId, dueAt: number): Job => ({
   id: `timed:${id}`,
   kind: "timed",

@@ -8,7 +8,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { clusterOfGrant } from "./cluster-records.ts";
-import { endJob, endRetryDelayMs, findDueWarning, nextWarningOrPollAt } from "./model/grant-jobs.ts";
+import { endJob, endRetryDelayMs, findDueWarning, nextWarningOrPollAt, warnJob } from "./model/grant-jobs.ts";
 import { notifyGrantHolder } from "./notify.ts";
 import { hasLongerGrant } from "./overlap.ts";
 import { isGrantObject, removeGrant } from "./remove.ts";
@@ -121,7 +121,7 @@ export async function restoreGrantJobs(deps: Deps): Promise<void> {
       await tx.jobs.put({ id, kind: job, request: grant.id as RequestId, dueAt });
       if (grant.state === "active")
         await tx.jobs.put({
-          id: `grant-warn:${grant.id}:${grant.endsAt ?? 0}`,
+          id: warnJob(grant).id,
           kind: "grant-warn",
           request: grant.id,
           dueAt: deps.clock.now(),

@@ -9,8 +9,9 @@ import { ongoingIncidents } from "../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { AlertChanges, BegunAlert } from "./alert-changes.ts";
 import { takesAlert } from "./model/alert-home.ts";
+import { alertCheckJobs, needsAlertChecks } from "./record/alert-check-job.ts";
 import { type AlertListing, hasAlertEnded, listAlerts } from "./record/alert-sources.ts";
-import { alertCheckJobs, setTruncatedGroups, storeAlertChanges, withAlertTx } from "./take-alerts.ts";
+import { setTruncatedGroups, storeAlertChanges, withAlertTx } from "./take-alerts.ts";
 
 const checkEveryMs = 30_000;
 
@@ -20,14 +21,14 @@ export async function startAlertChecks(deps: Deps): Promise<void> {
     if ((await incidentsWithAlerts(deps)).length > 0) await deps.store.transact((tx) => tx.jobs.put(job));
 }
 
-const incidentsWithAlerts = async ({ store }: Deps) =>
-  (await ongoingIncidents(store)).filter(({ alerts }) => alerts.all > 0);
+const incidentsWithAlerts = async ({ store }: Deps) => (await ongoingIncidents(store)).filter(needsAlertChecks);
 
-/** The job continues without open incidents, because one may be reopened. */
+/** Repeats while an open incident has alerts. */
 export async function checkAlerts(deps: Deps): Promise<undefined | { readonly againAt: number }> {
   if (deps.inForce().incidents.alerts === undefined || alertSources(deps).length === 0) return undefined;
   const incidents = await incidentsWithAlerts(deps);
-  const listing = incidents.length === 0 ? null : await listAlerts(deps);
+  if (incidents.length === 0) return undefined;
+  const listing = await listAlerts(deps);
   if (listing !== null) for (const incident of incidents) await correctAlerts(deps, incident, listing);
   return { againAt: deps.clock.now() + checkEveryMs };
 }

@@ -38,9 +38,7 @@ const maxPlotMs = 3 * hourMs;
 
 export const measureImpact: TaskHandler = async (commandDeps, incident, job) => {
   const { deps } = commandDeps;
-  if (!isOngoing(incident) || job.id !== measureJobId(incident)) return undefined;
-  // Keep the job, because a new one that is stored while this one ends would be lost.
-  if (!isMeasurable(incident)) return { againAt: deps.clock.now() + checkEveryMs };
+  if (!isMeasurable(incident) || job.id !== measureJobId(incident)) return undefined;
   const { picture, ...sample } = await measure(commandDeps, incident);
   const judgement = judgeSample(incident.measured, sample);
   if (!isDeepStrictEqual(judgement.measured, incident.measured))

@@ -2,11 +2,9 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { accountPerson } from "../../core/account.ts";
-import { noRequest } from "../../core/ids.ts";
 import { notice } from "../../core/messages/notice.ts";
 import type { Person } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
-import type { Job } from "../../core/ports/stored-jobs.ts";
 import type { FiredAlert, SentAlert } from "../../core/records/alert.ts";
 import type { Incident } from "../../core/records/incident.ts";
 import { maxOngoingIncidents } from "../../core/records/incident-status.ts";
@@ -38,6 +36,7 @@ import {
 } from "./model/alerts.ts";
 import { openIncident } from "./model/open.ts";
 import type { IncidentStep, NewTimelineEntry } from "./model/step.ts";
+import { alertCheckJobs } from "./record/alert-check-job.ts";
 import { listAlerts } from "./record/alert-sources.ts";
 import { storeIncidentStep } from "./record/store-step.ts";
 
@@ -82,12 +81,6 @@ async function confirmTest({ deps, tx, announcedIn }: AlertTx, delivered: readon
   if (test === undefined || !(await markDelivery(tx, `test-alert:${test.key}`, deps.clock))) return;
   const confirmation = notice("ok", ["Grafana's test notification arrived. It opens no incident."]);
   await tx.outbox.put(postTo(announcedIn, `test-alert:${test.key}`, confirmation));
-}
-
-/** Returns one job for all incidents, or none if there is no Alertmanager to ask. */
-export function alertCheckJobs(deps: Deps): readonly Job[] {
-  const job = { id: "check-alerts", kind: "check-alerts", request: noRequest, dueAt: deps.clock.now() } as const;
-  return alertSources(deps).length === 0 ? [] : [job];
 }
 
 /** Runs the work in one transaction, as the webhook's account. */

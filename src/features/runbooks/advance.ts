@@ -14,10 +14,10 @@ import { runApprovalStep, runChangeStep, runUndoStep } from "./request-step.ts";
 import { moveToStep } from "./state-machine.ts";
 import type { StepContext, StepMove } from "./step-context.ts";
 import { isStepStopped, runValues, stepFailed } from "./step-context.ts";
-import { jobRunId, mainJob, sharesTarget, storeRun } from "./store-run.ts";
+import { jobRunId, sharesTarget, storeRun } from "./store-run.ts";
 import { watchRequest, watchStepRequest } from "./watch-step.ts";
 
-/** The run's own job runs at least this often, even if nothing else wakes the run. */
+/** The run's job runs at least this often, even if nothing else wakes the run. */
 const pollIntervalMs = 30_000;
 /** How long a run waits for another one on its target. */
 const maxQueuedMs = 6 * hourMs;
@@ -31,31 +31,20 @@ export async function advanceRun(
   while (!signal.aborted) {
     const found = await deps.store.runs.get(jobRunId(job));
     if (found === null || !isActive(found)) return undefined;
-    const { run, until } =
-      deps.checkChangesAllowed() === null ? await advanceOnce(commandDeps, found) : { run: found, until: Infinity };
+    const until = deps.checkChangesAllowed() === null ? await advanceOnce(commandDeps, found) : Infinity;
     deps.nudge();
     const now = deps.clock.now();
-    if (until <= now) continue;
-    if (job.id === mainJob(run, now).id) return { againAt: Math.min(until, now + pollIntervalMs) };
-    // Anything later is covered by the run's regular job.
-    return until < now + pollIntervalMs && job.dueAt < run.turn.since + pollIntervalMs ? { againAt: until } : undefined;
+    if (until > now) return { againAt: Math.min(until, now + pollIntervalMs) };
   }
   return { againAt: deps.clock.now() };
 }
 
-interface RunProgress {
-  /** When to continue. 0 means at once. */
-  readonly until: number;
-  /** The run, positioned at the step that waits until then. */
-  readonly run: Run;
-}
-
-async function advanceOnce(commandDeps: CommandDeps, run: Run): Promise<RunProgress> {
+/** Returns when to continue. 0 means at once. */
+async function advanceOnce(commandDeps: CommandDeps, run: Run): Promise<number> {
   const { deps } = commandDeps;
   const approval = await findApproval(deps.store, run.request);
   const now = deps.clock.now();
-  if (run.state === "queued")
-    return { run, until: await deps.store.transact((tx) => leaveQueue(deps, tx, { ...approval, run, now })) };
+  if (run.state === "queued") return deps.store.transact((tx) => leaveQueue(deps, tx, { ...approval, run, now }));
   const context = currentStepContext({ handling: commandDeps, ...approval }, run);
   return applyMove(context, await runCurrentStep(context));
 }
@@ -69,10 +58,10 @@ function currentStepContext(
   return { handling, approved, procedure, run, step, now: handling.deps.clock.now() };
 }
 
-async function applyMove(context: StepContext, stepMove: StepMove): Promise<RunProgress> {
+async function applyMove(context: StepContext, stepMove: StepMove): Promise<number> {
   const { handling, run } = context;
   const { deps } = handling;
-  if (stepMove.kind === "again") return { run, until: 0 };
+  if (stepMove.kind === "again") return 0;
   if (stepMove.kind === "end") return applyMove(context, await endStep(context, stepMove));
   if (stepMove.kind === "requested") {
     // The run is not read again: it is woken when the request ends or somebody stops it.
@@ -82,7 +71,7 @@ async function applyMove(context: StepContext, stepMove: StepMove): Promise<RunP
   const turn = { ...run.turn, needsTakeover: undefined, ...stepMove.turn };
   const next = { ...run, turn, ...(stepMove.takeover === undefined ? {} : { takeover: stepMove.takeover }) };
   const isSame = JSON.stringify(turn) === JSON.stringify(run.turn);
-  return { run, until: isSame || (await deps.store.transact((tx) => storeRun(deps, tx, next))) ? stepMove.until : 0 };
+  return isSame || (await deps.store.transact((tx) => storeRun(deps, tx, next))) ? stepMove.until : 0;
 }
 
 async function runCurrentStep(context: StepContext): Promise<StepMove> {

@@ -13,7 +13,7 @@ import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { noSuchRun, noSuchSchedule } from "./model/args.ts";
-import { auditRunEvent, storeRun, wakeJob } from "./store-run.ts";
+import { auditRunEvent, runJob, storeRun } from "./store-run.ts";
 import { endSchedule } from "./store-schedule.ts";
 
 interface ControlInput {
@@ -116,7 +116,7 @@ export async function checkRequesterOrApprover(
 
 async function wakeRun(deps: Deps, tx: Tx, run: Run): Promise<Run> {
   await storeRun(deps, tx, run);
-  await tx.jobs.put(wakeJob(run, String(run.revision), deps.clock.now()));
+  await tx.jobs.put(runJob(run, deps.clock.now()));
   return run;
 }
 

@@ -12,7 +12,7 @@ import { stepVerbs } from "./model/step-verbs.ts";
 import { runbooksPort } from "./port.ts";
 import { scheduleDue } from "./schedule-due.ts";
 import { startRunbook, watchRunbook } from "./start.ts";
-import { wakeJob } from "./store-run.ts";
+import { runJob } from "./store-run.ts";
 import { listSchedulesForTemp } from "./store-schedule.ts";
 
 const ownId = ({ id }: { readonly id: string }): string => id;
@@ -48,9 +48,9 @@ export const runbooksFeature: Feature = {
   onRestore: endRunsAfterRestore,
   checkStart: checkRequestGate,
   async onTransition({ clock }, tx, request) {
-    const { id, under } = request;
+    const { under } = request;
     if (under?.run !== undefined && isOver(request))
-      await tx.jobs.put(wakeJob({ id: under.run, request: under.request }, id, clock.now()));
+      await tx.jobs.put(runJob({ id: under.run, request: under.request }, clock.now()));
   },
   async onCancel(deps, tx, { id, plan }, by) {
     // Cancelling a runbook stops its run, and not only the watching of it.

@@ -23,18 +23,13 @@ type StoreContext = Pick<Deps, "clock" | "channels">;
 
 export const runKey = ({ id }: Pick<Run, "id">): string => `run:${id}`;
 
-/** The job that exists for as long as the run is active. */
-export const mainJob = (run: Pick<Run, "id" | "request">, dueAt: number): Job => ({
+/** The job that exists for as long as the run is active. Storing it again wakes the run. */
+export const runJob = (run: Pick<Run, "id" | "request">, dueAt: number): Job => ({
   id: runKey(run),
   kind: "run",
   request: run.request,
   dueAt,
 });
-
-/** Each cause gets its own job id, because a job that is stored while one with the same id runs would be lost. */
-export function wakeJob(run: Pick<Run, "id" | "request">, cause: string, now: number): Job {
-  return { ...mainJob(run, now), id: `${runKey(run)}:${cause}` };
-}
 
 export const jobRunId = ({ id }: Job): string => jobIdParts(id)[0] ?? "";
 
@@ -76,7 +71,7 @@ async function afterEnd(deps: StoreContext, tx: Tx, run: Run): Promise<void> {
     await tx.outbox.put({ ...threadMessage(run, "end", runNotice(run, says)), notifyApprovers: true });
   if (state === "failed" && run.takeover !== undefined) await notifyOfFailedCleanup(deps, tx, run);
   for (const waiting of await tx.runs.list({ states: ["queued"], limit: 100 }))
-    if (sharesTarget(waiting, run)) await tx.jobs.put(wakeJob(waiting, run.id, deps.clock.now()));
+    if (sharesTarget(waiting, run)) await tx.jobs.put(runJob(waiting, deps.clock.now()));
 }
 
 export const sharesTarget = (run: Run, other: Run): boolean => run.keys.some((key) => other.keys.includes(key));
@@ -145,7 +140,7 @@ export async function beginRun(
     runbook === null ? {} : { runbook: runbook.name, version: runbook.version, content: runbook.digest };
   await auditRunEvent(deps, tx, run, { code: "run.started", details: { title, account, values, ...runbookDetails } });
   await storeRun(deps, tx, run);
-  await tx.jobs.put(mainJob(run, now));
+  await tx.jobs.put(runJob(run, now));
 }
 
 /** An object that a step creates has a different name in each run, so its namespace serves as the key. */

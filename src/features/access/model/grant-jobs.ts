@@ -12,8 +12,8 @@ export interface GrantJob {
 const grantPollIntervalMs = 5 * minuteMs;
 
 /**
- * The job is due when the grant expires. For a grant that is already ending it is due at once, under its own id, so
- * that it is not merged into an earlier job.
+ * The job is due when the grant expires, or at once if it is already ending. These ids must not change: a replica of an
+ * older version discards a `grant-end` job with any other id, and the grant would stay.
  */
 export function endJob(grant: Grant): GrantJob {
   if (grant.state !== "active") return { job: "grant-end", id: `grant-end:${grant.id}:ending`, dueAt: 0 };
@@ -34,7 +34,7 @@ export function endRetryDelayMs(ending: Grant["ending"], now: number): number {
 
 export function warnJob(grant: Grant): GrantJob {
   const dueAt = Math.min(...warningLeadTimes(grant).map((before) => (grant.endsAt ?? 0) - before), nextPollAt(grant));
-  return { job: "grant-warn", id: `grant-warn:${grant.id}:${grant.endsAt ?? 0}`, dueAt };
+  return { job: "grant-warn", id: `grant-warn:${grant.id}`, dueAt };
 }
 
 function nextPollAt(grant: Grant): number {

@@ -43,11 +43,12 @@ export async function applyFollowUpStep(
   const [now, config] = [deps.clock.now(), deps.inForce().incidents];
   const earlier = followUps[number - 1];
   const incident = { ...before, followUps: followUps.toSpliced(number - 1, 1, followUp) };
-  const putJob = (task: string, round: number, dueAt: number) =>
-    tx.jobs.put({ id: `incident:${id}:${task}:${number}:${round}`, kind: "incident", request: noRequest, dueAt });
+  const putJob = (task: string, dueAt: number) =>
+    tx.jobs.put({ id: `incident:${id}:${task}`, kind: "incident", request: noRequest, dueAt });
   const remindAt = nextReminder(followUp, config);
-  if (remindAt !== null && followUp.dueAt !== earlier?.dueAt) await putJob("owner", revision, remindAt);
-  if (filing !== undefined && filing.round !== earlier?.filing?.round) await putJob("ticket", filing.round, now);
+  if (remindAt !== null && followUp.dueAt !== earlier?.dueAt) await putJob(`owner:${number}`, remindAt);
+  if (filing !== undefined && filing.round !== earlier?.filing?.round)
+    await putJob(`ticket:${number}:${filing.round}`, now);
   if (toOwner !== undefined)
     await tx.outbox.put(
       postTo(owner.userId, `${id}:owner:${revision}`, ownerMessage(toOwner, [{ incident, followUp }], { now, config })),

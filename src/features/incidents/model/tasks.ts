@@ -91,7 +91,7 @@ export function evidenceKey({ room, openedAt, service }: Incident): string {
   return `${room.name}:${openedAt}:${service === null ? "" : serviceText(service)}`;
 }
 
-/** The id includes the revision, because a job that is stored while one with the same id runs would be lost. */
+/** A task that already waits keeps the earlier time, so its handler must check whether it is due. */
 export function jobsForChange(
   before: Incident | null,
   after: Incident,
@@ -102,7 +102,7 @@ export function jobsForChange(
     if (trigger === null || trigger.reason === earlier?.[task as IncidentTask]?.reason) return [];
     return [
       {
-        id: task === "measure" ? measureJobId(after) : `incident:${after.id}:${task}:${after.revision}`,
+        id: task === "measure" ? measureJobId(after) : `incident:${after.id}:${task}`,
         kind: "incident",
         request: noRequest,
         dueAt: trigger.at ?? now,

@@ -28,10 +28,10 @@ export function boundJobs(deps: Deps, before: Incident | null, after: Incident):
   const requestsToEnd = after.state === "resolved" ? (after.bound ?? []) : [];
   return [
     ...requestsToEnd.map((id) => buildJob(deps, after, `end-bound:${id}`)),
-    ...(asksAboutIncidents(deps.policy()) ? [buildJob(deps, after, `decide-again:${after.revision}`)] : []),
+    ...(asksAboutIncidents(deps.policy()) ? [buildJob(deps, after, "decide-again")] : []),
   ];
 }
 
-function buildJob({ clock }: Deps, { id }: Incident, task: `${BoundTask}:${string}`): Job {
+function buildJob({ clock }: Deps, { id }: Incident, task: "decide-again" | `end-bound:${string}`): Job {
   return { id: `incident:${id}:${task}`, kind: "incident", request: noRequest, dueAt: clock.now() };
 }

@@ -22,6 +22,7 @@ import { checklistMessage } from "../model/checklist.ts";
 import type { IncidentStep, NewTimelineEntry } from "../model/step.ts";
 import { announcement, callMessage, stateUpdate, summaryMessage } from "../model/summary.ts";
 import { jobsForChange } from "../model/tasks.ts";
+import { alertCheckJobs, needsAlertChecks } from "./alert-check-job.ts";
 import { boundJobs } from "./bound.ts";
 import { noSuchIncident } from "./find.ts";
 
@@ -79,6 +80,8 @@ export async function storeIncidentStep(
       await tx.outbox.put(postTo(channelId, `${incident.id}:${incident.revision}:${index}`, message));
   for (const post of stateUpdates(before, incident)) await tx.outbox.put(post);
   await callIfRaised(deps, tx, before, incident);
+  if (needsAlertChecks(incident) && !needsAlertChecks(before))
+    for (const job of alertCheckJobs(deps)) await tx.jobs.put(job);
   for (const job of boundJobs(deps, before, incident)) await tx.jobs.put(job);
   for (const job of jobsForChange(before, incident, { config, now: deps.clock.now() })) await tx.jobs.put(job);
   return incident;
