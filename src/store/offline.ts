@@ -56,7 +56,11 @@ function requireReadable(file: string): void {
 export function openOffline(directory: string): DatabaseSync {
   const file = join(directory, "store.db");
   requireReadable(file);
-  if (!isSnapshot(directory)) return new DatabaseSync(file, { readOnly: true, timeout: 1_000 });
+  return isSnapshot(directory) ? openUnlocked(file) : new DatabaseSync(file, { readOnly: true, timeout: 1_000 });
+}
+
+/** Only for a file that nobody writes. */
+export function openUnlocked(file: string): DatabaseSync {
   const url = pathToFileURL(file);
   url.search = "?mode=ro&vfs=unix-none";
   const database = new DatabaseSync(url, { readOnly: true });

@@ -27,6 +27,7 @@ for (const release of releases)
     await (await here.open()).close();
     assert.match(await here.ok("restore", file), /accepted configuration is included.*fit the backup/s);
     assert.deepEqual(await stored(), before);
+    assert.doesNotMatch(await here.ok("accept"), /not known/);
     assert.equal((await restoredOf(here))?.entries, entries);
     const verify = [await programOf(t, release), "audit", "verify", "--config", here.config];
     assert.match(execFileSync(process.execPath, verify, { encoding: "utf8" }), new RegExp(`${entries} \\w+ are `));

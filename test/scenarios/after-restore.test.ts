@@ -228,3 +228,28 @@ test("a backup without its keys needs them accepted first, and its incident rela
   assert.equal(await severityBy(), "proposed");
   assert.equal((await runCli(["audit", "verify", "--config", testEnv.configFile])).code, 0);
 });
+
+test("Guarantee (audit): After a restore, the admin is told which returns, grants and halts only the replaced store has", async (t) => {
+  const here = await startGrantsEnv(t, oneApproval, () => ({ pace: noRateLimit }));
+  const { testEnv, clock } = here;
+  const options = { clock, clusterNamesOf, pace: noRateLimit };
+  const file = join(testEnv.directory, "one.backup");
+  const run = async (verb: string) =>
+    assert.equal((await runCli([verb, file, "--config", testEnv.configFile])).code, 0);
+  await run("backup");
+  await requestAndComplete(testEnv, ana, "grant me read-logs on shop for 30m because of an incident");
+  await requestAndComplete(testEnv, ana, "scale shop/search 3 for 1h because of load");
+  await requestAndComplete(testEnv, ana, "freeze production for 1h because of the audit");
+  await sendCommand(testEnv, ana, "halt because we look");
+  await stop(testEnv);
+  await run("restore");
+  const whileStopped = await accept(testEnv);
+  await testEnv.startBot(options);
+  for (const printed of [whileStopped, await acceptAsPrinted(testEnv, "restore", "--halt")]) {
+    console.log(printed);
+    assert.match(printed, /Halts:\n- All changes were halted by /);
+    assert.match(printed, /Freezes:\n- fz-\w+: \w+ froze .*production/);
+    assert.match(printed, /Returns:\n- r-\w+: .*search, due at .* `\/ops scale \S+search \d/);
+    assert.match(printed, /Grants:\n- r-\w+: .* delete production:shop\/rolebinding/);
+  }
+});

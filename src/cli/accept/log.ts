@@ -7,8 +7,10 @@ import { acceptanceLine, acceptanceValueFor } from "../../audit/acceptance.ts";
 import type { LogMismatch } from "../../audit/continuity.ts";
 import { acceptCommand } from "../../core/files/accept-command.ts";
 import { formatDataLoss, formatRestore, parseRestore, type StoreRestore } from "../../core/records/store-restore.ts";
+import { systemClock } from "../../core/time/system-clock.ts";
 import { readStoredSetting } from "../doctor/accepted.ts";
 import { keysToAccept } from "../doctor/keys.ts";
+import { describeLost } from "./lost/index.ts";
 import { policyDifferences } from "./settings.ts";
 import { compareStoredLog } from "./stored-log.ts";
 import { type AcceptContext, type Answer, nothingToAcceptRefusal, submitAcceptance } from "./submit.ts";
@@ -90,10 +92,11 @@ export async function acceptRestore(
       message: `The backup's settings are in force, and the configuration file differs: ${differences.join("; ")}.`,
       hint: `If the file is right, first run: ${acceptCommand(`policy ${acceptValue(context.config.policy.digest)}`)}\nIf the backup is right: ${acceptCommand(`restore ${id} --keep-policy`)}`,
     };
+  const lost = await describeLost(context, restore, systemClock.now());
   const nextStep = halts
     ? "All changes are halted. To continue, type in Slack: /ops unhalt because …"
     : "Set the halts and freezes of that time again.";
-  const accepted = `Accepted the restore ${id}. ${formatDataLoss(restore)} ${nextStep}`;
+  const accepted = `Accepted the restore ${id}. ${formatDataLoss(restore)} ${nextStep}\n\n${lost}`;
   return submitLogAcceptance(context, state, { line: acceptanceLine(id, { halts }), accepted });
 }
 

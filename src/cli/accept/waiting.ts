@@ -5,8 +5,10 @@ import { acceptanceValueFor } from "../../audit/acceptance.ts";
 import { acceptCommand } from "../../core/files/accept-command.ts";
 import { costOfNewKeys } from "../../core/files/lost-keys.ts";
 import { formatReplaced } from "../../core/policy/replaced-cluster.ts";
+import { systemClock } from "../../core/time/system-clock.ts";
 import { keysToAccept } from "../doctor/keys.ts";
-import { findLogState, formatLogState, type LogState } from "./log.ts";
+import { findLogState, formatLogState } from "./log.ts";
+import { describeLost } from "./lost/index.ts";
 import { formatPolicyChange, policyDifferences, replacedClusters } from "./settings.ts";
 import type { AcceptContext } from "./submit.ts";
 
@@ -35,13 +37,15 @@ export async function findWaiting(context: AcceptContext): Promise<readonly Pend
       message: formatReplaced(replaced),
       words: `cluster ${replaced.cluster} ${replaced.answered}`,
     })),
-    ...logAcceptances(await findLogState(context)),
+    ...(await logAcceptances(context)),
   ];
 }
 
-function logAcceptances(state: LogState): readonly PendingAcceptance[] {
+async function logAcceptances(context: AcceptContext): Promise<readonly PendingAcceptance[]> {
+  const state = await findLogState(context);
   const { restore, mismatch } = state;
-  const message = formatLogState(state);
+  const lost = restore === null ? "" : `\n\n${await describeLost(context, restore, systemClock.now())}\n`;
+  const message = formatLogState(state) + lost;
   if (mismatch !== null && mismatch.kind !== "forked") return [{ message, words: null }];
   if (restore !== null) return [{ message, words: state.isCompared ? `restore ${restore.id}` : null }];
   if (mismatch !== null) return [{ message, words: `log ${acceptanceValueFor(mismatch.why)}` }];

@@ -124,7 +124,10 @@ async function callOffReturn(deps: Deps, tx: Tx, { returnedBy }: TimedEdit, mess
 const maxValueLength = 200;
 
 /** Says how a person sets the original values. */
-export function formatByHand({ verbs }: Deps, { id, invocation, isSpelled, fields, object }: TimedEdit): string {
+export function formatByHand(
+  { verbs }: Pick<Deps, "verbs">,
+  { id, invocation, isSpelled, fields, object }: TimedEdit,
+): string {
   const { for: _, ...args } = invocation.args;
   const action = verbs.get(invocation.verb);
   const command = isSpelled && action !== undefined ? commandText(action, args) : null;

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { flushToDisk } from "../../core/files/flush.ts";
 import { BackupRefused } from "./format.ts";
+import { replacedFile } from "./replaced.ts";
 import type { Replacement } from "./restored-rows.ts";
 import { columnList, createTables, type TableShape } from "./schema.ts";
 
@@ -15,7 +16,7 @@ export async function replaceStore(directory: string, replacement: Replacement):
     removeDatabase(draft);
     await build(draft, replacement);
     flushToDisk(draft);
-    const keptFile = `${file}.replaced-${new Date(replacement.now).toISOString().replaceAll(":", "-")}`;
+    const keptFile = replacedFile(directory, replacement.now);
     for (const suffix of ["", "-wal"]) if (existsSync(file + suffix)) keepAs(file + suffix, keptFile + suffix);
     flushToDisk(directory);
     // The new file would adopt the old one's WAL. Once that is merged, the old store is whole without it.

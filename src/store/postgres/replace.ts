@@ -8,6 +8,7 @@ import type { Row } from "../worker-messages.ts";
 import { beginWithMigrationLock, migrationStatements } from "./migrate.ts";
 import { insertRowsStatement, rowsPerInsert } from "./move.ts";
 import { explainMissingRights } from "./open.ts";
+import { replacedName } from "./replaced.ts";
 import { command, send, sendOne } from "./send.ts";
 import { type PostgresOptions, withOwnConnection } from "./single-connection.ts";
 
@@ -67,7 +68,7 @@ async function requireNoBot(client: Client, where: string): Promise<void> {
 
 /** A user who may not create schemas gets copies next to the new tables. */
 async function setAside(client: Client, tables: readonly string[], now: number): Promise<string> {
-  const name = `replaced_${new Date(now).toISOString().replace(/\D/g, "")}`;
+  const name = replacedName(now);
   const query = command("SELECT has_database_privilege(current_database(), 'CREATE')::text AS may");
   if ((await sendOne(client, query)).rows[0]?.may === "true") {
     const moves = tables.map((table) => `ALTER TABLE ${table} SET SCHEMA ${name}`);

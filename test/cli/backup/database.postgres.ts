@@ -7,6 +7,7 @@ import { releases } from "../../released/releases.ts";
 import { testSavedBackups } from "../../released/saved-backup.ts";
 import { entriesOf, restoredOf, testMove, testStore } from "./contract.ts";
 import { copyKeys, type Installation, installation, unpackDemo } from "./installation.ts";
+import { testLost } from "./lost.ts";
 
 const at = (t: TestContext, url: string): Installation =>
   installation(t, { url, open: (directory) => storeAt(t, url, { directory }), rows: (text) => sql(url, text) });
@@ -14,6 +15,7 @@ const onPostgres = async (t: TestContext) => at(t, await freshDatabase(t));
 const onSqlite = async (t: TestContext) => installation(t);
 
 testStore("PostgreSQL", onPostgres);
+testLost("PostgreSQL", onPostgres);
 testMove("SQLite to PostgreSQL", onSqlite, onPostgres);
 testMove("PostgreSQL to SQLite", onPostgres, onSqlite);
 testSavedBackups("PostgreSQL", onPostgres);
@@ -46,6 +48,7 @@ test("a user who may not create schemas gets copies of the old tables", async (t
   await here.live(3);
   const prefix = /is kept as the tables (\w+)\*/.exec(await here.ok("restore", file))?.[1];
   assert.equal((await here.rows(`SELECT seq FROM ${prefix}audit`)).length, 5);
+  assert.match(await here.ok("accept"), /\(the tables replaced_.*Grants: none.*ends with #4/s);
   assert.equal(await entriesOf(here), 2);
 });
 

@@ -18,7 +18,9 @@ import { setPublicKeyAside } from "../../../src/audit/signer.ts";
 import { sampleEvent } from "../../store/samples.ts";
 import { entriesOf, restoredOf, testStore } from "./contract.ts";
 import { copyKeys, filesIn, installation, rowsIn } from "./installation.ts";
+import { testLost } from "./lost.ts";
 
+testLost("SQLite", async (t) => installation(t));
 testStore("SQLite", async (t) => installation(t));
 
 test("a backup is for its owner alone, names the keys that it lacks, and replaces only a backup", async (t) => {
