@@ -61,7 +61,7 @@ test("the approvals complete: one transition, recorded, one job of the request's
   assert.deepEqual(jobs, [`execute:${request.id}:1`, `expire:${request.id}:1:${start + 15 * minute}`]);
 });
 
-test("complete again after a vote was taken back is a job of its own: the ending one can't take it along", () => {
+test("complete again after a vote was taken back stores the same job again", () => {
   const jobOf = (effects: readonly Effect[]) =>
     effects.flatMap((effect) => (effect.kind === "schedule" && effect.job === "execute" ? [effect.id] : []));
   const before = ok(step(pending(), ballot(pending(), ann), context())).request;
@@ -71,7 +71,7 @@ test("complete again after a vote was taken back is a job of its own: the ending
   const second = ok(step(back, ballot(back, ben), context({ now: start + 2 })));
   assert.equal(second.request.state, "approved");
   assert.equal(jobOf(second.effects).length, 1);
-  assert.notDeepEqual(jobOf(second.effects), jobOf(first.effects));
+  assert.deepEqual(jobOf(second.effects), jobOf(first.effects));
 });
 
 describe("who does not count", () => {

@@ -246,7 +246,6 @@ test("Guarantee (audit): After a restore, the admin is told which returns, grant
   const whileStopped = await accept(testEnv);
   await testEnv.startBot(options);
   for (const printed of [whileStopped, await acceptAsPrinted(testEnv, "restore", "--halt")]) {
-    console.log(printed);
     assert.match(printed, /Halts:\n- All changes were halted by /);
     assert.match(printed, /Freezes:\n- fz-\w+: \w+ froze .*production/);
     assert.match(printed, /Returns:\n- r-\w+: .*search, due at .* `\/ops scale \S+search \d/);
