@@ -15,6 +15,7 @@ import { credentialKinds, credentialRefusal } from "../core/secrets/credentials.
 import { makeChangeChecks } from "../dispatch/after-change/checks.ts";
 import { appendAudit } from "../dispatch/append-audit.ts";
 import { plainEvent } from "../dispatch/audit-events.ts";
+import { undoChecks } from "../dispatch/auto-undo/as-approved.ts";
 import { advanceAutoUndo } from "../dispatch/auto-undo/job.ts";
 import { reportCredential } from "../dispatch/credentials.ts";
 import { askToSignInAgain, replyToSignInAgain } from "../dispatch/decide/expired-groups.ts";
@@ -98,6 +99,7 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
     deps,
     watchers,
     checks,
+    undoChecks,
     portsFor: (person, action) => portsFor(person, action),
     reads: makeReadLog(deps),
     commandRate: personRate("commands", deps.config.limits.commandsPerMinute),

@@ -15,6 +15,7 @@ import { withDelegations } from "../dispatch/decide/with-delegations.ts";
 import { freezesInStore } from "../dispatch/emergencies/freezes.ts";
 import { firstResult } from "../dispatch/hooks.ts";
 import { messages } from "../dispatch/messages.ts";
+import { wakeArmedUndos } from "../dispatch/auto-undo/job.ts";
 import { followRenames, previewClusterChanges } from "../dispatch/renames/follow.ts";
 import {
   temporaryDelegations,
@@ -135,6 +136,7 @@ export async function openDispatch(
         if (setting === "policy") await accepted();
         // If a restart is needed, it follows the renames instead, once the process has the new names.
         if (setting === "policy" && policy.restartRefusal() === null) await followRenames(dispatch.handling.deps);
+        if (setting === "policy") await wakeArmedUndos(dispatch.handling.deps);
         if (isHalt(setting)) await operations.checkAgain();
       },
       audit: auditView({ store: record.store, checkpointStore: record.checkpointStore, verifier: record.signer }),

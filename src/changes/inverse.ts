@@ -34,7 +34,7 @@ const asCopy = (change: PreviewedChange): PreviewedChange => ({ ...change, isCop
 /** Helm rendered `inverse` in advance against the current revision, so this sets the revision after the change. */
 function invertUpgrade(change: ReleaseChange, inverse: ReleaseChange): Inverse {
   const from = { revision: revisionAfter(change), uid: "" };
-  const title = `Helm release ${change.name}, only while it is at revision ${from.revision}`;
+  const title = `Helm release ${change.name}`;
   const lines = [visible(title), ...releaseView({ ...inverse, objects: inverse.objects.map(asCopy) }).lines()];
   return { change: { ...inverse, from }, owner: "helm", by: "by helm upgrade", lines };
 }
@@ -65,8 +65,13 @@ function invertCommit(change: CommitChange, { before, after, hooks }: RenderedPa
   };
 }
 
-/** The parts that an undo through Git or Helm is bound to, each with the message to show if it has changed. */
-function boundParts(change: PlannedChange): readonly (readonly [string, Json])[] {
+export const otherFieldsText = "The undo would now change other fields or objects than was approved.";
+
+/** The message to show if it has changed, its value, and what is left of that for an undo that is bound to its fields. */
+type BoundPart = readonly [message: string, value: Json, forFields?: Json];
+
+/** The parts that an undo through Git or Helm is bound to. */
+function boundParts(change: PlannedChange): readonly BoundPart[] {
   const objects = allObjectChanges([change])
     .map(objectPart)
     .sort((a, b) => a.name.localeCompare(b.name));
@@ -74,7 +79,7 @@ function boundParts(change: PlannedChange): readonly (readonly [string, Json])[]
     ["The workload's owner has changed since.", change.kind],
     ...(change.kind === "commit" ? commitParts(change) : []),
     ...(change.kind === "release" ? releaseParts(change) : []),
-    ["The undo would now change other fields or objects than was approved.", objects],
+    [otherFieldsText, objects, ""],
   ];
 }
 
@@ -85,12 +90,12 @@ const objectPart = (change: PreviewedChange) => ({
 });
 
 /** Omits the apps' full output, since an auto-syncing app deploys other people's commits with or without the undo. */
-function commitParts(change: CommitChange): readonly (readonly [string, Json])[] {
+function commitParts(change: CommitChange): readonly BoundPart[] {
   const { system, identity, repository, branch, delivery, rendered, waiting } = change;
   const apps = change.apps.map(({ app, isSyncedByBot }) => [fullName(app), app.uid, isSyncedByBot]);
   return [
     ["The repository or the app has changed since.", { system, identity, repository, branch, delivery, apps }],
-    ["Somebody has changed the workload in Git since.", rendered?.before ?? null],
+    ["Somebody has changed the workload in Git since.", rendered?.before ?? null, ""],
     ["A hook of the app has changed since.", rendered?.hooks.fingerprint ?? null],
     [
       "The undo's sync would also deploy other people's commits.",
@@ -100,13 +105,14 @@ function commitParts(change: CommitChange): readonly (readonly [string, Json])[]
   ];
 }
 
-function releaseParts(change: ReleaseChange): readonly (readonly [string, Json])[] {
+function releaseParts(change: ReleaseChange): readonly BoundPart[] {
   const { cluster, namespace, name, action, from, fingerprint } = change;
+  const release = { cluster, namespace, name, action };
   const hooks = change.hooks.map(({ object, events, after }) => [fullName(object), events, after]);
   return [
-    ["Somebody has changed the release since.", { cluster, namespace, name, action, revision: from.revision }],
+    ["Somebody has changed the release since.", { ...release, revision: from.revision }, release],
     ["A hook of the release has changed since.", hooks],
-    ["The release would now get other values or manifests than was approved.", fingerprint],
+    ["The release would now get other values or manifests than was approved.", fingerprint, ""],
   ];
 }
 
@@ -114,13 +120,12 @@ function releaseParts(change: ReleaseChange): readonly (readonly [string, Json])
 export const ownerUndoDigest = ({ verb, args }: Invocation, change: PlannedChange): Digest =>
   digestOf({ verb, args, parts: boundParts(change).map(([, part]) => part) });
 
-/** Says in which way `planned` is not the inverse of `original`, or null. */
-export function differenceFromInverse(original: PlannedChange, planned: PlannedChange): string | null {
+/** Says in which way `planned` is not the inverse of `original`, or null. For `fields`, the caller compares the edits. */
+export function differenceFromInverse(original: PlannedChange, planned: PlannedChange, boundTo: "workload" | "fields"): string | null {
   const inverse = invertChange(original);
   if (typeof inverse === "string") return inverse;
-  const plannedParts = boundParts(planned);
-  const differing = boundParts(inverse.change).find(
-    ([, part], index) => digestOf(part) !== digestOf(plannedParts[index]?.[1] ?? null),
-  );
+  const digestPart = ([, value, forFields = value]: BoundPart) => digestOf(boundTo === "fields" ? forFields : value);
+  const plannedParts = boundParts(planned).map(digestPart);
+  const differing = boundParts(inverse.change).find((part, index) => digestPart(part) !== plannedParts[index]);
   return differing?.[0] ?? null;
 }

@@ -7,6 +7,7 @@ import type { Clusters } from "../core/ports/clusters.ts";
 import type { Ports } from "../core/ports/index.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import type { AfterChange } from "../core/records/after-change.ts";
+import type { UndoneChange } from "../core/records/auto-undo.ts";
 import type { CommitChange } from "../core/records/git.ts";
 import type { ReleaseChange } from "../core/records/helm.ts";
 import type { EffectChange, Plan, PlannedChange } from "../core/records/plan.ts";
@@ -36,11 +37,24 @@ export interface ChangeChecks {
   start(request: Request, until?: AbortSignal): void;
 }
 
+/** The checks of an automatic undo's own request. They can only refuse it. */
+export interface UndoChecks {
+  /** Runs each time that it is planned again: before its claim, its commit and its merge. */
+  checkPlan(
+    execution: ExecutionContext,
+    undo: UndoneChange,
+    planned: { readonly plan: Plan | Refusal; readonly ports: Ports },
+  ): Promise<Refusal | null>;
+  /** Runs before it goes on after a crash. */
+  checkFits(execution: ExecutionContext, undo: UndoneChange): Promise<Refusal | null>;
+}
+
 export interface ExecutionDeps {
   readonly deps: Deps;
   readonly portsFor: PortsFor;
   readonly watchers: Watchers;
   readonly checks: ChangeChecks;
+  readonly undoChecks: UndoChecks;
 }
 
 /**

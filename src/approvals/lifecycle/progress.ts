@@ -73,17 +73,20 @@ export function onReplanned(
   return { request: next, effects };
 }
 
-export const changedBeforeStartMessage = "the objects changed before it started; ask again";
+export const undoOutdatedMessage = "the objects changed before it started";
+export const changedBeforeStartMessage = `${undoOutdatedMessage}; ask again`;
 
 /** A request without approvals has nobody to review the change, so the requester must ask again. */
 function cancelChangedPlan(request: Request, event: EventOfKind<"replanned">, now: number): Applied {
-  const message = changedBeforeStartMessage;
+  // The card of its change says what becomes of an automatic undo.
+  const isUndo = request.undoes !== undefined;
+  const message = isUndo ? undoOutdatedMessage : changedBeforeStartMessage;
   const next: Request = { ...request, state: "cancelled", endedAt: now, startBy: null, says: message };
   const details = { before: request.plan.digest, after: event.plan.digest, lines: event.changed };
   const effects: Effect[] = [
     auditEffect("request.replanned", next, { details }),
     auditEffect("request.cancelled", next, { details: { reason: message } }),
-    { kind: "tell", recipients: [request.requester], message: `${request.id}: ${message}` },
+    { kind: "tell", recipients: isUndo ? [] : [request.requester], message: `${request.id}: ${message}` },
     { kind: "free-locks" },
     { kind: "card" },
   ];

@@ -3,7 +3,7 @@
 import { bold, code, type Piece, time } from "../../core/messages/message.ts";
 import { type PlannedUndo, undoExpiredText } from "../../core/records/auto-undo.ts";
 import type { Plan } from "../../core/records/plan.ts";
-import { isOver, type Request } from "../../core/records/request.ts";
+import { changeStartedAt, isOver, type Request } from "../../core/records/request.ts";
 import { counted } from "../../core/text/plural.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
@@ -12,9 +12,13 @@ import { sentence } from "../../core/verbs/command-text.ts";
 export function plannedUndoParts({ undoIfWorse: undo, risks }: Plan): readonly Piece[] {
   if (undo === undefined) return [];
   const condition = `The bot does this by itself, once, if the rollout fails, pods crash or errors rise, until ${formatDuration(undo.windowMs)} after the rollout.`;
+  const terms =
+    undo.isBoundToFields === true
+      ? "Later changes of other fields stay, and don't end the undo."
+      : "Any later change of the workload ends the undo.";
   const undoRisks = undo.risks.filter((risk) => risk.isKnown !== true && !risks.some(({ says }) => says === risk.says));
   return [
-    { kind: "text", icon: "undo", text: [bold("Undo if worse:"), ` ${undo.title}. ${condition}`] },
+    { kind: "text", icon: "undo", text: [bold("Undo if worse:"), ` ${undo.title}. ${condition} ${terms}`] },
     ...ownerParts(undo),
     ...undoRisks.map(({ level, says }): Piece => ({ kind: "text", icon: level, text: [`Risk of the undo: ${says}`] })),
   ];
@@ -50,11 +54,19 @@ export function autoUndoParts(request: Request): readonly Piece[] {
       : autoUndo.says.replace(verdict?.brief ?? "", "").trim();
     return [{ kind: "text", icon: "undo", text: sentence(message) }];
   }
+  if (autoUndo.obstacle !== undefined) return [{ kind: "text", icon: "undo", text: sentence(autoUndo.obstacle) }];
   if (endedAt === null || plan.undoIfWorse === undefined) return plannedUndoParts(plan);
-  const { title, windowMs } = plan.undoIfWorse;
+  const { title } = plan.undoIfWorse;
   return [
-    { kind: "text", icon: "undo", text: [bold("Undo if worse"), " until ", time(endedAt + windowMs), `: ${title}.`] },
+    { kind: "text", icon: "undo", text: [bold("Undo if worse"), " until ", time(undoWindowEnd(request, endedAt)), `: ${title}.`] },
   ];
+}
+
+/** A rollout that outlasts its time, or a bot that was down, does not move the window. */
+export function undoWindowEnd(change: Request, now: number): number {
+  const { plan, endedAt } = change;
+  const latest = (changeStartedAt(change) ?? 0) + plan.verifyWithinMs;
+  return Math.min(endedAt ?? now, latest) + (plan.undoIfWorse?.windowMs ?? 0);
 }
 
 /** Whether the undo can still be cancelled. */

@@ -13,8 +13,10 @@ export interface PlannedUndo {
   readonly verb: string;
   readonly args: Readonly<Record<string, string>>;
   readonly title: string;
-  /** It is planned again before it runs, and runs only with this digest. */
+  /** It is planned again before it runs. Without `isBoundToFields`, it runs only with this digest. */
   readonly digest: Digest;
+  /** Writes to other fields don't end it. Plans of earlier versions lack this, and it is outside the digest to keep theirs. */
+  readonly isBoundToFields?: true;
   /** Set if the workload's owner makes the undo, as it made the change. The digest then covers its edits, objects and hooks. */
   readonly byOwner?: { readonly owner: "git" | "helm"; readonly lines: readonly string[] };
   readonly risks: readonly RiskFact[];
@@ -42,10 +44,20 @@ export interface StateAfterChange extends WorkloadState {
   readonly since?: number;
 }
 
+export interface ArmedUndo {
+  readonly state: "armed";
+  readonly left: WorkloadState;
+  /** It is due, and could not be requested at once. */
+  readonly isDelayed?: true;
+  /** Why it could not run now. The card shows this instead of the promise. */
+  readonly obstacle?: string | undefined;
+  /** The state of the workload and its owner for which it was last planned, and found to be as approved. */
+  readonly plannedFor?: Digest | undefined;
+}
+
 /** The undo's state. It is stored when the change is claimed, so that no change is written without it. */
 export type AutoUndo =
-  /** `isDelayed`: it is due, and could not be requested at once. */
-  | { readonly state: "armed"; readonly left: WorkloadState; readonly isDelayed?: true }
+  | ArmedUndo
   /** The request `by` is the undo. */
   | { readonly state: "requested" | "held"; readonly by: RequestId; readonly says: string }
   | { readonly state: "undone" | "not-undone"; readonly by?: RequestId; readonly says: string };

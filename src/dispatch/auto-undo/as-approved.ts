@@ -1,42 +1,82 @@
 // Checks that the plan of an undo that is due is the one that was approved with its change.
 
-import { differenceFromInverse, ownerUndoDigest } from "../../changes/inverse.ts";
-import type { Clusters } from "../../core/ports/clusters.ts";
+import { differenceFromInverse, invertChange, otherFieldsText, ownerUndoDigest } from "../../changes/inverse.ts";
+import { writesSameFields } from "../../changes/undo-fields.ts";
 import type { Ports } from "../../core/ports/index.ts";
-import type { Store } from "../../core/ports/store.ts";
-import type { Plan } from "../../core/records/plan.ts";
+import type { PlannedUndo } from "../../core/records/auto-undo.ts";
+import { findCommit } from "../../core/records/git.ts";
+import type { Plan, PlannedChange } from "../../core/records/plan.ts";
+import { allObjectChanges } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { UndoChecks } from "../handling.ts";
+import { riskContent } from "../plan/plan-digest.ts";
 import { checkStillWorse, checkUndoFits } from "./check.ts";
 
 export const notAsApproved = refuse("plan-drifted", "The undo would now do something else than was approved.", "");
 
 /** `change` is the request that `undo` undoes. */
-export async function checkAsApproved(ports: Ports, change: Request | null, undo: Plan): Promise<Refusal | null> {
-  const approved = change?.plan.undoIfWorse;
-  if (change === null || approved === undefined) return notAsApproved;
-  if (approved.byOwner === undefined) return undo.digest === approved.digest ? null : notAsApproved;
-  const [[applied], [planned, more]] = [change.plan.changes, undo.changes];
-  if (applied === undefined || planned === undefined || more !== undefined) return notAsApproved;
-  if (ownerUndoDigest(approved, planned) !== approved.digest)
-    return { ...notAsApproved, message: differenceFromInverse(applied, planned) ?? notAsApproved.message };
-  if (applied.kind !== "commit") return null;
-  const landed = change.execution?.commit?.landed?.id;
-  if (landed === undefined || ports.commitUndos === undefined) return notAsApproved;
-  return ports.commitUndos.checkUntouched(ports.clusters, applied, landed);
+export async function checkAsApproved(ports: Ports, change: Request, undo: Plan): Promise<Refusal | null> {
+  const difference = findDifference(change.plan, undo);
+  if (difference !== null) return { ...notAsApproved, message: difference };
+  const commit = findCommit(undo.changes);
+  if (commit === undefined) return null;
+  return ports.commitUndos === undefined ? notAsApproved : ports.commitUndos.checkUntouched(ports.clusters, change, commit);
 }
 
-/** Runs each time that an undo's request is planned again: before its claim, its commit and its merge. */
-export async function checkUndoAgain(
-  { store, ports, clusters }: { readonly store: Store; readonly ports: Ports; readonly clusters: Clusters },
-  { plan: approved, undoes }: Request,
-  plan: Plan | Refusal,
-): Promise<Plan | Refusal> {
-  if (undoes === undefined) return plan;
-  // The executor compares the digest of a direct undo itself.
-  const isOwned = undoes.left.object !== undefined && !isRefusal(plan);
-  const differs = isOwned ? await checkAsApproved(ports, await store.requests.get(undoes.request), plan) : null;
-  // This runs after planning, so that a change in between is either seen here or fails the plan's guard.
-  const unfit = await checkUndoFits(clusters, approved, undoes.left);
-  return unfit ?? differs ?? checkStillWorse(await store.requests.get(undoes.request)) ?? plan;
+function findDifference(change: Plan, undo: Plan): string | null {
+  const approved = change.undoIfWorse;
+  const [applied] = change.changes;
+  const [planned, more] = undo.changes;
+  if (approved === undefined || applied === undefined || planned === undefined || more !== undefined)
+    return notAsApproved.message;
+  const digest = approved.byOwner === undefined ? undo.digest : ownerUndoDigest(approved, planned);
+  if (approved.isBoundToFields === true)
+    return (digest === approved.digest ? null : findOtherWrite(applied, planned)) ?? findNewRisk(change, approved, undo);
+  if (digest === approved.digest) return null;
+  return (approved.byOwner && differenceFromInverse(applied, planned, "workload")) ?? notAsApproved.message;
 }
+
+function findOtherWrite(applied: PlannedChange, planned: PlannedChange): string | null {
+  if (applied.kind === "object") {
+    const inverse = { ...applied, before: applied.after, after: applied.before };
+    return planned.kind === "object" && writesSameFields([inverse], [planned]) ? null : otherFieldsText;
+  }
+  const inverse = invertChange(applied);
+  if (typeof inverse === "string") return inverse;
+  const isSame = writesSameFields(inverse.change.objects, allObjectChanges([planned]));
+  return differenceFromInverse(applied, planned, "fields") ?? (isSame ? findEditedHook(applied, planned) : otherFieldsText);
+}
+
+/** A hook that the commit itself edits has one hash with the workload, so a change of either may be the hook's. */
+function findEditedHook(applied: PlannedChange, planned: PlannedChange): string | null {
+  if (applied.kind !== "commit" || planned.kind !== "commit") return null;
+  const hooks = planned.rendered?.hooks.names ?? [];
+  const editsHook = planned.objects.some(({ object }) => hooks.includes(`${object.kind.kind} ${object.name}`));
+  return editsHook && planned.rendered?.before !== applied.rendered?.after
+    ? "A hook of the app may have changed since."
+    : null;
+}
+
+/** An owner's undo also has the risks of the owner's way. A disruption budget blocks because of the harm itself. */
+function findNewRisk(change: Plan, approved: PlannedUndo, undo: Plan): string | null {
+  const shown = [...approved.risks, ...(approved.byOwner === undefined ? [] : change.risks)].map(riskContent);
+  const added = undo.risks.find((risk) => risk.kind !== "pdb-blocks" && !shown.includes(riskContent(risk)));
+  // The risk's own sentence may quote a change that the card's readers may not see.
+  return added === undefined ? null : `The undo now has a risk that was not approved (${added.kind}).`;
+}
+
+export const undoChecks: UndoChecks = {
+  async checkPlan({ deps, clusters }, undo, { plan, ports }) {
+    const change = await deps.store.requests.get(undo.request);
+    if (change === null) return notAsApproved;
+    const differs = isRefusal(plan) ? null : await checkAsApproved(ports, change, plan);
+    // This runs after planning, so that a change in between is either seen here or fails the plan's guard.
+    const unfit = await checkUndoFits({ deps, clusters }, change, undo.left);
+    return unfit ?? differs ?? checkStillWorse(await deps.store.requests.get(undo.request));
+  },
+  async checkFits(execution, undo) {
+    const change = await execution.deps.store.requests.get(undo.request);
+    return change === null ? notAsApproved : checkUndoFits(execution, change, undo.left);
+  },
+};

@@ -1,15 +1,15 @@
-// Checks that an automatic undo still fits: the harm lasts, nobody has changed the workload, and what it restores works.
+// Checks that an automatic undo still fits: the harm lasts, the change is still in place, and what it restores works.
 
 import { isDeepStrictEqual } from "node:util";
-import { mapValues } from "../../core/json/json.ts";
-import { fullName } from "../../core/kube/kube.ts";
+import { changedFields, hasNewValue } from "../../changes/undo-fields.ts";
+import { at, mapValues } from "../../core/json/json.ts";
+import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { StateAfterChange } from "../../core/records/auto-undo.ts";
-import { podSpecPath } from "../../core/records/edit.ts";
-import { findCommit } from "../../core/records/git.ts";
+import { podSpecPath, startsWith } from "../../core/records/edit.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
-import type { Request } from "../../core/records/request.ts";
+import { changeStartedAt, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { valueAt } from "../../kubernetes/edits.ts";
 import { crashReason, runningPods } from "../../kubernetes/live/crashing-pods.ts";
@@ -18,6 +18,7 @@ import { readScalerSince } from "../../kubernetes/live/scaler.ts";
 import { podState } from "../../kubernetes/pod-state.ts";
 import { mergeValue } from "../../kubernetes/three-way-merge.ts";
 import { sortEnv, workloadStateOf } from "../../kubernetes/workload-state.ts";
+import type { ExecutionContext } from "../handling.ts";
 
 const changedSince = (name: string): Refusal =>
   refuse("stale-object", `Somebody has changed ${name} since.`, `See what changed: \`/ops changes ${name}\``);
@@ -28,19 +29,29 @@ function workloadChangeIn({ changes }: Plan, { object: name }: StateAfterChange)
   return change;
 }
 
+/** Returns null unless the change's undo is armed. */
+export function stateLeftBy(change: Request): StateAfterChange | null {
+  const { autoUndo, afterChange, createdAt } = change;
+  if (autoUndo?.state !== "armed") return null;
+  return { ...(afterChange?.left ?? autoUndo.left), since: changeStartedAt(change) ?? createdAt };
+}
+
+export const awaitsSync = ({ state, execution }: Request): boolean =>
+  state === "verifying" && execution?.commit !== undefined && execution.commit.isSynced !== true;
+
+/** Ignores the replicas. A higher revision shows a template that was changed and changed back. */
+export const isAsLeft = (workload: KubeObject, left: StateAfterChange): boolean =>
+  [workload, mapValues(workload, sortEnv)]
+    .map(workloadStateOf)
+    .some(({ digest, revision }) => digest === left.digest && revision <= left.revision);
+
 /** `left`: the workload as the change left it. Reads with the requester's rights. */
 export async function checkUnchanged(clusters: Clusters, plan: Plan, left: StateAfterChange): Promise<Live | Refusal> {
   const change = workloadChangeIn(plan, left);
   const name = fullName(change.object);
   const live = await readLive(clusters, change.object);
   if (isRefusal(live)) return live;
-  const now = workloadStateOf(live.object);
-  const isSame =
-    live.ref.uid === change.object.uid &&
-    [now, workloadStateOf(mapValues(live.object, sortEnv))].some(({ digest }) => digest === left.digest) &&
-    // A higher revision shows a template that was changed and changed back.
-    now.revision <= left.revision;
-  if (!isSame) return changedSince(name);
+  if (live.ref.uid !== change.object.uid || !isAsLeft(live.object, left)) return changedSince(name);
   const cluster = requireCluster(clusters, live.ref.cluster);
   if (isRefusal(cluster)) return cluster;
   const scaler = await readScalerSince(cluster, live.object, { replicas: left.replicas, since: left.since ?? 0 });
@@ -48,14 +59,44 @@ export async function checkUnchanged(clusters: Clusters, plan: Plan, left: State
   return scaler === "somebody" ? changedSince(name) : live;
 }
 
+type Reader = Pick<ExecutionContext, "deps" | "clusters">;
+
+const lost = (message: string): Refusal => refuse("stale-object", message, "");
+
+/** Refuses with `stale-object` if the undo of `change` can never run again, under the terms that were approved. */
+export async function checkStillInPlace(
+  { clusters }: Reader,
+  change: Request,
+  left: StateAfterChange,
+): Promise<Live | Refusal> {
+  const written = workloadChangeIn(change.plan, left);
+  const name = fullName(written.object);
+  const isBoundToFields = change.plan.undoIfWorse?.isBoundToFields === true;
+  const live = await (isBoundToFields ? readLive(clusters, written.object) : checkUnchanged(clusters, change.plan, left));
+  if (isRefusal(live)) return live.code === "no-such-target" ? lost(`${name} was deleted.`) : live;
+  if (!isBoundToFields) return live;
+  if (live.ref.uid !== written.object.uid) return lost(`${name} was deleted and created again.`);
+  // An owner's labels and checksums only follow other fields.
+  const own = changedFields(written).filter(({ path }) => !path.includes("metadata"));
+  if (!own.every((edit) => hasNewValue(live.object, edit)))
+    return lost(`${name} does not have the values that this change set.`);
+  if (change.afterChange?.verdict?.isChangedSince === true) return changedSince(name);
+  const isPaused = at(live.object, "spec", "paused") === true;
+  const replacesNoPod = isPaused || at(live.object, "spec", "updateStrategy", "type") === "OnDelete";
+  if (replacesNoPod && own.some(({ path }) => startsWith(path, podSpecPath)))
+    return lost(`${name} ${isPaused ? "is paused" : "now updates OnDelete"}, so the undo would replace no pod.`);
+  return live;
+}
+
 /** Called whenever the undo is planned again, so also after a hold, a conflict or a crash. */
-export async function checkUndoFits(clusters: Clusters, undo: Plan, left: StateAfterChange): Promise<Refusal | null> {
-  const live = await checkUnchanged(clusters, undo, left);
+export async function checkUndoFits(reader: Reader, change: Request, left: StateAfterChange): Promise<Refusal | null> {
+  const live = await checkStillInPlace(reader, change, left);
   if (isRefusal(live)) return live;
-  const cluster = requireCluster(clusters, live.ref.cluster);
+  const cluster = requireCluster(reader.clusters, live.ref.cluster);
   if (isRefusal(cluster)) return cluster;
-  const change = workloadChangeIn(undo, left);
-  const [from, to] = [valueAt(change.before, podSpecPath), valueAt(change.after, podSpecPath)];
+  const { before, after } = workloadChangeIn(change.plan, left);
+  const from = valueAt(after, podSpecPath);
+  const to = valueAt(before, podSpecPath);
   if (isDeepStrictEqual(from, to) || to === undefined) return null;
   const pods = await runningPods(cluster, live);
   if (isRefusal(pods)) return pods;
@@ -71,14 +112,7 @@ export async function checkUndoFits(clusters: Clusters, undo: Plan, left: StateA
 /** Checks that the harm lasts, since an undo may have been on hold for minutes. `change` is the request that it undoes. */
 export function checkStillWorse(change: Request | null): Refusal | null {
   const { verdict, ownFailureAt } = change?.afterChange ?? {};
-  if (verdict === undefined || verdict.kind === "worse" || verdict.kind === "unknown") return null;
-  if (verdict.kind === "mixed" && ownFailureAt !== undefined) return null;
+  if (verdict?.kind === "worse" || verdict?.kind === "unknown") return null;
+  if ((verdict === undefined || verdict.kind === "mixed") && ownFailureAt !== undefined) return null;
   return refuse("no-exact-undo", "The harm is over, or is no longer sure to come from the change.", "");
-}
-
-/** A commit takes several calls after the claim, and its pull request may wait. A commit that has landed is still synced. */
-export function checkUndoInTime({ undoes, plan, execution }: Request, now: number): Refusal | null {
-  if (undoes === undefined || findCommit(plan.changes) === undefined || execution?.commit?.landed !== undefined)
-    return null;
-  return now < undoes.until ? null : refuse("expired", "The window of the undo has ended.", "");
 }

@@ -11,7 +11,11 @@ export function autoUndoNotice(
   change: Request,
   { state, says, outcome }: Parameters<Messages["autoUndoNotice"]>[1],
 ): OutboxMessage {
-  const people = [...new Set([change.requester.userId, ...approvingUsers(change)])].flatMap((id) => [person(id), " "]);
+  const { afterChange, autoUndo } = change;
+  const isHarmed = afterChange?.verdict?.kind === "worse" || afterChange?.ownFailureAt !== undefined;
+  // An undo that is lost without any harm concerns only the requester.
+  const approvers = isHarmed || (autoUndo && "by" in autoUndo) ? approvingUsers(change) : [];
+  const people = [...new Set([change.requester.userId, ...approvers])].flatMap((id) => [person(id), " "]);
   const icon = outcome === "ok" ? "undo" : "stop";
   return {
     key: `auto-undo:${change.id}:${state}`,

@@ -1,9 +1,11 @@
 // Stores the state of a change's undo, with its audit record, its line on the card and its message.
 
+import { undoOutdatedMessage } from "../../approvals/lifecycle/progress.ts";
+import type { RequestId } from "../../core/ids.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
-import type { Tx } from "../../core/ports/store.ts";
-import type { AutoUndo } from "../../core/records/auto-undo.ts";
+import type { Job, Tx } from "../../core/ports/store.ts";
+import type { ArmedUndo, AutoUndo } from "../../core/records/auto-undo.ts";
 import { changedObjects } from "../../core/records/plan.ts";
 import { approvingUsers, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
 import { requestEvent } from "../audit-events.ts";
@@ -25,6 +27,15 @@ interface Notification {
   readonly by?: Person;
 }
 
+export const undoJob = (id: RequestId, dueAt: number): Job => ({ id: `auto-undo:${id}`, kind: "auto-undo", request: id, dueAt });
+
+async function storeAutoUndo(tx: Tx, change: Request, autoUndo: AutoUndo): Promise<Request> {
+  const next = { ...change, autoUndo, revision: change.revision + 1 };
+  if (!(await tx.requests.replace(next, change.revision)))
+    throw new Error(`request ${change.id} changed within its own transaction`);
+  return next;
+}
+
 /** `change` must have been read in this transaction. */
 export async function recordAutoUndo(
   deps: Deps,
@@ -32,9 +43,7 @@ export async function recordAutoUndo(
   change: Request,
   { autoUndo, notifies, by }: Notification & { readonly autoUndo: UnarmedUndo },
 ): Promise<Request> {
-  const next = { ...change, autoUndo, revision: change.revision + 1 };
-  if (!(await tx.requests.replace(next, change.revision)))
-    throw new Error(`request ${change.id} changed within its own transaction`);
+  const next = await storeAutoUndo(tx, change, autoUndo);
   const { state, says } = autoUndo;
   const details = { object: changedObjects(next.plan.changes).map(fullName).join(), says, isDrill: false };
   const outcome = notifies && (state === "held" || state === "not-undone") ? "failed" : "ok";
@@ -58,25 +67,45 @@ export async function recordDelay(deps: Deps, { id }: Request): Promise<void> {
   await deps.store.transact(async (tx) => {
     const change = await tx.requests.get(id);
     if (change?.autoUndo?.state !== "armed" || change.autoUndo.isDelayed === true) return;
-    const next: Request = {
-      ...change,
-      autoUndo: { ...change.autoUndo, isDelayed: true },
-      revision: change.revision + 1,
-    };
-    if (!(await tx.requests.replace(next, change.revision)))
-      throw new Error(`request ${id} changed within its own transaction`);
+    const next = await storeAutoUndo(tx, change, { ...change.autoUndo, isDelayed: true });
     if (isKnownWorse(next)) await tx.outbox.put(deps.messages.troubleNotice(deps, next));
   });
   deps.nudge();
 }
 
-/** Runs in the transaction of each transition of an undo's own request. */
-export async function syncAutoUndo(deps: Deps, tx: Tx, undo: Request): Promise<void> {
+/** Stores whether an armed undo could run now. The requester is told when it no longer could. */
+export async function recordReview(deps: Deps, { id }: Request, found: Pick<ArmedUndo, "obstacle" | "plannedFor">): Promise<void> {
+  await deps.store.transact(async (tx) => {
+    const change = await tx.requests.get(id);
+    if (change?.autoUndo?.state !== "armed") return;
+    const next = await storeAutoUndo(tx, change, { ...change.autoUndo, ...found });
+    if (found.obstacle === change.autoUndo.obstacle) return;
+    await tx.outbox.put(deps.messages.cardOf(deps, next, { halted: null }));
+    if (found.obstacle === undefined || change.autoUndo.obstacle !== undefined) return;
+    const notice = { state: `blocked:${next.revision}`, says: found.obstacle, outcome: "failed" } as const;
+    await tx.outbox.put(deps.messages.autoUndoNotice(next, notice));
+  });
+  deps.nudge();
+}
+
+/** Runs in the transaction of each transition of a request. */
+export async function syncAutoUndo(deps: Deps, tx: Tx, request: Request): Promise<void> {
+  if (request.autoUndo?.state === "armed" && isOver(request)) await tx.jobs.put(undoJob(request.id, deps.clock.now()));
+  await followUndo(deps, tx, request);
+}
+
+async function followUndo(deps: Deps, tx: Tx, undo: Request): Promise<void> {
   if (undo.undoes === undefined) return;
   const isHeld = undo.state === "approved" && undo.onHold === true;
   const change = isHeld || isOver(undo) ? await tx.requests.get(undo.undoes.request) : null;
   const state = change?.autoUndo?.state;
   if (change === null || (state !== "requested" && (state !== "held" || isHeld))) return;
+  // It has written nothing, and only its call is outdated. The job plans and decides it again.
+  if (undo.says === undoOutdatedMessage && change.plan.undoIfWorse?.isBoundToFields === true) {
+    const next = await storeAutoUndo(tx, change, { state: "armed", left: undo.undoes.left });
+    await tx.outbox.put(deps.messages.cardOf(deps, next, { halted: null }));
+    return tx.jobs.put(undoJob(change.id, deps.clock.now()));
+  }
   const autoUndo = { by: undo.id, ...outcomeOf(undo, undo.undoes.why) };
   // The undo's card has already notified the requester, in the same channel.
   const isNotified =

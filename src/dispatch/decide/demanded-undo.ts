@@ -39,7 +39,7 @@ export function undoDemanded(rule: string, why: string): Refusal {
  */
 export async function asApprovedUndo(
   deps: Deps,
-  { met, request, isByBreakGlass }: UndoneChange,
+  { met, request, isByBreakGlass }: Pick<UndoneChange, "met" | "request" | "isByBreakGlass">,
   decision: Decision | Refusal,
 ): Promise<Decision | Refusal> {
   if (isRefusal(decision) || decision.kind !== "approvals") return decision;
@@ -60,4 +60,4 @@ async function checkBreakGlassHolds(deps: Deps, id: RequestId): Promise<Refusal 
   return refuse("breakglass-forbidden", message, requestItHint);
 }
 
-const requestItHint = "To request the undo yourself, use the button on its card.";
+export const requestItHint = "To request the undo yourself, use the button on its card.";

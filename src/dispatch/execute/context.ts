@@ -8,7 +8,6 @@ import type { Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { checkUndoAgain } from "../auto-undo/as-approved.ts";
 import { checkSamePerson, lookUpRequester } from "../decide/requester.ts";
 import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { findVerb } from "../hooks.ts";
@@ -93,7 +92,8 @@ export async function planAgain(
     digestKey: request.digestKey,
   });
   const bound = isRefusal(plan) ? plan : boundToDeleted(request.plan, plan);
-  return checkUndoAgain({ store: deps.store, ports, clusters: execution.clusters }, request, bound);
+  if (request.undoes === undefined) return bound;
+  return (await execution.undoChecks.checkPlan(execution, request.undoes, { plan: bound, ports })) ?? bound;
 }
 
 /** Returns why nothing more may be sent for this request, or null. Called before each unsent change. */

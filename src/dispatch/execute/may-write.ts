@@ -4,11 +4,11 @@ import { isInForce } from "../../approvals/freezes/freeze.ts";
 import { asFreeze, findBlockingFreeze } from "../../approvals/freezes/manual-freezes.ts";
 import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
 import type { Freeze } from "../../core/policy/policy.ts";
+import { findCommit } from "../../core/records/git.ts";
 import { changesOnlySettings, findRunbookChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { checkUndoInTime } from "../auto-undo/check.ts";
 import { type FreezeOptions, withStoredFreezes } from "../decide/decide-now.ts";
 import { lookUpRequester } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";
@@ -62,4 +62,11 @@ export async function currentFreeze(deps: Deps, request: Request): Promise<Freez
   const scoped = findRunbookChange(request.plan) === undefined ? question : { ...question, steps: [] };
   const policy = await withStoredFreezes(deps, stored, { question: scoped, changes: request.plan.changes });
   return findBlockingFreeze(policy, scoped);
+}
+
+/** A commit takes several calls after the claim, and its pull request may wait. A commit that has landed is still synced. */
+function checkUndoInTime({ undoes, plan, execution }: Request, now: number): Refusal | null {
+  if (undoes === undefined || findCommit(plan.changes) === undefined || execution?.commit?.landed !== undefined)
+    return null;
+  return now < undoes.until ? null : refuse("expired", "The window of the undo has ended.", "");
 }

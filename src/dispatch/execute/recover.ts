@@ -13,7 +13,6 @@ import { activeBreakGlassUse, isUnmerged, type Request } from "../../core/record
 import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
 import { findSql } from "../../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { checkUndoFits } from "../auto-undo/check.ts";
 import { clusterConfig } from "../cluster-config.ts";
 import { decideAgain } from "../decide/decide-again.ts";
 import { refuseDenied } from "../decide/denied.ts";
@@ -85,7 +84,7 @@ export async function recover(executor: ExecutionDeps, id: RequestId, mustLeave:
       const plan = await withPresentEffects(acting, now);
       if (isRefusal(plan)) return plan;
       const refusal = await checkStillAllowed(deps, { ...now, plan });
-      return refusal ?? (undoes ? checkUndoFits(acting.clusters, now.plan, undoes.left) : null);
+      return refusal ?? (undoes ? acting.undoChecks.checkFits(acting, undoes) : null);
     },
   });
   await finishExecution(acting, taken, { holder, carried });

@@ -20,9 +20,20 @@ interface DerivedRequest
 export async function createDerivedRequest(
   deps: Deps,
   original: Request,
-  { decide = (question) => decideNow(deps, question), ...input }: DerivedRequest,
+  input: DerivedRequest,
 ): ReturnType<typeof createRequest> {
   const { reason, authors, askedIn, incident } = original;
+  const decided = await decideDerivedRequest(deps, original, input);
+  return isRefusal(decided) ? decided : createRequest(deps, { ...input, ...decided, reason, authors, askedIn, incident });
+}
+
+export async function decideDerivedRequest(
+  deps: Deps,
+  original: Request,
+  input: Pick<DerivedRequest, "invoked" | "plan" | "commandContext" | "decide">,
+): Promise<Pick<NewRequest, "question" | "decision"> | Refusal> {
+  const { decide = (question) => decideNow(deps, question) } = input;
+  const { reason } = original;
   const { person, requestedAt: now } = input.commandContext;
   const base = await buildQuestion(deps, input.invoked, input.plan, { person, now, dryRun: false, reason });
   const question = await withIncidents(deps, base, originOfRequest(original));
@@ -30,5 +41,5 @@ export async function createDerivedRequest(
   const decision = await decide(question);
   if (isRefusal(decision)) return decision;
   if (decision.kind === "deny") return refuseDenied(decision, { verb: input.invoked.action.name });
-  return createRequest(deps, { ...input, question, decision, reason, authors, askedIn, incident });
+  return { question, decision };
 }

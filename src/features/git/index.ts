@@ -13,9 +13,10 @@ export const gitFeature: Feature = {
     // The planner is loaded only where a repository is configured.
     const gitOwner: Owner = async (input) =>
       deps.systems.repositories().length === 0 ? null : (await import("./plan/route.ts")).routeViaGit(deps, input);
-    const checks = async () => (await import("./undo/checks.ts")).commitUndos(deps.systems.repositories());
+    const checks = async () => (await import("./undo/checks.ts")).commitUndos(deps);
     const commitUndos: CommitUndos = {
       checkPossible: async (...given) => (await checks()).checkPossible(...given),
+      readLaterHead: async (...given) => (await checks()).readLaterHead(...given),
       checkUntouched: async (...given) => (await checks()).checkUntouched(...given),
     };
     return () => ({ gitOwner, commitUndos });

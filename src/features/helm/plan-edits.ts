@@ -5,7 +5,7 @@ import type { DryRunDraft } from "../../core/ports/owner.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { undoIfWorseParam } from "../../core/verbs/undo-if-worse.ts";
 import { throughRollouts } from "../../dispatch/plan/through-rollouts.ts";
-import { differenceLines } from "./differences.ts";
+import { differenceLines, manualChanges } from "./differences.ts";
 import { upgradeDraft } from "./draft.ts";
 import { type HelmEdit, type OwningRelease, type Planner, upgradePorts } from "./edit.ts";
 import { planInverse } from "./inverse.ts";
@@ -18,7 +18,7 @@ export async function planEdits(
   edit: HelmEdit,
   found: OwningRelease,
 ): Promise<DryRunDraft | Refusal> {
-  const { approved = [], isAhead } = edit.commandContext;
+  const { approved = [], isAhead, undoes } = edit.commandContext;
   const own = checkDeployed(found) ?? (await edit.decideFrom({ object: found.declared, isAhead: false }));
   if (isRefusal(own)) return own;
   // A later step that changes nothing today is still planned as an upgrade, since it may change something when it runs.
@@ -28,6 +28,8 @@ export async function planEdits(
   const planned = await planValues(found, edit, { repositories, approved });
   if (isRefusal(planned)) return planned;
   const [change] = planned.changes;
+  if (undoes !== undefined && manualChanges(found, edit, change).length > 0)
+    return refuse("plan-drifted", "The undo's upgrade would also take back what was changed outside Helm.", "");
   const upgrade = await throughRollouts(clusters, planned, [change]);
   if (isRefusal(upgrade)) return upgrade;
   const hasUndo = edit.invocation?.args[undoIfWorseParam] !== undefined;

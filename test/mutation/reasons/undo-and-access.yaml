@@ -1,7 +1,5 @@
 src/features/canary/advance.ts:
   'judgeStep: isStored': A canary that has ended or moved on never returns to its step. So `shift` and `recordOutcome` find the same in their own transactions, and store and send nothing.
-src/dispatch/auto-undo/job.ts:
-  'advanceAutoUndo: change.autoUndo.isDelayed !== true': It only saves a transaction. `recordDelay` finds the same in its own, and stores nothing.
 src/dispatch/renames/compare.ts:
   'compareClusters: name !== from.name': The same name with the same uid takes the first branch, where `isNew` drops it.
 src/dispatch/renames/follow.ts:

@@ -12,7 +12,7 @@ import { type BoundCommit, readBranch } from "./render-apps.ts";
 const detailsHint = ({ id }: Request): string => `See what was approved: \`/ops request ${id}\``;
 
 export async function openBoundCommit(
-  { deps, clusters }: ExecutionContext,
+  { deps, clusters }: Pick<ExecutionContext, "deps" | "clusters">,
   request: Request,
 ): Promise<BoundCommit | Refusal> {
   const change = findCommit(request.plan.changes);

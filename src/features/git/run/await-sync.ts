@@ -162,7 +162,7 @@ async function syncIfAllowed(
   refreshIdentities(deps, request);
   const execution = await contextAsRequester(context.acting, request);
   if (isRefusal(execution)) return execution;
-  const refusal = (await checkStillAllowed(deps, request)) ?? (await checkUndoMaySync(execution.clusters, request));
+  const refusal = (await checkStillAllowed(deps, request)) ?? (await checkUndoMaySync(execution, request));
   return refusal ?? syncToCommit(execution, run, app);
 }
 

@@ -49,7 +49,7 @@ export function watchForReplacement(execution: ExecutionContext, run: CommitRun,
 }
 
 /** Compares renders, because the value can also be overwritten in another file than the commit's. */
-async function findReplacement(
+export async function findReplacement(
   bound: BoundCommit,
   range: { readonly from: string; readonly to: string },
 ): Promise<Replacement | Refusal | null> {
