@@ -10,12 +10,12 @@ import type { Policy } from "../core/policy/policy.ts";
 import { isHalt } from "../core/records/halt.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { createOwnSecrets, ownSecretValues } from "../core/secrets/own-secrets.ts";
+import { wakeArmedUndos } from "../dispatch/auto-undo/job.ts";
 import { withExpiredGroupsHint } from "../dispatch/decide/expired-groups.ts";
 import { withDelegations } from "../dispatch/decide/with-delegations.ts";
 import { freezesInStore } from "../dispatch/emergencies/freezes.ts";
 import { firstResult } from "../dispatch/hooks.ts";
 import { messages } from "../dispatch/messages.ts";
-import { wakeArmedUndos } from "../dispatch/auto-undo/job.ts";
 import { followRenames, previewClusterChanges } from "../dispatch/renames/follow.ts";
 import {
   temporaryDelegations,

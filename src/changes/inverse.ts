@@ -121,7 +121,11 @@ export const ownerUndoDigest = ({ verb, args }: Invocation, change: PlannedChang
   digestOf({ verb, args, parts: boundParts(change).map(([, part]) => part) });
 
 /** Says in which way `planned` is not the inverse of `original`, or null. For `fields`, the caller compares the edits. */
-export function differenceFromInverse(original: PlannedChange, planned: PlannedChange, boundTo: "workload" | "fields"): string | null {
+export function differenceFromInverse(
+  original: PlannedChange,
+  planned: PlannedChange,
+  boundTo: "workload" | "fields",
+): string | null {
   const inverse = invertChange(original);
   if (typeof inverse === "string") return inverse;
   const digestPart = ([, value, forFields = value]: BoundPart) => digestOf(boundTo === "fields" ? forFields : value);

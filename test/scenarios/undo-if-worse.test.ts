@@ -142,7 +142,7 @@ test("an autoscaler's write between the read and the dry run of a plan is in no 
   assert.equal(numberAt(cluster.objects.get(shop("one")), 0, "spec", "replicas"), 2 + 3 + 3);
 });
 
-test("Guarantee (execution): The bot does not undo a change after somebody else's, or to a revision whose pods fail too", async (t) => {
+test("Guarantee (execution): The bot undoes a change after writes to other fields, but not to a revision whose pods fail too", async (t) => {
   const names = ["labelled", "scaled", "autoscaled", "failing"];
   const { testEnv, change, soon, later } = await arrive(t, ...names);
   const { objects } = testEnv.cluster;
@@ -166,16 +166,16 @@ test("Guarantee (execution): The bot does not undo a change after somebody else'
     );
   await later(20_000);
   const ends = [
-    /NOT undone: Somebody has changed \S+labelled since/,
-    /No undo any more: somebody has changed scaled since/,
+    /Undone and verified/,
+    /Undone and verified/,
     /Undone and verified/,
     /NOT undone: The pods of the earlier revision fail too \(CrashLoopBackOff\)/,
   ];
   for (const [index, card] of cards.entries()) await soon(card, ends[index] ?? assert.fail());
-  await waitForPost(testEnv, "#general", new RegExp(`${ana}.*Worse: .*NOT undone: Somebody has changed`));
+  await waitForPost(testEnv, "#general", new RegExp(`${ana}.*Worse: .*NOT undone: The pods`));
   assert.deepEqual(
     names.map((name) => writtenTo(testEnv, name)),
-    [["missing"], ["missing"], ["missing", "v1"], ["missing"]],
+    [["missing", "v1"], ["missing", "v1"], ["missing", "v1"], ["missing"]],
   );
 });
 
@@ -189,14 +189,14 @@ test("Guarantee (emergencies): A halt or a freeze holds an automatic undo and te
   await later(20_000);
   for (const card of [lifted, edited, kept]) await soon(card, /is on hold: .*halted/);
   await waitForPost(testEnv, "#platform-approvals", new RegExp(`${ana}.*${ben}.*is on hold`));
-  testEnv.cluster.objects.edit(shop("edited"), { spec: { minReadySeconds: 1 } });
+  testEnv.cluster.objects.edit(shop("edited"), { spec: { paused: true } });
   assert.match(await sendCommand(testEnv, ben, `cancel ${idOf(kept)}`), /undo of r-\w+ is called off/);
   await testEnv.stopBot();
   await start();
   assert.deepEqual(writtenTo(testEnv, "lifted"), ["missing"]);
   await requestAndComplete(testEnv, ana, "unhalt because it is over");
   await soon(lifted, /Undone and verified/);
-  await soon(edited, /NOT undone.*Somebody has changed/);
+  await soon(edited, /NOT undone.*is paused/);
 
   const frozen = await change("frozen", "missing");
   await atOnce("freeze production/shop for 20m because of a migration");

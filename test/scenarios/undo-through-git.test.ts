@@ -12,7 +12,7 @@ import { ana, ben, eve } from "../support/test-env.ts";
 import { cardSaying, crashOnePod } from "../support/undo-if-worse.ts";
 
 const automated = ["plain", "neighbour", "back", "field", "hooked", "late", "halted", "crash", "kept", "restarted"];
-const manual = ["manual", "waits", "behind"];
+const manual = ["manual", "waits", "behind", "patched"];
 const names = [...automated, ...manual];
 const hookPath = "apps/hooked/hook.yaml";
 const hook = (value: string) =>
@@ -99,15 +99,17 @@ test("a scale is undone too, and the bot syncs that where the app does not sync 
   assert.equal(numberAt(env.deployment("manual"), 0, "spec", "replicas"), 2);
 });
 
-test("a neighbour's commit, which the app deploys by itself, does not stop the undo", async () => {
+test("a commit to other objects and fields, which the app deploys by itself, does not stop the undo", async () => {
   const card = await release("neighbour");
   const path = manifestPath("neighbour");
+  const edited = (tag: string) =>
+    `# A new first line.\n${manifestOf("neighbour", tag).replace("replicas: 2", "replicas: 3")}`;
   repository.push("main", {
     ...settings("neighbour"),
-    [path]: `# A new first line.\n${repository.read("main", path)}`,
+    [path]: edited("bad"),
   });
   await soon(card, /Undone and verified by r-/);
-  assert.equal(repository.read("main", path), `# A new first line.\n${manifestOf("neighbour", "v1")}`);
+  assert.equal(repository.read("main", path), edited("v1"));
 });
 
 test("Guarantee (git): An automatic undo never syncs somebody else's commit", async () => {
@@ -123,19 +125,24 @@ test("Guarantee (git): A commit is not undone after somebody has changed the sam
   env.release("back", "v7");
   env.release("back", "bad");
   letArgoGo();
-  await assertNotUndone("back", card, /Somebody has changed the same lines of apps\/back\/deployment.yaml/);
+  await soon(card, /(NOT undone|No undo any more): Somebody has changed the same lines of apps\/back\/deployment.yaml/);
+  assert.equal(inMain("back"), "bad");
 });
 
-test("Guarantee (git): A commit is not undone after somebody has changed the workload in Git, even if that is not deployed yet", async (t) => {
+test("Guarantee (git): An undo leaves its card when somebody overwrites its value in Git, even if that is not deployed yet", async (t) => {
   const card = await release("field");
   await cardSaying(env, card, /Done and verified/);
   await env.idle();
   t.after(await env.holdArgo());
-  repository.push("main", {
-    [manifestPath("field")]: manifestOf("field", "bad").replace("replicas: 2", "replicas: 3"),
-  });
-  crashOnePod(env, "field", "marketing");
-  await assertNotUndone("field", card, /Somebody has changed the workload in Git/);
+  env.release("field", "v7");
+  await soon(card, /No undo any more: Somebody has changed the same lines/);
+});
+
+test("Guarantee (git): The sync of an automatic undo reverts no manual change of its workload", async () => {
+  const card = await release("patched");
+  await env.idle();
+  env.cluster.objects.edit({ kind: "Deployment", namespace: "marketing", name: "patched" }, { spec: { replicas: 3 } });
+  await assertNotUndone("patched", card, /would also change other fields of \S+patched/);
 });
 
 test("Guarantee (git): A commit is not undone once a hook of its app has changed", async () => {

@@ -15,7 +15,7 @@ import { ana, ben, eve, startTestEnv } from "../support/test-env.ts";
 import { cardSaying, withRules } from "../support/undo-if-worse.ts";
 import { makeBotAdmin } from "./ways/stage.ts";
 
-const names = ["plain", "revised", "hooked", "halted", "ruled", "restarted"];
+const names = ["plain", "revised", "patched", "hooked", "halted", "ruled", "restarted"];
 const imageOf = (name: string, tag: string): string => `registry.example/${name}:${tag}`;
 const command = (name: string): string => `set image ${name} app=${imageOf(name, "bad")} --via helm --undo-if-worse`;
 const noWayBack = {
@@ -69,13 +69,22 @@ test("the undo of a Helm upgrade", async (t) => {
     },
   );
 
+  await t.test("Guarantee (delivery): The undo of an upgrade keeps the values of a further revision", async () => {
+    const card = await upgrade("revised");
+    await approve(testEnv, ben, await requestChange(testEnv, ana, "scale revised 3 --via helm"));
+    await waitFor("the revision", () => stored("revised").version === 3);
+    await soon(card, /Undone and verified/);
+    assert.deepEqual([stored("revised").version, imageNow("revised")], [4, imageOf("revised", "v1")]);
+    assert.equal(numberAt(objects.get(shop("revised")), 0, "spec", "replicas"), 3);
+  });
+
   await t.test(
-    "Guarantee (delivery): An upgrade is not undone once the release has another revision, even an equal one",
+    "Guarantee (delivery): The undo of an upgrade takes back no change that was made outside Helm",
     async () => {
-      const card = await upgrade("revised");
-      store("revised", { ...stored("revised"), version: 3 });
-      assert.match(await soon(card, /NOT undone/), /Somebody has changed the release since/);
-      assert.deepEqual([stored("revised").version, imageNow("revised")], [3, imageOf("revised", "bad")]);
+      const card = await upgrade("patched");
+      objects.edit(shop("patched"), { spec: { replicas: 3 } });
+      assert.match(await soon(card, /NOT undone/), /would also take back what was changed outside Helm/);
+      assert.equal(stored("patched").version, 2);
     },
   );
 
@@ -96,18 +105,22 @@ test("the undo of a Helm upgrade", async (t) => {
     assert.match(await sendCommand(testEnv, ana, command("ruled")), /Only forwards/);
   });
 
-  await t.test("an undo that was due before a restart of the bot is made once after it", async () => {
-    const card = await upgrade("restarted");
-    await sendCommand(testEnv, eve, "halt because something is wrong");
-    await soon(card, /is on hold/);
-    await testEnv.stopBot();
-    assert.equal(stored("restarted").version, 2);
-    await testEnv.startBot({ clock, pace: noRateLimit });
-    await requestAndComplete(testEnv, eve, "unhalt because it is fine");
-    await soon(card, /Undone and verified by r-/);
-    await testEnv.idle();
-    assert.deepEqual([stored("restarted").version, imageNow("restarted")], [3, imageOf("restarted", "v1")]);
-  });
+  await t.test(
+    "an undo that was due before a restart of the bot is made once after it, also after a further revision",
+    async () => {
+      const card = await upgrade("restarted");
+      await sendCommand(testEnv, eve, "halt because something is wrong");
+      await soon(card, /is on hold/);
+      await testEnv.stopBot();
+      assert.equal(stored("restarted").version, 2);
+      store("restarted", { ...stored("restarted"), version: 3 });
+      await testEnv.startBot({ clock, pace: noRateLimit });
+      await requestAndComplete(testEnv, eve, "unhalt because it is fine");
+      await soon(card, /Undone and verified by r-/);
+      await testEnv.idle();
+      assert.deepEqual([stored("restarted").version, imageNow("restarted")], [4, imageOf("restarted", "v1")]);
+    },
+  );
 
   await t.test("a halt holds the undo until its window ends", async () => {
     const card = await upgrade("halted");

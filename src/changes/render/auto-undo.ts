@@ -58,7 +58,11 @@ export function autoUndoParts(request: Request): readonly Piece[] {
   if (endedAt === null || plan.undoIfWorse === undefined) return plannedUndoParts(plan);
   const { title } = plan.undoIfWorse;
   return [
-    { kind: "text", icon: "undo", text: [bold("Undo if worse"), " until ", time(undoWindowEnd(request, endedAt)), `: ${title}.`] },
+    {
+      kind: "text",
+      icon: "undo",
+      text: [bold("Undo if worse"), " until ", time(undoWindowEnd(request, endedAt)), `: ${title}.`],
+    },
   ];
 }
 

@@ -18,10 +18,13 @@ export const notAsApproved = refuse("plan-drifted", "The undo would now do somet
 /** `change` is the request that `undo` undoes. */
 export async function checkAsApproved(ports: Ports, change: Request, undo: Plan): Promise<Refusal | null> {
   const difference = findDifference(change.plan, undo);
-  if (difference !== null) return { ...notAsApproved, message: difference };
+  const differs = difference === null ? null : { ...notAsApproved, message: difference };
   const commit = findCommit(undo.changes);
-  if (commit === undefined) return null;
-  return ports.commitUndos === undefined ? notAsApproved : ports.commitUndos.checkUntouched(ports.clusters, change, commit);
+  if (commit === undefined) return differs;
+  if (ports.commitUndos === undefined) return notAsApproved;
+  const touched = await ports.commitUndos.checkUntouched(ports.clusters, change, commit);
+  // An overwritten value is final, and also explains any difference.
+  return touched?.code === "stale-object" ? touched : (differs ?? touched);
 }
 
 function findDifference(change: Plan, undo: Plan): string | null {
@@ -32,7 +35,9 @@ function findDifference(change: Plan, undo: Plan): string | null {
     return notAsApproved.message;
   const digest = approved.byOwner === undefined ? undo.digest : ownerUndoDigest(approved, planned);
   if (approved.isBoundToFields === true)
-    return (digest === approved.digest ? null : findOtherWrite(applied, planned)) ?? findNewRisk(change, approved, undo);
+    return (
+      (digest === approved.digest ? null : findOtherWrite(applied, planned)) ?? findNewRisk(change, approved, undo)
+    );
   if (digest === approved.digest) return null;
   return (approved.byOwner && differenceFromInverse(applied, planned, "workload")) ?? notAsApproved.message;
 }
@@ -45,7 +50,9 @@ function findOtherWrite(applied: PlannedChange, planned: PlannedChange): string 
   const inverse = invertChange(applied);
   if (typeof inverse === "string") return inverse;
   const isSame = writesSameFields(inverse.change.objects, allObjectChanges([planned]));
-  return differenceFromInverse(applied, planned, "fields") ?? (isSame ? findEditedHook(applied, planned) : otherFieldsText);
+  return (
+    differenceFromInverse(applied, planned, "fields") ?? (isSame ? findEditedHook(applied, planned) : otherFieldsText)
+  );
 }
 
 /** A hook that the commit itself edits has one hash with the workload, so a change of either may be the hook's. */

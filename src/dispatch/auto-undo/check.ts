@@ -72,7 +72,9 @@ export async function checkStillInPlace(
   const written = workloadChangeIn(change.plan, left);
   const name = fullName(written.object);
   const isBoundToFields = change.plan.undoIfWorse?.isBoundToFields === true;
-  const live = await (isBoundToFields ? readLive(clusters, written.object) : checkUnchanged(clusters, change.plan, left));
+  const live = await (isBoundToFields
+    ? readLive(clusters, written.object)
+    : checkUnchanged(clusters, change.plan, left));
   if (isRefusal(live)) return live.code === "no-such-target" ? lost(`${name} was deleted.`) : live;
   if (!isBoundToFields) return live;
   if (live.ref.uid !== written.object.uid) return lost(`${name} was deleted and created again.`);

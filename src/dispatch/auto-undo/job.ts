@@ -108,11 +108,7 @@ export function findWorsening({ afterChange }: Request): Worsening | null {
   return at === undefined ? null : { why: "The rollout failed.", at };
 }
 
-async function disarm(
-  deps: Deps,
-  { id }: Request,
-  { message, notifies }: End,
-): Promise<undefined> {
+async function disarm(deps: Deps, { id }: Request, { message, notifies }: End): Promise<undefined> {
   await deps.store.transact(async (tx) => {
     const change = await tx.requests.get(id);
     if (change?.autoUndo?.state === "armed")

@@ -47,7 +47,13 @@ export async function planUndo(execution: ExecutionContext, change: Request): Pr
   } as const;
   const ports = execution.portsFor(requester, action);
   const { args, invocation } = invoked;
-  const plan = await preparePlan(deps, ports, { action, args, invocation, commandContext, digestKey: change.digestKey });
+  const plan = await preparePlan(deps, ports, {
+    action,
+    args,
+    invocation,
+    commandContext,
+    digestKey: change.digestKey,
+  });
   if (isRefusal(plan)) return plan;
   const decide = async (question: Question) =>
     asApprovedUndo(deps, approvalOf(change), await decideNow(deps, question, { throughFreezes: true }));

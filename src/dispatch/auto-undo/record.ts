@@ -27,7 +27,12 @@ interface Notification {
   readonly by?: Person;
 }
 
-export const undoJob = (id: RequestId, dueAt: number): Job => ({ id: `auto-undo:${id}`, kind: "auto-undo", request: id, dueAt });
+export const undoJob = (id: RequestId, dueAt: number): Job => ({
+  id: `auto-undo:${id}`,
+  kind: "auto-undo",
+  request: id,
+  dueAt,
+});
 
 async function storeAutoUndo(tx: Tx, change: Request, autoUndo: AutoUndo): Promise<Request> {
   const next = { ...change, autoUndo, revision: change.revision + 1 };
@@ -74,7 +79,11 @@ export async function recordDelay(deps: Deps, { id }: Request): Promise<void> {
 }
 
 /** Stores whether an armed undo could run now. The requester is told when it no longer could. */
-export async function recordReview(deps: Deps, { id }: Request, found: Pick<ArmedUndo, "obstacle" | "plannedFor">): Promise<void> {
+export async function recordReview(
+  deps: Deps,
+  { id }: Request,
+  found: Pick<ArmedUndo, "obstacle" | "plannedFor">,
+): Promise<void> {
   await deps.store.transact(async (tx) => {
     const change = await tx.requests.get(id);
     if (change?.autoUndo?.state !== "armed") return;

@@ -26,12 +26,13 @@ type Review =
   | { readonly kind: "blocked" | "lost"; readonly message: string }
   | { readonly kind: "unknown" };
 
-/** A Git host or a chart repository may also be briefly unreachable. */
-export const isRetryable = (refusal: Refusal): boolean => isTransient(refusal) || refusal.code === "target-unreachable";
+/** A Git host or a chart repository may also be briefly unreachable, and somebody's Helm upgrade may be running. */
+export const isRetryable = (refusal: Refusal): boolean =>
+  isTransient(refusal) || refusal.code === "target-unreachable" || refusal.code === "target-locked";
 
 function toReview(refusal: Refusal, kind: "blocked" | "lost"): Review {
   const { code, message } = refusal;
-  if (code === "groups-too-old") return { kind: "blocked", message };
+  if (code === "groups-too-old" || code === "target-locked") return { kind: "blocked", message };
   if (isRetryable(refusal)) return { kind: "unknown" };
   return { kind: code === "stale-object" ? "lost" : kind, message };
 }

@@ -24,7 +24,9 @@ export async function createDerivedRequest(
 ): ReturnType<typeof createRequest> {
   const { reason, authors, askedIn, incident } = original;
   const decided = await decideDerivedRequest(deps, original, input);
-  return isRefusal(decided) ? decided : createRequest(deps, { ...input, ...decided, reason, authors, askedIn, incident });
+  return isRefusal(decided)
+    ? decided
+    : createRequest(deps, { ...input, ...decided, reason, authors, askedIn, incident });
 }
 
 export async function decideDerivedRequest(

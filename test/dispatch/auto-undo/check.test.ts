@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";
-import type { Plan } from "../../../src/core/records/plan.ts";
 import { stateAfter } from "../../../src/dispatch/auto-undo/after.ts";
 import { checkStillWorse, checkUnchanged, checkUndoFits } from "../../../src/dispatch/auto-undo/check.ts";
 import { workloadStateOf } from "../../../src/kubernetes/workload-state.ts";
@@ -43,6 +42,7 @@ test("Guarantee (execution): An automatic undo that had to wait does not run onc
   for (const kind of ["same", "better", "mixed"]) assert.equal(checked(kind), "no-exact-undo");
   for (const kind of ["worse", "unknown"]) assert.equal(checked(kind), "not refused");
   assert.equal(checked("mixed", { ownFailureAt: 1 }), "not refused");
+  assert.equal(codeOf(checkStillWorse({ afterChange: {} } as never)), "no-exact-undo");
   assert.equal(checked("same", { ownFailureAt: 1 }), "no-exact-undo");
   assert.equal(codeOf(checkStillWorse({ afterChange: { ownFailureAt: 1 } } as never)), "not refused");
 });
@@ -96,10 +96,12 @@ async function fits(
   { live = workload(), after = { spec: { template: template("web:v1") } } as JsonObject } = {},
 ): Promise<string> {
   const plan = makePlan("undo");
-  const undo = { ...plan, changes: plan.changes.map((change) => ({ ...change, after })) } as Plan;
+  const changes = plan.changes.map((change) => ({ ...change, before: after, after: workload() }));
   const list = async () => (pods === null ? forbidden : { items: pods });
   const more = { kindOf: async () => deploymentKind, list } as never;
-  return codeOf(await checkUndoFits(scriptedObject({ reads: [live], more }).clusters, undo, left));
+  return codeOf(
+    await checkUndoFits(scriptedObject({ reads: [live], more }) as never, { plan: { changes } } as never, left),
+  );
 }
 
 test("an undo does not fit a workload whose template was changed and changed back", async () => {

@@ -1,6 +1,7 @@
 // Tests when the job of an armed undo requests it, waits, or gives it up.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { autoUndoParts } from "../../../src/changes/render/auto-undo.ts";
 import type { Rule } from "../../../src/core/policy/policy.ts";
 import type { ChangeVerdict } from "../../../src/core/records/after-change.ts";
 import { objectChanges } from "../../../src/core/records/plan.ts";
@@ -74,6 +75,7 @@ async function armed(over: Partial<Request> = {}, { deps: more = {}, live = work
     id,
     world,
     autoUndo,
+    handling,
     request: () => requestUndo(handling, change, { why: "Pods restart.", until: start + minute }),
     /** Runs the job once, and says how the undo stands then. */
     async look(dueAt = start): Promise<string> {
@@ -100,11 +102,11 @@ test("a change that is not known to be written as approved is not undone", async
 
 test("a change that a later request has superseded loses its undo at once", async () => {
   const superseded = { state: "superseded", says: "superseded by r-0000099", ...checked({ kind: "same" }) } as const;
-  assert.equal(await lookAt(superseded), "ends, not-undone: No undo any more: superseded by r-0000099.");
+  assert.equal(await lookAt(superseded), "ends, not-undone: No undo any more: the bot no longer watches this change.");
 });
 
 test("a change whose workload somebody has changed since loses its undo", async () => {
-  assert.match(await lookAt(checked({ isChangedSince: true })), /^ends, not-undone: No undo any more: somebody has/);
+  assert.match(await lookAt(checked({ isChangedSince: true })), /^ends, not-undone: No undo any more: .*overwritten/);
 });
 
 test("an undo waits while its change is being written, or shows no harm", async () => {
@@ -176,7 +178,7 @@ test("an undo that is called off while its last attempt fails keeps the reason",
 });
 
 test("among replicas, the check of a change that has ended is queued again every half minute", async () => {
-  const halfMinute = (Math.floor(start / 30_000) + 1) * 30_000;
+  const halfMinute = verifying().createdAt + 30_000;
   async function isQueued({ over = {} as Partial<Request>, now = halfMinute, exclusive = false }): Promise<boolean> {
     const deps = { clock: manualClock(now), store: { ...store, exclusive } };
     const { id, look } = await armed({ ...checked({ kind: "same" }), ...over }, { deps });
@@ -230,4 +232,32 @@ test("an undo is not requested if the policy now denies it, or asks for more app
   assert.match(await lookAt({}, ruled({ kind: "deny", reason: "Use Git." })), /^ends, not-undone: .*Use Git/);
   const requirement = makeRequirement(votes(3, "security"));
   assert.match(await lookAt({}, ruled({ kind: "approvals", requirement })), /^ends, not-undone: .*more approvals/);
+});
+
+const harmless = checked({ kind: "same" });
+
+test("while nothing changes, an armed undo plans and stores nothing, and sleeps for half a minute", async () => {
+  const { id, world, handling } = await armed(harmless);
+  world.observe = () => assert.fail("it was planned");
+  const before = await store.requests.get(id);
+  const next = await advanceAutoUndo(handling, { id, kind: "auto-undo", request: id, dueAt: start });
+  assert.deepEqual(next, { againAt: start + 30_000 });
+  assert.deepEqual(await store.requests.get(id), before);
+});
+
+test("Guarantee (approvals): An undo that was approved under an earlier version ends at any write to its workload", async () => {
+  const live = { ...workload, spec: { replicas: 3, minReadySeconds: 1 } };
+  assert.match(await lookAt(harmless, { live }), /^ends, not-undone: No undo any more: Somebody has changed/);
+});
+
+test("an undo is lost before any harm when its requester has left, and not while the cluster is away", async () => {
+  const people = { person: async () => refuse("not-a-member", "They have left.", "") };
+  assert.equal(await lookAt(harmless, { deps: { people } }), "ends, not-undone: No undo any more: They have left.");
+  assert.equal(await lookAt(harmless, { live: unreachable }), "waits, armed");
+});
+
+test("the card shows the real end of the window after a rollout that outlasted its time", async () => {
+  const { id } = await armed({ ...withStep("written"), endedAt: start + 600 * minute });
+  const change = (await store.requests.get(id)) ?? assert.fail();
+  assert.ok(JSON.stringify(autoUndoParts(change)).includes(String(start + change.plan.verifyWithinMs + minute)));
 });

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { ChangeVerdict } from "../../../src/core/records/after-change.ts";
 import type { Request } from "../../../src/core/records/request.ts";
 import { recordCheck } from "../../../src/dispatch/after-change/record.ts";
-import { checkUndoAgain } from "../../../src/dispatch/auto-undo/as-approved.ts";
+import { undoChecks } from "../../../src/dispatch/auto-undo/as-approved.ts";
 import { stopEarlierWatches } from "../../../src/dispatch/execute/execute.ts";
 import type { ExecutionContext } from "../../../src/dispatch/handling.ts";
 import { workloadStateOf } from "../../../src/kubernetes/workload-state.ts";
@@ -37,6 +37,7 @@ async function staged(commit: object) {
   const stored = await insert(store, { ...base, plan, execution: { ...base.execution, commit } } as Request);
   const change = await insert(store, {
     ...base,
+    plan: { ...base.plan, undoIfWorse: { digest: base.plan.digest, risks: [] } as never },
     afterChange: { windowMs: minute, workloads: [], verdict: verdict("worse") },
     autoUndo: { state: "requested", by: stored.id, says: "" },
   });
@@ -58,8 +59,8 @@ test("an undo ends the watch of its change only with its merge", async () => {
 test("Guarantee (git): The pull request of an undo is not merged once the harm is over", async () => {
   const { change, undo } = await staged({});
   const { clusters } = scriptedObject({ reads: [workload] });
-  const beforeMerge = async () =>
-    codeOf(await checkUndoAgain({ store, clusters, ports: {} as never }, undo, undo.plan));
+  const planned = { plan: change.plan, ports: {} as never };
+  const beforeMerge = async () => codeOf(await undoChecks.checkPlan({ deps, clusters } as never, undo.undoes, planned));
   assert.equal(await beforeMerge(), "not refused");
   await recordCheck(deps, change, { verdict: verdict("same") });
   assert.equal(await beforeMerge(), "no-exact-undo");

@@ -25,11 +25,16 @@ export const commitUndos = (deps: Deps): CommitUndos => ({
 });
 
 const findRepository = ({ systems }: Deps, change: CommitChange): GitRepository | Refusal =>
-  systems.repositories().find(
-    ({ identity, settings }) => identity === change.identity && settings.name === change.repository,
-  ) ?? refuse("no-such-system", `The repository ${change.repository} is no longer configured.`, "");
+  systems
+    .repositories()
+    .find(({ identity, settings }) => identity === change.identity && settings.name === change.repository) ??
+  refuse("no-such-system", `The repository ${change.repository} is no longer configured.`, "");
 
-async function checkPossible({ deps, clusters }: Reader, change: CommitChange, windowMs: number): Promise<Refusal | null> {
+async function checkPossible(
+  { deps, clusters }: Reader,
+  change: CommitChange,
+  windowMs: number,
+): Promise<Refusal | null> {
   const repository = findRepository(deps, change);
   if (isRefusal(repository)) return repository;
   const paths = change.files.map(({ path }) => path);
@@ -77,7 +82,11 @@ async function checkUntouched(reader: Reader, change: Request, undo: CommitChang
 }
 
 /** Other lines can override a value, as an overlay does. */
-async function checkNotReplaced(reader: Reader, change: Request, range: { readonly from: string; readonly to: string }): Promise<Refusal | null> {
+async function checkNotReplaced(
+  reader: Reader,
+  change: Request,
+  range: { readonly from: string; readonly to: string },
+): Promise<Refusal | null> {
   const bound = await openBoundCommit(reader, change);
   const replaced = isRefusal(bound) ? bound : await findReplacement(bound, range);
   if (replaced === null || isRefusal(replaced)) return replaced;
@@ -97,4 +106,3 @@ export async function checkUndoMaySync(reader: Reader, { undoes, plan, execution
   const live = await checkStillInPlace(reader, change, undoes.left);
   return isRefusal(live) ? live : checkKeepsPatches(reader, change, execution?.commit?.landed?.id ?? commit.base);
 }
-

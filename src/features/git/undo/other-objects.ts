@@ -12,7 +12,11 @@ import { syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
 import { readLive } from "../../../kubernetes/live/live.ts";
 
 /** A sync applies all of an app's objects, so it would also revert what somebody has changed in the cluster. */
-export async function checkSyncsNothingElse(clusters: Clusters, { apps, objects }: CommitChange, undone?: Request): Promise<Refusal | null> {
+export async function checkSyncsNothingElse(
+  clusters: Clusters,
+  { apps, objects }: CommitChange,
+  undone?: Request,
+): Promise<Refusal | null> {
   const committedKeys = objects.map(({ object }) => `${object.kind.kind} ${object.namespace ?? ""} ${object.name}`);
   // A parent's sync changes the definition of its child.
   const appKeys = apps.map(({ app }) => `${app.kind.kind} ${app.namespace} ${app.name}`);

@@ -22,7 +22,8 @@ type Reader = Pick<ExecutionContext, "deps" | "clusters">;
 export async function checkKeepsPatches(reader: Reader, change: Request, commit: string): Promise<Refusal | null> {
   const left = change.afterChange?.left ?? change.plan.undoIfWorse?.left;
   const since = changeStartedAt(change) ?? change.createdAt;
-  const isWritten = left === undefined || isRefusal(await checkUnchanged(reader.clusters, change.plan, { ...left, since }));
+  const isWritten =
+    left === undefined || isRefusal(await checkUnchanged(reader.clusters, change.plan, { ...left, since }));
   if (!isWritten && findCommit(change.plan.changes)?.objects.length === 1) return null;
   const bound = await openBoundCommit(reader, change);
   if (isRefusal(bound)) return bound;

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { FakeRepository } from "../../../../demo/fakes/system/git/fake-repository.ts";
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import type { Clusters } from "../../../../src/core/ports/clusters.ts";
+import type { GitRepository } from "../../../../src/core/ports/git.ts";
 import type { CommitChange } from "../../../../src/core/records/git.ts";
 import { checkUndoMaySync, commitUndos } from "../../../../src/features/git/undo/checks.ts";
 import { workloadStateOf } from "../../../../src/kubernetes/workload-state.ts";
@@ -36,35 +37,46 @@ function clustersWith(resources: readonly JsonObject[], image = "v2"): Clusters 
 }
 
 const undo = { plan: { changes: [commit()] }, undoes: { left: workloadStateOf(workload("v2")) }, execution: {} };
-const checks = commitUndos([host]);
+const changeBy = (change = commit(), id = landed, terms = {}) =>
+  ({
+    plan: { changes: [change], undoIfWorse: { ...undo.undoes, ...terms } },
+    execution: { commit: { landed: { id } } },
+  }) as never;
+const deps = { store: { requests: { get: async () => changeBy() } } } as never;
+const checksWith = (hosts: readonly GitRepository[]) =>
+  commitUndos({ systems: { repositories: () => hosts }, clock: { now: () => 0 } } as never);
+const checks = checksWith([host]);
 
 test("Guarantee (git): The sync of an automatic undo reverts nobody's change of another object", async () => {
   const drifted = clustersWith([outOfSync("ConfigMap")]);
   for (const refusal of [
     await checks.checkPossible(drifted, commit(), 600_000),
-    await checks.checkUntouched(drifted, commit(), landed),
-    await checkUndoMaySync(drifted, undo as never),
+    await checks.checkUntouched(drifted, changeBy(), commit()),
+    await checkUndoMaySync({ deps, clusters: drifted }, undo as never),
   ])
     assert.match(refusal?.message ?? "", /would also deploy ConfigMap web/);
 });
 
 test("its own objects, those left to prune, and an app that syncs by itself don't stop an undo", async () => {
   const own = clustersWith([outOfSync("Deployment"), outOfSync("Service", { requiresPruning: true })]);
-  assert.equal(await checks.checkUntouched(own, commit(), landed), null);
-  assert.equal(await checkUndoMaySync(own, undo as never), null);
-  assert.equal(await checks.checkUntouched(clustersWith([outOfSync("ConfigMap")]), commit(false), landed), null);
+  assert.equal(await checks.checkUntouched(own, changeBy(), commit()), null);
+  assert.equal(await checkUndoMaySync({ deps, clusters: own }, undo as never), null);
+  assert.equal(
+    await checks.checkUntouched(clustersWith([outOfSync("ConfigMap")]), changeBy(commit(false)), commit(false)),
+    null,
+  );
 });
 
 test("an undo is not synced over a change of the workload that came after its commit, unlike a typed change", async () => {
   const changed = clustersWith([], "hot-fix");
-  assert.equal((await checkUndoMaySync(changed, undo as never))?.code, "stale-object");
-  assert.equal(await checkUndoMaySync(changed, { ...undo, undoes: undefined } as never), null);
+  assert.equal((await checkUndoMaySync({ deps, clusters: changed }, undo as never))?.code, "stale-object");
+  assert.equal(await checkUndoMaySync({ deps, clusters: changed }, { ...undo, undoes: undefined } as never), null);
 });
 
 test("there is no undo where the bot can't read the branch's rules, or the repository is gone", async () => {
-  const silent = commitUndos([{ ...host, mergeObstacle: async () => unreachable }]);
+  const silent = checksWith([{ ...host, mergeObstacle: async () => unreachable }]);
   assert.match((await silent.checkPossible(clustersWith([]), commit(), 600_000))?.message ?? "", /can't tell whether/);
-  assert.equal((await commitUndos([]).checkUntouched(clustersWith([]), commit(), landed))?.code, "no-such-system");
+  assert.equal((await checksWith([]).checkUntouched(clustersWith([]), changeBy(), commit()))?.code, "no-such-system");
 });
 
 test("there is no undo in another repository with the same name, or under another name of the same one", async () => {
@@ -78,7 +90,8 @@ test("there is no undo in another repository with the same name, or under anothe
 test("there is no undo after the branch was rewritten", async () => {
   const rewritten = new FakeRepository();
   const { id } = rewritten.get("main");
-  const check = () => commitUndos([memoryHost(rewritten)]).checkUntouched(clustersWith([]), commit(), id);
+  const check = () =>
+    checksWith([memoryHost(rewritten)]).checkUntouched(clustersWith([]), changeBy(commit(), id), commit());
   assert.equal(await check(), null);
   rewritten.setBranch("main", rewritten.store([], { "README.md": "new" }).id);
   assert.match((await check())?.message ?? "", /main was rewritten/);
@@ -86,16 +99,37 @@ test("there is no undo after the branch was rewritten", async () => {
 
 test("there is no undo if the bot can't read the app that it would sync", async () => {
   const silent = { get: () => ({ read: async () => unreachable }) } as never;
-  assert.equal(await checks.checkUntouched(silent, commit(), landed), unreachable);
+  assert.equal(await checks.checkUntouched(silent, changeBy(), commit()), unreachable);
 });
 
 test("another object that is in sync does not stop an undo", async () => {
   const synced = clustersWith([outOfSync("ConfigMap", { status: "Synced" })]);
-  assert.equal(await checks.checkUntouched(synced, commit(), landed), null);
+  assert.equal(await checks.checkUntouched(synced, changeBy(), commit()), null);
 });
 
 test("the host's rules for an undo are those for the commit's files", async () => {
-  const undos = commitUndos([{ ...host, mergeObstacle: async (_branch, _ms, paths) => `${paths} has an owner` }]);
+  const undos = checksWith([{ ...host, mergeObstacle: async (_branch, _ms, paths) => `${paths} has an owner` }]);
   const change = { ...commit(), files: [{ path: "web.yaml" }] } as unknown as CommitChange;
   assert.match(JSON.stringify(await undos.checkPossible(clustersWith([]), change, 600_000)), /web.yaml has an owner/);
+});
+
+test("an undo's commit does not make an app without self-heal revert a manual change of another object", async () => {
+  const check = (selfHeal: boolean, revision: string) => {
+    const status = { resources: [outOfSync("ConfigMap")], sync: { revision }, history: [{ revision: landed }] };
+    const spec = { syncPolicy: { automated: { selfHeal } } };
+    const app = { apiVersion: "argoproj.io/v1alpha1", kind: "Application", spec, status };
+    const clusters = { get: () => ({ read: async () => app }) } as never;
+    return checks.readLaterHead(clusters, changeBy(commit(false), landed, { isBoundToFields: true }));
+  };
+  assert.match(JSON.stringify(await check(false, landed)), /would also deploy ConfigMap web/);
+  assert.equal(await check(true, landed), null);
+  assert.equal(await check(false, "a commit that it is about to sync"), null);
+});
+
+test("armed undos share one read of the branch's head", async (t) => {
+  const head = t.mock.fn(host.head);
+  const undos = checksWith([{ ...host, head }]);
+  assert.equal(await undos.readLaterHead(clustersWith([]), changeBy()), null);
+  assert.equal(await undos.readLaterHead(clustersWith([]), changeBy(commit(), "earlier")), landed);
+  assert.equal(head.mock.callCount(), 1);
 });
