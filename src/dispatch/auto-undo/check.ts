@@ -1,6 +1,7 @@
 // Checks that an automatic undo still fits: the harm lasts, the change is still in place, and what it restores works.
 
 import { isDeepStrictEqual } from "node:util";
+import { judgeHistory } from "../../changes/history/judge.ts";
 import { changedFields, hasNewValue } from "../../changes/undo-fields.ts";
 import { at, mapValues } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
@@ -19,6 +20,7 @@ import { podState } from "../../kubernetes/pod-state.ts";
 import { mergeValue } from "../../kubernetes/three-way-merge.ts";
 import { sortEnv, workloadStateOf } from "../../kubernetes/workload-state.ts";
 import type { ExecutionContext } from "../handling.ts";
+import { readHistory } from "../history/read.ts";
 
 const changedSince = (name: string): Refusal =>
   refuse("stale-object", `Somebody has changed ${name} since.`, `See what changed: \`/ops changes ${name}\``);
@@ -90,10 +92,18 @@ export async function checkStillInPlace(
   return live;
 }
 
+/** Finds a field that was changed and changed back, also before the next check has put that into the verdict. */
+async function wasOverwritten({ deps }: Reader, { id, plan }: Request, { ref }: Live): Promise<boolean> {
+  if (plan.undoIfWorse?.isBoundToFields !== true) return false;
+  const { by } = judgeHistory(await readHistory(deps.store, ref)).standing(id);
+  return by.some(({ request }) => request?.reverts !== id);
+}
+
 /** Called whenever the undo is planned again, so also after a hold, a conflict or a crash. */
 export async function checkUndoFits(reader: Reader, change: Request, left: StateAfterChange): Promise<Refusal | null> {
   const live = await checkStillInPlace(reader, change, left);
   if (isRefusal(live)) return live;
+  if (await wasOverwritten(reader, change, live)) return changedSince(fullName(live.ref));
   const cluster = requireCluster(reader.clusters, live.ref.cluster);
   if (isRefusal(cluster)) return cluster;
   const { before, after } = workloadChangeIn(change.plan, left);

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { ownerUndoDigest } from "../../../src/changes/inverse.ts";
 import { fullName } from "../../../src/core/kube/kube.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { checkUndoAgain } from "../../../src/dispatch/auto-undo/as-approved.ts";
+import { undoChecks } from "../../../src/dispatch/auto-undo/as-approved.ts";
 import { undoByOwner } from "../../../src/dispatch/auto-undo/by-owner.ts";
 import { workloadStateOf } from "../../../src/kubernetes/workload-state.ts";
 import { codeOf, makePlan, requestId } from "../../approvals/make.ts";
@@ -57,10 +57,10 @@ test("an undo through Helm is refused if its new plan is not the one that was ap
   const digest = ownerUndoDigest(invocation, upgrade as never);
   const change = { plan: { changes: [upgrade], undoIfWorse: { ...invocation, byOwner: { owner: "helm" }, digest } } };
   const { clusters } = scriptedObject({ reads: [withReplicas(5)] });
-  const context = { store: { requests: { get: async () => change } }, ports: {}, clusters };
+  const context = { deps: { store: { requests: { get: async () => ({ ...change, afterChange: { ownFailureAt: 1 } }) } } }, clusters };
   const left = { ...workloadStateOf(withReplicas(5)), object: fullName(refTo("Deployment")) };
-  const undo = { plan: { changes: [upgrade] }, undoes: { request: requestId, left } };
+  const undo = { request: requestId, left };
   const check = async (fingerprint: string) =>
-    codeOf(await checkUndoAgain(context as never, undo as never, { changes: [{ ...upgrade, fingerprint }] } as never));
+    codeOf(await undoChecks.checkPlan(context as never, undo as never, { plan: { changes: [{ ...upgrade, fingerprint }] } } as never));
   assert.deepEqual([await check("approved"), await check("other")], ["not refused", "plan-drifted"]);
 });

@@ -58,6 +58,7 @@ async function armed(over: Partial<Request> = {}, { deps: more = {}, live = work
   const change: Request = {
     ...done,
     id,
+    invocation: { verb: "scale", args: {} },
     state: "done",
     endedAt: start,
     plan: { ...plan, undoIfWorse },
@@ -237,7 +238,7 @@ test("an undo is not requested if the policy now denies it, or asks for more app
 const harmless = checked({ kind: "same" });
 
 test("while nothing changes, an armed undo plans and stores nothing, and sleeps for half a minute", async () => {
-  const { id, world, handling } = await armed(harmless);
+  const { id, world, handling } = await armed(harmless, ruled({ kind: "allow" }));
   world.observe = () => assert.fail("it was planned");
   const before = await store.requests.get(id);
   const next = await advanceAutoUndo(handling, { id, kind: "auto-undo", request: id, dueAt: start });

@@ -144,7 +144,6 @@ export async function play(story: Story, stage: Stage): Promise<void> {
     return { ...plan, verb: story.scaleTo === undefined ? "set image" : "scale", changes, undoIfWorse: {} as never };
   };
   const [plan, left] = [planOf(deployment(-1), deployment(0)), workloadStateOf(deployment(0))];
-  const undo = planOf(deployment(0), story.scaleTo === undefined ? deployment(-1) : { kind: "Scale" });
   const sample = verifying();
   const afterChange =
     (await noteBefore(deps, sample, plan, { person: asker, reads: new ReadsOnce() })) ??
@@ -165,7 +164,7 @@ export async function play(story: Story, stage: Stage): Promise<void> {
     if (isReassuring(found.verdict))
       assert.notEqual(world.health().state, "failing", `at ${time.at}: ${found.verdict?.says}`);
     const worse = request.afterChange?.verdict?.isChangedSince ? null : findWorsening(request);
-    if (worse !== null && (await checkUndoFits(clusters, undo, { ...left, since: changedAt })) === null)
+    if (worse !== null && (await checkUndoFits({ deps, clusters }, request, { ...left, since: changedAt })) === null)
       undone = { why: `${worse.why} ${shown.at(-1)?.says}`, second: time.at };
   }
   const log = shown.map(({ second, says }) => `${second} s: ${says}`).join("\n");
