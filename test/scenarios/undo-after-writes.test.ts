@@ -84,7 +84,7 @@ test("Guarantee (execution): An undo that can no longer run leaves its card befo
     overwritten: [withPod({ containers: [{ name: "overwritten", image: imageOf("v3") }] }), /No undo any more/],
     paused: [{ spec: { paused: true } }, /No undo any more: \S+ is paused/],
     deleted: [null, /No undo any more: .*deleted/],
-    risky: [withPod({ hostPID: true }), /No automatic undo while this lasts: .*host-namespace/],
+    risky: [withPod({ hostPID: true }), /No automatic undo while this lasts: .*a risk that was not approved/],
   } as const;
   for (const [name, [patch, why]] of Object.entries(stories)) {
     const card = await releaseGood(name);

@@ -65,9 +65,9 @@ function findEditedHook(applied: PlannedChange, planned: PlannedChange): string 
     : null;
 }
 
-/** An owner's undo also has the risks of the owner's way. A disruption budget blocks because of the harm itself. */
+/** The card lists once what the change and its undo both risk. A disruption budget blocks because of the harm itself. */
 function findNewRisk(change: Plan, approved: PlannedUndo, undo: Plan): string | null {
-  const shown = [...approved.risks, ...(approved.byOwner === undefined ? [] : change.risks)].map(riskContent);
+  const shown = [...approved.risks, ...change.risks].map(riskContent);
   const added = undo.risks.find((risk) => risk.kind !== "pdb-blocks" && !shown.includes(riskContent(risk)));
   // The risk's own sentence may quote a change that the card's readers may not see.
   return added === undefined ? null : `The undo now has a risk that was not approved (${added.kind}).`;

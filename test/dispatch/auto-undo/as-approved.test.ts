@@ -41,7 +41,7 @@ const limits = (amounts: JsonObject) => ({ resources: { limits: amounts } });
 
 async function compare(made: Sides, undo: Sides, { isBoundToFields = true, risk = "mutable-tag" } = {}) {
   const approved = { digest: "before the other write", risks: [{ kind: "mutable-tag" }], isBoundToFields };
-  const request = { plan: { changes: [toChange(made)], undoIfWorse: approved } };
+  const request = { plan: { changes: [toChange(made)], risks: [], undoIfWorse: approved } };
   const plan = { ...makePlan("undo"), changes: [toChange(undo)], risks: [{ kind: risk }] };
   return (await checkAsApproved({} as never, request as never, plan as never))?.message ?? "as approved";
 }
