@@ -2,6 +2,7 @@
 
 import { differenceFromInverse, invertChange, otherFieldsText, ownerUndoDigest } from "../../changes/inverse.ts";
 import { writesSameFields } from "../../changes/undo-fields.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import type { PlannedUndo } from "../../core/records/auto-undo.ts";
 import { findCommit } from "../../core/records/git.ts";
@@ -65,10 +66,14 @@ function findEditedHook(applied: PlannedChange, planned: PlannedChange): string 
     : null;
 }
 
-/** The card lists once what the change and its undo both risk. A disruption budget blocks because of the harm itself. */
+/** These come and go with the pods that are ready, which the harm itself changes. A restart of all pods at once does not. */
+const followsFromPods = ({ kind, level }: RiskFact): boolean =>
+  kind === "pdb-blocks" || (kind === "all-pods-restart" && level === "low");
+
+/** The card lists once what the change and its undo both risk. */
 function findNewRisk(change: Plan, approved: PlannedUndo, undo: Plan): string | null {
-  const shown = [...approved.risks, ...change.risks].map(riskContent);
-  const added = undo.risks.find((risk) => risk.kind !== "pdb-blocks" && !shown.includes(riskContent(risk)));
+  const shown = [...approved.risks, ...change.risks].filter((risk) => !followsFromPods(risk)).map(riskContent);
+  const added = undo.risks.find((risk) => !followsFromPods(risk) && !shown.includes(riskContent(risk)));
   // The risk's own sentence may quote a change that the card's readers may not see.
   return added === undefined ? null : `The undo now has a risk that was not approved (${added.kind}).`;
 }
