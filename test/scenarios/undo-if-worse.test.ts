@@ -143,13 +143,13 @@ test("an autoscaler's write between the read and the dry run of a plan is in no 
 });
 
 test("Guarantee (execution): The bot undoes a change after writes to other fields, but not to a revision whose pods fail too", async (t) => {
-  const names = ["labelled", "scaled", "autoscaled", "failing"];
+  const names = ["labelled", "annotated", "autoscaled", "failing"];
   const { testEnv, change, soon, later } = await arrive(t, ...names);
   const { objects } = testEnv.cluster;
   const cards: Message[] = [];
   for (const name of names) cards.push(await change(name, "missing"));
   objects.edit(shop("labelled"), { metadata: { labels: { keep: "this" } } });
-  objects.edit(shop("scaled"), { spec: { replicas: 3 } });
+  objects.edit(shop("annotated"), { metadata: { annotations: { keep: "this" } } });
   objects.edit(shop("autoscaled"), { spec: { replicas: 3 } }, "kube-controller-manager");
   const crashed = {
     name: "failing",

@@ -142,7 +142,8 @@ test("Guarantee (git): The sync of an automatic undo reverts no manual change of
   const card = await release("patched");
   await env.idle();
   env.cluster.objects.edit({ kind: "Deployment", namespace: "marketing", name: "patched" }, { spec: { replicas: 3 } });
-  await assertNotUndone("patched", card, /would also change other fields of \S+patched/);
+  await soon(card, /would also change other fields of \S+patched/);
+  assert.equal(inMain("patched"), "bad");
 });
 
 test("Guarantee (git): A commit is not undone once a hook of its app has changed", async () => {
