@@ -71,7 +71,7 @@ test("the undo of a Helm upgrade", async (t) => {
 
   await t.test("Guarantee (delivery): The undo of an upgrade keeps the values of a further revision", async () => {
     const card = await upgrade("revised");
-      clock.jump(5_000);
+    clock.jump(5_000);
     await approve(testEnv, ben, await requestChange(testEnv, ana, "scale revised 3 --via helm"));
     await waitFor("the revision", () => stored("revised").version === 3);
     await soon(card, /Undone and verified/);

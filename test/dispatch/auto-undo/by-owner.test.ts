@@ -57,10 +57,19 @@ test("an undo through Helm is refused if its new plan is not the one that was ap
   const digest = ownerUndoDigest(invocation, upgrade as never);
   const change = { plan: { changes: [upgrade], undoIfWorse: { ...invocation, byOwner: { owner: "helm" }, digest } } };
   const { clusters } = scriptedObject({ reads: [withReplicas(5)] });
-  const context = { deps: { store: { requests: { get: async () => ({ ...change, afterChange: { ownFailureAt: 1 } }) } } }, clusters };
+  const context = {
+    deps: { store: { requests: { get: async () => ({ ...change, afterChange: { ownFailureAt: 1 } }) } } },
+    clusters,
+  };
   const left = { ...workloadStateOf(withReplicas(5)), object: fullName(refTo("Deployment")) };
   const undo = { request: requestId, left };
   const check = async (fingerprint: string) =>
-    codeOf(await undoChecks.checkPlan(context as never, undo as never, { plan: { changes: [{ ...upgrade, fingerprint }] } } as never));
+    codeOf(
+      await undoChecks.checkPlan(
+        context as never,
+        undo as never,
+        { plan: { changes: [{ ...upgrade, fingerprint }] } } as never,
+      ),
+    );
   assert.deepEqual([await check("approved"), await check("other")], ["not refused", "plan-drifted"]);
 });
