@@ -8,7 +8,8 @@ import type { Clusters } from "../core/ports/clusters.ts";
 import { findCommit } from "../core/records/git.ts";
 import { releaseIn } from "../core/records/helm.ts";
 import { objectChanges, type Plan } from "../core/records/plan.ts";
-import { isRefusal, type Refusal } from "../core/refusal.ts";
+import type { OwnerName } from "../core/records/timed-edit.ts";
+import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { ownerClaims } from "../kubernetes/gitops/claimed-owners.ts";
 import {
@@ -120,7 +121,7 @@ async function planLastHealthy({ planner, invoked: typed, context }: Rollback, p
   return { invoked, plan: await planVerb(planner, invoked, withOwner(context, "git")) };
 }
 
-const withOwner = (context: RollbackContext, owner: "git" | "cluster"): RollbackContext => ({
+const withOwner = (context: RollbackContext, owner: OwnerName): RollbackContext => ({
   ...context,
   commandContext: { ...context.commandContext, owner },
 });
@@ -177,12 +178,32 @@ async function planForOwned(rollback: Rollback, plain: Plan | Refusal): Promise<
     : plain;
   if (isRefusal(simulated)) return { invoked, plan: simulated };
   const scope = planScope(simulated, placeContext(planner.deps));
-  const other = await planThrough({ ...rollback, context: withRestoredRevision(simulated, context) }, route, scope);
+  const restoring = { ...rollback, context: withRestoredRevision(simulated, context) };
+  const whole = simulated.passesTimed === true ? null : await planThrough(restoring, route, scope);
+  const other =
+    whole === null || (!isRefusal(whole.plan) && whole.plan.passesTimed === true)
+      ? await planUpgrade(restoring)
+      : whole;
   // Offering a step that unblocks the owner's route is better than a rollback that the owner reverts.
   const step = route.isOnlyWay === true && isRefusal(other.plan) ? other.plan.choices?.[0] : undefined;
   if (step !== undefined && (await isAccepted(rollback, step.command))) return { invoked, plan: other.plan };
   const obstacle = checkCoversWorkload(ref, other) ?? (await refusalReason(rollback, other));
   return obstacle === null ? other : fallBack(`${route.because} The bot can't go through it: ${obstacle}`);
+}
+
+/** Where a timed edit is in the way of the owner's previous revision, a Helm upgrade sets the values of the right one. */
+async function planUpgrade({ planner, invoked, context }: Rollback): Promise<Planned> {
+  const plan = await planVerb(planner, invoked, withOwner(context, "helm"));
+  if (!isRefusal(plan) && releaseIn(plan.changes) !== undefined) return { invoked, plan };
+  const why = isRefusal(plan) && plan.code !== "owner-reverts" ? ` ${plan.message}` : "";
+  return {
+    invoked,
+    plan: refuse(
+      "unsupported-strategy",
+      `Its previous revision differs by a value that was set only for a time.${why}`,
+      "",
+    ),
+  };
 }
 
 async function isPrevious(rollback: Rollback, revision: number): Promise<boolean> {

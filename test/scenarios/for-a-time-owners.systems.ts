@@ -1,9 +1,12 @@
 // Tests edits that last for a time where Git or Helm owns the object, with a fake host, Argo CD and `helm`.
+
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { applicationOf, manifestOf, manifestPath } from "../../demo/git/seed.ts";
 import { at, numberAt } from "../../src/core/json/json.ts";
+import { podSpecPath } from "../../src/core/records/edit.ts";
 import { minuteMs } from "../../src/core/time/duration.ts";
+import { applyEdits } from "../../src/kubernetes/edits.ts";
 import { startCommitRuns, waitFor } from "../support/commit-runs.ts";
 import { ownId, timedSteps } from "../support/for-a-time.ts";
 import { installRelease, storedRelease, useFakeHelm, webChart } from "../support/helm-release.ts";
@@ -12,7 +15,7 @@ import { ana, ben } from "../support/test-env.ts";
 import { withRules } from "../support/undo-if-worse.ts";
 import { makeBotAdmin } from "./ways/stage.ts";
 
-const names = ["plain", "reviewed", "late", "waits", "changed", "kept", "orphan"];
+const names = ["plain", "reviewed", "late", "waits", "changed", "kept", "orphan", "released"];
 const lastingOnly = {
   name: "no-lasting-commits",
   when: { verbs: "scale", names: "kept", repositories: "acme/deploy", for: { min: "3h" } },
@@ -152,4 +155,49 @@ test("Guarantee (delivery): A timed upgrade is returned by another upgrade, and 
   await say(`cancel ${ownId(card)}`);
   await soon(card, /Returned and verified/);
   assert.deepEqual([inRelease(), at(objects.get(shop("charted")), "spec", "replicas")], ["2", 2]);
+});
+
+/** A release comes while a value is set for a time. Returns the card of the rollback after the return. */
+async function rollBackAfterReturn(timed: string, release: string, target: string): Promise<string> {
+  const card = await run(timed);
+  await run(release);
+  await say(`cancel ${ownId(card)}`);
+  await soon(card, /Returned and verified/);
+  assert.match(await say(`rollback ${target} --dry-run`), /skips revision 3.*original value in its place/s);
+  return (await run(`rollback ${target}`)).text;
+}
+
+test("a rollback by commit goes to the release before, without the expired value", async () => {
+  await deploy("released");
+  const original = manifestOf("released", "v1");
+  const image = /image: (\S+):v1/.exec(original)?.[1];
+  const target = "marketing/released";
+  const title = await rollBackAfterReturn(
+    `set env ${target} TRACE=on for 1h`,
+    `set image ${target} app=${image}:v2`,
+    target,
+  );
+  assert.match(title, /revision 4 to 1 .*by pull request/);
+  assert.equal(repository.read("main", manifestPath("released")), original);
+});
+
+test("a rollback upgrades a Helm release whose previous revision has an expired value", async () => {
+  const chart = webChart("leveled");
+  const path = [...podSpecPath, "containers", { name: "app" }, "env"];
+  const workload = applyEdits(chart.objects[0] ?? {}, [
+    { path, after: [{ name: "LEVEL", value: "{{ .Values.level }}" }] },
+  ]);
+  installRelease(env, { ...chart, objects: [workload], defaults: { ...chart.defaults, level: "info" } });
+  await waitFor("its pods", () => numberAt(objects.get(shop("leveled")), 0, "status", "availableReplicas") === 2);
+  const title = await rollBackAfterReturn(
+    "set env shop/leveled LEVEL=debug for 1h --via helm",
+    "set image shop/leveled app=registry.example/leveled:v2 --via helm",
+    "shop/leveled",
+  );
+  assert.match(title, /by helm upgrade/);
+  assert.match(storedRelease(env, "shop", "leveled").manifest, /leveled:v1.*info/s);
+  assert.match(
+    await say("helm rollback leveled 2 -n shop --dry-run"),
+    /LEVEL of app .* only for a time.*would now stay/,
+  );
 });

@@ -39,12 +39,18 @@ test("a return on one bot", async (t) => {
   );
   const forbidden = { status: 403 };
 
-  await t.test("it waits for a freeze, says so once, and runs after it", async () => {
+  await t.test("it tells of a later freeze, calls people while it waits for that, and runs after it", async () => {
     const card = await run("scale shop/frozen 3 for 5m");
     await run("freeze production/shop for 1h because of the sale");
-    await pass(5 * minuteMs);
+    await pass(minuteMs);
+    await soon(card, /The freeze fz-\w+ holds the return/);
+    await heard(new RegExp(`${ana}.*holds the return`));
+    await pass(4 * minuteMs);
     await heard(/the return waits.*frozen/);
-    await pass(30 * minuteMs);
+    for (const calls of [1, 2]) {
+      await pass(16 * minuteMs);
+      await waitFor("the call", () => told(card, new RegExp(`${ben}.*NOT returned yet.*frozen`)).length === calls);
+    }
     assert.equal(replicasOf(testEnv, "frozen"), 3);
     await pass(30 * minuteMs);
     await soon(card, /Returned and verified/);

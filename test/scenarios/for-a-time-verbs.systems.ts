@@ -61,7 +61,11 @@ test("a rule for LOG_LEVEL=debug for an hour needs nobody, for the change and fo
   await pass(60 * minuteMs);
   await soon(card, /Returned and verified/);
   assert.equal(variables("level"), "LOG_LEVEL=info");
-  assert.match(await say("rollback shop/level --dry-run"), /LOG_LEVEL of level that was set only for a time by r-/);
+  assert.match(await say("rollback shop/level --dry-run"), /no release to roll back to/);
+  assert.match(
+    await say("rollback shop/level --to 2 --dry-run"),
+    /LOG_LEVEL of level that was set only for a time by r-/,
+  );
 });
 
 test("each field returns by itself: taken over, changed by somebody, or at its time", async () => {

@@ -119,14 +119,15 @@ test("Guarantee (execution): A second timed change of a field takes over the ori
   assert.equal(replicas("second"), 2);
 });
 
-test("Guarantee (emergencies): A return waits for a halt, says so once, and then runs", async () => {
+test("Guarantee (emergencies): A return waits for a halt, calls people while it is overdue, and then runs", async () => {
   const card = await run("scale shop/halted 3 for 5m");
   await run("halt because of a test");
   await pass(5 * minuteMs);
   await heard(/the return waits.*halted/);
   await pass(hourMs);
   assert.match(await say("temporary"), /its return waits/);
-  assert.deepEqual([replicas("halted"), told(card, /waits|NOT/).length], [3, 1]);
+  await heard(/halted in shop.*NOT returned yet.*stays until that ends/s);
+  assert.deepEqual([replicas("halted"), told(card, /waits/).length], [3, 1]);
   await run("unhalt because it is over");
   await soon(card, /Returned and verified/);
   assert.equal(replicas("halted"), 2);
@@ -162,8 +163,8 @@ test("a time that an older replica has not begun still ends, and an error in the
   await withStore(testEnv.directory, (store) =>
     store.transact(async (tx) => {
       const edit = (await tx.timedEdits.get(ownId(card))) ?? assert.fail();
-      // Without its scope, the plan of the return throws.
-      await tx.timedEdits.put({ ...edit, endsAt: null, scope: undefined as never });
+      // Without its approval, the decision on the return throws.
+      await tx.timedEdits.put({ ...edit, endsAt: null, approval: undefined as never });
     }),
   );
   clock.jump(8 * minuteMs);

@@ -2,7 +2,9 @@
 
 import type { RequestId } from "../../core/ids.ts";
 import type { HarmOnset, History, Write } from "../../core/records/workload-history.ts";
+import { listTimedValues, type TimedFacts, type TimedValue } from "./expired.ts";
 import { findStanding, type Standing } from "./fields.ts";
+import { type FieldReturn, judgeReturn, type ReturnFacts } from "./returns.ts";
 import { findSuspects } from "./suspects.ts";
 
 interface Blame {
@@ -14,6 +16,10 @@ interface Blame {
 
 /** Each part is worked out when it is asked for. */
 export interface Judgement {
+  /** What a timed edit of this object still owes, for each of its fields. */
+  returns(facts: ReturnFacts): readonly FieldReturn[];
+  /** The values that it has or had only for a time. */
+  timedValues(facts: Pick<TimedFacts, "live" | "past">): readonly TimedValue[];
   /** Whether the request's fields still have its values. */
   standing(id: RequestId): Standing;
   blame(harm: HarmOnset, windowMs: number): Blame;
@@ -22,6 +28,8 @@ export interface Judgement {
 export function judgeHistory(history: History): Judgement {
   const { writes, droppedUntil = 0 } = history;
   return {
+    returns: (facts) => judgeReturn({ ...facts, writes, owed: history.owed }),
+    timedValues: (facts) => listTimedValues({ ...facts, name: history.id, owed: history.owed }),
     standing(id) {
       const write = writes.find(({ request }) => request?.id === id);
       return write === undefined ? { kind: "holds", by: [] } : findStanding(write, writes);

@@ -6,16 +6,26 @@ import type { ExpiringItem } from "../../core/records/access.ts";
 import { findCommit } from "../../core/records/git.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
-import type { TimedEdit } from "../../core/records/timed-edit.ts";
+import type { FreezeAhead, TimedEdit, TimedStatus } from "../../core/records/timed-edit.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
+import { formatField } from "../history/timed-fields.ts";
 
 const ways = { cluster: "", git: " through Git", helm: " by a Helm upgrade" } as const;
+
+const warning = (text: string): Piece => ({ kind: "text", icon: "warn", text: sentence(text) });
+const formatUtc = (ms: number): string => `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+
+export function formatFreezeAhead({ name, from, until }: FreezeAhead): string {
+  const start = from === undefined ? "The" : `If the time ends after ${formatUtc(from)}, the`;
+  const end = until === null ? "that ends" : formatUtc(until);
+  return `${start} freeze ${name} holds the return, so the temporary value stays until ${end}.`;
+}
 
 /** The approvals cover the return, so it is never folded where people decide. */
 export function plannedReturnParts({ timed, changes }: Plan): readonly Piece[] {
   if (timed?.wayBack === undefined) return [];
-  const { lengthMs, title, owner, risks } = timed.wayBack;
+  const { lengthMs, title, owner, risks, freeze } = timed.wayBack;
   const start = findCommit(changes)?.delivery === "pullRequest" ? " from the merge" : "";
   const text = [
     bold(`For ${formatDuration(lengthMs)}${start}.`),
@@ -23,6 +33,7 @@ export function plannedReturnParts({ timed, changes }: Plan): readonly Piece[] {
   ];
   return [
     { kind: "text", icon: "undo", text },
+    ...(freeze === undefined ? [] : [warning(formatFreezeAhead(freeze))]),
     ...risks.map(({ level, says }): Piece => ({ kind: "text", icon: level, text: [`Risk of the return: ${says}`] })),
   ];
 }
@@ -32,15 +43,44 @@ export function timeStartedAt({ plan, execution }: Request): number | null {
   return (findCommit(plan.changes) === undefined ? execution?.startedAt : execution?.commit?.landed?.at) ?? null;
 }
 
+export function toTimedStatus(edit: TimedEdit): TimedStatus {
+  const { ended = [], blocked, restartsOnly = [], queued, freeze, waitsFor, trouble, isSettled } = edit;
+  const withdrawn = [...(blocked?.names ?? []), ...restartsOnly];
+  const left = edit.fields.map(formatField).filter((name) => !withdrawn.includes(name));
+  const late = waitsFor ?? (trouble?.says === blocked?.says ? undefined : trouble?.says);
+  const notes = [
+    ...ended,
+    blocked && `NOT returned. ${blocked.says}`,
+    restartsOnly.length > 0 &&
+      `The original value of ${restartsOnly.join(", ")} is back already. When the time is over, the bot restarts the pods that still run the temporary one.`,
+    queued,
+    freeze && formatFreezeAhead(freeze),
+    late && `The return is overdue. ${late}`,
+  ].filter((note) => typeof note === "string");
+  if (isSettled === true) return { notes, promised: [] };
+  return ended.length + withdrawn.length === 0 ? { notes } : { notes, promised: left };
+}
+
 export function timedEditParts(request: Request): readonly Piece[] {
-  const { id, plan, timedEnd, state } = request;
-  if (timedEnd !== undefined) return [{ kind: "text", icon: "undo", text: sentence(timedEnd) }];
+  const { timedEnd, timedStatus } = request;
+  // An older replica ends the time, and leaves the status as it was.
+  const isOutdated = timedEnd !== undefined && timedStatus?.endedAt === undefined;
+  const notes = isOutdated ? [] : (timedStatus?.notes ?? []).map(warning);
+  if (timedEnd !== undefined) return [...notes, { kind: "text", icon: "undo", text: sentence(timedEnd) }];
+  return timedStatus?.promised?.length === 0 ? notes : [...notes, ...promiseParts(request)];
+}
+
+function promiseParts(request: Request): readonly Piece[] {
+  const { id, plan, timedStatus, state } = request;
   const [wayBack, startedAt] = [plan.timed?.wayBack, timeStartedAt(request)];
   if (wayBack === undefined || startedAt === null) return isOver(request) ? [] : plannedReturnParts(plan);
   const { lengthMs, owner, title, keep } = wayBack;
-  const until = [bold("Until"), " ", time(startedAt + lengthMs), `. Then the bot does this${ways[owner]}: ${title}.`];
+  const only = timedStatus?.promised?.join(", ");
+  const deed = only === undefined ? `does this${ways[owner]}: ${title}` : `returns only ${only}${ways[owner]}`;
+  const until = [bold("Until"), " ", time(startedAt + lengthMs), `. Then the bot ${deed}.`];
   const early = isOver(request) ? [" To do it now: ", code(`/ops cancel ${id}`)] : [];
-  const mayKeep = state === "done" && keep !== undefined;
+  // The command would also set the fields that are gone.
+  const mayKeep = state === "done" && keep !== undefined && only === undefined;
   return [
     { kind: "text", icon: "undo", text: [...until, ...early] },
     ...buttonRow(mayKeep ? [{ action: "run-command", label: "Request it for good", value: keep }] : []),
@@ -55,7 +95,8 @@ export function toExpiringEdits(edits: readonly TimedEdit[]): readonly ExpiringI
     .sort((a, b) => (a.until ?? 0) - (b.until ?? 0));
 }
 
-function withState({ what, trouble, waitsFor, isUnsure }: TimedEdit): string {
+function withState({ what, trouble, queued, waitsFor = queued, blocked, isUnsure }: TimedEdit): string {
+  if (blocked !== undefined) return `${what} (NOT returned: ${blocked.says})`;
   if (waitsFor !== undefined) return `${what} (its return waits: ${waitsFor})`;
   if (trouble !== undefined) return `${what} (NOT returned yet: ${trouble.says})`;
   return isUnsure === true ? `${what} (not known to be written)` : what;

@@ -8,8 +8,6 @@ import { minuteMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { forFlag, viaFlag } from "../../core/verbs/edit-flags.ts";
 import { parsedFlag, target, wholeNumber } from "../../core/verbs/params.ts";
-import { applyEdits } from "../../kubernetes/edits.ts";
-import type { Live } from "../../kubernetes/live/live.ts";
 import {
   boundPath,
   boundsIn,
@@ -19,7 +17,9 @@ import {
   scaledObjectResource,
   toWanted,
   type WantedBounds,
-} from "./autoscalers/bounds.ts";
+} from "../../kubernetes/autoscalers/bounds.ts";
+import { applyEdits } from "../../kubernetes/edits.ts";
+import type { Live } from "../../kubernetes/live/live.ts";
 import { affectedWorkloads, boundGoals, boundRisks, effectLines } from "./autoscalers/effects.ts";
 import { presentBounds } from "./autoscalers/present.ts";
 import { quotaLines } from "./autoscalers/quota.ts";

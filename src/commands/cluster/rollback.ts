@@ -4,6 +4,7 @@ import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
 import { draft, formatObjectInProse, jsonPatch, strategicMerge } from "../../changes/drafts/change.ts";
 import { rolloutGoalsAndNotes } from "../../changes/drafts/rollout.ts";
+import { hasTemporaryValue } from "../../changes/history/timed-fields.ts";
 import { at, type Json, listAt, mapAt } from "../../core/json/json.ts";
 import { exactName, fieldManager, fullName, type KubeObject, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
 import { podSpecPath } from "../../core/records/edit.ts";
@@ -21,7 +22,7 @@ import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import type { WorkloadWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 import { readWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 import { isSameNormalized, normalizeObject } from "../../kubernetes/normalise.ts";
-import { lastReady, startsSamePods, undoneAnnotations, undoTarget } from "../../kubernetes/revisions/undo-target.ts";
+import { lastReady, startsSamePods, undoneAnnotations } from "../../kubernetes/revisions/undo-target.ts";
 import { markFailedInHelm } from "../helm/releases/failed-templates.ts";
 import { checkRolledOut, redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { undo } from "../rollouts/undo.ts";
@@ -34,6 +35,13 @@ import {
 import { patchWorkloads } from "./rights/access.ts";
 import { listMarkedRevisions } from "./workloads/bad-revisions.ts";
 import { templateFacts } from "./workloads/template-facts.ts";
+import {
+  chooseRevision,
+  listReleases,
+  type TimedRevision,
+  timedFacts,
+  withoutExpired,
+} from "./workloads/timed-revisions.ts";
 import { workloads } from "./workloads/workloads.ts";
 
 const revision = {
@@ -50,7 +58,7 @@ const parseRevision = (text: string): number | string | Refusal =>
 interface Facts {
   readonly live: WorkloadWithRollouts;
   /** Oldest first. */
-  readonly revisions: readonly Revision[];
+  readonly revisions: readonly TimedRevision[];
 }
 
 export const rollback = defineChange({
@@ -101,7 +109,8 @@ export const rollback = defineChange({
     const targetsPrevious = planned === undefined && args.to === undefined;
     const running = targetsPrevious && declared !== undefined ? findRunningPredecessor(revisions, declared) : undefined;
     const chosen =
-      running ?? (planned === undefined ? undoTarget(revisions, args.to) : findRequestedRevision(planned, revisions));
+      running ??
+      (planned === undefined ? chooseRevision(revisions, args.to) : findRequestedRevision(planned, revisions));
     // The owner may have a release that the cluster's history does not know.
     const ownerEdits = targetsPrevious ? { edits: { object: live.ref, fields: [] } } : {};
     if (isRefusal(chosen)) {
@@ -124,7 +133,8 @@ export const rollback = defineChange({
         );
       return planned === undefined ? { ...refusal, edits } : refusal;
     }
-    const healthierRevision = lastReady(revisions, mapAt(live.object, "spec", "template"));
+    const releases = listReleases(revisions);
+    const healthierRevision = lastReady(releases, mapAt(live.object, "spec", "template"));
     // Switching between two revisions that differ only by a restart would fix nothing.
     if (targetsPrevious && healthierRevision !== null && isOnlyRestarted(live, chosen))
       return { ...refuseRestartOnly(name, chosen, healthierRevision), ...ownerEdits };
@@ -148,8 +158,9 @@ export const rollback = defineChange({
       ...facts,
       risks: [...badRevisionRisks(name, chosen.revision, chosen.problem), ...facts.risks],
       ...(current?.readyPods === 0 && at(live.object, "spec", "replicas") !== 0 && { replacesFailing: true }),
+      ...timedFacts(revisions, chosen, args.to),
       ...(args.now && { isAtOnce: true }),
-      ...(args.to === undefined && lastHealthyField(revisions, chosen, healthierRevision)),
+      ...(args.to === undefined && lastHealthyField(releases, chosen, healthierRevision)),
       notes: [
         ...verification.notes,
         ...imageNotes(live, chosen, healthierRevision),
@@ -204,13 +215,19 @@ function asUndo(plan: Draft | Refusal, args: { target: ObjectRef; to: number | u
 /**
  * A replan finds the revision by its template: "the previous one" may be the broken one by then, and numbers change.
  */
-function findRequestedRevision({ call: { body } }: ObjectChange, revisions: readonly Revision[]): Revision | Refusal {
+function findRequestedRevision(
+  { call: { body }, before }: ObjectChange,
+  revisions: readonly TimedRevision[],
+): TimedRevision | Refusal {
   const template = mapAt(listAt(body)[0], "value");
-  return (
-    revisions.findLast((entry) =>
-      entry.data === null ? isSameNormalized(entry.template, template) : isSameNormalized(entry.data, mapAt(body)),
-    ) ?? refuse("no-such-revision", "The revision that was requested is no longer in the history.", "")
+  const found = [...revisions.map(withoutExpired), ...revisions].findLast((entry) =>
+    entry.data === null ? isSameNormalized(entry.template, template) : isSameNormalized(entry.data, mapAt(body)),
   );
+  if (found === undefined)
+    return refuse("no-such-revision", "The revision that was requested is no longer in the history.", "");
+  // A value that has expired since the request is one that nobody asked to restore.
+  const hasExpired = found.timed?.some(({ field, isExpired }) => isExpired && hasTemporaryValue(before, field));
+  return hasExpired === true ? withoutExpired(found) : found;
 }
 
 /** Returns a revision that still has ready pods, or else the last one without a known problem. */
@@ -222,7 +239,7 @@ function lastHealthyField(
   const serving = (healthierRevision?.readyPods ?? 0) > 0 && chosen.readyPods === 0 ? healthierRevision : null;
   const found =
     serving ?? revisions.findLast(({ revision, problem }) => revision <= chosen.revision && problem === undefined);
-  return found === undefined || found === chosen ? {} : { lastHealthy: found.revision };
+  return found === undefined || found.name === chosen.name ? {} : { lastHealthy: found.revision };
 }
 
 const isOnlyRestarted = ({ object }: Workload, { template }: Revision): boolean =>
@@ -247,7 +264,7 @@ function imageNotes(live: Workload, chosen: Revision, healthierRevision: Revisio
       : [];
   const isBetter =
     healthierRevision !== null &&
-    healthierRevision !== chosen &&
+    healthierRevision.name !== chosen.name &&
     (healthierRevision.readyPods ?? 0) > 0 &&
     chosen.readyPods === 0;
   return isBetter

@@ -9,6 +9,7 @@ import { optionalKeyValues } from "../../core/verbs/key-values.ts";
 import { flag, parsedFlag, target } from "../../core/verbs/params.ts";
 import { attachedFile } from "./config/file.ts";
 import { checkImmutable, controlRisks, formatRestoring, formatSetting, formatSlips } from "./config/keys.ts";
+import { draftRestarts } from "./config/only-restarts.ts";
 import { readPresentKeys } from "./config/present.ts";
 import { readRestartChoice } from "./config/restart-choice.ts";
 import { undoByCommand } from "./config/undo.ts";
@@ -57,6 +58,7 @@ export const setConfig = defineChange({
     return (await import("./config/observe.ts")).observeConfigMap(ports, args, context);
   },
   decide: ({ live, pairs, warnings }, args, context) => {
+    if (context.restarting !== undefined) return draftRestarts(live, context.returning ?? []);
     const wanted = pairs.map(({ key, value }) => ({ path: ["data", key], after: value ?? undefined }));
     const isAllRemoved = pairs.length > 0 && pairs.every(({ value }) => value === null);
     const isRestoring = args.undo !== undefined || context.returning !== undefined;

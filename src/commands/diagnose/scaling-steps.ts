@@ -2,8 +2,8 @@
 
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
+import { boundPath, findScaledObjectName } from "../../kubernetes/autoscalers/bounds.ts";
 import { claimCapacity } from "../../kubernetes/judges/expanded.ts";
-import { boundPath, findScaledObjectName } from "../cluster/autoscalers/bounds.ts";
 import { className } from "../cluster/claims/read.ts";
 import { sizePath, suggestSize } from "../cluster/claims/size.ts";
 import { isResizing } from "../cluster/claims/slips.ts";

@@ -9,6 +9,7 @@ import { optionalParsedWord } from "../../core/verbs/params.ts";
 import { findChangeableRelease, helmAccess, planRelease } from "../../features/helm/model/plan.ts";
 import { findRevision, readRevision, releaseParams } from "../../features/helm/model/release.ts";
 import { findProblem } from "./releases/bad-revisions.ts";
+import { withExpiredValues } from "./releases/expired-values.ts";
 
 export const helmRollback = defineChange({
   name: "helm rollback",
@@ -58,7 +59,7 @@ export const helmRollback = defineChange({
         `To choose another one: \`/ops helm history ${found.words}\``,
       );
     const revisionRisks = badRevisionRisks("", to.revision, await findProblem(found, to, ports.pastChanges));
-    return { ...planned, risks: [...revisionRisks, ...planned.risks] };
+    return withExpiredValues(ports.pastChanges, { ...planned, risks: [...revisionRisks, ...planned.risks] });
   },
   decide: (planned) => planned,
 });

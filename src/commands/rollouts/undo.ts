@@ -16,7 +16,7 @@ import { fullName, typedName } from "../../core/kube/kube.ts";
 import { podSpecPath } from "../../core/records/edit.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
 import { onlyTemplateNote } from "../../core/records/restored.ts";
-import { isRefusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { parsedFlag, target, wholeNumber } from "../../core/verbs/params.ts";
 import { rolloutHash, rolloutState } from "../../kubernetes/argo-rollout.ts";
@@ -25,7 +25,6 @@ import { rolloutGoal } from "../../kubernetes/judges/argo-rollout.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { rolloutParam } from "../../kubernetes/live/rollouts.ts";
 import { readWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
-import { undoTarget } from "../../kubernetes/revisions/undo-target.ts";
 import {
   editsToRevision,
   findDeclaredRevision,
@@ -34,6 +33,7 @@ import {
 } from "../cluster/edits/to-revision.ts";
 import { patchDeployments } from "../cluster/rights/access.ts";
 import { listMarkedRevisions } from "../cluster/workloads/bad-revisions.ts";
+import { chooseRevision, type TimedRevision, timedFacts } from "../cluster/workloads/timed-revisions.ts";
 import { findTemplateHolder, holderFacts } from "./argo/template.ts";
 import { checkRolledOut } from "./argo/use-rollout.ts";
 
@@ -76,7 +76,7 @@ export const undo = defineChange({
     const current = rolloutState(live.object);
     const running =
       declared && to === undefined && current.isStable ? findRunningPredecessor(revisions, declared) : undefined;
-    const chosen = running ?? undoTarget(revisions, to);
+    const chosen: TimedRevision | Refusal = running ?? chooseRevision(revisions, to);
     if (isRefusal(chosen)) {
       const noRevision = refuse(
         chosen.code,
@@ -86,7 +86,9 @@ export const undo = defineChange({
       // The GitOps owner may have a release that is not in the cluster's history.
       return to === undefined ? { ...noRevision, edits: { object: holder.ref, fields: [] } } : noRevision;
     }
-    const hash = textAt(chosen.template, "metadata", "labels", rolloutHash);
+    // A template without its expired values gets another hash. The planner then follows the Rollout.
+    const isStored = chosen.leftOut === undefined || chosen.inPlaceOf !== undefined;
+    const hash = isStored ? textAt(chosen.template, "metadata", "labels", rolloutHash) : null;
     const edits = editsToRevision({ live: holder, revisions }, chosen, declared);
     const isRunning = hash === current.hash;
     if (isRunning && (declared === undefined || edits.fields.length === 0)) {
@@ -99,7 +101,10 @@ export const undo = defineChange({
       title: `Roll back ${formatObjectInProse(live.ref)} from revision ${current.revision} to ${chosen.revision} (${chosen.images.map(shortImage).join(", ")})`,
       changes: [templateChange(holder, chosen.template)],
       edits,
-      goals: [rolloutGoal(live, { after: "undo", hash, from: isRunning ? null : current.hash, images: chosen.images })],
+      goals:
+        hash === null
+          ? []
+          : [rolloutGoal(live, { after: "undo", hash, from: isRunning ? null : current.hash, images: chosen.images })],
       restores: { object: holder.ref, revision: chosen.revision, name: chosen.name, template: chosen.template },
       undo: {
         kind: "command",
@@ -107,6 +112,7 @@ export const undo = defineChange({
         says: `Go forward to revision ${current.revision} again`,
       },
       ...facts,
+      ...timedFacts(revisions, chosen, to),
       risks: [...badRevisionRisks(fullName(live.ref), chosen.revision, chosen.problem), ...facts.risks],
       notes: [
         isStable

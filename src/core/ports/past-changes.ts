@@ -9,10 +9,15 @@ export interface PastChange {
   readonly invocation: Invocation;
   readonly plan: Plan;
   readonly state: RequestState;
+  readonly startedAt?: number | undefined;
+  /** For a timed edit: when its last field ended. Absent in older requests. */
+  readonly timedEndedAt?: number | undefined;
   /** A phrase that names the request after a verb, such as " in inc-1 by r-4k7m2qx". It is empty for a private request. */
   readonly credit: string;
   /** The check after the change found that it made things worse. */
   readonly isWorse?: boolean;
+  /** The history puts its trouble down to changes of other objects. */
+  readonly isCleared?: boolean;
   /** Its automatic undo has run. */
   readonly isUndone?: boolean;
 }

@@ -6,6 +6,7 @@ import type { ObjectRef } from "../kube/kube.ts";
 import type { Assignment } from "../policy/edited.ts";
 import type { Requirement, StepQuestion } from "../policy/policy.ts";
 import type { RiskFact, RiskKind } from "../policy/risk.ts";
+import type { SentRestart } from "./config-users.ts";
 import type { Edit, FieldPath } from "./edit.ts";
 
 export type OwnerName = "cluster" | "git" | "helm";
@@ -16,6 +17,33 @@ export interface ReturnScope {
   readonly risks: readonly RiskKind[];
   /** The names of Helm's hooks, or the hash of an app's. */
   readonly hooks: readonly string[];
+  /** The objects that are restarted, as `KIND NAME`. Absent in older records, whose `objects` may all be restarted. */
+  readonly restarts?: readonly string[];
+}
+
+/** A freeze that is known to hold a return. */
+export interface FreezeAhead {
+  readonly name: string;
+  /** null: it has no known end. */
+  readonly until: number | null;
+  /** Its start, if it holds the return only after a late approval. */
+  readonly from?: number;
+}
+
+/** The pods that ran when these keys of a ConfigMap lost their temporary values: all before that second, and these of it. */
+export interface OldPods {
+  readonly keys: readonly string[];
+  readonly createdAt: string;
+  readonly uids: readonly string[];
+}
+
+/** What the card says where the approved return no longer tells the truth. */
+export interface TimedStatus {
+  /** The names of the fields that the bot will still write. Absent if that is all of them. */
+  readonly promised?: readonly string[];
+  readonly notes: readonly string[];
+  /** When the last field ended. */
+  readonly endedAt?: number;
 }
 
 export interface PlannedReturn {
@@ -38,6 +66,7 @@ export interface PlannedReturn {
   readonly isSpelled: boolean;
   /** The command that makes the change last. */
   readonly keep?: string;
+  readonly freeze?: FreezeAhead | undefined;
 }
 
 /** Set on a plan that has a return, or that replaces or keeps a temporary value. */
@@ -91,6 +120,21 @@ export interface TimedEdit extends Omit<PlannedReturn, "risks" | "keep"> {
   readonly isRetried?: boolean;
   /** A return that was written, and did not end as done. */
   readonly unconfirmed?: RequestId;
+  /** The last return that ended as done. */
+  readonly doneBy?: RequestId;
+  /** A return is done, or its plan found no temporary value in Git or Helm. No value is written after that. */
+  readonly isSettled?: true;
+  /** The restarts that its returns have sent. None is sent twice. */
+  readonly restarts?: readonly SentRestart[] | undefined;
+  readonly oldPods?: OldPods | undefined;
+  /** How the fields that are gone from `fields` ended, in sentences. */
+  readonly ended?: readonly string[];
+  /** The names of the fields that the bot can't return, and why. People have been told. */
+  readonly blocked?: { readonly names: readonly string[]; readonly says: string } | undefined;
+  /** The names of the fields that have their original values, and whose restarts are owed. */
+  readonly restartsOnly?: readonly string[] | undefined;
+  /** Why it waits for the return of another timed edit. */
+  readonly queued?: string | undefined;
   /** The halt or the freeze that its return waits for. */
   readonly waitsFor?: string | undefined;
   /** The last call about a failing return, and how many there were. No return is requested before `retryAt`. */

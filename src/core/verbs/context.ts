@@ -40,6 +40,8 @@ export interface CommandContext {
   readonly returns?: RequestId;
   /** For a return: the edits that the verb makes, in place of those that its arguments ask for. */
   readonly returning?: readonly Edit[];
+  /** For a return whose values are back already: the full names of the workloads that it still restarts. */
+  readonly restarting?: readonly string[];
   /** With `approved`, for an extension: the total length that was approved. */
   readonly approvedLengthMs?: number | undefined;
   /** Why a Flux sync must not fetch its source. */

@@ -1,6 +1,7 @@
 // Reads the past changes of an object from the store, and names no private request or incident.
 
 import { parseRequestId } from "../../core/ids.ts";
+import { fullName } from "../../core/kube/kube.ts";
 import type { PastChanges } from "../../core/ports/past-changes.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
@@ -22,8 +23,11 @@ export function pastChangesPort(deps: Pick<Deps, "store">): PastChanges {
         return {
           invocation,
           plan,
+          startedAt: request.execution?.startedAt,
+          timedEndedAt: request.timedStatus?.endedAt,
           state,
           isWorse,
+          isCleared: isCleared(request),
           isUndone,
           credit: hidden.has(request.id) ? "" : formatCredit(request),
         };
@@ -52,6 +56,13 @@ export function pastChangesPort(deps: Pick<Deps, "store">): PastChanges {
 
 const hasWrittenAll = ({ execution, plan }: Request): boolean =>
   execution?.steps.filter(({ state }) => state === "written" || state === "found-done").length === plan.changes.length;
+
+/** An earlier change of the workload itself clears nothing: this request's revision has its values too. */
+function isCleared({ afterChange }: Request): boolean {
+  const { suspects = [], workload } = afterChange?.verdict ?? {};
+  if (workload === undefined || suspects.length === 0) return false;
+  return suspects.every(({ object }) => object !== undefined && fullName(object) !== fullName(workload));
+}
 
 const formatCredit = ({ id, incident }: Request): string =>
   `${incident === undefined ? "" : ` in ${incident}`} by ${id}`;

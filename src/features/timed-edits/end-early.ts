@@ -1,6 +1,7 @@
 // Ends the time of a timed edit now, for `cancel`. Nothing calls off a return: keeping a value is a request of its own.
 
 import { mayDeny } from "../../approvals/quorum/counting-votes.ts";
+import { toTimedStatus } from "../../changes/render/timed-edit.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { isHuman, type Person } from "../../core/person.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
@@ -24,7 +25,12 @@ export async function endEarly(deps: Deps, id: RequestId, by: Person): Promise<R
     await tx.timedEdits.put({ ...edit, endsAt: Math.min(edit.endsAt, deps.clock.now()), retryAt: 0 });
     await report(deps, tx, edit, { code: "undo.intended", message: `${by.name} ended the time early.`, by });
     await wake(deps, tx, id);
-    return { ...change, timedEnd: `The time of ${id} ends now. The bot does this next: ${edit.title}` };
+    const { notes, promised } = toTimedStatus({ ...edit, freeze: undefined });
+    const next =
+      promised === undefined
+        ? [`The bot does this next: ${edit.title}`]
+        : promised.map((name) => `The bot returns ${name}.`);
+    return { ...change, timedEnd: [`The time of ${id} ends now.`, ...notes, ...next].join(" ") };
   });
   deps.nudge();
   return ended;

@@ -13,7 +13,7 @@ export const timedEditsFeature: Feature = {
     ({ deps }) =>
     () => ({
       async timedEdits(planning) {
-        const { action, args, commandContext } = planning.input;
+        const { args, commandContext } = planning.input;
         if (commandContext.returns !== undefined)
           return (await import("./plan/return.ts")).planReturn(deps, planning, commandContext.returns);
         const plan = await planning.build(planning.ports, planning.input);
@@ -24,12 +24,10 @@ export const timedEditsFeature: Feature = {
         const others = (await deps.store.timedEdits.all()).filter(
           ({ id, object }) => fullName(object) === name && id !== commandContext.requestId,
         );
-        const planned =
-          isTimed || others.length > 0
-            ? await (await import("./plan/change.ts")).planWithTime({ ...planning, deps }, plan, others)
-            : plan;
-        if (action.intent !== "rollback" || isRefusal(planned)) return planned;
-        return (await import("./plan/rollback.ts")).withTemporaryValueNote(planning.ports, planned);
+        if (!isTimed && others.length === 0) return plan;
+        const planned = await (await import("./plan/change.ts")).planWithTime({ ...planning, deps }, plan, others);
+        if (isRefusal(planned)) return planned;
+        return (await import("./plan/obstacles.ts")).withObstacles({ ...planning, deps }, planned, others);
       },
     }),
   jobs: { return: async (commandDeps, job) => (await import("./job.ts")).advanceTimedEdit(commandDeps, job) },

@@ -1,30 +1,31 @@
 // The job of a timed edit. It repeats until no field is left to return, and reads what is left to do from the store.
 
+import { formatReasons, ofKind } from "../../changes/history/returns.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import type { TimedEdit } from "../../core/records/timed-edit.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { isTransient } from "../../dispatch/execute/execute.ts";
 import { checkMayWrite } from "../../dispatch/execute/may-write.ts";
-import { stopWatching } from "../../dispatch/execute/verify.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { transition } from "../../dispatch/request/transition.ts";
-import { formatLeftAlone, formatUnconfirmed } from "./fields.ts";
-import { dropChangedFields } from "./look.ts";
+import { followReturn } from "./follow-return.ts";
+import { findFreezeAhead } from "./freeze-ahead.ts";
+import { type Look, lookAsRequester, type Timed } from "./look.ts";
+import { noteLook } from "./note-look.ts";
 import { nothingLeft } from "./plan/return.ts";
-import { dropFields, update } from "./record.ts";
+import { dropFields, save, update } from "./record.ts";
 import { requestReturn } from "./request-return.ts";
+import { findRequester } from "./requester.ts";
 import { findWrite, syncTimedEdits } from "./sync.ts";
-import { callPeople, recordWait } from "./trouble.ts";
+import { callPeople, overdueMs, recordWait, remind } from "./trouble.ts";
 
 const pollMs = minuteMs;
 const shortPollMs = 5_000;
 /** People are not called for a cluster or a Git host that is away for a moment. */
 const graceMs = 2 * minuteMs;
-/** A return that takes longer waits for somebody: for votes, a review or another request. */
-const overdueMs = 15 * minuteMs;
 
 export async function advanceTimedEdit(
   commandDeps: CommandDeps,
@@ -34,11 +35,7 @@ export async function advanceTimedEdit(
   const [edit, change] = [await store.timedEdits.get(id), await store.requests.get(id)];
   if (edit === null || change === null) return undefined;
   const waitMs = await advance(commandDeps, edit, change).catch((error) => callAndThrow(commandDeps.deps, edit, error));
-  const stored = await store.timedEdits.get(id);
-  if (stored === null) return undefined;
-  // `cancel` can't wake a job that is running.
-  const wasEndedEarly = (stored.endsAt ?? Infinity) < (edit.endsAt ?? 0);
-  return { againAt: clock.now() + (wasEndedEarly ? 0 : waitMs) };
+  return (await store.timedEdits.get(id)) === null ? undefined : { againAt: clock.now() + waitMs };
 }
 
 /** Returns the time until the next step. */
@@ -47,81 +44,84 @@ async function advance(commandDeps: CommandDeps, edit: TimedEdit, change: Reques
   if (edit.endsAt === null && isOver(change)) await beginOrEnd(deps, edit, change);
   if (edit.endsAt === null || change.state === "executing") return shortPollMs;
   if (edit.returnedBy !== undefined)
-    return followReturn(commandDeps, edit, await deps.store.requests.get(edit.returnedBy));
+    return (await followReturn(commandDeps, edit, await deps.store.requests.get(edit.returnedBy))) ? 0 : shortPollMs;
   // A drill's fault is no lasting change, and its end restores the temporary value.
   const faults = await deps.store.temporaryChanges.all();
   if (faults.some(({ object, outcome }) => outcome === null && fullName(object) === fullName(edit.object)))
     return shortPollMs;
-  if (await dropChangedFields(commandDeps, edit, change)) return 0;
+  const timed = { edit, change };
+  const look = await lookAsRequester(deps, timed);
+  if (!isRefusal(look) && (await noteLook(deps, timed, { ...look, freeze: await findFreeze(deps, timed) }))) return 0;
   const dueInMs = Math.max(edit.endsAt, edit.retryAt ?? 0) - deps.clock.now();
-  return dueInMs > 0 ? Math.min(dueInMs, pollMs) : startReturn(commandDeps, { ...edit, endsAt: edit.endsAt }, change);
+  if (dueInMs > 0) return Math.min(dueInMs, pollMs);
+  if (isRefusal(look)) return handleRefusal(deps, edit, look);
+  return ofKind(look, "owed", "restart").length > 0 ? startReturn(commandDeps, timed) : awaitOthers(deps, edit, look);
+}
+
+const isLate = ({ clock }: Deps, { endsAt }: TimedEdit, byMs: number): boolean =>
+  clock.now() >= (endsAt ?? Infinity) + byMs;
+
+/** The freeze that will be in force when the time is over. If that can't be found out, the last answer stays. */
+async function findFreeze(deps: Deps, { edit, change }: Timed): Promise<TimedEdit["freeze"]> {
+  const { invocation, endsAt } = edit;
+  if (endsAt === null || isLate(deps, edit, 0)) return undefined;
+  const person = await findRequester(deps, change);
+  if (isRefusal(person)) return edit.freeze;
+  const freeze = await findFreezeAhead(deps, {
+    person,
+    plan: change.plan,
+    invocation,
+    earliest: endsAt,
+    latest: endsAt,
+  });
+  return isRefusal(freeze) ? edit.freeze : freeze;
 }
 
 /** An older replica may have recorded a late merge, and has then not begun the time. */
 async function beginOrEnd(deps: Deps, edit: TimedEdit, change: Request): Promise<void> {
   const write = findWrite(change);
-  if (write === "none") await end(deps, edit, "It was not made, so there is nothing to return.", false);
+  if (write === "none")
+    await update(deps, edit, (tx, stored) =>
+      dropFields(deps, tx, stored, { message: "It was not made, so there is nothing to return." }),
+    );
   else if (write !== "proposed") await update(deps, edit, (tx) => syncTimedEdits(deps, tx, change));
 }
 
 /** The job's runner logs the error and tries again, but tells nobody. */
 async function callAndThrow(deps: Deps, edit: TimedEdit, error: unknown): Promise<never> {
-  if (deps.clock.now() >= (edit.endsAt ?? Infinity) + graceMs)
-    await callPeople(deps, edit, { why: "The bot has an error, which is in its log." });
+  if (isLate(deps, edit, graceMs)) await callPeople(deps, edit, { why: "The bot has an error, which is in its log." });
   throw error;
 }
 
-async function startReturn(commandDeps: CommandDeps, edit: TimedEdit & { endsAt: number }, change: Request) {
+async function startReturn(commandDeps: CommandDeps, { edit, change }: Timed): Promise<number> {
   const { deps } = commandDeps;
-  // This needs no plan, so a long freeze costs no reads of the cluster or of Git.
+  // This needs no plan, so a long freeze costs no dry runs and no reads of Git.
   const hold = await checkMayWrite(deps, { ...change, invocation: edit.invocation });
   const refusal = hold ?? (await requestReturn(commandDeps, edit, change));
   if (refusal === null || refusal.code === "request-over") return 0;
-  if (refusal.code === nothingLeft)
-    await end(deps, edit, `The time is over. ${refusal.message}${formatUnconfirmed(edit)}`, true);
-  else if (refusal.code === "halted" || refusal.code === "frozen") {
-    await recordWait(deps, edit, refusal.message);
-    return hold === null ? pollMs : shortPollMs;
-  } else if (
-    (isTransient(refusal) || refusal.code === "target-unreachable") &&
-    deps.clock.now() < edit.endsAt + graceMs
-  )
-    return 3 * shortPollMs;
-  else await callPeople(deps, edit, { why: refusal.message });
+  if (refusal.code === nothingLeft && edit.owner !== "cluster" && edit.isSettled !== true) {
+    await update(deps, edit, (tx, stored) => save(deps, tx, { ...stored, isSettled: true }));
+    return 0;
+  }
+  if (refusal.code !== "halted" && refusal.code !== "frozen") return handleRefusal(deps, edit, refusal);
+  await recordWait(deps, edit, refusal.message);
+  if (isLate(deps, edit, overdueMs))
+    await remind(deps, edit, refusal.message, "The temporary value stays until that ends.");
+  // A look for a restart lists pods.
+  return hold === null || edit.oldPods !== undefined ? pollMs : shortPollMs;
+}
+
+async function handleRefusal(deps: Deps, edit: TimedEdit, refusal: Refusal): Promise<number> {
+  const mayPass = isTransient(refusal) || ["target-unreachable", "not-confirmed"].includes(refusal.code);
+  if (mayPass && !isLate(deps, edit, graceMs)) return 3 * shortPollMs;
+  await callPeople(deps, edit, { why: refusal.message });
   return pollMs;
 }
 
-async function followReturn({ deps, watchers }: CommandDeps, edit: TimedEdit, back: Request | null): Promise<number> {
-  if (back === null) {
-    await update(deps, edit, (tx, stored) => tx.timedEdits.put({ ...stored, returnedBy: undefined }));
-    return 0;
-  }
-  if (back.state === "done") {
-    const leftAlone = back.plan.returns?.leftAlone ?? [];
-    const note = leftAlone.length === 0 ? "" : ` ${formatLeftAlone(leftAlone, edit.owner)}`;
-    const notifies = note !== "" || edit.trouble !== undefined || edit.waitsFor !== undefined;
-    await end(deps, edit, `Returned and verified by ${back.id}.${note}`, notifies);
-    return 0;
-  }
-  if (isOver(back)) {
-    // The object may have changed between the plan and its start. The next plan shows what is left.
-    if (back.execution === null && back.requirement === null && edit.isRetried !== true)
-      await update(deps, edit, (tx, stored) =>
-        tx.timedEdits.put({ ...stored, returnedBy: undefined, isRetried: true }),
-      );
-    else await callPeople(deps, edit, { why: `Its return ${back.id} did not succeed: ${back.says}`, failed: back });
-    return 0;
-  }
-  // A rollout that never ends would keep the object's lock.
-  if (back.state === "approved" && (await deps.store.requests.get(edit.id))?.state === "verifying") {
-    await transition(deps, edit.id, { kind: "supersede", verb: "undo", request: back.id });
-    stopWatching(watchers, edit.id);
-  }
-  const isAsking = back.state === "pending";
-  if (isAsking || deps.clock.now() >= back.createdAt + overdueMs)
-    await callPeople(deps, edit, { why: `Its return ${back.id} ${isAsking ? "needs" : "is not done:"} ${back.says}` });
-  return shortPollMs;
+/** The bot has nothing to send. A queued return calls nobody: the one that it waits for does, if that is late. */
+async function awaitOthers(deps: Deps, edit: TimedEdit, look: Look): Promise<number> {
+  const rolling = formatReasons(ofKind(look, "rolling"));
+  const overdue = edit.blocked?.says ?? (isLate(deps, edit, overdueMs) ? rolling : "");
+  if (overdue !== "") await remind(deps, edit, overdue);
+  return overdue === "" && rolling !== "" ? 3 * shortPollMs : pollMs;
 }
-
-const end = (deps: Deps, edit: TimedEdit, message: string, notifies: boolean): Promise<void> =>
-  update(deps, edit, (tx, stored) => dropFields(deps, tx, stored, { message, notifies }));

@@ -1,53 +1,86 @@
-// Reads the object of a timed edit, and gives up the fields that no longer have their temporary value.
+// Reads the object of a timed edit, its pods and its history, and has them judged.
 
-import { textAt } from "../../core/json/json.ts";
-import { fullName } from "../../core/kube/kube.ts";
+import { judgeHistory } from "../../changes/history/judge.ts";
+import type { FieldReturn } from "../../changes/history/returns.ts";
+import { hasTemporaryValue } from "../../changes/history/timed-fields.ts";
+import { fullName, type KubeObject } from "../../core/kube/kube.ts";
+import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
+import { podSpecPath, startsWith } from "../../core/records/edit.ts";
 import type { Request } from "../../core/records/request.ts";
-import type { TimedEdit } from "../../core/records/timed-edit.ts";
-import { isRefusal } from "../../core/refusal.ts";
-import { checkSamePerson, lookUpRequester, withLastGroups } from "../../dispatch/decide/requester.ts";
+import type { OldPods, TimedEdit } from "../../core/records/timed-edit.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { Deps } from "../../dispatch/deps.ts";
 import { clustersAs } from "../../dispatch/execute/context.ts";
-import type { CommandDeps } from "../../dispatch/handling.ts";
-import {
-  formatField,
-  formatFields,
-  formatLeftAlone,
-  formatUnconfirmed,
-  hasOriginalValue,
-  hasTemporaryValue,
-} from "./fields.ts";
-import { dropFields, update } from "./record.ts";
+import { listStarted, readHistory } from "../../dispatch/history/read.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
+import { type Changed, type FoundPods, findStaleByConfigMap } from "./pods/of-config-map.ts";
+import { findStaleByTemplate } from "./pods/of-template.ts";
+import { findRequester } from "./requester.ts";
 
-/** Returns whether it gave up any. Without the requester the bot reads as itself, so that the calls end once it is done by hand. */
-export async function dropChangedFields({ deps }: CommandDeps, edit: TimedEdit, change: Request): Promise<boolean> {
-  const { object, owner } = edit;
-  const isDue = deps.clock.now() >= (edit.endsAt ?? Infinity);
-  // The cluster may not have the value yet: the write is on its way, or the app has not synced.
-  if (!isDue && (edit.isUnsure === true || owner !== "cluster")) return false;
-  const person = await lookUpRequester(deps, change);
-  if (isRefusal(person) && person.code === "identity-unknown") return false;
-  const isThere = !isRefusal(person) && checkSamePerson(change.requester, person) === null;
-  const asPerson = isThere ? clustersAs(deps.clusters, withLastGroups(person), edit.invocation.verb) : null;
-  const own = await asPerson?.get(object.cluster)?.read(object);
-  const isShutOut = own === undefined || (isRefusal(own) && edit.trouble !== undefined);
-  const live = isShutOut ? await deps.clusters.get(object.cluster)?.read(object) : own;
-  if (live === undefined || isRefusal(live)) return false;
-  const isGone = live === null || (owner === "cluster" && textAt(live, "metadata", "uid") !== object.uid);
-  // Only the plan of the return sees the owner's values. If none can be made, people were called, and the cluster decides.
-  if (!isGone && owner !== "cluster" && !(isShutOut && edit.trouble !== undefined)) return false;
-  if (!isGone && edit.fields.every((field) => hasTemporaryValue(live, field))) return false;
-  await update(deps, edit, async (tx, stored) => {
-    if (isGone)
-      return dropFields(deps, tx, stored, {
-        message: `${fullName(object)} was deleted, so there is nothing to return.`,
-        notifies: true,
-      });
-    const fields = stored.fields.filter((field) => !hasTemporaryValue(live, field));
-    if (fields.length === 0 || stored.returnedBy !== undefined) return;
-    const message = fields.every((field) => hasOriginalValue(live, field))
-      ? `The original value of ${formatFields(fields)} is back already.${formatUnconfirmed(stored)}`
-      : formatLeftAlone(fields.map(formatField), owner);
-    await dropFields(deps, tx, stored, { fields, message, notifies: true });
-  });
-  return true;
+export interface Timed {
+  readonly edit: TimedEdit;
+  /** Its request. */
+  readonly change: Request;
+}
+
+export interface Look {
+  readonly live: KubeObject | null;
+  readonly fields: readonly FieldReturn[];
+  readonly oldPods: OldPods | undefined;
+}
+
+interface Reader {
+  readonly clusters: Clusters;
+  /** The requester can't read the object, and people were called. */
+  readonly isShutOut?: boolean;
+  readonly hasLeft?: boolean;
+}
+
+/** Without the requester the bot reads as itself, so that the calls end once it is done by hand. */
+export async function lookAsRequester(deps: Deps, timed: Timed): Promise<Look | Refusal> {
+  const { edit, change } = timed;
+  const person = await findRequester(deps, change);
+  if (isRefusal(person) && person.code === "identity-unknown") return person;
+  const wasCalled = edit.trouble !== undefined;
+  const hasLeft = isRefusal(person);
+  const own = isRefusal(person)
+    ? person
+    : await look(deps, timed, { clusters: clustersAs(deps.clusters, person, edit.invocation.verb) });
+  if (!isRefusal(own) || !(wasCalled || hasLeft)) return own;
+  const other = await look(deps, timed, { clusters: deps.clusters, isShutOut: wasCalled, hasLeft });
+  return isRefusal(other) ? own : other;
+}
+
+export async function look(
+  { store, clock }: Deps,
+  timed: Timed,
+  { clusters, isShutOut = false, hasLeft = false }: Reader,
+): Promise<Look | Refusal> {
+  const { edit, change } = timed;
+  const cluster = requireCluster(clusters, edit.object.cluster);
+  if (isRefusal(cluster)) return cluster;
+  const live = await cluster.read(edit.object);
+  if (isRefusal(live)) return live;
+  const gone = edit.fields.filter((field) => live === null || !hasTemporaryValue(live, field));
+  const found = await findStalePods(cluster, { edit, plan: change.plan, live, fields: gone });
+  if (isRefusal(found) && !(hasLeft && isShutOut)) return found;
+  const { pods, oldPods } = isRefusal(found) ? { pods: null, oldPods: edit.oldPods } : found;
+  const judged = judgeHistory(await readHistory(store, edit.object));
+  const requests = gone.length === 0 ? [] : await listStarted(store, fullName(edit.object));
+  const hasArrived = change.state === "done";
+  return {
+    live,
+    oldPods,
+    fields: judged.returns({ edit, live, pods, requests, now: clock.now(), hasArrived, isShutOut }),
+  };
+}
+
+/** While the object has all its temporary values, no pod is read. */
+async function findStalePods(cluster: Cluster, changed: Changed): Promise<FoundPods | Refusal> {
+  const { edit, live, fields } = changed;
+  if (fields.length > 0 && edit.object.kind.kind === "ConfigMap") return findStaleByConfigMap(cluster, changed);
+  if (live === null) return { pods: [] };
+  const ofPods = fields.filter(({ path }) => startsWith(path, podSpecPath));
+  const pods = await findStaleByTemplate(cluster, { ref: edit.object, object: live }, ofPods);
+  return isRefusal(pods) ? pods : { pods };
 }

@@ -1,7 +1,10 @@
 // Stores what happens to a timed edit, with its audit record, its line on the card and its messages.
 
+import { isDeepStrictEqual } from "node:util";
 import { step } from "../../approvals/lifecycle/lifecycle.ts";
 import { applyEvents } from "../../approvals/lifecycle/step-through.ts";
+import { formatFields } from "../../changes/history/timed-fields.ts";
+import { toTimedStatus } from "../../changes/render/timed-edit.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { person } from "../../core/messages/message.ts";
@@ -10,8 +13,8 @@ import type { Person } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Edit } from "../../core/records/edit.ts";
 import { postTo } from "../../core/records/outbox.ts";
-import { approvingUsers } from "../../core/records/request.ts";
-import type { TimedEdit } from "../../core/records/timed-edit.ts";
+import { approvingUsers, type Request } from "../../core/records/request.ts";
+import type { TimedEdit, TimedStatus } from "../../core/records/timed-edit.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { maskStored } from "../../core/secrets/mask-by-origin.ts";
 import { redactedMask } from "../../core/secrets/secrets.ts";
@@ -22,9 +25,7 @@ import { commandText } from "../../dispatch/parse/command-text.ts";
 import { recordAudit } from "../../dispatch/record-audit.ts";
 import { cardKey } from "../../dispatch/request/card-key.ts";
 import { storeStep } from "../../dispatch/request/store-step.ts";
-import { formatFields } from "./fields.ts";
 
-/** A job that is stored while it runs is lost. That costs one poll, because the job repeats until the record is gone. */
 export const wake = ({ clock }: Deps, tx: Tx, id: RequestId): Promise<void> =>
   tx.jobs.put({ id: `return:${id}`, kind: "return", request: id, dueAt: clock.now() });
 
@@ -79,33 +80,46 @@ export async function report(deps: Deps, tx: Tx, edit: TimedEdit, entry: Report)
     });
 }
 
-interface Dropped extends Pick<Report, "message" | "isFailure"> {
-  /** All of them, if it is left out. */
-  readonly fields?: readonly Edit[];
-  readonly notifies: boolean;
+/** Stores the record, and makes its card say the same. */
+export async function save(deps: Deps, tx: Tx, edit: TimedEdit): Promise<void> {
+  await tx.timedEdits.put(edit);
+  await showOnCard(deps, tx, edit.id, { timedStatus: toTimedStatus(edit) });
 }
 
-/** The bot will not return these fields. Without any field the edit is over. Whoever was called hears of that too. */
+export const isOnCard = ({ timedStatus = { notes: [] } }: Request, status: TimedStatus): boolean =>
+  isDeepStrictEqual(timedStatus, status);
+
+async function showOnCard(
+  deps: Deps,
+  tx: Tx,
+  id: RequestId,
+  shown: { readonly timedStatus: TimedStatus; readonly timedEnd?: string },
+): Promise<void> {
+  const change = await tx.requests.get(id);
+  if (change === null || isOnCard(change, shown.timedStatus)) return;
+  const next = { ...change, ...shown, revision: change.revision + 1 };
+  if (!(await tx.requests.replace(next, change.revision)))
+    throw new Error(`request ${id} changed within its own transaction`);
+  await tx.outbox.put(deps.messages.cardOf(deps, next, { halted: null }));
+}
+
+interface Dropped extends Pick<Report, "message" | "to" | "isFailure"> {
+  /** All of them, if it is left out. */
+  readonly fields?: readonly Edit[];
+}
+
+/** These fields are no longer owed. Without any field the edit is over. Whoever was called hears of that too. */
 export async function dropFields(deps: Deps, tx: Tx, edit: TimedEdit, dropped: Dropped): Promise<void> {
-  const { fields = edit.fields, message, notifies, isFailure } = dropped;
-  const audience = isFailure || edit.trouble !== undefined ? "everybody" : "requester";
-  await report(deps, tx, edit, {
-    code: "undo.ended",
-    message,
-    to: notifies ? audience : undefined,
-    ...(isFailure && { isFailure }),
-  });
+  const { fields = edit.fields, ...entry } = dropped;
+  const { message } = entry;
+  await report(deps, tx, edit, { ...entry, code: "undo.ended", ...(edit.trouble && { to: "everybody" }) });
   const left = edit.fields.filter((field) => !fields.includes(field));
+  const { ended = [] } = edit;
   // The verb's command would also set the fields that are gone.
-  if (left.length > 0) return tx.timedEdits.put({ ...edit, fields: left, isSpelled: false });
+  if (left.length > 0) return save(deps, tx, { ...edit, fields: left, ended: [...ended, message], isSpelled: false });
   await tx.timedEdits.remove(edit.id);
   await callOffReturn(deps, tx, edit, message);
-  const change = await tx.requests.get(edit.id);
-  if (change === null) return;
-  const next = { ...change, timedEnd: message, revision: change.revision + 1 };
-  if (!(await tx.requests.replace(next, change.revision)))
-    throw new Error(`request ${edit.id} changed within its own transaction`);
-  await tx.outbox.put(deps.messages.cardOf(deps, next, { halted: null }));
+  await showOnCard(deps, tx, edit.id, { timedEnd: message, timedStatus: { notes: ended, endedAt: deps.clock.now() } });
 }
 
 /** A return that has not started would go on asking for votes, and then find nothing to do. */

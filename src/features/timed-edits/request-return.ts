@@ -1,19 +1,19 @@
 // Turns the return of a timed edit into a request of its own, which the executor runs like any other.
 
+import { formatField } from "../../changes/history/timed-fields.ts";
 import { newRequestId } from "../../core/ids.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { TimedEdit } from "../../core/records/timed-edit.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { asApprovedReturn } from "../../dispatch/decide/approved-return.ts";
 import { decideNow } from "../../dispatch/decide/decide-now.ts";
-import { checkSamePerson, lookUpRequester, withLastGroups } from "../../dispatch/decide/requester.ts";
 import { commandContextOfRequest } from "../../dispatch/execute/context.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { invokeAgain } from "../../dispatch/parse/invoke-again.ts";
 import { preparePlan } from "../../dispatch/plan/prepare.ts";
 import { createDerivedRequest } from "../../dispatch/request/create-derived.ts";
-import { formatFields } from "./fields.ts";
 import { report } from "./record.ts";
+import { findRequester } from "./requester.ts";
 
 /** Returns null once the request is stored. It is made in the requester's name, and with their rights. */
 export async function requestReturn(
@@ -25,12 +25,8 @@ export async function requestReturn(
   const { verb } = edit.invocation;
   const action = deps.verbs.get(verb);
   if (action === undefined) return refuse("no-such-verb", `The command “${verb}” no longer exists.`, "");
-  const found = await lookUpRequester(deps, change);
-  const absent = isRefusal(found) ? found : checkSamePerson(change.requester, found);
-  if (absent !== null)
-    return { ...absent, message: `The bot can't act as ${change.requester.name}: ${absent.message}` };
-  if (isRefusal(found)) return found;
-  const person = withLastGroups(found);
+  const person = await findRequester(deps, change);
+  if (isRefusal(person)) return person;
   const ports = commandDeps.portsFor(person, action);
   const [now, requestId] = [deps.clock.now(), newRequestId(deps.random)];
   const commandContext = { ...commandContextOfRequest(change, person), requestedAt: now, requestId, returns: edit.id };
@@ -63,7 +59,8 @@ export async function requestReturn(
       if (stored === null || stored.returnedBy !== undefined)
         return refuse("request-over", "It is requested already.", "");
       await tx.timedEdits.put({ ...stored, returnedBy: requestId });
-      const message = `The time is over. The bot returns ${formatFields(stored.fields)} by ${requestId}.`;
+      const names = stored.fields.map(formatField).filter((name) => !returns.leftAlone.includes(name));
+      const message = `The time is over. The bot returns ${names.join(", ")} by ${requestId}.`;
       await report(deps, tx, stored, { code: "undo.intended", message });
       return null;
     },

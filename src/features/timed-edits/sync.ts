@@ -1,5 +1,6 @@
 // Keeps the records of timed edits in step with their requests, in the transaction of each step.
 
+import { formatFields, overlaps } from "../../changes/history/timed-fields.ts";
 import { timeStartedAt } from "../../changes/render/timed-edit.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Tx } from "../../core/ports/store.ts";
@@ -7,9 +8,8 @@ import { findCommit } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { changedObjects } from "../../core/records/plan.ts";
 import { activeBreakGlassUse, isOver, type Request } from "../../core/records/request.ts";
-import type { PlannedReturn, TakenFields } from "../../core/records/timed-edit.ts";
+import type { PlannedReturn, TakenFields, TimedEdit } from "../../core/records/timed-edit.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { formatFields, overlaps } from "./fields.ts";
 import { dropFields, wake } from "./record.ts";
 
 export async function syncTimedEdits(deps: Deps, tx: Tx, request: Request): Promise<void> {
@@ -64,19 +64,31 @@ async function keepRecord(deps: Deps, tx: Tx, request: Request, wayBack: Planned
 }
 
 /** Earlier edits give a field up only once it is written, so a change that fails or is denied takes nothing. */
-async function takeFields(deps: Deps, tx: Tx, { id, plan, execution }: Request, takes: TakenFields): Promise<void> {
+async function takeFields(deps: Deps, tx: Tx, by: Request, takes: TakenFields): Promise<void> {
+  const { id, execution } = by;
   for (const edit of await tx.timedEdits.all()) {
     const isEarlier = edit.id !== id && edit.claimedAt <= (execution?.startedAt ?? 0);
     // A patch in the cluster leaves the temporary value in Git or in the release.
     const reachesOwner = edit.owner === "cluster" || edit.owner === takes.owner;
     if (!isEarlier || !reachesOwner || fullName(edit.object) !== fullName(takes.object)) continue;
     const fields = edit.fields.filter((field) => takes.paths.some((path) => overlaps(path, field.path)));
-    if (fields.length === 0) continue;
-    const by = (await tx.incidents.privateIncidentsFor([id])).size > 0 ? "A later request" : id;
-    const message =
-      plan.timed?.wayBack === undefined
-        ? `${by} has set ${formatFields(fields)} for good, so the bot does not return that.`
-        : `${by} has taken over the return of ${formatFields(fields)}.`;
-    await dropFields(deps, tx, edit, { fields, message, notifies: edit.trouble !== undefined });
+    if (fields.length > 0) await dropReplaced(deps, tx, edit, { by, fields });
   }
+}
+
+/** An approved change calls nobody. The requester is mentioned if somebody else has ended their return for good. */
+export async function dropReplaced(
+  deps: Deps,
+  tx: Tx,
+  edit: TimedEdit,
+  { by, fields }: { readonly by: Request } & Pick<TimedEdit, "fields">,
+): Promise<void> {
+  const name = (await tx.incidents.privateIncidentsFor([by.id])).size > 0 ? "A later request" : by.id;
+  const isLasting = by.plan.timed?.wayBack === undefined;
+  const deed = by.plan.takes === undefined ? `changed ${formatFields(fields)}` : `set ${formatFields(fields)} for good`;
+  const message = isLasting
+    ? `${name} has ${deed}, so the bot does not return that.`
+    : `${name} has taken over the return of ${formatFields(fields)}.`;
+  const to = isLasting && by.requester.userId !== edit.userId ? "requester" : undefined;
+  await dropFields(deps, tx, edit, { fields, message, to });
 }

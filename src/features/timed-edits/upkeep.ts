@@ -10,18 +10,20 @@ import { dropFields, formatByHand } from "./record.ts";
 export async function endAfterRestore(deps: Deps, tx: Tx): Promise<void> {
   for (const edit of await tx.timedEdits.all()) {
     const message = `The bot will NOT return this, because its store was restored. Check whether the temporary value is still there. ${formatByHand(deps, edit)}`;
-    await dropFields(deps, tx, edit, { message, notifies: true, isFailure: true });
+    await dropFields(deps, tx, edit, { message, to: "everybody", isFailure: true });
   }
 }
 
 export async function renameTimedEdits(tx: Tx, rename: Rename): Promise<void> {
   const moved = (object: ObjectRef): ObjectRef => ({ ...object, cluster: rename(object.cluster) });
+  const renamed = (name: string): string => name.replace(/^[^:]+(?=:)/, (cluster) => rename(cluster));
   for (const edit of await tx.timedEdits.all()) {
     const { object, scope, invocation } = edit;
-    const target = (invocation.args.target ?? "").replace(/^[^:]+(?=:)/, (cluster) => rename(cluster));
+    const target = renamed(invocation.args.target ?? "");
     await tx.timedEdits.put({
       ...edit,
       object: moved(object),
+      restarts: edit.restarts?.map((restart) => ({ ...restart, object: renamed(restart.object) })),
       scope: { ...scope, objects: scope.objects.map(moved) },
       invocation: { ...invocation, args: { ...invocation.args, target } },
     });

@@ -10,7 +10,7 @@ import { makePlan, makePolicy, minute, requestId, start } from "../../approvals/
 import { forbidden, unreachable } from "../../dispatch/execute/samples.ts";
 import { insert, sharedStore } from "../../dispatch/on-store.ts";
 import { jobDeps, type Read, scriptedObject } from "../../dispatch/scripted-object.ts";
-import { cart, checkout, level, mode, workload } from "./make.ts";
+import { cart, checkout, commit, level, mode, timedEdit, workload } from "./make.ts";
 import { done, putEdit, reported, storeEdit, withStep } from "./stored.ts";
 
 const store = await sharedStore();
@@ -140,4 +140,23 @@ test("people are called for an open return only if it needs votes or is overdue"
   await assertWaits({ edit: await returnedBy(approved()) });
   await assertCalls({ edit: await returnedBy(pending()) }, / needs /);
   await assertCalls({ edit: await returnedBy({ ...approved(), createdAt: start - 15 * minute }) }, /is not done/);
+});
+
+test("the job of a pull request that can still be merged does not wake itself", async () => {
+  const takes = { object: checkout, owner: "git", paths: [level.path] };
+  const changes = [{ ...commit, delivery: "pullRequest", apps: [] }];
+  const plan = { ...done.plan, changes, takes, timed: { questions: [], wayBack: timedEdit() } };
+  const proposed = { ...done, state: "cancelled", plan, execution: { ...done.execution, commit: { parent: "c0" } } };
+  const requests = { get: async (id: string) => ({ ...proposed, id }) };
+  const { error, before } = await run({ edit: { endsAt: null }, deps: { store: { ...store, requests } } });
+  assert.ifError(error);
+  assert.ok((await store.jobs.due(start, 100)).every(({ request }) => request !== before.id));
+});
+
+test("a value that is set again after its return is not returned twice", async () => {
+  const { after } = await run({ edit: await returnedBy(done) });
+  assert.equal(after?.isSettled, true);
+  const again = await run({ edit: { isSettled: true } });
+  assert.equal(again.after?.returnedBy, undefined);
+  assert.match(again.says, /^NOT returned\..*The cluster has the temporary value/);
 });

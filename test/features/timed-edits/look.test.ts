@@ -1,9 +1,11 @@
 // Tests which fields a timed edit gives up after a read of its object.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { TimedEdit } from "../../../src/core/records/timed-edit.ts";
-import { type Refusal, refuse } from "../../../src/core/refusal.ts";
-import { dropChangedFields } from "../../../src/features/timed-edits/look.ts";
+import { isRefusal, type Refusal, refuse } from "../../../src/core/refusal.ts";
+import { lookAsRequester } from "../../../src/features/timed-edits/look.ts";
+import { noteLook } from "../../../src/features/timed-edits/note-look.ts";
 import { minute, requestId, start } from "../../approvals/make.ts";
 import { forbidden } from "../../dispatch/execute/samples.ts";
 import { directoryDown, sharedStore } from "../../dispatch/on-store.ts";
@@ -34,7 +36,8 @@ async function look({ edit: more, since, live = workload({ LEVEL: "warn" }), own
     as: () => scriptedObject({ reads: [own] }).clusters,
   };
   const deps = jobDeps(store, { clusters, ...(absent && { people: { person: async () => absent } }) });
-  await dropChangedFields({ deps } as never, edit, change);
+  const seen = await lookAsRequester(deps, { edit, change });
+  if (!isRefusal(seen)) await noteLook(deps, { edit, change }, { ...seen, freeze: undefined });
   return { before, after: await store.timedEdits.get(edit.id), says: await reported(store, edit) };
 }
 
@@ -45,13 +48,18 @@ const createdAgain = workload({}, "u9");
 
 const kept: Readonly<Record<string, Case>> = {
   "its write may still be on its way": { edit: { endsAt, isUnsure: true }, live: workload({ LEVEL: "info" }) },
-  "it is in Git, and its object is missing before its end": { edit: { endsAt, owner: "git" }, live: null },
   "the directory does not answer": { absent: directoryDown },
   "the requester can't read its object, and nobody was called yet": { own: forbidden },
   "it is in Git, and its object was created again": { edit: { owner: "git" }, live: createdAgain },
-  "it is in Git, and the cluster has another value": { edit: { owner: "git" } },
-  "it is in Git, and the requester can still plan its failing return": { edit: { owner: "git", trouble } },
-  "it is in Git, the requester has left, and nobody was called yet": { edit: { owner: "git" }, absent: hasLeft },
+  "it is in Git, and the requester can still plan its failing return": {
+    edit: { owner: "git", trouble },
+    live: workload({ LEVEL: "info" }),
+  },
+  "it is in Git, the requester has left, and nobody was called yet": {
+    edit: { owner: "git" },
+    absent: hasLeft,
+    live: workload({ LEVEL: "info" }),
+  },
   "its return was requested during the read": { since: { returnedBy: requestId } },
   "the changed field was given up during the read": { edit: { fields: [level, mode] }, since: { fields: [mode] } },
 };
@@ -69,7 +77,11 @@ const ended: readonly (readonly [string, Case, RegExp])[] = [
   ["its field was changed, and the requester has left", { absent: hasLeft }, changed],
   ["its field was changed after a call, and only the bot can read it", { edit: { trouble }, own: forbidden }, changed],
   ["it is in Git, and only the cluster can decide", { edit: { owner: "git", trouble }, absent: hasLeft }, changed],
-  ["its object was created again with the same value", { live: createdAgain }, deleted],
+  [
+    "it is in Git, and was set back by hand for a requester who has left",
+    { edit: { owner: "git", trouble }, absent: hasLeft, live: workload({ LEVEL: "info" }) },
+    /is back already/,
+  ],
   ["it is in Git, and its object is missing at its end", { edit: { owner: "git" }, live: null }, deleted],
 ];
 

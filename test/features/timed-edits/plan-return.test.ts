@@ -10,8 +10,12 @@ import { findExcess } from "../../../src/features/timed-edits/plan/scope.ts";
 import { valueAt } from "../../../src/kubernetes/edits.ts";
 import { makePlan } from "../../approvals/make.ts";
 import { forbidden } from "../../dispatch/execute/samples.ts";
-import { scriptedObject } from "../../dispatch/scripted-object.ts";
+import { sharedStore } from "../../dispatch/on-store.ts";
+import { jobDeps, scriptedObject } from "../../dispatch/scripted-object.ts";
 import { cart, checkout, commit, level, mode, setting, timedEdit, workload } from "./make.ts";
+import { storeEdit } from "./stored.ts";
+
+const store = await sharedStore();
 
 interface Case {
   readonly edit?: Partial<TimedEdit>;
@@ -23,16 +27,15 @@ interface Case {
   readonly refusal?: Refusal;
 }
 
-function planned({ edit: more, live = workload(), owned = live, plan, refusal }: Case) {
-  const edit = timedEdit(more);
+async function planned({ edit: more, live = workload(), owned = live, plan, refusal }: Case) {
+  const { edit } = await storeEdit(store, more);
   const build = async (_ports: unknown, { commandContext: { returning = [] } }: PlanInput) => {
     const fields = returning.map((field) => ({ ...field, before: valueAt(owned, field.path) }));
     const byOwner = edit.owner === "git" && { changes: [commit] };
     return refusal ?? { ...makePlan("Set back"), ...byOwner, edits: { object: checkout, fields }, ...plan };
   };
   const { clusters } = scriptedObject({ reads: [live] });
-  const deps = { store: { timedEdits: { get: async () => edit } } };
-  return planReturn(deps as never, { ports: { clusters }, input: {}, build } as never, edit.id);
+  return planReturn(jobDeps(store), { ports: { clusters }, input: {}, build } as never, edit.id);
 }
 
 async function outcome(given: Case) {
@@ -75,10 +78,20 @@ async function assertRefused(given: Case, code: string, message: RegExp): Promis
 }
 
 test("nothing is returned to an object that was created again", () =>
-  assertRefused({ live: workload({}, "u9") }, nothingLeft, /was deleted/));
+  assertRefused({ live: workload({}, "u9") }, "busy", /was deleted/));
 
 test("nothing is returned if somebody has changed every field", () =>
-  assertRefused({ live: workload({ LEVEL: "warn" }) }, nothingLeft, /^Somebody has changed LEVEL of app/));
+  assertRefused({ live: workload({ LEVEL: "warn" }) }, "busy", /^Somebody has changed LEVEL of app/));
+
+test("nothing is left if Git has a third value", () =>
+  assertRefused({ edit: inGit, owned: workload({ LEVEL: "warn" }) }, nothingLeft, /^No value is left/));
+
+test("a restart that was not approved needs new votes, except in a record that lists none", () => {
+  const { scope } = timedEdit();
+  const planned = { ...scope, restarts: ["Deployment checkout"] };
+  assert.equal(findExcess({ ...scope, restarts: [] }, planned), "It now also restarts Deployment checkout.");
+  assert.deepEqual([findExcess(planned, planned), findExcess(scope, planned)], [null, null]);
+});
 
 const editing = (fields: readonly Edit[], object = checkout): Case => ({ plan: { edits: { object, fields } } });
 const back = setting("LEVEL", "debug", "info");

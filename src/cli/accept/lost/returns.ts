@@ -1,10 +1,11 @@
 // Lists the temporary values that the bot will not take back after a restore.
+
+import { formatFields } from "../../../changes/history/timed-fields.ts";
 import { verbs } from "../../../commands/index.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { TemporaryChange } from "../../../core/records/temporary-change.ts";
 import type { TimedEdit } from "../../../core/records/timed-edit.ts";
 import { plainTime } from "../../../core/time/plain-time.ts";
-import { formatFields } from "../../../features/timed-edits/fields.ts";
 import { formatByHand } from "../../../features/timed-edits/record.ts";
 import { readTemporaryChanges, readTimedEdits } from "../../../store/backup/open-records.ts";
 import type { Comparison } from "./comparison.ts";

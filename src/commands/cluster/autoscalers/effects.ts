@@ -6,10 +6,16 @@ import type { AffectedWorkload } from "../../../core/policy/edited.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { Goal } from "../../../core/records/plan.ts";
 import { counted } from "../../../core/text/plural.ts";
+import {
+  type Bounds,
+  findPause,
+  idleReplicas,
+  isScaledObject,
+  readBounds,
+} from "../../../kubernetes/autoscalers/bounds.ts";
 import { findCondition } from "../../../kubernetes/find-condition.ts";
 import { autoscalerJudge } from "../../../kubernetes/judges/autoscaler.ts";
 import { lostClaimRisks } from "../workloads/lost-claims.ts";
-import { type Bounds, findPause, idleReplicas, isScaledObject, readBounds } from "./bounds.ts";
 import type { Autoscaled } from "./read.ts";
 
 export function effectLines(found: Autoscaled, next: Bounds): readonly string[] {

@@ -2,8 +2,8 @@
 
 import { typedName } from "../../../core/kube/kube.ts";
 import type { Draft } from "../../../core/records/plan.ts";
+import { readBounds, scales } from "../../../kubernetes/autoscalers/bounds.ts";
 import type { Workload } from "../../../kubernetes/live/neighbours.ts";
-import { readBounds, scales } from "./bounds.ts";
 
 /** More pods need a higher minimum. Fewer need a lower minimum, or else a lower maximum. An HPA leaves 0 alone. */
 export function offerAutoscale(

@@ -3,7 +3,7 @@
 import { isRefusal } from "../../../core/refusal.ts";
 import { counted } from "../../../core/text/plural.ts";
 import type { PresentValues } from "../../../core/verbs/present-values.ts";
-import { readBounds } from "./bounds.ts";
+import { readBounds } from "../../../kubernetes/autoscalers/bounds.ts";
 import { readAutoscaled } from "./read.ts";
 
 export const presentBounds: PresentValues = {

@@ -1,12 +1,12 @@
 // Warns if a namespace's quota has no room for the pods that new bounds ask for.
 
 import { type JsonObject, mapAt } from "../../../core/json/json.ts";
+import type { Bounds } from "../../../kubernetes/autoscalers/bounds.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { podTemplateOf } from "../../../kubernetes/live/rollouts.ts";
 import { freeInQuota } from "../edits/quotas.ts";
 import { podFromTemplate, podTotal } from "../resources/pod.ts";
 import { countsPod, splitQuotaKey } from "../resources/quota.ts";
-import type { Bounds } from "./bounds.ts";
 import type { Autoscaled } from "./read.ts";
 
 /** The defaults of a LimitRange are left out. */

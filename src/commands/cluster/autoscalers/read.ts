@@ -4,11 +4,17 @@ import { numberAt } from "../../../core/json/json.ts";
 import { fullName, type ObjectRef, resourceName, typedName } from "../../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
+import {
+  findScaledObjectName,
+  hpaResource,
+  scaledObjectResource,
+  scales,
+  scaleTargetRef,
+} from "../../../kubernetes/autoscalers/bounds.ts";
 import { type Live, readLive, requireCluster } from "../../../kubernetes/live/live.ts";
 import { readReferred } from "../../../kubernetes/live/rollouts.ts";
 import { rolloutsRunning } from "../../../kubernetes/live/with-rollouts.ts";
 import { listBeside } from "../edits/list-beside.ts";
-import { findScaledObjectName, hpaResource, scaledObjectResource, scales, scaleTargetRef } from "./bounds.ts";
 
 export interface Autoscaled {
   /** The object that has the bounds. */

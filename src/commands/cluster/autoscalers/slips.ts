@@ -3,7 +3,7 @@
 import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { fullName, typedName } from "../../../core/kube/kube.ts";
 import { type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
-import { idleReplicas, isScaledObject, readBounds, type WantedBounds } from "./bounds.ts";
+import { idleReplicas, isScaledObject, readBounds, type WantedBounds } from "../../../kubernetes/autoscalers/bounds.ts";
 import type { Autoscaled } from "./read.ts";
 
 /** `present` is the autoscaler as its owner has it. */

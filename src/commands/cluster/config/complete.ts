@@ -18,6 +18,7 @@ import { type Live, readLive, requireCluster } from "../../../kubernetes/live/li
 import { isRollout } from "../../../kubernetes/live/rollouts.ts";
 import { formatList, formatName, formatOverridden, formatUsers } from "./card.ts";
 import { editedKey } from "./keys.ts";
+import { checkRestartsAll } from "./only-restarts.ts";
 import type { RestartChoice } from "./restart-choice.ts";
 import { planRestarts, restarts } from "./restarts.ts";
 import { withKeptValues } from "./undo.ts";
@@ -42,10 +43,13 @@ export async function addUsers(
   const own = allObjectChanges(changes).find(({ object }) => fullName(object) === fullName(target));
   const name = textAt(own?.after, "metadata", "name") || target.name;
   const isRenamed = name !== target.name;
-  const pending = edits.filter((edit) => !isApplied(configMap.object, edit));
+  const { restarting } = context;
+  const pending = edits.filter((edit) => restarting !== undefined || !isApplied(configMap.object, edit));
   const keys = [...new Set([...pending.map(editedKey), ...findRevertedKeys(configMap, own)])];
   const change = { configMap, keys, isRenamed, byOwner, restart };
-  const users = findUsers(owners, change);
+  const users = findUsers(owners, change).filter(({ ref }) => restarting?.includes(fullName(ref)) ?? true);
+  const unfit = restarting && checkRestartsAll(users, restarting);
+  if (unfit) return unfit;
   const removed = pending.filter(({ after }) => after === undefined).map(editedKey);
   const refusal = checkNotRequired(owners, configMap, removed) ?? checkCount(users, configMap);
   const planned = refusal ?? (await planRestarts({ clusters, cluster }, users, context));

@@ -1,5 +1,7 @@
 // Marks the revisions of a workload that failed or were rolled back, from its history and the bot's requests.
 
+import { findInRevision } from "../../../changes/history/expired.ts";
+import { judgeHistory } from "../../../changes/history/judge.ts";
 import { at, mapAt, textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
@@ -16,16 +18,21 @@ import { isRollout } from "../../../kubernetes/live/rollouts.ts";
 import type { WorkloadWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
 import { isSameNormalized } from "../../../kubernetes/normalise.ts";
 import { revisionNumbers } from "../../../kubernetes/revisions/undo-target.ts";
+import { differByTimedValues, type TimedRevision } from "./timed-revisions.ts";
 
-/** Lists the revisions oldest first, each with its `problem` if it has one. */
+/** Lists the revisions oldest first, each with its `problem` and its timed values if it has any. */
 export async function listMarkedRevisions(
   { clusters, pastChanges }: Pick<Ports, "clusters" | "pastChanges">,
   live: Live & Pick<WorkloadWithRollouts, "referred">,
-): Promise<readonly Revision[] | Refusal> {
-  const revisions = await listRevisions(clusters, live);
-  if (isRefusal(revisions)) return revisions;
+): Promise<readonly TimedRevision[] | Refusal> {
+  const stored = await listRevisions(clusters, live);
+  if (isRefusal(stored)) return stored;
   const holders = [live, ...(live.referred === undefined || isRefusal(live.referred) ? [] : [live.referred])];
   const found = await Promise.all(holders.map(({ ref }) => pastChanges.list(fullName(ref))));
+  const revisions = await markTimedValues(pastChanges, stored, {
+    holder: holders.at(-1) ?? live,
+    past: found.at(-1) ?? [],
+  });
   const past = found
     .flat()
     .filter(({ plan }) =>
@@ -40,6 +47,19 @@ export async function listMarkedRevisions(
       (isRolledBack(revision, revisions) ? "was rolled back" : null) ??
       (isRollout(live.ref) && isNeverPromoted(revision, revisions, live) ? "was never fully promoted" : null);
     return problem === null ? revision : { ...revision, problem };
+  });
+}
+
+async function markTimedValues(
+  pastChanges: Ports["pastChanges"],
+  revisions: readonly Revision[],
+  { holder, past }: { readonly holder: Live; readonly past: readonly PastChange[] },
+): Promise<readonly TimedRevision[]> {
+  if (past.every(({ plan }) => plan.timed === undefined)) return revisions;
+  const values = judgeHistory(await pastChanges.history(holder.ref)).timedValues({ live: holder.object, past });
+  return revisions.map((revision) => {
+    const timed = findInRevision(values, revision, revisions);
+    return timed.length === 0 ? revision : { ...revision, timed };
   });
 }
 
@@ -73,6 +93,7 @@ function describeBotFailure({ template }: Revision, past: readonly PastChange[])
       return matchesAfter === true && matchedBefore === false;
     }),
   );
+  if (lastChange?.isCleared === true) return null;
   if (lastChange?.isWorse === true && lastChange.plan.goals.length === 1)
     return `made things worse when it was rolled out${lastChange.credit}`;
   return lastChange?.state === "failed" && lastChange.plan.goals.length === 1
@@ -80,10 +101,10 @@ function describeBotFailure({ template }: Revision, past: readonly PastChange[])
     : null;
 }
 
-/** Tests whether anybody rolled the revision back: the next revision restored an older template. */
+/** Tests whether anybody rolled the revision back: the next revision restored an older template, and is no timed edit or return. */
 export function isRolledBack(revision: Revision, revisions: readonly Revision[]): boolean {
   const next = revisions.find((other) => revisionNumbers(other).includes(revision.revision + 1));
-  if (next === undefined) return false;
+  if (next === undefined || differByTimedValues(revision, next)) return false;
   // A ControllerRevision does not record its earlier revision numbers.
   return revision.data === null
     ? Math.min(...revisionNumbers(next)) < Math.min(...revisionNumbers(revision))

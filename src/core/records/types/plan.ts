@@ -182,6 +182,8 @@ export interface Draft {
   readonly replacesFailing?: true;
   /** For a rollback to an unhealthy previous revision: an older revision that is healthy. A commit uses this one. */
   readonly lastHealthy?: number;
+  /** For a rollback: the previous revision in Git or Helm is not the release before, because of a timed edit. */
+  readonly passesTimed?: true;
   /** For a rollback: the revision that it promises. The plan keeps it without its template. */
   readonly restores?: Restores;
   /** The change goes through Git. A step that is planned ahead has this also when it has nothing to commit today. */

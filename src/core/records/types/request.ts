@@ -19,6 +19,7 @@ import type { Invocation, Plan } from "../plan.ts";
 import type { RequestContext } from "../request-context.ts";
 import type { RequestState } from "../request-states.ts";
 import type { Statement } from "../statement.ts";
+import type { TimedStatus } from "../timed-edit.ts";
 
 export interface Ticket {
   readonly id: string;
@@ -205,6 +206,7 @@ export interface Request {
   readonly undoes?: UndoneChange;
   /** For an edit that lasted for a time: how that ended, in a sentence. */
   readonly timedEnd?: string;
+  readonly timedStatus?: TimedStatus;
   /** For a request of the approval service: its signed statement, once it is decided. */
   readonly statement?: Statement;
   /** Absent until somebody is asked. */

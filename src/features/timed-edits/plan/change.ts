@@ -1,5 +1,12 @@
 // Completes the plan of an edit that has `for`, or that touches a field which has a temporary value.
 
+import {
+  findOwner,
+  formatFields,
+  hasTemporaryValue,
+  overlaps,
+  ownerTitles,
+} from "../../../changes/history/timed-fields.ts";
 import { digestOf } from "../../../core/json/digest.ts";
 import type { Json } from "../../../core/json/json.ts";
 import type { StepQuestion } from "../../../core/policy/policy.ts";
@@ -11,7 +18,6 @@ import { formatDuration } from "../../../core/time/duration.ts";
 import { lengthArgument } from "../../../core/verbs/edit-length.ts";
 import { noExactUndo, undoIfWorseParam } from "../../../core/verbs/undo-if-worse.ts";
 import { readLive } from "../../../kubernetes/live/live.ts";
-import { findOwner, formatFields, hasTemporaryValue, overlaps, ownerTitles } from "../fields.ts";
 import { type Planning, planAhead, toSteps } from "./ahead.ts";
 import { inheritedTiming, planWithoutWrite } from "./same-value.ts";
 import { findTakeOver, type TakeOver } from "./take-over.ts";

@@ -1,5 +1,14 @@
 // Plans the return of a timed edit when it is due, and again before it runs: by the same owner, for the fields that are left.
 
+import { formatReasons, ofKind } from "../../../changes/history/returns.ts";
+import {
+  findOwner,
+  formatField,
+  formatLeftAlone,
+  hasTemporaryValue,
+  isSame,
+  ownerTitles,
+} from "../../../changes/history/timed-fields.ts";
 import type { RequestId } from "../../../core/ids.ts";
 import { digestOf } from "../../../core/json/digest.ts";
 import { fullName } from "../../../core/kube/kube.ts";
@@ -10,44 +19,54 @@ import type { TimedEdit } from "../../../core/records/timed-edit.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import type { EditPlanning } from "../../../dispatch/plan/plan-input.ts";
-import { readLive } from "../../../kubernetes/live/live.ts";
-import {
-  findOwner,
-  formatField,
-  formatLeftAlone,
-  hasOriginalValue,
-  hasTemporaryValue,
-  isSame,
-  ownerTitles,
-} from "../fields.ts";
+import { type Look, look } from "../look.ts";
 import { findExcess, toScope } from "./scope.ts";
 
-/** The code of the refusal when no field is left to return. */
+/** The code of the refusal when the owner has no temporary value left. */
 export const nothingLeft = "already-so";
 
 const notAsApproved = (message: string): Refusal => refuse("plan-drifted", message, "");
 
 export async function planReturn(deps: Deps, planning: EditPlanning, id: RequestId): Promise<Plan | Refusal> {
   const edit = await deps.store.timedEdits.get(id);
-  if (edit === null) return refuse(nothingLeft, `${id} has nothing left to return.`, "");
-  const live = await readLive(planning.ports.clusters, edit.object);
-  if (isRefusal(live)) return live;
-  if (edit.owner === "cluster" && live.ref.uid !== edit.object.uid)
-    return refuse(nothingLeft, `${fullName(edit.object)} was deleted, so there is nothing to return.`, "");
-  // An owner may have the temporary value although the cluster never got it, or has lost it.
-  const mayReturn = (field: Edit): boolean =>
-    hasTemporaryValue(live.object, field) || (edit.owner !== "cluster" && hasOriginalValue(live.object, field));
-  const planned = await planFields(planning, edit, edit.fields.filter(mayReturn));
-  const leftAlone = edit.fields
-    .filter((field) => !planned.fields.includes(field) && (mayReturn(field) || !hasOriginalValue(live.object, field)))
-    .map(formatField);
+  const change = await deps.store.requests.get(id);
+  if (edit === null || change === null) return refuse(nothingLeft, `${id} has nothing left to return.`, "");
+  const seen = await look(deps, { edit, change }, planning.ports);
+  if (isRefusal(seen)) return seen;
+  const owed = ofKind(seen, "owed").map(({ field }) => field);
+  if (owed.length === 0 && ofKind(seen, "restart").length > 0) return planRestarts(planning, edit, seen);
+  const planned = await planFields(planning, edit, owed);
+  const leftAlone = [
+    ...owed.filter((field) => !planned.fields.includes(field)),
+    ...ofKind(seen, "blocked", "lost", "replaced").map(({ field }) => field),
+  ].map(formatField);
   const { plan } = planned;
   if (plan !== null && !isRefusal(plan)) return checkSameWay(edit, plan) ?? asReturn(edit, plan, leftAlone);
   if (plan !== null && plan.code !== "already-so") return plan;
-  if (planned.fields.some((field) => hasTemporaryValue(live.object, field)))
+  if (planned.fields.some((field) => hasTemporaryValue(seen.live, field)))
     return notAsApproved(`The cluster still has the temporary value. ${plan?.message}`);
-  const message = leftAlone.length > 0 ? formatLeftAlone(leftAlone, edit.owner) : "It has its original values.";
-  return refuse(nothingLeft, message, "");
+  // Without an owed field the owner was not asked, and the job must look again.
+  const why = formatReasons(ofKind(seen, "queued", "blocked", "lost"));
+  return owed.length === 0
+    ? refuse("busy", why || "No value is left to write.", "")
+    : refuse(nothingLeft, "No value is left to write.", "");
+}
+
+/** The values are back, so it goes through no owner. */
+async function planRestarts(
+  { ports, input, build }: EditPlanning,
+  edit: TimedEdit,
+  seen: Look,
+): Promise<Plan | Refusal> {
+  const owed = ofKind(seen, "restart");
+  const commandContext = {
+    ...input.commandContext,
+    owner: "cluster",
+    returning: invertEdits(owed.map(({ field }) => field)),
+    restarting: owed.flatMap(({ workloads }) => workloads.map(fullName)),
+  } as const;
+  const plan = await build(ports, { ...input, commandContext });
+  return isRefusal(plan) ? plan : asReturn(edit, plan, []);
 }
 
 /** Only a plan shows the owner's values. If it has a third one for a field, this plans again without that field. */

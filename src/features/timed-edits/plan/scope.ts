@@ -11,6 +11,7 @@ export function toScope({ changes, affected = [], risks }: Plan): ReturnScope {
   const helmHooks = releaseIn(changes)?.hooks ?? [];
   return {
     objects: [...changedObjects(changes), ...affected.map(({ object }) => object)],
+    restarts: affected.filter(({ restarts }) => restarts).map(({ object }) => `${object.kind.kind} ${object.name}`),
     risks: risks.map(({ kind }) => kind),
     // Helm runs the hooks of the deployed release. A hook in Git may be one that nobody has run yet.
     hooks: [
@@ -24,15 +25,18 @@ export function joinScopes(scopes: readonly ReturnScope[]): ReturnScope {
   const objects = scopes.flatMap((scope) => scope.objects);
   return {
     objects: [...new Map(objects.map((object) => [fullName(object), object])).values()],
+    restarts: [...new Set(scopes.flatMap(({ restarts = [] }) => restarts))],
     risks: [...new Set(scopes.flatMap(({ risks }) => risks))],
     hooks: [...new Set(scopes.flatMap(({ hooks }) => hooks))],
   };
 }
 
-/** Returns a sentence if the plan changes an object or runs a hook that was not approved. */
-export function findExcess(approved: ReturnScope, { objects, hooks }: ReturnScope): string | null {
+/** Returns a sentence if the plan changes or restarts an object, or runs a hook that was not approved. */
+export function findExcess(approved: ReturnScope, { objects, hooks, restarts = [] }: ReturnScope): string | null {
   const names = new Set(approved.objects.map(fullName));
   const other = objects.map(fullName).find((name) => !names.has(name));
   if (other !== undefined) return `It now also reaches ${other}.`;
+  const restarted = restarts.find((name) => approved.restarts?.includes(name) === false);
+  if (restarted !== undefined) return `It now also restarts ${restarted}.`;
   return hooks.every((hook) => approved.hooks.includes(hook)) ? null : "It now runs other hooks.";
 }

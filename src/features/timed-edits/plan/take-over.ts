@@ -1,10 +1,10 @@
 // Works out which fields a change takes over from earlier timed edits, and what their original values are.
 
+import { hasTemporaryValue, isSame, overlaps } from "../../../changes/history/timed-fields.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { type Edit, invertEdits, startsWith } from "../../../core/records/edit.ts";
 import type { TimedEdit } from "../../../core/records/timed-edit.ts";
 import { applyEdits, valueAt } from "../../../kubernetes/edits.ts";
-import { hasTemporaryValue, isSame, overlaps } from "../fields.ts";
 
 export interface TakeOver {
   /** The timed edits whose temporary value the change replaces or keeps. */

@@ -1,5 +1,6 @@
 // Plans the return that is approved with a timed edit. It refuses where the bot could not keep or restore the values.
 
+import { formatField, isSame } from "../../../changes/history/timed-fields.ts";
 import { canonicalJson } from "../../../core/json/digest.ts";
 import { textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
@@ -15,7 +16,6 @@ import { commandText } from "../../../dispatch/parse/command-text.ts";
 import { checkNoTemporaryChange } from "../../../dispatch/temporary/record.ts";
 import { applyEdits, valueAt } from "../../../kubernetes/edits.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { formatField, isSame } from "../fields.ts";
 import { type Planning, planAhead, toSteps } from "./ahead.ts";
 import { joinScopes, toScope } from "./scope.ts";
 import type { TakeOver } from "./take-over.ts";

@@ -1,10 +1,10 @@
 // Reads the bounds and the workload of a HorizontalPodAutoscaler, or of KEDA's ScaledObject.
 // Source for KEDA: its apis/keda/v1alpha1/scaledobject_types.go.
 
-import { at, type JsonObject, numberAt, textAt } from "../../../core/json/json.ts";
-import type { ObjectRef } from "../../../core/kube/kube.ts";
-import type { Edit, FieldPath } from "../../../core/records/edit.ts";
-import { controllerReference } from "../../../kubernetes/gitops/claimed-owners.ts";
+import { at, type JsonObject, numberAt, textAt } from "../../core/json/json.ts";
+import type { ObjectRef } from "../../core/kube/kube.ts";
+import type { Edit, FieldPath } from "../../core/records/edit.ts";
+import { controllerReference } from "../gitops/claimed-owners.ts";
 
 export const hpaResource = "horizontalpodautoscalers.autoscaling";
 export const scaledObjectResource = "scaledobjects.keda.sh";

@@ -5,7 +5,7 @@ import { type Edit, type FieldPath, startsWith } from "../../core/records/edit.t
 import { findCommit } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import type { Plan } from "../../core/records/plan.ts";
-import type { OwnerName, TimedEdit } from "../../core/records/timed-edit.ts";
+import type { OwnerName } from "../../core/records/timed-edit.ts";
 import { visible } from "../../core/text/visible.ts";
 import { isSameValue, valueAt } from "../../kubernetes/edits.ts";
 
@@ -50,7 +50,3 @@ export function formatLeftAlone(names: readonly string[], owner: OwnerName): str
   const check = owner === "cluster" ? "" : ` Check that ${ownerTitles[owner]} has the value that you want.`;
   return `Somebody has changed ${names.join(", ")} since, so the bot leaves that as it is.${check}`;
 }
-
-/** The object has its original values, but its rollout failed or its users were not restarted. */
-export const formatUnconfirmed = ({ unconfirmed }: TimedEdit): string =>
-  unconfirmed === undefined ? "" : ` But ${unconfirmed} was not confirmed, so pods may still have the temporary value.`;
