@@ -37,6 +37,7 @@ export interface DemoBotOptions {
   readonly openBroker: NonNullable<BotOptions["openBroker"]>;
   readonly pace?: NonNullable<BotOptions["pace"]>;
   readonly joins?: boolean;
+  readonly minUptimeMs?: number;
   readonly log: Log;
 }
 

@@ -166,7 +166,9 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
     const identity = signIn?.secrets ?? null;
     const { openBroker } = systems;
     const named = (variable: string) => git?.named(variable) ?? database?.named(variable) ?? systems.named(variable);
-    const botIn: DemoBotOptions = { slack, identity, named, openBroker, log: options.log };
+    // A sample program that crashes does so in half the time that a pod takes to start.
+    const uptime = sample && { minUptimeMs: options.isFast ? 2 * firstPodMs : 0.6 * rolloutPodMs };
+    const botIn: DemoBotOptions = { slack, identity, named, openBroker, log: options.log, ...uptime };
     const bot = await startConfigured(
       configured,
       options.isFast ? { ...botIn, pace: unlimitedPace, joins: false } : botIn,

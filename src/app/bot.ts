@@ -41,6 +41,8 @@ export interface BotOptions {
   readonly pace?: Pace;
   /** False sends routine updates and audit lines without holding them; for scripts and tests. */
   readonly joins?: boolean;
+  /** How long new pods without a readiness probe must stay up, for sample pods, which live faster. 0: no wait. */
+  readonly minUptimeMs?: number;
 }
 
 export interface Bot {

@@ -36,6 +36,8 @@ import { handle } from "../dispatch/handle.ts";
 import type { CommandDeps, Watchers } from "../dispatch/handling.ts";
 import { firstResult } from "../dispatch/hooks.ts";
 import { diagnoseFor } from "../dispatch/lookups/find-cause.ts";
+import { watchStatefulSet } from "../dispatch/new-pods/broken-pod.ts";
+import { makeStayUp } from "../dispatch/new-pods/stay-up.ts";
 import { eraseOutput } from "../dispatch/output/save.ts";
 import { cachingParser } from "../dispatch/parse/parse-cache.ts";
 import { handleCardButton } from "../dispatch/press.ts";
@@ -90,6 +92,7 @@ const readFlushMs = 60_000;
 
 export interface DispatchOptions {
   readonly credentialsIn: CommandDeps["credentialsIn"];
+  readonly minUptimeMs?: number | undefined;
 }
 
 export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
@@ -100,6 +103,7 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
     watchers,
     checks,
     undoChecks,
+    pods: { watchStatefulSet, stayUp: makeStayUp(options.minUptimeMs) },
     portsFor: (person, action) => portsFor(person, action),
     reads: makeReadLog(deps),
     commandRate: personRate("commands", deps.config.limits.commandsPerMinute),

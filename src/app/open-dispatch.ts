@@ -151,6 +151,7 @@ export async function openDispatch(
       spans: operations.spans,
     },
     {
+      minUptimeMs: options.minUptimeMs,
       credentialsIn: async (text) =>
         (await findCredentials(text)).map((found) => `${found.kind} in line ${found.line}`),
     },

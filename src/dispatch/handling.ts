@@ -3,20 +3,21 @@
 import type { Holder } from "../approvals/lifecycle/events.ts";
 import type { RequestId } from "../core/ids.ts";
 import type { Person } from "../core/person.ts";
-import type { Clusters } from "../core/ports/clusters.ts";
+import type { Cluster, Clusters, GoalOutcome } from "../core/ports/clusters.ts";
 import type { Ports } from "../core/ports/index.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import type { AfterChange } from "../core/records/after-change.ts";
 import type { UndoneChange } from "../core/records/auto-undo.ts";
 import type { CommitChange } from "../core/records/git.ts";
 import type { ReleaseChange } from "../core/records/helm.ts";
-import type { EffectChange, Plan, PlannedChange } from "../core/records/plan.ts";
+import type { EffectChange, Plan, PlannedChange, WatchedGoal } from "../core/records/plan.ts";
 import type { Request, StepRecord } from "../core/records/request.ts";
 import type { Refusal } from "../core/refusal.ts";
 import type { RefusalCode } from "../core/refusal-codes.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { CommandContext } from "../core/verbs/context.ts";
 import type { Deps } from "./deps.ts";
+import type { StatusWatch } from "./execute/watch-status.ts";
 import type { Invoked } from "./parse/invoke.ts";
 import type { Parsed } from "./parse/parsed.ts";
 import type { DefaultScope } from "./parse/target-query.ts";
@@ -49,12 +50,24 @@ export interface UndoChecks {
   checkFits(execution: ExecutionContext, undo: UndoneChange): Promise<Refusal | null>;
 }
 
+/** The parts of a verification that look at pods. They only read, so the executor does not load them. */
+export interface PodWatches {
+  watchStatefulSet(cluster: Cluster, goal: WatchedGoal, watch: StatusWatch): Promise<GoalOutcome>;
+  /** If all goals are reached, waits for new pods without a readiness probe to stay up. Returns the final outcomes. */
+  stayUp(
+    execution: ExecutionContext,
+    outcomes: readonly GoalOutcome[],
+    watch: Omit<StatusWatch, "clock"> & { readonly request: Request },
+  ): Promise<readonly GoalOutcome[]>;
+}
+
 export interface ExecutionDeps {
   readonly deps: Deps;
   readonly portsFor: PortsFor;
   readonly watchers: Watchers;
   readonly checks: ChangeChecks;
   readonly undoChecks: UndoChecks;
+  readonly pods: PodWatches;
 }
 
 /**

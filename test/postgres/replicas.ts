@@ -44,6 +44,7 @@ export async function startReplica(
   const bot = await startBot({
     ...reloadableConfig(file),
     log: collecting(faults),
+    minUptimeMs: 0,
     secrets: {
       botToken,
       appToken,

@@ -136,6 +136,7 @@ async function start(orders: ChildOrders): Promise<Bot> {
     file === undefined ? console.error(message, fields) : appendFileSync(file, `${message} ${inspect(fields)}\n`);
   return startBot({
     ...reloadableConfig(orders.configFile),
+    minUptimeMs: 0,
     secrets: {
       botToken: orders.botToken,
       appToken: orders.appToken,

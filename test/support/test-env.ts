@@ -61,7 +61,7 @@ export interface BotEnv {
       BotOptions,
       "clock" | "over" | "clusterNamesOf" | "accessTargets" | "openProviders" | "wrapDirectory" | "postsWelcome"
     > &
-      Partial<Pick<BotOptions, "config" | "secrets" | "log" | "pace" | "joins">>,
+      Partial<Pick<BotOptions, "config" | "secrets" | "log" | "pace" | "joins" | "minUptimeMs">>,
   ): Promise<Bot>;
   stopBot(): Promise<void>;
   /**
@@ -178,6 +178,8 @@ export async function startBotEnv(t: Teardown, options: BotEnvOptions): Promise<
         },
         // A test that leaves out Slack's rate limits waits for nothing else either, unless it asks to.
         joins: more.pace === undefined,
+        // Most fixtures have no probes, and the clock shows real time.
+        minUptimeMs: 0,
         ...byDefault,
         ...more,
       });

@@ -41,7 +41,7 @@ import { plannedUndoParts } from "./auto-undo.ts";
 import { cardEssentialParts } from "./essentials.ts";
 import { groupedParts, maxListedObjects } from "./grouped-changes.ts";
 import { findCommonRisks, riskParts } from "./risks.ts";
-import { commandStateLabels, stateLabels } from "./state-labels.ts";
+import { commandStateLabels, startsUnwatchedRun, stateLabels } from "./state-labels.ts";
 import { plannedReturnParts } from "./timed-edit.ts";
 
 /** How many changed fields the card shows. The rest are in the attached diff, and the card says so. */
@@ -278,6 +278,7 @@ export function formatState(request: Request): string {
   const { alreadyDone } = request;
   if (alreadyDone !== undefined) return `was already done${alreadyDone.by === null ? "" : ` by ${alreadyDone.by}`}`;
   if (request.state === "done" && request.plan.changes.some(isHttpCall)) return "was answered, not read back";
+  if (request.state === "done" && startsUnwatchedRun(request.plan)) return "is done";
   const commandLabel = request.plan.changes.some(isCommandOrSql) ? commandStateLabels[request.state] : undefined;
   if (commandLabel !== undefined) return commandLabel;
   if (request.state === "done" && request.statement !== undefined) return "is approved and signed";

@@ -1,4 +1,5 @@
 // Verifies a change that rolls nothing out, by checking that the object still holds what was written.
+import { createsRun } from "../../changes/render/state-labels.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import { type Goal, objectChanges, type Plan } from "../../core/records/plan.ts";
@@ -32,7 +33,7 @@ export async function verifyFields(
   if (isRefusal(live)) return { kind: "aborted", message: live.message };
   if (live === null) return { kind: "failed", message: `${name} is gone again.` };
   const paths = pathsChangedSince(change, live, unstablePaths);
-  const runs = change.operation === "create" && ["Job", "Pod"].includes(goal.object.kind.kind);
+  const runs = createsRun(change);
   const created = `${name} is created. The bot does not check how it runs: \`/ops describe ${name}\``;
   if (paths.length === 0) return { kind: "reached", message: runs ? created : `${name} is as written.` };
   return { kind: "failed", message: `${name} was written, but somebody changed ${paths.join(", ")} afterwards.` };

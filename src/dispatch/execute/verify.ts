@@ -3,8 +3,7 @@
 import type { ExecutorEvent, Holder } from "../../approvals/lifecycle/events.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { type Json, textAt } from "../../core/json/json.ts";
-import type { ObjectRef } from "../../core/kube/kube.ts";
-import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
+import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import { noSpans } from "../../core/ports/spans.ts";
 import { isHalt } from "../../core/records/halt.ts";
 import type { Goal } from "../../core/records/plan.ts";
@@ -18,7 +17,6 @@ import { confirmResult, goalWatcher } from "../hooks.ts";
 import { otherHaltText } from "../request/on-hold.ts";
 import { endDuplicatesLater } from "./already-done.ts";
 import { watchEffect } from "./apply-effect.ts";
-import { watchForBrokenPod } from "./broken-pod.ts";
 import { watchLeaseMs } from "./context.ts";
 import { withNotRestored } from "./not-restored.ts";
 import { scheduleMark } from "./schedule-mark.ts";
@@ -169,12 +167,15 @@ async function keepLeaseAlive(deps: Deps, request: Request, { holder, signal, lo
   }
 }
 
-async function watchGoals(execution: ExecutionContext, watch: Omit<GoalWatch, "progress">): Promise<GoalOutcome[]> {
+async function watchGoals(
+  execution: ExecutionContext,
+  watch: Omit<GoalWatch, "progress">,
+): Promise<readonly GoalOutcome[]> {
   const { request } = watch;
   // A step that its run's approvals cover has no card.
   const report = isApprovedWithRun(request) ? () => undefined : progressReporter(execution.deps, request);
   const all: (Progress | null)[] = request.plan.goals.map(() => null);
-  return Promise.all(
+  const outcomes = await Promise.all(
     request.plan.goals.map((goal, index) =>
       watchGoal(execution, goal, {
         ...watch,
@@ -185,6 +186,7 @@ async function watchGoals(execution: ExecutionContext, watch: Omit<GoalWatch, "p
       }),
     ),
   );
+  return execution.pods.stayUp(execution, outcomes, { ...watch, progress: report });
 }
 
 interface GoalWatch {
@@ -225,8 +227,8 @@ async function watchGoal(execution: ExecutionContext, goal: Goal, options: GoalW
     const unstablePaths = clusterConfig(deps, goal.object.cluster)?.unstablePaths ?? [];
     return verifyFields(cluster, request.plan, goal, { unstablePaths, signal, progress });
   }
-  const outcome = await (isStatefulSet(goal)
-    ? watchStatefulSet(cluster, goal, { clock: deps.clock, signal, progress })
+  const outcome = await (goal.kind === "rollout" && goal.object.kind.kind === "StatefulSet"
+    ? execution.pods.watchStatefulSet(cluster, goal, { clock: deps.clock, signal, progress })
     : cluster.follow(goal, signal, progress));
   if (goal.kind === "complete" && goal.validates !== undefined)
     return goalWatcher(deps, "validation")(
@@ -235,40 +237,6 @@ async function watchGoal(execution: ExecutionContext, goal: Goal, options: GoalW
       { request, signal },
     );
   return outcome;
-}
-
-type Rollout = Extract<Goal, { kind: "rollout" }>;
-
-const isStatefulSet = (goal: Goal): goal is Rollout =>
-  goal.kind === "rollout" && goal.object.kind.kind === "StatefulSet";
-
-/** Also reports a pod that blocks the rollout permanently. */
-async function watchStatefulSet(
-  cluster: Cluster,
-  goal: Rollout,
-  { clock, signal, progress }: Pick<GoalWatch, "signal" | "progress"> & Pick<Deps, "clock">,
-): Promise<GoalOutcome> {
-  const ended = new AbortController();
-  let broken: ObjectRef | null = null;
-  let last: Progress = { done: 0, total: 1, message: "" };
-  const report = (): void => progress(broken === null ? last : { ...last, broken });
-  const podWatch = watchForBrokenPod(cluster, goal.object, {
-    clock,
-    signal: AbortSignal.any([signal, ended.signal]),
-    found: (pod) => {
-      broken = pod;
-      report();
-    },
-  });
-  try {
-    return await cluster.follow(goal, signal, (step) => {
-      last = step;
-      report();
-    });
-  } finally {
-    ended.abort();
-    await podWatch;
-  }
 }
 
 /** For a halt or a list entry, checks whether it is on or off. For any other setting, compares the digest. */

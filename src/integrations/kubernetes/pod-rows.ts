@@ -5,6 +5,7 @@ import { containersOf } from "../../kubernetes/health/containers.ts";
 import { restartedSeconds } from "../../kubernetes/pod-figures.ts";
 import { podState } from "../../kubernetes/pod-state.ts";
 import { podWorkloadKey } from "../../kubernetes/pod-workload.ts";
+import { lacksReadinessProbe } from "../../kubernetes/readiness-probes.ts";
 
 export interface PodRow {
   readonly name: string;
@@ -14,6 +15,7 @@ export interface PodRow {
   readonly ready: boolean;
   readonly restarts: number;
   readonly restartedSeconds: number;
+  readonly lacksProbe: boolean;
   /** "" when nothing is wrong. */
   readonly reason: string;
   /** For a pod with a problem: how a container that is not ready last ended. */
@@ -53,6 +55,7 @@ export function podRow(pod: JsonObject, pool: StringPool, mark: number): PodRow 
     ready,
     restarts,
     restartedSeconds: restarts === 0 ? 0 : restartedSeconds(pod),
+    lacksProbe: lacksReadinessProbe(pod),
     reason: trouble === null ? "" : pool.intern(trouble.reason),
     sinceSeconds: trouble === null ? 0 : Math.trunc(trouble.since / 1_000),
     rank: trouble?.rank ?? 0,

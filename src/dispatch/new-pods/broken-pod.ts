@@ -4,15 +4,46 @@
 import { at, textAt } from "../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../core/kube/kube.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import type { Cluster } from "../../core/ports/clusters.ts";
+import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
+import type { WatchedGoal } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { isControlledBy } from "../../kubernetes/history.ts";
 import { podState } from "../../kubernetes/pod-state.ts";
 import { selectorText } from "../../kubernetes/selectors/text.ts";
+import type { StatusWatch } from "../execute/watch-status.ts";
 
 const pollIntervalMs = 5_000;
 
-export interface BrokenPodWatch {
+/** Follows the rollout, and reports a pod that blocks it permanently. */
+export async function watchStatefulSet(
+  cluster: Cluster,
+  goal: WatchedGoal,
+  { clock, signal, progress }: StatusWatch,
+): Promise<GoalOutcome> {
+  const ended = new AbortController();
+  let broken: ObjectRef | null = null;
+  let last: Progress = { done: 0, total: 1, message: "" };
+  const report = (): void => progress(broken === null ? last : { ...last, broken });
+  const podWatch = watchForBrokenPod(cluster, goal.object, {
+    clock,
+    signal: AbortSignal.any([signal, ended.signal]),
+    found: (pod) => {
+      broken = pod;
+      report();
+    },
+  });
+  try {
+    return await cluster.follow(goal, signal, (step) => {
+      last = step;
+      report();
+    });
+  } finally {
+    ended.abort();
+    await podWatch;
+  }
+}
+
+interface BrokenPodWatch {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /** Called with each blocking pod, and with null once none is left. */
@@ -20,7 +51,7 @@ export interface BrokenPodWatch {
 }
 
 /** Polls until the signal aborts. Pods that can't be listed do not count as blocking. */
-export async function watchForBrokenPod(
+async function watchForBrokenPod(
   cluster: Cluster,
   set: ObjectRef,
   { clock, signal, found }: BrokenPodWatch,

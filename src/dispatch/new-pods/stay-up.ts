@@ -1,0 +1,52 @@
+// The last step of every verification: new pods without a readiness probe must stay up for a short time.
+
+import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
+import type { GoalOutcome } from "../../core/ports/clusters.ts";
+import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
+import { lacksReadinessProbe } from "../../kubernetes/readiness-probes.ts";
+import { cachedOverview } from "../after-change/pods.ts";
+import { findReached } from "../after-change/reached.ts";
+import type { Deps } from "../deps.ts";
+import type { PodWatches } from "../handling.ts";
+import { podTemplate } from "./read.ts";
+import { uptimeOutcome, waitingText } from "./render.ts";
+import { type PodsState, watchWorkload } from "./watch-workload.ts";
+
+/** Long enough for a program to read its settings, and for a connection's usual timeout of 10 s. */
+export const defaultMinUptimeMs = 15_000;
+
+export function makeStayUp(minUptimeMs = defaultMinUptimeMs): PodWatches["stayUp"] {
+  return async ({ deps, clusters }, outcomes, { request, signal, progress }) => {
+    if (minUptimeMs === 0 || outcomes.some(({ kind }) => kind !== "reached")) return outcomes;
+    const { plan, execution, createdAt } = request;
+    const reached = await findReached(deps.clusters, plan);
+    const unprobed = reached.filter(({ object, startsPods }) => startsPods && mayLackProbe(deps, plan, object));
+    let shown: PodsState | undefined;
+    const report = (state: PodsState): void => {
+      if (shown !== undefined && (shown.hasExited || !state.hasExited)) return;
+      shown = state;
+      progress({ done: 0, total: unprobed.length, message: waitingText(state.hasExited, minUptimeMs) });
+    };
+    const since = execution?.startedAt ?? createdAt;
+    const watch = { clusters, clock: deps.clock, signal, since, minUptimeMs, report };
+    const states = await Promise.all(unprobed.map(({ object }) => watchWorkload(object, watch)));
+    const outcome = uptimeOutcome(states, minUptimeMs);
+    if (outcome === null) return outcomes;
+    return outcome.kind === "reached" ? [...outcomes.map(withFullStop), outcome] : [outcome];
+  };
+}
+
+/** Makes no call: the plan has the template, or the watch cache has the pods. */
+function mayLackProbe(deps: Deps, { changes }: Plan, object: ObjectRef): boolean {
+  const change = allObjectChanges(changes).findLast((item) => fullName(item.object) === fullName(object));
+  const template = podTemplate(change?.after ?? null);
+  if (template !== null) return lacksReadinessProbe(template);
+  const pods = cachedOverview(deps, object)?.eachPod ?? [];
+  return pods.length === 0 || pods.some(({ lacksProbe }) => lacksProbe);
+}
+
+/** kubectl's sentences have none. */
+const withFullStop = (outcome: GoalOutcome): GoalOutcome => ({
+  ...outcome,
+  message: outcome.message.replace(/\w$/, "$&."),
+});
