@@ -1,7 +1,7 @@
 // Counts the pods of a workload that are ready, keep restarting or can't start.
 import { type JsonObject, textAt } from "../core/json/json.ts";
 import { containerStatuses } from "../core/kube/containers.ts";
-import type { PodSummary } from "../core/ports/clusters.ts";
+import type { PodSummary } from "../core/kube/pod-summary.ts";
 import type { PodFigures } from "../core/records/after-change.ts";
 import { minuteMs } from "../core/time/duration.ts";
 import { startFailures } from "./pod-state.ts";

@@ -36,12 +36,13 @@ import { sentence as commands } from "../../core/verbs/command-text.ts";
 import type { ChangeCardContent } from "../change-view.ts";
 import { changeDisplay } from "../display/index.ts";
 import { moreInDiffNote } from "../format.ts";
+import { startsUnwatchedRun } from "../unwatched-run.ts";
 import { changeView } from "../view.ts";
 import { plannedUndoParts } from "./auto-undo.ts";
 import { cardEssentialParts } from "./essentials.ts";
 import { groupedParts, maxListedObjects } from "./grouped-changes.ts";
 import { findCommonRisks, riskParts } from "./risks.ts";
-import { commandStateLabels, startsUnwatchedRun, stateLabels } from "./state-labels.ts";
+import { commandStateLabels, stateLabels } from "./state-labels.ts";
 import { plannedReturnParts } from "./timed-edit.ts";
 
 /** How many changed fields the card shows. The rest are in the attached diff, and the card says so. */

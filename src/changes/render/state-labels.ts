@@ -1,8 +1,5 @@
 // The words for each state of a request.
 
-import { fullName } from "../../core/kube/kube.ts";
-import type { ObjectChange } from "../../core/records/object-change.ts";
-import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 
 export const stateLabels = {
@@ -27,13 +24,3 @@ export const commandStateLabels: Partial<Record<Request["state"], string>> = {
   done: "is done",
   unknown: "has an unknown outcome",
 };
-
-export const createsRun = ({ operation, object }: ObjectChange): boolean =>
-  operation === "create" && ["Job", "Pod"].includes(object.kind.kind);
-
-/** An applied Job or pod is only read back, so its request is not called verified. */
-export function startsUnwatchedRun({ changes, goals }: Plan): boolean {
-  const isOnlyReadBack = ({ object }: ObjectChange): boolean =>
-    goals.some((goal) => goal.kind === "present" && fullName(goal.object) === fullName(object));
-  return objectChanges(changes).filter(createsRun).some(isOnlyReadBack);
-}

@@ -7,6 +7,7 @@ import type { ArgoDestination } from "../kube/argo-destination.ts";
 import type { AppRow } from "../kube/gitops-app.ts";
 import type { Call, Kind, KubeObject, Locator, ObjectRef } from "../kube/kube.ts";
 import type { PodHistory } from "../kube/pod-past.ts";
+import type { PodSummary } from "../kube/pod-summary.ts";
 import type { PublicCertificate } from "../kube/public-certificate.ts";
 import type { Person } from "../person.ts";
 import type { PodCommandsConfig } from "../policy/pod-commands.ts";
@@ -347,18 +348,6 @@ export interface PodCounts {
   readonly ready: number;
   readonly pending: number;
   readonly failed: number;
-}
-
-export interface PodSummary {
-  readonly phase: string;
-  readonly ready: boolean;
-  readonly restarts: number;
-  /** When a container last restarted, in seconds since the epoch; 0 if none did. */
-  readonly restartedSeconds: number;
-  /** One of its containers has no readiness probe. */
-  readonly lacksProbe?: boolean;
-  /** "" when nothing is wrong. */
-  readonly reason: string;
 }
 
 export interface UnhealthyPod {

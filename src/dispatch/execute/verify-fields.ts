@@ -1,5 +1,5 @@
 // Verifies a change that rolls nothing out, by checking that the object still holds what was written.
-import { createsRun } from "../../changes/render/state-labels.ts";
+import { createsRun } from "../../changes/unwatched-run.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import { type Goal, objectChanges, type Plan } from "../../core/records/plan.ts";

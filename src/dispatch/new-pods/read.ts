@@ -7,10 +7,10 @@ import { type KubeObject, type ObjectRef, resourceName } from "../../core/kube/k
 import type { Clusters, ListQuery } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { isActivePod } from "../../kubernetes/health/containers.ts";
+import { lacksReadinessProbe } from "../../kubernetes/health/readiness-probes.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
 import { podWorkloadKey } from "../../kubernetes/pod-workload.ts";
-import { lacksReadinessProbe } from "../../kubernetes/readiness-probes.ts";
 import { rolloutStatus } from "../../kubernetes/rollout-status.ts";
 import { selectorText } from "../../kubernetes/selectors/text.ts";
 import { listAll } from "../after-change/pods.ts";

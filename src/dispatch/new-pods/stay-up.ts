@@ -3,7 +3,7 @@
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
-import { lacksReadinessProbe } from "../../kubernetes/readiness-probes.ts";
+import { lacksReadinessProbe } from "../../kubernetes/health/readiness-probes.ts";
 import { cachedOverview } from "../after-change/pods.ts";
 import { findReached } from "../after-change/reached.ts";
 import type { Deps } from "../deps.ts";

@@ -2,10 +2,10 @@
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { Overview, PodCounts, UnhealthyPod } from "../../core/ports/clusters.ts";
 import { containersOf } from "../../kubernetes/health/containers.ts";
+import { lacksReadinessProbe } from "../../kubernetes/health/readiness-probes.ts";
 import { restartedSeconds } from "../../kubernetes/pod-figures.ts";
 import { podState } from "../../kubernetes/pod-state.ts";
 import { podWorkloadKey } from "../../kubernetes/pod-workload.ts";
-import { lacksReadinessProbe } from "../../kubernetes/readiness-probes.ts";
 
 export interface PodRow {
   readonly name: string;
