@@ -33,10 +33,16 @@ const clock = new JumpClock();
 const { start, run } = timedSteps(testEnv, clock);
 const startBot = (minUptimeMs = 200) => testEnv.startBot({ clock, pace: noRateLimit, minUptimeMs });
 const stayedUp = /Done and verified.*\. New pods without a readiness probe stayed up for 0\.2 s\./s;
-const uses = { vars: byEnvFrom("flags"), files: byVolume("flags"), other: byEnv("flags", "OTHER"), plain: {} };
+const uses = {
+  vars: byEnvFrom("flags"),
+  files: byVolume("flags"),
+  other: byEnv("flags", "OTHER"),
+  plain: byEnvFrom("texts"),
+};
 
 before(async () => {
   cluster.objects.put(configMap("flags", { MODE: "a", OTHER: "a" }));
+  cluster.objects.put(configMap("texts", { OLD: "a" }));
   for (const [name, use] of Object.entries(uses)) cluster.objects.put(user(name, use));
   const isUp = (name: string) => numberAt(cluster.objects.get(shop(name)), 0, "status", "availableReplicas") > 0;
   await waitFor("the workloads", () => Object.keys(uses).every(isUp));
@@ -78,7 +84,7 @@ test("Guarantee (execution): A change to a ConfigMap, a NetworkPolicy, an autosc
   const expected = new Map();
   expected.set(await run("set config flags MODE=b"), "files, vars");
   expected.set(await run("set config flags MODE=c --restart none"), "files (same template)");
-  expected.set(await apply(configMap("flags", { NEW: "a" })), "files (same template), vars (same template)");
+  expected.set(await apply(configMap("texts", { NEW: "a" })), "plain (same template)");
   const metadata = { name: "other", namespace: "shop" };
   const spec = { podSelector: { matchLabels: { app: "other" } } };
   const policy = { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata, spec };
