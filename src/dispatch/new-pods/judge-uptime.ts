@@ -28,6 +28,8 @@ export const nothingSeen: Uptime = { kind: "waiting", hasExited: false, needed: 
 
 export interface UptimeTiming {
   readonly minUptimeMs: number;
+  /** As many as the old pods had at their start are allowed on top. */
+  readonly usualExits: number;
   /** The pods were in this state at some moment between these two. */
   readonly askedAt: number;
   readonly answeredAt: number;
@@ -46,7 +48,7 @@ export function judgeUptime(earlier: Uptime, pods: readonly KubeObject[], timing
   };
 }
 
-function judgePod(pod: KubeObject, { seen }: Uptime, { minUptimeMs, askedAt, answeredAt }: UptimeTiming) {
+function judgePod(pod: KubeObject, { seen }: Uptime, { minUptimeMs, usualExits, askedAt, answeredAt }: UptimeTiming) {
   const uid = textAt(pod, "metadata", "uid");
   const before = seen.get(uid);
   const containers = containersOf(pod).filter(({ isInit, isSidecar }) => !isInit || isSidecar);
@@ -57,7 +59,8 @@ function judgePod(pod: KubeObject, { seen }: Uptime, { minUptimeMs, askedAt, ans
   // A program that exits after about as long as the wait must not pass at its second try.
   const lastRunMs = Math.max(0, ...containers.map(({ lastEnd }) => (lastEnd === null ? 0 : runLengthMs(lastEnd))));
   const neededMs = minUptimeMs + Math.min(lastRunMs, 4 * minUptimeMs);
-  const keepsExiting = (hasNewExit || !runs) && containers.some((container) => countExits(container) > maxExits);
+  const keepsExiting =
+    (hasNewExit || !runs) && containers.some((container) => countExits(container) > maxExits + usualExits);
   return { uid, exits, upSince, keepsExiting, isUp: upSince !== null && askedAt - upSince >= neededMs };
 }
 

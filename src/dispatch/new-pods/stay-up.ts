@@ -3,6 +3,7 @@
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
+import type { Request } from "../../core/records/request.ts";
 import { lacksReadinessProbe } from "../../kubernetes/health/readiness-probes.ts";
 import { cachedOverview } from "../after-change/pods.ts";
 import { findReached } from "../after-change/reached.ts";
@@ -29,7 +30,9 @@ export function makeStayUp(minUptimeMs = defaultMinUptimeMs): PodWatches["stayUp
     };
     const since = execution?.startedAt ?? createdAt;
     const watch = { clusters, clock: deps.clock, signal, since, minUptimeMs, report };
-    const states = await Promise.all(unprobed.map(({ object }) => watchWorkload(object, watch)));
+    const states = await Promise.all(
+      unprobed.map(({ object }) => watchWorkload(object, { ...watch, usualExits: countUsualExits(request, object) })),
+    );
     const outcome = uptimeOutcome(states, minUptimeMs);
     if (outcome === null) return outcomes;
     return outcome.kind === "reached" ? [...outcomes.map(withFullStop), outcome] : [outcome];
@@ -43,6 +46,12 @@ function mayLackProbe(deps: Deps, { changes }: Plan, object: ObjectRef): boolean
   if (template !== null) return lacksReadinessProbe(template);
   const pods = cachedOverview(deps, object)?.eachPod ?? [];
   return pods.length === 0 || pods.some(({ lacksProbe }) => lacksProbe);
+}
+
+/** A failed request may be undone, so a start that was always rough must not fail it. */
+function countUsualExits({ afterChange }: Request, object: ObjectRef): number {
+  const before = afterChange?.workloads.find((workload) => fullName(workload.object) === fullName(object))?.before;
+  return before && before.ready > 0 ? (before.startRestarts ?? 0) : 0;
 }
 
 /** kubectl's sentences have none. */

@@ -27,6 +27,7 @@ export interface WorkloadWatch {
   /** When the change began. */
   readonly since: number;
   readonly minUptimeMs: number;
+  readonly usualExits: number;
   readonly report: (state: PodsState) => void;
 }
 
@@ -40,7 +41,7 @@ export async function watchWorkload(object: ObjectRef, watch: WorkloadWatch): Pr
 }
 
 async function poll(object: ObjectRef, watch: WorkloadWatch): Promise<PodsState> {
-  const { clusters, clock, signal, since, minUptimeMs, report } = watch;
+  const { clusters, clock, signal, since, minUptimeMs, usualExits, report } = watch;
   const pollMs = Math.max(minPollMs, minUptimeMs / readsPerWait);
   let uptime = nothingSeen;
   let version: Digest | undefined;
@@ -58,7 +59,7 @@ async function poll(object: ObjectRef, watch: WorkloadWatch): Promise<PodsState>
       return state(uptime.needed === 0 ? "none" : "replaced");
     version ??= read.version;
     if (read.version !== version) return state("replaced");
-    uptime = judgeUptime(uptime, read.pods, { minUptimeMs, askedAt, answeredAt: clock.now() });
+    uptime = judgeUptime(uptime, read.pods, { minUptimeMs, usualExits, askedAt, answeredAt: clock.now() });
     if (uptime.kind !== "waiting") break;
     report(state("waiting"));
   }

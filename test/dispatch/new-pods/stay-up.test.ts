@@ -24,7 +24,7 @@ const workload = ({ image = "v1", observedGeneration = 2 } = {}) => ({
 });
 
 /** Both functions get the second. The request's time ends after two minutes. */
-async function play(podsAt, workloadAt = (_second: number) => workload()): Promise<string> {
+async function play(podsAt, workloadAt = (_second: number) => workload(), usualExits = 0): Promise<string> {
   let second = 0;
   const timeout = new AbortController();
   const wait = async (ms: number) => {
@@ -39,7 +39,7 @@ async function play(podsAt, workloadAt = (_second: number) => workload()): Promi
     };
     return { get: () => ({ kindOf: async (word) => word, list }), as: (next) => clustersOf(next.kind) };
   };
-  const timing = { clock, signal: timeout.signal, since: clock.now(), minUptimeMs: 15_000 };
+  const timing = { clock, signal: timeout.signal, since: clock.now(), minUptimeMs: 15_000, usualExits };
   const end = await watchWorkload(object, { ...timing, clusters: clustersOf("person"), report() {} });
   return `${end.kind} at ${second}${end.object === null ? ", unnamed" : ""}`;
 }
@@ -53,6 +53,7 @@ const stories = {
   "its second run is a little longer": ["keeps-exiting at 72", (s) => exitsEvery(20)(s + 8)],
   "it is in back-off": ["keeps-exiting at 0", () => [pod({ restarts: 3, state: "waiting" })]],
   "it exited often, and runs now": ["up at 15", () => [pod({ restarts: 5 })]],
+  "it starts as roughly as the old pods": ["up at 21", (s) => [pod({ restarts: Math.min(s, 5) })], undefined, 4],
   "one of two exits": ["keeps-exiting at 48", (s) => [pod({ uid: "b" }), ...exitsEvery(12)(s)]],
   "it is evicted again and again": ["waiting at 120", (s) => [pod({ uid: `${Math.floor(s / 9)}` })]],
   "an old pod crashes": ["up at 15", () => [pod(), pod({ uid: "b", restarts: 9, state: "waiting", createdAt: -60 })]],
