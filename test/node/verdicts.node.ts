@@ -54,7 +54,9 @@ test("verdicts, undos and returns on a real node", { concurrency: true }, async 
       const story = await begin("mailer", "picky");
       const card = await story.change("set config mailer/settings MODE=loud");
       await story.told(card, /Worse|Needs a look|keep exiting/);
-      assert.match(await story.say(`diagnose ${story.target}`), /Undo|MODE=normal/);
+      await story.eventually("a crash loop", async () => assert.ok((await story.restarts()) >= 3));
+      const diagnose = () => story.say(`diagnose ${story.target}`);
+      await story.eventually("the undo", async () => assert.match(await diagnose(), /Undo|MODE=normal/));
     }),
 
     t.test("a fix that does not help is told at the first new kill, with the next fix", async () => {
