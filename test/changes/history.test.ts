@@ -48,6 +48,12 @@ for (const [name, others, onset, expected] of [
   ["a write just before the harm", [byBot("env", 20, level)], harm(60), "release env"],
   ["a write that the failing pods don't have", [byBot("env", 20, level)], harm(60, { podAt: ms(1) }), "release"],
   ["a write whose pods fail at once, minutes later", [byBot("env", 240, level)], harm(245), "env"],
+  [
+    "a write whose pods lived shorter than the failing ones",
+    [byBot("env", -12, level)],
+    harm(12, { podAt: ms(0) }),
+    "env release",
+  ],
   ["a ConfigMap, minutes later", [outside("kubectl", 240, settings)], harm(245), "release kubectl"],
   ["a ConfigMap that no pod had read", [outside("kubectl", -4_000, settings)], harm(5), "kubectl release"],
   ["a ConfigMap that pods had read", [outside("kubectl", -6_000, settings)], harm(5), "release"],
@@ -79,7 +85,7 @@ test("a write is listed once, whoever reports it", () => {
     "release kubectl",
   );
   assert.equal(names(historyOf(byBot("apply", 0, image, { isApply: true }), outside("kubectl", 1)).writes), "apply");
-  const commit = byBot("commit", 0, image, { isIndirect: true });
+  const commit = { ...byBot("commit", 0, image, { isIndirect: true }), left: { spec: "adopted" } };
   assert.equal(names(historyOf(commit, outside("argocd", 3), outside("argocd", 8)).writes), "commit argocd");
 });
 

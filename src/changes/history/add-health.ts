@@ -29,11 +29,16 @@ export function addHealth(history: History, seen: SeenHealth, windowMs: number):
   const unseen = open.filter(({ kind }) => !continued.some((onset) => onset.kind === kind));
   const harms = [...unseen, ...continued].sort((a, b) => a.kind.localeCompare(b.kind));
   const { before } = seen;
+  const { lastGood } = history;
   const isNewLevel =
     before !== undefined &&
-    (history.lastGood === undefined || (before.at > history.lastGood.at && harms.every(({ by }) => by > before.at)));
+    (lastGood === undefined || (isNewer(before, lastGood) && harms.every(({ by }) => by > before.at)));
   return { ...history, harms, ...(isNewLevel && { lastGood: before }) };
 }
+
+/** The metrics may have missed the first check. */
+const isNewer = (level: GoodLevel, known: GoodLevel): boolean =>
+  level.at > known.at || (level.at === known.at && known.requests === undefined);
 
 /** Pods that replace failing ones fail anew. It is the same harm while anything that may have caused it still holds. */
 function isNewHarm(

@@ -51,8 +51,8 @@ function withoutOwnWrites(writes: readonly Write[]): readonly Write[] {
     // While a rollout hangs, a controller may also deploy somebody else's commit.
     const isFirst = (report: Write): boolean =>
       reports.find(({ object }) => isSameObject(object, report.object)) === report;
-    for (const report of reports)
-      if (report.manager === fieldManager || write.left !== undefined || isFirst(report)) own.add(report);
+    const isExact = write.left !== undefined && write.request?.isIndirect === false;
+    for (const report of reports) if (report.manager === fieldManager || isExact || isFirst(report)) own.add(report);
   }
   return writes.filter((write) => !own.has(write));
 }

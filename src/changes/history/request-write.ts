@@ -1,7 +1,7 @@
 // Describes a request of the bot as a write in a workload's history.
 
-import { at, numberAt } from "../../core/json/json.ts";
-import { fullName, type Locator } from "../../core/kube/kube.ts";
+import { at, mapAt, numberAt } from "../../core/json/json.ts";
+import { fullName, type KubeObject, type Locator } from "../../core/kube/kube.ts";
 import type { CheckedWorkload } from "../../core/records/after-change.ts";
 import { type Edit, replicasPath } from "../../core/records/edit.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
@@ -10,6 +10,7 @@ import { changeStartedAt, isOver, type Request } from "../../core/records/reques
 import type { Write, WriteRequest } from "../../core/records/workload-history.ts";
 import { editsBetween } from "../../kubernetes/edits.ts";
 import { applyManager } from "../../kubernetes/field-managers.ts";
+import { changedFields } from "../undo-fields.ts";
 import { fieldName, isWithin, toChangedObject } from "./fields.ts";
 
 /** Beyond this number, the fields count as their common part, such as `spec.template`. */
@@ -59,17 +60,20 @@ export function contentEdits({ before, after }: PreviewedChange): readonly Edit[
     const [from, to] = [before, after].map((side) => numberAt(side, 0, "spec", "replicas"));
     return editsBetween(from, to, replicasPath);
   }
-  return ["spec", "data", "binaryData"].flatMap((key) => editsBetween(at(before, key), at(after, key), [key]));
+  const content = (side: KubeObject | null): KubeObject => ({
+    spec: mapAt(side, "spec"),
+    data: { ...mapAt(side, "data"), ...mapAt(side, "binaryData") },
+  });
+  const edits = changedFields({ before: content(before), after: content(after) });
+  // An owner's labels and checksums in the pod template only follow other fields. A restart has no other.
+  const own = edits.filter(({ path }) => path[2] !== "metadata");
+  return own.length > 0 ? own : edits;
 }
 
 function fieldNames(change: PreviewedChange): readonly string[] {
   // What a sync writes is not in its plan, and the next sync replaces it.
   if (change.deploys !== undefined) return ["sync"];
-  const paths = contentEdits(change).flatMap(({ path, before, after }) => {
-    // Two writes may each add a key to a map that was missing.
-    const isNewMap = typeof path.at(-1) === "string" && path.length > 1 && before === undefined;
-    return isNewMap ? editsBetween({}, after, path).map((edit) => edit.path) : [path];
-  });
+  const paths = contentEdits(change).map(({ path }) => path);
   const depth = [Number.POSITIVE_INFINITY, 2].find(
     (length) => new Set(paths.map((path) => fieldName(path.slice(0, length)))).size <= maxFields,
   );
@@ -87,7 +91,7 @@ function findEffect(change: PreviewedChange, fields: readonly string[], checked?
 }
 
 function summarize(request: Request, checked?: CheckedWorkload, own?: PreviewedChange): WriteRequest {
-  const { id, state, plan, autoUndo, undoes, afterChange } = request;
+  const { id, state, plan, undoes, afterChange } = request;
   const before = checked?.before;
   const reverts = plan.returns?.request ?? undoes?.request;
   const hadTrouble = !before || before.ready === 0 || before.restarting + before.stuck > 0 || !!before.troubles?.length;
@@ -100,7 +104,7 @@ function summarize(request: Request, checked?: CheckedWorkload, own?: PreviewedC
     ...(changes.some(({ call }) => call.query.fieldManager === applyManager) && { isApply: true }),
     isDone: state === "done",
     isIndirect: own === undefined || !objectChanges(plan.changes).includes(own),
-    hasArmedUndo: autoUndo?.state === "armed",
+    hasReturn: plan.timed?.wayBack !== undefined && request.timedEnd === undefined,
     wasWell: !hadTrouble && afterChange?.toldBetterAt === undefined,
     ...(reverts && { reverts }),
     ...(before?.lastPodAt !== undefined && { lastPodAt: before.lastPodAt }),

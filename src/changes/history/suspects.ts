@@ -2,7 +2,7 @@
 
 import type { HarmOnset, Write } from "../../core/records/workload-history.ts";
 import { hourMs, minuteMs } from "../../core/time/duration.ts";
-import { findStanding } from "./fields.ts";
+import { findStanding, isSameObject } from "./fields.ts";
 
 /** Kubernetes keeps times in whole seconds. */
 export const roundingMs = 1_000;
@@ -20,7 +20,7 @@ export function findSuspects(writes: readonly Write[], harm: HarmOnset, windowMs
   const recent = earlier.filter(isRecent);
   const possible = earlier
     .filter((write) => isRecent(write) || recent.some((later) => isFirstTriedBy(write, later)))
-    .filter((write) => canCause(write, harm) && !wasReplacedBefore(write, earlier, harm))
+    .filter((write) => canCause(write, harm) && !wasReplacedBefore(write, writes, harm))
     .filter((write) => !restoresGoodState(write, earlier));
   return possible
     .filter((write) => !possible.some((later) => ranWellUntil(write, later, harm)))
@@ -46,8 +46,11 @@ function canCause({ object, fields, effect }: Write, { isImage }: HarmOnset): bo
   return fields.length === 0 || fields.some((field) => !/^data|\]\.(?:env|resources)/.test(field));
 }
 
-function wasReplacedBefore(write: Write, earlier: readonly Write[], harm: HarmOnset): boolean {
-  const certain = earlier.filter(({ at }) => at < harm.from + roundingMs);
+/** A database that is scaled up again needs a while to start. */
+function wasReplacedBefore(write: Write, writes: readonly Write[], harm: HarmOnset): boolean {
+  const certain = writes.filter(
+    (other) => cameBefore(other, harm) && other.at < harm.from + (other.effect === "none" ? -settleMs : roundingMs),
+  );
   return findStanding(write, certain).kind === "replaced";
 }
 
@@ -69,8 +72,10 @@ function ranWellUntil(write: Write, later: Write, harm: HarmOnset): boolean {
   if (later.effect !== "template" || later.at <= write.at || later.request?.wasWell === false) return false;
   if (write.endedAt === null || write.endedAt > Math.min(later.at, harm.from + roundingMs)) return false;
   if (isFirstTriedBy(write, later)) return false;
-  const delayMs = harm.from - Math.min(later.endedAt ?? harm.from, later.at + takeOverMs);
-  const hasArrived = write.request?.isDone === true || write.at < (later.request?.lastPodAt ?? 0) + roundingMs;
+  const delayMs = harm.from - (harm.podAt ?? Math.min(later.endedAt ?? harm.from, later.at + takeOverMs));
+  const isRolledOut =
+    write.request?.isDone === true && (write.effect === "template" || isSameObject(write.object, later.object));
+  const hasArrived = isRolledOut || write.at < (later.request?.lastPodAt ?? 0) + roundingMs;
   return later.at - write.at >= Math.max(2 * delayMs, hasArrived ? 0 : arrivalMs);
 }
 

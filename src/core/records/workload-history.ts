@@ -21,7 +21,7 @@ export interface WorkloadRecord {
 }
 
 export interface History extends WorkloadRecord {
-  /** The returns that reach the workload. An armed undo is marked on its write. */
+  /** The returns that reach the workload. An armed undo is kept with its request. */
   readonly owed: readonly TimedEdit[];
 }
 
@@ -60,7 +60,8 @@ export interface WriteRequest {
   readonly isApply?: true;
   /** The names of the objects that it reaches. Absent if they are many or not known, as for a sync. */
   readonly names?: readonly string[];
-  readonly hasArmedUndo: boolean;
+  /** Its return was still owed when it was last read. */
+  readonly hasReturn: boolean;
   /** The request whose return or automatic undo it is. */
   readonly reverts?: RequestId;
   /** The workload had no known trouble that this request may have been meant to fix. */

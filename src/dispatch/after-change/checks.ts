@@ -12,7 +12,7 @@ import type { Deps } from "../deps.ts";
 import type { ChangeChecks } from "../handling.ts";
 import { pruneHistories } from "../history/prune.ts";
 import { withRequests } from "../history/read.ts";
-import { listWatched } from "../history/update.ts";
+import { listWatched } from "../history/read-outside.ts";
 import type { DiagnoseAs } from "../lookups/finding-for-voter.ts";
 import { ReadsOnce } from "../plan/reads-once.ts";
 import { isTrouble } from "./attribute.ts";

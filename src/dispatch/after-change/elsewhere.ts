@@ -1,6 +1,6 @@
 // Tells whether an unchanged workload in another namespace began to fail at the same time as a changed one.
 
-import { toChangedObject } from "../../changes/history/fields.ts";
+import { isSameObject, toChangedObject } from "../../changes/history/fields.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { ChangedObject } from "../../core/ports/recent-changes.ts";
@@ -8,8 +8,8 @@ import type { HarmOnset } from "../../core/records/workload-history.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import type { Deps } from "../deps.ts";
+import { listWatched } from "../history/read-outside.ts";
 import { locate, readRelated, templateOf, unique } from "../history/related.ts";
-import { listWatched } from "../history/update.ts";
 import type { Metrics } from "./judge.ts";
 import { hasHigherErrorRate } from "./judge-errors.ts";
 import { gaugeServers } from "./metrics.ts";
@@ -20,7 +20,7 @@ const marginMs = 10_000;
 /** A pod with more restarts has been failing for longer. */
 const maxRestarts = 5;
 /** More failing workloads than this are a shared outage, whatever they call. */
-const maxCallers = 5;
+const maxCallers = 20;
 
 interface Query {
   readonly object: ObjectRef;
@@ -39,7 +39,18 @@ export async function beganElsewhereToo(deps: Deps, cluster: Cluster, query: Que
     ({ namespace, name }) => !released.some((change) => change.namespace === namespace && change.name === name),
   );
   if (others.length > maxCallers) return true;
-  return (await Promise.all(others.map((other) => calls(cluster, other, toChangedObject(object))))).includes(false);
+  const failing = [toChangedObject(object), ...others];
+  return (
+    await Promise.all(
+      others.map((other) =>
+        calls(
+          cluster,
+          other,
+          failing.filter((one) => one !== other),
+        ),
+      ),
+    )
+  ).includes(false);
 }
 
 function withFailingPods({ clusters, clock }: Deps, { object, harm }: Query): readonly ChangedObject[] {
@@ -65,14 +76,17 @@ async function withErrors(deps: Deps, { object, harm, metrics }: Query): Promise
   const found = await server?.gauge.neighbours(object, times, "other-namespaces");
   return (found === undefined || isRefusal(found) ? [] : found)
     .filter((one) => hasHigherErrorRate(requestShare([one.before], failed), requestShare([one.after], failed)))
-    .map(({ namespace, name }) => ({ kind: "Deployment", namespace, name }));
+    .map(({ namespace, name }) => {
+      const rows = deps.clusters.get(object.cluster)?.overview({ kind: "namespace", namespace })?.workloads;
+      return { kind: rows?.find((row) => row.object.name === name)?.object.kind.kind ?? "Deployment", namespace, name };
+    });
 }
 
-/** A caller fails because the changed workload does. */
-async function calls(cluster: Cluster, other: ChangedObject, workload: ChangedObject): Promise<boolean> {
+/** A caller fails because what it calls does, so only the end of such a chain is evidence. */
+async function calls(cluster: Cluster, other: ChangedObject, failing: readonly ChangedObject[]): Promise<boolean> {
   const ref = await locate(cluster, other);
   const live = isRefusal(ref) ? ref : await cluster.read(ref);
   if (live === null || isRefusal(live)) return false;
-  const { objects } = await readRelated(cluster, templateOf(live), [workload]);
-  return objects.some(({ namespace, name }) => namespace === workload.namespace && name === workload.name);
+  const { objects } = await readRelated(cluster, templateOf(live), failing);
+  return objects.some((object) => failing.some((one) => isSameObject(one, object)));
 }

@@ -6,6 +6,7 @@ import type { Attachment } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { AfterChange, ChangeVerdict } from "../../core/records/after-change.ts";
 import { changeStartedAt, isApprovedWithRun, type Request } from "../../core/records/request.ts";
+import { undoJob } from "../auto-undo/record.ts";
 import type { Deps } from "../deps.ts";
 import { buildCard } from "../request/messages.ts";
 import { isTrouble } from "./attribute.ts";
@@ -39,8 +40,7 @@ export async function recordCheck(
     const next: Request = { ...request, revision: request.revision + 1, afterChange: { ...before, ...found } };
     if (!(await tx.requests.replace(next, request.revision)))
       throw new Error(`request ${id} changed within its own transaction`);
-    if (next.autoUndo?.state === "armed")
-      await tx.jobs.put({ id: `auto-undo:${id}`, kind: "auto-undo", request: id, dueAt: deps.clock.now() });
+    if (next.autoUndo?.state === "armed") await tx.jobs.put(undoJob(id, deps.clock.now()));
     if (verdict === undefined) return next;
     if (needsNotice(next, before.verdict)) await notifyOfTrouble(deps, tx, next);
     // A step of a run has no card.
@@ -66,7 +66,7 @@ async function notifyOfTrouble(deps: Deps, tx: Tx, request: Request): Promise<vo
     const isChecked = other.afterChange?.workloads.some(
       ({ object }) => workload && fullName(object) === fullName(workload),
     );
-    if (!isChecked) await tx.outbox.put(suspectedNotice(deps, other));
+    if (!isChecked || other.afterChange?.closedAt !== undefined) await tx.outbox.put(suspectedNotice(deps, other));
   }
 }
 

@@ -4,7 +4,7 @@ import { addWrites } from "../../changes/history/add-writes.ts";
 import { fieldName, findStanding, isSameObject, toChangedObject } from "../../changes/history/fields.ts";
 import { contentEdits, findChange } from "../../changes/history/request-write.ts";
 import { textAt } from "../../core/json/json.ts";
-import { fieldManager, type KubeObject, type ObjectRef } from "../../core/kube/kube.ts";
+import { fieldManager, fullName, type KubeObject, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { Edit } from "../../core/records/edit.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -13,6 +13,7 @@ import { editsByManifest, isSameValue, valueAt } from "../../kubernetes/edits.ts
 import { readScalerSince } from "../../kubernetes/live/scaler.ts";
 import { managedWrites, secondsAt } from "../../kubernetes/writers.ts";
 import { specFingerprint } from "../after-change/changed-since.ts";
+import { isAsLeft, stateLeftBy } from "../auto-undo/check.ts";
 import { outsideWrite, type Watched } from "./outside-writes.ts";
 
 export interface Look {
@@ -29,8 +30,12 @@ export async function findUnreported(history: History, look: Look, { changes }: 
   const { live, request, cluster, readAt } = look;
   const workload = toChangedObject(look.object);
   const own = history.writes.find((write) => write.request?.id === request.id);
-  const last = history.writes.findLast(({ object, effect }) => effect === "template" || isSameObject(object, workload));
+  const last = history.writes.findLast(
+    (write) => isSameObject(write.object, workload) || mayRestart(write, workload.name),
+  );
   if (own === undefined || last === undefined || last.at < own.at) return [];
+  if (last === own && own.left === undefined && hasDeployedMore(look))
+    return [outsideWrite(workload, own.at + 1, "template")];
   // The object may have been read before another request wrote it.
   if ((last.endedAt ?? readAt) >= readAt && (last !== own || own.left === undefined)) return [];
   const left = specFingerprint(live);
@@ -54,6 +59,18 @@ export async function findUnreported(history: History, look: Look, { changes }: 
       left,
     },
   ];
+}
+
+/** A Rollout restarts without a new template. */
+const mayRestart = ({ effect, object, request }: Write, name: string): boolean =>
+  effect === "template" || (object.kind === "ConfigMap" && request?.names?.includes(name) === true);
+
+/** One sync may deploy somebody else's commit together with the request's. The plan of an undo tells what to expect. */
+function hasDeployedMore({ request, object, live }: Look): boolean {
+  const left = stateLeftBy(request);
+  const change = findChange(request, object);
+  if (left?.object !== fullName(object) || change === undefined || isAsLeft(live, left)) return false;
+  return !contentEdits(change).some((edit) => isLost(live, edit));
 }
 
 /** A field of the request that has another value now was written by a later write whose fields are not all known. */

@@ -40,7 +40,7 @@ export function watchedWrites(
     return [...single, { ...change, at: change.firstAt }, change].map((one) => ({
       ...outsideWrite(change, one.at, effect),
       manager: change.by,
-      fields: exactFields(one),
+      fields: change.what === "scaled" ? ["spec.replicas"] : exactFields(one),
     }));
   });
 }
@@ -72,7 +72,7 @@ function otherEffect(
   if (!related.some((object) => isSameObject(object, change)))
     return isSwitchedOff && change.namespace === workload.namespace ? "at-once" : null;
   if (isSwitchedOff || isReadAtStart(kind)) return "at-start";
-  return what === "scaled" && change.times === 1 && Number(to) > Number(from) ? null : "at-once";
+  return what === "scaled" && change.times === 1 && Number(to) > Number(from) ? "none" : "at-once";
 }
 
 /** An object that is created this soon after its workload, or before it, was installed with it. */

@@ -21,14 +21,15 @@ export async function listRequests(store: Store, object: Locator): Promise<reado
 }
 
 export async function readHistory(store: Store, object: Locator): Promise<History> {
-  const name = fullName(object);
-  const [record, requests, edits] = await Promise.all([
-    store.workloads.get(name),
-    listRequests(store, object),
-    store.timedEdits.all(),
+  const [record, requests] = await Promise.all([store.workloads.get(fullName(object)), listRequests(store, object)]);
+  const history = withRequests(record, object, requests);
+  // A request that only gives a value another end writes nothing.
+  const ids = new Set([
+    ...requests.filter(({ plan, timedEnd }) => plan.timed !== undefined && timedEnd === undefined).map(({ id }) => id),
+    ...history.writes.flatMap(({ request }) => (request?.hasReturn ? [request.id] : [])),
   ]);
-  const owed = edits.filter((edit) => [edit.object, ...edit.scope.objects].some((one) => fullName(one) === name));
-  return { ...withRequests(record, object, requests), owed };
+  const owed = await Promise.all([...ids].map((id) => store.timedEdits.get(id)));
+  return { ...history, owed: owed.filter((edit) => edit !== null) };
 }
 
 /** It leaves `owed` empty. */

@@ -84,6 +84,8 @@ function worldOf(story: Story, stage: Stage) {
     kindOf: async (word: string) =>
       kinds.find(({ resource }) => resource === word) ?? { resource: word, kind: word, singular: word, group: "" },
     changes: async ({ writes }) => ({
+      unwatched: [],
+      gaplessSince: story.hasWatchGap ? null : 0,
       changes: (writes ? [] : (story.writes ?? []))
         .filter(({ at }) => at <= time.at)
         .map((write) => ({ ...write, at: stage.changedAt + write.at * 1_000 }))

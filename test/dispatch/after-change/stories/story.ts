@@ -23,9 +23,10 @@ export interface Story {
   readonly fresh?: (pod: number) => Fate;
   /** The one pod of another Deployment, `cart`. */
   readonly neighbour?: Fate;
+  readonly hasWatchGap?: true;
   readonly scaling?: Scaling;
   /** What the watches see besides the change. `web` uses the ConfigMap `settings`, and calls `db`. */
-  readonly writes?: readonly { at: number; kind: string; name: string; what: string; to?: string }[];
+  readonly writes?: readonly { at: number; kind: string; name: string; what: string; from?: string; to?: string }[];
   readonly metrics?: Metrics;
 }
 

@@ -12,6 +12,22 @@ const undone = { isBad: true, ends: "undone", says: /^Worse/ } as const;
 const named = { ends: "told", says: /^Needs a look: .*, but another change may be the cause/ } as const;
 
 export const together: readonly Story[] = [
+  {
+    name: "errors, while the watches have not begun",
+    metrics: badRelease,
+    hasWatchGap: true,
+    ends: "told",
+    says: /not all other changes are known/,
+  },
+  {
+    name: "errors, after its database was stopped and started again",
+    metrics: badRelease,
+    writes: [
+      { at: -1_100, kind: "StatefulSet", name: "db", what: "scaled", from: "1", to: "0" },
+      { at: -400, kind: "StatefulSet", name: "db", what: "scaled", from: "0", to: "1" },
+    ],
+    ...undone,
+  },
   { name: "errors, and then a colleague sets a variable", metrics: badRelease, writes: [variable(45)], ...undone },
   { name: "errors, and then its ConfigMap changes", metrics: badRelease, writes: [settings(80)], ...undone },
   {
