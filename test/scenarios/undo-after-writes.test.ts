@@ -91,7 +91,7 @@ test("Guarantee (execution): An undo that can no longer run leaves its card befo
     await testEnv.idle();
     if (patch === null) objects.delete(shop(name));
     else objects.edit(shop(name), patch);
-    await later(30_000);
+    await later(5_000);
     await assertWithdrawn(card, why);
   }
 });

@@ -8,6 +8,7 @@ import type { Job } from "../../core/ports/store.ts";
 import type { Request } from "../../core/records/request.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { dayMs } from "../../core/time/duration.ts";
+import { wakeUndo } from "../auto-undo/job.ts";
 import type { Deps } from "../deps.ts";
 import type { ChangeChecks } from "../handling.ts";
 import { pruneHistories } from "../history/prune.ts";
@@ -163,8 +164,10 @@ async function keepChecking(
       verdict !== undefined && isTrouble(verdict) && (verdict.kind === "worse" || request.autoUndo?.state !== "armed");
     const isDue = tick % ticksPerCheck === 0 || (hasTrouble && !isReported);
     try {
-      if (!isDue && !(await isWrittenSince(deps, request, checkedAt))) continue;
+      const isWritten = await isWrittenSince(deps, request, checkedAt);
+      if (!isDue && !isWritten) continue;
       checkedAt = deps.clock.now();
+      if (isWritten) await wakeUndo(deps, request);
       request = await check(request, signal);
       entry.request = request ?? entry.request;
     } catch (error) {

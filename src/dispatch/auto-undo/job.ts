@@ -43,6 +43,12 @@ export async function advanceAutoUndo(commandDeps: CommandDeps, { request: id, d
   return lost === null ? { againAt: Math.min(againAt, expiresAt) } : disarm(deps, change, lost);
 }
 
+export async function wakeUndo({ store, clock, nudge }: Deps, { id, autoUndo }: Request): Promise<void> {
+  if (autoUndo?.state !== "armed") return;
+  await store.transact((tx) => tx.jobs.put(undoJob(id, clock.now())));
+  nudge();
+}
+
 export async function wakeArmedUndos({ store, clock, nudge }: Deps): Promise<void> {
   await store.transact(async (tx) => {
     const jobs = await tx.jobs.listDue({ kinds: ["auto-undo"], by: Number.MAX_SAFE_INTEGER, limit: 5_000 });
