@@ -1,15 +1,27 @@
-// Finds the Jobs and pods that a plan creates without following them.
+// Finds the Jobs, pods and pod templates that a plan writes without seeing them run.
 
+import { isDeepStrictEqual } from "node:util";
+import { at } from "../core/json/json.ts";
 import { fullName } from "../core/kube/kube.ts";
-import type { ObjectChange } from "../core/records/object-change.ts";
+import type { ObjectChange, PreviewedChange } from "../core/records/object-change.ts";
 import { objectChanges, type Plan } from "../core/records/plan.ts";
+import { rolloutBlocker } from "./drafts/rollout.ts";
 
 export const createsRun = ({ operation, object }: ObjectChange): boolean =>
   operation === "create" && ["Job", "Pod"].includes(object.kind.kind);
 
-/** An applied Job or pod is only read back, so its request is not called verified. */
+const waitsForRollout = ({ before, after }: PreviewedChange): boolean =>
+  after !== null &&
+  rolloutBlocker(after) !== null &&
+  !isDeepStrictEqual(at(before, "spec", "template"), at(after, "spec", "template"));
+
+/** An applied Job or pod, or the template of a paused workload, is only read back, so its request is not called verified. */
 export function startsUnwatchedRun({ changes, goals }: Plan): boolean {
   const isOnlyReadBack = ({ object }: ObjectChange): boolean =>
     goals.some((goal) => goal.kind === "present" && fullName(goal.object) === fullName(object));
-  return objectChanges(changes).filter(createsRun).some(isOnlyReadBack);
+  // A Rollout runs the template of the paused Deployment that it refers to.
+  const isFollowed = goals.some(({ kind }) => kind === "status");
+  return objectChanges(changes)
+    .filter(isOnlyReadBack)
+    .some((change) => createsRun(change) || (!isFollowed && waitsForRollout(change)));
 }

@@ -99,6 +99,9 @@ test("Guarantee (execution): A return leaves alone a field that somebody has cha
   const card = await run("scale shop/changed 3 for 1m");
   const object = testEnv.cluster.objects.get(shop("changed")) ?? {};
   testEnv.cluster.objects.put({ ...object, spec: { ...mapAt(object, "spec"), replicas: 4 } });
+  await pass(5_000);
+  await testEnv.idle();
+  assert.equal(told(card, /Somebody has changed replicas/).length, 1);
   await pass(minuteMs);
   await heard(/changed in shop.*Somebody has changed replicas since/);
   assert.equal(told(card, new RegExp(ana)).length, 1);

@@ -16,15 +16,15 @@ import { fieldName, isWithin, toChangedObject } from "./fields.ts";
 /** Beyond this number, the fields count as their common part, such as `spec.template`. */
 const maxFields = 30;
 
-/** Returns null if the request has written nothing that affects the object. */
-export function toWrite(request: Request, object: Locator): Write | null {
+/** Returns null if the request has written nothing that affects the object. `known` saves comparing its sides again. */
+export function toWrite(request: Request, object: Locator, known?: Write): Write | null {
   const startedAt = changeStartedAt(request);
   const checked = request.afterChange?.workloads.find((workload) => fullName(workload.object) === fullName(object));
   const own = findChange(request, object);
   const change = own ?? (checked && allObjectChanges(request.plan.changes)[0]);
   const progress = findProgress(request, object);
   if (startedAt === null || change === undefined || progress === "none") return null;
-  const fields = fieldNames(change);
+  const fields = known?.fields.length ? known.fields : fieldNames(change);
   if (fields.length === 0 && checked === undefined && change.object.kind.kind !== "Secret") return null;
   const { spec, replicas } = checked ?? {};
   return {

@@ -18,10 +18,12 @@ export function findSuspects(writes: readonly Write[], harm: HarmOnset, windowMs
   const earlier = writes.filter((write) => write.effect !== "none" && cameBefore(write, harm));
   const isRecent = ({ endedAt }: Write): boolean => endedAt === null || endedAt + windowMs >= harm.from;
   const recent = earlier.filter(isRecent);
-  const possible = earlier
+  const inPlace = earlier
     .filter((write) => isRecent(write) || recent.some((later) => isFirstTriedBy(write, later)))
-    .filter((write) => canCause(write, harm) && !wasReplacedBefore(write, writes, harm))
-    .filter((write) => !restoresGoodState(write, earlier));
+    .filter((write) => !wasReplacedBefore(write, writes, harm) && !restoresGoodState(write, earlier));
+  // If the image was missing already, any write that starts a pod brings that out.
+  const fitting = inPlace.filter((write) => canCause(write, harm));
+  const possible = fitting.length > 0 ? fitting : inPlace;
   return possible
     .filter((write) => !possible.some((later) => ranWellUntil(write, later, harm)))
     .filter((write) => !wasRevertedInVain(write, writes, harm));
@@ -39,11 +41,11 @@ function isFirstTriedBy(write: Write, { at, request }: Write): boolean {
   return write.effect === "at-start" && write.at < at && write.at >= lastPodAt + roundingMs;
 }
 
-/** Variables, resources and what a pod calls have no part in pulling an image. */
+/** Variables, resources, replicas and what a pod calls have no part in pulling an image. */
 function canCause({ object, fields, effect }: Write, { isImage }: HarmOnset): boolean {
   if (isImage !== true || object.kind === "Secret") return true;
   if (effect === "at-start") return false;
-  return fields.length === 0 || fields.some((field) => !/^data|\]\.(?:env|resources)/.test(field));
+  return fields.length === 0 || fields.some((field) => !/^data|^spec\.replicas|\]\.(?:env|resources)/.test(field));
 }
 
 /** A database that is scaled up again needs a while to start. */

@@ -82,7 +82,7 @@ async function noteWorkload(deps: Deps, plan: Plan, object: ObjectRef, reader: R
     if (cluster === null || live === undefined || isRefusal(live)) return { live: null, before: cached };
     if (live === null) return { live, before: cached ?? podFigures([], 0) };
     const pods = needsPods ? await readPods(deps, cluster, { object, live }) : null;
-    return { live, before: pods === null || isRefusal(pods) ? cached : podsBefore(pods) };
+    return { live, before: pods === null || isRefusal(pods) ? cached : podsBefore(pods, deps.clock.now()) };
   };
   const waitMs = plan.undoIfWorse === undefined ? timeoutMs : timeoutWithUndoMs;
   const { live, before } = await withTimeout(deps.clock, waitMs, read(), () => ({ live: null, before: cached }));

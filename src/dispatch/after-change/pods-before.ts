@@ -15,12 +15,12 @@ import { findTrouble, podName } from "./signs.ts";
 /** More restarts than this are not a normal start. */
 const maxStartRestarts = 5;
 
-export function podsBefore({ pods: all, health }: PodsRead): PodsBefore {
+export function podsBefore({ pods: all, health }: PodsRead, now: number): PodsBefore {
   const pods = all.filter(isActivePod);
   const containers = pods.flatMap(containersOf);
   const byName = new Map(pods.map((pod) => [podName(pod), containersOf(pod)]));
   const isStartupSymptom = ({ isPresent, pod, container }: Symptom): boolean =>
-    !isPresent && (byName.get(pod) ?? []).some((item) => item.name === container && endedAtStart(item));
+    !isPresent && (byName.get(pod) ?? []).some((item) => item.name === container && endedAtStart(item, now));
   const troubled = health.symptoms.filter((symptom) => symptom.level !== "noted" && !isStartupSymptom(symptom));
   const count = (trouble: PodTrouble): number =>
     new Set(troubled.filter((item) => findTrouble(item) === trouble).map(({ pod }) => pod)).size;
@@ -33,28 +33,28 @@ export function podsBefore({ pods: all, health }: PodsRead): PodsBefore {
     stuck: count("start"),
     troubles: [...new Set(troubled.map(findTrouble))],
     ...(revision !== "" && others.length === 0 && { revision }),
-    startRestarts: maxOf(containers.map(restartsAtStart)),
+    startRestarts: maxOf(containers.map((container) => restartsAtStart(container, now))),
     mostRestarts: maxOf(containers.map(({ restarts }) => restarts)),
     ...(pods.length > 0 && { lastPodAt: 1_000 * maxOf(pods.map(createdAt)) }),
     startMs: maxOf(pods.map(startupDurationMs)),
   };
 }
 
-/** Whether the container exited quickly a few times soon after its pod started, and is running now. */
-const endedAtStart = ({ state, lastEnd, podStart, restarts }: Container): boolean =>
+/** Whether the container exited quickly a few times soon after its pod started, and has now outlived those runs. */
+const endedAtStart = ({ state, lastEnd, podStart, restarts, runsSince }: Container, now: number): boolean =>
   state === "running" &&
   lastEnd !== null &&
   lastEnd.reason !== "OOMKilled" &&
   restarts <= maxStartRestarts &&
-  runLengthMs(lastEnd) < minuteMs &&
+  runLengthMs(lastEnd) < Math.min(minuteMs, (now - (runsSince ?? 0)) / 2) &&
   (lastEnd.finishedAt ?? 0) - (podStart ?? 0) < 5 * minuteMs;
 
 /** Kubernetes keeps only the last end. An init container that has finished had all of its restarts at the start. */
-function restartsAtStart(container: Container): number {
+function restartsAtStart(container: Container, now: number): number {
   const { restarts, lastEnd, isInit, isSidecar } = container;
   if (lastEnd !== null && isLost(lastEnd)) return Math.min(restarts - 1, maxStartRestarts);
   const hasFinished = isInit && !isSidecar && container.state === "terminated" && container.end === null;
-  return hasFinished || (container.isReady && endedAtStart(container)) ? Math.min(restarts, maxStartRestarts) : 0;
+  return hasFinished || (container.isReady && endedAtStart(container, now)) ? Math.min(restarts, maxStartRestarts) : 0;
 }
 
 /** Returns how long the pod took to become ready, or 0 if unknown: a pod that became ready much later had lost its readiness. */

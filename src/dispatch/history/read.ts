@@ -34,7 +34,8 @@ export async function readHistory(store: Store, object: Locator): Promise<Histor
 
 /** It leaves `owed` empty. */
 export function withRequests(record: WorkloadRecord | null, object: Locator, requests: readonly Request[]): History {
-  const found = new Map(requests.map((request) => [request.id, toWrite(request, object)]));
+  const known = new Map(record?.writes.map((write) => [write.request?.id, write]));
+  const found = new Map(requests.map((request) => [request.id, toWrite(request, object, known.get(request.id))]));
   // A request that was under way may have ended without a write.
   const writes = record?.writes.filter(({ request }) => request === undefined || found.get(request.id) !== null) ?? [];
   const history = { id: fullName(object), harms: [], ...record, writes, owed: [] };

@@ -31,10 +31,9 @@ export async function updateHistory(deps: Deps, seen: Observation): Promise<Upda
   const { watched, related, writes, isIncomplete } = await readOutside(deps, seen, stored?.related);
   // Requests are read last, so that each write of the bot that was seen has its request.
   const requests = [request, ...(await listRequests(deps.store, object))];
-  const known = new Set(requests.filter((one) => toWrite(one, object) !== null).map(({ id }) => id));
-  const elsewhere = (await findRequestWrites(deps, seen, writes)).filter(
-    (one) => one.request && !known.has(one.request.id),
-  );
+  const isListed = (write: Write): boolean =>
+    requests.some((one) => one.id === write.request?.id && toWrite(one, object, write) !== null);
+  const elsewhere = (await findRequestWrites(deps, seen, writes)).filter((write) => !isListed(write));
   const withWrites = (record: WorkloadRecord | null): History =>
     addWrites({ ...withRequests(record, object, requests), related }, [...elsewhere, ...writes]);
   const unreported = await findUnreported(withWrites(stored), seen, watched);

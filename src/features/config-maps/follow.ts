@@ -35,6 +35,10 @@ export const followUsers: GoalWatcher<FeatureGoals["config"]> = async (execution
     ...[...times].map(([user, time]) => watchRestart(context, user, time)),
     ...withEffect(goal, "owner", "reloader").map((user) => watchOthersRestart(context, user)),
   ]);
+  // A rollout that hung on these values may have ended because somebody set others.
+  const isReached = outcomes.length > 0 && outcomes.every(({ kind }) => kind === "reached");
+  const current = isReached ? await withRetries(task, () => readChanged(task, goal)) : null;
+  if (isRefusal(current)) return { kind: "aborted", message: `The ConfigMap was written. ${current.message}` };
   return summarize(goal, outcomes);
 };
 

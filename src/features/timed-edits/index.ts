@@ -5,8 +5,9 @@ import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { lengthArgument } from "../../core/verbs/edit-length.ts";
 import type { Feature } from "../../dispatch/feature.ts";
+import { watchForWrites } from "./wake-on-write.ts";
 
-/** Most changes and answers have nothing to do with a timed edit, so all other files are loaded when they are needed. */
+/** Most changes and answers have nothing to do with a timed edit, so the other files are loaded when they are needed. */
 export const timedEditsFeature: Feature = {
   name: "timed-edits",
   ports:
@@ -30,6 +31,7 @@ export const timedEditsFeature: Feature = {
         return (await import("./plan/obstacles.ts")).withObstacles({ ...planning, deps }, planned, others);
       },
     }),
+  run: ({ deps }, signal) => watchForWrites(deps, signal),
   jobs: { return: async (commandDeps, job) => (await import("./job.ts")).advanceTimedEdit(commandDeps, job) },
   async onRecorded(deps, tx, request) {
     const { timed, takes, returns } = request.plan;

@@ -21,6 +21,7 @@ import { requestReturn } from "./request-return.ts";
 import { findRequester } from "./requester.ts";
 import { findWrite, syncTimedEdits } from "./sync.ts";
 import { callPeople, overdueMs, recordWait, remind } from "./trouble.ts";
+import { wakeOnWrite } from "./wake-on-write.ts";
 
 const pollMs = minuteMs;
 const shortPollMs = 5_000;
@@ -34,8 +35,12 @@ export async function advanceTimedEdit(
   const { store, clock } = commandDeps.deps;
   const [edit, change] = [await store.timedEdits.get(id), await store.requests.get(id)];
   if (edit === null || change === null) return undefined;
+  const since = clock.now();
   const waitMs = await advance(commandDeps, edit, change).catch((error) => callAndThrow(commandDeps.deps, edit, error));
-  return (await store.timedEdits.get(id)) === null ? undefined : { againAt: clock.now() + waitMs };
+  if ((await store.timedEdits.get(id)) === null) return undefined;
+  const againAt = clock.now() + waitMs;
+  wakeOnWrite(commandDeps.deps, id, { object: edit.object, since, until: againAt });
+  return { againAt };
 }
 
 /** Returns the time until the next step. */

@@ -27,7 +27,7 @@ const withMetrics: readonly Story[] = [
     scaleTo: 6,
     metrics: { web: relieved, scrapeEvery: 60, isPooled: true },
     ends: "kept",
-    says: /^(Errors fell from \d+ % to 15 %|No change: 15 % of requests fail, 2\d % before)/,
+    says: /^(Errors fell from \d+ % to 15 %|Better, but not well: 15 % of requests fail, 2\d % before)/,
   },
   {
     name: "a release 40 s into a dependency's outage",
