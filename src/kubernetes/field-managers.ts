@@ -2,7 +2,8 @@
 // Source: client-go util/csaupgrade.
 
 import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
-import { fieldManager } from "../core/kube/kube.ts";
+import { fieldManager, requestAnnotation } from "../core/kube/kube.ts";
+import { applyEdits } from "./edits.ts";
 import { lastAppliedAnnotation } from "./normalise.ts";
 import { type Fields, isElement, isMember, owns } from "./owned-fields.ts";
 import { annotationManager } from "./writers.ts";
@@ -45,12 +46,26 @@ function earlierAppliers(object: JsonObject): SplitEntries {
   return { entries: all.filter(isEarlier), others: all.filter((entry) => !isEarlier(entry)) };
 }
 
+const requestPath = ["f:metadata", "f:annotations", `f:${requestAnnotation}`];
+
+/** Every write sets the request's id, and no dry run does. Left to the last patch, it would fail the apply after its approval. */
+function withRequestId({ entries, others }: SplitEntries, apiVersion: string): SplitEntries {
+  const owners = others.filter((entry) => !isOurs(entry) && owns(ownedFields(entry), requestPath));
+  const fieldsV1 = applyEdits({}, [{ path: requestPath, after: {} }]);
+  const giveUp = (entry: Json): Json =>
+    applyEdits(mapAt(entry), [{ path: ["fieldsV1", ...requestPath], after: undefined }]);
+  return {
+    entries: [...entries, ...owners.map((entry) => ({ ...mapAt(entry), apiVersion, fieldsV1 }))],
+    others: others.map((entry) => (owners.includes(entry) ? giveUp(entry) : entry)),
+  };
+}
+
 /**
  * Returns the managedFields with the earlier appliers' fields moved to `applyManager`, or null if there is nothing to
  * take over. As in kubectl, only fields of the same API version are merged, and the rest lose their owner.
  */
 export function managedFieldsAfterTakeover(object: JsonObject, apiVersion: string): readonly Json[] | null {
-  const { entries, others } = earlierAppliers(object);
+  const { entries, others } = withRequestId(earlierAppliers(object), apiVersion);
   const [latest] = entries;
   if (!isJsonObject(latest)) return null;
   const ours = others.find(isOurs);

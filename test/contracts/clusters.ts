@@ -295,6 +295,18 @@ export function clustersContract(open: () => Promise<ContractCluster>): void {
     assert.ok(outcome.kind === "refused" && outcome.refusal.code === "field-conflict", JSON.stringify(outcome));
   });
 
+  test("an apply goes through after a patch of another field by another request", async () => {
+    const path = collectionPath(configMap, at.namespace);
+    const body = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "patched" }, data: { a: "1" } };
+    const ref = refTo(configMap, (await at.send("POST", path, body, "application/json")).body as KubeObject);
+    const patch = { metadata: { annotations: { "countersign.dev/request": "r-earlier" } }, data: { a: "2" } };
+    await at.send("PATCH", `${path}/patched?fieldManager=countersign`, patch, "application/merge-patch+json");
+    const call = { ...apply(ref, { b: "3" }), query: { fieldManager: "kubectl" } };
+    const outcome = await cluster.write(call, options(present(await cluster.read(ref))));
+    assert.equal(outcome.kind, "written", JSON.stringify(outcome));
+    assert.deepEqual(present(await cluster.read(ref)).data, { a: "2", b: "3" });
+  });
+
   test("the scale subresource is read and written under the object's own version", async () => {
     const { ref } = await newDeployment("scale-me");
     const scale = present(await cluster.readSub(ref, "scale"));

@@ -65,7 +65,7 @@ test("verdicts, undos and returns on a real node", { concurrency: true }, async 
       const card = await story.change(`set resources ${story.target} --limits memory=96Mi`);
       const notice = await story.told(card, /Not better|not help|still/i);
       assert.ok((await story.restarts()) <= 1, "it was told after the second kill");
-      assert.match(notice, /memory=(?!96Mi|48Mi)|diagnose|Why\?/i);
+      assert.match(notice, /memory=192Mi/);
     }),
 
     t.test("the bot's own return leaves a release's undo armed", async () => {

@@ -10,7 +10,7 @@ import { otherCauses } from "./doubts.ts";
 import { type Finding, mixedFinding, type SymptomText, scaleToWindow, unknownFinding } from "./finding.ts";
 import { findHarm, shortRunMs, slowStartMs } from "./harm.ts";
 import { doubtAboutHarm } from "./pod-doubts.ts";
-import { type Sign, type Signs, troublesBefore } from "./signs.ts";
+import { hasRunAndExited, mayExitAgain, type Sign, type Signs, troublesBefore } from "./signs.ts";
 
 const troubleTexts: Readonly<Record<PodTrouble, { readonly over: string; readonly still: string }>> = {
   restarts: { over: "pods no longer restart", still: "pods still restart" },
@@ -70,7 +70,8 @@ export function judgePods(evidence: Signs): Finding {
     const brief = `Not better: ${troubleTexts[lasting.trouble].still}${memory}`;
     return { kind: "same", says: `${brief} (${ready}).`, brief: `${brief}.`, ...(again && { isUnfixed: true }) };
   }
-  if (signs.length > 0 || health.state === "failing" || health.state === "unsettled")
+  const mayRecur = evidence.signs.some((sign) => sign.isOfChange && mayExitAgain(sign, moment));
+  if (signs.length > 0 || mayRecur || health.state === "failing" || health.state === "unsettled")
     return unknownFinding("its pods have not settled", ` Now: ${ready}.`);
   const [recoveryText] = earlierTroubles.map((trouble) => troubleTexts[trouble].over);
   // If the old pods were ready between failures, new pods look healthy at first even when nothing is fixed.
@@ -90,7 +91,10 @@ function isNewFailure(sign: Sign, { moment }: Signs): boolean {
   if (!isOfChange || (!isYoung && lastAt < moment.startedAt + scaleToWindow(2 * minuteMs, moment))) return false;
   if (kind === "out-of-memory" || kind === "evicted") return level !== "recovering";
   if (trouble === "restarts")
-    return count > usualRestarts && (sign.isPresent || level === "failing" || isLateCrash(sign));
+    return (
+      count > usualRestarts &&
+      (sign.isPresent || level === "failing" || isLateCrash(sign) || hasRunAndExited(sign, moment))
+    );
   return level === "failing" && (trouble === "start" || lastedMs >= scaleToWindow(2 * minuteMs, moment));
 }
 

@@ -25,8 +25,10 @@ export async function withNextFix(
   if (isRefusal(person)) return verdict;
   const context = { person, requestedAt: deps.clock.now(), channelId: request.askedIn.channelId, isShared: true };
   const [likeliest] = await withTimeout(deps.clock, timeoutMs, diagnose(context, exactName(workload)), () => []);
+  // A rollback would only take the fix back.
   const offer = likeliest?.cause.offers.find(
-    ({ verb, on }) => deps.verbs.get(verb)?.kind === "change" && isSameObject(on, toChangedObject(workload)),
+    ({ verb, on }) =>
+      verb !== "rollback" && deps.verbs.get(verb)?.kind === "change" && isSameObject(on, toChangedObject(workload)),
   );
-  return offer === undefined || likeliest?.cause.isRisk ? verdict : { ...verdict, nextFix: offer.command };
+  return offer === undefined ? verdict : { ...verdict, nextFix: offer.command };
 }

@@ -11,7 +11,7 @@ import type { CheckTiming } from "./finding.ts";
 import { type Reading, unknownBefore } from "./judge.ts";
 import { hasHigherErrorRate, minRequests } from "./judge-errors.ts";
 import { failed, failedOrRejected, findRise, lastPoints, levelBefore, type Measure, requestShare } from "./shares.ts";
-import { findSigns, type Sign, type Signs, troublesBefore } from "./signs.ts";
+import { findSigns, hasRunAndExited, type Sign, type Signs, troublesBefore } from "./signs.ts";
 
 export function findHealth({ before, pods, metrics }: Reading, moment: CheckTiming, history: History): SeenHealth {
   const { now, startedAt } = moment;
@@ -40,7 +40,7 @@ function haveOutlived({ pods }: Pick<Signs, "pods">, { harms }: History, now: nu
 }
 
 function podOnset({ signs, moment, before }: Signs): HarmOnset | null {
-  const failing = signs.filter((sign) => sign.isOfChange && isFailure(sign));
+  const failing = signs.filter((sign) => sign.isOfChange && (isFailure(sign) || hasRunAndExited(sign, moment)));
   if (failing.length === 0) return null;
   const startMs = Math.max(graceMs.notReady, 1.5 * (before.startMs ?? 0));
   // An exit has its time. A pod that is not ready may at first only have been starting.

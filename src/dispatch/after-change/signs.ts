@@ -3,7 +3,8 @@
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { PodsBefore, PodTrouble } from "../../core/records/after-change.ts";
-import { type Container, containersOf, isActivePod } from "../../kubernetes/health/containers.ts";
+import { minuteMs } from "../../core/time/duration.ts";
+import { type Container, containersOf, isActivePod, runLengthMs } from "../../kubernetes/health/containers.ts";
 import { revisionOfPod } from "../../kubernetes/health/pod-past.ts";
 import type { Health, Symptom } from "../../kubernetes/health/symptom.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
@@ -110,3 +111,18 @@ export const troublesBefore = ({
     ...(total > 0 && ready === 0 ? (["readiness"] as const) : []),
   ]),
 ];
+
+/** A container without a probe is ready between its exits. It has got over them once it has run twice as long. */
+export const mayExitAgain = ({ trouble, status }: Sign, { now }: CheckTiming): boolean =>
+  trouble === "restarts" &&
+  status?.lastEnd != null &&
+  now - (status.runsSince ?? now) < Math.min(2 * runLengthMs(status.lastEnd), 2 * minuteMs);
+
+/** A program that only waits for a proxy or a database gives up sooner. */
+const startExitMs = 5_000;
+
+export const hasRunAndExited = (sign: Sign, moment: CheckTiming): boolean =>
+  sign.status?.lastEnd != null &&
+  runLengthMs(sign.status.lastEnd) >= startExitMs &&
+  sign.count > sign.usualRestarts &&
+  mayExitAgain(sign, moment);

@@ -14,6 +14,7 @@ import {
 import { startingMs } from "../../../kubernetes/health/starting.ts";
 import type { Cause } from "../cause.ts";
 import { formatPodCount, groupPodsBySymptom, workloadFindingFields } from "../pod-groups.ts";
+import { raiseLimitStep } from "../resource-steps.ts";
 import { readyNowEvidence } from "../restarts.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { logStep } from "./crashes.ts";
@@ -43,11 +44,14 @@ const restarted: Cause = {
       return { key: `${container.name} ${how}`, since: finishedAt, container, how, pod };
     }).map((group) => {
       const { container, how, pod } = group.sign;
+      const hit = { container: container.name, resource: "memory", resources: container.resources };
+      const raise = raiseLimitStep({ snapshot, workload: group.workload, byHand: "" }, hit);
+      const fixes = container.end?.reason === "OOMKilled" && raise.kind === "run" ? [raise] : [];
       return {
         ...workloadFindingFields(group),
         message: `${containerText(container)} of ${formatPodCount(snapshot, group)} ${how} within the last hour`,
         evidence: readyNowEvidence(snapshot, container).map((entry) => ({ ...entry, weight: 55 })),
-        next: [logStep(pod, container)],
+        next: [logStep(pod, container), ...fixes],
       };
     }),
 };
