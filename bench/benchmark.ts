@@ -70,6 +70,15 @@ export const benchmarks: readonly Benchmark[] = [
     load: async () => (await import("./affected.ts")).measure,
   },
   {
+    name: "after-change",
+    guards: [
+      ...["calls", "queries", "statements", "rows"].map((name) => `after-change.unchanged.${name}`),
+      ...["cluster", "metrics", "store"].map((name) => `after-change.${name}-calls.against`),
+    ],
+    summary: "500 workloads against 50, unchanged and under check: calls, queries, statements, rows and CPU",
+    load: async () => (await import("./after-change.ts")).measure,
+  },
+  {
     name: "reach",
     guards: ["reach.calls.against"],
     summary: "reach with 500 NetworkPolicies at each end against 50: calls to the API server, and CPU",

@@ -78,6 +78,19 @@ export async function openBenchDispatch(
   const config = configIn(directory, given.kubeconfig ?? join(directory, "kubeconfig"));
   const store = given.store ?? (await openBenchStore(join(directory, "data")));
   const manifests = openManifests();
+  const deps = benchDeps({ config, store, manifests, clock: systemClock, clusters: given.clusters ?? noClusters });
+  return {
+    deps,
+    store,
+    async close() {
+      await manifests.close();
+      await store.close();
+    },
+  };
+}
+
+export function benchDeps(given: Pick<Deps, "config" | "store" | "manifests" | "clock" | "clusters">): Deps {
+  const { config, store, manifests, clock, clusters } = given;
   const people: People = {
     person: async (userId) => person(userId, config),
     members: async (name) => {
@@ -86,25 +99,25 @@ export async function openBenchDispatch(
     },
     channel: async () => ({ name: "payments", isDirect: false }),
   };
-  const deps: Deps = {
+  return {
     features,
     store,
-    clock: systemClock,
+    clock,
     random: randomBytes,
     log: silent,
-    clusters: given.clusters ?? noClusters,
+    clusters,
     manifests,
-    renderer: lazyRenderer(noSystems, systemClock),
+    renderer: lazyRenderer(noSystems, clock),
     people,
     identity: noIdentity,
     health: { parts: () => [] },
-    onCall: makeOnCall([], { clock: systemClock, log: silent }),
+    onCall: makeOnCall([], { clock, log: silent }),
     systems: noSystems,
     config,
     inForce: () => config,
     policy: () => config.policy,
     channelId: async (name) => name,
-    freezesNow: freezesInStore(store, systemClock),
+    freezesNow: freezesInStore(store, clock),
     policyFile: {
       inForce: () => ({ digest: config.policy.digest, source: config.policySource, rules: 1, since: null }),
       offered: async () => ({ digest: config.policy.digest, source: config.policySource, rules: 1 }),
@@ -129,13 +142,5 @@ export async function openBenchDispatch(
     effects: noEffects,
     checkChangesAllowed: () => null,
     checkAuditWritable: () => null,
-  };
-  return {
-    deps,
-    store,
-    async close() {
-      await manifests.close();
-      await store.close();
-    },
   };
 }

@@ -72,10 +72,10 @@ test("the short run has every test of what was released", () => {
   for (const file of slow) assert.ok(Object.values(shortRun).flat().includes(file), file);
 });
 
-test("--all runs every test script but the mutation run once, and names no files", async () => {
+test("--all runs every test script once, but for the mutation run and the long simulation, and names no files", async () => {
   const { calls } = await runCi(["--all"]);
   const scripts = Object.keys(JSON.parse(readFileSync("package.json", "utf8")).scripts);
-  const wanted = scripts.filter((name) => /^(test|bench)/.test(name) && name !== "test:mutation");
+  const wanted = scripts.filter((name) => /^(test|bench)/.test(name) && !/^test:(mutation|simulation)$/.test(name));
   assert.deepEqual(scriptsIn(calls), wanted.toSorted());
   assert.doesNotMatch(calls.filter((call) => call.includes("npm ")).join(" "), /\.ts\b/);
 });

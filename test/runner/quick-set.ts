@@ -258,6 +258,7 @@ export const slowFiles: readonly string[] = [
   "test/released/upgrade.test.ts",
   "test/released/verbs.test.ts",
   "test/runner/run.test.ts",
+  "test/simulation/days.test.ts",
   "test/store/faults.test.ts",
   "test/store/kill.test.ts",
   "test/store/migrate.test.ts",
