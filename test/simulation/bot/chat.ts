@@ -28,7 +28,7 @@ export class Chat {
       const isNew = !this.#timestamps.has(key);
       const ts = this.#timestamps.get(key) ?? `${this.#timestamps.size}.000001`;
       this.#timestamps.set(key, ts);
-      if (row.lane !== "audit" && (isNew || living)) {
+      if (row.lane !== "audit" && !key.startsWith("digest:") && (isNew || living)) {
         const { mentions, ...read } = readMessage(row.message);
         const notifies = isNew ? [...mentions, to.channelId].filter((id) => id.startsWith("U")) : [];
         this.posts.push({ at: clock.now(), key, request: row.request, notifies, ...read });

@@ -25,12 +25,12 @@ clusters:
   - { name: production, environment: production, kubeconfig: unused, default: true }
 channels: { approvals: "#approvals", audit: "#audit" }
 groups:
-  - { name: engineers, members: [${[approver, ...requesters].join(", ")}] }
+  - { name: engineers, members: [${requesters.join(", ")}] }
   - { name: leads, members: [${approver}, U0DEPUTY] }
 policy:
   rules:
-    - { name: reads, when: { actions: [read, own], groups: engineers }, allow: true }
-    - { name: metrics, when: { actions: read, groups: engineers, system: prometheus }, allow: true }
+    - { name: reads, when: { actions: [read, own], groups: [engineers, leads] }, allow: true }
+    - { name: metrics, when: { actions: read, groups: [engineers, leads], system: prometheus }, allow: true }
     - { name: changes, when: { actions: change, groups: engineers }, approvals: { count: 1, from: leads } }
   freezes:
     - name: night

@@ -39,5 +39,5 @@ export async function approve(bot: Bot, id: RequestId): Promise<void> {
   const { surface, handling } = bot.dispatch;
   const token = voteToken({ request, choice: "approve", userId: approver }, handling.deps.clock.now());
   const origin: Origin = { ...originOf(bot, approver, id), surface: "form" };
-  await surface.vote({ origin, request: id, version: request.version, choice: "approve", token, reason: "agreed" });
+  await surface.vote({ origin, request: id, version: request.version, choice: "approve", token, reason: null });
 }

@@ -42,7 +42,8 @@ export class Player {
       await clock.run(Math.max(0, zero + 1_000 * second - clock.now()));
       await this.#take(step);
     }
-    while (clock.now() < this.#endsAt() || !bot.isUp) await clock.run(30_000);
+    do await clock.run(30_000);
+    while (clock.now() < this.#endsAt() || !bot.isUp);
     this.#crashMs = null;
     const seen = { posts: bot.chat.posts.splice(0), faults: bot.faults.splice(0), notes: this.#notes.splice(0) };
     return { app, truth, ...seen, endedAt: clock.now() };
