@@ -8,12 +8,18 @@ interface Timer {
   run: (() => void) | null;
 }
 
-/** A module that is loaded late is read from disk. */
-const isPendingWork = (resource: string): boolean => /^(Immediate|FSReq|CloseReq)/.test(resource);
+/** More work than this in one moment is an endless loop. */
+const maxTurns = 5_000;
 
 async function settle(): Promise<void> {
-  do await nextTurn();
-  while (process.getActiveResourcesInfo().some(isPendingWork));
+  for (let turns = 0; turns < maxTurns; ) {
+    await nextTurn();
+    const pending = process.getActiveResourcesInfo();
+    if (pending.includes("Immediate")) turns += 1;
+    // A module that is loaded late is read from disk.
+    else if (!pending.some((resource) => /^(FSReq|CloseReq)/.test(resource))) return;
+  }
+  throw new Error("the bot never becomes idle");
 }
 
 export class EventClock implements Timeline {
@@ -66,15 +72,15 @@ export class EventClock implements Timeline {
 
   /** Fires all timers of the next moment that has any. */
   #fireNext(until: number): boolean {
-    let hasFired = false;
+    let fired = 0;
     for (let next = this.#timers.at(-1); next !== undefined; next = this.#timers.at(-1)) {
-      if (next.dueAt > (hasFired ? this.#now : until)) break;
+      if (next.dueAt > (fired > 0 ? this.#now : until)) break;
       this.#timers.pop();
       if (next.run === null) continue;
       this.#now = Math.max(this.#now, next.dueAt);
       next.run();
-      hasFired = true;
+      if (++fired > maxTurns) throw new Error("the cluster never becomes idle");
     }
-    return hasFired;
+    return fired > 0;
   }
 }

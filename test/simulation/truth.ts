@@ -63,7 +63,7 @@ export class Truth {
   readonly crashes: Crash[] = [];
   readonly freezes: Span[] = [];
   readonly downtimes: Span[] = [];
-  readonly #lastRun = new Map<string, number>();
+  readonly lastRuns = new Map<string, number>();
 
   /** The harmful changes whose values these are. */
   faultsOf(object: string, values: Fields): readonly Change[] {
@@ -80,12 +80,12 @@ export class Truth {
 
   noteRunning(app: string, values: Fields, at: number): void {
     for (const { object, field } of this.changes)
-      if (object.startsWith(app) && field in values) this.#lastRun.set(`${field}=${values[field]}`, at);
+      if (object.startsWith(app) && field in values) this.lastRuns.set(`${field}=${values[field]}`, at);
   }
 
   /** When a pod last ran with the value, or 0. */
   lastRunAt(field: string, value: string | undefined): number {
-    return this.#lastRun.get(`${field}=${value}`) ?? 0;
+    return this.lastRuns.get(`${field}=${value}`) ?? 0;
   }
 }
 

@@ -27,7 +27,7 @@ export const noticeMs = 4 * minuteMs;
 /** The wording that the oracle knows. */
 export const words = {
   promisesUndo: /Undo if worse(:| until)/,
-  promisesReturn: /Then the bot does this/,
+  promisesReturn: /Then the bot /,
   warns: /\[(warn|stop)\]|Worse|Needs a look|Not better|Automatic undo|NOT /,
   verified: /[Dd]one and verified/,
   returnVerified: /Returned and verified/,
