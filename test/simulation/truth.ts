@@ -79,8 +79,12 @@ export class Truth {
   }
 
   noteRunning(app: string, values: Fields, at: number): void {
-    for (const { object, field } of this.changes)
-      if (object.startsWith(app) && field in values) this.lastRuns.set(`${field}=${values[field]}`, at);
+    for (const { object, field, value } of this.changes) {
+      if (!object.startsWith(app) || values[field] !== value) continue;
+      // A value that a rollback restores is a fault of the rollback, and not of the return.
+      if (!this.writes.some(({ change, after }) => change.kind === "rollback" && after[field] === value))
+        this.lastRuns.set(`${field}=${value}`, at);
+    }
   }
 
   /** When a pod last ran with the value, or 0. */

@@ -43,7 +43,7 @@ export class Player {
       await this.#take(step);
     }
     do await clock.run(30_000);
-    while (clock.now() < this.#endsAt() || !bot.isUp);
+    while (this.#isWindowOpen() || this.#isReturnOwed() || !bot.isUp);
     this.#crashMs = null;
     const seen = { posts: bot.chat.posts.splice(0), faults: bot.faults.splice(0), notes: this.#notes.splice(0) };
     return { app, truth, ...seen, endedAt: clock.now() };
@@ -53,6 +53,7 @@ export class Player {
   async repair(app: App): Promise<void> {
     const { cluster, clock } = this.#world;
     this.#world.truth = new Truth();
+    clock.skip(30 * minuteMs);
     for (const [kind, suffix] of Object.entries({ NetworkPolicy: "-egress", Deployment: "-worker" })) {
       const where = { kind, namespace: app.namespace, name: `${app.name}${suffix}` };
       if (cluster.objects.get(where) !== undefined) cluster.objects.delete(where);
@@ -61,22 +62,28 @@ export class Player {
       if (manifest.kind !== "Service") cluster.objects.put(manifest, outsideManager);
     await clock.run(minuteMs);
     clock.skip(30 * minuteMs);
-    await clock.run(minuteMs);
+    await clock.run(tickMs);
+    this.#world.truth = new Truth();
     this.bot.chat.posts.length = 0;
   }
 
-  /** After the last window, or once a return has been overdue for long enough to be called twice. */
-  #endsAt(): number {
+  #isWindowOpen(): boolean {
     const { truth, clock } = this.#world;
-    const windows = truth.writes.filter(({ request, role }) => request !== null && role !== "undo");
     const isUndone = (change: Change) => truth.writes.some((write) => write.change === change && write.role === "undo");
-    const overdue = truth.changes.filter(
-      ({ kind, field, value }) => kind === "timed" && truth.lastRunAt(field, value) >= clock.now() - tickMs,
-    );
-    return Math.max(
-      ...truth.writes.map(({ at }) => at + 2 * minuteMs),
-      ...windows.filter(({ change }) => !isUndone(change)).map(({ at }) => at + windowMs + 2 * minuteMs),
-      ...overdue.map(({ writtenAt = 0, lengthMs = 0 }) => writtenAt + lengthMs + 35 * minuteMs),
+    return truth.writes.some(({ at, request, change }) => {
+      const lengthMs = request === null || isUndone(change) ? 0 : windowMs;
+      return clock.now() < at + lengthMs + 2 * minuteMs;
+    });
+  }
+
+  /** An overdue return is followed for long enough to be called twice, and to outlast a freeze. */
+  #isReturnOwed(): boolean {
+    const { truth, clock } = this.#world;
+    return truth.changes.some(
+      ({ kind, field, value, writtenAt = 0, lengthMs = 0 }) =>
+        kind === "timed" &&
+        truth.lastRunAt(field, value) >= clock.now() - tickMs &&
+        clock.now() < writtenAt + lengthMs + 35 * minuteMs,
     );
   }
 

@@ -83,8 +83,17 @@ export function* checkBlame(burst: Burst): Findings {
     if (isEnded && isWrittenSince && harmsOf(burst).length === 0)
       yield ["a write to another field ends the undo", release];
   }
+  for (const post of burst.posts) yield* checkOrder(burst, post);
   const [first] = harmsOf(burst);
   if (first !== undefined) yield* checkCandidates(burst, first);
+}
+
+function* checkOrder(burst: Burst, { text }: Post): Findings {
+  const lines = text.split(words.candidates)[1]?.split("\n[", 1)[0] ?? "";
+  const ids = [...lines.matchAll(/\((r-\w+)\)/g)].map(([, id]) => id);
+  const listed = ids.flatMap((id) => written(burst).filter(({ request }) => request === id));
+  const early = listed.find(({ writtenAt }, index) => writtenAt < (listed[index - 1]?.writtenAt ?? 0));
+  if (early !== undefined) yield ["the candidates are not in order", early];
 }
 
 function names({ text, request }: Post, change: Change, { app }: Burst): boolean {
@@ -99,7 +108,8 @@ function* checkCandidates(burst: Burst, harm: Harm): Findings {
   const hasRival = watchingChanges(burst, harm).some((change) => change !== cause);
   if (cause.kind === "outage" || harm.until < span.until || !hasRival || writeOf(burst, cause, "undo")) return;
   const warnings = burst.posts.filter(
-    ({ at, text, notifies }) => at >= harm.from && notifies.length > 0 && words.warns.test(text),
+    ({ at, key, text, notifies }) =>
+      at >= harm.from && !key.startsWith("card:") && notifies.length > 0 && words.warns.test(text),
   );
   if (warnings.length === 0) return;
   const naming = warnings.filter((post) => names(post, cause, burst));

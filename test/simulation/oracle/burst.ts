@@ -29,9 +29,11 @@ export const words = {
   promisesUndo: /Undo if worse(:| until)/,
   promisesReturn: /Then the bot /,
   warns: /\[(warn|stop)\]|Worse|Needs a look|Not better|Automatic undo|NOT /,
-  verified: /[Dd]one and verified/,
+  candidates: /Possible causes/,
+  undoCard: /Automatic undo/,
+  verified: /\b[Dd]one and verified/,
   returnVerified: /Returned and verified/,
-  routine: /[Dd]one and verified|^\[ok\]/,
+  routine: /\b[Dd]one and verified|^\[ok\]/,
 };
 
 export const written = ({ truth }: Burst, kind?: Change["kind"]): readonly Written[] =>
@@ -56,7 +58,7 @@ export const cardAt = (burst: Burst, change: Change, time: number): string =>
 /** The notifications of its requester, without those that only say that all went well. */
 export function callsTo({ posts }: Burst, { userId = "" }: Change, { from, until }: Span): readonly Post[] {
   const isCall = ({ text, key }: Post) =>
-    words.warns.test(text) || !(words.routine.test(text) || key.startsWith("card:"));
+    key.startsWith("card:") ? words.undoCard.test(text) : words.warns.test(text) || !words.routine.test(text);
   return posts.filter((post) => post.at >= from && post.at <= until && post.notifies.includes(userId) && isCall(post));
 }
 
