@@ -98,6 +98,10 @@ export class Steps {
     }
     if (field !== "uid") return objects.edit(where, { spec }, outsideManager);
     objects.delete(where);
+    // The garbage collector would come too late: the new ReplicaSet has the same name.
+    for (const set of objects.list("ReplicaSet", where.namespace))
+      if (at(set, "metadata", "ownerReferences", 0, "name") === name)
+        objects.delete({ ...where, kind: "ReplicaSet", name: set.metadata.name });
     return objects.put({ ...deploymentOf(this.app), spec }, outsideManager);
   }
 }
