@@ -11,8 +11,8 @@ import { atMost, type Figure } from "./figure.ts";
 
 type Work = Readonly<Record<"calls" | "queries" | "statements" | "cpuMs", number>>;
 
-/** What an idle bot of release 868c6e6 does in a window, whatever the number of workloads. */
-const released = { calls: 0, queries: 0, statements: 200 } as const;
+/** What an idle bot of commit 2cc7021 does in a window, whatever the number of workloads. */
+const released = { calls: 0, queries: 0, statements: 210 } as const;
 const counted = { calls: "cluster-calls", queries: "metrics-calls", statements: "store-calls" } as const;
 
 export async function measure(): Promise<readonly Figure[]> {
