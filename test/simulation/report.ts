@@ -40,9 +40,9 @@ export class Report {
     return this.#outcomes.filter((one) => one.group === group && (end ?? one.end) === one.end).length;
   }
 
-  /** Nothing is violated, and 19 of 20 lone bad releases are undone. */
-  get isMet(): boolean {
-    return this.violations.length === 0 && 20 * this.count("bad, alone", "undone") >= 19 * this.count("bad, alone");
+  /** At least 19 of 20 lone bad releases are undone. */
+  get undoesEnough(): boolean {
+    return 20 * this.count("bad, alone", "undone") >= 19 * this.count("bad, alone");
   }
 
   toString(): string {

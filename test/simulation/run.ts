@@ -34,4 +34,4 @@ for (let day = 1; day <= days; day += 1) {
 }
 const { user, system } = process.cpuUsage(before);
 console.log(`${report}\nDays: ${days}, at ${((user + system) / 1e6 / days).toFixed(2)} s of CPU each.`);
-process.exitCode = report.isMet ? 0 : 1;
+process.exitCode = report.violations.length === 0 && report.undoesEnough ? 0 : 1;

@@ -19,7 +19,7 @@ export const apps: readonly App[] = [
 ];
 
 export const imageOf = (tag: string): string => `registry.example/app:${tag}`;
-export const variables = ["LOG_LEVEL", "POOL", "FEATURE"] as const;
+const variables = ["LOG_LEVEL", "POOL", "FEATURE"] as const;
 
 export function deploymentOf(app: App, container: JsonObject = {}, pod: JsonObject = {}): JsonObject {
   const { namespace, name, replicas, hasProbe } = app;

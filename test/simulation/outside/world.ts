@@ -21,7 +21,7 @@ export interface Load {
   readonly scrapeMs: number;
 }
 
-export type Writer = Pick<Write, "change" | "role" | "request">;
+type Writer = Pick<Write, "change" | "role" | "request">;
 
 export class World {
   readonly clock = new EventClock(midnight);
