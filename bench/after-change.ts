@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { Bot } from "../test/simulation/bot/bot.ts";
 import { requesters, windowMs } from "../test/simulation/bot/deps.ts";
-import { approve, type } from "../test/simulation/bot/people.ts";
+import { type } from "../test/simulation/bot/people.ts";
 import { type App, deploymentOf, imageOf } from "../test/simulation/outside/apps.ts";
 import { World } from "../test/simulation/outside/world.ts";
 import { atMost, type Figure } from "./figure.ts";
@@ -69,8 +69,8 @@ async function run(
     const unchanged = await workOf(bot, () => clock.run(windowMs));
     const rows = countRows(bot);
     await releaseAll(world, bot, apps);
-    // Every check is at some point of its round. A minute holds the same number of rounds for each.
-    const checked = await workOf(bot, () => clock.run(60_000));
+    // Every check is at some point of its round. Half a minute holds one round of each.
+    const checked = await workOf(bot, () => clock.run(30_000));
     const done = await bot.store.requests.list({ states: ["done"], limit: 1_000 });
     const armed = done.filter(({ autoUndo }) => autoUndo?.state === "armed").length;
     if (armed !== count || checked.queries < count)
@@ -81,13 +81,12 @@ async function run(
   }
 }
 
+/** These namespaces need no approval. */
 async function releaseAll({ clock }: World, bot: Bot, apps: readonly App[]): Promise<void> {
   for (const [index, { namespace, name }] of apps.entries()) {
     const text = `set image ${namespace}/${name} app=${imageOf("v1")} --undo-if-worse`;
-    const answer = await clock.finish(type(bot, requesters[index % requesters.length] ?? "", { text }));
-    if (typeof answer === "string") throw new Error(answer);
-    await clock.finish(bot.chat.deliver(bot.dispatch));
-    await clock.finish(approve(bot, answer.id));
+    await clock.finish(type(bot, requesters[index % requesters.length] ?? "", { text }));
+    await clock.run(40);
   }
   await clock.run(45_000);
 }

@@ -10,7 +10,7 @@ import { checkVerified } from "./oracle/verified.ts";
 
 const points = [checkPromises, checkHarm, checkBlame, checkUndos, checkReturns, checkVerified];
 
-export interface Violation {
+interface Violation {
   readonly kind: string;
   readonly about: string;
 }

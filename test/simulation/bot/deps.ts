@@ -32,6 +32,10 @@ policy:
     - { name: reads, when: { actions: [read, own], groups: [engineers, leads] }, allow: true }
     - { name: metrics, when: { actions: read, groups: [engineers, leads], system: prometheus }, allow: true }
     - { name: changes, when: { actions: change, groups: engineers }, approvals: { count: 1, from: leads } }
+    - name: benchmark
+      when: { actions: change, groups: engineers, namespaces: "team*" }
+      allow: true
+      replaces: changes
   freezes:
     - name: night
       when: { environments: production }

@@ -14,7 +14,7 @@ import { Pod } from "./pod.ts";
 export const midnight = Date.UTC(2030, 0, 8);
 export const tickMs = 5_000;
 
-export interface Load {
+interface Load {
   /** Of each app. */
   readonly requestsPerSecond: number;
   readonly usualErrors: number;
