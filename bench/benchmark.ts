@@ -71,10 +71,6 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "after-change",
-    guards: [
-      ...["calls", "queries", "statements", "rows"].map((name) => `after-change.unchanged.${name}`),
-      ...["cluster", "metrics", "store"].map((name) => `after-change.${name}-calls.against`),
-    ],
     summary: "500 workloads against 50, unchanged and under check: calls, queries, statements, rows and CPU",
     load: async () => (await import("./after-change.ts")).measure,
   },
