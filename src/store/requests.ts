@@ -170,11 +170,11 @@ function toRequest(row: Pick<RequestRow, "body" | "secret">, key: Uint8Array): R
 
 /**
  * With several states, takes the newest of each from the index, then the newest of those. One query for all states
- * would read and sort thousands of rows to show fifty.
+ * would read and sort thousands of rows to show fifty. One object has few.
  */
 function newestMatching(database: Database, filter: RequestFilter) {
   const [first, ...others] = new Set(filter.states);
-  if (first === undefined || others.length === 0) return matching(database, filter);
+  if (first === undefined || others.length === 0 || filter.object !== undefined) return matching(database, filter);
   const newestInState = (state: RequestState) =>
     database
       .selectFrom(

@@ -1,4 +1,4 @@
-// Plays 200 simulated days, and holds the product to what always holds after a change.
+// Plays simulated days, and holds the product to what always holds after a change.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -6,7 +6,7 @@ import { playDay } from "./day/day.ts";
 import { Report, violationsOf } from "./report.ts";
 import { formatTimeline } from "./timeline.ts";
 
-const days = 200;
+const days = process.env.PROPERTY_RUNS === "full" ? 200 : 20;
 const report = new Report();
 
 for (let seed = 1; seed <= days; seed += 1)
