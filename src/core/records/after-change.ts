@@ -112,6 +112,8 @@ export interface Suspect {
   /** Absent for a private request that none of this one's channels knows. */
   readonly title?: string;
   readonly userId?: string;
+  /** It alone explains the harm. */
+  readonly isCause?: true;
   readonly undoCommand?: string;
   /** Whoever may see the changes of this object may see this one. Absent for a private request. */
   readonly object?: ObjectRef;

@@ -17,6 +17,8 @@ export interface Attributed {
   readonly ownHarm?: HarmOnset;
   /** Empty if there is none but this change. */
   readonly suspects: readonly Write[];
+  /** The other write that alone explains the harm. */
+  readonly cause?: Write | null;
 }
 
 interface Context extends UpdatedHistory {
@@ -40,13 +42,15 @@ export function attribute(found: Finding, context: Context): Attributed {
   if (harm.by <= moment.startedAt || finding.isUnfixed)
     return {
       finding: withDoubt(finding, openDoubts.beganEarlier),
+      cause,
       suspects: suspects.filter(({ at }) => at < moment.startedAt),
     };
   if (suspects.length === 0) return { finding: withDoubt(finding, openDoubts.otherChange), suspects };
   if (suspects.every(isOwn)) return { finding: withDoubt(finding, openDoubts.changesUnread), suspects: [] };
   // A later write may only have brought out this change's fault, so people are offered both.
-  const named = history.writes.filter((write) => isOwn(write) || suspects.includes(write));
-  return { finding: withDoubt(finding, openDoubts.otherChange), suspects: named };
+  const isFollowed = suspects.some(({ at }) => at > moment.startedAt);
+  const named = history.writes.filter((write) => (isFollowed && isOwn(write)) || suspects.includes(write));
+  return { finding: withDoubt(finding, openDoubts.otherChange), suspects: named, cause };
 }
 
 export const withDoubt = (found: Finding, doubt: Doubt): Finding =>

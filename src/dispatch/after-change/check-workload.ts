@@ -19,7 +19,7 @@ import { hasFailedByItself, judgeWorkload, type Reading } from "./judge.ts";
 import { findHealth } from "./onset.ts";
 import { readWorkload } from "./read.ts";
 
-export interface WorkloadCheck extends Pick<Attributed, "finding" | "suspects"> {
+export interface WorkloadCheck extends Omit<Attributed, "ownHarm"> {
   readonly object: ObjectRef;
   readonly reading: Reading;
   /** `missing`: its owner has not created it. */
@@ -61,12 +61,9 @@ export async function checkWorkload(
     health: (history) => findHealth(reading, moment, history),
   });
   const { history } = updated;
-  const {
-    finding,
-    suspects,
-    ownHarm: harm,
-  } = attribute(alone.finding, { ...updated, id: request.id, reading, moment });
-  const judged = { ...alone, finding, suspects, history, standing: judgeHistory(history).standing(request.id).kind };
+  const { ownHarm: harm, ...blame } = attribute(alone.finding, { ...updated, id: request.id, reading, moment });
+  const { finding } = blame;
+  const judged = { ...alone, ...blame, history, standing: judgeHistory(history).standing(request.id).kind };
   if (harm === undefined || (finding.kind !== "worse" && !hasFailed)) return judged;
   const isShared = await beganElsewhereToo(deps, cluster, { object, harm, metrics: reading.metrics });
   return isShared

@@ -57,17 +57,21 @@ export async function recordCheck(
 
 /** The requesters of other changes may not be in that channel. They are told where they asked, unless their own check does so. */
 async function notifyOfTrouble(deps: Deps, tx: Tx, request: Request): Promise<void> {
-  await tx.outbox.put(troubleNotice(deps, request));
-  const { suspects = [], workload } = request.afterChange?.verdict ?? {};
-  for (const { key } of suspects) {
+  const { suspects = [], workload, kind } = request.afterChange?.verdict ?? {};
+  const isChecked = ({ afterChange }: Request): boolean =>
+    afterChange?.closedAt === undefined &&
+    !!afterChange?.workloads.some(({ object }) => workload && fullName(object) === fullName(workload));
+  for (const { key, isCause } of suspects) {
     const id = parseRequestId(key);
     const other = id === null || id === request.id ? null : await tx.requests.get(id);
-    if (other === null || other.askedIn.channelId === request.askedIn.channelId) continue;
-    const isChecked = other.afterChange?.workloads.some(
-      ({ object }) => workload && fullName(object) === fullName(workload),
-    );
-    if (!isChecked || other.afterChange?.closedAt !== undefined) await tx.outbox.put(suspectedNotice(deps, other));
+    if (other === null) continue;
+    const isUndone = other.autoUndo !== undefined && other.autoUndo.state !== "not-undone";
+    // This change is cleared, and the one that did the harm has messages of its own.
+    if (isCause && kind === "mixed" && (isUndone || (suspects.length === 1 && isChecked(other)))) return;
+    if (other.askedIn.channelId !== request.askedIn.channelId && !isChecked(other))
+      await tx.outbox.put(suspectedNotice(deps, other));
   }
+  await tx.outbox.put(troubleNotice(deps, request));
 }
 
 /** The requester was told that it is better, and that is no longer true. Trouble has a notice of its own. */
@@ -80,12 +84,17 @@ async function hasUndoBegun(tx: Tx, { autoUndo }: Request): Promise<boolean> {
   return undo !== null && changeStartedAt(undo) !== null;
 }
 
+const causeOf = (verdict: ChangeVerdict | undefined): string | undefined =>
+  verdict?.suspects?.find(({ isCause }) => isCause)?.key;
+
 /** Each kind of notice has one key, so a problem that comes and goes is reported once. */
 function needsNotice(request: Request, shown: ChangeVerdict | undefined): boolean {
   const verdict = request.afterChange?.verdict;
   if (verdict?.kind === "worse") return shown?.kind !== "worse" && !isLeftToUndo(request);
   if (verdict?.isUnfixed) return shown === undefined || !isTrouble(shown);
   if (verdict?.kind !== "mixed") return false;
+  // Nobody may have been told while another change seemed to be the cause.
+  if (causeOf(shown) !== undefined && causeOf(verdict) !== causeOf(shown) && !verdict.isChangedSince) return true;
   if ((verdict.suspects?.length ?? 0) > (shown?.suspects?.length ?? 0)) return true;
   return shown?.kind !== "mixed" || (verdict.isOutage === true && shown.isOutage !== true);
 }

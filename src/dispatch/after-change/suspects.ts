@@ -14,7 +14,7 @@ import { cardReaders, createAudience } from "../lookups/readers.ts";
 import { undoCommand } from "../request/messages.ts";
 import type { WorkloadCheck } from "./check-workload.ts";
 
-type Blamed = Pick<WorkloadCheck, "object" | "suspects" | "history">;
+type Blamed = Pick<WorkloadCheck, "object" | "suspects" | "history" | "cause">;
 
 /** An object that is written again and again from outside is named once. */
 export const suspectKey = ({ request, object }: Write): string =>
@@ -41,7 +41,7 @@ export const maySee = async (deps: Deps, { object }: Suspect, readers: readonly 
 /** `shownIn` has the channels that know each change by its own messages. */
 export async function listSuspects(
   deps: Deps,
-  { object: workload, suspects, history }: Blamed,
+  { object: workload, suspects, history, cause }: Blamed,
 ): Promise<readonly Suspect[]> {
   const writes = suspects.filter(
     (write) => suspects.findLast((other) => suspectKey(other) === suspectKey(write)) === write,
@@ -60,6 +60,7 @@ export async function listSuspects(
     return {
       ...base,
       title: request.plan.title,
+      ...(write === cause && { isCause: true }),
       userId: request.requester.userId,
       ...(command && { undoCommand: command }),
       shownIn: isApprovedWithRun(request) ? [] : [request.card.channelId, request.askedIn.channelId],

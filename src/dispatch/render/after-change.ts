@@ -1,9 +1,11 @@
 // Renders whether a change helped: the line on its card, and the messages that tell its requester.
 
 import { autoUndoParts } from "../../changes/render/auto-undo.ts";
+import { fullName, typedName } from "../../core/kube/kube.ts";
 import { type Button, code, type Icon, type Message, message, type Part, person } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
 import { type ChangeVerdict, verdictOnCard } from "../../core/records/after-change.ts";
+import { changedObjects } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { suspectButtons, suspectParts, suspectsIn } from "./suspects.ts";
@@ -84,8 +86,18 @@ export function troubleMessage(
     ...nextFixParts(afterChange?.verdict),
     ...(isWaiting ? [{ kind: "text", icon: "undo", text: [undecided] } as const] : []),
     ...(request.autoUndo?.state === "not-undone" ? autoUndoParts(request) : []),
-    ...buttonRow([...undos, ...(suspects.some(({ title }) => title === undefined) ? [more] : [])]),
+    ...buttonRow([
+      ...(undos.length > 0 ? undos : diagnoseButtons(request)),
+      ...(suspects.some(({ title }) => title === undefined) ? [more] : []),
+    ]),
   ]);
+}
+
+/** Only for a workload that the plan names, since the channel's members may not know the others. */
+function diagnoseButtons({ afterChange, plan }: Request): readonly Button[] {
+  const workload = afterChange?.verdict?.workload;
+  const isNamed = workload !== undefined && changedObjects(plan.changes).map(fullName).includes(fullName(workload));
+  return isNamed ? [{ action: "run-command", label: "Diagnose", value: `diagnose ${typedName(workload)}` }] : [];
 }
 
 function nextFixParts(verdict: ChangeVerdict | undefined): readonly Part[] {

@@ -76,7 +76,7 @@ async function takeFields(deps: Deps, tx: Tx, by: Request, takes: TakenFields): 
   }
 }
 
-/** An approved change calls nobody. The requester is mentioned if somebody else has ended their return for good. */
+/** An approved change calls nobody. Only the card says so. */
 export async function dropReplaced(
   deps: Deps,
   tx: Tx,
@@ -85,10 +85,12 @@ export async function dropReplaced(
 ): Promise<void> {
   const name = (await tx.incidents.privateIncidentsFor([by.id])).size > 0 ? "A later request" : by.id;
   const isLasting = by.plan.timed?.wayBack === undefined;
-  const deed = by.plan.takes === undefined ? `changed ${formatFields(fields)}` : `set ${formatFields(fields)} for good`;
+  const deed =
+    by.plan.takes === undefined || by.plan.restored !== undefined
+      ? `changed ${formatFields(fields)}`
+      : `set ${formatFields(fields)} for good`;
   const message = isLasting
     ? `${name} has ${deed}, so the bot does not return that.`
     : `${name} has taken over the return of ${formatFields(fields)}.`;
-  const to = isLasting && by.requester.userId !== edit.userId ? "requester" : undefined;
-  await dropFields(deps, tx, edit, { fields, message, to });
+  await dropFields(deps, tx, edit, { fields, message });
 }

@@ -37,7 +37,9 @@ async function listConflicts(
   return others.flatMap((other) => {
     const fields = other.fields.filter((field) => !edits.fields.some(({ path }) => overlaps(path, field.path)));
     const conflict = findConflict({ fields }, next, timed?.wayBack === undefined ? [] : [timed.wayBack]);
-    return conflict === null ? [] : `An earlier request has set ${formatFields(fields)} for a time. ${conflict.why}`;
+    return conflict === null
+      ? []
+      : `An earlier request has set ${formatFields(fields)} for a time. ${conflict.why.replace(/^The/, "That request's")}`;
   });
 }
 

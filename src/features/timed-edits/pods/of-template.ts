@@ -2,6 +2,8 @@
 
 import type { StalePods } from "../../../changes/history/returns.ts";
 import { hasTemporaryValue } from "../../../changes/history/timed-fields.ts";
+import { at } from "../../../core/json/json.ts";
+import { typedName } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Edit } from "../../../core/records/edit.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
@@ -17,7 +19,9 @@ export async function findStaleByTemplate(
   if (fields.length === 0 || hasOnlyNewPods(workload.object)) return [];
   const pods = await listPods(cluster, workload);
   if (isRefusal(pods)) return pods;
+  const { needs, why } = explainOldPods(workload.object);
+  const hint = at(workload.object, "spec", "paused") === true ? ` Type \`/ops resume ${typedName(workload.ref)}\`` : "";
   return fields
     .filter((field) => pods.some((template) => hasTemporaryValue({ spec: { template } }, field)))
-    .map((field) => ({ field, workload: workload.ref, ...explainOldPods(workload.object) }));
+    .map((field) => ({ field, workload: workload.ref, needs, why: why + hint }));
 }
