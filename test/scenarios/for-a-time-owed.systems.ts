@@ -140,8 +140,7 @@ test("Guarantee (execution): A field that will not return leaves the card, and o
   await run("delete shop/deployment/parts", dev);
   await pass(minuteMs);
   await soon(card, /r-\w+ has changed B of parts/);
-  await waitFor("the mention", () => told(card, new RegExp(`${ana}.*has changed B`)).length === 1);
-  assert.deepEqual(told(card, new RegExp(`${ben}.*has changed B`)), []);
+  assert.deepEqual(told(card, /has changed B/), []);
 });
 
 test("a return that another timed bound rules out is on that one's card, and waits for it quietly", async () => {

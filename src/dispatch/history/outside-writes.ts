@@ -19,6 +19,9 @@ export const outsideWrite = ({ kind, namespace, name }: ChangedObject, at: numbe
   effect,
 });
 
+/** The two logs each read the clock for one event. */
+const sameEventMs = 50;
+
 export interface Watched {
   readonly changes: readonly RecentChange[];
   /** The single writes in the workload's namespace, which have their fields. */
@@ -35,11 +38,18 @@ export function watchedWrites(
     if (effect === null) return [];
     const single = details.filter(
       (one) =>
-        isSameObject(one, change) && one.by === change.by && one.at >= change.firstAt - 50 && one.at <= change.at,
+        isSameObject(one, change) &&
+        one.by === change.by &&
+        one.at >= change.firstAt - sameEventMs &&
+        one.at <= change.at,
     );
     return [...single, { ...change, at: change.firstAt }, change].map((one) => ({
       ...outsideWrite(change, one.at, effect),
-      manager: change.by,
+      // A manager's second write in one second shows only in the fields that it owns.
+      manager:
+        change.by ??
+        details.find((detail) => isSameObject(detail, change) && Math.abs(detail.at - one.at) <= sameEventMs)?.by ??
+        null,
       fields: change.what === "scaled" ? ["spec.replicas"] : exactFields(one),
     }));
   });

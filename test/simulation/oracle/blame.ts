@@ -47,11 +47,20 @@ const othersWrites = ({ truth }: Burst, release: Change): readonly Write[] =>
 const looksLikeRelease = ({ cause, from, until }: Harm, { writtenAt }: Written): boolean =>
   cause.kind === "outage" && cause.hits?.length === 1 && from > writtenAt - resolutionMs / 2 && until - from > 90_000;
 
+/** A value that had run well does harm when it returns, before the release has run for two minutes. */
+const isEarlyReturn = ({ cause }: Harm, { writtenAt }: Written): boolean =>
+  cause.kind === "return" &&
+  cause.field !== "replicas" &&
+  (cause.writtenAt ?? 0) > writtenAt &&
+  (cause.writtenAt ?? 0) < writtenAt + 120_000;
+
 function groupOf(burst: Burst, release: Written): Outcome["group"] {
   const { truth } = burst;
   const harm = harmsOf(burst).find(({ cause }) => cause === release);
   if (harm === undefined)
-    return harmsOf(burst).some((one) => looksLikeRelease(one, release)) ? "good, indistinguishable" : "good";
+    return harmsOf(burst).some((one) => looksLikeRelease(one, release) || isEarlyReturn(one, release))
+      ? "good, indistinguishable"
+      : "good";
   const span = { from: release.writtenAt, until: writeOf(burst, release, "undo")?.at ?? burst.endedAt };
   const others = othersWrites(burst, release);
   const hasOtherHarm = truth.harms.some((one) => one !== harm && one.from <= span.until);
