@@ -7,7 +7,7 @@ type Graph = ReadonlyMap<string, SourceFile>;
 export const executor = "src/dispatch/execute/execute.ts";
 
 /** The cap only falls. To add to the executor, first cut as much: this script shows where. */
-export const maxExecutorLines = 22_700;
+export const maxExecutorLines = 22_500;
 
 /** Dynamic imports count. Imports of types don't, because they are erased. */
 const importsAtRunTime = (graph: Graph, { imports }: SourceFile): readonly SourceFile[] =>

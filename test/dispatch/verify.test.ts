@@ -1,10 +1,12 @@
 // Tests that verifying a result while the store is down ends cleanly and does not crash the process.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { StoreUnavailable } from "../../src/core/ports/store.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import { startVerification } from "../../src/dispatch/execute/verify.ts";
 import type { ExecutionContext, Watchers } from "../../src/dispatch/handling.ts";
+import { makeStayUp } from "../../src/dispatch/new-pods/stay-up.ts";
 
 test("F5: a heartbeat that the store refuses is logged, and nothing is left unhandled", async () => {
   const warned: string[] = [];
@@ -30,6 +32,7 @@ test("F5: a heartbeat that the store refuses is logged, and nothing is left unha
     deps: { clock, log, store },
     clusters: { get: () => ({ follow }) },
     watchers,
+    pods: { stayUp: makeStayUp(0) },
   } as unknown as ExecutionContext;
   const request = {
     id: "r-1",

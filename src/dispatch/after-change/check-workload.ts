@@ -61,7 +61,15 @@ export async function checkWorkload(
     health: (history) => findHealth(reading, moment, history),
   });
   const { history } = updated;
-  const { ownHarm: harm, ...blame } = attribute(alone.finding, { ...updated, id: request.id, reading, moment });
+  // Once the change was blamed, all writes before the harm were known.
+  const isIncomplete = updated.isIncomplete && request.afterChange?.verdict?.kind !== "worse";
+  const { ownHarm: harm, ...blame } = attribute(alone.finding, {
+    history,
+    isIncomplete,
+    id: request.id,
+    reading,
+    moment,
+  });
   const { finding } = blame;
   const judged = { ...alone, ...blame, history, standing: judgeHistory(history).standing(request.id).kind };
   if (harm === undefined || (finding.kind !== "worse" && !hasFailed)) return judged;

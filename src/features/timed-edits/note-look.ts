@@ -12,7 +12,11 @@ import { dropFields, formatByHand, isOnCard, report, save, update } from "./reco
 import { dropReplaced } from "./sync.ts";
 
 /** As the store returns it, without the keys that are undefined. */
-const asStored = (edit: TimedEdit): unknown => JSON.parse(JSON.stringify(edit));
+function asStored(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  const entries = Object.entries(value).filter(([, item]) => item !== undefined);
+  return Object.fromEntries(entries.map(([key, item]) => [key, asStored(item)]));
+}
 
 /** Returns whether the record has changed, so that it must be read again. */
 export async function noteLook(

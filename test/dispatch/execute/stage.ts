@@ -15,6 +15,7 @@ import type { Deps } from "../../../src/dispatch/deps.ts";
 import { applyChanges } from "../../../src/dispatch/execute/apply-changes.ts";
 import type { ApplyOutcome, ExecutionContext } from "../../../src/dispatch/handling.ts";
 import { messages } from "../../../src/dispatch/messages.ts";
+import { makeStayUp } from "../../../src/dispatch/new-pods/stay-up.ts";
 import { asker, everyone, executing, held } from "../../approvals/fixtures.ts";
 import { makeMatch, makePolicy, makeRule, start } from "../../approvals/make.ts";
 import { after, live, update } from "./samples.ts";
@@ -84,7 +85,14 @@ export class Stage {
     };
     const deps = { ...this.#deps(), clusters: { ...clusters, as }, verbs: verbsPlanning(changes), ...script.deps };
     const portsFor = () => ({ clusters, withAffected: async (plan) => plan });
-    this.acting = { deps, clusters, portsFor, requester: asker, watchers: new Map() } as unknown as ExecutionContext;
+    this.acting = {
+      deps,
+      clusters,
+      portsFor,
+      requester: asker,
+      watchers: new Map(),
+      pods: { stayUp: makeStayUp(0) },
+    } as unknown as ExecutionContext;
   }
 
   /** `refusal` is what the check before an unsent change says. */
