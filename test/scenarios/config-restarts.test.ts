@@ -99,7 +99,7 @@ test("Guarantee (policy): No flag keeps a ConfigMap's temporary value in its pod
   assert.equal(at(objects.get(inShop("timed")), "data", "MODE"), "new");
   faultOnce(cluster, isWriteTo("timed-a"), { status: 403 });
   await run("unfreeze still because it is over");
-  await soon(card, /is back already\. But r-\w+ was not confirmed, so pods may still have/);
+  await soon(card, /will restart the pods that still run.*is overdue.*Not restarted: Deployment timed-a/s);
 });
 
 test("Guarantee (secrets): The old text of a ConfigMap is restored only in that ConfigMap, and never a temporary one", async () => {

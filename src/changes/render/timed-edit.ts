@@ -52,7 +52,7 @@ export function toTimedStatus(edit: TimedEdit): TimedStatus {
     ...ended,
     blocked && `NOT returned. ${blocked.says}`,
     restartsOnly.length > 0 &&
-      `The original value of ${restartsOnly.join(", ")} is back already. When the time is over, the bot restarts the pods that still run the temporary one.`,
+      `The original value of ${restartsOnly.join(", ")} is back already. The return will restart the pods that still run the temporary one.`,
     queued,
     freeze && formatFreezeAhead(freeze),
     late && `The return is overdue. ${late}`,

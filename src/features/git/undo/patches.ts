@@ -32,6 +32,8 @@ export async function checkKeepsPatches(reader: Reader, change: Request, commit:
   const manifests = apps.flatMap(({ objects }) => objects);
   for (const [index, committed] of bound.change.objects.entries()) {
     const live = await readLive(reader.clusters, committed.object);
+    // A hook is deleted after its run, so it has no patch to lose.
+    if (isRefusal(live) && live.code === "no-such-target" && index > 0) continue;
     if (isRefusal(live)) return live;
     // What differs from Git although nobody has written it, such as a webhook's value, has outlasted the change's sync.
     const patches = differencesFromGit(committed, live.object, manifests).filter(({ path }) =>
