@@ -80,7 +80,7 @@ test("Guarantee (execution): If somebody puts a ConfigMap's value back, its retu
   await seed("newcomer", "flags");
   setOutside(configMap("flags"), ["data", "MODE"], "on");
   await pass(minuteMs);
-  await soon(card, /is back already\. When the time is over, the bot restarts/);
+  await soon(card, /is back already\. The return will restart/);
   await endNow(card);
   await soon(card, /newcomer may still run the temporary value/);
   await called(card, "restart was not approved");
