@@ -1,6 +1,6 @@
 // Stores requests: a JSON document per row, plus columns to search by.
 
-import { CompiledQuery } from "kysely";
+import { CompiledQuery, sql } from "kysely";
 import { fullName } from "../core/kube/kube.ts";
 import type { RequestFilter, RequestReads } from "../core/ports/store.ts";
 import { proposalsKey } from "../core/records/agent.ts";
@@ -193,8 +193,10 @@ function newestMatching(database: Database, filter: RequestFilter) {
 function matching(database: Database, filter: Omit<RequestFilter, "limit">) {
   let query = database.selectFrom("requests").where("pruned", "is", null);
   if (filter.states !== undefined) {
+    // With the plain column, SQLite would read all requests in these states to find those of one object.
+    const state = filter.object === undefined ? sql<string>`state` : sql<string>`state || ''`;
     // An empty list of states matches nothing, since no id is null.
-    query = filter.states.length === 0 ? query.where("id", "is", null) : query.where("state", "in", [...filter.states]);
+    query = filter.states.length === 0 ? query.where("id", "is", null) : query.where(state, "in", [...filter.states]);
   }
   if (filter.requesterUserId !== undefined) query = query.where("requester", "=", filter.requesterUserId);
   if (filter.cardChannel !== undefined) query = query.where("card_channel", "=", filter.cardChannel);

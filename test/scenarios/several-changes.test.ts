@@ -74,7 +74,7 @@ describe("several changes", { concurrency: 3 }, () => {
       );
       assert.match(lineOf(told), new RegExp(`Undo ${first}.*Undo ${second}`));
       assert.match(await sendCommand(env, ana, "diagnose shop/web"), new RegExp(`Undo ${first}.*Undo ${second}`, "s"));
-      await waitForEphemeral(env, eve, /MODE to fast|from 1 to 2/, () => pressLabel(env, eve, told, `Undo ${second}`));
+      await waitForEphemeral(env, eve, /MODE=fast|postgres 2/, () => pressLabel(env, eve, told, `Undo ${second}`));
       assert.deepEqual(writtenTo(env, "web"), ["v2"]);
       assert.deepEqual(env.faults, []);
     });
