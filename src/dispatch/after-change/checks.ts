@@ -5,7 +5,8 @@ import { toChangedObject } from "../../changes/history/fields.ts";
 import { judgeHistory } from "../../changes/history/judge.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Job } from "../../core/ports/store.ts";
-import type { Request } from "../../core/records/request.ts";
+import type { CheckedWorkload } from "../../core/records/after-change.ts";
+import { isApprovedWithRun, type Request } from "../../core/records/request.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import { wakeUndo } from "../auto-undo/job.ts";
@@ -19,6 +20,7 @@ import { ReadsOnce } from "../plan/reads-once.ts";
 import { isTrouble } from "./attribute.ts";
 import { noteBefore } from "./before.ts";
 import { checkChange, isBeingChecked } from "./check.ts";
+import { gaugeServers } from "./metrics.ts";
 import { withNextFix } from "./next-fix.ts";
 import { cachedOverview, cachedPods } from "./pods.ts";
 import { recordCheck } from "./record.ts";
@@ -126,6 +128,13 @@ async function isWrittenSince(deps: Deps, { afterChange, autoUndo }: Request, si
   return (await Promise.all(found)).some((changes) => changes.length > 0);
 }
 
+/** A step of a run has no card, and tells only of trouble. Without metrics, the watch cache shows all there is. */
+function hasNothingToTell(deps: Deps, request: Request): boolean {
+  const isWell = ({ object }: CheckedWorkload): boolean =>
+    gaugeServers(deps, object.cluster).length === 0 && cachedOverview(deps, object)?.troubled.length === 0;
+  return isApprovedWithRun(request) && request.afterChange?.workloads.every(isWell) === true;
+}
+
 async function checkAndRecord(
   deps: Deps,
   diagnose: DiagnoseAs,
@@ -162,7 +171,7 @@ async function keepChecking(
     });
     const isReported =
       verdict !== undefined && isTrouble(verdict) && (verdict.kind === "worse" || request.autoUndo?.state !== "armed");
-    const isDue = tick % ticksPerCheck === 0 || (hasTrouble && !isReported);
+    const isDue = (tick % ticksPerCheck === 0 && !hasNothingToTell(deps, request)) || (hasTrouble && !isReported);
     try {
       const isWritten = await isWrittenSince(deps, request, checkedAt);
       if (!isDue && !isWritten) continue;
