@@ -7,7 +7,7 @@ import type { Overview } from "../../core/ports/clusters.ts";
 import type { AfterChange, CheckedWorkload, PodsBefore } from "../../core/records/after-change.ts";
 import { findCommit } from "../../core/records/git.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
-import type { Request } from "../../core/records/request.ts";
+import { isApprovedWithRun, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { podFigures } from "../../kubernetes/pod-figures.ts";
 import { clusterConfig } from "../cluster-config.ts";
@@ -33,10 +33,12 @@ interface Reader {
   readonly person: Person;
   /** What the planning has just read as that person. */
   readonly reads: ReadsOnce;
+  /** A step of a run has no card and no undo, so its scale need not read the rest of the spec. */
+  readonly isStep?: boolean;
 }
 
 /** Records the workloads' state before the change. `plan` is the plan that was just made again. */
-export async function noteBefore(deps: Deps, _request: Request, plan: Plan, as: Reader): Promise<AfterChange | null> {
+export async function noteBefore(deps: Deps, request: Request, plan: Plan, as: Reader): Promise<AfterChange | null> {
   const { enabled, windowMs } = deps.config.afterChange;
   // The fault of a drill is meant to do harm.
   if (!enabled || plan.drill !== undefined) return null;
@@ -45,7 +47,7 @@ export async function noteBefore(deps: Deps, _request: Request, plan: Plan, as: 
   if (all.length === 0) return null;
   const workloads = await Promise.all(
     all.slice(0, maxWorkloads).map(async ({ object, keepsTemplate }) => ({
-      ...(await noteWorkload(deps, plan, object, as)),
+      ...(await noteWorkload(deps, plan, object, { ...as, isStep: isApprovedWithRun(request) })),
       ...(keepsTemplate && { keepsTemplate }),
     })),
   );
@@ -78,7 +80,8 @@ async function noteWorkload(deps: Deps, plan: Plan, object: ObjectRef, reader: R
   // The cache does not tell how the pods behaved at their start, nor which container restarts.
   const needsPods = plan.undoIfWorse !== undefined || !isHealthy(cachedOverview(deps, object));
   const read = async (): Promise<{ readonly live: KubeObject | null; readonly before: PodsBefore | null }> => {
-    const live = cluster === null || (!needsPods && !isScale) ? undefined : await reads.read(cluster, object);
+    const live =
+      cluster === null || (!needsPods && (!isScale || reader.isStep)) ? undefined : await reads.read(cluster, object);
     if (cluster === null || live === undefined || isRefusal(live)) return { live: null, before: cached };
     if (live === null) return { live, before: cached ?? podFigures([], 0) };
     const pods = needsPods ? await readPods(deps, cluster, { object, live }) : null;

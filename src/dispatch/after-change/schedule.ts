@@ -18,7 +18,8 @@ export async function scheduleCheck(tx: Tx, request: Request, now: number): Prom
   const end = checkWindowEnd(request);
   if (end === null || afterChange === undefined || afterChange.closedAt !== undefined) return;
   if (!execution?.steps.some((step) => step.state === "written" || step.state === "found-done")) return;
-  const canWait = state === "done" && afterChange.workloads.every(({ spec }) => spec !== undefined);
+  const canWait =
+    state === "done" && afterChange.workloads.every(({ spec, replicas }) => (spec ?? replicas) !== undefined);
   await tx.jobs.put(checkJob(request.id, canWait ? end : now));
 }
 
