@@ -66,6 +66,8 @@ export interface PodsBefore extends PodFigures {
   readonly mostRestarts?: number;
   /** The longest that a pod took to become ready. */
   readonly startMs?: number;
+  /** A container kept exiting soon after each start, even if it was ready at that moment. */
+  readonly hadShortRuns?: true;
   /** When the youngest pod was created. */
   readonly lastPodAt?: number;
 }

@@ -51,7 +51,10 @@ export function judgePods(evidence: Signs): Finding {
       brief: `Worse: ${harm.message}.`,
       observed: observe(harm.message),
     };
-  if (isOutage(evidence)) return { ...mixedFinding(observe("no pod is ready"), doubt), isOutage: true };
+  const again = evidence.signs.find((sign) => earlierTroubles.includes(sign.trouble) && isNewFailure(sign, evidence));
+  // With one pod, each failure was an outage before the change too.
+  const isAsBefore = again !== undefined && before.total === 1;
+  if (isOutage(evidence) && !isAsBefore) return { ...mixedFinding(observe("no pod is ready"), doubt), isOutage: true };
   const signs = evidence.signs.filter((sign) => isNoteworthy(sign, evidence));
   const wasDown = before.total > 0 && before.ready === 0;
   const newSigns = signs.filter(
@@ -61,9 +64,8 @@ export function judgePods(evidence: Signs): Finding {
   const worthReporting = newSigns.filter((sign) => isReportable(sign, evidence));
   const [worst] = Object.entries(signTexts).filter(([kind]) => worthReporting.some((sign) => sign.kind === kind));
   if (worst !== undefined) return mixedFinding(observe(worst[1]));
-  if (moment.isFinal && health.ready < Math.min(before.ready, health.desired))
+  if (moment.isFinal && !isAsBefore && health.ready < Math.min(before.ready, health.desired))
     return mixedFinding(observe("fewer pods are ready"));
-  const again = evidence.signs.find((sign) => earlierTroubles.includes(sign.trouble) && isNewFailure(sign, evidence));
   const lasting = again ?? signs.find((sign) => sign.level !== "noted" && !newSigns.includes(sign));
   if (lasting !== undefined) {
     const memory = lasting.kind === "out-of-memory" ? ", killed for memory" : "";

@@ -77,7 +77,7 @@ function hadItBefore({ before, health }: Signs, harm: Harm): boolean {
   if (!harm.signs.every(({ trouble }) => earlierTroubles.includes(trouble))) return false;
   const exitsAtOnce = ({ trouble, status }: Sign): boolean =>
     trouble === "restarts" && status?.lastEnd != null && runLengthMs(status.lastEnd) < minuteMs / 2;
-  if (before.ready === before.total) return !harm.signs.every(exitsAtOnce);
+  if (before.ready === before.total) return before.hadShortRuns === true || !harm.signs.every(exitsAtOnce);
   return health.ready >= before.ready || harm.signs.length <= before.total - before.ready;
 }
 

@@ -9,6 +9,7 @@ import { revisionOfPod } from "../../kubernetes/health/pod-past.ts";
 import { podStartTime, slowStartMs } from "../../kubernetes/health/starting.ts";
 import type { Symptom } from "../../kubernetes/health/symptom.ts";
 import { createdAt } from "../../kubernetes/revisions/last-write.ts";
+import { shortRunMs } from "./harm.ts";
 import type { PodsRead } from "./pods.ts";
 import { findTrouble, podName } from "./signs.ts";
 
@@ -36,6 +37,7 @@ export function podsBefore({ pods: all, health }: PodsRead, now: number): PodsBe
     startRestarts: maxOf(containers.map((container) => restartsAtStart(container, now))),
     mostRestarts: maxOf(containers.map(({ restarts }) => restarts)),
     ...(pods.length > 0 && { lastPodAt: 1_000 * maxOf(pods.map(createdAt)) }),
+    ...(containers.some((container) => keepsExitingSoon(container, now)) && { hadShortRuns: true }),
     startMs: maxOf(pods.map(startupDurationMs)),
   };
 }
@@ -48,6 +50,11 @@ const endedAtStart = ({ state, lastEnd, podStart, restarts, runsSince }: Contain
   restarts <= maxStartRestarts &&
   runLengthMs(lastEnd) < Math.min(minuteMs, (now - (runsSince ?? 0)) / 2) &&
   (lastEnd.finishedAt ?? 0) - (podStart ?? 0) < 5 * minuteMs;
+
+const keepsExitingSoon = (container: Container, now: number): boolean =>
+  container.lastEnd !== null &&
+  runLengthMs(container.lastEnd) < shortRunMs &&
+  now - (container.runsSince ?? now) < 2 * shortRunMs;
 
 /** Kubernetes keeps only the last end. An init container that has finished had all of its restarts at the start. */
 function restartsAtStart(container: Container, now: number): number {

@@ -13,6 +13,15 @@ const named = { ends: "told", says: /^Needs a look: .*, but another change may b
 
 export const together: readonly Story[] = [
   {
+    name: "more memory for a single pod that is still killed after 25 s",
+    replicas: 1,
+    old: () => ({ readyAfter: 0, runs: [1_150, 25, 25], endsBy: "OOMKilled" }),
+    fresh: () => ({ readyAfter: 0, runs: always(25), endsBy: "OOMKilled" }),
+    isBad: true,
+    ends: "kept",
+    says: /^Not better: pods still restart, killed for memory/,
+  },
+  {
     name: "errors, while the watches have not begun",
     metrics: badRelease,
     hasWatchGap: true,
