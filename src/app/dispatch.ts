@@ -36,8 +36,8 @@ import { handle } from "../dispatch/handle.ts";
 import type { CommandDeps, Watchers } from "../dispatch/handling.ts";
 import { firstResult } from "../dispatch/hooks.ts";
 import { diagnoseFor } from "../dispatch/lookups/find-cause.ts";
-import { watchStatefulSet } from "../dispatch/new-pods/broken-pod.ts";
 import { makeStayUp } from "../dispatch/new-pods/stay-up.ts";
+import { watchRollout } from "../dispatch/new-pods/watch-rollout.ts";
 import { eraseOutput } from "../dispatch/output/save.ts";
 import { cachingParser } from "../dispatch/parse/parse-cache.ts";
 import { handleCardButton } from "../dispatch/press.ts";
@@ -103,7 +103,7 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
     watchers,
     checks,
     undoChecks,
-    pods: { watchStatefulSet, stayUp: makeStayUp(options.minUptimeMs) },
+    pods: { watchRollout, stayUp: makeStayUp(options.minUptimeMs) },
     portsFor: (person, action) => portsFor(person, action),
     reads: makeReadLog(deps),
     commandRate: personRate("commands", deps.config.limits.commandsPerMinute),

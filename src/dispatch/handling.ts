@@ -52,7 +52,7 @@ export interface UndoChecks {
 
 /** The parts of a verification that look at pods. They only read, so the executor does not load them. */
 export interface PodWatches {
-  watchStatefulSet(cluster: Cluster, goal: WatchedGoal, watch: StatusWatch): Promise<GoalOutcome>;
+  watchRollout(cluster: Cluster, goal: WatchedGoal, watch: StatusWatch & Pick<Request, "plan">): Promise<GoalOutcome>;
   /** If all goals are reached, waits for new pods without a readiness probe to stay up. Returns the final outcomes. */
   stayUp(
     execution: ExecutionContext,

@@ -16,6 +16,10 @@ for (let seed = 1; seed <= days; seed += 1)
     assert.deepEqual(bursts.flatMap(violationsOf), []);
   });
 
+test("a timed change that returns before its pods ever ran is not verified", async () => {
+  for (const seed of [125, 151]) assert.deepEqual((await playDay(seed)).flatMap(violationsOf), []);
+});
+
 test("in those days, 19 of 20 lone bad releases are undone", () => {
   assert.ok(
     Math.min(report.count("bad, alone"), report.count("good")) >= days / 10,

@@ -227,9 +227,9 @@ async function watchGoal(execution: ExecutionContext, goal: Goal, options: GoalW
     const unstablePaths = clusterConfig(deps, goal.object.cluster)?.unstablePaths ?? [];
     return verifyFields(cluster, request.plan, goal, { unstablePaths, signal, progress });
   }
-  const outcome = await (goal.kind === "rollout" && goal.object.kind.kind === "StatefulSet"
-    ? execution.pods.watchStatefulSet(cluster, goal, { clock: deps.clock, signal, progress })
-    : cluster.follow(goal, signal, progress));
+  if (goal.kind === "rollout")
+    return execution.pods.watchRollout(cluster, goal, { plan: request.plan, clock: deps.clock, signal, progress });
+  const outcome = await cluster.follow(goal, signal, progress);
   if (goal.kind === "complete" && goal.validates !== undefined)
     return goalWatcher(deps, "validation")(
       execution,

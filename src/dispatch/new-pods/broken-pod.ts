@@ -19,6 +19,7 @@ export async function watchStatefulSet(
   cluster: Cluster,
   goal: WatchedGoal,
   { clock, signal, progress }: StatusWatch,
+  seen?: (set: KubeObject) => void,
 ): Promise<GoalOutcome> {
   const ended = new AbortController();
   let broken: ObjectRef | null = null;
@@ -32,11 +33,12 @@ export async function watchStatefulSet(
       report();
     },
   });
+  const onProgress = (step: Progress): void => {
+    last = step;
+    report();
+  };
   try {
-    return await cluster.follow(goal, signal, (step) => {
-      last = step;
-      report();
-    });
+    return await cluster.follow(goal, signal, onProgress, seen);
   } finally {
     ended.abort();
     await podWatch;
