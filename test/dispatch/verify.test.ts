@@ -7,6 +7,7 @@ import type { Request } from "../../src/core/records/request.ts";
 import { startVerification } from "../../src/dispatch/execute/verify.ts";
 import type { ExecutionContext, Watchers } from "../../src/dispatch/handling.ts";
 import { makeStayUp } from "../../src/dispatch/new-pods/stay-up.ts";
+import { watchRollout } from "../../src/dispatch/new-pods/watch-rollout.ts";
 
 test("F5: a heartbeat that the store refuses is logged, and nothing is left unhandled", async () => {
   const warned: string[] = [];
@@ -32,7 +33,7 @@ test("F5: a heartbeat that the store refuses is logged, and nothing is left unha
     deps: { clock, log, store },
     clusters: { get: () => ({ follow }) },
     watchers,
-    pods: { stayUp: makeStayUp(0) },
+    pods: { watchRollout, stayUp: makeStayUp(0) },
   } as unknown as ExecutionContext;
   const request = {
     id: "r-1",

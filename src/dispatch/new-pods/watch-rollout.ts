@@ -18,8 +18,9 @@ export const watchRollout: PodWatches["watchRollout"] = async (cluster, goal, { 
   const outcome = await (object.kind.kind === "StatefulSet"
     ? watchStatefulSet(cluster, goal, watch, seen)
     : cluster.follow(goal, watch.signal, watch.progress, seen));
+  if (outcome.kind !== "reached" || last === null) return outcome;
   const change = objectChanges(plan.changes).findLast((item) => fullName(item.object) === fullName(object));
-  if (outcome.kind !== "reached" || change === undefined || last === null) return outcome;
+  if (change === undefined) return outcome;
   // The old pods are still ready, so the status reports a finished rollout as soon as their template is back.
   const now = templateOf(last);
   if (now !== templateOf(change.before) || now === templateOf(change.after)) return outcome;

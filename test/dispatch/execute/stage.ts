@@ -16,6 +16,7 @@ import { applyChanges } from "../../../src/dispatch/execute/apply-changes.ts";
 import type { ApplyOutcome, ExecutionContext } from "../../../src/dispatch/handling.ts";
 import { messages } from "../../../src/dispatch/messages.ts";
 import { makeStayUp } from "../../../src/dispatch/new-pods/stay-up.ts";
+import { watchRollout } from "../../../src/dispatch/new-pods/watch-rollout.ts";
 import { asker, everyone, executing, held } from "../../approvals/fixtures.ts";
 import { makeMatch, makePolicy, makeRule, start } from "../../approvals/make.ts";
 import { after, live, update } from "./samples.ts";
@@ -91,7 +92,7 @@ export class Stage {
       portsFor,
       requester: asker,
       watchers: new Map(),
-      pods: { stayUp: makeStayUp(0) },
+      pods: { watchRollout, stayUp: makeStayUp(0) },
     } as unknown as ExecutionContext;
   }
 
