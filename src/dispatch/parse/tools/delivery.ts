@@ -1,6 +1,6 @@
 // Translates the command lines of helm, argocd, flux and gh.
 
-import { flagValue, ignored, type Line, type Tool } from "./line.ts";
+import { flagValue, harmless, implied, type Line, type Tool } from "./line.ts";
 
 const cannot = (what: string): string => `The bot can't ${what}.`;
 
@@ -11,18 +11,19 @@ export const helm: Tool = {
   valueFlags:
     "n namespace kube-context o output max revision set set-string version f values timeout filter history-max",
   flags: {
-    ...ignored("o output wait wait-for-jobs timeout debug max reuse-values logs short q"),
+    ...implied("wait reuse-values"),
+    ...harmless("o output wait-for-jobs timeout debug logs"),
     "kube-context": "--cluster {}",
     A: "--all-namespaces",
     "dry-run": "--dry-run",
   },
   translations: [
-    { typed: "list|ls", command: "helm list", flags: ignored("a all") },
+    { typed: "list|ls", command: "helm list", flags: implied("a all") },
     { typed: "history|hist", command: "helm history {1}" },
     {
       typed: "get values",
       command: (line) => `helm values ${line.words[0] ?? ""} ${flagValue(line, "revision") ?? ""}`,
-      flags: { a: "--all", revision: "" },
+      flags: { a: "--all" },
     },
     { typed: "get manifest|notes|all|metadata|hooks", command: "helm status {1}" },
     { typed: "diff revision|rollback", command: "helm diff {*}" },
@@ -30,6 +31,7 @@ export const helm: Tool = {
       typed: "diff upgrade",
       command: ({ words: [release, chart = ""] }) =>
         isLocal(chart) ? null : `helm upgrade ${release ?? ""} --dry-run`,
+      harmlessWords: [1],
     },
     { typed: "status|test|values", command: "helm {0} {1}" },
     { typed: "rollback|diff", command: "helm {0} {*}" },
@@ -37,7 +39,8 @@ export const helm: Tool = {
       typed: "upgrade",
       command: ({ words: [release, chart = ""] }) => (isLocal(chart) ? null : `helm upgrade ${release ?? ""}`),
       note: "The release keeps its own chart.",
-      flags: ignored("i install cleanup-on-fail"),
+      harmlessWords: [1],
+      flags: harmless("i install cleanup-on-fail"),
     },
     { typed: "upgrade", command: "help helm upgrade", instead: cannot("read a chart from your files") },
     { typed: "install|uninstall|delete|del", command: "helm list", instead: cannot("install or uninstall a release") },
@@ -50,7 +53,7 @@ export const argocd: Tool = {
   names: ["argocd", "argo"],
   valueFlags: "o output revision timeout p project l selector server sync-policy N app-namespace resource kind",
   flags: {
-    ...ignored("o output grpc-web insecure timeout async health sync refresh hard-refresh show-operation"),
+    ...harmless("o output grpc-web insecure timeout async health sync refresh hard-refresh show-operation"),
     "dry-run": "--dry-run",
   },
   translations: [
@@ -66,7 +69,7 @@ export const argocd: Tool = {
     {
       typed: "app actions run",
       command: ({ words: [app, action] }) => (action === "restart" ? `restart ${app}` : null),
-      flags: ignored("kind all"),
+      flags: harmless("kind all"),
     },
     { typed: "app terminate-op", command: "sync {1} --terminate" },
     // Its ids are not the revisions that `rollback --to` takes.
@@ -85,7 +88,6 @@ export const argocd: Tool = {
         ]).get(flagValue(line, "sync-policy") ?? "");
         return verb === undefined ? null : `${verb} ${withoutNamespace(line)}`;
       },
-      flags: { "sync-policy": "" },
     },
     { typed: "app create|delete|set|unset|edit|patch", command: "apps", instead: cannot("change an app's definition") },
   ],
@@ -96,7 +98,7 @@ const fluxApps = "kustomization|kustomizations|ks|helmrelease|helmreleases|hr";
 export const flux: Tool = {
   names: ["flux"],
   valueFlags: "n namespace context timeout kind name level since for",
-  flags: { ...ignored("A all-namespaces with-source timeout w watch"), context: "--cluster {}" },
+  flags: { ...implied("with-source"), ...harmless("timeout w watch"), A: "--all-namespaces", context: "--cluster {}" },
   translations: [
     { typed: `get ${fluxApps}`, command: "apps {1}" },
     { typed: "get|check|stats|tree", command: "apps" },
@@ -105,7 +107,7 @@ export const flux: Tool = {
     { typed: `resume ${fluxApps}`, command: "unsuspend {1}" },
     { typed: "reconcile source", command: "apps", instead: "Syncing an app fetches its source too." },
     { typed: "trace", command: (line) => `owner ${line.words.slice(0, 2).join("/")}` },
-    { typed: "events", command: (line) => `events ${flagValue(line, "for")?.toLowerCase() ?? ""}`, flags: { for: "" } },
+    { typed: "events", command: (line) => `events ${flagValue(line, "for")?.toLowerCase() ?? ""}` },
     { typed: "logs", command: "apps" },
   ],
 };
@@ -113,18 +115,17 @@ export const flux: Tool = {
 export const gh: Tool = {
   names: ["gh"],
   valueFlags: "R repo w workflow b branch s status L limit f F field raw-field r ref j job json u user",
-  flags: { ...ignored("L limit json web exit-status v verbose"), R: "--repo {}", b: "--branch {}", r: "--ref {}" },
+  flags: { ...harmless("L limit json web exit-status v verbose"), R: "--repo {}", b: "--branch {}", r: "--ref {}" },
   translations: [
     {
       typed: "run list|ls",
       command: (line) =>
         `workflows ${flagValue(line, "w", "workflow") ?? ""}${/^fail/.test(flagValue(line, "s", "status") ?? "") ? " --failed" : ""}`,
-      flags: ignored("w workflow s status"),
     },
     {
       typed: "run view|watch",
       command: ({ words: [run] }) => (run === undefined ? "workflows" : `workflow show ${run}`),
-      flags: ignored("log log-failed"),
+      flags: implied("log-failed"),
     },
     { typed: "run rerun|cancel", command: "workflow {0} {1}" },
     { typed: "workflow run", command: "workflow run {1}", flags: { f: "{}", F: "{}", field: "{}", "raw-field": "{}" } },

@@ -1,43 +1,11 @@
 // Translates the command lines of kubectl and its Argo Rollouts plugin.
 
-import { isBuiltInKind } from "../kind-names.ts";
 import { editTranslations } from "./kubectl-edits.ts";
-import { flagValue, ignored, type Line, type Tool, type Translation } from "./line.ts";
-
-/** `deploy checkout` is `deploy/checkout`. */
-function target({ words: [first = "", second] }: Line): string {
-  return second !== undefined && !/[/=]/.test(`${first}${second}`) && isBuiltInKind(first)
-    ? `${first}/${second}`
-    : first;
-}
-
-/** Returns null for several objects, because one command takes only one. */
-const singleTarget =
-  (verb: string) =>
-  (line: Line): string | null =>
-    line.words.length > (target(line) === line.words[0] ? 1 : 2) ? null : `${verb} ${target(line)}`;
-
-const lists: Readonly<Record<string, string>> = { all: "status", events: "events", event: "events", ev: "events" };
-
-function get(line: Line): string {
-  const [kind = "", name] = line.words;
-  const isWhole = /^(?:yaml|json|jsonpath|go-template)/.test(flagValue(line, "o", "output") ?? "");
-  if (isWhole && (name !== undefined || kind.includes("/")))
-    return `describe ${name === undefined ? kind : `${kind}/${name}`} --yaml`;
-  const wide = flagValue(line, "o", "output") === "wide" ? " --wide" : "";
-  const warnings = /type=Warning/i.test(flagValue(line, "field-selector") ?? "") ? " --warnings" : "";
-  const other = lists[kind.toLowerCase()];
-  return other === undefined ? `get ${kind.split(",")[0]} ${name ?? ""}${wide}` : `${other}${warnings}`;
-}
-
-/** A label such as `app=checkout` nearly always has the workload's name. */
-function logs(line: Line): string | null {
-  // In “logs cart in shop”, the second word is no container.
-  if (line.words.length > 2) return null;
-  const [pod, container] = isBuiltInKind(line.words[0] ?? "") ? [target(line)] : line.words;
-  const byLabel = /^(?:app|app\.kubernetes\.io\/name)=([\w.-]+)$/.exec(flagValue(line, "l", "selector") ?? "")?.[1];
-  return `logs ${pod ?? byLabel ?? ""}${container === undefined ? "" : ` --container ${container}`}`;
-}
+import { logTranslations } from "./kubectl-logs.ts";
+import { patchTranslations } from "./kubectl-patch.ts";
+import { readTranslations } from "./kubectl-reads.ts";
+import { singleTarget } from "./kubectl-target.ts";
+import { flagValue, harmless, implied, type Line, type Tool, type Translation } from "./line.ts";
 
 function canI(line: Line): string {
   const [verb = "", what = ""] = line.words;
@@ -58,14 +26,14 @@ const rollouts: readonly Translation[] = [
 export const kubectl: Tool = {
   names: ["kubectl", "k", "kc", "oc"],
   valueFlags: `n namespace context cluster kubeconfig o output l selector c container f filename k kustomize since since-time tail
-    sort-by field-selector to-revision revision replicas current-replicas timeout from image for types type grace-period L as`,
-  verbValueFlags: new Map([
-    ["set", "e env containers keys prefix limits requests field-manager"],
-    ["autoscale", "min max cpu-percent cpu memory name"],
-    ["patch", "p patch"],
-  ]),
+    sort-by field-selector to-revision revision replicas current-replicas timeout from image for types type grace-period L as
+    as-group request-timeout v user server s token field-manager template chunk-size label-columns subresource raw`,
   flags: {
-    ...ignored("w watch no-headers timeout wait record show-labels sort-by A all-namespaces o output no-color"),
+    ...implied("no-color"),
+    ...harmless("w watch no-headers timeout request-timeout wait record o output v field-manager"),
+    A: "--all-namespaces",
+    l: "--selector {}",
+    c: "--container {}",
     context: "--cluster {}",
     "to-revision": "--to {}",
     "dry-run": "--dry-run",
@@ -74,38 +42,8 @@ export const kubectl: Tool = {
     ...["argo rollouts", "rollouts"].flatMap((start) =>
       rollouts.map((rollout) => ({ ...rollout, typed: `${start} ${rollout.typed}` })),
     ),
-    {
-      typed: "get",
-      command: get,
-      flags: { A: "--all-namespaces", "all-namespaces": "--all-namespaces", l: "--selector {}" },
-    },
-    {
-      typed: "describe",
-      command: (line) =>
-        target(line).includes("/") || !isBuiltInKind(target(line))
-          ? `describe ${line.words.slice(0, 2).join("/")}`
-          : `get ${target(line)}`,
-    },
-    {
-      typed: "logs|log",
-      command: logs,
-      flags: {
-        ...ignored("l selector timestamps prefix all-containers all-pods"),
-        c: "--container {}",
-        p: "--previous",
-      },
-    },
-    {
-      typed: "events",
-      command: (line) => `events ${flagValue(line, "for") ?? line.words.join(" ")}`,
-      flags: { for: "", types: "--warnings" },
-    },
-    { typed: "top no|node|nodes", command: "top nodes" },
-    {
-      typed: "top po|pod|pods",
-      command: "top pods",
-      flags: { A: "--all-namespaces", "all-namespaces": "--all-namespaces" },
-    },
+    ...readTranslations,
+    ...logTranslations,
     { typed: "rollout undo", command: singleTarget("rollback") },
     ...["restart", "status", "history", "pause", "resume"].map((verb) => ({
       typed: `rollout ${verb}`,
@@ -117,7 +55,6 @@ export const kubectl: Tool = {
         flagValue(line, "replicas") === undefined
           ? null
           : (singleTarget("scale")(line)?.concat(` ${flagValue(line, "replicas")}`) ?? null),
-      flags: { replicas: "" },
     },
     {
       typed: "set image",
@@ -126,21 +63,22 @@ export const kubectl: Tool = {
           ...line.words.filter((word) => word.includes("=")).map((word) => ` ${word}`),
         ) ?? null,
     },
-    ...editTranslations(singleTarget),
+    ...editTranslations,
+    ...patchTranslations,
     {
       typed: "create job",
       command: (line) =>
         /^(?:cronjobs?|cj)(?:\.batch)?\//.test(flagValue(line, "from") ?? "") ? `run ${flagValue(line, "from")}` : null,
-      flags: { from: "" },
+      harmlessWords: [0],
     },
     { typed: "drain", command: singleTarget("drain"), flags: { "delete-local-data": "--delete-emptydir-data" } },
-    ...["cordon", "uncordon", "delete"].map((verb) => ({ typed: verb, command: singleTarget(verb) })),
-    { typed: "apply|diff", command: "{0}", flags: ignored("f filename server-side") },
-    { typed: "auth can-i", command: canI, flags: { list: "" } },
+    ...["cordon", "uncordon"].map((verb) => ({ typed: verb, command: singleTarget(verb) })),
+    { typed: "apply|diff", command: "{0}", flags: { ...harmless("f filename"), ...implied("server-side") } },
+    { typed: "auth can-i", command: canI, flags: implied("list") },
     { typed: "auth whoami", command: "whoami" },
-    { typed: "version", command: "versions", flags: ignored("short client") },
+    { typed: "version", command: "versions" },
     { typed: "cluster-info|config", command: "status" },
-    { typed: "wait", command: singleTarget("status"), flags: { for: "" } },
+    { typed: "wait", command: singleTarget("status") },
     {
       typed: "exec|attach|debug|cp|port-forward|proxy|run",
       command: "help grant",

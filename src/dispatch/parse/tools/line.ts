@@ -1,18 +1,40 @@
 // Splits the command line of another tool into its words and flags, and defines how such lines are translated.
+// A translation never lists what it drops: `account.ts` finds that, and the answer names it.
+
+/** The name without dashes, and the value, or null for a switch. */
+export type Flag = readonly [name: string, value: string | null];
 
 export interface Line {
+  /** The last of the words that the translation begins with, in lower case. */
+  readonly verb: string;
+  /** The words after it. Those with a space are in quotes. */
   readonly words: readonly string[];
-  /** Without dashes → the value, or null for a switch. */
-  readonly flags: readonly (readonly [name: string, value: string | null])[];
+  readonly flags: readonly Flag[];
+  /** What follows the command, from `--` or an operator of the shell. */
+  readonly rest: string;
 }
+
+/**
+ * The words to type here, in which `{}` is the flag's value. A function returns them for a value: "" if the command
+ * does that anyway, and null if it can't.
+ */
+export type FlagRule = string | ((value: string) => string | null) | { readonly kind: "implied" | "harmless" };
+
+type FlagRules = Readonly<Record<string, FlagRule>>;
 
 export interface Translation {
   /** The words that the line begins with. Choices have `|` between them. */
   readonly typed: string;
-  /** `{1}` is the first word after those, `{*}` all of them. null if the line does not fit after all. */
+  /** `{1}` is the first word after those, `{*}` all of them. A function is pure, and returns null if the line does not fit. */
   readonly command: string | ((line: Line) => string | null);
-  /** The tool's flag → the words to type here, in which `{}` is its value. "" if nothing is lost without it. */
-  readonly flags?: Readonly<Record<string, string>>;
+  /** A flag needs no rule if the bot's verb has one of the same name, or if `command` reads it. */
+  readonly flags?: FlagRules;
+  /** Flags that take a value here, beside the tool's. */
+  readonly valueFlags?: string;
+  /** Those of the tool's `valueFlags` that take none here. */
+  readonly switches?: string;
+  /** The indexes of words without which the change is the same. They are still named as left out. */
+  readonly harmlessWords?: readonly number[];
   /** Describes what the command does differently. */
   readonly note?: string;
   /** The bot can't do this. The sentence says so, and the command is the nearest thing. */
@@ -23,44 +45,73 @@ export interface Tool {
   readonly names: readonly string[];
   /** Its flags that take a value, with spaces between. */
   readonly valueFlags: string;
-  /** A word of its verbs → the flags that take a value only there. */
-  readonly verbValueFlags?: ReadonlyMap<string, string>;
-  readonly flags: Readonly<Record<string, string>>;
+  readonly flags: FlagRules;
   /** The first that fits is taken. */
   readonly translations: readonly Translation[];
 }
 
+/** Of a flag that is given twice, the last counts, as in the tools. */
 export const flagValue = ({ flags }: Line, ...names: string[]): string | null | undefined =>
-  flags.find(([name]) => names.includes(name))?.[1];
+  flags.findLast(([name]) => names.includes(name))?.[1];
 
-/** Flags that make no difference here, such as those for waiting and for the format of the output. */
-export const ignored = (names: string): Readonly<Record<string, string>> =>
-  Object.fromEntries(names.split(" ").map((name) => [name, ""]));
+const withRule = (names: string, rule: FlagRule): FlagRules =>
+  Object.fromEntries(names.split(" ").map((name) => [name, rule]));
 
-export function readLine(all: readonly string[], { valueFlags, verbValueFlags }: Tool): Line {
-  const ofVerb = all.flatMap((word) => verbValueFlags?.get(word) ?? []);
-  const takesValue = new Set([valueFlags, ...ofVerb].join(" ").split(/\s+/));
-  // In `logs -f NAME`, -f follows. Everywhere else it has a value.
-  if (all.some((word) => /^logs?$/.test(word))) takesValue.delete("f");
-  const end = all.findIndex((word) => ["--", "|", "&&", ";", ">"].includes(word));
-  const left = all.slice(0, end === -1 ? undefined : end);
+/** Switches that ask for what the command does anyway. With a value other than `true`, they are left out. */
+export const implied = (names: string): FlagRules => withRule(names, { kind: "implied" });
+
+/** Flags without which a change is the same, such as those for waiting. They are still named as left out. */
+export const harmless = (names: string): FlagRules => withRule(names, { kind: "harmless" });
+
+/** Spells a word so that the parser reads it as one. */
+export function quoted(word: string): string {
+  if (!word.includes(" ")) return word;
+  return word.includes('"') ? `'${word}'` : `"${word}"`;
+}
+
+/** Returns null unless the line begins with the translation's words. */
+export function readLine(all: readonly string[], tool: Tool, translation: Translation): Line | null {
+  const start = translation.typed.split(" ").map((choices) => choices.split("|"));
+  if (!all.some((word) => start[0]?.includes(word.toLowerCase()))) return null;
+  const takesValue = new Set(`${tool.valueFlags} ${translation.valueFlags ?? ""}`.split(/\s+/));
+  for (const name of translation.switches?.split(" ") ?? []) takesValue.delete(name);
+  const end = all.findIndex((word) => /^(?:--|\|\|?|&&?|;|<|[\d&]?>.*)$/.test(word));
+  const { words, flags } = splitFlags(end === -1 ? all : all.slice(0, end), takesValue);
+  if (!start.every((choices, at) => choices.includes(words[at]?.toLowerCase() ?? ""))) return null;
+  return {
+    verb: words[start.length - 1]?.toLowerCase() ?? "",
+    words: words.slice(start.length).map(quoted),
+    flags,
+    rest: end === -1 ? "" : all.slice(end).join(" "),
+  };
+}
+
+function splitFlags(all: readonly string[], takesValue: ReadonlySet<string>): Pick<Line, "words" | "flags"> {
+  const left = [...all];
   const words: string[] = [];
-  const flags: Line["flags"][number][] = [];
+  const flags: Flag[] = [];
   for (let word = left.shift(); word !== undefined; word = left.shift()) {
-    const [, long, short, joined] = /^(?:--([a-z][^=]*)|-([A-Za-z]))(?:=?(.+)|=)?$/s.exec(word) ?? [];
+    const [, long, short, joined] = /^(?:--([a-z][^=]*)|-([A-Za-z]))(?:=?((?<==).*|.+))?$/s.exec(word) ?? [];
     const name = long ?? short;
     if (name === undefined) words.push(word);
     else if (takesValue.has(name)) flags.push([name, joined ?? left.shift() ?? ""]);
-    else if (short === undefined || joined === undefined || word.includes("=")) flags.push([name, joined ?? null]);
+    else if (short === undefined || joined === undefined || word[2] === "=") flags.push([name, joined ?? null]);
     else {
       flags.push([name, null]);
       left.unshift(`-${joined}`);
     }
   }
-  return { words, flags: [...flags, ...shellRest(end === -1 ? [] : all.slice(end))] };
+  return { words, flags };
 }
 
-/** Names what follows the command, such as `&& echo`, as a flag that no verb has. Dispatch has taken off a pipe before. */
-function shellRest([operator, program = ""]: readonly string[]): Line["flags"] {
-  return operator === undefined || operator === "--" ? [] : [[`${operator} ${program}`, null]];
+/** The command without the flags that rules add. Returns null if the line does not fit. */
+export function formatCommand({ command }: Translation, line: Line): string | null {
+  const text = typeof command === "string" ? fillSlots(command, line) : command(line);
+  return text?.replaceAll(/("[^"]*"|'[^']*')| +/g, (_, inQuotes?: string) => inQuotes ?? " ").trim() ?? null;
+}
+
+function fillSlots(command: string, { verb, words }: Line): string | null {
+  // Several names are read as several commands, elsewhere.
+  if (command.includes("{1}") && words.length > 1) return null;
+  return command.replaceAll(/\{.\}/g, (slot) => (slot === "{0}" ? verb : words.join(" ")));
 }

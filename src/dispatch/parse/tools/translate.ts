@@ -1,12 +1,11 @@
 // Translates a command line of kubectl, helm, argocd, flux or gh into the bot's command.
 
 import type { AnyAction } from "../../../core/verbs/action.ts";
-import { flagName } from "../command-text.ts";
 import type { Verbs } from "../parsed.ts";
-import { commonFlags } from "../usage.ts";
+import { type Account, accountFor, flagsOf, type LeftOut, type Match } from "./account.ts";
 import { argocd, flux, gh, helm } from "./delivery.ts";
 import { kubectl } from "./kubectl.ts";
-import { type Line, readLine, type Tool, type Translation } from "./line.ts";
+import { formatCommand, readLine } from "./line.ts";
 
 export interface Translated {
   readonly command: string;
@@ -16,7 +15,10 @@ export interface Translated {
   readonly isInstead: boolean;
 }
 
-const tools = [kubectl, helm, argocd, flux, gh];
+export const tools = [kubectl, helm, argocd, flux, gh];
+
+/** The command is built once more for each word. */
+const maxWords = 300;
 
 /** kubectl's verbs that are not ordinary English, and so need no `kubectl` before them. */
 const kubectlVerbs =
@@ -42,6 +44,7 @@ export function translate(all: readonly string[], verbs: Verbs): Translated | nu
   const because = all.findIndex((word) => word.toLowerCase() === "because");
   const [args, reason] = because === -1 ? [all, []] : [all.slice(0, because), all.slice(because)];
   const text = args.join(" ").toLowerCase();
+  if (args.length > maxWords) return null;
   const implied = impliedTools.find(([start]) => start.test(text))?.[1];
   if (implied !== undefined) return translate([implied, ...all], verbs);
   const namedTool = text.startsWith("argo rollouts")
@@ -49,75 +52,65 @@ export function translate(all: readonly string[], verbs: Verbs): Translated | nu
     : tools.find(({ names }) => names.includes(text.split(" ")[0] ?? ""));
   if (namedTool === undefined && !kubectlVerbs.test(text) && !/ --?[a-z]/.test(text)) return null;
   const tool = namedTool ?? kubectl;
-  const line = readLine(args.slice(namedTool === undefined ? 0 : 1), tool);
+  const typed = args.slice(namedTool === undefined ? 0 : 1);
   for (const translation of tool.translations) {
-    const command = formatCommand(translation, line);
-    const action = command === null ? undefined : findAction(command, verbs);
-    if (command === null || action === undefined) continue;
+    const match = matchLine(typed, { tool, translation }, verbs);
+    if (match === null) continue;
+    const { command, action } = match;
     // Without `kubectl` before them, `run` and `create` are not kubectl's.
     if (translation.instead !== undefined && namedTool === undefined && !kubectlVerbs.test(text)) return null;
     if (translation.instead !== undefined) return { command, note: translation.instead, isInstead: true };
-    const { kept, lost } = flagsFor(action, line, { ...tool, flags: { ...tool.flags, ...translation.flags } });
-    // Without the tool's name, an unknown flag is more likely a typo, and its refusal helps more.
-    if (namedTool === undefined && lost.some((flag) => !isKubectlFlag(flag))) return null;
-    // The flag may have meant “only these” or “not yet”, so no command that takes effect is offered.
-    const isDry = lost.length > 0 && action.kind === "change" && !kept.includes("--dry-run");
-    const words = [command, ...kept, ...(isDry ? ["--dry-run"] : []), ...(action.kind === "change" ? reason : [])];
-    return {
-      command: words.join(" "),
-      note: lost.length === 0 ? (translation.note ?? "") : `Left out, as the bot can't do it: ${lost.join(", ")}.`,
-      isInstead: false,
-    };
+    const account = accountFor(match);
+    // Without the tool's name, an unknown flag is more likely a typo, and a spare word part of a sentence.
+    if (namedTool === undefined && !account.leftOut.every(isKubectlHabit)) return null;
+    // A spare word may name another object, so not even a dry run would show the change.
+    if (action.kind !== "read" && account.leftOut.some(({ kind }) => kind === "word")) continue;
+    return withAccount(match, account, reason);
   }
   return null;
 }
 
-const isKubectlFlag = (flag: string): boolean => /^(?:-f|--follow|--field-selector|\|.*)$/.test(flag);
-
-function formatCommand({ typed, command }: Translation, line: Line): string | null {
-  const start = typed.split(" ");
-  if (!start.every((choices, at) => choices.split("|").includes(line.words[at]?.toLowerCase() ?? ""))) return null;
-  const words = line.words.slice(start.length).map(quoted);
-  if (typeof command !== "string")
-    return (
-      command({ ...line, words })
-        ?.replaceAll(/ +/g, " ")
-        .trim() ?? null
-    );
-  // A second name would be lost.
-  if (command.includes("{1}") && words.length > 1) return null;
-  const slots: Readonly<Record<string, string>> = {
-    "{0}": line.words[start.length - 1]?.toLowerCase() ?? "",
-    "{1}": words[0] ?? "",
-    "{*}": words.join(" "),
-  };
-  return command
-    .replaceAll(/\{.\}/g, (slot) => slots[slot] ?? "")
-    .replaceAll(/ +/g, " ")
-    .trim();
+function matchLine(
+  typed: readonly string[],
+  { tool, translation }: Pick<Match, "tool" | "translation">,
+  verbs: Verbs,
+): Match | null {
+  const line = readLine(typed, tool, translation);
+  const command = line && formatCommand(translation, line);
+  const action = command === null ? undefined : findAction(command, verbs);
+  if (line === null || command === null || action === undefined) return null;
+  // The bot's own flags may follow a pasted line. Only now is it known which of them take a value.
+  const own = flagsOf(action);
+  const [cut] = line.flags.find(([name, value]) => value === null && own.get(name) === "value") ?? [];
+  if (cut === undefined || translation.switches?.split(" ").includes(cut))
+    return { tool, translation, line, command, action };
+  return matchLine(typed, { tool: { ...tool, valueFlags: `${tool.valueFlags} ${cut}` }, translation }, verbs);
 }
 
-const quoted = (word: string): string => (word.includes(" ") ? `"${word}"` : word);
+const isKubectlHabit = ({ kind, text }: LeftOut): boolean =>
+  kind === "harmless" ||
+  /^(?:-[fAl]|--(?:follow|field-selector|sort-by|show-labels|timestamps|prefix|all-\w+)|\|)(?![\w-])/.test(text);
+
+function withAccount(
+  { command, action, translation }: Match,
+  { flags, leftOut }: Account,
+  reason: readonly string[],
+): Translated {
+  const isChange = action.kind === "change";
+  const isWhole = leftOut.every(({ kind }) => kind === "harmless");
+  // The flag may have meant “only these” or “not yet”, so no command that takes effect is offered.
+  const isDry = isChange && !isWhole && ![...command.split(" "), ...flags].includes("--dry-run");
+  const texts = [...leftOut.map(({ text }) => text), ...(isChange || reason.length === 0 ? [] : [reason.join(" ")])];
+  const named = texts.map((text) => `“${text.replaceAll("`", "'")}”`).join(", ");
+  const notes = [named && `Left out: ${named}.`, isDry && "So this is only a dry run.", translation.note];
+  return {
+    command: [command, ...flags, ...(isDry ? ["--dry-run"] : []), ...(isChange ? reason : [])].join(" "),
+    note: notes.filter((note) => note).join(" "),
+    isInstead: false,
+  };
+}
 
 function findAction(command: string, verbs: Verbs): AnyAction | undefined {
   const words = command.split(" ");
   return verbs.get(words.slice(0, 2).join(" ")) ?? verbs.get(words[0] ?? "");
-}
-
-function flagsFor(action: AnyAction, line: Line, tool: Tool): { kept: string[]; lost: string[] } {
-  const own = Object.entries(action.params).flatMap(([key, { place }]) =>
-    /flag|switch/.test(place) ? [flagName(key)] : [],
-  );
-  const known = new Set([...own, ...commonFlags[action.kind].map(({ name }) => name), "cluster", "namespace", "n"]);
-  const [kept, lost]: [string[], string[]] = [[], []];
-  for (const [name, value] of line.flags) {
-    const typed = /^\W/.test(name) ? name : `${name.length === 1 ? "-" : "--"}${name}`;
-    const unchanged = value === null ? typed : `${typed} {}`;
-    const ours = Object.hasOwn(tool.flags, name) ? tool.flags[name] : known.has(name) ? unchanged : undefined;
-    const isTaken = ours !== undefined && (!ours.startsWith("--") || known.has(/^--([\w-]+)/.exec(ours)?.[1] ?? ""));
-    if (isTaken && ours !== "") kept.push(ours.replace("{}", () => quoted(value ?? "")));
-    // A read without a namespace looks everywhere anyway.
-    else if (!isTaken && ours !== "--all-namespaces") lost.push(typed);
-  }
-  return { kept, lost };
 }
