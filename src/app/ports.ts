@@ -33,6 +33,7 @@ import { stopWatching } from "../dispatch/execute/verify.ts";
 import type { CommandDeps, PortsFor, Watchers } from "../dispatch/handling.ts";
 import { showOutput } from "../dispatch/output/access.ts";
 import { toVerbEntry } from "../dispatch/parse/usage.ts";
+import { checkOwnRoles } from "../dispatch/plan/own-roles.ts";
 import { simulateLive } from "../dispatch/plan/simulate-live.ts";
 import { plannedQuestion } from "../dispatch/planned-question.ts";
 import { remind } from "../dispatch/request/calls.ts";
@@ -76,6 +77,7 @@ export function actionPorts(commandDeps: CommandDeps): PortsFor {
     const ports: Partial<Ports> = {
       ...shared,
       withAffected: (plan) => affectedPort(clusters, nameCheck(deps, person), person.runsAs?.run)(plan),
+      checkOwnRoles: (plan) => checkOwnRoles(deps, plan),
       systems: readableSystems(deps, person, { kind, name }),
       clusters: shows.length === 0 ? clusters : readableClusters(deps, clusters, person),
     };

@@ -36,6 +36,7 @@ const options = {
   kinds: { type: "string" },
   groups: { type: "string" },
   users: { type: "string" },
+  readers: { type: "string" },
   "all-verbs": { type: "boolean" },
   standing: { type: "boolean" },
   "watch-apps": { type: "boolean" },
@@ -66,9 +67,9 @@ export const rbac: CliRun = async (argv, env) => {
       throw new UsageError(
         `Cluster ${cluster.name} has no “impersonation” in the configuration, so it would refuse the bot's own changes too. Set clusters[].impersonation first.`,
       );
-    const flags = { ...values, listed: parseList(values.kinds).map(parseKind) };
-    const savedBot = () => readSavedRbac(file).options.bot ?? bot;
-    process.stdout.write(enforcementManifest(config, cluster, { flags, bot: savedBot }));
+    const saved = readSavedRbac(file).options;
+    const flags = { ...values, listed: enforcedKinds(values, saved, file).map(parseKind) };
+    process.stdout.write(enforcementManifest(config, cluster, { flags, bot: saved.bot ?? bot }));
     process.stderr.write(formatExecNote(config, cluster, flags));
     return 0;
   }
@@ -92,9 +93,7 @@ export const rbac: CliRun = async (argv, env) => {
   const merged = { bot, ...saved, ...optionsFromFlags(values), isOfInit: setup !== null };
   // Mistakes in the flags are reported without waiting for the cluster.
   for (const kind of merged.kinds ?? []) parseKind(kind);
-  const dropped = (saved.kinds ?? []).filter((kind) => !merged.kinds?.includes(kind));
-  if (dropped.length > 0)
-    process.stderr.write(`--kinds replaces the saved list. To keep these, name them too: ${dropped.join()}\n`);
+  warnOfDroppedKinds(saved, merged.kinds ?? []);
   checkGroupsListed(cluster, merged.groups);
   const rbacOptions = { ...merged, constrained: merged.constrained ?? (await isConstrained(config, cluster)) };
   if (values["replace-bot"] !== true && !isDeepStrictEqual(merged.bot, saved.bot ?? bot))
@@ -121,6 +120,20 @@ export const rbac: CliRun = async (argv, env) => {
   return 0;
 };
 
+function enforcedKinds(values: Values, saved: Partial<RbacOptions>, file: string): readonly string[] {
+  const kinds = values.kinds === undefined ? (saved.kinds ?? []) : parseList(values.kinds);
+  if (values.kinds === undefined && kinds.length > 0)
+    process.stderr.write(`The rules also cover the kinds that ${file} has saved: ${kinds.join()}\n`);
+  warnOfDroppedKinds(saved, kinds);
+  return kinds;
+}
+
+function warnOfDroppedKinds(saved: Partial<RbacOptions>, kinds: readonly string[]): void {
+  const dropped = (saved.kinds ?? []).filter((kind) => !kinds.includes(kind));
+  if (dropped.length > 0)
+    process.stderr.write(`--kinds replaces the saved list. To keep these, name them too: ${dropped.join()}\n`);
+}
+
 function optionsFromFlags(values: Values): Partial<RbacOptions> {
   const parseOptionalList = (text: string | undefined) => (text === undefined ? undefined : parseList(text));
   const rbacOptions = {
@@ -130,6 +143,7 @@ function optionsFromFlags(values: Values): Partial<RbacOptions> {
     kinds: parseOptionalList(values.kinds),
     groups: parseOptionalList(values.groups),
     users: parseOptionalList(values.users),
+    readers: parseOptionalList(values.readers?.replace(/\s*,\s*/g, ",")),
     clusterScoped: values["cluster-scoped"],
     standing: values.standing,
     watchSecrets: values["watch-secrets"],

@@ -97,7 +97,9 @@ export function enforcementObjects(input: Enforcement): readonly JsonObject[] {
         'variables.part == "scale" ? "scale " + variables.target + " " + (has(object.spec.replicas) ? string(object.spec.replicas) : "0")',
         'request.operation == "DELETE" || variables.part == "eviction" ? "delete " + variables.target',
         'variables.part == "status" ? "rollouts " + variables.target',
-        quoted(`apply --cluster ${input.cluster}`),
+        quoted(
+          `and paste your kubectl or helm line after it. For a file: ${input.command} apply --cluster ${input.cluster}`,
+        ),
       ].join(" : "),
     }).map(([variable, expression]) => ({ name: variable, expression })),
     validations: [

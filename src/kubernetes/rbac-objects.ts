@@ -57,8 +57,8 @@ export function clusterRole(name: string, rules: readonly Rule[]): JsonObject {
   return { ...api, kind: "ClusterRole", metadata: { name }, rules: plain(rules) };
 }
 
-export function clusterRoleBinding(name: string, role: string, subject: JsonObject): JsonObject {
-  return { ...api, kind: "ClusterRoleBinding", metadata: { name }, ...bindingObject("ClusterRole", role, subject) };
+export function clusterRoleBinding(name: string, role: string, ...subjects: readonly JsonObject[]): JsonObject {
+  return { ...api, kind: "ClusterRoleBinding", metadata: { name }, ...bindingObject("ClusterRole", role, ...subjects) };
 }
 
 export function namespaceObject(name: string): JsonObject {
@@ -79,8 +79,8 @@ export function bindings(
   }));
 }
 
-function bindingObject(kind: "ClusterRole" | "Role", name: string, subject: JsonObject): JsonObject {
-  return { roleRef: { apiGroup: rbac, kind, name }, subjects: [subject] };
+function bindingObject(kind: "ClusterRole" | "Role", name: string, ...subjects: readonly JsonObject[]): JsonObject {
+  return { roleRef: { apiGroup: rbac, kind, name }, subjects };
 }
 
 function plain(rules: readonly Rule[]): readonly JsonObject[] {

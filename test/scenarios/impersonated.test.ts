@@ -67,10 +67,7 @@ test("what the approved group was not given is refused when asked, with what to 
     answer,
     /oidc:ana@acme\.example may not patch statefulsets\.apps in data of cluster production, even with the approved group countersign:approved:restart/,
   );
-  assert.match(
-    answer,
-    /bind countersign:approved:restart in data\. To print the manifest: countersign rbac --cluster production/,
-  );
+  assert.match(answer, /countersign rbac --cluster production again\. It needs data among any --namespaces/);
   assert.deepEqual(writesOf(cluster), []);
 });
 

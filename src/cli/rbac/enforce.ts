@@ -89,11 +89,11 @@ function webhookSettings(
   };
 }
 
-/** Returns the YAML for `kubectl apply`. `bot` is called only where the bot needs a further right. */
+/** Returns the YAML for `kubectl apply`. */
 export function enforcementManifest(
   config: Config,
   cluster: ClusterConfig,
-  { flags, bot }: { readonly flags: EnforceFlags; readonly bot: () => BotAccount },
+  { flags, bot }: { readonly flags: EnforceFlags; readonly bot: BotAccount },
 ): string {
   const input = buildEnforcement(config, cluster, flags);
   const { installation } = config;
@@ -101,7 +101,7 @@ export function enforcementManifest(
   const objects = [...enforcementObjects(input), ...(refusesExec ? streamEnforcementObjects(input) : [])];
   // With podCommands, the bot's own RBAC has this right.
   if (refusesExec && cluster.podCommands === undefined) {
-    const reader = enforcementReaderObjects(streamRulesName(installation), { installation, bot: bot() });
+    const reader = enforcementReaderObjects(streamRulesName(installation), { installation, bot });
     objects.push(...reader.map((object) => withLabels(object, installation)));
   }
   return formatHeading(input, flags) + objects.map(exactYaml).join("---\n");

@@ -20,12 +20,15 @@ import { enforcementReaderObjects } from "../../kubernetes/streams/rules.ts";
 import { exactYaml } from "../../kubernetes/yaml-text.ts";
 import { UsageError } from "../args.ts";
 import type { RbacOptions, Rights } from "./options.ts";
+import { readersObjects } from "./readers.ts";
+import { assertSafeSubjects } from "./subjects.ts";
 import { rbacSummary } from "./summary.ts";
 import { basicReads, clusterVerbRights, watchReads } from "./verbs.ts";
 
 /** YAML for `kubectl apply` or the chart's `rbac.objects`. Throws a `UsageError` for a wrong kind or unlisted groups. */
 export function rbacManifest(config: Config, cluster: ClusterConfig, options: RbacOptions): string {
   const rights = computeRights(config, cluster, options);
+  assertSafeSubjects(config, cluster, rights);
   const hasChannels = config.watches.channels.length > 0;
   const objects = [
     ...catalogueManifests(config.access),
@@ -40,6 +43,7 @@ export function rbacManifest(config: Config, cluster: ClusterConfig, options: Rb
     ...(hasChannels || config.watches.account !== undefined
       ? watchTriggerObjects(rights.bot, hasChannels, config.installation)
       : []),
+    ...readersObjects(rights),
     ...(rights.isOfInit ? alertsObjects(config, rights.namespaces) : []),
   ];
   return (
@@ -83,6 +87,7 @@ function computeRights(config: Config, cluster: ClusterConfig, options: RbacOpti
     installation: config.installation,
     bot: options.bot,
     verbs,
+    readers: options.readers ?? [],
     allVerbs,
     kubectl: options.kubectl === true,
     isOfInit: options.isOfInit === true,

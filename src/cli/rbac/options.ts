@@ -13,6 +13,8 @@ export interface RbacOptions {
   readonly kinds?: readonly string[] | undefined;
   readonly groups?: readonly string[] | undefined;
   readonly users?: readonly string[] | undefined;
+  /** The groups that get standing rights to read. */
+  readonly readers?: readonly string[] | undefined;
   readonly clusterScoped?: boolean | undefined;
   readonly standing?: boolean | undefined;
   readonly watchSecrets?: boolean | undefined;
@@ -26,6 +28,7 @@ export interface RbacOptions {
 
 export type Rights = Omit<RbacInput & OwnRbacInput, "verbs"> & {
   readonly verbs: readonly VerbRights[];
+  readonly readers: readonly string[];
   readonly allVerbs: boolean;
   readonly kubectl: boolean;
   readonly isOfInit: boolean;

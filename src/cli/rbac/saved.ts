@@ -9,7 +9,7 @@ import type { RbacOptions } from "./options.ts";
 
 export const initMarker = "# For the next countersign init: ";
 const rbacMarker = "# For the next countersign rbac: ";
-const listOptions = ["namespaces", "kinds", "groups", "users"];
+const listOptions = ["namespaces", "kinds", "groups", "users", "readers"];
 const booleanOptions = ["constrained", "clusterScoped", "standing", "watchSecrets", "watchApps", "allVerbs", "kubectl"];
 
 export interface SavedRbac {

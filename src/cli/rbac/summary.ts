@@ -9,6 +9,7 @@ import { catalogueRules, endRules, mergeRules, writeRules } from "../../kubernet
 import type { Rule } from "../../kubernetes/rbac-objects.ts";
 import { headingLines, isForChart } from "./install.ts";
 import type { Rights } from "./options.ts";
+import { readersLines } from "./readers.ts";
 import { kindText, type VerbRights } from "./verbs.ts";
 
 const readVerbs: readonly string[] = ["get", "list", "watch"];
@@ -31,6 +32,7 @@ export function rbacSummary(config: Config, cluster: ClusterConfig, rights: Righ
     `Secrets: ${secretsText(cluster, rights)}`,
     `Impersonation: ${impersonationText(config, rights, actsAsItself)}${accountRightsText(config, rights)}${reviewsText}`,
     ...commandLines(rights, actsAsItself),
+    ...readersLines(rights),
     ...grantLines(cluster, rights),
     "Print it again after an upgrade, and when the policy allows more verbs or roles, accounts or groups change. countersign doctor says when.",
   ];

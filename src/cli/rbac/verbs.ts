@@ -96,7 +96,7 @@ function verbRights(verb: AnyAction, listed: readonly ListedKind[], isVerbNamed:
 
 export const kindText = ({ group, resource }: ListedKind): string => (group === "" ? resource : `${resource}.${group}`);
 
-function toReadRule(text: string): ReadRule {
+export function toReadRule(text: string): ReadRule {
   const [kind = "", subresource] = text.split("/");
   const [resource = "", ...parts] = kind.split(".");
   const group = parts.join(".");

@@ -11,6 +11,7 @@ import { followsSecretFlag } from "../../core/secrets/secret-names.ts";
 import { checkThat, checkThatText, listKeys, namesAt, prefixProblemPaths, uniqueNames } from "../checks.ts";
 import { clusterName, name } from "../kinds.ts";
 import { argoCd, argoCdProblems } from "./argo-cd.ts";
+import { admins, declaredAdmin } from "./cluster-admins.ts";
 
 /** Nobody may have a name that is reserved for the cluster itself or for approvals. */
 const checkUnreserved = checkThatText(
@@ -157,6 +158,7 @@ const cluster = s.object(
     watchTlsSecrets: s.flag(
       "`status` also warns of plain TLS Secrets that expire. The bot needs the right to read all Secrets for this.",
     ),
+    admins,
     impersonation,
     argoCd,
     podCommands,
@@ -201,6 +203,7 @@ export function clusterConfig(
     isDefault: parsed.default ?? isOnly,
     unstablePaths: parsed.ignoreDifferences,
     ...(parsed.watchTlsSecrets && { watchTlsSecrets: true }),
+    ...(parsed.admins && { admins: parsed.admins.map(declaredAdmin) }),
     ...(parsed.argoCd && { argoCd: parsed.argoCd }),
     ...(parsed.podCommands && { podCommands: parsed.podCommands }),
     ...(mapping && { impersonation: { ...impersonationConfig(mapping), ...(installation && { installation }) } }),

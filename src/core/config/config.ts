@@ -17,6 +17,7 @@ import type { WatchTopic } from "../records/watch.ts";
 import type { Runbook } from "../runbooks/runbook.ts";
 import type { AuthConfig } from "./auth.ts";
 import type { DatabaseEntry } from "./databases.ts";
+import type { DeclaredAdmin } from "./declared-admin.ts";
 import type { Prices } from "./prices.ts";
 
 export interface Config {
@@ -206,6 +207,7 @@ export interface ClusterConfig {
   readonly watchTlsSecrets?: true;
   readonly argoCd?: readonly ArgoDestination[];
   readonly podCommands?: PodCommandsConfig;
+  readonly admins?: readonly DeclaredAdmin[];
   /** Maps people to users of this cluster. Without it, every call is made as the bot. */
   readonly impersonation?: ImpersonationConfig;
 }

@@ -1,5 +1,6 @@
 // The port through which routine checks query the bot itself, on behalf of one reader.
 
+import type { DeclaredAdmin } from "../config/declared-admin.ts";
 import type { ClusterNames } from "../kube/access.ts";
 import type { Installation } from "../kube/installation.ts";
 import type { KubeObject, ObjectRef } from "../kube/kube.ts";
@@ -19,7 +20,7 @@ export interface Checks {
   ownNames(cluster: string): Promise<OwnNames>;
 }
 
-/** The names under which the bot itself acts in a cluster. */
+/** The names under which the bot itself acts in a cluster, and the admins that its configuration declares. */
 export interface OwnNames {
   readonly installation: Installation;
   /** "" if the cluster does not say. */
@@ -28,4 +29,5 @@ export interface OwnNames {
   readonly accounts: readonly ClusterNames[];
   /** The namespace of the service accounts of grants. */
   readonly grantsNamespace: string;
+  readonly admins?: readonly DeclaredAdmin[];
 }

@@ -4,6 +4,7 @@ import type { PriceList } from "../config/prices.ts";
 import type { NamedCommand } from "../named/command.ts";
 import type { NamedQuery } from "../named/query.ts";
 import type { Plan } from "../records/plan.ts";
+import type { Refusal } from "../refusal.ts";
 import type { BreakGlassPort } from "./break-glass.ts";
 import type { Checks } from "./checks.ts";
 import type { Clock } from "./clock.ts";
@@ -50,6 +51,8 @@ export interface Ports {
   readonly namedQueries: () => readonly NamedQuery[];
   /** The planner uses this, not verbs. It reads what the plan's writes affect besides their own objects, and adds that. */
   readonly withAffected: (plan: Plan) => Promise<Plan>;
+  /** Refuses a plan that writes the bot's own RBAC. Absent where a plan is only shown. */
+  readonly checkOwnRoles?: (plan: Plan) => Promise<Refusal | null>;
   /** The planner uses this, not verbs. If it is absent, no change is made by a commit. */
   readonly gitOwner?: Owner;
   /** The planner uses this, not verbs. If it is absent, no edit is made by a Helm upgrade. */

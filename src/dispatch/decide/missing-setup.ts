@@ -15,6 +15,8 @@ import type { Deps } from "../deps.ts";
 import type { Invoked } from "../parse/invoke.ts";
 import { withInitHint } from "./not-set-up.ts";
 
+const readersHint = "To print the usual rights to read: countersign rbac --readers GROUP";
+
 export function withSetupHint(
   config: Config,
   action: Pick<AnyAction, "kind" | "name" | "system">,
@@ -39,8 +41,9 @@ export function withSetupHint(
   )
     return refusal;
   if (hint.includes("countersign rbac")) return refusal;
-  // With impersonation, people read with rights of their own, which `countersign rbac` does not print.
-  if (kind !== "change" && config.clusters.some(({ impersonation }) => impersonation !== undefined)) return refusal;
+  // With impersonation, people read with rights of their own, which `countersign rbac` never prints for Secrets.
+  if (kind !== "change" && config.clusters.some(({ impersonation }) => impersonation !== undefined))
+    return /secret/i.test(message) ? refusal : { ...refusal, hint: `${hint} ${readersHint}` };
   return {
     ...refusal,
     hint: `${hint} If the policy has grown, the bot's admin must apply the output of countersign rbac again.`,

@@ -119,6 +119,8 @@ async function buildPlan(deps: PlanContext, ports: Ports, input: PlanInput): Pro
   const identified = changes.map((change) => withIdentity(change, identities));
   const { restores = commandContext.restores, ...kept } = draft;
   const whole = assemblePlan({ action, draft: kept, changes: identified, key: input.digestKey, identities });
+  const ownRoles = await ports.checkOwnRoles?.(whole);
+  if (ownRoles) return ownRoles;
   const plan = await withRestoration(ports.clusters, await ports.withAffected(whole), restores);
   const typed = await readTypedObjects(ports.clusters, input, plan);
   const lines = owners.highlights.length > 0 && { highlights: [...(plan.highlights ?? []), ...owners.highlights] };

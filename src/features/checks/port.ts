@@ -5,6 +5,7 @@ import { rbacRisks } from "../../approvals/risks/rbac.ts";
 import { collectionPath } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { Checks, OwnNames } from "../../core/ports/checks.ts";
+import { clusterConfig } from "../../dispatch/cluster-config.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { exactTarget } from "../../dispatch/parse/invoke.ts";
 import { questionOfRead } from "../../dispatch/plan/read-question.ts";
@@ -48,5 +49,6 @@ export function checksPort(
 export async function readOwnNames(deps: Deps, cluster: string): Promise<OwnNames> {
   const { accounts, access } = deps.inForce();
   const botUser = (await deps.clusters.get(cluster)?.botUser?.()) ?? "";
-  return { installation: deps.config.installation, botUser, accounts, grantsNamespace: access.namespace };
+  const admins = clusterConfig(deps, cluster)?.admins ?? [];
+  return { installation: deps.config.installation, botUser, accounts, grantsNamespace: access.namespace, admins };
 }

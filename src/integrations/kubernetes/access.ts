@@ -11,6 +11,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Api } from "./api.ts";
 import type { CallerIdentity, Impersonation } from "./impersonate.ts";
+import { formatRbacHint } from "./rbac-hint.ts";
 
 const root = "/apis/authorization.k8s.io/v1";
 
@@ -75,9 +76,7 @@ function missingPermission(cluster: string, { who, access, reason }: MissingPerm
   const roleClause = role === undefined ? "" : `, even with the approved group ${role}`;
   const reasonClause = reason === "" ? "" : ` (${visible(reason).slice(0, 300)})`;
   const hint =
-    role === undefined
-      ? "Ask the cluster's admin for this permission."
-      : `Ask the cluster's admin to bind ${role}${place}. To print the manifest: countersign rbac --cluster ${cluster}`;
+    role === undefined ? "Ask the cluster's admin for this permission." : formatRbacHint(cluster, role, access);
   return refuse(
     "cluster-forbids",
     `${who.user} may not ${formatAccess(access)}${place} of cluster ${cluster}${roleClause}${reasonClause}.`,

@@ -39,6 +39,11 @@ const own = {
   botUser: "system:serviceaccount:countersign:countersign",
   accounts: [{ user: "runbooks", groups: ["automation"] }],
   grantsNamespace: "countersign-grants",
+  admins: [
+    { kind: "User", name: "rescue", purpose: "emergencies" },
+    { kind: "User", name: "system:serviceaccount:kube-system:installer", purpose: "upgrades" },
+    { kind: "Group", name: "system:authenticated", purpose: "emergencies" },
+  ],
 };
 const usualRoles = [
   role("cluster-admin", [rule("*", "*", "*")]),
@@ -92,6 +97,15 @@ test("each rule opens the ways that Kubernetes allows by it, in a cluster and in
     trickyRoles.map(([what, , wide, inNamespace = wide]) => [what, wide, inNamespace]),
   );
   assert.equal(waysBy(rule("kafka.strimzi.io", "kafkas", "patch"), "shop/b"), "change");
+});
+
+test("a declared admin is listed without advice to remove it, and covers nobody else", () => {
+  const subjects = [user("rescue"), group("rescue"), user(own.admins[1].name), group("system:authenticated")];
+  const { rows, text } = check(subjects.map((subject, n) => binding(`b${n}`, "cluster-admin", [subject])));
+  assert.match(rows[0], /^Everybody .*\[delete /);
+  assert.match(rows[1], /^Group rescue .*\[delete /);
+  assert.match(text, /^Kept for emergencies: User rescue can do anything.*A group is safer.*\[describe /m);
+  assert.match(text, /^Kept for upgrades: Service account kube-system.installer .*on its use\. \[describe /m);
 });
 
 test("a right of which approvers are warned is a finding too", () => {

@@ -1,5 +1,6 @@
 // Turns the holders of rights into findings: one for a subject and a role, with its rank and its next step. Pure.
 
+import type { DeclaredAdmin } from "../../../core/config/declared-admin.ts";
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import { typedName } from "../../../core/kube/kube.ts";
 import type { Grant } from "../../../core/records/access.ts";
@@ -14,7 +15,15 @@ import { classifySubject, parseServiceAccount, type SubjectClass } from "./subje
 import { formatReach, formatSubject, formatUntrusted, formatWays } from "./wording.ts";
 
 /** Within each of these, the worst way decides. */
-export const ranks = { everybody: 0, changes: 100, people: 200, grant: 300, "service-account": 400, component: 500 };
+export const ranks = {
+  everybody: 0,
+  changes: 100,
+  people: 200,
+  grant: 300,
+  declared: 350,
+  "service-account": 400,
+  component: 500,
+};
 
 type Context = Pick<RbacFacts, "namespace" | "own" | "enforcement">;
 type Row = readonly [Holder, ...Holder[]];
@@ -75,20 +84,40 @@ function toProblem(row: Row, summary: Summary, context: Context): Problem {
   const namespaces = [...new Set(row.map((holder) => holder.binding.ref.namespace ?? ""))];
   const isWide = binding.ref.namespace === null;
   const where = isWide ? "the whole cluster" : formatList(namespaces, 3);
+  const admin = subjectClass === "everybody" ? undefined : findDeclared(first, context);
+  const standing = admin === undefined ? subjectClass : "declared";
   const rank =
-    ranks[grant === null ? subjectClass : "grant"] +
-    (first.reach.isAdmin ? 0 : 1 + summary.worst) * 2 +
-    (isWide ? 0 : 1);
+    ranks[grant === null ? standing : "grant"] + (first.reach.isAdmin ? 0 : 1 + summary.worst) * 2 + (isWide ? 0 : 1);
   const shared = { rank, how: JSON.stringify([namespaces, summary.open, grant?.state]) };
   if (grant !== null) return { ...shared, ...describeGrant(grant, summary) };
   const leadsEverywhere = first.reach.takesOver !== null || (isWide && summary.worst <= ways.indexOf("exec"));
   const source = `In ${where}, by the role ${formatUntrusted(roleName(first))}.${formatEnforcement(first, summary, context)}`;
+  const message = `${formatSubject(subject)} can ${summary.can} in ${where}`;
+  if (admin !== undefined)
+    return {
+      ...shared,
+      message: `Kept for ${admin.purpose}: ${message}`,
+      fix: describeFix(binding.ref),
+      byHand: manualFix(`${source} ${adviseOnDeclared(admin)}`, null),
+    };
   return {
     ...shared,
-    message: `${formatSubject(subject)} can ${summary.can} in ${where}`,
+    message,
     isFailing: subjectClass === "everybody" || (subjectClass === "people" && leadsEverywhere),
     ...nextStep(row, { subjectClass, source }, context),
   };
+}
+
+function findDeclared({ subject }: Holder, { own }: Context): DeclaredAdmin | undefined {
+  return own.admins?.find(({ kind, name }) => kind === subject.kind && name === subject.name);
+}
+
+/** RBAC lets the bot act as no service account and only in listed groups, but by default as any user. */
+function adviseOnDeclared({ kind, name }: DeclaredAdmin): string {
+  const advice = "Keep its credential in a vault, and alert on its use";
+  return kind === "User" && parseServiceAccount(name) === null
+    ? `${advice}. A group is safer: a bot that impersonates people can act as any user, unless --users lists them`
+    : advice;
 }
 
 function describeGrant(
