@@ -3,6 +3,7 @@
 import { assurances } from "../../core/person.ts";
 import type { PersonMatch } from "../../core/policy/match.ts";
 import type { Decision, Place, PolicyRequester, Question, Rule } from "../../core/policy/policy.ts";
+import { namedRisks } from "../../core/policy/risk.ts";
 import { formatAllowingConditions } from "../../core/policy/rule-verbs.ts";
 import { sqlVerb } from "../../core/records/sql.ts";
 import { plural } from "../../core/text/plural.ts";
@@ -39,7 +40,9 @@ export function noRuleDenial(
     const why = system === undefined ? formatNotAllowed(question.who) : `only a rule with “${needed}” can allow it`;
     const risk = text && isFreeText(text, question) ? `, risks: ${text.risk}` : "";
     const covers = text && question.args[text.namedBy] ? ` that covers ${question.args[text.namedBy]}` : "";
-    const naming = text ? ` Only a rule with “verbs: ${question.verb}${risk}”${covers} permits this.` : "";
+    const named = namedRisks.find((kind) => question.risks.includes(kind));
+    const words = text ? `verbs: ${question.verb}${risk}` : named && `risks: ${named}`;
+    const naming = words ? ` Only a rule with “${words}”${covers} permits this.` : "";
     return { kind: "deny", code: "no-rule", rule: "", reason: `You may not use ${command}: ${why}.${naming}` };
   }
   const { name, match } = ruleAfterSignIn.rule;

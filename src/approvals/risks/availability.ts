@@ -1,5 +1,5 @@
 // Finds the availability risks of a change: deletion, data loss, scaling down, restarts and cordoned nodes.
-import { at, numberAt, textAt } from "../../core/json/json.ts";
+import { at, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { isEviction } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
@@ -10,10 +10,20 @@ export const availabilityRisks: RiskFamily = (change) =>
     ? isEviction(change.call)
       ? []
       : deletionRisks(change)
-    : [...scalingRisks(change), ...restartRisks(change), ...cordonRisks(change)];
+    : [...scalingRisks(change), ...restartRisks(change), ...cordonRisks(change), ...finalizerRisks(change)];
+
+function finalizerRisks(change: PreviewedChange): readonly RiskFact[] {
+  const kept = listAt(change.after ?? change.before, "metadata", "finalizers");
+  const removed = listAt(change.before, "metadata", "finalizers").filter((name) => !kept.includes(name));
+  const message = `${nameOf(change)} loses the finalizer ${removed.join(", ")}. Its deletion skips that clean-up or protection.`;
+  return removed.length === 0 ? [] : [riskFact("finalizer-removal", "high", message, change)];
+}
 
 function deletionRisks(change: PreviewedChange): readonly RiskFact[] {
   const facts = [riskFact("deletion", "high", `${nameOf(change)} is deleted.`, change)];
+  const danger = isKind(change, "", "Pod") ? " Its containers may still run, even beside a replacement." : "";
+  if (at(change.call.body, "gracePeriodSeconds") === 0)
+    facts.unshift(riskFact("forced-deletion", "high", `${nameOf(change)} gets no grace period.${danger}`, change));
   const lost = describeDataLoss(change);
   if (lost !== null) facts.unshift(riskFact("data-loss", "high", `With ${nameOf(change)}, ${lost}.`, change));
   return facts;

@@ -14,6 +14,7 @@ import { ownershipFacts } from "../../kubernetes/ownership.ts";
 import { isSpark } from "../../kubernetes/spark/application.ts";
 import { appliedGoal } from "../spark/applications/plan.ts";
 import { applyChange, type ConflictMode, conflictModes, type PreparedDocument } from "./manifests/apply-object.ts";
+import { checkNoKeptFinalizers } from "./manifests/kept-finalizers.ts";
 import { prepareAll } from "./manifests/prepare-all.ts";
 import { checkDuplicates, splitStages } from "./manifests/stages.ts";
 import { applyUndo } from "./manifests/undo.ts";
@@ -84,7 +85,8 @@ export const apply = defineChange({
   },
   decide: ({ cluster, objects, readAs, later, laterCount }, args): Draft | Refusal => {
     const changed = objects.filter((object) => !object.unchanged);
-    if (changed.length === 0) return refuseUnchanged(cluster, objects.length, laterCount);
+    const kept = objects.flatMap((object) => checkNoKeptFinalizers(object) ?? []);
+    if (changed.length === 0) return kept[0] ?? refuseUnchanged(cluster, objects.length, laterCount);
     const changes: ObjectChange[] = changed.map(applyChange);
     const unchangedCount = objects.length - changed.length;
     const verification = changed.map(applyGoals);
@@ -108,6 +110,7 @@ export const apply = defineChange({
       undo: applyUndo(changes),
       risks: changed.flatMap(applyRisks),
       notes,
+      ...(kept.length > 0 && { highlights: kept.map(({ message }) => message) }),
       followUp:
         later === null
           ? null

@@ -1,21 +1,25 @@
-// `delete`: deletes one object, with its uid as a precondition.
+// `delete`: deletes objects, each with its uid as a precondition.
 
 import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
-import { fullName, type KubeObject, kindTitle, pathOf, resourceName } from "../../core/kube/kube.ts";
-import { refuse } from "../../core/refusal.ts";
+import { fullName, kindTitle, type ObjectRef, pathOf, resourceName } from "../../core/kube/kube.ts";
+import type { ObjectChange } from "../../core/records/object-change.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { target } from "../../core/verbs/params.ts";
+import { moreTargets, selectingFlags } from "../../core/verbs/more-targets.ts";
+import { flag, onOff, target } from "../../core/verbs/params.ts";
 import { deployingResources } from "../../kubernetes/affected/apps.ts";
 import { deletesDeployed } from "../../kubernetes/gitops/cascade.ts";
 import { controllerReference } from "../../kubernetes/gitops/claimed-owners.ts";
-import { readLive } from "../../kubernetes/live/live.ts";
+import type { Live } from "../../kubernetes/live/live.ts";
 import { noNeighbours } from "../../kubernetes/live/neighbours.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { ownershipFacts } from "../../kubernetes/ownership.ts";
+import { checkNotDeleting, readObjects } from "./deletion/objects.ts";
 
 const containerKinds = ["Namespace", "CustomResourceDefinition"];
+export const maxDeleted = 50;
 const deletionWithinMs = 10 * minuteMs;
 
 export const deleteObject = defineChange({
@@ -26,67 +30,114 @@ export const deleteObject = defineChange({
   schema: 1,
   // Recovery needs `patch` to bump the object's version.
   access: [{ listed: true, verbs: ["delete", "patch"] }],
-  summary: "Delete one object",
-  examples: ["delete job/report-2026-11-20", "delete production:shop/configmap/old-flags because nothing reads it"],
-  params: { target: target({ kinds: [], scope: "object", summary: "the object, with its kind" }) },
+  summary: "Delete objects, by name or by selector",
+  examples: [
+    "delete job/report-2026-11-20",
+    "delete production:shop/configmap/old-flags because nothing reads it",
+    "delete pods -l app=checkout -n shop",
+  ],
+  params: {
+    target: target({ kinds: [], scope: "object", summary: "the object, with its kind" }),
+    others: moreTargets(maxDeleted, "more objects; or the names, after a kind"),
+    ...selectingFlags,
+    force: onOff("remove a pod at once, without waiting for its node to stop it"),
+    gracePeriod: flag({ usage: "0", summary: "as in kubectl; only 0, with --force" }),
+  },
   needs: ["clusters"],
-  observe: ({ clusters }, args) => readLive(clusters, args.target),
-  decide: (live) => {
-    const name = fullName(live.ref);
-    if (!live.ref.kind.verbs.includes("delete"))
-      return refuse("wrong-kind", `${name} can't be deleted: the API server does not support it for this kind.`, "");
-    const since = textAt(live.object, "metadata", "deletionTimestamp");
-    if (since !== "") {
-      return refuse(
-        "already-so",
-        `${name} is already being deleted, since ${since}${formatFinalizers(live.object)}.`,
-        `Details: \`/ops describe ${name}\``,
-      );
+  observe: async ({ clusters }, args) => checkGracePeriod(args) ?? readObjects(clusters, args),
+  decide: (objects, args) => {
+    const undeletable = objects.find(({ ref }) => !ref.kind.verbs.includes("delete"));
+    if (undeletable !== undefined) {
+      const message = `${fullName(undeletable.ref)} can't be deleted: the API server does not support it for this kind.`;
+      return refuse("wrong-kind", message, "");
     }
-    const isApp = deployingResources.includes(resourceName(live.ref));
-    const takesOthers = isApp ? deletesDeployed(live.object) : containerKinds.includes(live.ref.kind.kind);
-    const finalizers = listAt(live.object, "metadata", "finalizers");
+    const skipped = objects.flatMap((live) => checkNotDeleting(live, args) ?? []);
+    const left = objects.filter((live) => checkNotDeleting(live, args) === null);
+    if (left.length === 0 && skipped[0] !== undefined) return skipped[0];
+    const about = ({ ref }: Live, line: string) => (left.length === 1 ? line : `${ref.name}: ${line}`);
+    const keptApps = left.filter((live) => isApp(live) && !takesOthers(live));
+    const highlights = keptApps.map((live) =>
+      about(live, "What it deploys is not deleted, and stops following its source."),
+    );
+    const hasOwned = left.some((live) => !isApp(live) && !takesOthers(live));
     return draft({
-      title: `Delete ${kindTitle(live.ref.kind)} ${formatObjectInProse(live.ref)}`,
-      changes: [
-        {
-          kind: "object",
-          object: live.ref,
-          operation: "delete",
-          call: {
-            method: "DELETE",
-            path: pathOf(live.ref),
-            query: {},
-            contentType: "application/json",
-            body: { apiVersion: "v1", kind: "DeleteOptions", propagationPolicy: "Background" },
-            guard: "delete-preconditions",
-          },
-          before: normalizeObject(live.object),
-        },
-      ],
-      goals: [{ kind: "gone", object: live.ref }],
-      undo: { kind: "none", because: formatWayBack(live.object, takesOthers) },
-      risks: ownershipFacts(live.object, name, noNeighbours),
+      title: `${args.force ? "Force-delete" : "Delete"} ${formatObjects(left.map(({ ref }) => ref))}`,
+      changes: left.map((live) => deleteChange(live, args)),
+      goals: left.map(({ ref }) => ({ kind: "gone", object: ref })),
+      undo: { kind: "none", because: formatWaysBack(left) },
+      risks: left.flatMap(({ object, ref }) => ownershipFacts(object, fullName(ref), noNeighbours)),
       notes: [
-        ...(isApp || takesOthers ? [] : ["Objects that it owns are deleted too."]),
-        ...(finalizers.length === 0 ? [] : [`The deletion waits for its finalizers: ${finalizers.join(", ")}.`]),
+        ...(hasOwned ? [`Objects that ${left.length === 1 ? "it owns" : "they own"} are deleted too.`] : []),
+        ...left.flatMap((live) => finalizerNotes(live).map((note) => about(live, note))),
+        ...skipped.map(({ message }) => `Left out: ${message}`),
       ],
-      ...(isApp && !takesOthers && { highlights: ["What it deploys is not deleted, and stops following its source."] }),
+      ...(highlights.length > 0 && { highlights }),
       verifyWithinMs: deletionWithinMs,
     });
   },
 });
 
-function formatWayBack(object: KubeObject, takesOthers: boolean): string {
-  const owner = textAt(controllerReference(object), "kind");
-  if (object.kind === "Pod" && owner.endsWith("Set"))
-    return `not needed. Its ${owner} replaces the pods that it lacks.`;
-  if (containerKinds.includes(String(object.kind)))
-    return "create it, and each object that was deleted with it, again. That restores no data.";
-  return `apply the object's manifest again.${takesOthers ? " That restores no data." : ""}`;
+interface Options {
+  readonly force: boolean;
+  readonly gracePeriod: string | undefined;
 }
 
-function formatFinalizers(object: KubeObject): string {
+function checkGracePeriod({ force, gracePeriod }: Options): Refusal | null {
+  if (gracePeriod === undefined || (gracePeriod === "0" && force)) return null;
+  const hint = "Leave it out, and each pod gets its own grace period.";
+  return refuse("bad-argument", "--grace-period takes only 0, together with --force.", hint);
+}
+
+function deleteChange({ object, ref }: Live, { force }: Options): ObjectChange {
+  const options = { propagationPolicy: "Background", ...(force && { gracePeriodSeconds: 0 }) };
+  return {
+    kind: "object",
+    object: ref,
+    operation: "delete",
+    call: {
+      method: "DELETE",
+      path: pathOf(ref),
+      query: {},
+      contentType: "application/json",
+      body: { apiVersion: "v1", kind: "DeleteOptions", ...options },
+      guard: "delete-preconditions",
+    },
+    before: normalizeObject(object),
+  };
+}
+
+const isApp = ({ ref }: Live): boolean => deployingResources.includes(resourceName(ref));
+
+const takesOthers = (live: Live): boolean =>
+  isApp(live) ? deletesDeployed(live.object) : containerKinds.includes(live.ref.kind.kind);
+
+function formatObjects([first, ...others]: readonly ObjectRef[]): string {
+  if (first === undefined) return "nothing";
+  if (others.length === 0) return `${kindTitle(first.kind)} ${formatObjectInProse(first)}`;
+  const what = others.every((ref) => resourceName(ref) === resourceName(first)) ? first.kind.resource : "objects";
+  const namespace = others.every((ref) => ref.namespace === first.namespace) ? first.namespace : null;
+  return formatObjectInProse({ ...first, namespace, name: `${others.length + 1} ${what}` });
+}
+
+function formatWaysBack(objects: readonly Live[]): string {
+  const ways = objects.map((live) => formatWayBack(live));
+  if (ways.length === 1) return ways.join();
+  return objects.every(isReplaced)
+    ? "not needed. Their controllers replace the pods that they lack."
+    : "create the objects, and what was deleted with them, again. That restores no data.";
+}
+
+const ownerKind = ({ object }: Live): string => textAt(controllerReference(object), "kind");
+const isReplaced = (live: Live): boolean => live.object.kind === "Pod" && ownerKind(live).endsWith("Set");
+
+function formatWayBack(live: Live): string {
+  if (isReplaced(live)) return `not needed. Its ${ownerKind(live)} replaces the pods that it lacks.`;
+  if (containerKinds.includes(live.ref.kind.kind))
+    return "create it, and each object that was deleted with it, again. That restores no data.";
+  return `apply the object's manifest again.${takesOthers(live) ? " That restores no data." : ""}`;
+}
+
+function finalizerNotes({ object }: Live): readonly string[] {
   const finalizers = listAt(object, "metadata", "finalizers");
-  return finalizers.length === 0 ? "" : `, waiting for ${finalizers.join(", ")}`;
+  return finalizers.length === 0 ? [] : [`The deletion waits for its finalizers: ${finalizers.join(", ")}.`];
 }

@@ -31,6 +31,8 @@ export const riskKinds = {
   unbounded: "No bound on rows holds for all that SQL changes.",
   // Data and availability
   deletion: "Something is deleted.",
+  "forced-deletion": "`delete --force` does not wait for a pod to stop. Only a rule that names this permits it.",
+  "finalizer-removal": "A finalizer is removed, so its clean-up is skipped. Only a rule that names this permits it.",
   "data-loss": "Deleting it deletes data (volumes, claims, namespaces, custom resource definitions, tables).",
   "scale-to-zero": "Nothing is left running.",
   "scale-down": "Fewer replicas run than now.",
@@ -64,6 +66,9 @@ export const riskKinds = {
 } as const;
 
 export type RiskKind = keyof typeof riskKinds;
+
+/** Only a rule that lists such a risk permits a change that has it. */
+export const namedRisks: readonly RiskKind[] = ["forced-deletion", "finalizer-removal"];
 
 export interface RiskFact {
   readonly kind: RiskKind;

@@ -31,6 +31,8 @@ export interface Param<T> {
    * many.
    */
   readonly isAlone?: true;
+  /** For `rest`: further targets, up to this many in all. See `more-targets.ts`. */
+  readonly maxTargets?: number;
   /** For a flag: a first word that matches this pattern is its value. */
   readonly bare?: RegExp;
   /** For a flag: how many of the words after it are its value, if that can be several without quotes. */

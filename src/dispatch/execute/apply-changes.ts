@@ -195,6 +195,7 @@ async function send(execution: ExecutionContext, request: Request, task: ChangeS
     requestId: request.id,
     deadlineMs: writeDeadlineMs,
     unstablePaths,
+    mayBeGone: request.invocation.args.others !== undefined,
     checkBeforeSend: async () => {
       const refusal = await checkMayWrite(deps, held, { throughFreezes: goesThroughFreezes(deps, held) });
       return refusal ?? (deps.clock.now() + writeDeadlineMs <= leaseUntil ? null : "late");
@@ -231,7 +232,7 @@ async function recordResult(
   if (result.kind === "gone") {
     const step = await recordChangeStep(execution, request, task, {
       state: "found-done",
-      says: "The pod has gone by itself.",
+      says: `The ${task.change.object.kind.singular} has gone by itself.`,
     });
     return isRefusal(step) ? lostOrHalted(step) : { kind: "stepped", request: step };
   }

@@ -3,7 +3,7 @@
 import { boundContent } from "../../changes/bound-fields.ts";
 import { approvedFields } from "../../changes/object-content.ts";
 import { digestOf } from "../../core/json/digest.ts";
-import { mapAt, textAt } from "../../core/json/json.ts";
+import { at, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, isEviction, type KubeObject, pathOf, requestAnnotation } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
@@ -24,7 +24,7 @@ export type WriteResult =
     }
   /** The guard failed; nothing was written. */
   | { readonly kind: "stale"; readonly says: string }
-  /** The pod to evict is already gone or terminating; nothing was sent. */
+  /** The object to remove is already gone or terminating; nothing was sent. */
   | { readonly kind: "gone" }
   | { readonly kind: "refused"; readonly refusal: Refusal }
   /** The server throttled the call and did nothing. `says` names the disruption budget, if one blocked it. */
@@ -42,6 +42,8 @@ export interface WriteInput {
   readonly requestId: string;
   readonly deadlineMs: number;
   readonly unstablePaths: readonly string[];
+  /** One of several deletions: an earlier one may have taken this object with it. */
+  readonly mayBeGone?: boolean;
   /** Called after the object was read and right before the call is sent. */
   readonly checkBeforeSend: () => Promise<Refusal | "late" | null>;
 }
@@ -55,7 +57,7 @@ export async function writeChange(input: WriteInput): Promise<WriteResult> {
   const fresh = await readFresh(cluster, change);
   if (isRefusal(fresh)) return { kind: "refused", refusal: fresh };
   const isEvicted = isEviction(change.call);
-  if (isEvicted && showsDone(change, fresh, input.requestId)) return { kind: "gone" };
+  if ((isEvicted || input.mayBeGone) && showsDone(change, fresh, input.requestId)) return { kind: "gone" };
   // Whatever else changed in the pod, its uid shows that it is the approved one.
   const stale = isEvicted ? null : staleReason(change, fresh);
   if (stale !== null) return { kind: "stale", says: stale };
@@ -151,12 +153,16 @@ export function formatChangedPaths(change: PreviewedChange, paths: readonly stri
  * already has the approved value. Recovery recognises its own work by this.
  */
 export function showsDone(change: PreviewedChange, live: KubeObject | null, requestId: string): boolean {
+  const isDeleting = (object: KubeObject | null) => textAt(object, "metadata", "deletionTimestamp") !== "";
+  const isForced = at(change.call.body, "gracePeriodSeconds") === 0;
   if (change.operation === "delete")
     return (
       live === null ||
       textAt(live, "metadata", "uid") !== change.object.uid ||
-      textAt(live, "metadata", "deletionTimestamp") !== ""
+      (isDeleting(live) && !(isForced && at(live, "metadata", "deletionGracePeriodSeconds")))
     );
+  // An object that is being deleted goes with its last finalizer.
+  if (isDeleting(change.after) && textAt(live, "metadata", "uid") !== change.object.uid) return true;
   if (live === null || change.after === null) return false;
   if (change.operation === "update" && textAt(live, "metadata", "uid") !== change.object.uid) return false;
   if (textAt(mapAt(live, "metadata", "annotations"), requestAnnotation) === requestId) return true;

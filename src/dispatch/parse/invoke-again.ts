@@ -34,7 +34,7 @@ export async function invokeAgain(
       targets[key] = scope;
       continue;
     }
-    const object = await exactObject(clusters, text);
+    const object = await exactObject(clusters, text, invocation.args.others === undefined ? "needed" : "optional");
     if (isRefusal(object)) return object;
     targets[key] = { kind: "object", object };
   }
@@ -70,7 +70,10 @@ function exactScope(clusters: Clusters, text: string): Target | null {
   return namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };
 }
 
-async function exactObject(clusters: Clusters, text: string): Promise<ObjectRef | Refusal> {
+type Need = "needed" | "optional";
+
+/** The first of several targets is optional: the request itself may have deleted it by now. */
+async function exactObject(clusters: Clusters, text: string, need: Need): Promise<ObjectRef | Refusal> {
   const parts = readTarget(text, () => true);
   if (isRefusal(parts)) return parts;
   const cluster = parts.cluster === null ? null : clusters.get(parts.cluster);
@@ -86,7 +89,7 @@ async function exactObject(clusters: Clusters, text: string): Promise<ObjectRef 
   };
   const live = await cluster.read(locator);
   if (isRefusal(live)) return live;
-  if (live === null) return refuseGone(fullName(locator));
+  if (live === null && need === "needed") return refuseGone(fullName(locator));
   return { ...locator, uid: textAt(live, "metadata", "uid") };
 }
 

@@ -8,6 +8,7 @@ import { findAccessScope } from "./access-place.ts";
 import { commandText } from "./command-text.ts";
 import { type Invoked, readInvocation } from "./invoke-again.ts";
 import { isText, moveTargetToText } from "./last-word.ts";
+import { hasMoreTargets, invokeOnAll } from "./more-targets.ts";
 import type { Parsed } from "./parsed.ts";
 import { narrowToEnvironment } from "./promotion.ts";
 import { resolveTarget } from "./resolve.ts";
@@ -25,6 +26,7 @@ export type { Invoked };
 
 /** Resolves each target from its typed name, the thread or channel, or a unique match, then reads the arguments. */
 export async function invoke(clusters: Clusters, parsed: Parsed, context: DefaultScope): Promise<Invoked | Refusal> {
+  if (hasMoreTargets(parsed)) return invokeOnAll({ clusters, parsed, context });
   const targets: Record<string, Target> = {};
   const typed: Record<string, string> = { ...parsed.typed };
   const incomplete = (): Incomplete => ({ ...parsed, typed });

@@ -18,7 +18,7 @@ export const kubectlFlagHints: ReadonlyMap<string, string> = new Map([
   ["follow", "Logs can't be followed. For new lines, repeat the command with --since 1m."],
   ["watch", "Repeat the command to see what changed."],
   ["filename", "Leave it out: a form opens for the manifest. Or attach the file to your message."],
-  ["force", "Only apply has something like it: --conflicts take. Approvers see it."],
+  ["force", "Only delete and drain take it. For apply, use --conflicts take. Approvers see it."],
   ["context", "Use --cluster CLUSTER. List of clusters: `/ops status`"],
 ]);
 

@@ -3,6 +3,7 @@
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
+import { takesMoreTargets } from "../../core/verbs/more-targets.ts";
 import { commandText } from "./command-text.ts";
 import { isBuiltInKind } from "./kind-names.ts";
 import { readTarget } from "./target.ts";
@@ -21,11 +22,14 @@ export function assignPositionalArgs(
 ): Readonly<Record<string, string>> | Refusal {
   const typed: Record<string, string> = Object.assign(Object.create(null), flags);
   const left = targetFirst(action, takeKeywords(action, typed, words));
+  if (takesMoreTargets(action) && listsObjects(left))
+    return Object.assign(typed, { target: left[0], others: left.slice(1).join(" ") });
   const open = Object.entries(action.params).filter(
     ([key, { place }]) => (place === "word" || place === "target" || place === "rest") && !Object.hasOwn(typed, key),
   );
   for (const [index, [key, param]] of open.entries()) {
     const needed = open.slice(index + 1).filter(([, later]) => !later.optional).length;
+    if (param.maxTargets !== undefined) continue;
     if (param.place === "rest") {
       if (left.length > 0)
         typed[key] = left
@@ -42,6 +46,18 @@ export function assignPositionalArgs(
     if (word !== undefined) typed[key] = word;
   }
   return left.length === 0 || addToList(action, typed, left) ? typed : refuseExtra(action, { typed, place }, left);
+}
+
+/** These make a sentence of the words. An object with such a name is typed as KIND/NAME. */
+const english = /^(?:the|an|this|that|these|those|my|our|its?|all|every|and|or|in|on|of|for|from|to|is|now|please)$/;
+
+/** `KIND NAME…` or `KIND/NAME KIND/NAME…`. Only the cluster knows whether the first word is a kind. */
+function listsObjects(words: readonly string[]): boolean {
+  const [first = "", ...names] = words;
+  if (names.length === 0 || words.some((word) => english.test(word))) return false;
+  if (words.every((word) => /^\S+\/\S+$/.test(word))) return true;
+  const isOneTarget = names.length === 1 && isBuiltInKind(first) && !first.includes(",");
+  return !isOneTarget && /^[\w.,-]+$/.test(first) && names.every((name) => /^[\w.:-]+$/.test(name));
 }
 
 /** Returns whether the verb has a list that took the words. */
@@ -107,7 +123,7 @@ function takeTarget(left: string[], needed: number): string | undefined {
 }
 
 /** For a change, extra words are most often its reason. */
-function refuseExtra(
+export function refuseExtra(
   action: AnyAction,
   { typed, place }: Pick<Positionals, "place"> & { readonly typed: Readonly<Record<string, string>> },
   left: readonly string[],

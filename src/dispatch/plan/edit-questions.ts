@@ -58,7 +58,7 @@ export function withEdits<Q extends Asked>(context: EditContext, question: Q): Q
   return { ...question, args, places, implied, sets: readSets(context), ...restricting };
 }
 
-const isAt = ({ kind, namespace, name }: Place, object: AffectedWorkload["object"]): boolean =>
+export const isAt = ({ kind, namespace, name }: Place, object: AffectedWorkload["object"]): boolean =>
   kind === objectPlace(object).kind && namespace === object.namespace && name === object.name;
 
 function readSets({ action, args, plan }: EditContext): readonly Assignment[] {

@@ -59,10 +59,10 @@ const podRiskKinds: ReadonlySet<RiskFact["kind"]> = new Set(["pod-privileged", "
  * Decides which risks enter the digest. Catalogue risks follow from what the digest already covers, and the catalogue
  * may grow while a request waits. A newly known high risk needs a new approval; nothing less does.
  * Whether a disruption budget blocks depends on which pods are ready, which changes by itself. What is known against a
- * revision depends on what is still stored and who may read it, and the revision itself is in the digest.
+ * revision depends on what is still stored and who may read it, and the revision itself is in the digest. So are finalizers.
  */
 function entersDigest({ kind, level, catalogued, isIndirect }: RiskFact): boolean {
-  if (isIndirect || kind === "pdb-blocks" || kind === "bad-revision") return false;
+  if (isIndirect || kind === "pdb-blocks" || kind === "bad-revision" || kind === "finalizer-removal") return false;
   return catalogued !== true || level === "high" || podRiskKinds.has(kind);
 }
 

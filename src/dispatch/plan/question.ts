@@ -5,7 +5,7 @@ import { toQuestion } from "../../approvals/policy/question.ts";
 import type { ChangePlaceContext } from "../../changes/change-view.ts";
 import { addTypedObjectQuestions, impliedByPlan } from "../../changes/implied-verbs.ts";
 import { changeView } from "../../changes/view.ts";
-import { exactName } from "../../core/kube/kube.ts";
+import { exactName, fullName } from "../../core/kube/kube.ts";
 import { isHuman, type Person } from "../../core/person.ts";
 import { mergeAffects } from "../../core/policy/affected.ts";
 import type { PolicyRequester, Question, StepQuestion } from "../../core/policy/policy.ts";
@@ -22,7 +22,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { isTextParam } from "../../core/verbs/text-params.ts";
 import { undoIfWorseParam } from "../../core/verbs/undo-if-worse.ts";
-import { editSideEffects, withEdits } from "./edit-questions.ts";
+import { editSideEffects, isAt, withEdits } from "./edit-questions.ts";
 import { type RiskFields, riskFields } from "./risk-kinds.ts";
 import { asTypedUpgrade, sideEffectQuestions } from "./side-effects.ts";
 import { stepQuestions, typedPlaces } from "./step-questions.ts";
@@ -146,7 +146,7 @@ export function undoQuestions(deps: Omit<QuestionDeps, "people">, undo: Verb, pl
 /** Returns the questions for the other verbs that a rule must also allow, whether the plan or only the verb names them. */
 export function otherVerbQuestions(
   { action, invocation }: Verb,
-  plan: Pick<Plan, "alsoDecidedAs" | "changes">,
+  plan: Pick<Plan, "alsoDecidedAs" | "changes" | "risks">,
   scope: ReturnType<typeof planScope>,
 ): readonly StepQuestion[] {
   const planned = [
@@ -154,10 +154,22 @@ export function otherVerbQuestions(
     (releaseIn(plan.changes) ?? findCommit(plan.changes))?.sameAs ?? [],
   ].flat();
   const { target } = invocation.args;
+  if (invocation.args.others !== undefined) planned.push(...singleCommands(invocation, plan, scope));
   const declared = (action.alsoDecidedAs ?? [])
     .filter((verb) => !planned.some((other) => other.verb === verb))
     .map((verb) => ({ verb, args: verb === "apply" || target === undefined ? {} : { target } }));
   return [...planned, ...declared].map((other) => ({ ...scope, ...other, step: other.verb, verbKind: "change" }));
+}
+
+/** Each of several objects must also pass alone, so that none gains from the name or the risks of another. */
+function singleCommands(command: Invocation, plan: Pick<Plan, "changes" | "risks">, scope: Pick<Question, "places">) {
+  const { others: _, ...args } = command.args;
+  return objectChanges(plan.changes).map(({ object }) => ({
+    verb: command.verb,
+    args: { ...args, target: exactName(object) },
+    places: scope.places.filter((place) => isAt(place, object)),
+    ...riskFields(plan.risks.filter((risk) => risk.object === fullName(object))),
+  }));
 }
 
 export function placeContext({

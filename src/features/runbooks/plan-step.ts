@@ -13,6 +13,7 @@ import { findSql } from "../../core/records/sql.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
+import { takesMoreTargets } from "../../core/verbs/more-targets.ts";
 import { withPolicyCause } from "../../dispatch/decide/missing-setup.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { ExecutionDeps } from "../../dispatch/handling.ts";
@@ -78,7 +79,8 @@ export async function planStep(
 }
 
 /** Replaces the targets with their full names, so that nothing is guessed again when the step runs. */
-export function withExactTargets(command: Command, { invocation, targets }: Invoked): Command {
+export function withExactTargets(command: Command, { action, invocation, targets }: Invoked): Command {
+  if (takesMoreTargets(action)) return { ...command, typed: invocation.args };
   const exact = Object.entries(invocation.args).filter(([key]) => Object.hasOwn(targets, key));
   return { ...command, typed: { ...command.typed, ...Object.fromEntries(exact) } };
 }

@@ -7,6 +7,7 @@ import { escapedText } from "../../../core/verbs/command-text.ts";
 import { checkEverAllowed } from "../../../dispatch/decide/ever-allowed.ts";
 import { asTypedParam } from "../../../dispatch/parse/as-typed.ts";
 import { invoke } from "../../../dispatch/parse/invoke.ts";
+import { hasMoreTargets } from "../../../dispatch/parse/more-targets.ts";
 import { commandLine, parse, parseArguments, withoutProgram } from "../../../dispatch/parse/parse.ts";
 import type { Parsed, Verbs } from "../../../dispatch/parse/parsed.ts";
 import { proseParam } from "../../../dispatch/parse/prose.ts";
@@ -89,7 +90,7 @@ async function readLine(asker: Asker, slackText: string): Promise<Line | null> {
   }
   if (action === undefined ? !choicesByVerb.has(verb) : isOtherSyntax) return null;
   const takesPlaceWords = Object.values(action?.params ?? {}).every(
-    ({ after, place }) => after !== "on" && place !== "rest",
+    ({ after, place, maxTargets }) => after !== "on" && (place !== "rest" || maxTargets !== undefined),
   );
   const argWords = takesPlaceWords || verb === "run" ? await withPlaceFlags(asker, rest) : rest;
   const as = (candidate: AnyAction): Parsed | null => {
@@ -138,6 +139,8 @@ async function readNames(asker: Asker, line: Line, first: Parsed): Promise<Readi
     return isOwn ? ((await metricsReading(asker, first)) ?? unchanged) : null;
   const resolved = isOwn ? await resolvedAsIs(asker, first) : null;
   if (resolved !== null) return line.isExact || first.action.kind === "read" ? unchanged : toReading([resolved]);
+  // The first word may be a kind, and no name of a list is guessed.
+  if (hasMoreTargets(first)) return null;
   const slot = findSlot(first.action, first.typed);
   const typed = slot === null ? first.typed[nameParam(first.action)] : slotWord(first, slot);
   for (const word of typed === undefined ? serviceNames(asker, first) : [typed]) {
@@ -198,7 +201,7 @@ export async function resolvedAsIs({ handling, person, context }: Asker, parsed:
   const invoked = await invoke(handling.portsFor(person, action).clusters, targetOnly, context);
   if (isRefusal(invoked)) return invoked.code === "ambiguous-target" ? parsed : null;
   const found = invoked.targets[slot.key];
-  if (found?.kind !== "object") return parsed;
+  if (found?.kind !== "object" || hasMoreTargets(parsed)) return parsed;
   return { ...parsed, cluster: null, namespace: null, typed: { ...typed, [slot.key]: typedName(found.object) } };
 }
 

@@ -1,0 +1,76 @@
+// Tests `delete` of several objects, of any kind, and by force.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { approve, cardOf, messageText, requestIn, waitForCardText } from "../support/chat.ts";
+import { oneLead, startWithRules } from "../support/own-rules.ts";
+import { holdDuring, isWriteTo } from "../support/scenario-steps.ts";
+import { ben } from "../support/test-env.ts";
+
+const { testEnv, clock, say } = await startWithRules([
+  { name: "shop", when: { actions: "change", namespaces: "shop" }, approvals: oneLead },
+  { name: "scratch", when: { verbs: "delete", args: { target: "*/scratch" } }, approvals: oneLead },
+  { name: "force", when: { verbs: "delete", names: "stuck", risks: "forced-deletion" }, approvals: oneLead },
+  { name: "kept", when: { verbs: "delete", names: "kept" }, deny: "It stays." },
+]);
+const { cluster } = testEnv;
+const put = (name: string, metadata = {}) =>
+  cluster.objects.put({ apiVersion: "v1", kind: "ServiceAccount", metadata: { name, namespace: "shop", ...metadata } });
+const locate = (name: string) => ({ kind: "ServiceAccount", namespace: "shop", name });
+const existing = (...names: string[]) => names.filter((name) => cluster.objects.get(locate(name)));
+const request = async (text: string) => cardOf(testEnv, requestIn(await say(text)));
+
+test("Guarantee (approvals): A selector deletes only the objects that it selected for the approvers", async () => {
+  for (const name of ["one", "two"]) put(name, { labels: { old: "yes" } });
+  const card = await request("kubectl delete sa -l old=yes -n shop");
+  assert.match(messageText(card), /Delete 2 serviceaccounts in shop.*one is deleted.*two is deleted/s);
+  put("late", { labels: { old: "yes" } });
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /done and verified/);
+  assert.deepEqual(existing("one", "two", "late"), ["late"]);
+});
+
+test("it goes on when a later object has gone, or has a new version, after the first was deleted", async () => {
+  for (const name of ["a", "b", "c"]) put(name);
+  const card = await request("delete production:shop/serviceaccount/a shop/sa/b shop/sa/c");
+  const meddled = holdDuring({ cluster, clock }, isWriteTo("b"), async () => {
+    put("b", { annotations: { "countersign.dev/request": "r-another" } });
+    cluster.objects.delete(locate("c"));
+  });
+  await approve(testEnv, ben, card);
+  await meddled;
+  assert.match(await waitForCardText(testEnv, card, /done and verified|failed/), /done and verified/);
+  assert.deepEqual(existing("a", "b", "c"), []);
+});
+
+test("Guarantee (policy): Several objects are deleted together only if each could be deleted alone", async () => {
+  for (const name of ["scratch", "other"]) put(name, { namespace: "data" });
+  for (const name of ["free", "kept"]) put(name);
+  assert.match(await say("delete serviceaccount scratch -n data"), /r-\w{7}/);
+  assert.match(await say("delete serviceaccount scratch other -n data"), /may not use “delete” on \S+other/);
+  assert.match(await say("delete sa free kept -n shop"), /It stays/);
+});
+
+test("Guarantee (policy): Only a rule that names the risk permits a forced deletion", async () => {
+  const spec = { nodeName: "dead", containers: [{ name: "app", image: "app:v1" }] };
+  for (const name of ["stuck", "fine"])
+    cluster.objects.put({ apiVersion: "v1", kind: "Pod", metadata: { name, namespace: "shop" }, spec });
+  assert.match(await say("delete pod fine -n shop --force"), /Only a rule with “risks: forced-deletion”/);
+  const card = await request("kubectl delete pod stuck -n shop --grace-period=0 --force");
+  assert.match(messageText(card), /Force-delete Pod stuck.*may still run/s);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /done and verified/);
+});
+
+test("what is unclear or too much is refused", async () => {
+  for (let n = 0; n <= 50; n += 1) put(`many-${n}`, { labels: { many: "yes" } });
+  for (const [line, answer] of [
+    ["delete sa -l many -n shop", /at most 50/],
+    ["delete sa --all", /In which namespace/],
+    ["delete sa --field-selector= -n shop", /selector is empty/],
+    ["delete sa many-1 -l many -n shop", /takes no names/],
+    ["delete sa -l many=no -n shop", /selects no sa/],
+    ["delete sa many-1 missing -n shop", /missing/],
+    ["delete sa many-1 -n shop --grace-period 0", /together with --force/],
+  ] as const)
+    assert.match(await say(line), answer);
+});
