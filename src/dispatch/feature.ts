@@ -161,6 +161,8 @@ export interface Feature {
   readonly forms?: FormHooks;
   /** Can replace the answer of a read. */
   readonly afterRead?: (deps: Deps, read: ResolvedCommand, answer: Message | Refusal) => Promise<Message | Refusal>;
+  /** Can replace the refusal of a person's line with another one, for example to fill in what it offers. */
+  readonly afterRefusal?: (commandDeps: CommandDeps, input: CommandInput, refusal: Refusal) => Promise<Refusal> | null;
   /** Somebody joined, left, pinned, edited or deleted in a channel that the bot created. */
   readonly onChatEvent?: (commandDeps: CommandDeps, event: ChatEvent) => Done;
   /** Called when Slack has permanently refused a message to this channel. Can throw `TryLater`. */

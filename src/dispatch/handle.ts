@@ -61,8 +61,11 @@ async function handleLine(commandDeps: CommandDeps, input: CommandInput, parsed:
     parsed,
   );
   const reply = await withSignInHint(commandDeps.deps, input.origin.account.userId, answered);
-  if (reply.kind !== "refusal" || isRefusal(parsed)) return reply;
-  return refusal(withSetupHint(commandDeps.deps.config, parsed.action, reply.refusal));
+  if (reply.kind !== "refusal") return reply;
+  const { deps } = commandDeps;
+  const why = isRefusal(parsed) ? reply.refusal : withSetupHint(deps.config, parsed.action, reply.refusal);
+  const replaced = await firstResult(deps, ({ afterRefusal }) => afterRefusal?.(commandDeps, input, why));
+  return { ...reply, refusal: replaced ?? why };
 }
 
 async function replyTo(commandDeps: CommandDeps, typed: CommandInput, asTyped: Parsed | Refusal): Promise<Reply> {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { admissionRoutes } from "../../src/app/server/admission-webhook.ts";
 import { scanShellLine } from "../../src/core/verbs/shell-words.ts";
+import { auditTx } from "./admission/make.ts";
 
 const id = "r-4k7m2qx";
 const now = 1_000_000;
@@ -14,19 +15,27 @@ function webhook({
   log = [approval],
   blocker = null,
   installation,
+  tx = {},
 }) {
   const seen = new Set();
   const store = {
     requests: { get: async (wanted) => (wanted === id ? { id, ...request } : null) },
     grants: { list: async ({ states }) => grants.filter(({ state }) => states.includes(state)) },
     audit: { list: async ({ codes }) => log.filter(({ code }) => codes.includes(code)) },
-    transact: (work) => work({ seen: { mark: async (key) => !seen.has(key) && !!seen.add(key) } }),
+    transact: (work) =>
+      work({
+        seen: { mark: async (key) => !seen.has(key) && !!seen.add(key) },
+        grants: { get: async () => grants[0] },
+        ...auditTx([]),
+        ...tx,
+      }),
   };
   const accounts = ["runbooks", "reports"].map((name) => ({ name, user: name }));
   const clusters = [{ name: "production" }, { name: "staging" }];
   const routes = admissionRoutes({
     store,
     config: { http: { admissionWebhook: true }, command: "/ops", clusters, installation },
+    channels: {},
     inForce: () => ({ accounts, runbooks: [{ account: "runbooks" }] }),
     clock: { now: () => now },
     checkChangesAllowed: () => blocker,
@@ -130,7 +139,9 @@ function granted({ rule = {}, subject = { kind: "User", name: "dev" }, namespace
   const changes = [{ kind: "object", object, call: { body: { subjects: [subject] } } }];
   return {
     request: { state: "done", plan: { digest: "d", access: { rules }, changes } },
-    grants: [{ id, state: "active", objects: [object], probe: null, endsAt: now + 1, ...grant }],
+    grants: [
+      { id, state: "active", objects: [object], probe: null, beneficiary: { userId: "U1" }, endsAt: now + 1, ...grant },
+    ],
     log: [approval, activated],
   };
 }
@@ -180,6 +191,30 @@ test("a grant admits only while both the store and the audit log say that it is 
     { ...granted(), blocker: { kind: "refusal" } },
   ])
     assert.equal(await admitsHolder(stored), false, JSON.stringify(stored));
+});
+
+test("Guarantee (audit): The admission webhook admits a stream into a pod only once the audit log has it", async () => {
+  const records = [];
+  const tx = auditTx(records);
+  assert.equal(
+    await admitsHolder({ ...granted(), tx }, { object: { command: ["login", "hunter2"], tty: true } }),
+    true,
+  );
+  assert.equal(await admitsCommand({ tx }), true);
+  assert.equal(await admitsHolder({ ...granted(), tx }, { namespace: "data" }), false);
+  const justRevoked = { ...tx, grants: { get: async () => ({ state: "ending" }) } };
+  assert.equal(await admitsHolder({ ...granted(), tx: justRevoked }), false);
+  assert.deepEqual(
+    records.map(({ code, request, details }) => [code, request, details.holder, details.pod, details.program]),
+    [
+      ["stream.admitted", id, "U1", "web-1", "login"],
+      ["stream.admitted", id, null, "web-1", "printf"],
+    ],
+  );
+  assert.doesNotMatch(JSON.stringify(records), /hunter2/);
+  const broken = { audit: { append: () => Promise.reject(new Error("disk full")) } };
+  await assert.rejects(admitsHolder({ ...granted(), tx: broken }), /disk full/);
+  await assert.rejects(admitsCommand({ tx: broken }), /disk full/);
 });
 
 test("a refusal depends only on the call, and spells its command so that the bot reads the same words", async () => {

@@ -149,6 +149,7 @@ export const slowFiles: readonly string[] = [
   "test/dispatch/values.test.ts",
   "test/dispatch/whole-form.test.ts",
   "test/features/access/hand-over.test.ts",
+  "test/features/access/streams.test.ts",
   "test/features/agents/mcp/answers.test.ts",
   "test/features/agents/mcp/endpoint.test.ts",
   "test/features/agents/protected-resource.test.ts",

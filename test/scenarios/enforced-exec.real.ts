@@ -15,7 +15,7 @@ import { createNamespace, output } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { withWebhook } from "../support/admission.ts";
-import { requestAndComplete, requestIn, sendCommand } from "../support/chat.ts";
+import { messageText, requestAndComplete, requestIn, sendCommand } from "../support/chat.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
 import { accountUser, noRateLimit, withRunbooks } from "../support/runbooks.ts";
 import { ana, ben, dev, startBotEnv } from "../support/test-env.ts";
@@ -253,6 +253,19 @@ test("a namespace in which exec is refused", async (t) => {
       assert.match(await connect(exec, holder), byWebhook);
     },
   );
+
+  await t.test("a pasted line gets a grant that passes, even for somebody who has its rights already", async () => {
+    const offer = await sendCommand(place, ana, `kubectl exec -it idle -n ${namespace} -- sh`);
+    const [command = offer] = /grant me shell .*"/.exec(offer) ?? [];
+    const card = await requestAndComplete(place, ana, `${command} because of an alarm`);
+    const direct = await place.slack.waitForMessage((message) => messageText(message).includes("Run this"));
+    assert.match(messageText(direct), /admits pods\/exec while the bot runs.*neither recorded nor cut/s);
+    const [, words] = /kubectl (.*)/.exec(messageText(direct));
+    intercept = (_review, forward) => forward();
+    assert.match(await kubectl(`--as=oidc:ana@acme.example ${words}`), passed);
+    assert.match(await sendCommand(place, ana, `audit ${requestIn(card)}`), /was admitted for exec in pod \S+idle/);
+    assert.match(await sendCommand(place, ana, `revoke ${requestIn(card)}`), /is revoked/);
+  });
 
   await t.test("a token grant passes as its account, but not while the bot is down", async () => {
     const id = await grant(" --as token");

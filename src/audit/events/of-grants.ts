@@ -1,5 +1,6 @@
-// Audit events of temporary access: activated, extended, handed over, ending and ended.
+// Audit events of temporary access: activated, extended, handed over, used for a stream, ending and ended.
 import {
+  booleanDetail,
   count,
   type EventKind,
   oneOf,
@@ -21,6 +22,14 @@ const credential = oneOf(
 );
 const how = oneOf(["expired", "revoked", "done", "removed", "not-confirmed", "not-begun", "incident"], "Why it ends.");
 const sample = { role: "read-logs", where: "shop on dev", holder: "U1ZBX8JQ3" };
+const stream = {
+  cluster: "dev",
+  namespace: "shop",
+  pod: "cart-0",
+  subresource: "exec",
+  user: "ana@example.com",
+  holder: sample.holder,
+};
 
 export const grantEvents = {
   "grant.activated": {
@@ -57,6 +66,31 @@ export const grantEvents = {
       code: "grant.handed-over",
       outcome: "failed",
       details: { ...sample, until: sampleTime, says: "The token of r-4k7m2qx is not here any more." },
+    }),
+  },
+  "stream.admitted": {
+    details: {
+      cluster: text("The cluster that asked."),
+      namespace: text("The pod's namespace."),
+      pod: text("The pod's name."),
+      container: text("The container, or empty if the call names none."),
+      subresource: text("exec, attach, portforward or proxy."),
+      program: text("For exec: the program, without its arguments."),
+      stdin: booleanDetail("Whether it takes input."),
+      tty: booleanDetail("Whether it has a terminal."),
+      user: text("The caller's user name in the cluster."),
+      holder: textOrNull("The grant's holder, as a user id. null for a request's approved command."),
+      says,
+    },
+    required: ["cluster", "namespace", "pod", "subresource", "user", "holder"],
+    success: requestEvent({
+      code: "stream.admitted",
+      details: { ...stream, container: "cart", program: "sh", stdin: true, tty: true },
+    }),
+    failure: requestEvent({
+      code: "stream.admitted",
+      outcome: "refused",
+      details: { ...stream, says: "The grant has ended." },
     }),
   },
   "grant.ending": {

@@ -14,6 +14,11 @@ const groups = ({ details }: AuditRecord) =>
     .filter((group) => typeof group === "string")
     .join(", ");
 
+const streamCaller = (record: AuditRecord, names: Names) =>
+  textAt(record.details, "holder") === "" ? "The approved command" : holder(record, names);
+const streamText = ({ details }: AuditRecord) =>
+  `${textAt(details, "subresource")} in pod ${textAt(details, "namespace")}/${textAt(details, "pod")} on ${textAt(details, "cluster")}`;
+
 /** Why access ends, by the detail `how`. */
 const endings: Readonly<Record<string, (record: AuditRecord, names: Names) => Text>> = {
   expired: () => ["it expired"],
@@ -54,6 +59,11 @@ export const peopleSentences = {
     did: (record, names) => say`${holder(record, names)} was handed the credentials for ${accessText(record)}`,
     not: (record, names) =>
       say`${holder(record, names)} got no credentials for ${accessText(record)}: ${recordedMessage(record.details)}`,
+  },
+  "stream.admitted": {
+    did: (record, names) => say`${streamCaller(record, names)} was admitted for ${streamText(record)}`,
+    not: (record, names) =>
+      say`${streamCaller(record, names)} was not admitted for ${streamText(record)}: ${recordedMessage(record.details)}`,
   },
   "grant.ending": {
     did: (record, names) =>

@@ -1,8 +1,9 @@
 // Checks that a cluster refuses `kubectl exec` where the bot offers commands in pods, and the reverse.
 
 import type { ClusterConfig, Config } from "../../core/config/config.ts";
-import { at, type JsonObject, listAt } from "../../core/json/json.ts";
+import { at, type JsonObject } from "../../core/json/json.ts";
 import { botObjectName } from "../../core/kube/installation.ts";
+import { refusingNamespaces } from "../../core/kube/refusing-namespaces.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
 import { admissionApiVersion } from "../../kubernetes/enforcement.ts";
@@ -79,10 +80,4 @@ function checkStreamRules(
       ),
     );
   return findings;
-}
-
-/** Empty for a binding that only warns. */
-function refusingNamespaces(binding: JsonObject | null): readonly string[] {
-  if (binding === null || !listAt(binding, "spec", "validationActions").includes("Deny")) return [];
-  return listAt(binding, "spec", "matchResources", "namespaceSelector", "matchExpressions", 0, "values").map(String);
 }

@@ -26,6 +26,7 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { findRequest } from "../../core/verbs/find-request.ts";
 import { parsedWord, withKeyword } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
+import { describeLimits } from "../../features/access/model/enforced.ts";
 import { findGrant, formatRegrantHint, grantParam, readGrantId } from "../../features/access/model/find-grant.ts";
 import { identifyHolder } from "../../features/access/model/grantee.ts";
 import { rightsLines } from "../../features/access/model/rights.ts";
@@ -42,6 +43,8 @@ interface Facts {
   readonly asked: Invocation;
   readonly objects: readonly Live[];
   readonly rules: readonly RightsRule[];
+  /** What enforcement refuses despite the grant, for the card. */
+  readonly limits: readonly string[];
 }
 
 export const extend = defineChange({
@@ -81,9 +84,15 @@ export const extend = defineChange({
       if (isRefusal(live)) return live;
       objects.push(live);
     }
-    return { grant, beneficiary, role, asked: request.invocation, objects, rules };
+    const binding = grant.objects.at(-1);
+    const limits = binding ? describeLimits(rules, await grants.enforcement(binding.cluster, binding.namespace)) : [];
+    return { grant, beneficiary, role, asked: request.invocation, objects, rules, limits };
   },
-  decide: ({ grant, beneficiary, role, asked, objects, rules }, args, { approvedLengthMs }): Draft | Refusal => {
+  decide: (
+    { grant, beneficiary, role, asked, objects, rules, limits },
+    args,
+    { approvedLengthMs },
+  ): Draft | Refusal => {
     // A new plan keeps the end that was asked for, so two requests for one more hour don't add two.
     const totalMs = approvedLengthMs ?? grant.lengthMs + args.for;
     if (approvedLengthMs !== undefined && totalMs <= grant.lengthMs)
@@ -125,6 +134,7 @@ export const extend = defineChange({
           ? ["The old token keeps its end. A new token for the whole time can be fetched once."]
           : []),
       ],
+      ...(limits.length > 0 && { highlights: limits }),
       verifyWithinMs: 60_000,
       access,
       decidedAs: { ...asked, args: { ...asked.args, for: formatDurationArg(totalMs) } },

@@ -13,6 +13,7 @@ import { formatDurationArg } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { flag, parsedFlag, parsedWord, place, type Target, withKeyword, word } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
+import { checkMayGiveLine, checkServesLine } from "../../features/access/model/check-line.ts";
 import { formatGrantScope, type GrantFacts, grantDraft } from "../../features/access/model/grant-draft.ts";
 import {
   type MembershipFacts,
@@ -25,13 +26,15 @@ import {
   refuseAlreadyHeld,
 } from "../../features/access/model/grant-overlap.ts";
 import { identifyGrantee, lookUpGrantee, readPerson } from "../../features/access/model/grantee.ts";
-import { findGainedRights } from "../../features/access/model/rights.ts";
+import { findGainedRights, withAdmittedStreams } from "../../features/access/model/rights.ts";
+import { readRunFlag, type StreamLine, spellRunFlag } from "../../features/access/model/stream-line.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
 import { createGrants } from "../cluster/rights/access.ts";
 
 const forParam = { usage: "DURATION", summary: "how long: 30m, 2h" };
 const fromParam = { usage: "TIME", summary: "start later: 18:00, 2026-12-23T18:00, “18:00 Europe/Berlin”" };
 const asParam = { usage: "CREDENTIAL", summary: "binding (the person's own credentials) or token" };
+const runParam = { usage: "LINE", summary: "the kubectl line that you need it for; you get it back, ready to run" };
 
 export const grant = defineChange({
   name: "grant",
@@ -53,6 +56,7 @@ export const grant = defineChange({
     for: withKeyword("for", parsedWord(forParam, readDuration)),
     from: flag(fromParam),
     as: parsedFlag(asParam, (text) => text.toLowerCase()),
+    run: parsedFlag(runParam, readRunFlag),
   },
   needs: ["clusters", "people", "grants"],
   observe: async (
@@ -72,6 +76,8 @@ export const grant = defineChange({
     if (lengthRefusal !== null) return lengthRefusal;
     const grantee = await lookUpGrantee(people, args.person, commandContext);
     if (isRefusal(grantee)) return grantee;
+    const lineRefusal = args.run === undefined ? null : checkMayGiveLine(role, grantee, commandContext.person);
+    if (lineRefusal !== null) return lineRefusal;
     const start = await resolveStartTime(people, args.from, commandContext);
     if (isRefusal(start)) return start;
     const held = await findOverlappingGrants(grants, grantee, { commandContext, notBefore: start, lengthMs: args.for });
@@ -97,7 +103,8 @@ export const grant = defineChange({
     });
     if (isRefusal(gained)) return gained;
     const { namespace: accountNamespace, installation } = grants.catalogue;
-    return {
+    const enforced = await grants.enforcement(place.cluster, place.namespace);
+    const facts: GrantFacts = {
       kind: "cluster",
       role,
       credential,
@@ -108,9 +115,12 @@ export const grant = defineChange({
       ...identified,
       kinds,
       rules,
-      gained,
+      gained: withAdmittedStreams(gained, { rules, enforced, same }),
+      enforced,
+      run: args.run,
       notBefore: start,
     };
+    return (await checkServesLine(cluster, facts)) ?? facts;
   },
   decide: (facts, args, commandContext): Draft | Refusal => {
     const grantRequest = { lengthMs: args.for, commandContext };
@@ -147,6 +157,7 @@ interface GrantArgs {
   readonly for: number;
   readonly as?: string | undefined;
   readonly from?: string | undefined;
+  readonly run?: StreamLine | undefined;
 }
 
 function grantPlace(role: RoleConfig, args: GrantArgs): { cluster: string; namespace: string | null } | Refusal {
@@ -179,7 +190,8 @@ function formatGrantCommand(role: RoleConfig, args: GrantArgs, place: string): s
   const [on, as] = [place === "" ? "" : ` on ${place}`, args.as === undefined ? "" : ` --as ${args.as}`];
   // Without --from, the access would begin at once.
   const from = args.from === undefined ? "" : ` --from ${args.from.replace(/^.* .*$/, '"$&"')}`;
-  return `\`/ops grant ${person} ${role.name}${on} for ${formatDurationArg(args.for)}${from}${as} because REASON\``;
+  const run = args.run === undefined ? "" : ` --run "${spellRunFlag(args.run)}"`;
+  return `\`/ops grant ${person} ${role.name}${on} for ${formatDurationArg(args.for)}${from}${as}${run} because REASON\``;
 }
 
 function placeText(target: Target): string {

@@ -14,18 +14,18 @@ type UserStream = PodStream & { readonly user: string };
 const limit = 10_000;
 
 /** It does not ask the cluster, where a binding may outlast its grant or be made by hand. */
-export async function holdsGrant(
+export async function findHeldGrant(
   { store, clock }: Pick<Deps, "store" | "clock">,
   stream: UserStream,
-): Promise<boolean> {
+): Promise<Grant | null> {
   const now = clock.now();
   const active = await store.grants.list({ states: ["active"], limit });
   for (const grant of active.filter((one) => mayApply(one, stream, now))) {
     const request = await store.requests.get(grant.id);
     if (request === null || !grantsStream(request.plan, stream)) continue;
-    if ((await isApprovedDigest(store, request)) && (await isActiveInLog(store, grant, now))) return true;
+    if ((await isApprovedDigest(store, request)) && (await isActiveInLog(store, grant, now))) return grant;
   }
-  return false;
+  return null;
 }
 
 /** The cluster is the grant's, which follows a rename. The probe only saves reading other people's requests. */

@@ -1,16 +1,22 @@
 // Decides for the admission webhook whether a stream into a pod is a request's approved command, or a grant's.
+// A stream is admitted only once its audit record is committed.
 
 import { isDeepStrictEqual } from "node:util";
-import { parseRequestId } from "../../core/ids.ts";
+import { parseRequestId, type RequestId } from "../../core/ids.ts";
 import { approvedGroup } from "../../core/kube/approved-group.ts";
+import type { AuditEvent } from "../../core/records/audit.ts";
 import { execEffect, findPodCommand, isPodCommand } from "../../core/records/pod-command.ts";
 import type { Request } from "../../core/records/request.ts";
+import { redactedStart } from "../../core/secrets/redacted-start.ts";
+import { redact } from "../../core/secrets/secrets.ts";
 import { hourMs } from "../../core/time/duration.ts";
 import { writingAccounts } from "../../kubernetes/rbac-accounts.ts";
 import type { PodStream } from "../../kubernetes/streams/hint.ts";
+import { appendAudit } from "../append-audit.ts";
+import { plainEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
 import { isApprovedDigest } from "./approved-digest.ts";
-import { holdsGrant } from "./grants.ts";
+import { findHeldGrant } from "./grants.ts";
 
 export interface StreamAdmission extends PodStream {
   /** The request that the caller's `extra` user info names, or "". */
@@ -19,7 +25,7 @@ export interface StreamAdmission extends PodStream {
   readonly groups: readonly string[];
 }
 
-export type StreamDeps = Pick<Deps, "store" | "config" | "inForce" | "clock" | "checkChangesAllowed">;
+export type StreamDeps = Pick<Deps, "store" | "config" | "inForce" | "clock" | "channels" | "checkChangesAllowed">;
 
 /** Far longer than a step stays `intended` under a lease. */
 const usedForMs = 24 * hourMs;
@@ -28,7 +34,32 @@ export async function isStreamAdmitted(deps: StreamDeps, stream: StreamAdmission
   // The answer rests on the store, the audit log and the clock. A restored backup, for one, may lack a revocation.
   if (deps.checkChangesAllowed() !== null) return false;
   // A grant of the requester must not let the bot send anything but the approved command.
-  return stream.claim === "" ? holdsGrant(deps, stream) : admitCommandOnce(deps, stream);
+  return stream.claim === "" ? admitHolder(deps, stream) : admitCommandOnce(deps, stream);
+}
+
+async function admitHolder(deps: StreamDeps, stream: StreamAdmission): Promise<boolean> {
+  const grant = await findHeldGrant(deps, stream);
+  if (grant === null) return false;
+  return deps.store.transact(async (tx) => {
+    // Somebody may have revoked it meanwhile.
+    if ((await tx.grants.get(grant.id))?.state !== "active") return false;
+    await appendAudit(tx, admittedEvent(stream, grant.id, grant.beneficiary.userId), deps.channels.audit);
+    return true;
+  });
+}
+
+/** The longest name of a pod. The caller chooses these texts. */
+const maxDetailLength = 253;
+const shorten = (text: string): string =>
+  redactedStart(text, maxDetailLength, redact).start.slice(0, maxDetailLength).toWellFormed();
+
+/** Arguments are left out, because nobody has checked them for passwords. */
+function admittedEvent(stream: StreamAdmission, request: RequestId, holder: string | null): AuditEvent {
+  const { cluster, user, namespace, pod, container, subresource, command, stdin, tty } = stream;
+  const texts = { user, namespace, pod, container, subresource, program: command[0]?.split(/\s/, 1)[0] ?? "" };
+  const shortened = Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, shorten(text)]));
+  const details = { cluster, ...shortened, stdin, tty, holder };
+  return { ...plainEvent("stream.admitted", { actor: null, details }), request };
 }
 
 /**
@@ -42,7 +73,11 @@ async function admitCommandOnce(deps: StreamDeps, stream: StreamAdmission): Prom
   const request = await store.requests.get(id);
   if (request === null || !isSendingCommand(request, clock.now()) || !isPlannedCommand(request, stream)) return false;
   if (!(await isApprovedDigest(store, request))) return false;
-  return store.transact((tx) => tx.seen.mark(`admitted-command:${id}`, clock.now() + usedForMs));
+  return store.transact(async (tx) => {
+    if (!(await tx.seen.mark(`admitted-command:${id}`, clock.now() + usedForMs))) return false;
+    await appendAudit(tx, admittedEvent(stream, id, null), deps.channels.audit);
+    return true;
+  });
 }
 
 function isApprovedCaller({ config, inForce }: StreamDeps, { user, groups }: StreamAdmission): boolean {

@@ -10,6 +10,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { changeGrantInTx, grantEvent } from "./store-grant.ts";
+import { kubeconfigName } from "./streams/holder-line.ts";
 
 /**
  * Only the holder gets it. The hand-over is recorded and the token erased in one durable transaction before it is
@@ -26,7 +27,7 @@ export async function handOverKubeconfig(deps: Deps, id: RequestId, to: Person):
   deps.nudge();
   const { cluster, namespace } = grantLocation(taken.grant);
   const kubeconfig = kubeconfigText({ grant: id, cluster, namespace, issued: taken.issued });
-  return { fileName: `${cluster}-${id}.kubeconfig`, kubeconfig, expiresAt: taken.issued.expiresAt };
+  return { fileName: kubeconfigName(cluster, id), kubeconfig, expiresAt: taken.issued.expiresAt };
 }
 
 /** All checks come before the first write, so a refused hand-over changes nothing. */

@@ -10,6 +10,7 @@ import { endGrant, restoreGrantJobs, watchGrant } from "./expiry-jobs.ts";
 import { createTokenBeforeBinding } from "./make-token.ts";
 import { membershipEffect } from "./membership.ts";
 import { grantsPort } from "./port.ts";
+import { offerGrant } from "./streams/offer.ts";
 import { activateGrant, readActivation, syncGrantWithRequest } from "./sync-with-request.ts";
 import { watchAccess } from "./watch-access.ts";
 
@@ -31,6 +32,7 @@ export const accessFeature: Feature = {
     "grant-warn": ({ deps }, job) => watchGrant(deps, job),
     "grant-end": ({ deps }, job) => endGrant(deps, job),
   },
+  afterRefusal: offerGrant,
   start: restoreGrantJobs,
   onRestore: resetGrantsAfterRestore,
   clusterRecords: grantRecords,

@@ -5,15 +5,18 @@ import type { Tx } from "../../core/ports/store.ts";
 import type { Grant } from "../../core/records/access.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { endedText, type GrantNews, grantUpdateMessage } from "../../dispatch/render/grant.ts";
+import { usageParts } from "./streams/holder-line.ts";
 
 export async function notifyGrantHolder(tx: Tx, grant: Grant, update: GrantNews, leftMs = 0): Promise<void> {
   const times = update === "ends-soon" ? `:${grant.endsAt}:${leftMs}` : "";
+  const news = grantUpdateMessage(grant, update, leftMs);
+  const usage = update === "active" ? await usageParts(tx, grant) : [];
   await tx.outbox.put({
     key: `grant:${grant.id}:${update}:${grant.revision}${times}`,
     living: false,
     // chat.postMessage takes a person's id for the direct messages with them.
     to: { channelId: grant.beneficiary.userId, thread: null },
-    message: grantUpdateMessage(grant, update, leftMs),
+    message: { ...news, parts: news.parts.toSpliced(1, 0, ...usage) },
     request: grant.id,
     lane: "answer",
   });

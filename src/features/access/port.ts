@@ -15,6 +15,7 @@ import type { EndGrantOptions, Grants } from "./model/port.ts";
 import { findOthersWithUser } from "./shared-user.ts";
 import { shortenGrant } from "./shorten.ts";
 import { changeGrant } from "./store-grant.ts";
+import { readEnforced } from "./streams/read-enforced.ts";
 
 /** How long a person who ends a grant waits for confirmation. After that, the removal goes on in the background. */
 const waitMs = 6_000;
@@ -28,6 +29,7 @@ export function grantsPort(executionDeps: ExecutionDeps): Grants {
     get: (id) => deps.store.grants.get(id),
     list: (filter) => deps.store.grants.list(filter),
     clusterNamesOf: (person, cluster) => deps.clusterNamesOf(person, cluster),
+    enforcement: (cluster, namespace) => readEnforced(deps, cluster, namespace),
     hasSignIn: deps.config.identity !== null,
     othersWithUser: (holder, bound) => findOthersWithUser(deps, holder, bound),
     end: (id, by, options) => endNow(deps, id, by, options),

@@ -27,7 +27,9 @@ export async function orForm(
   run: () => Promise<Reply>,
 ): Promise<Reply> {
   const { parsed } = context;
-  if (!checksOwnArguments(parsed.action)) return run();
+  // The button of a filled-in grant has no reason.
+  const isOfferedGrant = parsed.action.name === "grant" && context.input.origin.surface === "button";
+  if (!checksOwnArguments(parsed.action) && !isOfferedGrant) return run();
   // In `freeze for 2h`, the verb would take "for" as the place.
   if (parsed.action.name === "freeze" && toFormValues(parsed).scope === undefined) {
     const bare = { ...parsed, typed: {} };
@@ -37,7 +39,8 @@ export async function orForm(
   const reply = await run();
   if (reply.kind !== "refusal") return reply;
   const { code } = reply.refusal;
-  const lacks = code === "missing-argument" || (code === "reason-required" && parsed.action.name === "delegate");
+  const asksForReason = isOfferedGrant || parsed.action.name === "delegate";
+  const lacks = code === "missing-argument" || (code === "reason-required" && asksForReason);
   return (lacks ? await buildFormReply(commandDeps, context, reply.refusal) : null) ?? reply;
 }
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isStreamAdmitted } from "../../../src/dispatch/admission/streams.ts";
-import { id } from "./make.ts";
+import { auditTx, id } from "./make.ts";
 
 const place = { cluster: "production", namespace: "shop" };
 const command = { container: "app", command: ["ps"] };
@@ -14,9 +14,9 @@ function admitsExec(mode) {
   const store = {
     requests: { get: async () => ({ id, state: "executing", execution, plan: { digest: "d", changes } }) },
     audit: { list: async () => [{ outcome: "ok", digest: "d" }] },
-    transact: (work) => work({ seen: { mark: async () => true } }),
+    transact: (work) => work({ ...auditTx([]), seen: { mark: async () => true } }),
   };
-  const deps = { store, config: {}, clock: { now: () => 0 }, checkChangesAllowed: () => null };
+  const deps = { store, config: {}, channels: {}, clock: { now: () => 0 }, checkChangesAllowed: () => null };
   const caller = { claim: id, user: "ana", groups: ["countersign:approved:exec"] };
   const stream = { ...place, ...command, pod: "web-1", subresource: "exec", stdin: false, tty: false };
   return isStreamAdmitted(deps, { ...caller, ...stream });

@@ -48,3 +48,9 @@ export function admits(records: Records, write: Admission): Promise<boolean> {
   };
   return isAdmitted({ store, config: { clusters: [] } } as unknown as Parameters<typeof isAdmitted>[0], write);
 }
+
+/** The part of a transaction that appends audit records, here to a list. */
+export const auditTx = (records) => ({
+  audit: { append: async (event) => ({ ...event, seq: records.push(event), hash: "h", at: 0 }) },
+  outbox: { put: async () => {} },
+});

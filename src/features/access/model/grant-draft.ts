@@ -14,7 +14,9 @@ import { formatReason } from "../../../core/records/agent-names.ts";
 import type { Goal } from "../../../core/records/plan.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
+import { describeLimits, type Enforced } from "./enforced.ts";
 import type { GainedRights } from "./rights.ts";
+import { formatStreamLine, type StreamLine } from "./stream-line.ts";
 
 const readBackWithinMs = 60_000;
 
@@ -32,6 +34,9 @@ export interface GrantFacts {
   readonly kinds: GrantKinds;
   readonly rules: readonly RightsRule[];
   readonly gained: GainedRights;
+  readonly enforced: Enforced;
+  /** The line that the holder wants to run. */
+  readonly run: StreamLine | undefined;
   readonly notBefore: number | null;
 }
 
@@ -72,12 +77,14 @@ export function grantDraft(facts: GrantFacts, { lengthMs, commandContext, benefi
     rules: facts.rules,
     gains: gained.lines,
   };
+  const highlights = [...describeRun(facts), ...describeLimits(facts.rules, facts.enforced)];
   return {
     title: `Grant ${beneficiary.name} ${role.name} in ${where} for ${formatDuration(lengthMs)}${startText(notBefore)}`,
     changes,
     goals: grantGoals(changes, probe),
     undo: { kind: "none", because: `it ends by itself. To end it earlier: \`/ops revoke ${id}\`` },
     notes: grantNotes(facts),
+    ...(highlights.length > 0 && { highlights }),
     verifyWithinMs: readBackWithinMs,
     access,
     ...(notBefore === null ? {} : { notBefore }),
@@ -103,6 +110,13 @@ function grantGoals(changes: ReturnType<typeof grantChanges>, probe: PlannedAcce
   if (probe === null || binding === undefined) return present;
   const { subject, access } = probe;
   return [...present, { kind: "access", object: binding, subject, access: access }];
+}
+
+export const requestedFor = "Requested for:";
+
+function describeRun({ run, namespace }: GrantFacts): readonly string[] {
+  if (run === undefined) return [];
+  return [`${requestedFor} ${formatStreamLine(run, namespace)}\nThe grant is not limited to that line.`];
 }
 
 function grantNotes({ role, credential, grantee, gained, names, beneficiary }: GrantFacts): readonly string[] {

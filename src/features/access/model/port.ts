@@ -8,6 +8,7 @@ import type { GrantFilter } from "../../../core/ports/store.ts";
 import type { AccessConfig, ExpiringItem, Grant, GrantEndCause } from "../../../core/records/access.ts";
 import type { Request } from "../../../core/records/request.ts";
 import type { Refusal } from "../../../core/refusal.ts";
+import type { Enforced } from "./enforced.ts";
 
 export interface Grants {
   readonly catalogue: AccessConfig;
@@ -17,6 +18,8 @@ export interface Grants {
   list(filter: GrantFilter): Promise<readonly Grant[]>;
   /** Returns the person's names in the cluster, or null if they have not signed in. */
   clusterNamesOf(person: Person, cluster: string): ClusterNames | null;
+  /** Reads with the bot's own rights what the cluster refuses there. A null namespace is the whole cluster. */
+  enforcement(cluster: string, namespace: string | null): Promise<Enforced>;
   /** Whether people can sign in at all. */
   readonly hasSignIn: boolean;
   /** For a user in `access.clusterUsers`, lists everybody but the holder who maps to it or has signed in as it. */

@@ -6,6 +6,7 @@ import type { RightsRule } from "../../../core/kube/rights.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Grant } from "../../../core/records/access.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { admittedStreams, type Enforced } from "./enforced.ts";
 import { findNamedGrant } from "./grant-overlap.ts";
 
 export interface GainedRights {
@@ -56,6 +57,17 @@ export async function findGainedRights(
     }
   }
   return { accesses: gained, lines: [...rightsLines(gained), ...urls], heldBy, isCompared: true };
+}
+
+/** Somebody who has all of a role's rights still needs its grant to pass the webhook. */
+export function withAdmittedStreams(
+  gained: GainedRights,
+  role: { readonly rules: readonly RightsRule[]; readonly enforced: Enforced; readonly same: Grant | null },
+): GainedRights {
+  const { rules, enforced, same } = role;
+  if (gained.lines.length > 0 || enforced.streams.length === 0 || !enforced.admitsHolders) return gained;
+  if (same !== null) return { ...gained, heldBy: same };
+  return { ...gained, lines: admittedStreams(rules).map((name) => `create ${name}, which enforcement refuses now`) };
 }
 
 /** Formats one line for each resource with its verbs, in the role's order. */

@@ -1,0 +1,38 @@
+// Gives the holder of an active grant the kubectl line that they requested it for.
+
+import type { Piece } from "../../../core/messages/message.ts";
+import type { Tx } from "../../../core/ports/store.ts";
+import type { Grant } from "../../../core/records/access.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { requestedFor } from "../model/grant-draft.ts";
+import { formatStreamLine, readRunFlag, type StreamLine } from "../model/stream-line.ts";
+
+export const kubeconfigName = (cluster: string, grant: string): string => `${cluster}-${grant}.kubeconfig`;
+
+export function formatHolderLine({ id, objects, credential }: Grant, line: StreamLine): string {
+  const { cluster = "", namespace = null } = objects.at(-1) ?? {};
+  return formatStreamLine(line, namespace, credential === "token" ? kubeconfigName(cluster, id) : null);
+}
+
+/** Repeats the card's limits, because the holder may not have seen it. */
+export async function usageParts(tx: Tx, grant: Grant): Promise<readonly Piece[]> {
+  const request = await tx.requests.get(grant.id);
+  const limits = (request?.plan.highlights ?? []).filter((line) => !line.startsWith(requestedFor));
+  return [
+    ...lineParts(grant, request?.invocation.args.run),
+    ...limits.map((line): Piece => ({ kind: "small", text: [line] })),
+  ];
+}
+
+function lineParts(grant: Grant, typed: string | undefined): readonly Piece[] {
+  const line = typed === undefined ? null : readRunFlag(typed);
+  if (line === null || isRefusal(line)) return [];
+  const needsContext = grant.credential === "binding" && line.context === null;
+  return [
+    {
+      kind: "text",
+      text: [needsContext ? `Run this in your context for ${grant.objects.at(-1)?.cluster}:` : "Run this:"],
+    },
+    { kind: "code", text: formatHolderLine(grant, line), isVerbatim: true },
+  ];
+}

@@ -1,0 +1,73 @@
+// Finds the cluster and namespace of a kubectl line, and names its pod or workload as kubectl needs it.
+
+import type { Clusters } from "../../../core/ports/clusters.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { findAccessScope } from "../../../dispatch/parse/access-place.ts";
+import { isBuiltInKind } from "../../../dispatch/parse/kind-names.ts";
+import { resolveTarget } from "../../../dispatch/parse/resolve.ts";
+import { readTarget } from "../../../dispatch/parse/target.ts";
+import type { DefaultScope, TargetQuery } from "../../../dispatch/parse/target-query.ts";
+import { findRemote, type StreamLine } from "../model/stream-line.ts";
+
+export interface LocatedLine {
+  readonly cluster: string;
+  readonly namespace: string;
+  readonly line: StreamLine;
+  /** The name that was not found. The person may only lack the right to see it. */
+  readonly notFound: string | null;
+}
+
+const workloads = ["deployments.apps", "statefulsets.apps", "daemonsets.apps"];
+const withKind = ["services", "jobs.batch", "replicasets.apps"];
+
+/** `clusters` has the person's rights. */
+export async function locateLine(
+  clusters: Clusters,
+  line: StreamLine,
+  context: DefaultScope,
+): Promise<LocatedLine | Refusal> {
+  const remote = findRemote(line);
+  if (remote === null) return refuse("bad-argument", "The line names no pod.", "Write one of its paths as POD:PATH.");
+  const query: TargetQuery = {
+    verb: line.verb,
+    text: remote.target,
+    cluster: line.cluster ?? line.context,
+    namespace: remote.namespace ?? line.namespace,
+    spec: {
+      kinds: ["pods"],
+      scope: "object",
+      ...(!/^(?:cp|debug)$/.test(line.verb) && { otherwise: workloads, withKind }),
+    },
+    context,
+    commandWith: (text) => text,
+  };
+  const withTarget = (kind: string | null, name: string): StreamLine => {
+    const operand = `${kind === null || kind === "pod" ? "" : `${kind}/`}${name}${remote.path}`;
+    return { ...line, cluster: null, namespace: null, operands: line.operands.with(remote.at, operand) };
+  };
+  const isNewPod = line.verb === "run" || /^(?:no|nodes?)\//.test(remote.target);
+  const found = isNewPod ? null : await resolveTarget(clusters, query);
+  if (found?.kind === "object" && found.object.namespace !== null && context.mayShow?.(found) === true) {
+    const { cluster, namespace, kind, name } = found.object;
+    return { cluster, namespace, line: withTarget(kind.singular, name), notFound: null };
+  }
+  const read = readTarget(remote.target, isBuiltInKind);
+  const parts = isRefusal(read) ? null : read;
+  const place = await findAccessScope(clusters, {
+    ...query,
+    text: undefined,
+    cluster: parts?.cluster ?? query.cluster,
+    namespace: parts?.namespace ?? query.namespace,
+  });
+  if (place.kind !== "namespace") {
+    const message = isRefusal(place) ? place.message : `${remote.target} was not found in exactly one namespace.`;
+    return refuse(
+      "bad-argument",
+      message,
+      "For a filled-in grant, send the line with -n NAMESPACE and --cluster CLUSTER.",
+    );
+  }
+  const { cluster, namespace } = place;
+  const named = withTarget(parts?.kind ?? null, parts?.name ?? remote.target);
+  return { cluster, namespace, line: named, notFound: isNewPod ? null : remote.target };
+}
