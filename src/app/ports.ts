@@ -73,7 +73,7 @@ export function actionPorts(commandDeps: CommandDeps): PortsFor {
   return (person, action) => {
     const { kind, name, shows = [] } = action;
     const role = kind === "change" ? roleForVerb(name) : null;
-    const clusters = limitedClusters(deps, deps.clusters.as({ kind: "person", person, role }), person);
+    const clusters = limitedClusters(deps, deps.clusters.as({ kind: "person", person, role, verb: name }), person);
     const ports: Partial<Ports> = {
       ...shared,
       withAffected: (plan) => affectedPort(clusters, nameCheck(deps, person), person.runsAs?.run)(plan),

@@ -60,6 +60,7 @@ import { checkQueue } from "./doctor/queue.ts";
 import { checkRendering } from "./doctor/rendering.ts";
 import { checkRights } from "./doctor/rights.ts";
 import { checkScopes } from "./doctor/scopes.ts";
+import { checkSecretReader } from "./doctor/secret-reader.ts";
 import { checkStore } from "./doctor/store.ts";
 import { checkSystemRules, checkSystems } from "./doctor/systems.ts";
 import { checkRotation, checkTokens } from "./doctor/tokens.ts";
@@ -237,6 +238,7 @@ const checks: readonly (readonly [what: string, check: Check, ...parts: DoctorPa
   ["impersonation", checkImpersonation, "clusters"],
   ["enforcement", checkEnforcement, "clusters"],
   ["accounts", checkAccounts, "clusters"],
+  ["Secret reader", checkSecretReader, "clusters"],
   ["rules for watches", checkWatchRules, "clusters"],
   ["watches", checkWatches, "clusters"],
   ["Helm", checkHelm, "clusters"],

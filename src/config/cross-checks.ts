@@ -15,12 +15,14 @@ import { foreignIssuerProblems } from "./sections/on-call.ts";
 import { priceProblems } from "./sections/prices.ts";
 import { promotionProblems } from "./sections/promotion.ts";
 import { retentionProblems } from "./sections/retention.ts";
+import { secretReaderProblems } from "./sections/secret-reader.ts";
 import { checkKnownName } from "./suggestion.ts";
 
 export function crossSectionProblems(config: Config): readonly Problem[] {
   return [
     ...breakGlassProblems(config),
     ...impersonationProblems(config),
+    ...secretReaderProblems(config),
     ...agentOAuthProblems(config),
     ...groupProblems(config),
     ...prefixProblemPaths(["onCall", "schedules"], foreignIssuerProblems(config)),

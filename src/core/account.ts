@@ -26,9 +26,9 @@ export function accountPerson({ name, title, user, groups }: AccountConfig, zone
   };
 }
 
-/** Whether the user or group name is reserved for the cluster itself or for approvals. */
+/** Whether the user or group name is reserved for the cluster itself, for approvals or for any bot's Secret reader. */
 export function isReservedName(name: string): boolean {
-  return name.startsWith("system:") || isApprovedGroup(name);
+  return name.startsWith("system:") || isApprovedGroup(name) || /^countersign(\.[a-z0-9-]+)?:secret-reader$/.test(name);
 }
 
 /** Refuses a change by an account. Only a person can make a request. */

@@ -82,6 +82,19 @@ test("Guarantee (kubernetes): The chart refuses RBAC that is for another account
   assert.equal(await said(`${own}---\n${ofAdmin}\n`), "");
 });
 
+test("the chart keeps the Secret reader out of the bot's namespace", async (t) => {
+  const withReader = (namespaces: string) =>
+    installationConfig(undefined).replace("inCluster: true", `$&, secretReader: { namespaces: ${namespaces} }`);
+  const objects = await printed(t, withReader("shop"), "--constrained", "--bot", "tools/countersign");
+  const said = async (config: string, rbac: string) =>
+    (await chart.template({ secrets, config }, { "rbac.objects": rbac }, "tools")).stderr;
+  assert.equal(await said(withReader("shop"), objects), "");
+  for (const namespaces of ["tools", "[shop, tools]"])
+    assert.match(await said(withReader(namespaces), objects), /tools is the bot's namespace/);
+  const moved = objects.replace("namespace: shop", "namespace: tools");
+  assert.match(await said(withReader("shop"), moved), /lets the Secret reader read the bot's namespace/);
+});
+
 test("its Service has both IP families, unless the bot listens on IPv4 alone", async () => {
   const policyWith = async (more: string) => {
     const values = { secrets, config: installationConfig(undefined) + more, http: { enabled: true } };

@@ -84,12 +84,27 @@ function describeGroup({ policy, access }: Config, group: GroupName) {
 const podCommandLevels = ["none", "only named commands", "free commands too"];
 const levelOf = (cluster?: ClusterConfig): number => (cluster?.podCommands ? 1 + Number(cluster.podCommands.free) : 0);
 
+function secretReaderLines(before: ClusterConfig | undefined, after: ClusterConfig): readonly Line[] {
+  const was = before?.secretReader?.namespaces ?? [];
+  const is = after.secretReader?.namespaces ?? [];
+  const added = is.filter((namespace) => !was.includes(namespace)).join(", ");
+  const removed = was.filter((namespace) => !is.includes(namespace)).join(", ");
+  const reader = `Cluster ${after.name}: the Secret reader`;
+  return [
+    ...(added === ""
+      ? []
+      : [line("easier", `${reader} reads Secrets in ${added}, for people who may read the workloads there`)]),
+    ...(removed === "" ? [] : [line("harder", `${reader} no longer reads in ${removed}`)]),
+  ];
+}
+
 function clusterLines(before: ClusterConfig | undefined, after: ClusterConfig): readonly Line[] {
   const [was, is] = [levelOf(before), levelOf(after)];
   const commands = `Cluster ${after.name}: commands in pods that a rule can allow, ${podCommandLevels[was]} → ${podCommandLevels[is]}`;
   const isMoved = before !== undefined && before.environment !== after.environment;
   return [
     ...(was === is ? [] : [line(is > was ? "easier" : "harder", commands)]),
+    ...secretReaderLines(before, after),
     ...(isMoved
       ? [line("other", `Cluster ${after.name}: environment ${before.environment} → ${after.environment}`)]
       : []),

@@ -21,6 +21,7 @@ import { exactYaml } from "../../kubernetes/yaml-text.ts";
 import { UsageError } from "../args.ts";
 import type { RbacOptions, Rights } from "./options.ts";
 import { readersObjects } from "./readers.ts";
+import { secretReaderManifests } from "./secret-reader.ts";
 import { assertSafeSubjects } from "./subjects.ts";
 import { rbacSummary } from "./summary.ts";
 import { basicReads, clusterVerbRights, watchReads } from "./verbs.ts";
@@ -34,6 +35,7 @@ export function rbacManifest(config: Config, cluster: ClusterConfig, options: Rb
     ...catalogueManifests(config.access),
     ...(cluster.impersonation === undefined ? ownRbacObjects(rights) : rbacObjects(rights)),
     ...accountObjects(config, rights),
+    ...secretReaderManifests(cluster, rights),
     ...(cluster.podCommands !== undefined && cluster.impersonation !== undefined
       ? enforcementReaderObjects(botObjectName(config.installation, "reads-enforcement"), rights)
       : []),

@@ -10,6 +10,7 @@ import type { Rule } from "../../kubernetes/rbac-objects.ts";
 import { headingLines, isForChart } from "./install.ts";
 import type { Rights } from "./options.ts";
 import { readersLines } from "./readers.ts";
+import { secretReaderLines } from "./secret-reader.ts";
 import { kindText, type VerbRights } from "./verbs.ts";
 
 const readVerbs: readonly string[] = ["get", "list", "watch"];
@@ -31,6 +32,7 @@ export function rbacSummary(config: Config, cluster: ClusterConfig, rights: Righ
     `Other kinds: ${listed.length === 0 ? "none. List what apply and delete may work on with --kinds" : `apply, delete and Helm, where the policy allows them, work on ${listed.map(kindText).join(", ")}`}.`,
     `Secrets: ${secretsText(cluster, rights)}`,
     `Impersonation: ${impersonationText(config, rights, actsAsItself)}${accountRightsText(config, rights)}${reviewsText}`,
+    ...secretReaderLines(cluster, rights),
     ...commandLines(rights, actsAsItself),
     ...readersLines(rights),
     ...grantLines(cluster, rights),
@@ -94,7 +96,7 @@ function writersText({ standing }: Rights, actsAsItself: boolean): string {
     : "Approvals give these rights, each for its verb.";
 }
 
-function secretsText({ impersonation, watchTlsSecrets }: ClusterConfig, rights: Rights): string {
+function secretsText({ impersonation, watchTlsSecrets, secretReader }: ClusterConfig, rights: Rights): string {
   const actsAsItself = impersonation === undefined;
   const hasSecrets = (rules: readonly Rule[]) => rules.some(({ resources }) => resources.includes("secrets"));
   const names = (has: (verb: VerbRights) => boolean) => rights.verbs.filter(has).map(({ name }) => name);
@@ -104,6 +106,7 @@ function secretsText({ impersonation, watchTlsSecrets }: ClusterConfig, rights: 
   const { accounts } = rights.granted;
   const clauses = [
     ...(readers.length === 0 ? [] : [`reads them for ${readers.join(", ")}`]),
+    ...(secretReader === undefined ? [] : ["reads them as the Secret reader"]),
     ...(writers.length === 0 ? [] : [`writes them for ${writers.join(", ")}`]),
     ...(rights.watchesSecrets
       ? [

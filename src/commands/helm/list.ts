@@ -3,6 +3,7 @@
 import { message, type Part } from "../../core/messages/message.ts";
 import { phoneTable } from "../../core/messages/phone-table.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
+import { formatList } from "../../core/text/format-list.ts";
 import { formatKubectlAge } from "../../core/time/format-age.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff } from "../../core/verbs/params.ts";
@@ -35,8 +36,12 @@ export const helmList = defineRead({
     if (isRefusal(cluster)) return cluster;
     const namespace = chooseNamespace(args);
     const helm = await cluster.helm(ports.manifests);
-    const all = checkSecretAccess(ports, cluster, namespace) ?? (await helm.releases(namespace));
-    if (isRefusal(all) && all.code === "cluster-forbids" && namespace === null)
+    let searched = namespace;
+    const onPartial = (namespaces: readonly string[]): void => {
+      searched = formatList(namespaces, 10);
+    };
+    const all = checkSecretAccess(ports, cluster, namespace) ?? (await helm.releases(namespace, onPartial));
+    if (isRefusal(all) && all.code === "cluster-forbids" && all.byOthers !== true && namespace === null)
       return refuse(
         "missing-argument",
         `You can't list Helm's Secrets in all namespaces of ${cluster.info.name}.`,
@@ -44,14 +49,15 @@ export const helmList = defineRead({
       );
     if (isRefusal(all)) return all;
     const heads = all.toSorted((a, b) => Number(a.status === "deployed") - Number(b.status === "deployed"));
-    const where = `${namespace === null ? "" : `in ${namespace} `}on ${cluster.info.name}`;
+    const where = `${searched === null ? "" : `in ${searched} `}on ${cluster.info.name}`;
     return {
       where,
+      isPartial: searched !== namespace,
       heads,
       summaries: await readSummaries(helm, heads.slice(0, isFiltered ? maxChartsSearched : maxChartsRead)),
     };
   },
-  answer: ({ where, heads, summaries }, _args, { requestedAt }) => {
+  answer: ({ where, isPartial, heads, summaries }, _args, { requestedAt }) => {
     const title = `${heads.length === 0 ? "No " : ""}Helm releases ${where}`;
     const rows = heads.map(({ namespace, name, revision, status, createdAt }, index) => [
       namespace,
@@ -68,6 +74,7 @@ export const helmList = defineRead({
       parts.push(phoneTable({ caption: title, columns, rows }, { name: "NAME", verdict: ["STATUS"], isProblem }));
     if (rows.length > summaries.length)
       parts.push({ kind: "small", text: [`Charts are shown for the first ${summaries.length}.`] });
+    if (isPartial) parts.push({ kind: "small", text: ["Other namespaces were not searched."] });
     return message(title, parts);
   },
 });

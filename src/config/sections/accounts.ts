@@ -10,7 +10,7 @@ const clusterName = s.kind<string>({
   examples: ["countersign-reports"],
   check: checkThatText(
     (written) => !isReservedName(written),
-    "is reserved: names that begin with system: or countersign:approved: are never an account's.",
+    "is reserved: names that begin with system: or countersign:approved: are never an account's, nor is the Secret reader's.",
   ),
 });
 

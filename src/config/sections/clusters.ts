@@ -12,11 +12,12 @@ import { checkThat, checkThatText, listKeys, namesAt, prefixProblemPaths, unique
 import { clusterName, name } from "../kinds.ts";
 import { argoCd, argoCdProblems } from "./argo-cd.ts";
 import { admins, declaredAdmin } from "./cluster-admins.ts";
+import { secretReader } from "./secret-reader.ts";
 
 /** Nobody may have a name that is reserved for the cluster itself or for approvals. */
 const checkUnreserved = checkThatText(
   (written) => !isReservedName(written),
-  "is reserved: names with system: belong to the cluster, names with countersign:approved: to approvals.",
+  "is reserved: names with system: belong to the cluster, names with countersign:approved: to approvals. So is the Secret reader's name.",
 );
 const checkExtraKey = checkThatText(
   (key) => /^[a-z0-9][a-z0-9._/-]{0,200}$/.test(key) && key !== "countersign.dev/request",
@@ -162,6 +163,7 @@ const cluster = s.object(
     impersonation,
     argoCd,
     podCommands,
+    secretReader,
   },
   {
     check: checkThat(
@@ -204,6 +206,7 @@ export function clusterConfig(
     unstablePaths: parsed.ignoreDifferences,
     ...(parsed.watchTlsSecrets && { watchTlsSecrets: true }),
     ...(parsed.admins && { admins: parsed.admins.map(declaredAdmin) }),
+    ...(parsed.secretReader && { secretReader: { namespaces: [...new Set(parsed.secretReader.namespaces)] } }),
     ...(parsed.argoCd && { argoCd: parsed.argoCd }),
     ...(parsed.podCommands && { podCommands: parsed.podCommands }),
     ...(mapping && { impersonation: { ...impersonationConfig(mapping), ...(installation && { installation }) } }),

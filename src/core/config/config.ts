@@ -205,6 +205,8 @@ export interface ClusterConfig {
   /** Paths whose values may differ between two dry runs, e.g. a webhook's random annotation. */
   readonly unstablePaths: readonly string[];
   readonly watchTlsSecrets?: true;
+  /** Where a read-only account reads Secrets for people who may not. */
+  readonly secretReader?: { readonly namespaces: readonly string[] };
   readonly argoCd?: readonly ArgoDestination[];
   readonly podCommands?: PodCommandsConfig;
   readonly admins?: readonly DeclaredAdmin[];

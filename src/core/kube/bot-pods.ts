@@ -10,7 +10,7 @@ const nameLabel = "app.kubernetes.io/name";
 /** The names that deploy/ gives to pods and service accounts, in any installation. */
 const partName = /^countersign(-maintenance|-backup|-reaper(-.+)?)?$/;
 /** Where bots and their grants are by default. A bot's database or Redis there has no mark of its own. */
-const botNamespace = /^countersign(-|$)/;
+export const isBotNamespace = (namespace: string): boolean => /^countersign(-|$)/.test(namespace);
 const botImage = /(^|\/)countersign(:[^/]*|@.*)?$/;
 const maxBots = 50;
 
@@ -50,7 +50,7 @@ function botPodRefusal(reason: string): Refusal {
 }
 
 function findMark(pod: Json, namespace: string): string | null {
-  if (botNamespace.test(namespace)) return `the namespace ${namespace} belongs to a Countersign bot`;
+  if (isBotNamespace(namespace)) return `the namespace ${namespace} belongs to a Countersign bot`;
   const containers = listContainers(at(pod, "spec"), "all");
   const variables = containers.flatMap((container) => listAt(container, "env"));
   const isPart =

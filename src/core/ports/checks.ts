@@ -25,7 +25,7 @@ export interface OwnNames {
   readonly installation: Installation;
   /** "" if the cluster does not say. */
   readonly botUser: string;
-  /** The accounts of runbooks, schedules, reports and watches. */
+  /** The accounts of runbooks, schedules, reports and watches, and the Secret reader. */
   readonly accounts: readonly ClusterNames[];
   /** The namespace of the service accounts of grants. */
   readonly grantsNamespace: string;

@@ -22,11 +22,11 @@ import type { ChangesQuery, SeenChanges } from "./recent-changes.ts";
 /**
  * Whose rights a call uses: the bot's own, or a person's by impersonation. An approved request adds `role` to the
  * person's groups, as `countersign:approved:<role>`. It applies to dry runs, writes and watching their result, never to
- * reads for display.
+ * reads for display. `role`, or else `verb`, decides whether the Secret reader serves the person.
  */
 export type Caller =
   | { readonly kind: "bot" }
-  | { readonly kind: "person"; readonly person: Person; readonly role: string | null };
+  | { readonly kind: "person"; readonly person: Person; readonly role: string | null; readonly verb?: string };
 
 export interface ClusterInfo {
   readonly name: ClusterName;

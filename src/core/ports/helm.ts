@@ -84,8 +84,11 @@ export interface HelmRun {
 }
 
 export interface Helm {
-  /** The newest revision of each release. */
-  releases(namespace: string | null): Promise<readonly RevisionHead[] | Refusal>;
+  /** The newest revision of each release. With `onPartial`, a list of all namespaces may cover only those that it is told. */
+  releases(
+    namespace: string | null,
+    onPartial?: (namespaces: readonly string[]) => void,
+  ): Promise<readonly RevisionHead[] | Refusal>;
   /** Lists the release's revisions, the newest first. */
   history(release: ReleaseName): Promise<readonly RevisionHead[] | Refusal>;
   summary(head: RevisionHead): Promise<RevisionSummary | Refusal>;

@@ -1,8 +1,10 @@
 // Implements the port of routine checks: policy decisions on their verbs, risk facts and earlier findings.
+
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { podRisks } from "../../approvals/risks/pods.ts";
 import { rbacRisks } from "../../approvals/risks/rbac.ts";
 import { collectionPath } from "../../core/kube/kube.ts";
+import { secretReaderUser } from "../../core/kube/secret-reader.ts";
 import type { Person } from "../../core/person.ts";
 import type { Checks, OwnNames } from "../../core/ports/checks.ts";
 import { clusterConfig } from "../../dispatch/cluster-config.ts";
@@ -49,6 +51,8 @@ export function checksPort(
 export async function readOwnNames(deps: Deps, cluster: string): Promise<OwnNames> {
   const { accounts, access } = deps.inForce();
   const botUser = (await deps.clusters.get(cluster)?.botUser?.()) ?? "";
-  const admins = clusterConfig(deps, cluster)?.admins ?? [];
-  return { installation: deps.config.installation, botUser, accounts, grantsNamespace: access.namespace, admins };
+  const { installation } = deps.config;
+  const { admins = [], secretReader } = clusterConfig(deps, cluster) ?? {};
+  const reader = secretReader === undefined ? [] : [{ user: secretReaderUser(installation), groups: [] }];
+  return { installation, botUser, accounts: [...accounts, ...reader], grantsNamespace: access.namespace, admins };
 }

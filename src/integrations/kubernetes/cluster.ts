@@ -1,9 +1,10 @@
 // Implements the Cluster port for one cluster, on top of its API, discovery and caches.
 
-import type { ImpersonationConfig } from "../../core/config/config.ts";
+import type { ClusterConfig, ImpersonationConfig } from "../../core/config/config.ts";
 import type { RandomBytes } from "../../core/ids.ts";
 import { isJsonObject, textAt } from "../../core/json/json.ts";
 import { apiVersionOf, type KubeObject, type Locator, pathOf } from "../../core/kube/kube.ts";
+import { secretReaderUser } from "../../core/kube/secret-reader.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Caller, Cluster, ClusterInfo, ListQuery, OverviewScope } from "../../core/ports/clusters.ts";
 import type { Log } from "../../core/ports/log.ts";
@@ -23,9 +24,10 @@ import { CurrentAccess } from "./current-access.ts";
 import { Discovery } from "./discovery.ts";
 import { Expiries } from "./expiries.ts";
 import { find, listableNamespaces } from "./find.ts";
+import type { HelmParts } from "./helm/open.ts";
 import { extractHelmManifest } from "./helm-manifest.ts";
 import { Identity } from "./identity.ts";
-import { type CallerIdentity, mapCaller } from "./impersonate.ts";
+import { type CallerIdentity, type Impersonation, mapCaller } from "./impersonate.ts";
 import { list, table } from "./lists.ts";
 import { logs } from "./logs.ts";
 import { Namespaces, readableNamespaces } from "./namespaces.ts";
@@ -33,6 +35,8 @@ import { ObjectEvents } from "./object-events.ts";
 import { RecentChanges } from "./recent/recent.ts";
 import { visibleChanges as changesSeenBy } from "./recent/visibility.ts";
 import { Reviews } from "./reviews.ts";
+import type { ReaderAccess } from "./secret-reader/access.ts";
+import { secretReaderUse, withSecretReader } from "./secret-reader/cluster.ts";
 import { SharedReads } from "./shared-reads.ts";
 import { requestToken } from "./token.ts";
 import { usage } from "./usage.ts";
@@ -54,6 +58,7 @@ export interface ClusterParts {
   readonly secretTagKey: Uint8Array;
   readonly searchPath?: string | undefined;
   readonly impersonation: ImpersonationConfig | null;
+  readonly secretReader?: ClusterConfig["secretReader"];
   /** Refuses a uid that is not the accepted one. Absent in the CLI, which changes no cluster. */
   readonly checkUid?: ((uid: string) => Promise<Refusal | null>) | undefined;
 }
@@ -135,8 +140,21 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
     const uid = live === null ? await identity.refresh() : "";
     return isRefusal(uid) ? uid : live;
   };
+  const helmAs =
+    (readers: Pick<HelmParts, "reader" | "person">): Cluster["helm"] =>
+    async (manifests) => {
+      const { openHelm } = await import("./helm/open.ts");
+      return openHelm({
+        ...readers,
+        writer,
+        known,
+        manifests,
+        key: parts.secretTagKey,
+        searchPath: parts.searchPath ?? "",
+      });
+    };
   const isPlainPerson = caller.kind === "person" && caller.role === null;
-  return {
+  const cluster: Cluster = {
     info,
     kinds: (age) => discovery.kinds(age === "last" ? Number.POSITIVE_INFINITY : undefined),
     kindOf: (word) => discovery.kindOf(word),
@@ -153,17 +171,7 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
       const body = await reader.get(pathOf(secret));
       return isRefusal(body) ? body : extractHelmManifest(textAt(body, "data", "release"), kinds);
     },
-    helm: async (manifests) => {
-      const { openHelm } = await import("./helm/open.ts");
-      return openHelm({
-        reader,
-        writer,
-        known,
-        manifests,
-        key: parts.secretTagKey,
-        searchPath: parts.searchPath ?? "",
-      });
-    },
+    helm: helmAs({ reader }),
     readSub: (object, subresource) => readAt(reader, object, subresource),
     readToWrite: async (object, subresource) => (await identityGuard?.confirm()) ?? readAt(writer, object, subresource),
     watchedApps: async (kind, namespace) => {
@@ -208,11 +216,40 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
       );
     },
     identity: (age) => (age === "fresh" ? identity.refresh() : identity.uid()),
-    botUser: async () => (await import("./inspect.ts")).readOwnName(api),
+    botUser: () => readBotUser(api),
     health: () => health(api),
     isSilent: () => parts.isSilent?.() === true,
   };
+  const use = secretReaderUse(caller);
+  if (use === undefined || reader.who === null || isRefusal(reader.who)) return cluster;
+  const accountApi = api.as({
+    user: secretReaderUser(parts.impersonation?.installation),
+    uid: null,
+    groups: [],
+    extra: {},
+  });
+  const account = {
+    ...createReads(accountApi),
+    find: cachedReads(shared, accountApi).find,
+    helm: helmAs({ reader: accountApi, person: reader }),
+  };
+  return withSecretReader({ person: cluster, account }, readerAccess(shared, reader.who), use);
 }
+
+function readerAccess({ parts, reviews }: SharedState, person: Impersonation): ReaderAccess {
+  let botUser = "";
+  return {
+    cluster: parts.info.name,
+    namespaces: parts.secretReader?.namespaces ?? [],
+    reviews: reviews.of(person),
+    async botUser() {
+      botUser ||= await readBotUser(parts.api);
+      return botUser;
+    },
+  };
+}
+
+const readBotUser = async (api: Api): Promise<string> => (await import("./inspect.ts")).readOwnName(api);
 
 /** Serves nodes from the watch cache to callers who may list them. */
 function sharedReads(

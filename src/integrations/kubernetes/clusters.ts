@@ -140,7 +140,13 @@ async function open(config: ClusterConfig, options: ClustersOptions): Promise<Op
       return checkIdentity({ cluster: config.name, uid, address });
     });
   return {
-    ...openCluster({ ...parts, checkUid, searchPath: options.searchPath, isSilent: () => http.isSilent() }),
+    ...openCluster({
+      ...parts,
+      checkUid,
+      secretReader: config.secretReader,
+      searchPath: options.searchPath,
+      isSilent: () => http.isSilent(),
+    }),
     connection,
     parts: { ...parts, checkUid },
     identifiedAt: () => identifiedAt,

@@ -12,7 +12,7 @@ import { listPages } from "./pages.ts";
 import type { SubjectReviews } from "./reviews.ts";
 import { listAccess } from "./visibility.ts";
 
-const maxResults = 50;
+export const maxResults = 50;
 /** A prefix search in a kind that is not cached reads at most `maxPages` pages of this size. */
 const pageSize = 500;
 const maxPages = 10;

@@ -32,8 +32,8 @@ export interface InspectedCluster {
   readonly user?: string;
   /** The uid of the namespace kube-system, which identifies the cluster. Absent if the bot may not read it. */
   readonly uid?: string;
-  /** Checks by SelfSubjectAccessReview. Returns null if the cluster does not answer. */
-  may(access: Access): Promise<boolean | null>;
+  /** Reviews the access of the bot, or else of `user`. Returns null if the cluster does not answer. */
+  may(access: Access, user?: string): Promise<boolean | null>;
   /** Reads an object with the bot's own rights. Returns null if there is none, or no connection. */
   read(path: string): Promise<JsonObject | null | Refusal>;
   close(): Promise<void>;
@@ -70,8 +70,8 @@ export async function inspectCluster(
       aheadMs: Number.isNaN(date) ? null : seenAt - date,
       ...(connection.signsInBy !== null && { signsInBy: connection.signsInBy }),
       ...(!isRefusal(body) && (await identify(api))),
-      async may(access) {
-        const allowed = await canI(api, null, access);
+      async may(access, user) {
+        const allowed = await canI(api, user === undefined ? null : { user, uid: null, groups: [], extra: {} }, access);
         return isRefusal(allowed) ? null : allowed.allowed;
       },
       async read(path) {

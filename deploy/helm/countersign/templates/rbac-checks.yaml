@@ -8,12 +8,22 @@
 {{- $account := printf "%s/%s" .Release.Namespace .Values.serviceAccount.name }}
 {{- $home := "" }}
 {{- range $config.clusters }}{{ if and (kindIs "map" .) .inCluster }}{{ $home = .name }}{{ end }}{{ end }}
+{{- range $config.clusters }}
+  {{- if and (kindIs "map" .) .inCluster (kindIs "map" .secretReader) }}
+    {{- if has $.Release.Namespace (toStrings (.secretReader.namespaces | default list)) }}
+      {{- fail (printf "config: %s is the bot's namespace. Take it out of secretReader.namespaces." $.Release.Namespace) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
 {{- $again := printf "Write it again: countersign rbac --cluster %v --bot %s --write" ($home | default "NAME") $account }}
 {{- range include "countersign.rbacObjects" . | fromJsonArray }}
   {{- $printedFor := toString (get ((.metadata).labels | default dict) "app.kubernetes.io/managed-by") }}
   {{- if hasPrefix "countersign-rbac" $printedFor }}
     {{- if ne $printedFor $manager }}
       {{- fail (printf "rbac.objects: %s is for a bot with another installation than the configuration has. %s" .metadata.name $again) }}
+    {{- end }}
+    {{- if and (eq .metadata.name (print $ownBinding ":secret-reader")) (eq (toString .metadata.namespace) $.Release.Namespace) }}
+      {{- fail (printf "rbac.objects: it lets the Secret reader read the bot's namespace. Take %s out of secretReader.namespaces. %s" $.Release.Namespace $again) }}
     {{- end }}
     {{- $isOwn := eq .metadata.name $ownBinding }}
     {{- range .subjects }}

@@ -35,7 +35,7 @@ async function chooseNamespace(ports: ReadPorts, args: ReleaseArgs): Promise<str
   if (args.namespace !== undefined || isRefusal(cluster) || checkSecretAccess(ports, cluster, null) !== null)
     return args.namespace;
   if (ports.checks.denies("helm list", [scopeIn(cluster, null)]) !== null) return undefined;
-  const all = await (await cluster.helm(ports.manifests)).releases(null);
+  const all = await (await cluster.helm(ports.manifests)).releases(null, () => undefined);
   if (isRefusal(all)) return all.code === "cluster-forbids" ? undefined : all;
   const namespaces = all.filter(({ name }) => name === args.release).map(({ namespace }) => namespace);
   if (namespaces.includes("default")) return "default";

@@ -20,17 +20,21 @@ import { minuteMs } from "../../../core/time/duration.ts";
 import { assignedValues } from "../../../kubernetes/helm-values.ts";
 import { redactObject, tagMask } from "../../../kubernetes/redact.ts";
 import type { Api } from "../api.ts";
+import { routeSecretReads, secretNames } from "../secret-reader/lookups.ts";
+import { checkNoTemplate, hideValues } from "../secret-reader/values.ts";
 import { approvedWrites } from "./approved-writes.ts";
 import { pinnedChart, resolveCharts, type Sources, storedChart } from "./chart-source.ts";
 import { releaseContent, revisionSummary, type UnpackContext } from "./content.ts";
 import { integerArgs } from "./integers.ts";
 import { findHelm, type HelmCall, runProgram } from "./program.ts";
-import { errorReply, withProxy } from "./proxy.ts";
+import { errorReply, type ProxyOptions, withProxy } from "./proxy.ts";
 import { type ReleaseLocation, renderUpgrade, type Upgrade } from "./render-upgrade.ts";
 import { listReleases, readHistory, storedRelease } from "./stored.ts";
 
 export interface HelmParts extends UnpackContext {
   readonly reader: Api;
+  /** Set if `reader` is the Secret reader: the client of the person whom it serves. */
+  readonly person?: Api;
   /** A client with the role that an approval gives. */
   readonly writer: Api;
   readonly searchPath: string;
@@ -39,13 +43,21 @@ export interface HelmParts extends UnpackContext {
 /** A port caches its dry runs for one plan. The search for values would otherwise render the unchanged release in each trial. */
 type DryRuns = Map<string, Promise<JsonObject | Refusal>>;
 
+interface RenderParts extends HelmParts {
+  readonly dryRuns: DryRuns;
+  /** By the revision's uid: the Secrets that the Secret reader lets its chart look up. */
+  readonly usedSecrets: Map<string, Set<string>>;
+}
+
+type Reads = Pick<ProxyOptions, "api" | "route">;
+
 const renderWithinMs = 60_000;
 /** Helm itself gives each hook five minutes. */
 const runWithinMs = 20 * minuteMs;
 
 export function openHelm(parts: HelmParts): Helm {
   const { reader, known, key } = parts;
-  const dryRuns: DryRuns = new Map();
+  const renderParts: RenderParts = { ...parts, dryRuns: new Map(), usedSecrets: new Map() };
   return {
     releases: (namespace) => listReleases(reader, namespace),
     history: (release) => readHistory(reader, release),
@@ -67,7 +79,7 @@ export function openHelm(parts: HelmParts): Helm {
       return known.hide(tagged);
     },
     checkProgram: () => (findHelm(parts.searchPath) === null ? noHelmRefusal() : null),
-    render: (head, request) => render({ ...parts, dryRuns }, head, request),
+    render: (head, request) => render(renderParts, head, request),
     run: (change, options, repositories) => run(parts, change, options, repositories),
   };
 }
@@ -81,23 +93,29 @@ function noHelmRefusal(): Refusal {
 }
 
 async function render(
-  parts: HelmParts & { readonly dryRuns: DryRuns },
+  parts: RenderParts,
   head: RevisionHead,
   request: UpgradeSpec,
 ): Promise<RenderedRelease | Refusal> {
   const release = await storedRelease(parts.reader, head);
   if (isRefusal(release)) return release;
+  const template = parts.person === undefined ? null : checkNoTemplate(release, request.assignments);
+  if (template !== null) return template;
   const charts = await resolveCharts(release, request, parts.manifests);
   if (isRefusal(charts)) return charts;
   const place = { ...head, cluster: parts.reader.cluster };
+  const freshDryRun = async (upgrade: Upgrade) => {
+    const isUnchanged = upgrade.chart === charts.running && upgrade.assignments.length === 0;
+    return dryRun({ ...parts, reads: await dryRunReads(parts, head, { release, isUnchanged }) }, place, upgrade);
+  };
   const cachedDryRun = (upgrade: Upgrade) => {
     const input = JSON.stringify([head.uid, upgrade.chart.pin, upgrade.assignments, upgrade.stored]);
-    const result = parts.dryRuns.get(input) ?? dryRun(parts, place, upgrade);
+    const result = parts.dryRuns.get(input) ?? freshDryRun(upgrade);
     parts.dryRuns.set(input, result);
     return result;
   };
   const rendered = await renderUpgrade(
-    { place, release, charts, dryRun: (upgrade) => dryRun(parts, place, upgrade), cachedDryRun, key: parts.key },
+    { place, release, charts, dryRun: freshDryRun, cachedDryRun, key: parts.key },
     request,
   );
   if (isRefusal(rendered)) return rendered;
@@ -111,12 +129,29 @@ async function render(
   return { ...content, pin, hasOtherCrds, storedIntegers, renewsChecksums, templates };
 }
 
-async function dryRun(parts: HelmParts, place: ReleaseLocation, upgrade: Upgrade): Promise<JsonObject | Refusal> {
+/** A chart reads as the person. The Secret reader adds only the release's own Secrets. */
+async function dryRunReads(
+  parts: RenderParts,
+  head: RevisionHead,
+  { release, isUnchanged }: { readonly release: JsonObject; readonly isUnchanged: boolean },
+): Promise<Reads> {
+  const { reader, person, known, usedSecrets } = parts;
+  if (person === undefined) return { api: reader };
+  const used = usedSecrets.get(head.uid) ?? new Set(secretNames(await releaseContent(release, parts), head));
+  usedSecrets.set(head.uid, used);
+  return { api: person, route: routeSecretReads({ account: reader, known, release: head, used, isUnchanged }) };
+}
+
+async function dryRun(
+  parts: HelmParts & { readonly reads: Reads },
+  place: ReleaseLocation,
+  upgrade: Upgrade,
+): Promise<JsonObject | Refusal> {
   const program = findHelm(parts.searchPath);
   if (program === null) return noHelmRefusal();
   const call = upgradeCall(place, upgrade);
   const args = [...call.args, "--dry-run=server", "--output=json"];
-  const readOnly = { api: parts.reader, write: async () => errorReply("a dry run writes nothing") };
+  const readOnly = { ...parts.reads, write: async () => errorReply("a dry run writes nothing") };
   const { output, error } = await withProxy(readOnly, (server) =>
     runProgram(program, server, { ...call, args, withinMs: renderWithinMs }),
   );
@@ -125,7 +160,9 @@ async function dryRun(parts: HelmParts, place: ReleaseLocation, upgrade: Upgrade
   return refuse(
     "bad-argument",
     `Helm can't render ${place.name} with these values: ${await redactError(parts, error ?? "it printed no release, or one with too many values", [upgrade.base])}`,
-    `Its values: \`/ops helm values ${formatReleaseArgs(place)} --all\``,
+    parts.person !== undefined
+      ? "Stored values are hidden here. Somebody who may read this namespace's Secrets can request it, and sees more."
+      : `Its values: \`/ops helm values ${formatReleaseArgs(place)} --all\``,
   );
 }
 
@@ -211,5 +248,6 @@ function applyFlags(base: JsonObject): readonly string[] {
 async function redactError(parts: HelmParts, error: string, releases: readonly JsonObject[]): Promise<string> {
   for (const release of releases)
     if (isRefusal(await releaseContent(release, parts))) return "the error is hidden, because it may quote a secret";
-  return redact(parts.known.hide(error)).slice(0, 600);
+  const redacted = redact(parts.known.hide(error));
+  return (parts.person === undefined ? redacted : hideValues(redacted, releases)).slice(0, 600);
 }

@@ -28,6 +28,8 @@ export interface ProxyOptions {
   /** Forwards reads unchanged. */
   readonly api: Api;
   readonly requestId?: string;
+  /** Answers a read itself, or names another client for it. null leaves it to `api`. */
+  readonly route?: (path: string, query: HelmWrite["query"]) => Promise<HelmReply | Api | null>;
   readonly write: (write: HelmWrite) => Promise<HelmReply>;
 }
 
@@ -59,7 +61,7 @@ export async function withProxy<T>(options: ProxyOptions, work: (server: string)
 }
 
 async function serve(
-  { api, requestId, write }: ProxyOptions,
+  { api, requestId, route, write }: ProxyOptions,
   url: string,
   { request, response }: { readonly request: IncomingMessage; readonly response: ServerResponse },
 ): Promise<void> {
@@ -73,6 +75,8 @@ async function serve(
   const subresource = path.startsWith("/api") ? accessOfRead(path).subresource : undefined;
   if (method !== "GET" || (subresource ?? "log") !== "log")
     return reply(response, errorReply("Helm may only read objects"));
+  const routed = (await route?.(path, query)) ?? api;
+  if ("status" in routed) return reply(response, routed);
   const disconnected = new AbortController();
   response.on("close", () => disconnected.abort());
   const apiRequest: ApiRequest = {
@@ -83,7 +87,7 @@ async function serve(
     deadlineMs: 30_000,
     signal: disconnected.signal,
   };
-  const answer = await (discoveryPaths.test(path) ? api.as(null) : api).open(
+  const answer = await (discoveryPaths.test(path) ? api.as(null) : routed).open(
     requestId === undefined ? apiRequest : { ...apiRequest, requestId },
   );
   if (isRefusal(answer)) return reply(response, errorReply(answer.message));
