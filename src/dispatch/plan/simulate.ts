@@ -82,7 +82,7 @@ function simulateVerb(
     return toQuestion({ ...input, ...placesFor(action, input), verb: "schedule", typed: "schedule" });
   const scope = { ...placesFor(action, input), risks: input.risks };
   const { implied: _, ...shared } = scope;
-  const others = otherVerbQuestions({ action, invocation: input }, { changes: [] }, shared);
+  const others = otherVerbQuestions({ action, invocation: input }, { changes: [], risks: [] }, shared);
   const steps = others.map((step) => ({ ...step, typed: verb, args: { ...windowArgs(input), ...step.args } }));
   return simulateEdits(action, toQuestion({ ...input, ...scope, ...(steps.length === 0 ? {} : { steps }) }));
 }
