@@ -42,6 +42,14 @@ const timed = (field, until, more = {}) => [
   byBot("timed", -30, field, more),
   byBot("return", until, field, { reverts: "timed" }),
 ];
+const withReturn = ([change, wayBack], more) => [change, { ...wayBack, ...more }];
+const scaleDatabase = (id, second, effect) => ({
+  ...byBot(id, second, "spec.replicas"),
+  object: { ...web, name: "db" },
+  effect,
+});
+const noImage = harm(5, { isImage: true });
+const lasting = harm(50, { seenAt: ms(300) });
 
 for (const [name, others, onset, expected] of [
   ["a write after the harm", [byBot("env", 60, level)], harm(20), "release"],
@@ -64,6 +72,47 @@ for (const [name, others, onset, expected] of [
   ["a return after the release has run well", timed(level, 300), harm(305), "return"],
   ["a value whose return did not help", timed(level, 100), harm(50, { seenAt: ms(300) }), "release"],
   ["a value whose return may yet help", timed(level, 100), harm(50, { seenAt: ms(150) }), "timed release"],
+  [
+    "a return that failed",
+    [byBot("timed", -30, level), byBot("return", 100, level, { reverts: "timed", isDone: false })],
+    lasting,
+    "timed release",
+  ],
+  ["a return that restarted no pod", withReturn(timed(level, 100), { effect: "at-start" }), lasting, "timed release"],
+  [
+    "a third value in place of a return",
+    [byBot("timed", -30, level), byBot("env", 100, level)],
+    lasting,
+    "timed release",
+  ],
+  ["a return that the failing pods don't have", timed(level, 30), harm(50, { podAt: ms(1) }), "timed release"],
+  ["a return after hours", [byBot("timed", -9_000, level), timed(level, 30)[1]], harm(70), "release return"],
+  ["a return of replicas", withReturn(timed("spec.replicas", 30), { effect: "at-once" }), harm(70), "release return"],
+  [
+    "a return just after a ConfigMap",
+    [...timed(level, 300), outside("kubectl", 290, settings)],
+    harm(305),
+    "kubectl return",
+  ],
+  ["a write that does no harm", [scaleDatabase("more", 5, "none")], harm(20), "release"],
+  [
+    "a database that is still starting",
+    [scaleDatabase("stop", 20, "at-start"), scaleDatabase("start", 40, "none")],
+    harm(60),
+    "release stop",
+  ],
+  ["an old write that is rolled out", [byBot("env", -4_000, level)], harm(5), "release"],
+  ["an old write that still rolls out", [{ ...byBot("env", -4_000, level), endedAt: null }], harm(5), "env release"],
+  [
+    "a write whose rollout the release overtook",
+    [{ ...byBot("env", -200, level), endedAt: ms(2) }],
+    harm(5),
+    "env release",
+  ],
+  ["a write to a workload in trouble", [byBot("env", 240, level, { wasWell: false })], harm(245), "release env"],
+  ["a Secret beside a missing image", [outside("kubectl", 2, { ...web, kind: "Secret" })], noImage, "release kubectl"],
+  ["a ConfigMap beside a missing image", [outside("kubectl", 2, settings)], noImage, "release"],
+  ["unknown fields beside a missing image", [outside("kubectl", 4)], noImage, "release kubectl"],
 ])
   test(`${name} leaves as suspects: ${expected}`, () => {
     const { suspects, cause } = judgeHistory(historyOf(release, ...others)).blame(onset, windowMs);

@@ -20,6 +20,10 @@ test("a timed change that returns before its pods ever ran is not verified", asy
   for (const seed of [125, 151]) assert.deepEqual((await playDay(seed)).flatMap(violationsOf), []);
 });
 
+test("the requester of a harmful return is told, although the release before it is undone", async () => {
+  assert.deepEqual((await playDay(137)).flatMap(violationsOf), []);
+});
+
 test("in those days, 19 of 20 lone bad releases are undone", () => {
   assert.ok(
     Math.min(report.count("bad, alone"), report.count("good")) >= days / 10,

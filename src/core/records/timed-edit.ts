@@ -44,6 +44,8 @@ export interface TimedStatus {
   readonly notes: readonly string[];
   /** When the last field ended. */
   readonly endedAt?: number;
+  /** The last fields ended with their original values. */
+  readonly isReturned?: true;
 }
 
 export interface PlannedReturn {

@@ -50,7 +50,9 @@ export function attribute(found: Finding, context: Context): Attributed {
   // A later write may only have brought out this change's fault, so people are offered both.
   const isFollowed = suspects.some(({ at }) => at > moment.startedAt);
   const named = history.writes.filter((write) => (isFollowed && isOwn(write)) || suspects.includes(write));
-  return { finding: withDoubt(finding, openDoubts.otherChange), suspects: named, cause };
+  // A return may be cleared only because its value once ran well. That is too little to leave its requester untold.
+  const isReturn = history.writes.find(isOwn)?.request?.reverts !== undefined;
+  return { finding: withDoubt(finding, openDoubts.otherChange), suspects: named, cause: isReturn ? null : cause };
 }
 
 export const withDoubt = (found: Finding, doubt: Doubt): Finding =>

@@ -222,6 +222,8 @@ function stateText({ request, approvalStatus, progress }: CardFacts): Text {
   if (isComplete) return stateLabel;
   // "Cancelled by ben" says that it was cancelled.
   const message = outcomeText(request);
+  if (request.state === "unconfirmed" && request.says.startsWith("Not confirmed"))
+    return [bold("Written."), ...spaced(message)];
   return request.says.startsWith(state) ? message : [...stateLabel, ...spaced(message)];
 }
 

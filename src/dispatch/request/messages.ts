@@ -93,6 +93,7 @@ export function undoCommand(deps: Pick<Deps, "verbs">, request: Request): string
   // No undo is offered for an automatic undo, or for a change that was already undone.
   const state = request.autoUndo?.state;
   if (undo.kind === "none" || request.undoes !== undefined || state === "requested" || state === "undone") return null;
+  if (request.timedStatus?.isReturned) return null;
   if (request.execution !== null && (isUnmerged(request) || request.execution.commit?.replacedAt)) return null;
   const action = deps.verbs.get(undo.invocation.verb);
   return action === undefined ? null : `${commandText(action, undo.invocation.args)} --dry-run`;

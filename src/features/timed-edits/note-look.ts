@@ -93,10 +93,11 @@ async function dropEnded(deps: Deps, tx: Tx, edit: TimedEdit, look: Look): Promi
         ? ""
         : ` But ${edit.unconfirmed} was not confirmed, so check the workload's health.`;
     const message = `The original value of ${formatFields(fields)} is back already.${doubt}`;
-    return dropFields(deps, tx, edit, { fields, message, to: "everybody" });
+    return dropFields(deps, tx, edit, { fields, message, to: "everybody", isReturned: true });
   }
   const message = isAll
     ? `Returned and verified by ${edit.doneBy}.`
     : `${edit.doneBy} has returned ${formatFields(fields)}.`;
-  return dropFields(deps, tx, edit, { fields, message, to: edit.waitsFor === undefined ? undefined : "requester" });
+  const to = edit.waitsFor === undefined ? undefined : "requester";
+  return dropFields(deps, tx, edit, { fields, message, to, isReturned: true });
 }

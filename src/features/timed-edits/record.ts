@@ -103,14 +103,14 @@ async function showOnCard(
   await tx.outbox.put(deps.messages.cardOf(deps, next, { halted: null }));
 }
 
-interface Dropped extends Pick<Report, "message" | "to" | "isFailure"> {
+interface Dropped extends Pick<Report, "message" | "to" | "isFailure">, Pick<TimedStatus, "isReturned"> {
   /** All of them, if it is left out. */
   readonly fields?: readonly Edit[];
 }
 
 /** These fields are no longer owed. Without any field the edit is over. Whoever was called hears of that too. */
 export async function dropFields(deps: Deps, tx: Tx, edit: TimedEdit, dropped: Dropped): Promise<void> {
-  const { fields = edit.fields, ...entry } = dropped;
+  const { fields = edit.fields, isReturned, ...entry } = dropped;
   const { message } = entry;
   await report(deps, tx, edit, { ...entry, code: "undo.ended", ...(edit.trouble && { to: "everybody" }) });
   const left = edit.fields.filter((field) => !fields.includes(field));
@@ -119,7 +119,8 @@ export async function dropFields(deps: Deps, tx: Tx, edit: TimedEdit, dropped: D
   if (left.length > 0) return save(deps, tx, { ...edit, fields: left, ended: [...ended, message], isSpelled: false });
   await tx.timedEdits.remove(edit.id);
   await callOffReturn(deps, tx, edit, message);
-  await showOnCard(deps, tx, edit.id, { timedEnd: message, timedStatus: { notes: ended, endedAt: deps.clock.now() } });
+  const timedStatus = { notes: ended, endedAt: deps.clock.now(), ...(isReturned && { isReturned }) };
+  await showOnCard(deps, tx, edit.id, { timedEnd: message, timedStatus });
 }
 
 /** A return that has not started would go on asking for votes, and then find nothing to do. */

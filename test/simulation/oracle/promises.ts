@@ -20,6 +20,9 @@ import {
 export function* checkPromises(burst: Burst): Findings {
   for (const release of written(burst, "release")) yield* checkUndoPromise(burst, release);
   for (const edit of written(burst, "timed")) {
+    const last = cardsOf(burst, edit).at(-1);
+    if (last?.text.includes("Returned and verified") && last.buttons.some(({ label }) => /undo/i.test(label)))
+      yield ["the card offers the undo of a value that has returned", edit];
     const lost = overwriteOf(burst, edit) ?? writeOf(burst, edit, "return");
     if (lost === undefined) continue;
     // While pods have the value, their restart is still owed.

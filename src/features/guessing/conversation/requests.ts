@@ -75,7 +75,7 @@ export async function replyToUndo(
   if (command === undefined)
     return explain(
       `The bot has no undo for ${id}.`,
-      `${plan.undo.kind === "none" ? plan.undo.because : ""}\n${details}`.trim(),
+      `${plan.undo.kind === "none" ? plan.undo.because : (request.timedEnd ?? "")}\n${details}`.trim(),
     );
   // The undo spells out values of its targets.
   const targets = await Promise.all(requestTargets(request).map((target) => resolveSpelled(asker, target)));
