@@ -1,7 +1,11 @@
-// Watches a rollout, and does not take a return to the earlier pod template for its success.
+// Watches a rollout, and does not take the rollout of a write that replaced it for its success.
 
+import { fieldName, isWithin } from "../../changes/history/fields.ts";
+import { contentEdits } from "../../changes/history/request-write.ts";
+import { hasNewValue } from "../../changes/undo-fields.ts";
 import { canonicalJson } from "../../core/json/digest.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import type { PodWatches } from "../handling.ts";
 import { watchStatefulSet } from "./broken-pod.ts";
@@ -20,10 +24,16 @@ export const watchRollout: PodWatches["watchRollout"] = async (cluster, goal, { 
     : cluster.follow(goal, watch.signal, watch.progress, seen));
   if (outcome.kind !== "reached" || last === null) return outcome;
   const change = objectChanges(plan.changes).findLast((item) => fullName(item.object) === fullName(object));
-  if (change === undefined) return outcome;
-  // The old pods are still ready, so the status reports a finished rollout as soon as their template is back.
-  const now = templateOf(last);
-  if (now !== templateOf(change.before) || now === templateOf(change.after)) return outcome;
-  const message = `${object.kind.kind} ${object.name} was changed back before this rollout was seen to finish.`;
+  if (change === undefined || !isReplaced(change, last)) return outcome;
+  const message = `Another write to ${object.kind.kind} ${object.name} replaced this change before its rollout was seen to finish.`;
   return { kind: "aborted", message };
 };
+
+/** The status reports the rollout of the newest template. A second restart does all that the first one did. */
+function isReplaced(change: PreviewedChange, live: KubeObject): boolean {
+  const now = templateOf(live);
+  if (now === templateOf(change.after) || change.before === null) return false;
+  if (now === templateOf(change.before)) return true;
+  const edits = contentEdits(change).filter(({ path }) => isWithin(fieldName(path), "spec.template.spec"));
+  return edits.length > 0 && !edits.some((edit) => hasNewValue(live, edit));
+}
