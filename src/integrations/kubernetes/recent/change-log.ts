@@ -22,8 +22,8 @@ type SingleChange = Omit<RecentChange, "firstAt" | "times">;
 export class ChangeLog {
   readonly #now: () => number;
   #changes: RecentChange[] = [];
-  /** The index of the last change for each object, action and writer. */
-  readonly #lastIndexes = new Map<string, number>();
+  /** The indexes of each object's changes. Every running check asks for one object's, every few seconds. */
+  readonly #indexes = new Map<string, number[]>();
   #droppedUntil: number | null = null;
 
   constructor(now: () => number) {
@@ -38,29 +38,23 @@ export class ChangeLog {
 
   add(change: SingleChange): void {
     if (change.at <= this.#now() - recentChangesRetentionMs) return;
-    const key = changeKey(change);
-    const lastIndex = this.#lastIndexes.get(key);
+    const lastIndex = this.#indexes
+      .get(objectName(change))
+      ?.findLast((index) => this.#changes[index]?.what === change.what && this.#changes[index].by === change.by);
     const last = lastIndex === undefined ? undefined : this.#changes[lastIndex];
     if (lastIndex !== undefined && last !== undefined && shouldMerge(last, change)) {
       this.#changes[lastIndex] = mergeChanges(last, change);
       return;
     }
-    this.#lastIndexes.set(key, this.#changes.length);
-    this.#changes.push({ ...change, firstAt: change.at, times: 1 });
+    this.#append({ ...change, firstAt: change.at, times: 1 });
     if (this.#changes.length > maxChanges + dropBatchSize) this.#trimTo(this.#sorted());
   }
 
   /** The newest first. */
   list({ since, namespace, about }: ChangesQuery): readonly RecentChange[] {
     const from = Math.max(since, this.#now() - recentChangesRetentionMs);
-    const names = about === undefined ? null : new Set(about.map(objectName));
-    return this.#changes
-      .filter(
-        (change) =>
-          change.at >= from &&
-          (namespace === null || change.namespace === namespace) &&
-          (names === null || names.has(objectName(change))),
-      )
+    return (about === undefined ? this.#changes : this.#changesOf(about))
+      .filter((change) => change.at >= from && (namespace === null || change.namespace === namespace))
       .sort(newestFirst);
   }
 
@@ -82,16 +76,26 @@ export class ChangeLog {
   #trimTo(sorted: readonly RecentChange[]): void {
     const cut = sorted[maxChanges];
     if (cut !== undefined) this.#droppedUntil = Math.max(this.#droppedUntil ?? 0, cut.at);
-    this.#changes = sorted.slice(0, maxChanges).reverse();
-    this.#lastIndexes.clear();
-    for (const [index, change] of this.#changes.entries()) this.#lastIndexes.set(changeKey(change), index);
+    this.#changes = [];
+    this.#indexes.clear();
+    for (const change of sorted.slice(0, maxChanges).reverse()) this.#append(change);
+  }
+
+  #append(change: RecentChange): void {
+    const indexes = this.#indexes.get(objectName(change));
+    if (indexes === undefined) this.#indexes.set(objectName(change), [this.#changes.length]);
+    else indexes.push(this.#changes.length);
+    this.#changes.push(change);
+  }
+
+  #changesOf(objects: NonNullable<ChangesQuery["about"]>): readonly RecentChange[] {
+    const indexes = [...new Set(objects.map(objectName))].flatMap((name) => this.#indexes.get(name) ?? []);
+    return indexes.sort((a, b) => a - b).flatMap((index) => this.#changes[index] ?? []);
   }
 }
 
 const objectName = ({ kind, namespace, name }: Pick<RecentChange, "kind" | "namespace" | "name">): string =>
   `${kind} ${namespace}/${name}`;
-
-const changeKey = (change: SingleChange): string => `${objectName(change)} ${change.what} ${change.by ?? ""}`;
 
 const newestFirst = (a: RecentChange, b: RecentChange): number => b.at - a.at;
 
