@@ -94,6 +94,12 @@ for (const [name, others, onset, expected] of [
     harm(305),
     "kubectl return",
   ],
+  [
+    "a write a minute before errors of uncertain onset",
+    [outside("kubectl", -57), byBot("release", 0, image, { lastPodAt: ms(-56) })],
+    harm(35, { kind: "errors", by: ms(110) }),
+    "kubectl release",
+  ],
   ["a write that does no harm", [scaleDatabase("more", 5, "none")], harm(20), "release"],
   [
     "a database that is still starting",

@@ -74,7 +74,9 @@ function ranWellUntil(write: Write, later: Write, harm: HarmOnset): boolean {
   if (later.effect !== "template" || later.at <= write.at || later.request?.wasWell === false) return false;
   if (write.endedAt === null || write.endedAt > Math.min(later.at, harm.from + roundingMs)) return false;
   if (isFirstTriedBy(write, later)) return false;
-  const delayMs = harm.from - (harm.podAt ?? Math.min(later.endedAt ?? harm.from, later.at + takeOverMs));
+  // Metrics give only a range for the first errors. Its end is the one that clears least.
+  const failedAt = harm.kind === "errors" ? harm.by : harm.from;
+  const delayMs = failedAt - (harm.podAt ?? Math.min(later.endedAt ?? harm.from, later.at + takeOverMs));
   const isRolledOut =
     write.request?.isDone === true && (write.effect === "template" || isSameObject(write.object, later.object));
   const hasArrived = isRolledOut || write.at < (later.request?.lastPodAt ?? 0) + roundingMs;

@@ -133,6 +133,8 @@ export class Player {
   }
 
   async #onWrite<T>(id: RequestId, write: () => T): Promise<T> {
+    // Recovery only raises the object's version, so that a late call fails.
+    if (id.startsWith("fence-")) return write();
     const request = await this.bot.store.requests.get(id);
     if (request === null) throw new Error("the bot wrote without a request");
     const origin = request.undoes?.request ?? request.plan.returns?.request ?? id;
