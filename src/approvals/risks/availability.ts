@@ -5,6 +5,14 @@ import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { changesField, isKind, nameOf, type RiskFamily, riskFact } from "./fact.ts";
 
+/** With this taint, the cluster force-deletes the pods of a node that is not ready, and detaches their volumes. */
+export const outOfServiceRisks: RiskFamily = (change) => {
+  const isOut = (side: "before" | "after") =>
+    listAt(change[side], "spec", "taints").some((one) => at(one, "key") === "node.kubernetes.io/out-of-service");
+  const message = `While ${nameOf(change)} is not ready, its pods are deleted by force. They may still run.`;
+  return isOut("after") && !isOut("before") ? [riskFact("forced-deletion", "high", message, change)] : [];
+};
+
 export const availabilityRisks: RiskFamily = (change) =>
   change.operation === "delete"
     ? isEviction(change.call)

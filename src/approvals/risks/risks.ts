@@ -7,7 +7,7 @@ import { committedObjects } from "../../core/records/git.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type PlannedChange } from "../../core/records/plan.ts";
 import { accessRisks } from "./access.ts";
-import { availabilityRisks } from "./availability.ts";
+import { availabilityRisks, outOfServiceRisks } from "./availability.ts";
 import { cataloguedRisks } from "./catalogued.ts";
 import { controlRisks } from "./control.ts";
 import { customPodRisks } from "./custom-pods.ts";
@@ -19,7 +19,7 @@ import { rbacRisks } from "./rbac.ts";
 import { secretRisks } from "./secrets.ts";
 import { withSparkRisks } from "./spark-pods.ts";
 
-const families = [podRisks, rbacRisks, controlRisks, availabilityRisks, exposureRisks, secretRisks];
+const families = [podRisks, rbacRisks, controlRisks, availabilityRisks, outOfServiceRisks, exposureRisks, secretRisks];
 const ranks = { high: 0, medium: 1, low: 2 } as const;
 
 /** Above this many objects, people do not read each one. */

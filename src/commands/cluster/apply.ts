@@ -1,7 +1,7 @@
 // `apply`: plans a server-side apply of manifests of any kind, with a diff for each object.
 
+import { applyGoals } from "./manifests/goals.ts";
 import { draft } from "../../changes/drafts/change.ts";
-import { rolloutGoalsAndNotes } from "../../changes/drafts/rollout.ts";
 import { fullName, kindTitle } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
@@ -11,8 +11,6 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { document, flag, onOff, parsedFlag } from "../../core/verbs/params.ts";
 import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
 import { ownershipFacts } from "../../kubernetes/ownership.ts";
-import { isSpark } from "../../kubernetes/spark/application.ts";
-import { appliedGoal } from "../spark/applications/plan.ts";
 import { applyChange, type ConflictMode, conflictModes, type PreparedDocument } from "./manifests/apply-object.ts";
 import { checkNoKeptFinalizers } from "./manifests/kept-finalizers.ts";
 import { prepareAll } from "./manifests/prepare-all.ts";
@@ -138,16 +136,6 @@ function refuseUnchanged(cluster: string, count: number, laterCount: number): Re
   }
   const message = count === 1 ? "The object is" : `All ${count} objects are`;
   return refuse("already-so", `Nothing to change: ${message} already like this on ${cluster}.`, "");
-}
-
-const rollingKinds: ReadonlySet<string> = new Set(["Deployment", "StatefulSet", "DaemonSet"]);
-
-/** Uses the object as it will be stored, because a manifest may pause a rollout. */
-function applyGoals({ ref, live, after }: PreparedDocument): Pick<Draft, "goals" | "notes"> {
-  if (after !== null && isSpark(ref.kind)) return appliedGoal(ref, live, after);
-  if (after === null || ref.kind.group !== "apps" || !rollingKinds.has(ref.kind.kind))
-    return { goals: [{ kind: "present", object: ref }], notes: [] };
-  return rolloutGoalsAndNotes(after, ref);
 }
 
 function applyRisks(prepared: PreparedDocument): readonly RiskFact[] {

@@ -1,5 +1,6 @@
 // Lists the verbs that read and change Kubernetes objects.
 
+import { patch } from "./patch.ts";
 import { exec } from "../exec/exec.ts";
 import { apply } from "./apply.ts";
 import { autoscale } from "./autoscale.ts";
@@ -62,6 +63,7 @@ export const cluster = {
     setEnv,
     setResources,
     setConfig,
+    patch,
     run,
     exec,
     pause,

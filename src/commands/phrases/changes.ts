@@ -229,6 +229,7 @@ export const changePhrases: PhraseTable = {
     samples: ["delete|remove|rm|destroy|get_rid_of|clean_up NAME|KIND", "kill|nuke|terminate pod|job"],
   },
   apply: { samples: ["apply", "deploy|upload|install|create manifest|yaml|FILE"], context: "manifest yaml file FILE" },
+  patch: { synonyms: "label annotate taint finalizer", samples: ["patch KIND"] },
   call: { samples: ["call|hit|send endpoint|webhook|http"] },
   renew: {
     text: "target",

@@ -68,7 +68,7 @@ export interface Question {
   readonly healthyMs?: Readonly<Record<string, number>>;
 }
 
-export type ImpliedQuestion = Pick<Question, "verb" | "args" | "places" | "isTypedWord" | "needsRule"> &
+export type ImpliedQuestion = Pick<Question, "verb" | "args" | "sets" | "places" | "isTypedWord" | "needsRule"> &
   Partial<Pick<Question, "risks" | "newRisks">>;
 
 export interface StepQuestion

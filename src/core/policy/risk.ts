@@ -31,7 +31,7 @@ export const riskKinds = {
   unbounded: "No bound on rows holds for all that SQL changes.",
   // Data and availability
   deletion: "Something is deleted.",
-  "forced-deletion": "`delete --force` does not wait for a pod to stop. Only a rule that names this permits it.",
+  "forced-deletion": "A deletion does not wait for a pod to stop. Only a rule that names this permits it.",
   "finalizer-removal": "A finalizer is removed, so its clean-up is skipped. Only a rule that names this permits it.",
   "data-loss": "Deleting it deletes data (volumes, claims, namespaces, custom resource definitions, tables).",
   "scale-to-zero": "Nothing is left running.",

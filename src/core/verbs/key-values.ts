@@ -87,6 +87,8 @@ const tooManyKeys = (): Refusal =>
 /** What the bot shows in place of a secret. */
 const mask = /\[redacted(?::[\w ]+)?\]|\*\*\* \([0-9a-f]{12}\)|^\*\*\*$/;
 
+export const hasMask = (text: string): boolean => mask.test(text);
+
 /** Checks pairs from any source: their size, their keys, and that none holds a credential. */
 export function checkKeyValues(pairs: readonly KeyValue[]): Refusal | null {
   if (pairs.length > maxKeys) return tooManyKeys();

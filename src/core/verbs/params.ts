@@ -45,7 +45,7 @@ export interface Param<T> {
   readonly hide?: (text: string) => string;
   /** For `verbatim`: the text is a program and its arguments, in a shell's quoting. */
   readonly isShell?: true;
-  /** For `verbatim`: spells the text on one line that Slack and the parser read back unchanged. */
+  /** For `verbatim` or a flag: spells the text on one line that Slack and the parser read back unchanged. */
   readonly spell?: (text: string) => string;
   /** For `--cluster` and `--namespace`: the channel does not fill it in. */
   readonly isTypedOnly?: true;

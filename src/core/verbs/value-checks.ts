@@ -70,7 +70,7 @@ export function checkQuoted(key: string, value: string, quote: string): Refusal 
   return hasOwnQuote ? valueRefusal(key, "the same quote inside as around it", hint) : checkEmoji(key, value);
 }
 
-function checkEmoji(key: string, value: string): Refusal | null {
+export function checkEmoji(key: string, value: string): Refusal | null {
   if (!emojiName.test(value)) return null;
   const hint = "For the text with its colons, put the value in backticks. For the emoji, use the form.";
   return valueRefusal(key, "a name between colons, which is how Slack sends an emoji", hint);

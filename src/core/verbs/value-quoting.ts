@@ -28,6 +28,9 @@ export const escapeValue = (value: string): string =>
     ? value
     : `$'${value.replace(/[^\w./:{}-]/gu, escapeSequence)}'`;
 
+/** The reverse of `escapeValue`. */
+export const fromEscaped = (word: string): string => (/^\$'.*'$/s.test(word) ? unescapeValue(word.slice(2, -1)) : null) ?? word;
+
 const namedEscapes: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", "\\": "\\", "'": "'", '"': '"' };
 
 /** A quote gets its number, so that the only quotes of a value are those around it. */

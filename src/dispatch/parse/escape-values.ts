@@ -1,6 +1,7 @@
 // Reads the values of a command from the text as Slack sent it, and respells each as one word that no later step alters.
 // The rest of the parser straightens quotes, joins lines and splits at spaces, which suits every word but a value.
 
+import { escapePatchLine, isPatchWord } from "./patch-line.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
@@ -15,7 +16,7 @@ import { plainText } from "./tokens.ts";
 
 /** Returns the text as Slack would send it. That of other verbs stays as it is. */
 export function escapeValues(slackText: string, verbs: Verbs): string | Refusal {
-  if (!slackText.includes("=")) return slackText;
+  if (!/=|patch|label|annotate|taint/i.test(slackText)) return slackText;
   const text = decodeWithMarks(slackText).trim();
   const line = /^(`{1,3})([^`]+)\1$/.exec(text)?.[2]?.trim() ?? text;
   const escaped = escapeLine(line, verbs) ?? escapeScheduled(line, verbs);
@@ -39,14 +40,21 @@ export function findPairsVerb(line: string, verbs: Verbs): AnyAction | undefined
 }
 
 export function findLeadingVerb(line: string, verbs: Verbs): AnyAction | undefined {
-  const start = line.slice(0, 400).replaceAll("`", "").trim().replaceAll(/\s+/g, " ");
-  const words = start.replace(beforeVerb, "").toLowerCase().split(" ", 2);
+  const words = leadingWords(line);
   return verbs.get(words.join(" ")) ?? verbs.get(words[0] ?? "");
 }
 
+const isPatchLine = (line: string): boolean => isPatchWord(leadingWords(line)[0] ?? "");
+
+function leadingWords(line: string): readonly string[] {
+  const start = line.slice(0, 400).replaceAll("`", "").trim().replaceAll(/\s+/g, " ");
+  return start.replace(beforeVerb, "").toLowerCase().split(" ", 2);
+}
+
 function escapeLine(line: string, verbs: Verbs): string | Refusal | null {
+  if (isPatchLine(line)) return escapePatchLine(line);
   const action = findPairsVerb(line, verbs);
-  return action === undefined ? null : escapeWords(action, line);
+  return action === undefined || !line.includes("=") ? null : escapeWords(action, line);
 }
 
 /** A word with its quoted or code-formatted part. */
@@ -109,20 +117,27 @@ const maxClosingQuotes = 30;
 function escapeScheduled(line: string, verbs: Verbs): string | Refusal | null {
   const [start, verb = "", quote = ""] = scheduleStart.exec(line) ?? [];
   const rest = line.slice(start?.length);
-  const action = start === undefined ? undefined : findPairsVerb(rest, verbs);
-  if (action === undefined) return null;
+  if (start === undefined) return null;
   const closing = quote === "`" ? /`(?!\S)/g : /["“”„]/.test(quote) ? /["“”](?!\S)/g : /['‘’](?!\S)/g;
   let first: Refusal | null = null;
   for (const { index } of [...rest.matchAll(closing)].slice(0, maxClosingQuotes)) {
-    const escaped = escapeWords(action, rest.slice(0, index));
+    const escaped = escapeLine(rest.slice(0, index), verbs);
+    if (escaped === null) return first;
     if (!isRefusal(escaped)) return `${verb}"${escaped}"${rest.slice(index + 1)}`;
     first ??= escaped;
   }
   return first;
 }
 
+function escapePatchArgument(word: string, at: number, words: readonly string[]): string {
+  if (words.slice(0, at).some((before) => /^because$/i.test(before))) return word;
+  if (/^(?:-p|--patch)$/.test(words[at - 1] ?? "")) return escapeValue(word);
+  return word.replace(/^(--patch=|-p=?|\w[\w./-]*=)(.+)$/s, (_, start: string, value: string) => start + escapeValue(value));
+}
+
 /** A shell has removed its quotes already, so each value of these arguments is exact. */
 export function escapeShellArguments(words: readonly string[], verbs: Verbs): readonly string[] {
+  if (isPatchLine(words.join(" "))) return words.map(escapePatchArgument);
   const action = findPairsVerb(words.join(" "), verbs);
   if (action === undefined) return words;
   const because = words.findIndex((word) => word.toLowerCase() === "because");

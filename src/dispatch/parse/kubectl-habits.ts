@@ -19,6 +19,8 @@ export const kubectlFlagHints: ReadonlyMap<string, string> = new Map([
   ["watch", "Repeat the command to see what changed."],
   ["filename", "Leave it out: a form opens for the manifest. Or attach the file to your message."],
   ["force", "Only delete and drain take it. For apply, use --conflicts take. Approvers see it."],
+  ["subresource", "The bot changes no subresource. For the replicas: `/ops help scale`"],
+  ["patch-file", "Paste the file's text after -p, in single quotes."],
   ["context", "Use --cluster CLUSTER. List of clusters: `/ops status`"],
 ]);
 

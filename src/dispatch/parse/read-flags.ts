@@ -1,5 +1,6 @@
 // Separates a command's flags from its other words, and refuses unknown or malformed flags.
 
+import { fromEscaped } from "../../core/verbs/value-quoting.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -73,6 +74,7 @@ export function readFlags(
     // A list of pairs may have a space after each comma.
     const isList = spec.key !== null && action.params[spec.key]?.isList === true;
     while (isList && /=.*,$/.test(value ?? "") && /^\w[^ =]*=/.test(all[at + 1] ?? "")) value = `${value}${all[++at]}`;
+    if (value !== undefined && action.params[spec.key ?? ""]?.spell) value = fromEscaped(value);
     const wrong = checkValue(action, spec, value);
     if (wrong !== null)
       return { ...wrong, wrongFlag: { verb: action.name, typed: word, meant: correctSpelling(action, spec, value) } };
@@ -139,7 +141,8 @@ function correctSpelling(
 
 /** A positional parameter can also be given by name: `scale checkout --replicas=5`. */
 function flagSpec(action: AnyAction, match: RegExpExecArray): Spec | null {
-  const typed = match[1]?.toLowerCase() ?? match[2] ?? "";
+  const letter = match[2] === "p" && "patch" in action.params ? "patch" : match[2];
+  const typed = match[1]?.toLowerCase() ?? letter ?? "";
   // As in dataos-ctl, where a verb has workspaces.
   const alias = typed === "w" && "workspace" in action.params ? "workspace" : (aliases.get(typed) ?? typed);
   const name = typed === "containers" && typed in action.params ? typed : alias;

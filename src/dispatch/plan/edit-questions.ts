@@ -5,7 +5,7 @@ import { objectPlace, placesOfChange } from "../../changes/object-places.ts";
 import { isJsonObject, type Json, textAt } from "../../core/json/json.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
 import { parseQuantity } from "../../core/kube/parse-quantity.ts";
-import type { AffectedWorkload, Assignment } from "../../core/policy/edited.ts";
+import type { AffectedWorkload, Assignment, SameEffect } from "../../core/policy/edited.ts";
 import type { ImpliedQuestion, Place, Question, StepQuestion } from "../../core/policy/policy.ts";
 import { findCommit } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
@@ -34,7 +34,7 @@ export function withEdits<Q extends Asked>(context: EditContext, question: Q): Q
   const args = { ...context.args, ...question.args };
   const runbook = args.runbook === undefined ? {} : { runbook: args.runbook };
   const [places, implied] = [[...question.places], [...(question.implied ?? [])]];
-  for (const { object, labels, replicas: before, restarts, scalesTo, risks = [] } of affected) {
+  for (const { object, labels, replicas: before, restarts, scalesTo, effects, risks = [] } of affected) {
     const target = exactName(object);
     const known = labels === null ? ({ labels: {}, labelsKnown: false } as const) : { labels };
     const environment = environmentOf(object.cluster);
@@ -42,6 +42,9 @@ export function withEdits<Q extends Asked>(context: EditContext, question: Q): Q
     const at = (after = before) => [
       after === undefined ? place : { ...place, replicas: { before: before ?? 0, after } },
     ];
+    const reached = { args: { target, ...runbook }, places: scalesTo?.flatMap((bound) => at(bound)) ?? at() };
+    implied.push(...(effects ?? []).map((effect) => asTyped(effect, { ...question, ...reached })));
+    if (effects !== undefined) continue;
     if (scalesTo === undefined && !places.some((other) => isAt(other, object))) places.push(place);
     const restart = { verb: "restart", args: { target, ...runbook }, places: at(), needsRule: true } as const;
     const own = riskFields([...plan.risks.filter((risk) => risk.object === fullName(object)), ...risks]);
@@ -54,8 +57,14 @@ export function withEdits<Q extends Asked>(context: EditContext, question: Q): Q
       );
   }
   // The same `apply` would not have the risks of these workloads, so they must not match a more lenient rule.
-  const restricting = affected.length > 0 && { cataloguedRisks: question.risks };
+  const restricting = affected.some(({ effects }) => effects === undefined) && { cataloguedRisks: question.risks };
   return { ...question, args, places, implied, sets: readSets(context), ...restricting };
+}
+
+function asTyped({ verb, args, sets = [], risks = [] }: SameEffect, on: Asked): ImpliedQuestion {
+  const places = verb === "delete" ? on.places.map((place): Place => ({ ...place, operation: verb })) : on.places;
+  const newRisks = [...(on.newRisks ?? on.risks), ...risks];
+  return { verb, args: { ...on.args, ...args }, sets, places, risks: [...on.risks, ...risks], newRisks };
 }
 
 export const isAt = ({ kind, namespace, name }: Place, object: AffectedWorkload["object"]): boolean =>

@@ -7,7 +7,7 @@ import { changeView } from "../../changes/view.ts";
 import { type Digest, digestOf } from "../../core/json/digest.ts";
 import type { Json, JsonObject } from "../../core/json/json.ts";
 import { ruleJson } from "../../core/kube/rights.ts";
-import type { RiskFact } from "../../core/policy/risk.ts";
+import { namedRisks, type RiskFact } from "../../core/policy/risk.ts";
 import type { PlannedAccess } from "../../core/records/access.ts";
 import type { Goal, Invocation, PlannedChange } from "../../core/records/plan.ts";
 import type { PlannedEnd } from "../../core/records/temporary-change.ts";
@@ -59,10 +59,11 @@ const podRiskKinds: ReadonlySet<RiskFact["kind"]> = new Set(["pod-privileged", "
  * Decides which risks enter the digest. Catalogue risks follow from what the digest already covers, and the catalogue
  * may grow while a request waits. A newly known high risk needs a new approval; nothing less does.
  * Whether a disruption budget blocks depends on which pods are ready, which changes by itself. What is known against a
- * revision depends on what is still stored and who may read it, and the revision itself is in the digest. So are finalizers.
+ * revision depends on what is still stored and who may read it, and the revision itself is in the digest.
+ * The risks that need naming follow from the call and its fields, and an older request has none of them.
  */
 function entersDigest({ kind, level, catalogued, isIndirect }: RiskFact): boolean {
-  if (isIndirect || kind === "pdb-blocks" || kind === "bad-revision" || kind === "finalizer-removal") return false;
+  if (isIndirect || kind === "pdb-blocks" || kind === "bad-revision" || namedRisks.includes(kind)) return false;
   return catalogued !== true || level === "high" || podRiskKinds.has(kind);
 }
 

@@ -34,6 +34,9 @@ export async function reread(commandDeps: CommandDeps, failed: FailedCommand): P
     const offer = await offerEdit(commandDeps, { ...failed, code });
     if (offer !== null) return offer;
   }
+  // Whoever may not patch may still have the narrower verb that does the same.
+  if (!isRefusal(parsed) && parsed.action.name === "patch" && /^(?:no-rule|cluster-forbids)$/.test(code ?? ""))
+    return (await import("./phrase.ts")).replyToToolLine(commandDeps, failed);
   if (code !== null && (isVerbAlone || !wordingCodes.test(code) || hasDateFlag(failed)))
     return replyByNames(commandDeps, { ...failed, code });
   // These modules are loaded on first use, so that startup does not wait for the index of phrases.

@@ -11,7 +11,7 @@ import type { Claim } from "./read.ts";
 const largeFactor = 10;
 const maxNamed = 5;
 
-export function expansionRisks({ object, ref }: Claim, size: string): readonly RiskFact[] {
+export function expansionRisks({ object, ref }: Pick<Claim, "object" | "ref">, size: string): readonly RiskFact[] {
   const factor = Math.floor(parseBytes(size) / parseBytes(claimCapacity(object)));
   if (!Number.isFinite(factor) || factor < largeFactor) return [];
   const message = `${size} is ${factor} times the ${claimCapacity(object)} of ${ref.name}, and it can never shrink again.`;

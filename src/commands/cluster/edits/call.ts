@@ -27,7 +27,7 @@ export function changeForEdits(live: Live, edits: readonly Edit[]): ObjectChange
 }
 
 /** Lists whose strategic merge key is `name`. */
-const mergedByName: readonly unknown[] = ["containers", "initContainers", "env", "volumes"];
+export const mergedByName: readonly unknown[] = ["containers", "initContainers", "env", "volumes"];
 
 function replacesValue(object: JsonObject, { path, after }: Edit): boolean {
   const isMerged = path.every((step, index) =>
@@ -38,16 +38,19 @@ function replacesValue(object: JsonObject, { path, after }: Edit): boolean {
 
 /** Builds the JSON Patch for an edit. It first tests the name of each list item in the path, since it addresses them by index. */
 function patchOperations(object: JsonObject, { path, after = null }: Edit): readonly Json[] {
-  const tests = path.flatMap((step, index) =>
+  return [...nameTests(object, path), { op: "add", path: jsonPointer(object, path), value: after }];
+}
+
+export function nameTests(object: JsonObject, path: FieldPath): readonly Json[] {
+  return path.flatMap((step, index) =>
     typeof step === "object"
       ? [{ op: "test", path: `${jsonPointer(object, path.slice(0, index + 1))}/name`, value: step.name }]
       : [],
   );
-  return [...tests, { op: "add", path: jsonPointer(object, path), value: after }];
 }
 
 /** Formats a path as a JSON Pointer (RFC 6901). */
-function jsonPointer(object: JsonObject, path: FieldPath): string {
+export function jsonPointer(object: JsonObject, path: FieldPath): string {
   const tokens = path.map((step, depth) =>
     typeof step === "string"
       ? step.replaceAll("~", "~0").replaceAll("/", "~1")

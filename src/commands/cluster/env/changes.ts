@@ -74,7 +74,7 @@ export function listChanges(facts: EnvFacts, object: JsonObject, edits: readonly
   });
 }
 
-function changedNames(before: Env, after: Env): readonly string[] {
+export function changedNames(before: Env, after: Env): readonly string[] {
   const [old, next] = [Map.groupBy(before, variableName), Map.groupBy(after, variableName)];
   const names = [...new Set([...next.keys(), ...old.keys()])];
   return names.filter((name) => !isSameEnv(old.get(name) ?? [], next.get(name) ?? []));

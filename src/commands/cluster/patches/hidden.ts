@@ -1,0 +1,59 @@
+// Keeps a patch from probing or uncovering the values that the bot hides.
+
+import { sameJson } from "../../../approvals/risks/fact.ts";
+import { at, type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { maskSides, maskStored } from "../../../core/secrets/mask-by-origin.ts";
+import { hasMask } from "../../../core/verbs/key-values.ts";
+import { redactObject } from "../../../kubernetes/redact.ts";
+
+/** The object as `describe` shows it. Its tags are only compared, so they need no key. */
+export const asShown = (object: JsonObject): JsonObject => redactObject(object, new Uint8Array(32));
+
+/** Source: RFC 6901. */
+export const readPointer = (pointer: string): readonly string[] =>
+  pointer.split("/").slice(1).map((token) => token.replaceAll("~1", "/").replaceAll("~0", "~"));
+
+/** Call this before the dry run, whose answer would tell. */
+export function checkNoProbe(operations: readonly Json[], object: JsonObject, shown: JsonObject): Refusal | null {
+  const probe = operations.find((operation) => {
+    const op = textAt(operation, "op");
+    if (!["test", "copy", "move"].includes(op)) return false;
+    const fields = op === "test" ? ["path"] : ["from", "path"];
+    return object.kind === "Secret" || fields.some((field) => holdsHidden(object, shown, readPointer(textAt(operation, field))));
+  });
+  if (probe === undefined) return null;
+  const message = `“${textAt(probe, "op")}” could reach a hidden value there, so the bot does not send it.`;
+  return refuse("bad-value", message, "Use only add, replace and remove.");
+}
+
+/** Earlier operations can shift a list, so an index stands for each of its items. */
+function holdsHidden(value: Json | undefined, shown: Json | undefined, [token, ...rest]: readonly string[]): boolean {
+  if (value === undefined) return false;
+  if (token === undefined || typeof value !== "object") return !sameJson(value, shown) || hasMask(JSON.stringify(value));
+  if (Array.isArray(value)) return value.some((item, index) => holdsHidden(item, listAt(shown)[index], rest));
+  return holdsHidden(at(value, token), at(shown, token), rest);
+}
+
+/** A value is often hidden for the name beside it, which a patch can change. */
+export function checkStillHidden(before: JsonObject, after: JsonObject, typed: string): Refusal | null {
+  const secrets = new Set<string>();
+  const old = JSON.stringify(maskStored(before, (secret) => secrets.add(secret) && "***"));
+  const next = JSON.stringify(maskSides(before, after, () => "***").after);
+  const count = (text: string, secret: string) => text.split(JSON.stringify(secret).slice(1, -1)).length;
+  // What was typed may show. To refuse that would confirm a guess.
+  if ([...secrets].every((secret) => count(next, secret) < count(old, secret) + count(typed, secret))) return null;
+  const hint = "Keep the name that stands beside it, or remove both.";
+  return refuse("bad-value", "This patch would uncover a hidden value.", hint);
+}
+
+/** The server's complaint may quote the whole patched object, or a value without the name that hides it. */
+export function withoutHidden(refusal: Refusal, object: JsonObject): Refusal {
+  if (refusal.code !== "cluster-rejects") return refusal;
+  const secrets: string[] = [];
+  maskStored(object, (secret) => String(secrets.push(secret)));
+  // All quoted values go. To hide only the secret ones would confirm a guess.
+  const quoted = secrets.length === 0 ? /(value: )"(?:\{|map\[)(?:[^"\\]|\\.)*"?/gs : /(value: )(?:"(?:[^"\\]|\\.)*"?|[^\s"].*)/gs;
+  const clean = (text: string) => text.replace(quoted, "$1…").replace(/\n.*|map\[.*/s, " …");
+  return refuse(refusal.code, clean(refusal.message), refusal.hint);
+}

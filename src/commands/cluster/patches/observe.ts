@@ -1,0 +1,117 @@
+// Lets the cluster work out what a patch does, by a dry run. So each type means what it means to kubectl.
+
+import { patchChange } from "../../../changes/drafts/change.ts";
+import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { fullName, kindTitle, resourceName } from "../../../core/kube/kube.ts";
+import { isBuiltInGroup } from "../../../core/policy/built-in-groups.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { Ports } from "../../../core/ports/index.ts";
+import { itemName } from "../../../core/records/edit.ts";
+import type { ObjectChange } from "../../../core/records/object-change.ts";
+import { isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
+import { checkNoSecretValues } from "../../../core/secrets/secret-values.ts";
+import { type Live, readLive, refuseGone, requireCluster } from "../../../kubernetes/live/live.ts";
+import { readWithRollouts, type WorkloadWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
+import { buildMergePatch } from "../../../kubernetes/merge-patch.ts";
+import { lastAppliedAnnotation, normalizeObject } from "../../../kubernetes/normalise.ts";
+import { checkFields, readBody } from "./body.ts";
+import { listEdits } from "./edits.ts";
+import { asShown, checkNoProbe, checkStillHidden, withoutHidden } from "./hidden.ts";
+import { contentTypes, type PatchArgs, type PatchType } from "./params.ts";
+import { taintPatch, taintsOf, taintsOnlyIn } from "./taints.ts";
+
+export interface Patched {
+  readonly live: Live | WorkloadWithRollouts;
+  /** Both are normalized. */
+  readonly before: JsonObject;
+  readonly after: JsonObject;
+  readonly change: ObjectChange;
+  /** The patch as JSON. */
+  readonly typed: string;
+  readonly notes: readonly string[];
+  readonly hide: Cluster["hide"];
+}
+
+const workloads = ["deployments.apps", "statefulsets.apps", "daemonsets.apps", "rollouts.argoproj.io"];
+
+export async function observePatch(
+  { clusters, manifests }: Pick<Ports, "clusters" | "manifests">,
+  args: PatchArgs,
+): Promise<Patched | Refusal> {
+  const { target, patch = "", taints, type = "strategic" } = args;
+  const cluster = checkArguments(args) ?? requireCluster(clusters, target.cluster);
+  if (isRefusal(cluster)) return cluster;
+  const live = await (workloads.includes(resourceName(target)) ? readWithRollouts : readLive)(clusters, target);
+  if (isRefusal(live)) return live;
+  const read = taints === undefined ? await readBody(manifests, patch, type) : taintPatch(live, taints);
+  if (isRefusal(read)) return read;
+  const { body } = read;
+  const unfit = checkFields(target, body) ?? checkType(args) ?? checkNoProbe(listAt(body), live.object, asShown(cluster.hide(live.object)));
+  if (unfit !== null) return unfit;
+  const asTyped = toChange(live, type, body);
+  const stored = (await cluster.preview(asTyped.call)) ?? refuseGone(target);
+  if (isRefusal(stored))
+    return (stored.code === "cluster-forbids" ? await cluster.mayWrite(asTyped.call) : null) ?? withoutHidden(stored, live.object);
+  const facts = { live, before: normalizeObject(live.object), after: normalizeObject(stored), typed: JSON.stringify(body) };
+  const refusal = checkStillHidden(facts.before, facts.after, facts.typed) ?? checkNewValues(facts) ?? (args.noOverwrite ? checkNotReplaced(facts) : null);
+  return refusal ?? { ...facts, ...withAnnotations(live, stored, asTyped), hide: (value) => cluster.hide(value) };
+}
+
+function checkArguments({ patch, taints, type }: PatchArgs): Refusal | null {
+  if (taints !== undefined && (patch ?? type) !== undefined)
+    return refuse("bad-argument", "--taints goes without a patch and its type.", "Use a command for each.");
+  if ((patch ?? taints) !== undefined) return null;
+  const hint = `Add it in single quotes, as in -p '{"spec":{"minReadySeconds":10}}'. Usage: \`/ops help patch\``;
+  return refuse("missing-argument", "patch needs a patch.", hint);
+}
+
+function checkType({ target: { kind }, type = "strategic" }: PatchArgs): Refusal | null {
+  if (type !== "strategic" || isBuiltInGroup(kind.group)) return null;
+  const message = `${kindTitle(kind)} is a custom kind, and takes no strategic patch.`;
+  return withFixes([{ type: "merge" }], refuse("bad-argument", message, "A merge patch replaces each list that it names."));
+}
+
+function toChange(live: Live, type: PatchType, body: Json): ObjectChange {
+  const change = patchChange(live, {});
+  const guard = type === "json" ? "json-patch-test" : "body-metadata";
+  return { ...change, call: { ...change.call, contentType: contentTypes[type], body, guard } };
+}
+
+/** The write adds the request's annotation. So where a patch removes the whole map, the call names each key instead. */
+function withAnnotations(live: Live, stored: JsonObject, asTyped: ObjectChange): Pick<Patched, "change" | "notes"> {
+  const { body } = asTyped.call;
+  const removesAll =
+    at(body, "metadata", "annotations") === null ||
+    at(body, "metadata", "annotations", "$patch") !== undefined ||
+    listAt(body).some((operation) => ["path", "from"].some((field) => textAt(operation, field) === "/metadata/annotations"));
+  if (!removesAll) return { change: asTyped, notes: [] };
+  const comparable = (object: JsonObject): JsonObject => {
+    const { metadata, ...rest } = normalizeObject(object);
+    return { ...rest, metadata: { annotations: {}, ...mapAt(metadata) } };
+  };
+  const isApplied = at(live.object, "metadata", "annotations", lastAppliedAnnotation) !== undefined;
+  return {
+    change: toChange(live, "merge", buildMergePatch(comparable(live.object), comparable(stored))),
+    notes: isApplied ? [`The annotation ${lastAppliedAnnotation} stays.`] : [],
+  };
+}
+
+type States = Pick<Patched, "live" | "before" | "after">;
+
+/** A JSON patch finds a variable by its index, so only the result tells its name. */
+const checkNewValues = ({ before, after }: States): Refusal | null =>
+  checkNoSecretValues(
+    listEdits(before, after).flatMap(({ path, after: value }) =>
+      path.at(-1) === "value" && typeof value === "string" ? { key: itemName(path), value } : [],
+    ),
+  );
+
+function checkNotReplaced({ live, before, after }: States): Refusal | null {
+  const isSameKey = (a: Json, b: Json) => ["key", "effect"].every((field) => at(a, field) === at(b, field));
+  const taint = taintsOnlyIn(after, before).find((one) => taintsOf(before).some((old) => isSameKey(one, old)));
+  const edit = listEdits(before.metadata, after.metadata).find((one) => one.before !== undefined && one.after !== undefined);
+  const key = edit?.path.at(-1) ?? at(taint, "key");
+  if (key === undefined) return null;
+  const message = `${fullName(live.ref)} has another value for ${key} already.`;
+  return withFixes([{ noOverwrite: null }], refuse("bad-argument", message, "kubectl's --overwrite replaces it."));
+}

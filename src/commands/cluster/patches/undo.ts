@@ -1,0 +1,35 @@
+// Says how a patch is undone.
+
+import { type Json, type JsonObject, textAt } from "../../../core/json/json.ts";
+import { resourceName, typedName } from "../../../core/kube/kube.ts";
+import { startsWith } from "../../../core/records/edit.ts";
+import type { Undo } from "../../../core/records/plan.ts";
+import { patchBetween } from "./between.ts";
+import { listEdits } from "./edits.ts";
+import type { Patched } from "./observe.ts";
+import { taintsOnlyIn } from "./taints.ts";
+
+/** `old` is the object with the values to restore. */
+export function patchUndo({ live: { ref }, after, hide }: Patched, old: JsonObject): Undo {
+  const paths = listEdits(old, after).map(({ path }) => path);
+  if (textAt(after, "metadata", "deletionTimestamp") !== "") return { kind: "none", because: "it is being deleted." };
+  if (resourceName(ref) === "persistentvolumeclaims" && paths.some((path) => startsWith(path, ["spec", "resources"])))
+    return { kind: "none", because: "a volume can't shrink." };
+  const isTaint = resourceName(ref) === "nodes" && paths.every((path) => startsWith(path, ["spec", "taints"]));
+  const taints = isTaint ? taintsBetween(after, old) : "";
+  const invocation = taints === "" ? patchBetween(ref, hide(after), hide(old)) : { verb: "patch", args: { target: typedName(ref), taints } };
+  return invocation === null
+    ? { kind: "none", because: "apply the old manifest. The old values are hidden, or too long for a command." }
+    : { kind: "command", invocation, says: "Patch it back" };
+}
+
+/** Names each taint, so that those that the cluster sets in the meantime stay. */
+function taintsBetween(from: JsonObject, to: JsonObject): string {
+  const name = (taint: Json) => `${textAt(taint, "key")}:${textAt(taint, "effect")}`;
+  const added = taintsOnlyIn(to, from);
+  const removed = taintsOnlyIn(from, to).map(name).filter((one) => !added.map(name).includes(one));
+  return [
+    ...added.map((taint) => name(taint).replace(":", `=${textAt(taint, "value")}:`)),
+    ...removed.map((one) => `${one}-`),
+  ].join();
+}
