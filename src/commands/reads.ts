@@ -115,6 +115,7 @@ const extraReads: Readonly<Record<string, readonly Resource[]>> = {
   "set env": ["configmaps"],
   drain: jobs,
   "set config": jobs,
+  patch: jobs,
   watch: ["cronjobs.batch"],
   rollouts,
   promote: rollouts,

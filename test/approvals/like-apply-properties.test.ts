@@ -1,4 +1,5 @@
 // Property tests: under a policy that does not know them, the verbs that set keys are never easier than older commands.
+
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -18,6 +19,7 @@ import { questions } from "../released/questions.ts";
 import { releases } from "../released/releases.ts";
 import { runs } from "../support/property-runs.ts";
 import { makeMatch, makePlace, makePolicy, makeQuestion, makeRequirement, makeRule, votes } from "./make.ts";
+import { plannedPairs } from "./patch-pairs.ts";
 
 const editing = [...verbs.values()].filter(({ sets }) => sets !== undefined);
 
@@ -25,7 +27,7 @@ const expressions = [
   ...['verb != "apply"', 'verb.startsWith("set")', 'typed != "apply"', 'typed == "apply"', 'verb != "restart"'],
   ...['verb != "scale"', '!(verb in ["apply", "delete"])', "has(args.target)", "place.replicas.after > 10"],
 ];
-const verbLists = [["*"], ["set *"], ["apply"], ["restart"], ["scale"], ["a*"], ["apply", "set *", "e*"]];
+const verbLists = [["*"], ["set *"], ["apply"], ["restart"], ["scale"], ["a*"], ["p*"], ["apply", "set *", "e*"]];
 const sometimes = <T>(...values: readonly T[]) => fc.constantFrom(undefined, undefined, ...values);
 const rarely = <T>(value: T) => fc.constantFrom(undefined, undefined, undefined, undefined, undefined, value);
 const match = fc
@@ -109,9 +111,9 @@ function isAtLeastAsHard(decision: Decision, older: Decision): boolean {
   return older.rules[0] === "built-in:agents" || requirementCovers(decision.requirement, older.requirement);
 }
 
-test("five verbs are like apply, and two of them restart their target", () => {
+test("six verbs are like apply, and two of them restart their target", () => {
   const names = editing.map(({ name }) => name).toSorted();
-  assert.deepEqual(names, ["autoscale", "expand", "set config", "set env", "set resources"]);
+  assert.deepEqual(names, ["autoscale", "expand", "patch", "set config", "set env", "set resources"]);
   assert.deepEqual(
     names.filter((name) => verbTraits[name]?.restartsPods),
     ["set env", "set resources"],
@@ -133,7 +135,7 @@ test("Guarantee (policy): Unless a rule spells it out, a command such as “set 
 });
 
 test("Guarantee (policy): What restricts a restart or the replicas also restricts a new variable, limit, setting or bound", () => {
-  const reaching = editing.filter(({ name }) => name !== "expand");
+  const reaching = editing.filter(({ name }) => name !== "expand" && name !== "patch");
   const property = fc.property(policy, situation, fc.constantFrom(...reaching), (one, given, action) => {
     const args = { ...given.args, target: targetOf(given) };
     const places = given.places.map((place) => ({ ...place, replicas: { before: 3, after: 20 } }));
@@ -145,6 +147,28 @@ test("Guarantee (policy): What restricts a restart or the replicas also restrict
     assert.ok(isAtLeastAsHard(decidePolicy(one, asVerb(action, given)), older));
   });
   fc.assert(property, { numRuns: runs(3_000) });
+});
+
+test("Guarantee (policy): What restricts apply, or a verb whose effect a patch has, restricts the patch, by the labels before and after", async () => {
+  for (const { patch, older } of await plannedPairs()) {
+    const [key = "none"] = (older.sets ?? []).map((assignment) => assignment.key);
+    const aim = fc.constantFrom<Partial<Match>>(
+      {},
+      ...older.places.flatMap(({ name, labels }) => [
+        { names: [name] },
+        { labels: Object.fromEntries(Object.entries(labels).map(([label, value]) => [label, [value]])) },
+      ]),
+      ...older.risks.map((risk) => ({ risks: [risk] })),
+      ...(older.sets ? [{ sets: { [key]: ["*"] } }] : []),
+    );
+    const property = fc.property(policy, aim, rule, (drawn, when, { effect }) => {
+      const one = { ...drawn, rules: [...drawn.rules, makeRule("aimed", { ...when, verbs: [older.verb] }, effect)] };
+      const decision = decidePolicy(one, older);
+      if (decision.kind === "deny" && decision.code === "no-rule" && older.verb !== "apply") return;
+      assert.ok(isAtLeastAsHard(decidePolicy(one, patch), decision), `${older.verb}: ${JSON.stringify(patch.args)}`);
+    });
+    fc.assert(property, { numRuns: runs(150) });
+  }
 });
 
 test("break-glass that does not spell out the verb covers it only where it covers the same apply", () => {

@@ -183,7 +183,7 @@ test("kubectl's lines with flags first, and its patches, are translated", () => 
     [`kubectl patch cm x --type merge -p '{"data":{"a":"1.10","b":null}}'`, "set config cm/x a=1.10 b-"],
     [`kubectl patch hpa x -p '{"spec":{"maxReplicas":9}}'`, "autoscale hpa/x --max 9"],
     [`kubectl patch pvc x -p '{"spec":{"resources":{"requests":{"storage":"9Gi"}}}}'`, "expand pvc/x 9Gi"],
-    [`kubectl patch cm x -p '{"data":{"a":"1"},"immutable":true}'`, "help apply"],
+    [`kubectl patch cj x -p '{"spec":{"suspend":true}}'`, "pause cj/x"],
   ] as const)
     assert.equal(translated(line)?.command, command, line);
 });

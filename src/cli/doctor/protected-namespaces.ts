@@ -21,6 +21,7 @@ const workloadVerbs = ["exec", "set image", "set env", "set resources", "rollbac
 const triedKinds: ReadonlyMap<string, readonly string[]> = new Map([
   ["apply", anyKind],
   ["delete", anyKind],
+  ["patch", anyKind],
   ["grant", [""]],
   ...workloadVerbs.map((verb): [string, string[]] => [verb, workloads]),
   ["set config", ["configmap"]],

@@ -1,6 +1,5 @@
 // `apply`: plans a server-side apply of manifests of any kind, with a diff for each object.
 
-import { applyGoals } from "./manifests/goals.ts";
 import { draft } from "../../changes/drafts/change.ts";
 import { fullName, kindTitle } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
@@ -12,6 +11,7 @@ import { document, flag, onOff, parsedFlag } from "../../core/verbs/params.ts";
 import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
 import { ownershipFacts } from "../../kubernetes/ownership.ts";
 import { applyChange, type ConflictMode, conflictModes, type PreparedDocument } from "./manifests/apply-object.ts";
+import { applyGoals } from "./manifests/goals.ts";
 import { checkNoKeptFinalizers } from "./manifests/kept-finalizers.ts";
 import { prepareAll } from "./manifests/prepare-all.ts";
 import { checkDuplicates, splitStages } from "./manifests/stages.ts";

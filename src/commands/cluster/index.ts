@@ -1,6 +1,5 @@
 // Lists the verbs that read and change Kubernetes objects.
 
-import { patch } from "./patch.ts";
 import { exec } from "../exec/exec.ts";
 import { apply } from "./apply.ts";
 import { autoscale } from "./autoscale.ts";
@@ -16,6 +15,7 @@ import { expand } from "./expand.ts";
 import { get } from "./get.ts";
 import { history } from "./history.ts";
 import { logs } from "./logs.ts";
+import { patch } from "./patch.ts";
 import { pause } from "./pause.ts";
 import { reach } from "./reach.ts";
 import { restart } from "./restart.ts";

@@ -13,6 +13,7 @@ import { type EditParts, editDraft } from "./edits/draft.ts";
 import { checkOtherOwner } from "./edits/other-owner.ts";
 import { applyGoals } from "./manifests/goals.ts";
 import { addEffects } from "./patches/complete.ts";
+import { checkSameLists } from "./patches/declared.ts";
 import { listEdits, toAssignments } from "./patches/edits.ts";
 import { observePatch, type Patched } from "./patches/observe.ts";
 import { patchParams } from "./patches/params.ts";
@@ -29,7 +30,7 @@ export const patch = defineChange({
   edits: [],
   summary: "Change any fields, labels, annotations or taints",
   examples: [
-    `patch deployment/checkout -p '{"spec":{"minReadySeconds":10}}'`,
+    `patch deployment/checkout -p '{"metadata":{"labels":{"owner":"payments"}}}'`,
     `patch shop/service/checkout --type json -p '[{"op":"add","path":"/spec/sessionAffinity","value":"ClientIP"}]'`,
   ],
   params: patchParams,
@@ -44,6 +45,8 @@ function decidePatch(facts: Patched, context: CommandContext): Draft | Refusal {
   const { live, before, after, change, typed } = facts;
   const { ref } = live;
   const wanted = listEdits(before, after);
+  const unfit = context.declared && checkSameLists(facts, wanted, context.declared.object);
+  if (unfit) return unfit;
   const isDirect = context.declared === undefined;
   const parts: EditParts = {
     live,
@@ -59,7 +62,8 @@ function decidePatch(facts: Patched, context: CommandContext): Draft | Refusal {
   const routed = isDeleting || wanted.every(isClusterState) ? withoutEdits(planned) : planned;
   if (isRefusal(routed)) return routed;
   const isLast = isDeleting && listAt(after, "metadata", "finalizers").length === 0;
-  const verification = paths.length > 0 ? applyGoals({ ref, live: live.object, after }) : { goals: routed.goals, notes: [] };
+  const verification =
+    paths.length > 0 ? applyGoals({ ref, live: live.object, after }) : { goals: routed.goals, notes: [] };
   return {
     ...routed,
     ...(isDirect && { changes: [change] }),
@@ -74,7 +78,11 @@ const clusterState = [
   ["metadata", "finalizers"],
   ["metadata", "ownerReferences"],
   ["operation"],
-  ...["force-sync", "argocd.argoproj.io/refresh", "reconcile.fluxcd.io/requestedAt"].map((key) => ["metadata", "annotations", key]),
+  ...["force-sync", "argocd.argoproj.io/refresh", "reconcile.fluxcd.io/requestedAt"].map((key) => [
+    "metadata",
+    "annotations",
+    key,
+  ]),
 ];
 
 const isClusterState = ({ path }: Edit): boolean => clusterState.some((prefix) => startsWith(path, prefix));

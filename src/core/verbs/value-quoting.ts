@@ -29,7 +29,8 @@ export const escapeValue = (value: string): string =>
     : `$'${value.replace(/[^\w./:{}-]/gu, escapeSequence)}'`;
 
 /** The reverse of `escapeValue`. */
-export const fromEscaped = (word: string): string => (/^\$'.*'$/s.test(word) ? unescapeValue(word.slice(2, -1)) : null) ?? word;
+export const fromEscaped = (word: string): string =>
+  (/^\$'.*'$/s.test(word) ? unescapeValue(word.slice(2, -1)) : null) ?? word;
 
 const namedEscapes: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", "\\": "\\", "'": "'", '"': '"' };
 

@@ -26,7 +26,8 @@ export function commandText(action: AnyAction, typed: Readonly<Record<string, st
     if (param.after !== undefined) words.push(param.after);
     if (param.place === "switch") words.push(`--${flagName(key)}`);
     else if (param.place === "verbatim") last.push("--", param.spell?.(value) ?? value);
-    else if (param.place === "flag" && param.after === undefined) words.push(`--${flagName(key)}`, (param.spell ?? quoted)(value));
+    else if (param.place === "flag" && param.after === undefined)
+      words.push(`--${flagName(key)}`, (param.spell ?? quoted)(value));
     else if (param.place === "rest") words.push(needsQuotes(action, key, value) ? inQuotes(value) : value);
     else words.push(quoted(value));
   }

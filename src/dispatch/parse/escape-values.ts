@@ -1,7 +1,6 @@
 // Reads the values of a command from the text as Slack sent it, and respells each as one word that no later step alters.
 // The rest of the parser straightens quotes, joins lines and splits at spaces, which suits every word but a value.
 
-import { escapePatchLine, isPatchWord } from "./patch-line.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
@@ -11,6 +10,7 @@ import { valueRefusal } from "../../core/verbs/value-checks.ts";
 import { escapeValue } from "../../core/verbs/value-quoting.ts";
 import { envFlag, keyValuesParam, takesNextWord } from "./pair-args.ts";
 import type { Verbs } from "./parsed.ts";
+import { escapePatchLine, isPatchWord } from "./patch-line.ts";
 import { checkNoMarks, decodeWithMarks, withoutMarks } from "./slack-markup.ts";
 import { plainText } from "./tokens.ts";
 
@@ -132,7 +132,10 @@ function escapeScheduled(line: string, verbs: Verbs): string | Refusal | null {
 function escapePatchArgument(word: string, at: number, words: readonly string[]): string {
   if (words.slice(0, at).some((before) => /^because$/i.test(before))) return word;
   if (/^(?:-p|--patch)$/.test(words[at - 1] ?? "")) return escapeValue(word);
-  return word.replace(/^(--patch=|-p=?|\w[\w./-]*=)(.+)$/s, (_, start: string, value: string) => start + escapeValue(value));
+  return word.replace(
+    /^(--patch=|-p=?|\w[\w./-]*=)(.+)$/s,
+    (_, start: string, value: string) => start + escapeValue(value),
+  );
 }
 
 /** A shell has removed its quotes already, so each value of these arguments is exact. */

@@ -25,7 +25,8 @@ export function escapePatchLine(line: string): string | Refusal | null {
   const at = words.findIndex((word, index) => isPatchWord(word) && !valueFlag.test(words[index - 1] ?? ""));
   const verb = words[at]?.toLowerCase();
   if (verb === undefined) return null;
-  const args = verb === "patch" ? escapePatch(words.slice(at + 1)) : respellPairs(verb, words.slice(at + 1), words.slice(0, at));
+  const args =
+    verb === "patch" ? escapePatch(words.slice(at + 1)) : respellPairs(verb, words.slice(at + 1), words.slice(0, at));
   if (args === null || isRefusal(args)) return args;
   return [...words.slice(0, at), "patch", ...args, line.slice(end)].join(" ").trim();
 }
@@ -35,9 +36,12 @@ function escapePatch(words: readonly string[]): readonly string[] | Refusal | nu
   const joined = words[at]?.replace(patchFlag, "");
   const typed = joined === "" ? words[at + 1] : joined;
   if (typed === undefined) return null;
-  const isSecret = words.some((word, index) => /(?:^|\/)secrets?(?:\.v1)?(?:\/[^/]+)?$/i.test(word) && !valueFlag.test(words[index - 1] ?? ""));
+  const isSecret = words.some(
+    (word, index) => /(?:^|\/)secrets?(?:\.v1)?(?:\/[^/]+)?$/i.test(word) && !valueFlag.test(words[index - 1] ?? ""),
+  );
   const text = /^[[{]/.test(typed) ? readBare(typed) : readWord("--patch", typed);
-  if (isSecret && /(?:^|[\s{,"'/])(?:string)?data\\?["']?\s*[:/]/i.test(isRefusal(text) ? words.join(" ") : text)) return noSecretData();
+  if (isSecret && /(?:^|[\s{,"'/])(?:string)?data\\?["']?\s*[:/]/i.test(isRefusal(text) ? words.join(" ") : text))
+    return noSecretData();
   const flag = isRefusal(text) ? text : toFlag(text);
   return isRefusal(flag) ? flag : words.toSpliced(at, joined === "" ? 2 : 1, flag);
 }
@@ -59,22 +63,43 @@ function readWord(key: string, typed: string): string | Refusal {
   const scanned = scanShellLine(`word ${typed}`);
   if (isRefusal(scanned)) return valueRefusal(key, "an open quote or an unknown escape", "Put it in single quotes.");
   if (scanned.shellSyntax !== null)
-    return valueRefusal(key, `${scanned.shellSyntax}, which only a shell acts on`, "Type the value itself, in single quotes.");
+    return valueRefusal(
+      key,
+      `${scanned.shellSyntax}, which only a shell acts on`,
+      "Type the value itself, in single quotes.",
+    );
   const text = scanned.words[1] ?? "";
   return (typed.includes("$'") ? null : checkEmoji(key, text)) ?? text;
 }
 
-function respellPairs(verb: string, words: readonly string[], before: readonly string[]): readonly string[] | Refusal | null {
+function respellPairs(
+  verb: string,
+  words: readonly string[],
+  before: readonly string[],
+): readonly string[] | Refusal | null {
   const shape = verb === "taint" ? /=|-["']?$|:\w*(?:schedule|execute)/i : /=|-["']?$/;
-  const isPair = (word: string, at: number) => !/^[-—]/.test(word) && shape.test(word) && !valueFlag.test(words[at - 1] ?? "");
+  const isPair = (word: string, at: number) =>
+    !/^[-—]/.test(word) && shape.test(word) && !valueFlag.test(words[at - 1] ?? "");
   const first = words.findIndex(isPair);
   if (first === -1) return null;
-  if (words.some((word, at) => at > first && isPair(words[at - 1] ?? "", at - 1) && !isPair(word, at) && !/^[-—]/.test(word)))
-    return refuse("bad-value", "A word after a value is not KEY=VALUE.", "Put a value with spaces in quotes. A reason goes after because.");
+  if (
+    words.some(
+      (word, at) => at > first && isPair(words[at - 1] ?? "", at - 1) && !isPair(word, at) && !/^[-—]/.test(word),
+    )
+  )
+    return refuse(
+      "bad-value",
+      "A word after a value is not KEY=VALUE.",
+      "Put a value with spaces in quotes. A reason goes after because.",
+    );
   const read = words.filter(isPair).map((word) => readWord(/[\w./-]+/.exec(word)?.[0] ?? "a key", word));
   const others = words.filter((word, at) => !isPair(word, at) && !/^(?:--|—)overwrite(?:=true|=false)?$/.test(word));
   const refusal = read.find(isRefusal);
-  if (refusal !== undefined) return withOwnVerb(refusal, words.filter(isPair), [...others, ...before.filter((word) => !/^(?:\$|\/.*|kubectl|kc?|oc)$/.test(word))]);
+  if (refusal !== undefined)
+    return withOwnVerb(refusal, words.filter(isPair), [
+      ...others,
+      ...before.filter((word) => !/^(?:\$|\/.*|kubectl|kc?|oc)$/.test(word)),
+    ]);
   const pairs = read.filter((pair) => typeof pair === "string");
   const flag = verb === "taint" ? `--taints=${pairs.join().replaceAll(/\s/g, "?")}` : metadataFlag(verb, pairs);
   if (isRefusal(flag)) return flag;
@@ -90,15 +115,24 @@ function metadataFlag(verb: string, pairs: readonly string[]): string | Refusal 
     if (values.has(key)) return refuse("bad-value", `${key} is given twice.`, "Keep one of the two.");
     values.set(key, value);
   }
-  const flag = toFlag(JSON.stringify({ metadata: { [verb === "label" ? "labels" : "annotations"]: Object.fromEntries(values) } }));
+  const flag = toFlag(
+    JSON.stringify({ metadata: { [verb === "label" ? "labels" : "annotations"]: Object.fromEntries(values) } }),
+  );
   return isRefusal(flag) ? flag : `--type=merge ${flag}`;
 }
 
 /** Runbooks set these annotations to `$(date +%s)`, and a verb does just that. */
 function withOwnVerb(refusal: Refusal, [pair = "", second]: readonly string[], others: readonly string[]): Refusal {
-  const verb = /^force-sync=/.test(pair) ? "refresh" : /^reconcile\.fluxcd\.io\/requestedAt=/.test(pair) ? "sync" : null;
-  const [, kind, name, place = ""] = /^([\w.-]+)[ /]([\w.-]+)((?: (?:-n|--namespace)[ =][\w-]+)?)$/.exec(others.join(" ")) ?? [];
+  const verb = /^force-sync=/.test(pair)
+    ? "refresh"
+    : /^reconcile\.fluxcd\.io\/requestedAt=/.test(pair)
+      ? "sync"
+      : null;
+  const [, kind, name, place = ""] =
+    /^([\w.-]+)[ /]([\w.-]+)((?: (?:-n|--namespace)[ =][\w-]+)?)$/.exec(others.join(" ")) ?? [];
   if (verb === null || second !== undefined || name === undefined) return refusal;
   const command = `${verb} ${kind}/${name}${place}`;
-  return refuse(refusal.code, refusal.message, `This sets it to the time: \`/ops ${command}\``, [{ label: command, command }]);
+  return refuse(refusal.code, refusal.message, `This sets it to the time: \`/ops ${command}\``, [
+    { label: command, command },
+  ]);
 }

@@ -1,10 +1,10 @@
 // Separates a command's flags from its other words, and refuses unknown or malformed flags.
 
-import { fromEscaped } from "../../core/verbs/value-quoting.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { noUndoOfVerb } from "../../core/verbs/undo-if-worse.ts";
+import { fromEscaped } from "../../core/verbs/value-quoting.ts";
 import { flagName } from "./command-text.ts";
 import { editFlagHints, kubectlFlagHints } from "./kubectl-habits.ts";
 import { commonFlags, formatPlaceholder } from "./usage.ts";

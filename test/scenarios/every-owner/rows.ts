@@ -59,6 +59,12 @@ export const rows: Readonly<Record<string, readonly Row[]>> = {
       hasNoUndo: true,
     },
   ],
+  patch: [
+    {
+      command: `patch NAME -p '{"spec":{"template":{"spec":{"containers":[{"name":"app","image":"registry.example/web:v2"}]}}}}'`,
+      gives: "v2 x2",
+    },
+  ],
   resize: [{ command: "resize NAME to 1", gives: "v1 x1" }],
   promotion: [{ command: "promote NAME to production", gives: "v2 x2" }],
   rollback: [{ first: release, command: "rollback NAME", gives: "v1 x2" }],

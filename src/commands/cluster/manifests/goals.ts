@@ -17,4 +17,3 @@ export function applyGoals({ ref, live, after }: Written): Pick<Draft, "goals" |
     return { goals: [{ kind: "present", object: ref }], notes: [] };
   return rolloutGoalsAndNotes(after, ref);
 }
-

@@ -57,10 +57,13 @@ const isInItem = ({ path }: Edit): boolean => path.some((step) => typeof step ==
 /** Merge patches come first: they do the same whether or not the change is made, so they can be dry-run before it. */
 function spell(ref: ObjectRef, edits: readonly Edit[], states: States): { type: PatchType; body: Json } {
   const merged = edits.map(({ path, after }) =>
-    after === undefined && isItem(path) ? { path: [...path, "$patch"], after: "delete" } : { path, after: after ?? null },
+    after === undefined && isItem(path)
+      ? { path: [...path, "$patch"], after: "delete" }
+      : { path, after: after ?? null },
   );
   if (!edits.some(isInItem)) return { type: "merge", body: applyEdits({}, merged) };
-  if (!isBuiltInGroup(ref.kind.group) || !edits.every(isStrategic)) return { type: "json", body: toOperations(edits, states) };
+  if (!isBuiltInGroup(ref.kind.group) || !edits.every(isStrategic))
+    return { type: "json", body: toOperations(edits, states) };
   const orders = edits.flatMap(({ path, after }) => {
     if (!isItem(path) || after === undefined) return [];
     const names = listAt(valueAt(states.to, path.slice(0, -1))).map((item) => ({ name: textAt(item, "name") }));
@@ -83,7 +86,9 @@ function toOperations(edits: readonly Edit[], { from, to }: States): readonly Js
   let object = from;
   for (const { path: whole } of edits.toSorted((a, b) => Number(isNewItem(a)) - Number(isNewItem(b)))) {
     // A parent that only one side has is added or removed whole.
-    const depth = whole.findIndex((_, at) => [object, to].some((side) => valueAt(side, whole.slice(0, at + 1)) === undefined));
+    const depth = whole.findIndex((_, at) =>
+      [object, to].some((side) => valueAt(side, whole.slice(0, at + 1)) === undefined),
+    );
     const path = depth === -1 ? whole : whole.slice(0, depth + 1);
     const value = valueAt(to, path);
     if (sameJson(value, valueAt(object, path))) continue;
@@ -91,12 +96,21 @@ function toOperations(edits: readonly Edit[], { from, to }: States): readonly Js
     const parent = path.slice(0, -1);
     if (typeof last === "object" && value !== undefined) {
       const index = indexIn(valueAt(to, parent), last);
-      operations.push(...nameTests(object, parent), { op: "add", path: jsonPointer(object, [...parent, index]), value });
-      object = applyEdits(object, [{ path: parent, after: listAt(valueAt(object, parent)).toSpliced(index, 0, value) }]);
+      operations.push(...nameTests(object, parent), {
+        op: "add",
+        path: jsonPointer(object, [...parent, index]),
+        value,
+      });
+      object = applyEdits(object, [
+        { path: parent, after: listAt(valueAt(object, parent)).toSpliced(index, 0, value) },
+      ]);
       continue;
     }
     const pointer = jsonPointer(object, path);
-    operations.push(...nameTests(object, path), value === undefined ? { op: "remove", path: pointer } : { op: "add", path: pointer, value });
+    operations.push(
+      ...nameTests(object, path),
+      value === undefined ? { op: "remove", path: pointer } : { op: "add", path: pointer, value },
+    );
     object = applyEdits(object, [{ path, after: value }]);
   }
   return operations;

@@ -10,30 +10,47 @@ import { lastAppliedAnnotation } from "../../../kubernetes/normalise.ts";
 import { readPointer } from "./hidden.ts";
 import type { PatchType } from "./params.ts";
 
-export async function readBody(manifests: Manifests, text: string, type: PatchType): Promise<{ readonly body: Json } | Refusal> {
+export async function readBody(
+  manifests: Manifests,
+  text: string,
+  type: PatchType,
+): Promise<{ readonly body: Json } | Refusal> {
   const tooLong = checkPatchLength(text);
   if (tooLong !== null) return tooLong;
   // A JSON patch is a list, and the port reads maps.
   const read = await manifests.read(`patch:\n ${text.replaceAll(/\r\n?|\n/g, "\n ")}`, "maps");
   // The parser's message may quote a secret.
   if (isRefusal(read))
-    return refuse("bad-value", "The patch can't be read as JSON or YAML.", "Check its quotes and brackets, and that no key is there twice.");
+    return refuse(
+      "bad-value",
+      "The patch can't be read as JSON or YAML.",
+      "Check its quotes and brackets, and that no key is there twice.",
+    );
   const body = read[0]?.content.patch ?? null;
   return checkPatchValues(body) ?? checkShape(body, type) ?? { body };
 }
 
 function checkShape(body: Json, type: PatchType): Refusal | null {
   if (type !== "json")
-    return isJsonObject(body) ? null : refuse("bad-value", `A ${type} patch is a map of fields.`, "For a list of operations, add --type json.");
+    return isJsonObject(body)
+      ? null
+      : refuse("bad-value", `A ${type} patch is a map of fields.`, "For a list of operations, add --type json.");
   if (Array.isArray(body) && body.every(isOperation)) return null;
   const hint = `For example: [{"op":"remove","path":"/spec/paused"}]. For a map of fields, use --type merge.`;
-  return refuse("bad-value", "A JSON patch is a list of operations, each with an op and a path that begins with /.", hint);
+  return refuse(
+    "bad-value",
+    "A JSON patch is a list of operations, each with an op and a path that begins with /.",
+    hint,
+  );
 }
 
 function isOperation(operation: Json): boolean {
   const op = textAt(operation, "op");
   const fields = op === "copy" || op === "move" ? ["path", "from"] : ["path"];
-  return /^(?:add|remove|replace|test|copy|move)$/.test(op) && fields.every((field) => /^(?:\/[^/]+)+$/.test(textAt(operation, field)));
+  return (
+    /^(?:add|remove|replace|test|copy|move)$/.test(op) &&
+    fields.every((field) => /^(?:\/[^/]+)+$/.test(textAt(operation, field)))
+  );
 }
 
 type Path = readonly string[];
@@ -63,7 +80,10 @@ export function checkFields(ref: ObjectRef, body: Json): Refusal | null {
   const paths = writtenPaths(body);
   const writes = (...prefix: Path) => paths.some((path) => startsWith(path, prefix));
   const seeIt = `See it: \`/ops describe ${typedName(ref)}\``;
-  if (resourceName(ref) === "secrets" && paths.some(([first = "metadata"]) => !["metadata", "immutable"].includes(first)))
+  if (
+    resourceName(ref) === "secrets" &&
+    paths.some(([first = "metadata"]) => !["metadata", "immutable"].includes(first))
+  )
     return noSecretData();
   if (writes("status")) return refuse("bad-value", "patch changes no status, and no other subresource.", seeIt);
   if (resourceName(ref) === "namespaces" && writes("spec", "finalizers"))
@@ -71,5 +91,9 @@ export function checkFields(ref: ObjectRef, body: Json): Refusal | null {
   const isWhole = Array.isArray(body) && paths.some((path) => path.join() === "metadata");
   const field = isWhole ? "metadata as a whole" : unseen.find((path) => writes(...path))?.join(".");
   if (field === undefined) return null;
-  return refuse("bad-value", `patch does not take ${field}: approvers could not see all that changes.`, "Leave it out.");
+  return refuse(
+    "bad-value",
+    `patch does not take ${field}: approvers could not see all that changes.`,
+    "Leave it out.",
+  );
 }

@@ -36,7 +36,9 @@ export async function addEffects(
     parts.push({ affected, risks: envRisks(listEnvChanges(change), new Map(), fullName(change.object)) }, reach);
   }
   // The same `apply` would not have these risks, so they must not match a more lenient rule.
-  const risks = parts.flatMap(({ risks = [] }) => risks).filter(({ says }) => !draft.risks.some((known) => known.says === says));
+  const risks = parts
+    .flatMap(({ risks = [] }) => risks)
+    .filter(({ says }) => !draft.risks.some((known) => known.says === says));
   return {
     restarts: parts.flatMap(({ restarts = [] }) => restarts),
     draft: {
@@ -54,5 +56,9 @@ function inEachState({ object, after }: PreviewedChange, states: readonly Json[]
   const replicas = at(after, "spec", "replicas");
   const sets = states.map((state) => (state === null ? null : labelsOf(mapAt(state))));
   const distinct = new Map(sets.map((labels) => [JSON.stringify(labels), labels]));
-  return [...distinct.values()].map((labels) => ({ object, labels, ...(typeof replicas === "number" && { replicas }) }));
+  return [...distinct.values()].map((labels) => ({
+    object,
+    labels,
+    ...(typeof replicas === "number" && { replicas }),
+  }));
 }

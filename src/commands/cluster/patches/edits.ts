@@ -28,13 +28,20 @@ function itemsInto(before: Value, after: Value, path: FieldPath): readonly Field
   if (![before, after].every((side) => side === undefined || listAt(side).length > 0)) return [];
   const old = itemNames(listAt(before));
   const next = itemNames(listAt(after));
-  if (old === null || next === null) return listAt(before).length === listAt(after).length ? [...listAt(after).keys()] : [];
+  if (old === null || next === null)
+    return listAt(before).length === listAt(after).length ? [...listAt(after).keys()] : [];
   const all = [...new Set([...old, ...next])];
   // An edit adds its item at the end. That is the same only in lists whose order means nothing.
   const ordered = unordered.includes(path.at(-1)) ? next.filter((name) => old.includes(name)) : next;
-  const keepsOrder = sameJson(ordered, all.filter((name) => ordered.includes(name)));
+  const keepsOrder = sameJson(
+    ordered,
+    all.filter((name) => ordered.includes(name)),
+  );
   const refersToOthers = path.at(-1) === "env" && JSON.stringify(after ?? []).includes("$(");
-  const isAppended = sameJson(next, all.filter((name) => next.includes(name)));
+  const isAppended = sameJson(
+    next,
+    all.filter((name) => next.includes(name)),
+  );
   return (refersToOthers ? isAppended : keepsOrder) ? all.map((name) => ({ name })) : [];
 }
 
@@ -48,4 +55,6 @@ export function toAssignment(key: string, value: Value, typed: string): Assignme
 
 /** A key is the field's path with dots, such as `metadata.labels.team` or `spec.ports.http.port`. */
 export const toAssignments = (edits: readonly Edit[], typed: string): readonly Assignment[] =>
-  edits.map(({ path, after }) => toAssignment(path.map((step) => (typeof step === "object" ? step.name : step)).join("."), after, typed));
+  edits.map(({ path, after }) =>
+    toAssignment(path.map((step) => (typeof step === "object" ? step.name : step)).join("."), after, typed),
+  );

@@ -12,7 +12,10 @@ export const asShown = (object: JsonObject): JsonObject => redactObject(object, 
 
 /** Source: RFC 6901. */
 export const readPointer = (pointer: string): readonly string[] =>
-  pointer.split("/").slice(1).map((token) => token.replaceAll("~1", "/").replaceAll("~0", "~"));
+  pointer
+    .split("/")
+    .slice(1)
+    .map((token) => token.replaceAll("~1", "/").replaceAll("~0", "~"));
 
 /** Call this before the dry run, whose answer would tell. */
 export function checkNoProbe(operations: readonly Json[], object: JsonObject, shown: JsonObject): Refusal | null {
@@ -20,9 +23,18 @@ export function checkNoProbe(operations: readonly Json[], object: JsonObject, sh
     const op = textAt(operation, "op");
     if (!["test", "copy", "move"].includes(op)) return false;
     const fields = op === "test" ? ["path"] : ["from", "path"];
-    return object.kind === "Secret" || fields.some((field) => holdsHidden(object, shown, readPointer(textAt(operation, field))));
+    return (
+      object.kind === "Secret" ||
+      fields.some((field) => holdsHidden(object, shown, readPointer(textAt(operation, field))))
+    );
   });
-  if (probe === undefined) return null;
+  if (probe === undefined) {
+    const writes = operations.filter((operation) => textAt(operation, "op") !== "test");
+    const pointers = writes.flatMap((operation) =>
+      ["from", "path"].map((field) => readPointer(textAt(operation, field))),
+    );
+    return pointers.some((pointer) => namesHidden(object, shown, pointer)) ? refuseUncovering() : null;
+  }
   const message = `“${textAt(probe, "op")}” could reach a hidden value there, so the bot does not send it.`;
   return refuse("bad-value", message, "Use only add, replace and remove.");
 }
@@ -30,10 +42,32 @@ export function checkNoProbe(operations: readonly Json[], object: JsonObject, sh
 /** Earlier operations can shift a list, so an index stands for each of its items. */
 function holdsHidden(value: Json | undefined, shown: Json | undefined, [token, ...rest]: readonly string[]): boolean {
   if (value === undefined) return false;
-  if (token === undefined || typeof value !== "object") return !sameJson(value, shown) || hasMask(JSON.stringify(value));
+  if (token === undefined || typeof value !== "object")
+    return !sameJson(value, shown) || hasMask(JSON.stringify(value));
   if (Array.isArray(value)) return value.some((item, index) => holdsHidden(item, listAt(shown)[index], rest));
   return holdsHidden(at(value, token), at(shown, token), rest);
 }
+
+/** Whether the field may be what marks a value as secret: its variable's name, or the argument before it. */
+function namesHidden(
+  value: Json | undefined,
+  shown: Json | undefined,
+  [token = "-", ...rest]: readonly string[],
+): boolean {
+  if (!Array.isArray(value))
+    return rest.length > 0
+      ? value !== undefined && namesHidden(at(value, token), at(shown, token), rest)
+      : /^(?:name|key)$/.test(token) && holdsHidden(value, shown, ["value"]);
+  if (rest.length > 0) return value.some((item, index) => namesHidden(item, listAt(shown)[index], rest));
+  return token !== "-" && typeof value[0] === "string" && !sameJson(value, shown);
+}
+
+const refuseUncovering = (): Refusal =>
+  refuse(
+    "bad-value",
+    "This patch could uncover a hidden value.",
+    "Keep the names and arguments beside it, or replace them all.",
+  );
 
 /** A value is often hidden for the name beside it, which a patch can change. */
 export function checkStillHidden(before: JsonObject, after: JsonObject, typed: string): Refusal | null {
@@ -43,8 +77,7 @@ export function checkStillHidden(before: JsonObject, after: JsonObject, typed: s
   const count = (text: string, secret: string) => text.split(JSON.stringify(secret).slice(1, -1)).length;
   // What was typed may show. To refuse that would confirm a guess.
   if ([...secrets].every((secret) => count(next, secret) < count(old, secret) + count(typed, secret))) return null;
-  const hint = "Keep the name that stands beside it, or remove both.";
-  return refuse("bad-value", "This patch would uncover a hidden value.", hint);
+  return refuseUncovering();
 }
 
 /** The server's complaint may quote the whole patched object, or a value without the name that hides it. */
@@ -53,7 +86,8 @@ export function withoutHidden(refusal: Refusal, object: JsonObject): Refusal {
   const secrets: string[] = [];
   maskStored(object, (secret) => String(secrets.push(secret)));
   // All quoted values go. To hide only the secret ones would confirm a guess.
-  const quoted = secrets.length === 0 ? /(value: )"(?:\{|map\[)(?:[^"\\]|\\.)*"?/gs : /(value: )(?:"(?:[^"\\]|\\.)*"?|[^\s"].*)/gs;
+  const quoted =
+    secrets.length === 0 ? /(value: )"(?:\{|map\[)(?:[^"\\]|\\.)*"?/gs : /(value: )(?:"(?:[^"\\]|\\.)*"?|[^\s"].*)/gs;
   const clean = (text: string) => text.replace(quoted, "$1…").replace(/\n.*|map\[.*/s, " …");
   return refuse(refusal.code, clean(refusal.message), refusal.hint);
 }

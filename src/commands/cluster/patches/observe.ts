@@ -46,14 +46,28 @@ export async function observePatch(
   const read = taints === undefined ? await readBody(manifests, patch, type) : taintPatch(live, taints);
   if (isRefusal(read)) return read;
   const { body } = read;
-  const unfit = checkFields(target, body) ?? checkType(args) ?? checkNoProbe(listAt(body), live.object, asShown(cluster.hide(live.object)));
+  const unfit =
+    checkFields(target, body) ??
+    checkType(args) ??
+    checkNoProbe(listAt(body), live.object, asShown(cluster.hide(live.object)));
   if (unfit !== null) return unfit;
   const asTyped = toChange(live, type, body);
   const stored = (await cluster.preview(asTyped.call)) ?? refuseGone(target);
   if (isRefusal(stored))
-    return (stored.code === "cluster-forbids" ? await cluster.mayWrite(asTyped.call) : null) ?? withoutHidden(stored, live.object);
-  const facts = { live, before: normalizeObject(live.object), after: normalizeObject(stored), typed: JSON.stringify(body) };
-  const refusal = checkStillHidden(facts.before, facts.after, facts.typed) ?? checkNewValues(facts) ?? (args.noOverwrite ? checkNotReplaced(facts) : null);
+    return (
+      (stored.code === "cluster-forbids" ? await cluster.mayWrite(asTyped.call) : null) ??
+      withoutHidden(stored, live.object)
+    );
+  const facts = {
+    live,
+    before: normalizeObject(live.object),
+    after: normalizeObject(stored),
+    typed: JSON.stringify(body),
+  };
+  const refusal =
+    checkStillHidden(facts.before, facts.after, facts.typed) ??
+    checkNewValues(facts) ??
+    (args.noOverwrite ? checkNotReplaced(facts) : null);
   return refusal ?? { ...facts, ...withAnnotations(live, stored, asTyped), hide: (value) => cluster.hide(value) };
 }
 
@@ -68,7 +82,10 @@ function checkArguments({ patch, taints, type }: PatchArgs): Refusal | null {
 function checkType({ target: { kind }, type = "strategic" }: PatchArgs): Refusal | null {
   if (type !== "strategic" || isBuiltInGroup(kind.group)) return null;
   const message = `${kindTitle(kind)} is a custom kind, and takes no strategic patch.`;
-  return withFixes([{ type: "merge" }], refuse("bad-argument", message, "A merge patch replaces each list that it names."));
+  return withFixes(
+    [{ type: "merge" }],
+    refuse("bad-argument", message, "A merge patch replaces each list that it names."),
+  );
 }
 
 function toChange(live: Live, type: PatchType, body: Json): ObjectChange {
@@ -83,7 +100,9 @@ function withAnnotations(live: Live, stored: JsonObject, asTyped: ObjectChange):
   const removesAll =
     at(body, "metadata", "annotations") === null ||
     at(body, "metadata", "annotations", "$patch") !== undefined ||
-    listAt(body).some((operation) => ["path", "from"].some((field) => textAt(operation, field) === "/metadata/annotations"));
+    listAt(body).some((operation) =>
+      ["path", "from"].some((field) => textAt(operation, field) === "/metadata/annotations"),
+    );
   if (!removesAll) return { change: asTyped, notes: [] };
   const comparable = (object: JsonObject): JsonObject => {
     const { metadata, ...rest } = normalizeObject(object);
@@ -109,7 +128,9 @@ const checkNewValues = ({ before, after }: States): Refusal | null =>
 function checkNotReplaced({ live, before, after }: States): Refusal | null {
   const isSameKey = (a: Json, b: Json) => ["key", "effect"].every((field) => at(a, field) === at(b, field));
   const taint = taintsOnlyIn(after, before).find((one) => taintsOf(before).some((old) => isSameKey(one, old)));
-  const edit = listEdits(before.metadata, after.metadata).find((one) => one.before !== undefined && one.after !== undefined);
+  const edit = listEdits(before.metadata, after.metadata).find(
+    (one) => one.before !== undefined && one.after !== undefined,
+  );
   const key = edit?.path.at(-1) ?? at(taint, "key");
   if (key === undefined) return null;
   const message = `${fullName(live.ref)} has another value for ${key} already.`;

@@ -15,7 +15,11 @@ export type PatchType = keyof typeof contentTypes;
 function readType(text: string): PatchType | Refusal {
   const type = text.toLowerCase();
   if (type === "strategic" || type === "merge" || type === "json") return type;
-  return refuse("bad-argument", `--type takes strategic, merge or json, not “${text}”.`, "Without it, it is strategic.");
+  return refuse(
+    "bad-argument",
+    `--type takes strategic, merge or json, not “${text}”.`,
+    "Without it, it is strategic.",
+  );
 }
 
 export const patchParams = {

@@ -64,7 +64,9 @@ async function ofWorkload({ cluster, live, change, effects }: Input): Promise<Re
   if (!changesField(change, "spec", "replicas")) return { affected };
   const neighbours = await readNeighbours(cluster, live.ref.namespace);
   if (isRefusal(neighbours)) return neighbours;
-  const risks = ownershipFacts(live.object, fullName(live.ref), neighbours).filter(({ kind }) => kind === "autoscaler-owns" || kind === "pdb-blocks");
+  const risks = ownershipFacts(live.object, fullName(live.ref), neighbours).filter(
+    ({ kind }) => kind === "autoscaler-owns" || kind === "pdb-blocks",
+  );
   const isFewer = numberAt(change.after, 0, "spec", "replicas") < numberAt(change.before, 0, "spec", "replicas");
   return { affected, risks: [...risks, ...(isFewer ? lostClaimRisks({ ...live, object: mapAt(change.after) }) : [])] };
 }
@@ -85,14 +87,24 @@ async function ofConfigMap(input: Input): Promise<Reach | Refusal> {
   const planned = await planRestarts(input, users, context);
   if (isRefusal(planned)) return planned;
   const line = (start: string, some: readonly FoundUser[]) =>
-    some.length === 0 ? [] : [`${start}: ${formatList(some.map(({ ref }) => ref.name), 5)}.`];
+    some.length === 0
+      ? []
+      : [
+          `${start}: ${formatList(
+            some.map(({ ref }) => ref.name),
+            5,
+          )}.`,
+        ];
   return {
     ...planned,
     restarts: planned.changes,
     affected: withEffects(planned.affected, [effect]),
     highlights: [
       ...line("Restarted with it", users.filter(restarts)),
-      ...line("Uses it, and is not restarted", users.filter((user) => !restarts(user))),
+      ...line(
+        "Uses it, and is not restarted",
+        users.filter((user) => !restarts(user)),
+      ),
     ],
   };
 }
@@ -105,7 +117,9 @@ const pausedReplicas = ["metadata", "annotations", "autoscaling.keda.sh/paused-r
 
 async function ofAutoscaler({ clusters, cluster, live, change, effects }: Input): Promise<Reach | Refusal> {
   const after = mapAt(change.after);
-  const pausedAt = changesField(change, ...pausedReplicas) ? Number.parseInt(textAt(after, ...pausedReplicas), 10) : NaN;
+  const pausedAt = changesField(change, ...pausedReplicas)
+    ? Number.parseInt(textAt(after, ...pausedReplicas), 10)
+    : NaN;
   const isRetargeted = changesField(change, "spec", "scaleTargetRef");
   const own = effects.filter(({ verb }) => verb === "autoscale");
   if (own.length === 0 && !isRetargeted && Number.isNaN(pausedAt)) return {};
@@ -117,7 +131,11 @@ async function ofAutoscaler({ clusters, cluster, live, change, effects }: Input)
   const found = { autoscaler: live, hpa: null, workload, referred, replicas, others: [] };
   const bounds = readBounds(after);
   const next = Number.isNaN(pausedAt) ? [bounds] : [bounds, { min: pausedAt, max: pausedAt }];
-  const affected = next.flatMap((one) => affectedWorkloads(found, mapAt(change.before), one).map((reached) => (isRetargeted ? { ...reached, scalesTo: [one.min, one.max] } : reached)));
+  const affected = next.flatMap((one) =>
+    affectedWorkloads(found, mapAt(change.before), one).map((reached) =>
+      isRetargeted ? { ...reached, scalesTo: [one.min, one.max] } : reached,
+    ),
+  );
   return {
     affected: withEffects(affected, own.length === 0 ? [{ verb: "autoscale" }] : own),
     risks: next.flatMap((one) => boundRisks(found, mapAt(change.before), one)),
@@ -127,11 +145,17 @@ async function ofAutoscaler({ clusters, cluster, live, change, effects }: Input)
 async function ofNode({ cluster, live, change, effects }: Input): Promise<Reach | Refusal> {
   const name = fullName(live.ref);
   const isTainted = effects.some(({ verb }) => verb === "cordon");
-  const isCordoned = changesField(change, "spec", "unschedulable") && mapAt(change.after, "spec").unschedulable === true;
+  const isCordoned =
+    changesField(change, "spec", "unschedulable") && mapAt(change.after, "spec").unschedulable === true;
   if (!isTainted && !isCordoned) return {};
   const others = await countOtherSchedulableNodes(cluster, live);
   if (isRefusal(others)) return others;
-  const fewer: RiskFact = { kind: "fewer-nodes", level: "medium", says: `${live.ref.name} takes only pods that tolerate the taint.`, object: name };
+  const fewer: RiskFact = {
+    kind: "fewer-nodes",
+    level: "medium",
+    says: `${live.ref.name} takes only pods that tolerate the taint.`,
+    object: name,
+  };
   const risks = [...noNodesLeftRisks(others, name), ...(isTainted ? [fewer] : [])];
   const taints = taintsOnlyIn(change.after, change.before).filter((taint) => textAt(taint, "effect") === "NoExecute");
   if (taints.length === 0) return { risks };
@@ -140,8 +164,18 @@ async function ofNode({ cluster, live, change, effects }: Input): Promise<Reach 
   const pods = found.pods.filter((pod) => !taints.every((taint) => toleratesForGood(pod, taint)));
   const affected = pods.map((pod) => {
     const text = (field: string) => textAt(pod, "metadata", field);
-    const object = { ...live.ref, kind: found.kind, namespace: text("namespace"), name: text("name"), uid: text("uid") };
-    return { object, labels: labelsOf(pod), effects: [{ verb: "delete" }, { verb: "drain", args: { target: exactName(live.ref) } }] };
+    const object = {
+      ...live.ref,
+      kind: found.kind,
+      namespace: text("namespace"),
+      name: text("name"),
+      uid: text("uid"),
+    };
+    return {
+      object,
+      labels: labelsOf(pod),
+      effects: [{ verb: "delete" }, { verb: "drain", args: { target: exactName(live.ref) } }],
+    };
   });
   const message = `Pods that don't tolerate the taint are deleted, whatever their disruption budgets say: now ${counted(pods.length, "pod")}.`;
   return { affected, risks: [...risks, { kind: "deletion", level: "high", says: message, object: name }] };

@@ -39,7 +39,11 @@ const fields: readonly Field[] = [
   { of: /^rollouts\./, path: ["spec", "paused"], verbs: [], whenOff: ["promote"] },
   { of: /^rollouts\./, path: ["spec", "strategy"], verbs: ["promote", "resume"] },
   { of: flux, path: ["spec", "suspend"], verbs: suspends, whenOff: unsuspends },
-  ...["requestedAt", "forceAt", "resetAt"].map((key) => ({ of: flux, path: annotation(`reconcile.fluxcd.io/${key}`), verbs: ["sync"] })),
+  ...["requestedAt", "forceAt", "resetAt"].map((key) => ({
+    of: flux,
+    path: annotation(`reconcile.fluxcd.io/${key}`),
+    verbs: ["sync"],
+  })),
   { of: argoApp, path: ["operation"], verbs: ["sync"] },
   { of: argoApp, path: ["spec", "syncPolicy", "automated"], verbs: [...suspends, ...unsuspends], whenOff: suspends },
   { of: argoApp, path: annotation("argocd.argoproj.io/skip-reconcile"), verbs: suspends, whenOff: unsuspends },
@@ -47,7 +51,12 @@ const fields: readonly Field[] = [
   { of: /^certificates\.cert-manager/, path: ["spec"], verbs: ["renew"] },
   { of: /^services$/, path: ["spec", "selector"], verbs: ["switch"] },
   { of: /^(?:httproutes|virtualservices)\./, path: ["spec"], verbs: ["canary"] },
-  { of: /\.sparkoperator\./, path: ["spec", "suspend"], verbs: ["spark suspend", "pause"], whenOff: ["spark resume", "resume"] },
+  {
+    of: /\.sparkoperator\./,
+    path: ["spec", "suspend"],
+    verbs: ["spark suspend", "pause"],
+    whenOff: ["spark resume", "resume"],
+  },
   { of: /^sparkapplications\./, path: ["spec"], verbs: ["spark rerun", "run", "delete"] },
 ];
 
@@ -75,7 +84,8 @@ function taintVerbs({ before, after }: PreviewedChange): readonly string[] {
 
 /** The cluster deletes an object whose owner is missing or whose time is over, and ends a deletion without finalizers. */
 function mayDelete({ before, after }: PreviewedChange): boolean {
-  const isSet = (...path: string[]) => at(after, ...path) !== undefined && !sameJson(at(before, ...path), at(after, ...path));
+  const isSet = (...path: string[]) =>
+    at(after, ...path) !== undefined && !sameJson(at(before, ...path), at(after, ...path));
   const finalizers = (object: Json) => listAt(object, "metadata", "finalizers").length;
   const isReleased = textAt(before, "metadata", "deletionTimestamp") !== "" && finalizers(after) < finalizers(before);
   return isReleased || isSet("metadata", "ownerReferences") || isSet("spec", "ttlSecondsAfterFinished");
@@ -96,9 +106,14 @@ export const listEnvChanges = (change: PreviewedChange): readonly EnvChange[] =>
     return { ...chosen, before, after, changed: changedNames(before, after) };
   });
 
-const toQuantity = (key: string, value: Json | undefined): Assignment => ({ key, value: value === undefined ? null : String(value), isQuantity: true });
+const toQuantity = (key: string, value: Json | undefined): Assignment => ({
+  key,
+  value: value === undefined ? null : String(value),
+  isQuantity: true,
+});
 
-const formatPairs = (sets: readonly Assignment[]): string => formatKeyValues(sets.map(({ key, value = "" }) => ({ key, value })));
+const formatPairs = (sets: readonly Assignment[]): string =>
+  formatKeyValues(sets.map(({ key, value = "" }) => ({ key, value })));
 
 function containerEffects(change: PreviewedChange, typed: string): readonly SameEffect[] {
   return listEnvChanges(change).flatMap(({ name, path, container, after, changed }) => {
@@ -114,8 +129,14 @@ function containerEffects(change: PreviewedChange, typed: string): readonly Same
       return { verb: "set resources", args, sets: own.map((one) => ({ ...one, key: `${side}.${one.key}` })) };
     });
     // The keys of `envFrom` are not known.
-    const imports = sameJson(at(old, "envFrom"), at(container, "envFrom")) ? [] : [{ verb: "set env", args: { container: name } }];
-    return [{ verb: "set env", args: { container: name, variables: formatPairs(sets) }, sets }, ...imports, ...resources];
+    const imports = sameJson(at(old, "envFrom"), at(container, "envFrom"))
+      ? []
+      : [{ verb: "set env", args: { container: name } }];
+    return [
+      { verb: "set env", args: { container: name, variables: formatPairs(sets) }, sets },
+      ...imports,
+      ...resources,
+    ];
   });
 }
 
@@ -123,14 +144,18 @@ function keyEffects({ object, before, after }: PreviewedChange, typed: string): 
   const resource = resourceName(object);
   if (resource === "configmaps") {
     const sets = ["data", "binaryData"].flatMap((part) =>
-      changedKeys(at(before, part), at(after, part)).map((key) => toAssignment(key, at(after, part, key), part === "data" ? typed : "")),
+      changedKeys(at(before, part), at(after, part)).map((key) =>
+        toAssignment(key, at(after, part, key), part === "data" ? typed : ""),
+      ),
     );
     return [{ verb: "set config", args: { data: formatPairs(sets) }, sets }];
   }
   const isAutoscaler = resource === hpaResource || resource === scaledObjectResource;
   if (!isAutoscaler && resource !== "persistentvolumeclaims") return [];
   const read = (state: Json): Json =>
-    isAutoscaler ? { ...readBounds(mapAt(state)) } : { size: textAt(state, "spec", "resources", "requests", "storage") };
+    isAutoscaler
+      ? { ...readBounds(mapAt(state)) }
+      : { size: textAt(state, "spec", "resources", "requests", "storage") };
   const sets = changedKeys(read(before), read(after)).map((key) => toQuantity(key, at(read(after), key)));
   const args = Object.fromEntries(sets.map(({ key, value }) => [key, String(value)]));
   return [{ verb: isAutoscaler ? "autoscale" : "expand", args, sets }];

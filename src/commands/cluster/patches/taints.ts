@@ -36,16 +36,25 @@ const means = ({ key, effect }: TypedTaint, taint: Json): boolean =>
 
 export const taintsOf = (node: Json): readonly Json[] => listAt(node, "spec", "taints");
 
-export function taintPatch({ object, ref }: Live, typed: readonly TypedTaint[]): { readonly body: JsonObject } | Refusal {
+export function taintPatch(
+  { object, ref }: Live,
+  typed: readonly TypedTaint[],
+): { readonly body: JsonObject } | Refusal {
   if (resourceName(ref) !== "nodes")
     return refuse("wrong-kind", `${fullName(ref)} is no node, so it has no taints.`, "The nodes: `/ops get nodes`");
   const old = taintsOf(object);
   const missing = typed.find((one) => one.isRemoved && !old.some((taint) => means(one, taint)));
   if (missing !== undefined) {
     const message = `${fullName(ref)} has no taint ${missing.key}${missing.effect && `:${missing.effect}`}.`;
-    return refuse(typed.length === 1 ? "already-so" : "bad-argument", message, `See it: \`/ops describe ${fullName(ref)}\``);
+    return refuse(
+      typed.length === 1 ? "already-so" : "bad-argument",
+      message,
+      `See it: \`/ops describe ${fullName(ref)}\``,
+    );
   }
-  const added = typed.flatMap(({ key, value, effect, isRemoved }) => (isRemoved ? [] : { key, ...(value && { value }), effect }));
+  const added = typed.flatMap(({ key, value, effect, isRemoved }) =>
+    isRemoved ? [] : { key, ...(value && { value }), effect },
+  );
   return { body: { spec: { taints: [...added, ...old.filter((taint) => !typed.some((one) => means(one, taint)))] } } };
 }
 
@@ -59,7 +68,10 @@ export const taintsOnlyIn = (node: Json, other: Json): readonly Json[] =>
 export function toleratesForGood(pod: Json, taint: Json): boolean {
   const fits = (toleration: Json, field: string) => ["", textAt(taint, field)].includes(textAt(toleration, field));
   const first = listAt(pod, "spec", "tolerations").find(
-    (one) => fits(one, "key") && fits(one, "effect") && (textAt(one, "operator") === "Exists" || textAt(one, "value") === textAt(taint, "value")),
+    (one) =>
+      fits(one, "key") &&
+      fits(one, "effect") &&
+      (textAt(one, "operator") === "Exists" || textAt(one, "value") === textAt(taint, "value")),
   );
   return first !== undefined && at(first, "tolerationSeconds") === undefined;
 }

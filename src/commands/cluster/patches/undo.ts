@@ -17,7 +17,10 @@ export function patchUndo({ live: { ref }, after, hide }: Patched, old: JsonObje
     return { kind: "none", because: "a volume can't shrink." };
   const isTaint = resourceName(ref) === "nodes" && paths.every((path) => startsWith(path, ["spec", "taints"]));
   const taints = isTaint ? taintsBetween(after, old) : "";
-  const invocation = taints === "" ? patchBetween(ref, hide(after), hide(old)) : { verb: "patch", args: { target: typedName(ref), taints } };
+  const invocation =
+    taints === ""
+      ? patchBetween(ref, hide(after), hide(old))
+      : { verb: "patch", args: { target: typedName(ref), taints } };
   return invocation === null
     ? { kind: "none", because: "apply the old manifest. The old values are hidden, or too long for a command." }
     : { kind: "command", invocation, says: "Patch it back" };
@@ -27,7 +30,9 @@ export function patchUndo({ live: { ref }, after, hide }: Patched, old: JsonObje
 function taintsBetween(from: JsonObject, to: JsonObject): string {
   const name = (taint: Json) => `${textAt(taint, "key")}:${textAt(taint, "effect")}`;
   const added = taintsOnlyIn(to, from);
-  const removed = taintsOnlyIn(from, to).map(name).filter((one) => !added.map(name).includes(one));
+  const removed = taintsOnlyIn(from, to)
+    .map(name)
+    .filter((one) => !added.map(name).includes(one));
   return [
     ...added.map((taint) => name(taint).replace(":", `=${textAt(taint, "value")}:`)),
     ...removed.map((one) => `${one}-`),

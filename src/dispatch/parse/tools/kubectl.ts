@@ -10,7 +10,7 @@ import { flagValue, harmless, implied, type Line, type Tool, type Translation } 
 function canI(line: Line): string {
   const [verb = "", what = ""] = line.words;
   if (verb === "") return "whoami";
-  const here = /^(?:create|update|patch)$/.test(verb) ? "apply" : verb.replace(/^(?:list|watch)$/, "get");
+  const here = /^(?:create|update)$/.test(verb) ? "apply" : verb.replace(/^(?:list|watch)$/, "get");
   return `can-i ${here} ${/\/(?:log|exec)$/.test(what) ? "" : what}`;
 }
 
@@ -86,7 +86,7 @@ export const kubectl: Tool = {
         "The bot opens no shell and no port. To use kubectl yourself, request temporary access with `/ops grant`.",
     },
     {
-      typed: "create|edit|patch|replace|expose|label|annotate|taint|set",
+      typed: "create|edit|replace|expose|set",
       command: ({ words: [what = ""] }) => (/^(?:env|resources|config)$/i.test(what) ? null : "help apply"),
       instead:
         "Here such a change is a manifest for `/ops apply`. Images, variables, resources and ConfigMaps have commands: `/ops help set`. So do replicas, autoscalers and volumes: `/ops help scale`, `/ops help autoscale`, `/ops help expand`.",

@@ -36,7 +36,7 @@ const paramNamesByVerb: Readonly<Record<string, Readonly<Partial<Record<ExtraArg
   },
 );
 
-const verbsWithKeys: readonly string[] = ["set env", "set resources", "set config", "autoscale", "expand"];
+const verbsWithKeys: readonly string[] = ["set env", "set resources", "set config", "autoscale", "expand", "patch"];
 
 type Extras = Pick<SimulatedCommand, "args" | "gains" | "sets">;
 
