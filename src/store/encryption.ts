@@ -50,7 +50,9 @@ export function encryptRequest(request: Request, encryptor: Encryptor): Encrypte
     changes: request.plan.changes.map(secretValues),
   };
   const plan = withoutValues(request.plan, isErased ? isSecret : () => true);
-  const body = { ...request, invocation: withoutArgs(request.invocation), plan };
+  // Offered undos have values that the card shows, and are encrypted for as long as those are.
+  const undo = !isErased && "offers" in plan.undo ? { ...plan.undo, offers: [] } : plan.undo;
+  const body = { ...request, invocation: withoutArgs(request.invocation), plan: { ...plan, undo } };
   return { body, secret: isErased ? null : { sealed: encrypt(request.id, JSON.stringify(secrets), encryptor) } };
 }
 

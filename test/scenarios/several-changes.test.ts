@@ -21,7 +21,7 @@ import { crashOnePod, podsOf, seedHealthy, setImage, writtenTo } from "../suppor
 
 const atOnce = {
   name: "at-once",
-  when: { verbs: ["set image", "set env", "set config", "scale", "restart"] },
+  when: { verbs: ["set image", "set env", "set config", "scale", "restart", "apply", "patch", "delete"] },
   allow: true,
   replaces: "two-people",
 };
@@ -59,6 +59,23 @@ async function arrive(t) {
   return { env, change, release: () => change(ana, `${setImage("web", "v2")} --undo-if-worse`) };
 }
 
+const manifest = (kind, name, MODE) => ({
+  apiVersion: "v1",
+  kind,
+  metadata: { namespace: "shop", name },
+  data: { MODE },
+});
+
+async function applyAs(env, user, objects) {
+  const { slack } = env;
+  while (slack.modalsOf(user).length > 0) await slack.as(user).closeModal();
+  await slack.as(user).command("#general", "/ops", "apply --cluster production --conflicts take");
+  await slack.waitForModal(user);
+  await slack.as(user).submit({ manifest: objects.map((object) => JSON.stringify(object)).join("\n---\n") });
+  const names = objects.map(({ kind, metadata }) => `(?=[^(]*${kind} ${metadata.name})`).join("");
+  return waitForPost(env, "#general", new RegExp(`Apply${names}.*is done and verified`));
+}
+
 describe("several changes", { concurrency: 3 }, () => {
   for (const command of ["set config shop/settings MODE=broken --restart needed", "scale shop/postgres 1"])
     test(`a release is not undone for harm after “${command}”, and both are named with their undo`, async (t) => {
@@ -78,6 +95,34 @@ describe("several changes", { concurrency: 3 }, () => {
       assert.deepEqual(writtenTo(env, "web"), ["v2"]);
       assert.deepEqual(env.faults, []);
     });
+
+  test("an apply of several objects offers the undo of the one that reaches the workload", async (t) => {
+    const { env, release } = await arrive(t);
+    await release();
+    await applyAs(env, eve, [manifest("ConfigMap", "other", "new"), manifest("ConfigMap", "settings", "broken")]);
+    await env.stopBot();
+    crashOnePod(env, "web");
+    await env.start();
+    const told = await waitForPost(env, "#general", /Trouble after.*Undo a part of/);
+    await pressLabel(env, eve, told, /Undo a part of r-\w{7}/.exec(lineOf(told))[0]);
+    await waitForPost(env, "#general", /Patch.*settings.*is done and verified/);
+    const dataOf = (name) => env.cluster.objects.get({ ...shop(name), kind: "ConfigMap" }).data.MODE;
+    assert.deepEqual(["settings", "other"].map(dataOf), ["fast", "new"]);
+  });
+
+  test("an apply offers to delete what it created, and spells no old value beside a Secret", async (t) => {
+    const { env } = await arrive(t);
+    const value = "plain-looking-words";
+    const card = await applyAs(env, eve, [manifest("ConfigMap", "one", value), manifest("ConfigMap", "two", "b")]);
+    assert.match(JSON.stringify(card), /delete \S+two \S+one --dry-run/);
+    const moved = await applyAs(env, eve, [
+      manifest("ConfigMap", "one", "gone"),
+      manifest("Secret", "one", btoa(value)),
+    ]);
+    await env.stopBot();
+    const { plan } = await withStore(env, (store) => store.requests.get(requestIn(lineOf(moved))));
+    assert.deepEqual(plan.undo.offers, []);
+  });
 
   test("a NetworkPolicy from outside is named beside the release", async (t) => {
     const { env, release } = await arrive(t);

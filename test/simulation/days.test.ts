@@ -16,13 +16,15 @@ for (let seed = 1; seed <= days; seed += 1)
     assert.deepEqual(bursts.flatMap(violationsOf), []);
   });
 
-test("a timed change that returns before its pods ever ran is not verified", async () => {
-  for (const seed of [125, 151]) assert.deepEqual((await playDay(seed)).flatMap(violationsOf), []);
-});
-
-test("the requester of a harmful return is told, although the release before it is undone", async () => {
-  assert.deepEqual((await playDay(137)).flatMap(violationsOf), []);
-});
+for (const [story, seeds] of [
+  ["a timed change that returns before its pods ever ran is not verified", [125, 151]],
+  ["the requester of a harmful return is told, although the release before it is undone", [137]],
+  ["an apply that did harm is offered for undo", [158]],
+  ["a release that was interrupted before its write holds up no return", [321]],
+])
+  test(story, async () => {
+    for (const seed of seeds) assert.deepEqual((await playDay(seed)).flatMap(violationsOf), []);
+  });
 
 test("in those days, 19 of 20 lone bad releases are undone", () => {
   assert.ok(

@@ -105,7 +105,7 @@ export const apply = defineChange({
         .join(", ")}${changed.length > 3 ? ` and ${changed.length - 3} more` : ""} on ${cluster}`,
       changes,
       goals: verification.flatMap((part) => part.goals),
-      undo: applyUndo(changes),
+      undo: applyUndo(changed),
       risks: changed.flatMap(applyRisks),
       notes,
       ...(kept.length > 0 && { highlights: kept.map(({ message }) => message) }),

@@ -117,6 +117,8 @@ export interface Suspect {
   /** It alone explains the harm. */
   readonly isCause?: true;
   readonly undoCommand?: string;
+  /** The command undoes only one of its objects. */
+  readonly isPartialUndo?: true;
   /** Whoever may see the changes of this object may see this one. Absent for a private request. */
   readonly object?: ObjectRef;
   /** The channels, of the card and of the command, whose members may all see it. */

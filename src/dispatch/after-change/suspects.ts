@@ -1,5 +1,6 @@
 // Describes the changes that may have done a harm, and decides who may see each of them.
 
+import { isSameObject, toChangedObject } from "../../changes/history/fields.ts";
 import { judgeHistory } from "../../changes/history/judge.ts";
 import type { Person } from "../../core/person.ts";
 import type { Suspect } from "../../core/records/after-change.ts";
@@ -56,17 +57,26 @@ export async function listSuspects(
     const request = write.request && (await deps.store.requests.get(write.request.id));
     if (!request) return { ...base, title: outsideTitle(write), shownIn: [] };
     const holds = history !== undefined && judgeHistory(history).standing(request.id).kind === "holds";
-    const command = holds ? undoCommand(deps, request)?.replace(/ --dry-run$/, "") : undefined;
     return {
       ...base,
       title: request.plan.title,
       ...(write === cause && { isCause: true }),
       userId: request.requester.userId,
-      ...(command && { undoCommand: command }),
+      ...(holds && findUndo(deps, request, write)),
       shownIn: isApprovedWithRun(request) ? [] : [request.card.channelId, request.askedIn.channelId],
     };
   });
   return Promise.all(described);
+}
+
+/** An `apply` of several objects has an undo for each of them. */
+function findUndo(deps: Deps, request: Request, { object }: Write): Pick<Suspect, "undoCommand" | "isPartialUndo"> {
+  const index = request.plan.changes.findIndex(
+    (change) => change.kind === "object" && isSameObject(toChangedObject(change.object), object),
+  );
+  const whole = undoCommand(deps, request);
+  const command = (whole ?? undoCommand(deps, request, index))?.replace(/ --dry-run$/, "");
+  return command === undefined ? {} : { undoCommand: command, ...(whole === null && { isPartialUndo: true }) };
 }
 
 const outsideTitle = ({ object, manager }: Write): string =>

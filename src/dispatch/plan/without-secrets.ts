@@ -36,7 +36,9 @@ function withObjectsShown(plan: Plan, clusters: Clusters): Plan {
   });
   // Copies of other manifests are not secret, so such a plan keeps its command after its end, and can be undone.
   const isSensitive = objects.some((change) => isSecret(change.object.kind)) || collectSecretValues(all).length > 0;
-  return { ...plan, changes, sensitive: plan.sensitive || isSensitive };
+  // An offered undo spells out old values, which may be copies of a Secret's.
+  const undo = isSensitive && plan.undo.kind === "none" && plan.undo.offers ? { ...plan.undo, offers: [] } : plan.undo;
+  return { ...plan, changes, undo, sensitive: plan.sensitive || isSensitive };
 }
 
 const isSecret = ({ group, kind }: Kind): boolean => group === "" && kind === "Secret";

@@ -35,13 +35,13 @@ export function suspectParts(suspects: readonly Suspect[], requesters: "mentione
 
 /** Each button requests the undo for whoever presses it. */
 export const suspectButtons = (suspects: readonly Suspect[]): readonly Button[] =>
-  suspects.slice(-maxShown).flatMap(({ key, undoCommand }): readonly Button[] =>
+  suspects.slice(-maxShown).flatMap(({ key, undoCommand, isPartialUndo }): readonly Button[] =>
     undoCommand === undefined
       ? []
       : [
           {
             action: "run-command",
-            label: `Undo ${key}`,
+            label: `Undo ${isPartialUndo ? "a part of " : ""}${key}`,
             value: `${undoCommand} because ${key} may have made things worse`,
           },
         ],

@@ -8,6 +8,7 @@ import { message, person } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
+import type { OfferedUndo } from "../../core/records/plan.ts";
 import { isApprovedWithRun, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import type { Deps } from "../deps.ts";
@@ -88,15 +89,25 @@ export function buildReplacedCard(request: Request, changed: readonly string[]):
   return card(request, replacedCard(request, changed));
 }
 
-export function undoCommand(deps: Pick<Deps, "verbs">, request: Request): string | null {
+/** An object that the request did not write may be somebody else's by now. */
+function findOffer({ plan: { undo, changes }, execution }: Request, change?: number): OfferedUndo | undefined {
+  const written = execution?.steps.filter(({ state }) => state === "written" || state === "found-done") ?? [];
+  const isWritten = written.length === changes.length || written.some(({ index }) => index === change);
+  return isWritten && undo.kind === "none" ? undo.offers?.find((offer) => offer.change === change) : undefined;
+}
+
+/** With `change`, it may undo only the plan's change of that index. */
+export function undoCommand(deps: Pick<Deps, "verbs">, request: Request, change?: number): string | null {
   const { undo } = request.plan;
+  const { invocation } = (undo.kind === "none" ? findOffer(request, change) : undo) ?? {};
   // No undo is offered for an automatic undo, or for a change that was already undone.
   const state = request.autoUndo?.state;
-  if (undo.kind === "none" || request.undoes !== undefined || state === "requested" || state === "undone") return null;
+  if (invocation === undefined || request.undoes !== undefined || state === "requested" || state === "undone")
+    return null;
   if (request.timedStatus?.isReturned) return null;
   if (request.execution !== null && (isUnmerged(request) || request.execution.commit?.replacedAt)) return null;
-  const action = deps.verbs.get(undo.invocation.verb);
-  return action === undefined ? null : `${commandText(action, undo.invocation.args)} --dry-run`;
+  const action = deps.verbs.get(invocation.verb);
+  return action === undefined ? null : `${commandText(action, invocation.args)} --dry-run`;
 }
 
 function card(request: Request, message: OutboxMessage["message"]): OutboxMessage {

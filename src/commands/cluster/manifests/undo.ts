@@ -1,22 +1,41 @@
-// Says how an applied manifest is undone. `delete` takes one object, so no single command does it.
+// Says how an applied manifest is undone: `delete` for what is new, and `patch` for each other object.
 
-import { fullName } from "../../../core/kube/kube.ts";
-import type { ObjectChange } from "../../../core/records/object-change.ts";
-import type { Undo } from "../../../core/records/plan.ts";
+import { fullName, typedName } from "../../../core/kube/kube.ts";
+import type { Invocation, OfferedUndo, Undo } from "../../../core/records/plan.ts";
 import { formatList } from "../../../core/text/format-list.ts";
+import { patchBetween } from "../patches/between.ts";
+import type { PreparedDocument } from "./apply-object.ts";
 
 const maxCommands = 3;
+/** The names of this many objects fit into a button. */
+const maxOffered = 10;
 
-export function applyUndo(changes: readonly ObjectChange[]): Undo {
-  const created = changes.filter(({ operation }) => operation === "create").map(({ object }) => object);
-  const reapply = "apply the old manifests again; the diff shows them.";
-  if (created.length === 0) return { kind: "none", because: reapply };
+export function applyUndo(objects: readonly PreparedDocument[]): Undo {
   // An object is deleted before those that it needs.
-  const commands = created.toReversed().map((object) => `\`/ops delete ${fullName(object)}\``);
-  const sentences = [
+  const created = objects.filter(({ live }) => live === null).toReversed();
+  const because = formatWayBack(created, objects.length);
+  if (objects.length > maxOffered) return { kind: "none", because };
+  if (created.length === objects.length) return { kind: "none", because, offers: [{ invocation: deletion(created) }] };
+  const offers = objects.flatMap((object, change): readonly OfferedUndo[] => {
+    const { ref, live, after } = object;
+    const invocation = live === null ? deletion([object]) : after && patchBetween(ref, after, live);
+    return invocation === null ? [] : [{ invocation, ...(objects.length > 1 && { change }) }];
+  });
+  return { kind: "none", because, offers };
+}
+
+function deletion(objects: readonly PreparedDocument[]): Invocation {
+  const [target = "", ...others] = objects.map(({ ref }) => typedName(ref));
+  return { verb: "delete", args: { target, ...(others.length > 0 && { others: others.join(" ") }) } };
+}
+
+function formatWayBack(created: readonly PreparedDocument[], count: number): string {
+  const reapply = "apply the old manifests again; the diff shows them.";
+  if (created.length === 0) return reapply;
+  const commands = created.map(({ ref }) => `\`/ops delete ${fullName(ref)}\``);
+  return [
     `delete what is new, with ${formatList(commands, maxCommands)}.`,
-    ...(created.length < changes.length ? [`For the rest, ${reapply}`] : []),
-    ...(created.some(({ kind }) => /^(?:Cron)?Job$/.test(kind.kind)) ? ["What a Job did can't be taken back."] : []),
-  ];
-  return { kind: "none", because: sentences.join(" ") };
+    ...(created.length < count ? [`For the rest, ${reapply}`] : []),
+    ...(created.some(({ ref }) => /^(?:Cron)?Job$/.test(ref.kind.kind)) ? ["What a Job did can't be taken back."] : []),
+  ].join(" ");
 }

@@ -125,7 +125,14 @@ export interface Invocation {
 
 export type Undo =
   | { readonly kind: "command"; readonly invocation: Invocation; readonly says: string }
-  | { readonly kind: "none"; readonly because: string };
+  | { readonly kind: "none"; readonly because: string; readonly offers?: readonly OfferedUndo[] };
+
+/** A command of another verb that people can request. No approval of the change covers it, so the bot never runs it. */
+export interface OfferedUndo {
+  readonly invocation: Invocation;
+  /** The index of the only change that it undoes. Absent if it undoes the whole plan. */
+  readonly change?: number;
+}
 
 /** The result of a verb's `decide`: a plan without the parts that need the server's dry run. */
 export interface Draft {
