@@ -104,7 +104,9 @@ describe("several changes", { concurrency: 3 }, () => {
     crashOnePod(env, "web");
     await env.start();
     const told = await waitForPost(env, "#general", /Trouble after.*Undo a part of/);
-    await pressLabel(env, eve, told, /Undo a part of r-\w{7}/.exec(lineOf(told))[0]);
+    const [label] = /Undo a part of r-\w{7}/.exec(lineOf(told));
+    const answer = await waitForEphemeral(env, eve, /!patch /, () => pressLabel(env, eve, told, label));
+    await sendCommand(env, eve, /!(patch .*)/.exec(lineOf(answer))[1]);
     await waitForPost(env, "#general", /Patch.*settings.*is done and verified/);
     const dataOf = (name) => env.cluster.objects.get({ ...shop(name), kind: "ConfigMap" }).data.MODE;
     assert.deepEqual(["settings", "other"].map(dataOf), ["fast", "new"]);
@@ -120,7 +122,7 @@ describe("several changes", { concurrency: 3 }, () => {
       manifest("Secret", "one", btoa(value)),
     ]);
     await env.stopBot();
-    const { plan } = await withStore(env, (store) => store.requests.get(requestIn(lineOf(moved))));
+    const { plan } = await withStore(env.directory, (store) => store.requests.get(requestIn(lineOf(moved))));
     assert.deepEqual(plan.undo.offers, []);
   });
 

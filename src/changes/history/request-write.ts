@@ -21,7 +21,8 @@ export function toWrite(request: Request, object: Locator, known?: Write): Write
   const startedAt = changeStartedAt(request);
   const checked = request.afterChange?.workloads.find((workload) => fullName(workload.object) === fullName(object));
   const own = findChange(request, object);
-  const change = own ?? (checked && allObjectChanges(request.plan.changes)[0]);
+  const changes = checked === undefined ? [] : allObjectChanges(request.plan.changes);
+  const change = own ?? changes.find((one) => fullName(one.object) === checked?.through) ?? changes[0];
   const progress = findProgress(request, object);
   if (startedAt === null || change === undefined || progress === "none") return null;
   const fields = known?.fields.length ? known.fields : fieldNames(change);

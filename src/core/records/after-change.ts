@@ -40,6 +40,8 @@ export interface CheckedWorkload {
   readonly replicas?: number;
   /** The change leaves the pod template as it is, so all pods count as its own. */
   readonly keepsTemplate?: true;
+  /** The full name of the first other object whose change reaches it. */
+  readonly through?: string;
 }
 
 /** Pods that are being deleted or have ended are not counted. */

@@ -18,7 +18,7 @@ import { specDigestOf, specFingerprint } from "./changed-since.ts";
 import { findChangedConfigMaps, listUsers } from "./config-users.ts";
 import { cachedOverview, cachedPods, readPods } from "./pods.ts";
 import { podsBefore } from "./pods-before.ts";
-import { findReached, mergeReached, type ReachedWorkload, touched } from "./reached.ts";
+import { findReached, mergeReached, type ReachedWorkload } from "./reached.ts";
 
 /** Each workload costs API calls at every check. */
 const maxWorkloads = 20;
@@ -46,9 +46,10 @@ export async function noteBefore(deps: Deps, request: Request, plan: Plan, as: R
   const all = mergeReached([...planned, ...(await findConfigUsers(deps, plan, as.person))]);
   if (all.length === 0) return null;
   const workloads = await Promise.all(
-    all.slice(0, maxWorkloads).map(async ({ object, keepsTemplate }) => ({
+    all.slice(0, maxWorkloads).map(async ({ object, keepsTemplate, through }) => ({
       ...(await noteWorkload(deps, plan, object, { ...as, isStep: isApprovedWithRun(request) })),
       ...(keepsTemplate && { keepsTemplate }),
+      ...(through && { through }),
     })),
   );
   const left = findCommit(plan.changes) && plan.undoIfWorse?.left;
@@ -66,9 +67,7 @@ async function findConfigUsers(deps: Deps, plan: Plan, person: Person): Promise<
   if (changed.length === 0) return [];
   const clusters = deps.clusters.as({ kind: "person", person, role: null });
   const users = await withTimeout(deps.clock, usersTimeoutMs, listUsers(clusters, changed), () => []);
-  return users
-    .filter((object) => mayRead(deps, person, { verb: "status", places: [{ kind: "object", object }] }))
-    .map(touched);
+  return users.filter(({ object }) => mayRead(deps, person, { verb: "status", places: [{ kind: "object", object }] }));
 }
 
 async function noteWorkload(deps: Deps, plan: Plan, object: ObjectRef, reader: Reader): Promise<CheckedWorkload> {

@@ -12,7 +12,7 @@ import { createLister } from "../../kubernetes/live/list.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import { isDeployment, refersTo } from "../../kubernetes/live/workload-ref.ts";
-import { allGoals, differsAt, workloadResources } from "./reached.ts";
+import { allGoals, differsAt, type ReachedWorkload, touched, workloadResources } from "./reached.ts";
 
 const maxConcurrentNamespaces = 4;
 
@@ -37,21 +37,29 @@ function changedKeys(change: PreviewedChange): readonly string[] {
   });
 }
 
-export async function listUsers(clusters: Clusters, all: readonly ChangedConfigMap[]): Promise<readonly ObjectRef[]> {
+export async function listUsers(
+  clusters: Clusters,
+  all: readonly ChangedConfigMap[],
+): Promise<readonly ReachedWorkload[]> {
   const groups = [...Map.groupBy(all, ({ object }) => `${object.cluster}/${object.namespace}`).values()];
   const users = await mapConcurrently(groups, maxConcurrentNamespaces, async (changed) => {
     const workloads = changed[0] ? await listWorkloadsBeside(clusters, changed[0].object) : [];
-    const direct = workloads.filter((workload) => readsAny(workload, changed));
-    const runsOne = (rollout: Live) => direct.some(({ ref }) => isDeployment(ref) && refersTo(rollout, ref));
-    return [...direct, ...workloads.filter((workload) => isRollout(workload.ref) && runsOne(workload))];
+    return changed.flatMap((configMap) =>
+      findUsers(workloads, configMap).map(({ ref }) => ({ ...touched(ref), through: fullName(configMap.object) })),
+    );
   });
-  return users.flat().map(({ ref }) => ref);
+  return users.flat();
 }
 
-const readsAny = (workload: Live, changed: readonly ChangedConfigMap[]): boolean =>
-  findUses(at(workload.object, "spec", "template", "spec")).some((use) =>
-    changed.some(({ object, keys }) => use.configMap === object.name && keys.some((key) => readsKey(use, key))),
+function findUsers(workloads: readonly Live[], { object, keys }: ChangedConfigMap): readonly Live[] {
+  const direct = workloads.filter((workload) =>
+    findUses(at(workload.object, "spec", "template", "spec")).some(
+      (use) => use.configMap === object.name && keys.some((key) => readsKey(use, key)),
+    ),
   );
+  const runsOne = (rollout: Live) => direct.some(({ ref }) => isDeployment(ref) && refersTo(rollout, ref));
+  return [...direct, ...workloads.filter((workload) => isRollout(workload.ref) && runsOne(workload))];
+}
 
 async function listWorkloadsBeside(clusters: Clusters, object: ObjectRef): Promise<readonly Live[]> {
   const cluster = clusters.get(object.cluster);

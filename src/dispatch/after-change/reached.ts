@@ -20,6 +20,8 @@ export interface ReachedWorkload {
   readonly keepsTemplate: boolean;
   /** New pods are part of the change's result. Those that a controller adds later, as after a drain, are not. */
   readonly startsPods: boolean;
+  /** The full name of the first other object whose change reaches it. */
+  readonly through?: string | undefined;
 }
 
 const rolledOut = (object: ObjectRef): ReachedWorkload => ({ object, keepsTemplate: false, startsPods: true });
@@ -34,11 +36,14 @@ export const allGoals = (goals: readonly Goal[]): readonly Goal[] =>
 /** Those that it writes come first. It uses only the caches of `clusters`. */
 export async function findReached(clusters: Clusters, plan: Plan): Promise<readonly ReachedWorkload[]> {
   const changes = allObjectChanges(plan.changes);
-  const indirect = (plan.verb === "suspend" ? [] : changes).flatMap((change) => [
-    findDeployed(clusters, change),
-    findAffected(clusters, change, plan),
-    findScaledOrEvicted(clusters, change),
-  ]);
+  const indirect = (plan.verb === "suspend" ? [] : changes).map(async (change) => {
+    const found = await Promise.all([
+      findDeployed(clusters, change),
+      findAffected(clusters, change, plan),
+      findScaledOrEvicted(clusters, change),
+    ]);
+    return found.flat().map((workload) => ({ ...workload, through: fullName(change.object) }));
+  });
   return mergeReached([
     ...changes.flatMap(findWritten),
     ...allGoals(plan.goals).flatMap(findInGoal),
@@ -52,6 +57,7 @@ export function mergeReached(all: readonly ReachedWorkload[]): readonly ReachedW
       object: first.object,
       keepsTemplate: first.keepsTemplate && next.keepsTemplate,
       startsPods: first.startsPods || next.startsPods,
+      through: first.through ?? next.through,
     })),
   );
 }
