@@ -136,3 +136,12 @@ test("the output begins with eleven comment lines, whatever the flags hold", asy
     );
   }
 });
+
+test("patch gets no right that apply lacks, and none from a rule that lists only apply", async (t) => {
+  const options = { mapping: mapped, flags: ["--kinds", "configmaps", "--cluster-scoped"] };
+  const { objects } = await print(t, [reads, allow("actions: change")], options);
+  const roles = objects.filter(({ metadata }) => metadata.name.startsWith("countersign:approved:patch"));
+  const rights = roles.flatMap(({ rules = [] }) => rules.map(({ verbs, resources }) => `${verbs} ${resources}`));
+  assert.deepEqual(rights, ["patch configmaps"]);
+  assert.doesNotMatch((await print(t, [reads, allow("verbs: apply")], options)).out, /approved:patch/);
+});

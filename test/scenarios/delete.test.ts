@@ -1,6 +1,9 @@
 // Tests `delete` of several objects, of any kind, and by force.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { PreviewedChange } from "../../src/core/records/object-change.ts";
+import { showsDone } from "../../src/dispatch/execute/write-change.ts";
 import { approve, cardOf, messageText, requestIn, waitForCardText } from "../support/chat.ts";
 import { oneLead, startWithRules } from "../support/own-rules.ts";
 import { holdDuring, isWriteTo } from "../support/scenario-steps.ts";
@@ -59,6 +62,15 @@ test("Guarantee (policy): Only a rule that names the risk permits a forced delet
   assert.match(messageText(card), /Force-delete Pod stuck.*may still run/s);
   await approve(testEnv, ben, card);
   await waitForCardText(testEnv, card, /done and verified/);
+});
+
+test("after a crash, a pod that still has its grace period does not count as force-deleted", () => {
+  const forced = { operation: "delete", object: { uid: "1" }, call: { body: { gracePeriodSeconds: 0 } } };
+  const isDone = (deletionGracePeriodSeconds: number) => {
+    const metadata = { uid: "1", deletionTimestamp: "2026-11-20T10:00:00Z", deletionGracePeriodSeconds };
+    return showsDone(forced as unknown as PreviewedChange, { metadata }, "r-1");
+  };
+  assert.deepEqual([isDone(30), isDone(0)], [false, true]);
 });
 
 test("what is unclear or too much is refused", async () => {

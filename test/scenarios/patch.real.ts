@@ -119,6 +119,7 @@ test("Guarantee (kubernetes): A patch, a label, an annotation or a taint gives t
 test("the server's complaint about a patch shows nothing of the object", async () => {
   for (const patch of [
     `-p '{"spec":{"nope":1}}'`,
+    `--type json -p '[{"op":"add","path":"/spec/template/spec/containers/0/env/0/nope","value":": "}]'`,
     `--type merge -p '{"spec":{"nope":1}}'`,
     `--type merge -p '{"spec":{"replicas":"x"}}'`,
   ]) {

@@ -22,11 +22,19 @@ export function fieldFaults({ body }: Pick<Answer, "body">): readonly FieldFault
   return relevant.slice(0, maxFaults);
 }
 
+/** Where a patched object does not fit its schema, the server quotes all of it. */
+export const withoutPatched = (message: string): string =>
+  message.replace(/(?<=Invalid value: )"(?:\{|map\[)[^"\\]*(?:\\.[^"\\]*)*"?/gs, "…");
+
 const cannotChange = "can't be changed once the object exists";
 const unchangeable =
   /immutable|(may|can) ?not (be )?(change|unset|update)|(updates?|changes?) .*(forbidden|may not|not allowed)/i;
 
 function toFieldFault(field: string, message: string): FieldFault {
+  if (field === "patch") {
+    const reason = withoutPatched(message).replace(/^Invalid value: …: /, "");
+    return { field, says: `is refused: ${visible(reason).slice(0, maxSentence)}` };
+  }
   if (unchangeable.test(message)) return { field, says: cannotChange };
   const [, kind = "", value = "", rest = ""] =
     /^(\w+ value|Forbidden|Not found|Too \w+)(?:: (.*?))?(?:: (.*))?$/s.exec(message) ?? [];

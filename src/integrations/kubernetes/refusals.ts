@@ -3,7 +3,7 @@ import { at, listAt, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Answer } from "./answer.ts";
-import { fieldFaults } from "./field-faults.ts";
+import { fieldFaults, withoutPatched } from "./field-faults.ts";
 import type { NoAnswer } from "./request.ts";
 
 const maxSentence = 600;
@@ -19,7 +19,7 @@ export function statusSentence(answer: Answer, path: string): string {
     const fieldNames = fields.filter((field) => field !== "");
     return fieldNames.length === 0 ? reason : `${reason}: ${visible(fieldNames.join(", ")).slice(0, maxSentence)}`;
   }
-  const message = visible(textAt(answer.body, "message"));
+  const message = visible(withoutPatched(textAt(answer.body, "message")));
   return message === "" ? reason : message.slice(0, maxSentence);
 }
 

@@ -69,7 +69,10 @@ function spell(ref: ObjectRef, edits: readonly Edit[], states: States): { type: 
     const names = listAt(valueAt(states.to, path.slice(0, -1))).map((item) => ({ name: textAt(item, "name") }));
     return { path: [...path.slice(0, -2), `$setElementOrder/${path.at(-2)}`], after: names };
   });
-  return { type: "strategic", body: applyEdits({}, [...merged, ...orders]) };
+  // The items of the patch must stand in that order too.
+  const position = ({ path }: Pick<Edit, "path">) => jsonPointer(states.to, path);
+  const sorted = merged.toSorted((a, b) => position(a).localeCompare(position(b), "en", { numeric: true }));
+  return { type: "strategic", body: applyEdits({}, [...sorted, ...orders]) };
 }
 
 /** A strategic patch replaces these lists. Others it may merge, by keys that only the server knows. */

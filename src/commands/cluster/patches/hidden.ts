@@ -2,9 +2,10 @@
 
 import { sameJson } from "../../../approvals/risks/fact.ts";
 import { at, type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
-import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { type FieldFault, type Refusal, refuse } from "../../../core/refusal.ts";
 import { maskSides, maskStored } from "../../../core/secrets/mask-by-origin.ts";
 import { hasMask } from "../../../core/verbs/key-values.ts";
+import { normalizeObject } from "../../../kubernetes/normalise.ts";
 import { redactObject } from "../../../kubernetes/redact.ts";
 
 /** The object as `describe` shows it. Its tags are only compared, so they need no key. */
@@ -80,14 +81,14 @@ export function checkStillHidden(before: JsonObject, after: JsonObject, typed: s
   return refuseUncovering();
 }
 
-/** The server's complaint may quote the whole patched object, or a value without the name that hides it. */
+/** The server's complaint about a field may quote its value, without the name that hides it. */
 export function withoutHidden(refusal: Refusal, object: JsonObject): Refusal {
-  if (refusal.code !== "cluster-rejects") return refusal;
-  const secrets: string[] = [];
-  maskStored(object, (secret) => String(secrets.push(secret)));
-  // All quoted values go. To hide only the secret ones would confirm a guess.
-  const quoted =
-    secrets.length === 0 ? /(value: )"(?:\{|map\[)(?:[^"\\]|\\.)*"?/gs : /(value: )(?:"(?:[^"\\]|\\.)*"?|[^\s"].*)/gs;
-  const clean = (text: string) => text.replace(quoted, "$1…").replace(/\n.*|map\[.*/s, " …");
-  return refuse(refusal.code, clean(refusal.message), refusal.hint);
+  const { code, hint, faults = [] } = refusal;
+  const own = normalizeObject(object);
+  if (faults.length === 0 || sameJson(own, asShown(own))) return refusal;
+  const quotesNothing = ({ field, says }: FieldFault) =>
+    field === "patch" || /^(?:is needed|can't be changed)/.test(says);
+  if (faults.every(quotesNothing)) return refusal;
+  const fields = [...new Set(faults.map(({ field }) => field))].join(", ");
+  return refuse(code, `The cluster rejects ${fields}. Its reason is left out, as it may quote a hidden value.`, hint);
 }

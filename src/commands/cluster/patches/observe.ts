@@ -53,11 +53,7 @@ export async function observePatch(
   if (unfit !== null) return unfit;
   const asTyped = toChange(live, type, body);
   const stored = (await cluster.preview(asTyped.call)) ?? refuseGone(target);
-  if (isRefusal(stored))
-    return (
-      (stored.code === "cluster-forbids" ? await cluster.mayWrite(asTyped.call) : null) ??
-      withoutHidden(stored, live.object)
-    );
+  if (isRefusal(stored)) return explainRefusal(cluster, asTyped, stored);
   const facts = {
     live,
     before: normalizeObject(live.object),
@@ -69,6 +65,15 @@ export async function observePatch(
     checkNewValues(facts) ??
     (args.noOverwrite ? checkNotReplaced(facts) : null);
   return refusal ?? { ...facts, ...withAnnotations(live, stored, asTyped), hide: (value) => cluster.hide(value) };
+}
+
+async function explainRefusal(cluster: Cluster, { call, before }: ObjectChange, refusal: Refusal): Promise<Refusal> {
+  if (refusal.code === "cluster-forbids") return (await cluster.mayWrite(call)) ?? refusal;
+  // The server answers a strategic patch that it can't merge as it does its own faults.
+  if (call.contentType !== contentTypes.strategic || !refusal.message.includes("(HTTP 500)"))
+    return withoutHidden(refusal, mapAt(before));
+  const hint = "Check that each item of a list has its key, such as a container's name. If so, try again.";
+  return refuse(refusal.code, `Cluster ${cluster.info.name} failed to merge the patch (HTTP 500).`, hint);
 }
 
 function checkArguments({ patch, taints, type }: PatchArgs): Refusal | null {
