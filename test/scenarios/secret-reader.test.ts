@@ -87,6 +87,7 @@ test("Guarantee (secrets): the Secret reader gives people who may read a listed 
 
   await t.test("it reads only in listed namespaces", async () => {
     for (const line of stateReads("unlisted")) assert.match(await say(line), /can add unlisted to/, line);
+    assert.match(await say("helm rollback shop-site"), /not in default, add -n NAMESPACE/);
   });
 
   await t.test("the policy's denials hold", async () => {

@@ -49,6 +49,8 @@ export async function findRelease(ports: HelmPorts, args: ReleaseArgs): Promise<
   const release = { name: args.release, namespace: args.namespace ?? "default", cluster: cluster.info.name };
   const helm = await cluster.helm(ports.manifests);
   const history = await helm.history(release);
+  if (isRefusal(history) && history.code === "cluster-forbids" && args.namespace === undefined)
+    return { ...history, hint: `If the release is not in default, add -n NAMESPACE. ${history.hint}` };
   if (isRefusal(history)) return history;
   const title = `Helm release ${release.name} in ${release.namespace} on ${release.cluster}`;
   const [newest] = history;
