@@ -2,7 +2,8 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { maxNamespaces, readTable } from "../../src/commands/cluster/rights/visible-table.ts";
+import { collect } from "../../src/commands/cluster/get/collect.ts";
+import { maxNamespaces } from "../../src/commands/cluster/get/pages.ts";
 import { refuse } from "../../src/core/refusal.ts";
 
 const forbidden = refuse("cluster-forbids", "Forbidden.", "");
@@ -12,16 +13,16 @@ function read(permitted, limit = 10) {
   const table = async ({ namespace }) => {
     if (namespace === null || namespace === "broken") return namespace === null ? forbidden : down;
     const rows = ["x", "y"].map((name) => ({ namespace, name, cells: [name] }));
-    return { columns: [{ name: "Name", priority: 0 }], rows, remaining: 1 };
+    return { columns: [{ name: "Name", priority: 0 }], rows, remaining: 0 };
   };
-  const cluster = { info: { name: "production" }, table, namespacesToList: async () => permitted };
-  return readTable(cluster, { kind: { resource: "pods" }, namespace: null, limit });
+  const cluster = { info: { name: "production" }, table, hide: (same) => same, namespacesToList: async () => permitted };
+  return collect({ cluster, args: {} }, [{ kind: { resource: "pods" }, namespace: null }], limit);
 }
 
 test("the limit holds for all namespaces together, and the rest is counted", async () => {
-  const { rows, remaining, onlyIn } = await read(["shop", "data"], 3);
-  assert.deepEqual([rows.map(({ namespace }) => namespace), remaining], [["data", "data", "shop"], 3]);
-  assert.deepEqual(onlyIn, ["data", "shop"]);
+  const { items, remaining, onlyIn } = await read(["shop", "data"], 3);
+  assert.deepEqual([items.map(({ namespace }) => namespace), remaining], [["data", "data", "shop"], 1]);
+  assert.deepEqual([...onlyIn.values()], [["data", "shop"]]);
 });
 
 test("no namespace is left out in silence", async () => {

@@ -1,7 +1,7 @@
 // `describe`: shows one object as a summary or as YAML, with its recent events and without secret values.
 
 import { randomBytes } from "node:crypto";
-import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import { foldParts } from "../../core/messages/folded.ts";
 import { bold, code, message, type Part, type Piece } from "../../core/messages/message.ts";
@@ -10,12 +10,17 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, target } from "../../core/verbs/params.ts";
 import { type Live, readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { redactObject } from "../../kubernetes/redact.ts";
+import { createRedactor } from "../../kubernetes/redact-listed.ts";
 import { yamlText } from "../../kubernetes/yaml-text.ts";
+import { describeEvents, describeGaps, describeOne } from "./described/index.ts";
+import { withoutManagedFields } from "./get/collect.ts";
 import { containerParts } from "./pages/containers.ts";
 import { renderPage } from "./pages/index.ts";
 import { type Events, eventList, eventParts, eventTable, listEvents } from "./workloads/events.ts";
 
 interface Facts {
+  /** kubectl's text, for a pipe. */
+  readonly text: string | null;
   readonly live: Live;
   readonly events: Events;
   /** Null if the object is shown as YAML. */
@@ -33,7 +38,7 @@ export const describe = defineRead({
     yaml: onOff("the whole object as YAML, also for kinds with a summary of their own"),
   },
   needs: ["clusters"],
-  observe: async ({ clusters }, args): Promise<Facts | Refusal> => {
+  observe: async ({ clusters }, args, { isFiltered, requestedAt }): Promise<Facts | Refusal> => {
     const live = await readLive(clusters, args.target);
     if (isRefusal(live)) return live;
     const cluster = requireCluster(clusters, args.target.cluster);
@@ -44,14 +49,24 @@ export const describe = defineRead({
     // The key is random, so a tag in this answer reveals nothing about the value.
     const object = redactObject(withoutManagedFields(cluster.hide(live.object)), randomBytes(32));
     const page = args.yaml ? null : await renderPage(cluster, live.ref, object);
-    return { live: { ...live, object }, events: { ...events, lines }, page };
+    const text =
+      isFiltered && !args.yaml
+        ? await describeOne(
+            cluster,
+            createRedactor(cluster).object(object),
+            describeEvents(cluster, events, requestedAt),
+          )
+        : null;
+    return { text, live: { ...live, object }, events: { ...events, lines }, page };
   },
-  answer: ({ live, events, page }, { yaml }, { isForProgram = false, isFiltered }) => {
+  answer: ({ live, events, page, text }, { yaml }, { isForProgram = false, isFiltered }) => {
     const { lines } = events;
     if (isFiltered) {
       const all = page ?? objectParts(live, [], yaml);
       const parts = [...all.map(asRow), eventList(lines)];
-      return { ...message(fullName(live.ref), parts), isCut: events.remaining > 0 };
+      const searched = `the description of ${fullName(live.ref)}, with its events`;
+      const printed = text === null ? {} : { printed: { text, searched, notSearched: describeGaps } };
+      return { ...message(fullName(live.ref), parts), ...printed, isCut: events.remaining > 0 };
     }
     const lineParts: readonly Piece[] =
       lines.length === 0
@@ -84,11 +99,6 @@ function objectParts({ ref, object }: Live, events: readonly Piece[], wantsYaml:
   const summary = wantsYaml || isShort ? [] : [...containers, ...conditionLines(object)];
   if (summary.length === 0) return [{ kind: "code", text }, ...events];
   return [...summary, ...events, ...foldParts("YAML", [{ kind: "code", text }])];
-}
-
-function withoutManagedFields(object: KubeObject): KubeObject {
-  const { managedFields: _fields, ...metadata } = mapAt(object, "metadata");
-  return { ...object, metadata };
 }
 
 /** `True` is good for some conditions and bad for others, so only well-known types are judged. */

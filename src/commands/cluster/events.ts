@@ -1,9 +1,12 @@
 // `events`: shows Kubernetes events, warnings first.
 
+import { mapInSlices } from "../../core/async/event-loop.ts";
 import { message, type Part } from "../../core/messages/message.ts";
 import { formatAsked, withGapsFirst, withPeriod } from "../../core/messages/partial-period.ts";
+import type { Printed } from "../../core/messages/printed-text.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { redact } from "../../core/secrets/secrets.ts";
 import { plural } from "../../core/text/plural.ts";
 import { hourMs } from "../../core/time/duration.ts";
 import { type Period, readPeriod } from "../../core/time/period.ts";
@@ -12,9 +15,11 @@ import { onOff, scope, type Target } from "../../core/verbs/params.ts";
 import { periodFlags } from "../../core/verbs/period-flags.ts";
 import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
-import { type Events, eventList, eventParts, eventTable, listEvents } from "./workloads/events.ts";
+import { tableLines } from "./get/tables.ts";
+import { type Events, eventList, eventParts, eventTable, formatSeen, listEvents } from "./workloads/events.ts";
 
 interface Facts {
+  readonly printed: Printed | null;
   readonly events: Events;
   readonly where: string;
   readonly period: Period;
@@ -34,7 +39,7 @@ export const events = defineRead({
     warnings: onOff("only warnings"),
   },
   needs: ["clusters", "clock"],
-  observe: async ({ clusters, clock }, args, { person }): Promise<Facts | Refusal> => {
+  observe: async ({ clusters, clock }, args, { person, isFiltered }): Promise<Facts | Refusal> => {
     const period = readPeriod(args, { now: clock.now(), zone: person.zone });
     if (isRefusal(period)) return period;
     const place = resolvePlace(clusters, args.target);
@@ -50,11 +55,12 @@ export const events = defineRead({
     return {
       events: { ...found, lines },
       where: place.where,
+      printed: isFiltered ? await printEvents(lines, place, now) : null,
       period,
       gaps: (args.since ?? args.until) === undefined ? [] : coverageGaps(found, period),
     };
   },
-  answer: ({ events: { lines, remaining }, where, period, gaps }, args, { isForProgram, isFiltered }) => {
+  answer: ({ events: { lines, remaining }, where, period, gaps, printed }, args, { isForProgram, isFiltered }) => {
     const subject = `${plural(lines.length, args.warnings ? "warning" : "event")} for ${where}`;
     if (lines.length === 0)
       return withGapsFirst(
@@ -77,11 +83,38 @@ export const events = defineRead({
         text: [`At least ${remaining} more. To see them, name a namespace or an object.`],
       });
     return withGapsFirst(
-      withPeriod({ ...message(`${lines.length} ${subject}`, parts), isCut: remaining > 0 }, period),
+      withPeriod(
+        { ...message(`${lines.length} ${subject}`, parts), isCut: remaining > 0, ...(printed && { printed }) },
+        period,
+      ),
       gaps,
     );
   },
 });
+
+/** As `kubectl events` prints them: the newest last. */
+async function printEvents(
+  lines: Events["lines"],
+  { where, namespace }: { readonly where: string; readonly namespace: string | null },
+  now: number,
+): Promise<Printed> {
+  const from = namespace === null ? 0 : 1;
+  const columns = ["NAMESPACE", "LAST SEEN", "TYPE", "REASON", "OBJECT", "MESSAGE"].slice(from);
+  const rows = await mapInSlices(
+    lines.toSorted((a, b) => a.at - b.at),
+    (event) => {
+      const object = event.kind + event.object.slice(event.kind.length);
+      return [event.namespace, formatSeen(event, now), event.type, event.reason, object, event.text]
+        .slice(from)
+        .map(redact);
+    },
+  );
+  return {
+    text: tableLines({ columns, rows }, { allNamespaces: false, noHeaders: false }).join("\n"),
+    searched: `${lines.length} ${plural(lines.length, "event")} for ${where}`,
+    notSearched: "events that Kubernetes has deleted, which it does after about an hour",
+  };
+}
 
 /** The default of the API server's --event-ttl. An event older than the period proves that the server keeps enough. */
 const eventTtlMs = hourMs;

@@ -1,14 +1,25 @@
 // `top`: shows the current CPU and memory use of pods or nodes, from the metrics API.
 
-import { message } from "../../core/messages/message.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { message, type Part } from "../../core/messages/message.ts";
 import { phoneTable } from "../../core/messages/phone-table.ts";
-import type { Usage } from "../../core/ports/clusters.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { flag, onOff, parsedWord } from "../../core/verbs/params.ts";
+import { flag, onOff, optionalWord, parsedFlag, parsedWord } from "../../core/verbs/params.ts";
 import { checkNamespace, clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
-import { formatMebibytes } from "../../kubernetes/quantity.ts";
+import { formatSelectors, selectorParams, toSelectors } from "./get/selectors.ts";
+import { tableLines } from "./get/tables.ts";
+import { type UsageTable, usageTable } from "./top/rows.ts";
+
+interface Facts {
+  readonly table: UsageTable;
+  /** Follows what was measured, such as ` on production in shop`. */
+  readonly where: string;
+  /** The names without metrics. */
+  readonly missing: readonly string[];
+}
 
 const what = { usage: "pods|nodes", summary: "what to show" };
 
@@ -29,51 +40,83 @@ export const top = defineRead({
         "Type `/ops top pods` or `/ops top nodes`",
       );
     }),
+    name: optionalWord({ usage: "NAME", summary: "one of them, or several: cart-0,cart-1" }),
     cluster: flag({ usage: "CLUSTER", summary: "which cluster" }),
     allNamespaces: onOff("in all namespaces; short: -A"),
     namespace: flag({ usage: "NAMESPACE", summary: "which namespace; all if left out" }),
+    ...selectorParams,
+    sortBy: parsedFlag({ usage: "cpu|memory", summary: "the largest first; cpu by default" }, readSortKey),
+    containers: onOff("a row for each container"),
+    noHeaders: onOff("no line with the names of the columns"),
   },
   needs: ["clusters"],
   looksAt: async ({ clusters }, args) => {
     const cluster = clusterFor(clusters, args.cluster);
     return isRefusal(cluster) ? cluster : [scopeIn(cluster, chooseNamespace(args))];
   },
-  observe: async ({ clusters }, args): Promise<{ usage: readonly Usage[]; cluster: string } | Refusal> => {
+  observe: async ({ clusters }, args): Promise<Facts | Refusal> => {
     const cluster = clusterFor(clusters, args.cluster);
     if (isRefusal(cluster)) return cluster;
+    if (args.containers && args.what === "nodes")
+      return refuse("bad-value", "--containers is only for pods.", "Type `/ops top pods --containers`");
     const namespace = chooseNamespace(args);
-    const usage = await cluster.usage(args.what, namespace);
-    if (isRefusal(usage)) return usage;
-    const missing = usage.length === 0 && namespace !== null ? await checkNamespace(cluster, namespace) : null;
-    return missing ?? { usage, cluster: cluster.info.name };
+    const all = await cluster.usage(args.what, namespace, toSelectors(args));
+    if (isRefusal(all)) return all;
+    const wrongNamespace = all.length === 0 && namespace !== null ? await checkNamespace(cluster, namespace) : null;
+    if (wrongNamespace !== null) return wrongNamespace;
+    const names = args.name?.split(",");
+    const usage = all.filter(({ name }) => names?.includes(name) ?? true);
+    const where = `${formatSelectors(args)} on ${cluster.info.name}${namespace === null ? "" : ` in ${namespace}`}`;
+    const missing = names?.filter((name) => !usage.some((one) => one.name === name)) ?? [];
+    if (names !== undefined && usage.length === 0)
+      return refuse(
+        "no-such-target",
+        `There are no metrics of ${args.what} named ${names.join(", ")}${where}.`,
+        `List them: \`/ops top ${args.what}\``,
+      );
+    return { table: usageTable(usage, args.what === "nodes" ? await listNodes(cluster) : [], args), where, missing };
   },
-  answer: ({ usage, cluster }, args) => {
-    if (usage.length === 0)
+  answer: ({ table, where, missing }, args, { isFiltered }) => {
+    const { rows } = table;
+    if (rows.length === 0)
       return message("No metrics yet.", [
-        { kind: "text", icon: "info", text: [`The metrics API of ${cluster} has no data for ${args.what} yet.`] },
+        { kind: "text", icon: "info", text: [`The metrics API has no data for ${args.what}${where}.`] },
       ]);
-    const totals = new Map<string, { namespace: string | null; name: string; cpu: number; memory: number }>();
-    for (const entry of usage) {
-      const key = `${entry.namespace}/${entry.name}`;
-      const sum = totals.get(key) ?? { namespace: entry.namespace, name: entry.name, cpu: 0, memory: 0 };
-      totals.set(key, { ...sum, cpu: sum.cpu + entry.cpuMillicores, memory: sum.memory + entry.memoryBytes });
-    }
-    const rows = [...totals.values()]
-      .sort((a, b) => b.cpu - a.cpu)
-      .map((entry) => [
-        ...(entry.namespace === null ? [] : [entry.namespace]),
-        entry.name,
-        `${entry.cpu}m`,
-        formatMebibytes(entry.memory),
-      ]);
-    const columns = [...(args.what === "pods" ? ["NAMESPACE"] : []), "NAME", "CPU", "MEMORY"];
-    const namespace = chooseNamespace(args);
-    const place = namespace === null ? cluster : `${cluster} in ${namespace}`;
-    const caption = `${counted(rows.length, args.what === "pods" ? "pod" : "node")} on ${place}`;
-    const layout = { name: "NAME", verdict: ["CPU", "MEMORY"], ...(args.what === "pods" ? { shortName: "POD" } : {}) };
-    return message(caption, [phoneTable({ caption, columns, rows }, layout)]);
+    const caption = `${counted(rows.length, args.containers ? "container" : args.what.slice(0, -1))}${where}`;
+    const gaps: readonly Part[] =
+      missing.length === 0 ? [] : [{ kind: "text", icon: "warn", text: [`No metrics: ${missing.join(", ")}.`] }];
+    const from = chooseNamespace(args) === null ? 0 : 1;
+    const text = tableLines(
+      { columns: table.columns.slice(from), rows: rows.map((row) => row.slice(from)) },
+      args,
+    ).join("\n");
+    const columns = table.columns.map((column) => column.replace(/\(\w+\)/, ""));
+    const layout = {
+      name: "NAME",
+      verdict: ["CPU", "MEMORY"],
+      ...(args.what === "pods" && !args.containers ? { shortName: "POD" } : {}),
+    };
+    const answer = message(caption, [
+      args.noHeaders ? { kind: "code", text } : phoneTable({ caption, columns, rows }, layout),
+      ...gaps,
+    ]);
+    const printed = { text, searched: `the table of ${caption}`, notSearched: `${args.what} without metrics` };
+    return isFiltered ? { ...answer, printed } : answer;
   },
 });
+
+/** Without the right to list nodes, their percentages are unknown. */
+async function listNodes(cluster: Cluster): Promise<readonly KubeObject[]> {
+  const kind = await cluster.kindOf("nodes");
+  const nodes = isRefusal(kind) ? kind : await cluster.shared.list({ kind, namespace: null, limit: 5_000 });
+  return isRefusal(nodes) ? [] : nodes.items;
+}
+
+function readSortKey(text: string): "cpu" | "memory" | Refusal {
+  const key = text.toLowerCase();
+  if (key === "cpu" || key === "memory") return key;
+  return refuse("bad-value", `top sorts by cpu or memory, not by “${text}”.`, "Type `/ops top pods --sort-by memory`");
+}
 
 /** Returns null for all namespaces, and for nodes. */
 function chooseNamespace(args: {

@@ -2,6 +2,7 @@
 import type { CheckMemory } from "../records/check-memory.ts";
 import type { DiagnosedCause, NamedObject } from "../records/diagnosed-cause.ts";
 import type { Picture } from "./picture.ts";
+import type { Printed } from "./printed-text.ts";
 
 /** Inline text. A bare string is plain text by anyone: renderers escape it. Only these spans carry markup. */
 export type Span =
@@ -143,6 +144,7 @@ export interface Message {
   readonly isEmpty?: true;
   /** The listing has more rows than the parts, so a pipe can't search all. No surface shows it. */
   readonly isCut?: boolean;
+  readonly printed?: Printed;
   /** The gist of a diagnosis, for an incident's summary, for requests and for watches. No surface shows it. */
   readonly gist?: {
     readonly cause: string | null;

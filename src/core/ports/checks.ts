@@ -10,8 +10,11 @@ import type { SystemPlace, TypedArgs } from "../verbs/context.ts";
 import type { Target } from "../verbs/params.ts";
 
 export interface Checks {
-  /** Returns null if the policy allows the reader this read in these scopes, or else a sentence that names no object. */
-  denies(verb: string, places: readonly (Target | SystemPlace)[], args?: TypedArgs): string | null;
+  /**
+   * Returns null if the policy allows the reader this read in these scopes, or else a sentence that names no object.
+   * With `by-rule`, a missing rule denies nothing.
+   */
+  denies(verb: string, places: readonly (Target | SystemPlace)[], args?: TypedArgs, only?: "by-rule"): string | null;
   /** The facts about pods and rights that a plan would show if it created the object. */
   risksOf(ref: ObjectRef, object: KubeObject): readonly RiskFact[];
   /** Returns what a digest remembers, or null if it never ran. `Message.remember` writes it. */

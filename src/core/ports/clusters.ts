@@ -68,6 +68,8 @@ export interface Cluster {
   kinds(age?: "last"): Promise<readonly Kind[] | Refusal>;
   /** Finds a kind by plural, singular, short name, kind or `resource.group`. A refusal suggests the nearest names. */
   kindOf(word: string): Promise<Kind | Refusal>;
+  /** The kinds of a category such as `all`. None for any other word. */
+  kindsInCategory(word: string): Promise<readonly Kind[]>;
   /** The kind of a manifest's apiVersion and kind; refuses when the cluster does not serve it. */
   kindOfManifest(apiVersion: string, kind: string): Promise<Kind | Refusal>;
 
@@ -104,10 +106,10 @@ export interface Cluster {
    */
   readonly shared: Pick<Cluster, "read" | "list" | "table" | "logs">;
   /** Lists objects as the server's own Table, which is what kubectl prints. */
-  table(query: ListQuery & { readonly name?: string }): Promise<KubeTable | Refusal>;
+  table(query: TableQuery): Promise<KubeTable | Refusal>;
   logs(query: LogQuery): Promise<LogText | Refusal>;
   /** Pods' or nodes' usage; refuses with `no-metrics` where the metrics API is missing. */
-  usage(resource: "pods" | "nodes", namespace: string | null): Promise<readonly Usage[] | Refusal>;
+  usage(resource: "pods" | "nodes", namespace: string | null, only?: Selectors): Promise<readonly Usage[] | Refusal>;
   /**
    * Checks whether the subject, with its role, has the access. Sends a (Self)SubjectAccessReview each time. It is only
    * a preview: the real call decides.
@@ -206,12 +208,21 @@ export interface ListQuery {
   readonly namespace: string | null;
   /** The pod of a command's Job has its workload's labels. It is left out unless this selects a Job's pods. */
   readonly labelSelector?: string;
+  readonly withCommandPods?: true;
   readonly fieldSelector?: string;
   /** For Secrets: only `metadata` and `type`. With `certificates` also `certificate`, a `PublicCertificate` or null. */
   readonly outline?: "names" | "certificates";
   readonly limit: number;
   /** The previous page's `next`. The other fields must be the same as for that page. */
   readonly from?: string;
+}
+
+export type Selectors = Pick<ListQuery, "labelSelector" | "fieldSelector">;
+
+export interface TableQuery extends ListQuery {
+  readonly name?: string;
+  /** Each row gets its object, as `list` returns it. */
+  readonly withObjects?: boolean;
 }
 
 export interface KubeList {
@@ -223,14 +234,14 @@ export interface KubeList {
   readonly next?: string;
 }
 
-export interface KubeTable {
+export interface KubeTable extends Pick<KubeList, "remaining" | "next"> {
   readonly columns: readonly { readonly name: string; readonly priority: number }[];
   readonly rows: readonly {
     readonly namespace: string | null;
     readonly name: string;
     readonly cells: readonly string[];
+    readonly object?: KubeObject;
   }[];
-  readonly remaining: number;
 }
 
 export interface LogQuery {

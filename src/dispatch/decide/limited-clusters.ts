@@ -87,9 +87,9 @@ function limitCluster(cluster: Cluster, check: (read: ReadAccess) => Promise<Ref
     helmManifestIn: async (secret, kinds) => (await checkRead("get", secret)) ?? cluster.helmManifestIn(secret, kinds),
     watchedApps: async (kind, namespace) =>
       (await checkRead("list", { kind, namespace })) === null ? cluster.watchedApps(kind, namespace) : null,
-    async usage(resource, namespace) {
+    async usage(resource, namespace, only) {
       const read = { verb: "list", group: "metrics.k8s.io", resource, namespace, isNamespaced: resource === "pods" };
-      return (await check(read)) ?? cluster.usage(resource, namespace);
+      return (await check(read)) ?? cluster.usage(resource, namespace, only);
     },
     async mayRead(access) {
       const refusal = await check({ ...access, isNamespaced: access.namespace !== null });

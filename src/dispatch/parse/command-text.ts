@@ -68,7 +68,8 @@ export function formatRequestAgainHint(
 }
 
 function quoted(value: string): string {
-  return value === "" || value.includes(" ") || /^["']|`/.test(value) ? `"${value}"` : value;
+  const quote = /"[ ,]/.test(value) ? "'" : '"';
+  return value === "" || value.includes(" ") || /^["']|`/.test(value) ? quote + value + quote : value;
 }
 
 /** The target that may end this text, or null. */

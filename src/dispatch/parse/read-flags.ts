@@ -25,6 +25,7 @@ const aliases: ReadonlyMap<string, string> = new Map([
   ["c", "container"],
   ["p", "previous"],
   ["l", "selector"],
+  ["L", "label-columns"],
   ["A", "all-namespaces"],
   ["o", "output"],
   ["w", "watch"],

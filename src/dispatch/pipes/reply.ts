@@ -9,7 +9,8 @@ import { commandText } from "../parse/command-text.ts";
 import { parse } from "../parse/parse.ts";
 import type { Parsed } from "../parse/parsed.ts";
 import { refusal } from "../refused.ts";
-import { filterAnswer, type Reader } from "./filter.ts";
+import { filterAnswer } from "./filter.ts";
+import type { Reader } from "./filter-rows.ts";
 import { freeTextParam, type PipedLine, refusePipe } from "./split.ts";
 import { readPipe } from "./stages.ts";
 
@@ -23,7 +24,10 @@ export async function replyWithPipe(deps: Deps, input: CommandInput, line: Piped
   if (isRefusal(pipe) && !isRefusal(parsed)) return refusal(typedVerb ? refusePipe(typedVerb) : pipe);
   const reply = await run({ ...input, text: line.head, isFiltered: true }, parsed);
   if (reply.kind === "message") {
-    const filtered = isRefusal(pipe) ? pipe : await filterAnswer(reply.message, pipe, await findReader(deps, input));
+    const isAfterKubectl = /^[`$\s]*(?:kubectl|kc?|oc)\s/i.test(line.head);
+    const filtered = isRefusal(pipe)
+      ? pipe
+      : await filterAnswer(reply.message, { ...pipe, isAfterKubectl }, await findReader(deps, input));
     if (isRefusal(filtered)) return refusal(filtered);
     const isAsked = !isRefusal(parsed) && isQuestion(line.head) && parsed.action.name !== "why";
     const ran = reply.ran ?? (isAsked ? commandText(parsed.action, parsed.typed, { place: parsed }) : undefined);

@@ -20,7 +20,7 @@ export async function selectRows(rows: readonly string[], stages: readonly Stage
   let kept = [...rows.keys()];
   let [matched, isShortened]: [number | null, boolean] = [null, false];
   for (const stage of stages) {
-    if (stage.kind === "count") continue;
+    if (stage.kind === "count" || stage.kind === "reshape") continue;
     if (stage.kind !== "grep") {
       const start = stage.kind === "head" ? 0 : stage.kind === "from" ? stage.count - 1 : kept.length - stage.count;
       kept = kept.slice(Math.max(0, start), stage.kind === "head" ? stage.count : undefined);

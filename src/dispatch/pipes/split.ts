@@ -72,7 +72,11 @@ interface Bar {
 
 function mayBeginStage(text: string, index: number): boolean {
   const start = text.slice(index, index + 20);
-  return knownStage.test(start) || (/\s/.test(text[index - 1] ?? "") && /^\|\s*[a-z]/i.test(start));
+  return (
+    knownStage.test(start) ||
+    /^\|\s*(?:sort|uniq|cut|awk|jq)(?![^\s|])/.test(start) ||
+    (/\s/.test(text[index - 1] ?? "") && /^\|\s*[a-z]/i.test(start))
+  );
 }
 
 function beginsPipe(head: string, { text, index, action: leading, verbs }: Bar): boolean {

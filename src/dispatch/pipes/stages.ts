@@ -1,6 +1,7 @@
 // Reads the stages of a pipe: grep, head, tail and wc -l, with the options that people use on a listing.
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { type Reshape, readReshape } from "./reshape.ts";
 import { knownStage } from "./split.ts";
 
 export interface Grep {
@@ -18,6 +19,8 @@ export type Stage =
   | Grep
   /** `from` is `tail -n +N`. */
   | { readonly kind: "head" | "tail" | "from"; readonly count: number }
+  /** `start` is its place in the pipe's text. */
+  | { readonly kind: "reshape"; readonly program: string; readonly run: Reshape; readonly start: number }
   | { readonly kind: "count" };
 
 export interface Pipe {
@@ -26,6 +29,7 @@ export interface Pipe {
   readonly text: string;
   /** The first stage that the bot can't run, and all after it. "" if there is none. */
   readonly leftOut: string;
+  readonly isAfterKubectl?: boolean;
 }
 
 const maxStages = 5;
@@ -33,7 +37,7 @@ const maxPipeLength = 400;
 
 /** A word with its quoted part. A bar within a word is part of it, as in `grep -E a|b`, unless a program follows. */
 const wordPattern =
-  /\||(?:-e|--\w+=)?(["'`]).*?\1(?![^\s|])|(?:[^\s|]|(?<=\\)\||\|(?![ef]?grep\b|(?:head|tail|wc)(?!\S)|\s|$))+/g;
+  /\||(?:-[ed]|--\w+=)?(["'`]).*?\1(?![^\s|])|(?:[^\s|]|(?<=\\)\||\|(?![ef]?grep\b|(?:head|tail|wc|sort|uniq|cut|awk)(?![^\s|])|\s|$))+/g;
 
 export function readPipe(text: string): Pipe | Refusal {
   if (text.length > maxPipeLength)
@@ -44,14 +48,27 @@ export function readPipe(text: string): Pipe | Refusal {
   const stages: Stage[] = [];
   for (const [at, start] of starts.entries()) {
     const end = starts[at + 1] ?? text.length;
-    if (!knownStage.test(text.slice(start, end)) || stages.at(-1)?.kind === "count")
-      return { stages, text: text.slice(0, start).trim(), leftOut: text.slice(start) };
     const [program = "", ...args] = words.filter(({ index }) => index > start && index < end).map(([word]) => word);
-    const read = readStage(program.toLowerCase(), args);
+    const run = readReshape(program, args.flatMap((word) => word.split(/(?<=^-d)/)).map(unquoted));
+    if ((run === null && !knownStage.test(text.slice(start, end))) || stages.at(-1)?.kind === "count")
+      return { stages, text: text.slice(0, start).trim(), leftOut: text.slice(start) };
+    const read =
+      run === null ? readStage(program.toLowerCase(), args) : [{ kind: "reshape", program, run, start } as const];
     if (isRefusal(read)) return read;
     stages.push(...read);
   }
   return { stages, text, leftOut: "" };
+}
+
+/** For an answer that has only rows, whose columns are not kubectl's. */
+export function withoutReshaping(pipe: Pipe): Pipe {
+  const first = pipe.stages.find((stage) => stage.kind === "reshape");
+  if (first === undefined) return pipe;
+  return {
+    stages: pipe.stages.slice(0, pipe.stages.indexOf(first)),
+    text: pipe.text.slice(0, first.start).trim(),
+    leftOut: `${pipe.text.slice(first.start)} ${pipe.leftOut}`.trim(),
+  };
 }
 
 function readStage(program: string, args: readonly string[]): readonly Stage[] | Refusal {

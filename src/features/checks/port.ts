@@ -17,7 +17,7 @@ export function checksPort(
   person: Person,
 ): Omit<Checks, "ownNames"> {
   return {
-    denies(verb, places, typed = {}) {
+    denies(verb, places, typed = {}, only = undefined) {
       const action = deps.verbs.get(verb);
       if (action?.kind !== "read") throw new Error(`${verb} is not a verb that reads`);
       const [place] = places;
@@ -26,7 +26,7 @@ export function checksPort(
       const context = { person, now: deps.clock.now(), dryRun: false };
       const question = questionOfRead(deps.clusters, { action, invocation, args: {}, targets: {} }, context, places);
       const decision = decidePolicy(deps.policy(), question);
-      if (decision.kind !== "deny") return null;
+      if (decision.kind !== "deny" || (only === "by-rule" && decision.code !== "denied-by-policy")) return null;
       return decision.rule === ""
         ? `No policy rule allows “${verb}”.`
         : `The policy rule ${decision.rule} denies “${verb}”.`;

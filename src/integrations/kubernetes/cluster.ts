@@ -131,7 +131,7 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
   const createReads = (api: Api): Cluster["shared"] => ({
     read: (object) => readAt(api, object),
     list: (query) => list(api, query, shown),
-    table: (query) => table(api, query),
+    table: (query) => table(api, query, shown),
     logs: (query) => logs(api, query),
   });
   // The bot treats a missing object as proof, for example that a grant has ended. It would be missing in a wrong cluster too.
@@ -158,6 +158,7 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
     info,
     kinds: (age) => discovery.kinds(age === "last" ? Number.POSITIVE_INFINITY : undefined),
     kindOf: (word) => discovery.kindOf(word),
+    kindsInCategory: (word) => discovery.kindsInCategory(word),
     kindOfManifest: (apiVersion, kind) => discovery.kindOfManifest(apiVersion, kind),
     ...cachedReads(shared, reader),
     ...createReads(reader),
@@ -188,7 +189,7 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
       caller.kind === "bot"
         ? shared.events.subscribe(resource, listener, options)
         : listener({ type: "unavailable", reason: "forbidden" }),
-    usage: (what, namespace) => usage(reader, what, namespace),
+    usage: (...query) => usage(reader, ...query),
     canI: (subject, access) => canI(api, callerIdentity(subject), access),
     mayDo: (subject, access) => canI(api, { uid: null, extra: {}, ...subject }, access),
     tokenFor: (request) => requestToken(writer, parts.endpoint, request),

@@ -16,10 +16,14 @@ const aggregatedAccept = [
   "application/json",
 ].join(",");
 
+/** Categories stay out of `Kind`, which is stored in plans. */
+type Discovered = Kind & { readonly categories: readonly string[] };
+
 export class Discovery {
   readonly #api: Api;
   readonly #clock: Clock;
   #cached: { readonly kinds: readonly Kind[]; readonly at: number } | null = null;
+  #categories: ReadonlyMap<Kind, readonly string[]> = new Map();
   #inFlight: Promise<readonly Kind[] | Refusal> | null = null;
 
   constructor(api: Api, clock: Clock) {
@@ -48,6 +52,13 @@ export class Discovery {
     const near = nearest(word.toLowerCase(), names);
     const hint = near.length === 0 ? "Use a kind from kubectl api-resources." : `Did you mean ${near.join(", ")}?`;
     return refuse("no-such-kind", `Cluster ${this.#api.cluster} has no kind “${word}”.`, hint);
+  }
+
+  async kindsInCategory(word: string): Promise<readonly Kind[]> {
+    await this.kinds();
+    const members = [...this.#categories].flatMap(([kind, categories]) => (categories.includes(word) ? kind : []));
+    const versions = Map.groupBy(members, ({ resource, group }) => `${resource}.${group}`);
+    return [...versions.values()].flatMap(([preferred]) => preferred ?? []);
   }
 
   async kindOfManifest(apiVersion: string, kind: string): Promise<Kind | Refusal> {
@@ -82,18 +93,20 @@ export class Discovery {
     if (isRefusal(core)) return core;
     const groups = await this.#fetchApiRoot("/apis");
     if (isRefusal(groups)) return groups;
-    const kinds = withNamesakes([...core, ...groups]);
+    const discovered = [...core, ...groups];
+    const kinds = withNamesakes(discovered.map(({ categories: _, ...kind }) => kind));
+    this.#categories = new Map(kinds.map((kind, at) => [kind, discovered[at]?.categories ?? []]));
     this.#cached = { kinds, at: this.#clock.now() };
     return kinds;
   }
 
-  async #fetchApiRoot(path: "/api" | "/apis"): Promise<readonly Kind[] | Refusal> {
+  async #fetchApiRoot(path: "/api" | "/apis"): Promise<readonly Discovered[] | Refusal> {
     const body = await this.#api.get(path, {}, aggregatedAccept);
     if (isRefusal(body)) return body;
     if (textAt(body, "kind") === "APIGroupDiscoveryList") return listAt(body, "items").flatMap(aggregatedKinds);
     const versions =
       path === "/api" ? listAt(body, "versions").map(String) : listAt(body, "groups").flatMap(preferredFirst);
-    const kinds: Kind[] = [];
+    const kinds: Discovered[] = [];
     for (const version of versions) {
       // A group whose extension server is down must not hide all others.
       const list = await this.#api.get(path === "/api" ? `/api/${version}` : `/apis/${version}`);
@@ -119,7 +132,7 @@ function preferredFirst(group: Json): readonly string[] {
   return [preferred, ...others.filter((version) => version !== preferred)].filter((version) => version !== "");
 }
 
-function aggregatedKinds(group: Json): readonly Kind[] {
+function aggregatedKinds(group: Json): readonly Discovered[] {
   return listAt(group, "versions").flatMap((version) =>
     listAt(version, "resources").map((resource) => ({
       group: textAt(group, "metadata", "name"),
@@ -129,6 +142,7 @@ function aggregatedKinds(group: Json): readonly Kind[] {
       // Kubernetes 1.26 leaves it out; rules about kinds would match nothing without it.
       singular: textAt(resource, "singularResource") || textAt(resource, "responseKind", "kind").toLowerCase(),
       shortNames: sortNames(listAt(resource, "shortNames")),
+      categories: sortNames(listAt(resource, "categories")),
       namespaced: textAt(resource, "scope") === "Namespaced",
       verbs: sortNames(listAt(resource, "verbs")),
       subresources: sortNames(listAt(resource, "subresources").map((sub) => textAt(sub, "subresource"))),
@@ -136,7 +150,7 @@ function aggregatedKinds(group: Json): readonly Kind[] {
   );
 }
 
-function listedKinds(list: Json, groupVersion: string): readonly Kind[] {
+function listedKinds(list: Json, groupVersion: string): readonly Discovered[] {
   const [first = "", second] = groupVersion.split("/");
   const resources = listAt(list, "resources").filter(isJsonObject);
   return resources
@@ -151,6 +165,7 @@ function listedKinds(list: Json, groupVersion: string): readonly Kind[] {
         resource: name,
         singular: textAt(resource, "singularName") || textAt(resource, "kind").toLowerCase(),
         shortNames: sortNames(listAt(resource, "shortNames")),
+        categories: sortNames(listAt(resource, "categories")),
         namespaced: resource.namespaced === true,
         verbs: sortNames(listAt(resource, "verbs")),
         subresources: sortNames(subs.map((sub) => sub.slice(name.length + 1))),

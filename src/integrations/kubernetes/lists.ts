@@ -1,9 +1,9 @@
 // Lists Kubernetes objects, either whole or as the server-side table that kubectl prints.
 
-import { at, isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { at, isJsonObject, type Json, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { commandLabel, isCommandPod } from "../../core/kube/command-pods.ts";
 import { apiVersionOf, collectionPath } from "../../core/kube/kube.ts";
-import type { KubeList, KubeTable, ListQuery } from "../../core/ports/clusters.ts";
+import type { KubeList, KubeTable, ListQuery, TableQuery } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import { secretOutline } from "./certificate.ts";
@@ -20,7 +20,7 @@ export async function list(api: Api, query: ListQuery, maskSecrets: MaskSecrets)
   const typeMeta = { apiVersion: apiVersionOf(query.kind), kind: query.kind.kind };
   const items = listAt(body ?? undefined, "items")
     .filter(isJsonObject)
-    .filter((item) => !selectsWorkloadPods(query) || !isCommandPod(item));
+    .filter((item) => query.withCommandPods || !selectsWorkloadPods(query) || !isCommandPod(item));
   return {
     items: items.map((item) =>
       query.outline ? secretOutline(item, query.outline) : maskSecrets({ ...typeMeta, ...item }),
@@ -37,8 +37,9 @@ const selectsWorkloadPods = ({ kind, labelSelector = "" }: ListQuery): boolean =
   ![commandLabel, "controller-uid", "job-name"].some((key) => labelSelector.includes(key));
 
 /** Returns the columns and cells that the server prints, including custom resources' own columns. */
-export async function table(api: Api, query: ListQuery & { readonly name?: string }): Promise<KubeTable | Refusal> {
+export async function table(api: Api, query: TableQuery, maskSecrets: MaskSecrets): Promise<KubeTable | Refusal> {
   const params = queryParams(query);
+  if (query.withObjects) params.includeObject = "Object";
   if (query.name !== undefined) {
     params.fieldSelector = [query.fieldSelector, `metadata.name=${query.name}`].filter((part) => part).join(",");
   }
@@ -51,12 +52,16 @@ export async function table(api: Api, query: ListQuery & { readonly name?: strin
       `For a single object: \`/ops describe ${query.kind.singular}/NAME\``,
     );
   }
+  const next = continueToken(body);
+  const typeMeta = { apiVersion: apiVersionOf(query.kind), kind: query.kind.kind };
+  const withObject = (row: Json) => ({ ...toRow(row), object: maskSecrets({ ...mapAt(row, "object"), ...typeMeta }) });
   return {
     columns: listAt(body ?? undefined, "columnDefinitions").map((column) => ({
       name: textAt(column, "name"),
       priority: numberAt(column, 0, "priority"),
     })),
-    rows: listAt(body ?? undefined, "rows").map(toRow),
+    rows: listAt(body ?? undefined, "rows").map(query.withObjects ? withObject : toRow),
+    ...(next === "" ? {} : { next }),
     remaining: remainingCount(body),
   };
 }

@@ -1,6 +1,6 @@
 // Reads the CPU and memory use of pods and nodes from the metrics API.
 import { listAt, textAt } from "../../core/json/json.ts";
-import type { Usage } from "../../core/ports/clusters.ts";
+import type { Selectors, Usage } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { cpuMillicores, parseBytes } from "../../kubernetes/quantity.ts";
 import type { Api } from "./api.ts";
@@ -10,9 +10,10 @@ export async function usage(
   api: Api,
   resource: "pods" | "nodes",
   namespace: string | null,
+  only: Selectors = {},
 ): Promise<readonly Usage[] | Refusal> {
   const place = resource === "pods" && namespace !== null ? `/namespaces/${encodeURIComponent(namespace)}` : "";
-  const body = await api.get(`/apis/metrics.k8s.io/v1beta1${place}/${resource}`);
+  const body = await api.get(`/apis/metrics.k8s.io/v1beta1${place}/${resource}`, only);
   if (isRefusal(body) && body.code !== "cluster-unreachable") return body;
   if (isRefusal(body) || body === null) {
     return refuse(

@@ -9,6 +9,7 @@ import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { rolloutsRunning } from "../../../kubernetes/live/with-rollouts.ts";
+import { formatAge } from "../../../kubernetes/print/columns.ts";
 
 export interface EventLine {
   /** When it was last seen, and first, in ms. */
@@ -17,6 +18,11 @@ export interface EventLine {
   readonly type: string;
   readonly reason: string;
   readonly object: string;
+  /** Of the object. */
+  readonly kind: string;
+  readonly uid: string;
+  /** The component that reported it. */
+  readonly source: string;
   readonly namespace: string;
   readonly count: number;
   readonly text: string;
@@ -106,6 +112,9 @@ function toEventLine(event: KubeObject): EventLine {
     type: textAt(event, "type"),
     reason: textAt(event, "reason"),
     object: involved,
+    kind: textAt(event, "involvedObject", "kind"),
+    uid: textAt(event, "involvedObject", "uid"),
+    source: textAt(event, "source", "component") || textAt(event, "reportingComponent"),
     namespace: textAt(event, "involvedObject", "namespace"),
     count: numberAt(event, numberAt(event, 1, "count"), "series", "count"),
     text: textAt(event, "message").trim(),
@@ -176,6 +185,14 @@ const formatObject = ({ namespace, object }: EventLine): string =>
 const markedReason = (event: EventLine): string => `${event.type === "Warning" ? "⚠️ " : ""}${formatReason(event)}`;
 const formatReason = ({ reason, count }: EventLine): string => (count > 1 ? `${reason} ×${count}` : reason || "Event");
 const formatLastSeen = ({ at: ms }: EventLine): string => formatClock(ms).slice(ms === 0 ? 0 : "2026-".length);
+
+/** As kubectl writes it: `2m (x5 over 10m)`. */
+export function formatSeen({ at: lastAt, firstAt, count }: EventLine, now: number): string {
+  if (lastAt === 0) return "<unknown>";
+  return count > 1
+    ? `${formatAge(now - lastAt)} (x${count} over ${formatAge(now - firstAt)})`
+    : formatAge(now - firstAt);
+}
 
 /** Formats a time in UTC, to the second. */
 export function formatClock(ms: number): string {

@@ -1,35 +1,69 @@
-// Translates kubectl's get, describe, events and top.
+// Translates kubectl's get, describe, events and top. Most of their lines are the bot's own commands already.
 
 import { isBuiltInKind } from "../kind-names.ts";
-import { target } from "./kubectl-target.ts";
-import { flagValue, type Line, type Translation } from "./line.ts";
+import { flagValue, implied, type Line, quoted, type Translation } from "./line.ts";
 
-const lists: Readonly<Record<string, string>> = { all: "status", events: "events", event: "events", ev: "events" };
+/** In “get pods in shop -o wide”, the words after the kind are no names. */
+const isSentence = (names: readonly string[]): boolean =>
+  names.length > 1 && names.some((word) => /^(?:in|on|of|for|from|with|and|the|all|by)$/i.test(word));
 
-function get(line: Line): string {
-  const [kind = "", name] = line.words;
-  const isWhole = /^(?:yaml|json|jsonpath|go-template)/.test(flagValue(line, "o", "output") ?? "");
-  if (isWhole && (name !== undefined || kind.includes("/")))
-    return `describe ${name === undefined ? kind : `${kind}/${name}`} --yaml`;
-  const wide = flagValue(line, "o", "output") === "wide" ? " --wide" : "";
-  const warnings = /type=Warning/i.test(flagValue(line, "field-selector") ?? "") ? " --warnings" : "";
-  const other = lists[kind.toLowerCase()];
-  return other === undefined ? `get ${kind.split(",")[0]} ${name ?? ""}${wide}` : `${other}${warnings}`;
+/** The bot takes several names as one list. */
+const withNames =
+  (verb: string) =>
+  ({ words: [kind = "", ...names] }: Line): string | null =>
+    isSentence(names) ? null : `${verb} ${kind} ${names.join(",")}`;
+
+const hasFlag = (line: Line, ...names: string[]): boolean => flagValue(line, ...names) !== undefined;
+
+/** One object has the bot's own page. A kind, a selector or several names give kubectl's text. */
+function describe(line: Line): string | null {
+  const [first = "", ...names] = line.words;
+  const isKind = isBuiltInKind(first) && !first.includes("/");
+  const isList = first.includes(",") || hasFlag(line, "l", "selector", "A", "all-namespaces");
+  const isOne = names.length === 0 ? !isKind : names.length === 1 && !first.includes("/");
+  return isOne && !isList
+    ? `describe ${line.words.join("/")}`
+    : (withNames("get")(line)?.concat(" --output describe") ?? null);
 }
 
-function describe(line: Line): string {
-  const isKindAlone = !target(line).includes("/") && isBuiltInKind(target(line));
-  return isKindAlone ? `get ${target(line)}` : `describe ${line.words.slice(0, 2).join("/")}`;
+/** `events` has no flags for these, but the list of Events has. */
+function listedEvents(line: Line): string | null {
+  const needsList =
+    hasFlag(line, "A", "all-namespaces", "o", "output", "no-headers") ||
+    /^normal$/i.test(flagValue(line, "types") ?? "");
+  return needsList && line.words.length === 0 && !hasFlag(line, "for") ? "get events --sort-by .lastTimestamp" : null;
 }
+
+const byType =
+  (warning: string, normal: string | null) =>
+  (value: string): string | null => {
+    if (/^(?:warning,normal|normal,warning)$/i.test(value)) return "";
+    if (/^warning$/i.test(value)) return warning;
+    return /^normal$/i.test(value) ? normal : null;
+  };
+
+/** A template in Go's language is code, and a file is not here. */
+const output = (value: string): string | null =>
+  /^(?:(?:wide|name|yaml|json|describe)$|(?:jsonpath|custom-columns)=)/.test(value)
+    ? `--output ${quoted(value)}`
+    : null;
 
 export const readTranslations: readonly Translation[] = [
-  { typed: "get", command: get },
-  { typed: "describe", command: describe },
+  {
+    typed: "get",
+    command: withNames("get"),
+    flags: { ...implied("ignore-not-found"), L: "--label-columns {}", o: output, output },
+  },
+  { typed: "describe", command: describe, flags: implied("show-events") },
+  {
+    typed: "events",
+    command: listedEvents,
+    flags: { types: byType("--field-selector type=Warning", "--field-selector type=Normal") },
+  },
   {
     typed: "events",
     command: (line) => `events ${flagValue(line, "for") ?? line.words.join(" ")}`,
-    flags: { types: (value) => (/^warning$/i.test(value) ? "--warnings" : null) },
+    flags: { types: byType("--warnings", null) },
   },
-  { typed: "top no|node|nodes", command: "top nodes" },
-  { typed: "top po|pod|pods", command: "top pods" },
+  { typed: "top", command: withNames("top"), flags: implied("use-protocol-buffers") },
 ];

@@ -1,0 +1,117 @@
+// Prints redacted objects with their events as `kubectl describe` does, for a pipe and for several objects at once.
+
+import { timeSlices } from "../../../core/async/event-loop.ts";
+import { at, type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { createRedactor } from "../../../kubernetes/redact-listed.ts";
+import { type EventLine, type Events, formatSeen, listEvents } from "../workloads/events.ts";
+import {
+  aligned,
+  allFields,
+  field,
+  type Lines,
+  labelsAndAnnotations,
+  optionalSection,
+  pairs,
+  section,
+  table,
+} from "./fields.ts";
+import { describeNode } from "./node.ts";
+import { describePod, describeWorkload } from "./pod.ts";
+import { describeService } from "./service.ts";
+
+export const describeGaps =
+  "hidden values, and some lines that kubectl adds or words differently. For all fields, use get with -o yaml";
+
+type Describer = (object: JsonObject, cluster: Cluster) => Lines | Promise<Lines>;
+
+const workloads = [
+  "apps/v1 Deployment",
+  "apps/v1 StatefulSet",
+  "apps/v1 DaemonSet",
+  "apps/v1 ReplicaSet",
+  "batch/v1 Job",
+];
+
+const describers: ReadonlyMap<string, Describer> = new Map<string, Describer>([
+  ["v1 Pod", describePod],
+  ["v1 Node", describeNode],
+  ["v1 Service", describeService],
+  ...workloads.map((kind) => [kind, describeWorkload] as const),
+]);
+
+function describeAny(object: JsonObject): Lines {
+  const {
+    name: _name,
+    namespace: _namespace,
+    labels: _labels,
+    annotations: _annotations,
+    ...metadata
+  } = mapAt(object, "metadata");
+  // The keys of a ConfigMap or a Secret keep their spelling.
+  const { data, ...others } = object;
+  return [
+    ...labelsAndAnnotations(object),
+    ...allFields({ ...others, metadata }),
+    ...optionalSection("Data", pairs(data, ":\t")),
+  ];
+}
+
+export async function describeOne(cluster: Cluster, object: JsonObject, events: Lines): Promise<string> {
+  const describer = describers.get(`${object.apiVersion} ${object.kind}`) ?? describeAny;
+  return aligned([
+    ...field("Name", at(object, "metadata", "name")),
+    ...field("Namespace", at(object, "metadata", "namespace")),
+    ...(await describer(object, cluster)),
+    ...events,
+  ]).join("\n");
+}
+
+export function describeEvents(cluster: Cluster, { lines, remaining }: Events, now: number): Lines {
+  const { text } = createRedactor(cluster);
+  const row = (event: EventLine) =>
+    [event.type, event.reason, formatSeen(event, now), event.source, cluster.hide(event.text)].map(text);
+  const rows = table(["Type", "Reason", "Age", "From", "Message"], lines.toSorted((a, b) => a.at - b.at).map(row));
+  return section("Events", [...rows, ...(remaining > 0 ? ["Some may be missing: there are too many to read."] : [])]);
+}
+
+/** Each of these costs a call for its pods or endpoints. */
+const maxNodesAndServices = 100;
+
+interface Described {
+  readonly namespace: string | null;
+  readonly name: string;
+  readonly object: JsonObject;
+}
+
+export async function describeAll(
+  cluster: Cluster,
+  items: readonly Described[],
+  now: number,
+): Promise<string | Refusal> {
+  if (items.filter(({ object }) => object.kind === "Node" || object.kind === "Service").length > maxNodesAndServices)
+    return refuse(
+      "too-long",
+      `The bot describes up to ${maxNodesAndServices} nodes and Services at once.`,
+      "Select some with -l.",
+    );
+  const [texts, pause] = [new Map<Described, string>(), timeSlices()];
+  for (const [namespace, group] of Map.groupBy(items, (item) => item.namespace)) {
+    const found = await listEvents(cluster, { namespace });
+    const byObject = Map.groupBy(isRefusal(found) ? [] : found.lines, ({ object }) => object);
+    for (const item of group) {
+      const named = byObject.get(`${textAt(item.object, "kind").toLowerCase()}/${item.name}`) ?? [];
+      // An earlier object may have had the same name. The kubelet gives no uid for its node.
+      const lines = named.filter(
+        ({ uid }) => item.object.kind === "Node" || uid === at(item.object, "metadata", "uid"),
+      );
+      const events = isRefusal(found)
+        ? field("Events", `not read. ${found.message}`)
+        : describeEvents(cluster, { ...found, lines }, now);
+      texts.set(item, await describeOne(cluster, item.object, events));
+      await pause();
+    }
+  }
+  return items.map((item) => texts.get(item)).join("\n\n\n");
+}

@@ -1,0 +1,75 @@
+// Redacts the objects of a listing before any path, sort key or filter sees them.
+// Every hidden value becomes the same `***`. Tags would tell which of them are equal, and so confirm a guess.
+
+import { isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../core/json/json.ts";
+import type { Cluster } from "../core/ports/clusters.ts";
+import { leafMask } from "../core/secrets/mask-by-origin.ts";
+import { type MaskLeaf, maskFields } from "../core/secrets/secret-fields.ts";
+import { maskText } from "../core/secrets/secrets.ts";
+import { lastAppliedAnnotation } from "./normalise.ts";
+import { collectSecretValues, isSecretObject } from "./redact-values.ts";
+
+export const hiddenMark = "***";
+const mask = () => hiddenMark;
+
+export interface Redactor {
+  /** Learns the Secrets that are embedded in an object. Call it before the object is cut down. */
+  learn(object: JsonObject): void;
+  object(object: JsonObject): JsonObject;
+  /** For text that is no field of an object, such as a cell of the server's table. */
+  text(text: string): string;
+}
+
+/** The objects of a listing repeat most of their texts, so each is judged once. */
+export function createRedactor({ hide }: Pick<Cluster, "hide">): Redactor {
+  const [leaves, texts, copies] = [createCache<string>(), createCache<string>(), createCache<boolean>()];
+  const storedLeaf = leafMask(mask, () => true);
+  const leaf: MaskLeaf = (value, place) =>
+    leaves(`${place.hasSecretName} ${place.name.length} ${place.name}${value}`, () => storedLeaf(value, place));
+  const text = (value: string): string =>
+    texts(value, () => maskText(value.replaceAll(/\*\*\* \([0-9a-f]{12}\)/g, hiddenMark), "prose", mask));
+  const holdsSecret = (value: Json): boolean => {
+    if (typeof value === "string") return copies(value, () => collectSecretValues(value).length > 0);
+    if (!isJsonObject(value)) return Array.isArray(value) && value.some(holdsSecret);
+    // The fields of managers are the largest part of most objects, and have only keys.
+    for (const key in value) if (key !== "fieldsV1" && holdsSecret(value[key] ?? null)) return true;
+    return isSecretObject(value);
+  };
+  return {
+    learn: (object) => void (holdsSecret(object) && hide(object)),
+    object: (object) => mapAt(maskAsSent(maskFields(hide(object), mask, leaf), "", text)),
+    text,
+  };
+}
+
+/** What Slack's last redaction would hide in the line `key: value` must be hidden from a path to the value, too. */
+function maskAsSent(value: Json, key: string, redact: (text: string) => string): Json {
+  if (typeof value === "string") {
+    const line = redact(`${key}: ${value}`);
+    return line.startsWith(`${key}: `) ? line.slice(key.length + 2) : hiddenMark;
+  }
+  if (Array.isArray(value)) return listAt(value).map((item) => maskAsSent(item, "", redact));
+  if (!isJsonObject(value)) return value;
+  return Object.fromEntries(
+    Object.entries(value).map(([name, item]) => [
+      redact(name),
+      name === lastAppliedAnnotation ? hiddenMark : maskAsSent(item, name, redact),
+    ]),
+  );
+}
+
+const maxCachedTexts = 5_000;
+const maxCachedLength = 1_000;
+
+function createCache<T>(): (key: string, compute: () => T) => T {
+  const known = new Map<string, T>();
+  return (key, compute) => {
+    if (key.length > maxCachedLength) return compute();
+    const cached = known.get(key);
+    if (cached !== undefined) return cached;
+    if (known.size === maxCachedTexts) known.clear();
+    const value = compute();
+    known.set(key, value);
+    return value;
+  };
+}
