@@ -52,6 +52,11 @@ export const benchmarks: readonly Benchmark[] = [
     load: async () => (await import("./diagnose.ts")).measure,
   },
   {
+    name: "jsonpath",
+    summary: "a JSONPath over 5,000 pods against kubectl; the memory that it adds, and votes meanwhile",
+    load: async () => (await import("./jsonpath.ts")).measure,
+  },
+  {
     name: "apps",
     guards: ["apps.kept"],
     summary: "apps with 2,000 Argo CD applications against kubectl get applications; the memory that is kept",

@@ -7,14 +7,17 @@ import { leafMask } from "../core/secrets/mask-by-origin.ts";
 import { type MaskLeaf, maskFields } from "../core/secrets/secret-fields.ts";
 import { maskText } from "../core/secrets/secrets.ts";
 import { lastAppliedAnnotation } from "./normalise.ts";
+import { knownSecrets } from "./redact-known.ts";
 import { collectSecretValues, isSecretObject } from "./redact-values.ts";
 
 export const hiddenMark = "***";
+/** Its tags are never shown. */
+const anyKey = new Uint8Array(32);
 const mask = () => hiddenMark;
 
 export interface Redactor {
-  /** Learns the Secrets that are embedded in an object. Call it before the object is cut down. */
-  learn(object: JsonObject): void;
+  /** Hides the values of the Secrets that are embedded in an object. Call it before the object is cut down. */
+  hideEmbedded(object: JsonObject): JsonObject;
   object(object: JsonObject): JsonObject;
   /** For text that is no field of an object, such as a cell of the server's table. */
   text(text: string): string;
@@ -36,7 +39,7 @@ export function createRedactor({ hide }: Pick<Cluster, "hide">): Redactor {
     return isSecretObject(value);
   };
   return {
-    learn: (object) => void (holdsSecret(object) && hide(object)),
+    hideEmbedded: (object) => (holdsSecret(object) ? knownSecrets(anyKey).hide(object) : object),
     object: (object) => mapAt(maskAsSent(maskFields(hide(object), mask, leaf), "", text)),
     text,
   };

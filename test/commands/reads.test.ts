@@ -89,8 +89,8 @@ const reads: readonly (readonly [string, RegExp, RegExp?])[] = [
   ["get pods -n sohp", /^no-such-namespace: production has no namespace “sohp”/],
   ["get cronjobs -n monitoring", /^No cronjobs on production in monitoring/],
   ["get pdo", /^no-such-kind: .*Did you mean/],
-  ["get pods,svc", /^bad-argument: .*one kind at a time.*\/ops get pods/],
-  ["get all", /^bad-argument: .*\/ops status/],
+  ["get pods,svc", /pod\/cart-0.*service\/cart/s],
+  ["get all", /pod\/cart-0.*deployment.apps\/checkout/s],
   ["get production:shop/deploy/checkout", /^bad-argument: .*get deploy\/checkout -n NAMESPACE --cluster CLUSTER/],
   [
     "describe secret/checkout-database",

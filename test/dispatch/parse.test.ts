@@ -149,7 +149,7 @@ const refused: readonly (readonly [string, Refusal["code"], RegExp])[] = [
   ["reboot checkout because of a leak", "no-such-verb", /`\/ops restart checkout because a leak`/],
   ["xyzzy", "no-such-verb", /\/ops help/],
   ["rollback checkout --ot 41", "unknown-flag", /Did you mean --to\?/],
-  ["get pods -o yaml", "unknown-flag", /For YAML: `\/ops describe TARGET --yaml`/],
+  ["status -o yaml", "unknown-flag", /For YAML: `\/ops describe TARGET --yaml`/],
   ["logs x -f", "unknown-flag", /Logs can't be followed/],
   ["apply -f x.yaml", "unknown-flag", /form opens for the manifest/],
   ["restart checkout --dry-run=server", "bad-argument", /Write only --dry-run/],

@@ -11,7 +11,7 @@ const ask = (command: string): Promise<string> => sendCommand(testEnv, ana, comm
 test("a pipe filters exact commands, phrases and kubectl's lines", async () => {
   for (const line of ["get pods -n shop", "show me the pods in shop", "kubectl get po -n shop"]) {
     const answer = await ask(`${line} | grep “cart-”`);
-    assert.match(answer, /3 of \d+ rows match.*cart-2/s, line);
+    assert.match(answer, /3 of \d+ (?:rows|lines) match.*cart-2/s, line);
     assert.doesNotMatch(answer, /checkout/, line);
   }
   assert.doesNotMatch(await ask("alerts | grep -i disk"), /HighErrorRate/);

@@ -208,7 +208,8 @@ export interface ListQuery {
   readonly namespace: string | null;
   /** The pod of a command's Job has its workload's labels. It is left out unless this selects a Job's pods. */
   readonly labelSelector?: string;
-  readonly withCommandPods?: true;
+  /** For `get`: no pod is left out, and each Secret has its own values hidden wherever it repeats them. */
+  readonly forDisplay?: true;
   readonly fieldSelector?: string;
   /** For Secrets: only `metadata` and `type`. With `certificates` also `certificate`, a `PublicCertificate` or null. */
   readonly outline?: "names" | "certificates";

@@ -28,6 +28,7 @@ import type { HelmParts } from "./helm/open.ts";
 import { extractHelmManifest } from "./helm-manifest.ts";
 import { Identity } from "./identity.ts";
 import { type CallerIdentity, type Impersonation, mapCaller } from "./impersonate.ts";
+import { listedSecretsMask } from "./listed-secrets.ts";
 import { list, table } from "./lists.ts";
 import { logs } from "./logs.ts";
 import { Namespaces, readableNamespaces } from "./namespaces.ts";
@@ -128,10 +129,11 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
     const typeMeta = subresource === undefined ? { apiVersion: apiVersionOf(object.kind), kind: object.kind.kind } : {};
     return shown({ ...typeMeta, ...body });
   };
+  const listed = listedSecretsMask(parts.secretTagKey, known);
   const createReads = (api: Api): Cluster["shared"] => ({
     read: (object) => readAt(api, object),
-    list: (query) => list(api, query, shown),
-    table: (query) => table(api, query, shown),
+    list: (query) => list(api, query, query.forDisplay ? listed : shown),
+    table: (query) => table(api, query, listed),
     logs: (query) => logs(api, query),
   });
   // The bot treats a missing object as proof, for example that a grant has ended. It would be missing in a wrong cluster too.

@@ -20,7 +20,7 @@ export async function list(api: Api, query: ListQuery, maskSecrets: MaskSecrets)
   const typeMeta = { apiVersion: apiVersionOf(query.kind), kind: query.kind.kind };
   const items = listAt(body ?? undefined, "items")
     .filter(isJsonObject)
-    .filter((item) => query.withCommandPods || !selectsWorkloadPods(query) || !isCommandPod(item));
+    .filter((item) => query.forDisplay || !selectsWorkloadPods(query) || !isCommandPod(item));
   return {
     items: items.map((item) =>
       query.outline ? secretOutline(item, query.outline) : maskSecrets({ ...typeMeta, ...item }),

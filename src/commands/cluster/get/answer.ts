@@ -30,12 +30,17 @@ export async function buildAnswer(found: Found, context: CommandContext): Promis
     const empty = message(text, [
       { kind: "text", icon: "info", text: [text] },
       ...formatGaps({ ...listing, missing: [] }),
+      ...selectorNote(found),
     ]);
     return args.name === undefined ? empty : { ...empty, isEmpty: true };
   }
   const answer = await (isTable(args) ? tableAnswer : textAnswer)(found, context);
   if (isRefusal(answer)) return answer;
-  return { ...answer, parts: [...answer.parts, ...formatGaps(listing)], isCut: listing.remaining > 0 };
+  return {
+    ...answer,
+    parts: [...answer.parts, ...formatGaps(listing), ...selectorNote(found)],
+    isCut: listing.remaining > 0,
+  };
 }
 
 async function tableAnswer(found: Found, context: CommandContext): Promise<Message> {
@@ -104,6 +109,12 @@ function formatSubject({ wanted, listing, cluster, args }: Found): string {
 function formatNamespaces(names: readonly string[]): string {
   if (names.length === 0) return "";
   return ` in ${names.length > 3 ? `${names.length} namespaces` : names.join(", ")}`;
+}
+
+/** It is there whether or not one was left out, or it would confirm the guess. */
+function selectorNote({ args, wanted }: Found): readonly Part[] {
+  if (args.selector === undefined || !wanted.some(({ kind }) => kind.kind === "Secret")) return [];
+  return [{ kind: "small", text: ["A Secret is left out if the compared label repeats one of its values."] }];
 }
 
 function formatGaps({ items, remaining, onlyIn, missing, forbidden }: Listing): readonly Part[] {

@@ -38,6 +38,8 @@ interface Collector extends Reading {
 }
 
 const pageSize = 250;
+/** A Secret may have a megabyte, and a page of them is masked at once. */
+const secretsPageSize = 20;
 const maxKeptChars = 10_000_000;
 const narrow = "Narrow it with -n, -l or --field-selector";
 
@@ -51,7 +53,7 @@ export async function collect(reading: Reading, all: readonly Wanted[], limit: n
     redactor,
     limit: args.sortBy === undefined ? limit : maxObjects,
     projection: neededFields(args, all),
-    isProbed: probeTest(args, redactor),
+    isProbed: probeTest(args),
     keptChars: 0,
   };
   for (const wanted of all) {
@@ -84,9 +86,9 @@ async function collectOne(collector: Collector, wanted: Wanted): Promise<Refusal
   for await (const page of readPages(collector.cluster, toQuery(collector, wanted))) {
     if (isRefusal(page)) return page;
     if (page.onlyIn !== undefined) listing.onlyIn.set(kind, page.onlyIn);
-    for (const [at, { object = {}, ...row }] of page.rows.entries()) {
+    for (const [at, row] of page.rows.entries()) {
       await pause();
-      collector.redactor.learn(object);
+      const object = collector.redactor.hideEmbedded(row.object ?? {});
       // Some extension servers ignore a selector for the name.
       if ((name !== undefined && row.name !== name) || isProbed?.(object)) continue;
       if (listing.items.length === collector.limit) {
@@ -108,7 +110,8 @@ function toQuery({ args, limit, isProbed }: Collector, { kind, namespace, name }
     ...(name === undefined ? {} : { name }),
     ...toSelectors(args),
     withObjects,
-    limit: Math.min(pageSize, limit + 1),
+    forDisplay: true,
+    limit: Math.min(withObjects && kind.kind === "Secret" ? secretsPageSize : pageSize, limit + 1),
     form: isTable(args) || !withObjects ? "table" : "objects",
   };
 }

@@ -69,7 +69,7 @@ async function readPage(cluster: Cluster, query: PageQuery): Promise<Page | Refu
     return isRefusal(object) ? object : { columns: [], rows: object === null ? [] : [toRow(object)], remaining: 0 };
   }
   const fields = [fieldSelector, name && `metadata.name=${name}`].filter((part) => part).join(",");
-  const list = await cluster.list({ ...query, withCommandPods: true, ...(fields && { fieldSelector: fields }) });
+  const list = await cluster.list({ ...query, ...(fields && { fieldSelector: fields }) });
   if (isRefusal(list)) return list;
   const { items, ...rest } = list;
   return { ...rest, columns: [], rows: items.map(toRow) };

@@ -1,12 +1,11 @@
 // Reads label and field selectors. The API server compares them with the stored values, so none may name a hidden one.
 
-import { at, type Json, type JsonObject, mapAt } from "../../../core/json/json.ts";
+import { at, type Json, type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import { readSelector } from "../../../core/kube/label-selector.ts";
 import type { Selectors } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { type ArgsOf, parsedListFlag } from "../../../core/verbs/params.ts";
-import { project, projectionOf } from "../../../kubernetes/jsonpath/projection.ts";
-import { createRedactor, type Redactor } from "../../../kubernetes/redact-listed.ts";
+import { createRedactor, hiddenMark } from "../../../kubernetes/redact-listed.ts";
 
 export const selectorParams = {
   selector: parsedListFlag({ usage: "SELECTOR", summary: "labels, as app=checkout,tier!=cache" }, (text) => {
@@ -80,18 +79,8 @@ function checkNotHidden(comparisons: readonly Comparison[]): Refusal | null {
  * Returns a test for an object whose compared value is hidden for what else it holds, such as a label that repeats a
  * Secret's value. It must be left out, whatever the server found. null if the selectors compare nothing.
  */
-export function probeTest(args: SelectorArgs, redactor: Redactor): ((object: JsonObject) => boolean) | null {
+export function probeTest(args: SelectorArgs): ((object: JsonObject) => boolean) | null {
   const compared = [...labelComparisons(args.selector ?? ""), ...fieldComparisons(args.fieldSelector ?? "")];
   if (compared.length === 0) return null;
-  const fields = [["metadata", "name"], ["metadata", "namespace"], ...compared.map(({ keys }) => keys)];
-  const projection = projectionOf(fields.map((keys) => ({ path: keys.map((name) => ({ kind: "field", name })) })));
-  return (object) => {
-    const shown = redactor.object(project(object, projection));
-    return compared.some(({ keys }) => {
-      const value = at(object, ...keys);
-      return (
-        typeof value !== "object" && value !== at(shown, ...keys) && !isHiddenAlone({ keys, value: String(value) })
-      );
-    });
-  };
+  return (object) => compared.some(({ keys }) => textAt(object, ...keys).includes(hiddenMark));
 }

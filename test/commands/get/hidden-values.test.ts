@@ -1,0 +1,137 @@
+// Tests that no format, path, sort key, selector or pipe of `get` depends on a hidden value.
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import fc from "fast-check";
+import { get } from "../../../src/commands/cluster/get.ts";
+import { isRefusal } from "../../../src/core/refusal.ts";
+import { filterAnswer } from "../../../src/dispatch/pipes/filter.ts";
+import { readPipe } from "../../../src/dispatch/pipes/stages.ts";
+import { openVerbHarness } from "../harness.ts";
+import { commandContext } from "../make.ts";
+
+/** Two namespaces differ only in their secrets, which are in another order, and equal in only one of them. */
+const worlds = {
+  "world-a": ["aardvark-walks", "zebra-runs-far", "aardvark-walks"],
+  "world-b": ["yak-sleeps", "moose-swims", "bison-grazes-here"],
+};
+const secrets = Object.values(worlds).flat();
+
+function objectsWith(namespace: string, secret: string, at: number) {
+  const name = `item-${at}`;
+  const copy = JSON.stringify({ apiVersion: "v1", kind: "Secret", stringData: { word: `copy-of-${secret}` } });
+  const container = {
+    name: "app",
+    image: "app:v1",
+    command: ["app", "--password"],
+    args: [secret],
+    env: [
+      { name: "DB_PASSWORD", value: secret },
+      { name: "DB", value: `postgres://app:${secret}@db` },
+    ],
+  };
+  const template = { metadata: { labels: { app: name } }, spec: { containers: [container] } };
+  const labelled = (labels: object) => ({ name, namespace, labels });
+  return [
+    { apiVersion: "v1", kind: "Secret", metadata: labelled({ word: secret }), data: { word: btoa(secret) } },
+    {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { ...labelled({ word: `copy-of-${secret}` }), annotations: { copy } },
+      data: { word: `copy-of-${secret}`, password: secret },
+    },
+    {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: labelled({ token: secret }),
+      spec: { replicas: 0, selector: { matchLabels: { app: name } }, template },
+    },
+  ];
+}
+
+const objects = Object.entries(worlds).flatMap(([name, values]) => [
+  { apiVersion: "v1", kind: "Namespace", metadata: { name } },
+  ...values.flatMap((secret, at) => objectsWith(name, secret, at)),
+]);
+const harness = await openVerbHarness({}, objects);
+after(() => harness.close());
+
+async function ask(typed: Record<string, string | undefined>, pipe: string): Promise<unknown> {
+  const args = Object.fromEntries(Object.entries(get.params).map(([key, { read }]) => [key, read(typed[key])]));
+  // Each command has a view of its own, which knows no Secret yet.
+  const ports = {
+    ...harness.ports,
+    clusters: harness.ports.clusters.as({ kind: "person", person: commandContext.person, role: null }),
+  };
+  const answer =
+    Object.values(args).find(isRefusal) ??
+    (await get.observe(ports, args, { ...commandContext, isFiltered: pipe !== "" }));
+  return isRefusal(answer) || pipe === "" ? answer : filterAnswer(answer, readPipe(pipe), { zone: "UTC" });
+}
+
+const oneOf = fc.constantFrom;
+const maybe = (values: fc.Arbitrary<string>) => fc.oneof(fc.constant(undefined), values);
+const guess = oneOf(...secrets, ...secrets.map((secret) => `copy-of-${secret}`));
+const container = ".spec.template.spec.containers[0]";
+const pathsByKind = {
+  secrets: [".data.word", ".data.*", ".metadata.labels.word"],
+  cm: [".data.word", ".data.password", ".metadata.annotations.copy", ".metadata.labels.word", ".metadata..word"],
+  deploy: [
+    `${container}.args[0]`,
+    `${container}.env[0].value`,
+    `${container}.env[1].value`,
+    ".spec..value",
+    ".metadata.labels.token",
+  ],
+};
+
+const reads = oneOf(...Object.entries(pathsByKind)).chain(([kind, paths]) => {
+  const path = oneOf(...paths);
+  const label = kind === "deploy" ? "token" : "word";
+  const output = fc.oneof(
+    oneOf("yaml", "json", "name", "describe"),
+    path.map((one) => `custom-columns=A:${one}`),
+    path.map((one) => `jsonpath={range .items[*]}{${one}}{end}`),
+    fc
+      .tuple(path, oneOf("==", "<", "!="), guess)
+      .map(([one, sign, value]) => `jsonpath={.items[?(@${one}${sign}"${value}")].metadata.name}`),
+  );
+  const selector = guess.chain((value) =>
+    oneOf(`${label}=${value}`, `${label}!=${value}`, `${label} in (x, ${value})`),
+  );
+  const shared = { kind: oneOf(kind, `${kind},secrets`), limit: maybe(oneOf("1", "2")) };
+  return fc.oneof(
+    fc.record({ ...shared, output }),
+    fc.record({ ...shared, sortBy: path, output: maybe(output) }),
+    fc.record({ ...shared, selector, output: maybe(output) }),
+    fc.record({ ...shared, showLabels: oneOf(""), labelColumns: oneOf(label) }),
+  );
+});
+const pipes = fc.oneof(
+  oneOf(""),
+  guess.map((value) => `| grep -c ${value.slice(0, 4)}`),
+  oneOf("| grep -F * | sort | uniq -c"),
+);
+
+test("Guarantee (secrets): No path, sort key, selector or filter of a get gives an answer that depends on a hidden value", async () => {
+  await fc.assert(
+    fc.asyncProperty(reads, pipes, async (typed, pipe) => {
+      const answers = await Promise.all(Object.keys(worlds).map((namespace) => ask({ ...typed, namespace }, pipe)));
+      const [a, b] = answers.map((answer) =>
+        JSON.stringify(answer).replaceAll(/world-.|[\da-f-]{36}|esource ?Version\W+\d+/g, ""),
+      );
+      assert.equal(a, b);
+    }),
+    { numRuns: 150 },
+  );
+});
+
+test("what is not hidden beside it stays readable, and a selector says why it can't compare", async () => {
+  assert.match(
+    await harness.read("get deploy item-0 -n world-a -o jsonpath={..value}"),
+    /\*\*\* postgres:\/\/.*\*\*\*@db/,
+  );
+  assert.match(await harness.read("get deploy -l token=guessed"), /hides such a value of “token”/);
+  assert.match(await harness.read("get deploy --field-selector spec.password=guessed"), /hides such a value/);
+  assert.match(await harness.read("get deploy -l token>5"), /hides such a value/);
+  assert.match(await harness.read("get deploy -l token"), /item-0/);
+});

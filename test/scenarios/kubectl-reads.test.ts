@@ -1,0 +1,78 @@
+// Tests kubectl's reads on the whole bot: what the policy denies, what an answer says it lacks, and `top`.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { sendCommand } from "../support/chat.ts";
+import { ana, sharedTestEnv } from "../support/test-env.ts";
+
+const rules = `  rules:
+    - { name: no-services, when: { verbs: get, args: { kind: services } }, deny: No. }
+    - { name: not-this, when: { verbs: get, args: { name: cart-2 } }, deny: No. }
+    - { name: no-details, when: { verbs: describe, kinds: statefulset.apps, names: cart }, deny: No. }
+    - { name: no-events, when: { verbs: events, namespaces: billing }, deny: No. }
+`;
+const testEnv = await sharedTestEnv({
+  config: (text) => `${text.replace("  rules:\n", rules)}limits: { commandsPerMinute: 1000 }\n`,
+});
+const ask = (line: string): Promise<string> => sendCommand(testEnv, ana, line);
+
+async function expectAnswers(expected: Readonly<Record<string, RegExp>>): Promise<void> {
+  const wrong: string[] = [];
+  for (const [line, pattern] of Object.entries(expected)) {
+    const answer = await ask(line);
+    if (!pattern.test(answer)) wrong.push(`${line}: ${answer.slice(0, 500)}`);
+  }
+  assert.deepEqual(wrong, []);
+}
+
+test("Guarantee (policy): A denial holds for each kind and name of a get, and a denial of describe for each field that it reads", () =>
+  expectAnswers({
+    "get pods,svc -n shop": /no-services denies/,
+    "get all -n shop": /no-services denies/,
+    "get pod/cart-0 svc/payments -n shop -o yaml": /no-services denies/,
+    "kubectl get pod cart-0 cart-2 -n shop": /not-this denies/,
+    "get pod/cart-0,pod/cart-2 -n shop": /not-this denies/,
+    "get pods,ev -n billing": /no-events denies/,
+    "get sts -n shop": /cart/,
+    "get sts -A -o jsonpath={..image}": /no-details denies/,
+    "get sts cart -n shop -o json": /no-details denies/,
+    "get sts -n shop --sort-by .spec.replicas": /no-details denies/,
+    "get sts -n shop --show-labels": /no-details denies/,
+    "kubectl describe sts -n shop": /no-details denies/,
+  }));
+
+test("an answer says what it lacks", () =>
+  expectAnswers({
+    "get pod cart-0 cart-9": /cart-0.*Not found: pod\/cart-9/s,
+    "kubectl get pods -n shop | grep image:": /Searched: the table of \d+ pods.*Not searched: their other fields/,
+    "get pods -n shop -o yaml | grep absent": /Searched: -o yaml of \d+ pods.*Not searched: hidden values/,
+    "get pods -n shop -o jsonpath={.spec}": /The path finds nothing in \d+ pods/,
+    "get pods -n shop --sort-by .absent": /None of the objects has the field/,
+    "get pods -n shop -o yaml": /The file get.yaml has all of it/,
+    "kubectl get pods -n shop -o go-template={{.kind}}": /Left out: “-o go-template/,
+    "kubectl get pods -n shop -w -o name | grep cart": /Left out: “-w”/,
+    "kubectl get pod cart-0 -o json | jq 'map(.a)'": /Left out:.*jq.*"kind": "Pod"/s,
+    "history checkout | grep v2 | sort": /Left out:.*sort/s,
+    "describe pod/cart-0 | grep 'Restart Count'": /from kubectl's.*Restart Count: +0/s,
+  }));
+
+test("names, phrases and jq's paths pick what they say", () =>
+  expectAnswers({
+    "get deploy checkout payments": /2 deployments checkout, payments/,
+    "get pods in shop -o wide": /pods on production in shop.*NODE/s,
+    "get all pods": /\d+ pods on production/,
+    "top pods shop": /\d+ pods on production in shop/,
+    "kubectl top pod cart-0": /^1 pod on/,
+    "kubectl top pod cart-0 cart-9 --containers -n shop": /1 container.*No metrics: cart-9/s,
+    "kubectl top nodes --no-headers": /node-1 +\d+m +\d+% +\d+Mi +\d+%/,
+    "kubectl get pods -n shop -o json | jq -r '.items[] | select(.metadata.name == \"cart-1\") | .spec.containers[0].image'":
+      /^1 line.*cart:v3/s,
+    "kubectl get pod cart-0 -o json|jq -c '.metadata | keys'": /"name","namespace"/,
+    "kubectl get pod cart-0 -o json | jq .absent[]": /does not fit/,
+  }));
+
+test("top sorts by memory before a pipe cuts it", async () => {
+  const amounts = async (line: string) =>
+    [...(await ask(line)).matchAll(/(\d+)Mi/g)].map(([, amount]) => Number(amount));
+  const largest = (await amounts("top pods -A --no-headers")).sort((a, b) => b - a).slice(0, 3);
+  assert.deepEqual(await amounts("kubectl top pods -A --sort-by=memory | head -4"), largest);
+});
