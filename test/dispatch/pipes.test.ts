@@ -71,6 +71,7 @@ async function filter(text: string, answer: Message = table): Promise<string> {
 }
 
 test("grep, head, tail and wc keep the rows that they would in a shell", async () => {
+  const searched = "Searched: the rows of this answer. Not searched: hidden values, and what the answer does not show.";
   const cases = {
     "| grep checkout": "1 of 4 rows matches; checkout-2",
     "| grep -i checkout | grep -v Running": "1 of 4 rows matches; Checkout-1",
@@ -81,13 +82,13 @@ test("grep, head, tail and wc keep the rows that they would in a shell", async (
     "| grep -e cart -e 'Error (1)'": "2 of 4 rows match; cart-0; Checkout-1",
     "| grep --ignore-case error (1)": "1 of 4 rows matches; Checkout-1",
     "| grep cart.*Running$": "1 of 4 rows matches; cart-0",
-    "| grep -w Run": "0 of 4 rows match",
+    "| grep -w Run": `0 of 4 rows match; ${searched}`,
     "| grep -A1 Error": "1 of 4 rows matches, 2 shown; Checkout-1; checkout-2",
     "| grep Running | wc -l": "2 of 4 rows match",
     "| tail -n 1": "1 of 4 rows; search",
     "| tail -n +4": "1 of 4 rows; search",
-    "| grep Cart": "0 of 4 rows match; 1 would match with grep -i",
-    "| grep cart|search": "0 of 4 rows match; 2 would match with grep -E",
+    "| grep Cart": `0 of 4 rows match; 1 would match with grep -i; ${searched}`,
+    "| grep cart|search": `0 of 4 rows match; 2 would match with grep -E; ${searched}`,
     "| grep cart | sort | head":
       "1 of 4 rows matches; cart-0; Left out: | sort | head. A pipe takes grep, head, tail and wc -l.",
     "| grep": "missing-argument: grep needs a text to look for.",

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sendCommand } from "../support/chat.ts";
-import { ana, sharedTestEnv } from "../support/test-env.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { ana } from "../support/test-env.ts";
 
 const rules = `  rules:
     - { name: no-services, when: { verbs: get, args: { kind: services } }, deny: No. }

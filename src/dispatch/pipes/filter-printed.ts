@@ -38,7 +38,12 @@ async function runStages(
   const selecting = next === undefined ? stages : stages.slice(0, stages.indexOf(next));
   const selected = await selectRows(input, selecting);
   if (isRefusal(selected)) return selected;
-  const lines = selected.kept.map((at) => input[at] ?? "");
+  const last = selecting.at(-1);
+  const hasContext = last?.kind === "grep" && last.before + last.after > 0;
+  const lines = selected.kept.flatMap((at, index, all) => {
+    const beginsGroup = hasContext && index > 0 && all[index - 1] !== at - 1;
+    return beginsGroup ? ["--", input[at] ?? ""] : (input[at] ?? "");
+  });
   if (next === undefined) return { lines, title: formatCount(selected, stages, { total: input.length, unit: "line" }) };
   if (next.program === "sort" && lines.length > maxSortedLines)
     return refuse("too-long", `sort takes up to ${counted(maxSortedLines, "line")}.`, "Put a grep before it.");

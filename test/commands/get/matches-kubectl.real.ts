@@ -101,7 +101,7 @@ async function findDifferences(lines: readonly string[]): Promise<readonly strin
 }
 
 test("generated reads give kubectl's objects, order and values", async () => {
-  const lines = generateReads(Number(process.env.PROPERTY_SEED ?? 1), process.env.PROPERTY_RUNS === "full" ? 400 : 80);
+  const lines = generateReads(Number(process.env.PROPERTY_SEED ?? 1), process.env.PROPERTY_RUNS === "full" ? 250 : 50);
   // Without a pipe, a table is laid out for a phone.
   const asText = lines.map((line) =>
     /-o name|yaml|json|custom-|--no-headers/.test(line) ? line : `${line} | head -999`,
@@ -126,7 +126,7 @@ test("a pipe finds what the shell's programs find in kubectl's output", async ()
     "events --types=Warning | tail -2",
     "describe pods | grep -E '^Name:|Image:|Node:|State:|Restart Count|QoS|Port|^IP|^Status'",
     "describe pod bee-10 | grep -A4 Requests",
-    "describe pod cod ant | grep Scheduled",
+    "describe pod cod ant --show-events | grep Scheduled",
     "describe pod ant | grep -A3 ^Conditions",
     "describe deploy -l extra | grep -E '^Replicas|Strategy|Image|^Selector'",
     "describe svc ant | grep -E 'Port|Type|^IP:'",

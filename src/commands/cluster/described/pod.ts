@@ -64,7 +64,8 @@ export function describeWorkload(workload: JsonObject): Lines {
     ...section("Pod Template", [
       ...labelsAndAnnotations(template),
       ...field("Service Account", spec.serviceAccountName),
-      ...describeContainers(spec, {}),
+      // In a template, kubectl indents a container by only one space.
+      ...describeContainers(spec, {}).map((line) => line.replace(/^(?: {2}(?= )| )/, "")),
       ...describeVolumes(spec),
       ...describePlacement(spec),
     ]),
