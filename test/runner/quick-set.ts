@@ -93,6 +93,7 @@ export const slowFiles: readonly string[] = [
   "test/commands/diagnose/properties.test.ts",
   "test/commands/drain.test.ts",
   "test/commands/flux.test.ts",
+  "test/commands/get/hidden-values.test.ts",
   "test/commands/helm-set.test.ts",
   "test/commands/helm.test.ts",
   "test/commands/huge-log-lines.test.ts",

@@ -14,6 +14,7 @@ const rules = `  rules:
 const testEnv = await sharedTestEnv({
   config: (text) => `${text.replace("  rules:\n", rules)}limits: { commandsPerMinute: 1000 }\n`,
 });
+await testEnv.startBot();
 const ask = (line: string): Promise<string> => sendCommand(testEnv, ana, line);
 
 async function expectAnswers(expected: Readonly<Record<string, RegExp>>): Promise<void> {
