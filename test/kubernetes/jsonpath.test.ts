@@ -6,7 +6,7 @@ import { isRefusal } from "../../src/core/refusal.ts";
 import { fillTemplate } from "../../src/kubernetes/jsonpath/evaluate.ts";
 import { parseTemplate } from "../../src/kubernetes/jsonpath/parse.ts";
 import { project, projectionOf } from "../../src/kubernetes/jsonpath/projection.ts";
-import { createRedactor } from "../../src/kubernetes/redact-listed.ts";
+import { createRedactor } from "../../src/kubernetes/print/redact.ts";
 
 async function fill(text: string, value): Promise<string> {
   const template = parseTemplate(text);

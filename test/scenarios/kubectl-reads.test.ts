@@ -59,7 +59,7 @@ test("an answer says what it lacks", () =>
 
 test("names, phrases and jq's paths pick what they say", () =>
   expectAnswers({
-    "get deploy checkout payments": /2 deployments checkout, payments/,
+    "get deploy checkout payments -n shop": /2 deployments checkout, payments/,
     "get pods in shop -o wide": /pods on production in shop.*NODE/s,
     "get all pods": /\d+ pods on production/,
     "top pods shop": /\d+ pods on production in shop/,

@@ -4,7 +4,7 @@ import { timeSlices } from "../../../core/async/event-loop.ts";
 import { at, type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { createRedactor } from "../../../kubernetes/redact-listed.ts";
+import { createRedactor } from "../../../kubernetes/print/redact.ts";
 import { type EventLine, type Events, formatSeen, listEvents } from "../workloads/events.ts";
 import {
   aligned,

@@ -4,7 +4,7 @@ import { type Message, message, type Part } from "../../../core/messages/message
 import { asFile, printedAnswer } from "../../../core/messages/printed.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
-import { hiddenMark } from "../../../kubernetes/redact-listed.ts";
+import { hiddenMark } from "../../../kubernetes/print/redact.ts";
 import { describeAll, describeGaps } from "../described/index.ts";
 import type { Listing } from "./collect.ts";
 import { isTable } from "./params.ts";

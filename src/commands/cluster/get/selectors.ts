@@ -5,7 +5,7 @@ import { readSelector } from "../../../core/kube/label-selector.ts";
 import type { Selectors } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { type ArgsOf, parsedListFlag } from "../../../core/verbs/params.ts";
-import { createRedactor, hiddenMark } from "../../../kubernetes/redact-listed.ts";
+import { createRedactor, hiddenMark } from "../../../kubernetes/print/redact.ts";
 
 export const selectorParams = {
   selector: parsedListFlag({ usage: "SELECTOR", summary: "labels, as app=checkout,tier!=cache" }, (text) => {

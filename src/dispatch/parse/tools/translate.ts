@@ -26,6 +26,11 @@ const kubectlVerbs =
 
 /** These beginnings belong to one tool, so people leave its name out. */
 const impliedTools: readonly (readonly [RegExp, string])[] = [
+  // Several names, none of which can be a word of a sentence.
+  [
+    /^(?:get|describe|top) (?:po|pods?|nodes?|deploy(?:ments?)?|sts|svc|cm|pvc|jobs?)(?: [a-z\d]+-[\w.-]+){2,}$/,
+    "kubectl",
+  ],
   [/^app (?:sync|get|list|diff|history|wait)\b/, "argocd"],
   [/^run (?:list$|(?:view|watch|rerun|cancel) \d)/, "gh"],
   [/^(?:reconcile|suspend|resume) (?:kustomization|ks|helmrelease|hr) /, "flux"],

@@ -1,14 +1,14 @@
 // Redacts the objects of a listing before any path, sort key or filter sees them.
 // Every hidden value becomes the same `***`. Tags would tell which of them are equal, and so confirm a guess.
 
-import { isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../core/json/json.ts";
-import type { Cluster } from "../core/ports/clusters.ts";
-import { leafMask } from "../core/secrets/mask-by-origin.ts";
-import { type MaskLeaf, maskFields } from "../core/secrets/secret-fields.ts";
-import { maskText } from "../core/secrets/secrets.ts";
-import { lastAppliedAnnotation } from "./normalise.ts";
-import { knownSecrets } from "./redact-known.ts";
-import { collectSecretValues, isSecretObject } from "./redact-values.ts";
+import { isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../../core/json/json.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
+import { leafMask } from "../../core/secrets/mask-by-origin.ts";
+import { type MaskLeaf, maskFields } from "../../core/secrets/secret-fields.ts";
+import { maskText } from "../../core/secrets/secrets.ts";
+import { lastAppliedAnnotation } from "../normalise.ts";
+import { knownSecrets } from "../redact-known.ts";
+import { collectSecretValues, isSecretObject } from "../redact-values.ts";
 
 export const hiddenMark = "***";
 /** Its tags are never shown. */
