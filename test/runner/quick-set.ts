@@ -161,6 +161,7 @@ export const slowFiles: readonly string[] = [
   "test/features/forms/forms.test.ts",
   "test/features/git/locate/locate.test.ts",
   "test/features/git/locate/places.test.ts",
+  "test/features/git/run/poll-budget.test.ts",
   "test/features/git/run/queue.test.ts",
   "test/features/git/run/update-branch.test.ts",
   "test/features/promotion/policy.test.ts",

@@ -166,7 +166,8 @@ export interface GitRepository {
   openPullRequest(pullRequest: NewPullRequest, deadlineMs: number): Promise<HostAnswer<PullRequest>>;
   /** The newest pull request from this branch of this repository, in any state, also after the branch was deleted. */
   findPullRequest(branch: string): Promise<PullRequest | null | Refusal>;
-  pullRequest(number: number): Promise<PullRequest | Refusal>;
+  /** The host is asked each time, also with a `poller`. */
+  pullRequest(number: number, poller?: Poller): Promise<PullRequest | Refusal>;
   /** Merges now, and only while the pull request's head is `head`. Gives the commit in the base branch. */
   merge(number: number, head: string, deadlineMs: number): Promise<HostAnswer<string>>;
   /** Adds it to the merge queue, and only while its head is `head`. The host merges it later, without the bot. */
@@ -182,4 +183,10 @@ export interface CommitList {
   readonly commits: readonly CommitInfo[];
   /** It is false if there are more commits than the host lists. */
   readonly isComplete: boolean;
+}
+
+/** Somebody who repeats a read. With the same object each time, the host may answer that nothing has changed. */
+export interface Poller {
+  /** Gets what each call has cost of the host's rate limit. An ordinary call costs 1. */
+  charge(calls: number): void;
 }

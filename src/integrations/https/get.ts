@@ -37,6 +37,8 @@ export interface CallOptions extends GetOptions {
   readonly signal?: AbortSignal;
   /** Receives the target of a redirect. The call still fails. */
   readonly onRedirect?: (location: string) => void;
+  /** Receives the ETag, or "". With it, a 304 is an answer and no redirect. */
+  readonly onEtag?: (etag: string) => void;
   /** An answer over `maxBytes` loses its start instead of failing. */
   readonly keepsEnd?: true;
   /** Receives the answer's bytes and headers. `text` is then empty unless the status is an error. */
@@ -81,6 +83,8 @@ export async function call(url: URL, options: CallOptions): Promise<CallResult> 
       ...(requestBody === undefined ? {} : { body: requestBody }),
       signal: deadline,
     });
+    options.onEtag?.(String(headers.etag ?? ""));
+    if (statusCode === 304 && options.onEtag) return { kind: "answer", status: 304, retryAfter: "", text: "" };
     if (statusCode >= 300 && statusCode < 400) {
       if (typeof headers.location === "string") options.onRedirect?.(headers.location);
       return failure(redirected);

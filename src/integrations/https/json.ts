@@ -49,7 +49,7 @@ const tooLargeHint =
 const ownCredentialHint =
   "Nothing was done. The admin of the bot must give this system a credential of its own, and name that in the configuration.";
 
-export interface JsonRequest {
+export interface JsonRequest extends Pick<CallOptions, "onEtag"> {
   readonly method: CallOptions["method"];
   /** Relative to the base URL. User input in it must already be encoded. */
   readonly path: string;
@@ -209,6 +209,7 @@ export class JsonApi {
       ...(ca === undefined ? {} : { ca }),
       ...(request.body === undefined ? {} : { body: JSON.stringify(request.body) }),
       ...(request.signal === undefined ? {} : { signal: request.signal }),
+      ...(request.onEtag === undefined ? {} : { onEtag: request.onEtag }),
     });
     if (result.kind === "failed") return this.#unreachableAnswer(result.why);
     if (result.kind === "unanswered")

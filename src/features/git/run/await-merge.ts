@@ -1,7 +1,7 @@
 // Waits until a pull request is merged, and follows what people do to it meanwhile. It holds back no other change while it waits.
 
 import { backoffMs } from "../../../core/async/backoff.ts";
-import type { PullRequest } from "../../../core/ports/git.ts";
+import type { Poller, PullRequest } from "../../../core/ports/git.ts";
 import { awaitsMerge, type Request } from "../../../core/records/request.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
@@ -10,6 +10,7 @@ import type { ExecutionContext } from "../../../dispatch/handling.ts";
 import { approvedHead } from "./approved.ts";
 import { merge, unlockBranch } from "./merge.ts";
 import { describeMerge, isMerged, type MergedPullRequest } from "./merged.ts";
+import { openPollBudget } from "./poll-budget.ts";
 import { failed, type PollResult, refused, type Unmerged, waits } from "./poll-result.ts";
 import { findLateStop, inQueue, noteOutside, type QueueWatch, watchQueued } from "./queue.ts";
 import { record, showWait } from "./record.ts";
@@ -20,6 +21,8 @@ import { acceptUpdate, updateBranch } from "./update-branch.ts";
 const [minPollMs, maxPollMs, maxQueuedPollMs] = [1_000, 30_000, 15_000];
 /** Each attempt renders the apps again. */
 const mergeBackoff = { firstMs: 1_000, maxMs: 5 * minuteMs };
+/** An estimate of the calls for planning again and trying to merge. */
+const callsPerAttempt = 20;
 
 /** Returns why the request fails, or null once the pull request is merged or the signal aborts. */
 export async function awaitMerge(
@@ -30,9 +33,12 @@ export async function awaitMerge(
   const { clock } = run.deps;
   const startedAt = clock.now();
   const watch: QueueWatch = { execution };
+  const budget = openPollBudget(run);
   for (let tries = 0; !signal.aborted; ) {
     const request = await storedRequest(run);
-    const polled = awaitsMerge(request) ? await pollPullRequest(watch, run, request) : ({ kind: "merged" } as const);
+    const polled = awaitsMerge(request)
+      ? await pollPullRequest(watch, run, request, budget)
+      : ({ kind: "merged" } as const);
     // This also frees a lock that an earlier holder took before a crash.
     const isFree = await unlockBranch(run);
     if (polled.kind === "failed") return polled.message;
@@ -43,7 +49,12 @@ export async function awaitMerge(
       isQueued ? maxQueuedPollMs : maxPollMs,
       Math.max(minPollMs, (clock.now() - startedAt) / 10),
     );
-    const waitMs = polled.kind === "tried" && isFree && !isQueued ? backoffMs(tries++, mergeBackoff) : pollMs;
+    if (polled.kind === "tried") budget.charge(callsPerAttempt);
+    // One that holds its branch or its queue is not slowed down. A branch has one such at a time.
+    const isHolding = !isFree || isQueued;
+    if (isHolding) budget.waive();
+    const usualMs = polled.kind === "tried" && !isHolding ? backoffMs(tries++, mergeBackoff) : pollMs;
+    const waitMs = isHolding ? usualMs : Math.max(usualMs, await budget.pauseMs(request));
     const leftMs = (commitProgress(request).pullRequest?.mergeBy ?? 0) - clock.now();
     const until = clock.now() + Math.min(waitMs, Math.max(minPollMs, leftMs));
     if (polled !== inQueue) await clock.wait(until - clock.now(), signal);
@@ -55,12 +66,17 @@ export async function awaitMerge(
   return null;
 }
 
-async function pollPullRequest(watch: QueueWatch, run: CommitRun, request: Request): Promise<PollResult> {
+async function pollPullRequest(
+  watch: QueueWatch,
+  run: CommitRun,
+  request: Request,
+  poller: Poller,
+): Promise<PollResult> {
   const progress = commitProgress(request);
   const { number = 0, mergeBy = 0 } = progress.pullRequest ?? {};
   // This is checked before the read, so that no merge can land after a read that counts as final.
   const isSent = mayStillTakeEffect(run, progress);
-  const pull = await run.repository.pullRequest(number);
+  const pull = await run.repository.pullRequest(number, poller);
   if (!isRefusal(pull) && isMerged(pull)) return recordMerge(watch, run, request, pull);
   const isQueued = isRefusal(pull) ? mayBeQueued(progress) : pull.queue === "queued";
   if (isSent && !isQueued) return waits("The host has not confirmed the merge yet.");

@@ -8,6 +8,7 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { serverErrorMessage } from "../../https/error-message.ts";
 import type { JsonAnswer, JsonApi, JsonRequest } from "../../https/json.ts";
 import type { Credential } from "../github-app.ts";
+import { type Polling, sendPoll } from "./polling.ts";
 import type { HostedSettings } from "./settings.ts";
 
 export class Refused extends Error {
@@ -36,6 +37,7 @@ export interface Connection {
   readonly settings: HostedSettings;
   /** The deadline of all calls. */
   readonly signal?: AbortSignal;
+  readonly polling?: Polling;
 }
 
 type Query = Readonly<Record<string, string>>;
@@ -80,15 +82,10 @@ export class Calls {
   }
 
   async send(request: JsonRequest): Promise<JsonAnswer> {
-    const { credential, signal } = this.#connection;
+    const { credential, signal, polling } = this.#connection;
     const client = await this.#client();
-    const answer = await client.send({
-      ...request,
-      path: this.#basePath + request.path,
-      maxBytes,
-      timeoutMs,
-      ...(signal && { signal }),
-    });
+    const whole = { ...request, path: this.#basePath + request.path, maxBytes, timeoutMs, ...(signal && { signal }) };
+    const answer = await (polling === undefined ? client.send(whole) : sendPoll(client, whole, polling));
     if (answer.status === 401) credential.forget?.();
     if (answer.kind !== "refused" || answer.status !== 403 || !answer.says) return answer;
     // GitHub's hourly limit is a 403 without Retry-After.

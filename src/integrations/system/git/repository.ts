@@ -1,7 +1,7 @@
 // Builds the port of a repository from its host. The rules that hold for every host are here, in `writes.ts` and `merges.ts`.
 
 import { textAt } from "../../../core/json/json.ts";
-import type { CommitPreview, GitRepository } from "../../../core/ports/git.ts";
+import type { CommitPreview, GitRepository, Poller } from "../../../core/ports/git.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 import type { JsonApi } from "../../https/json.ts";
@@ -27,13 +27,20 @@ export function openServer(
   api: JsonApi,
   credential: Credential = { client: async () => api },
 ): GitServer {
-  const open = (settings: HostedSettings, deadlineMs?: number): Host => {
+  const open = (settings: HostedSettings, deadlineMs?: number, poller?: Poller): Host => {
     const deadline = deadlineMs !== undefined && { signal: AbortSignal.timeout(deadlineMs) };
-    return createHost({ api, credential, name: settings.name, settings, ...deadline });
+    return createHost({
+      api,
+      credential,
+      name: settings.name,
+      settings,
+      ...deadline,
+      ...(poller && { polling: { poller } }),
+    });
   };
   return {
     repositories: repositories.map((repository) =>
-      createRepository(repository, (deadlineMs) => open(repository, deadlineMs)),
+      createRepository(repository, (deadlineMs, poller) => open(repository, deadlineMs, poller)),
     ),
     async examine() {
       for (const settings of repositories) {
@@ -45,7 +52,10 @@ export function openServer(
   };
 }
 
-function createRepository(settings: HostedSettings, openHost: (deadlineMs?: number) => Host): Repository {
+function createRepository(
+  settings: HostedSettings,
+  openHost: (deadlineMs?: number, poller?: Poller) => Host,
+): Repository {
   const host = openHost();
   const urls = [...cloneUrls(host.web, settings.name), ...settings.urls];
   const page = host.calls.api.page(`/${settings.name}`, host.web) ?? `${new URL(host.web).origin}/${settings.name}`;
@@ -96,7 +106,8 @@ function createRepository(settings: HostedSettings, openHost: (deadlineMs?: numb
         const number = await host.findPullRequest(branch);
         return number === null ? null : withBlock(await host.pullRequest(number), settings);
       }),
-    pullRequest: (number) => catchRefusal(async () => withBlock(await host.pullRequest(number), settings)),
+    pullRequest: (number, poller) =>
+      catchRefusal(async () => withBlock(await openHost(undefined, poller).pullRequest(number), settings)),
     merge: (number, head, deadlineMs) =>
       toHostAnswer(async () => (await merges()).merge(openHost(deadlineMs), settings, { number, head })),
     enqueue: (number, head, deadlineMs) =>
