@@ -271,3 +271,11 @@ test("only the hash of the present values shows that Reloader has acted", () => 
     assert.equal(hasReloaded({ spec: { template } }, configMap("all", { B: "3", A: "1" })), false);
   }
 });
+
+test("a new key that is a setting in one of the files points to that file", async () => {
+  const lines = async (pair: string) => (await plan(`files ${pair}`)).highlights?.join("\n") ?? "";
+  assert.match(await lines("RETRIES=5"), /RETRIES looks like a setting in app\.yaml\..* --from-file app\.yaml\./);
+  assert.match(await lines("a=2"), /a looks like a setting in app\.json/);
+  assert.doesNotMatch(await lines("EUR=1 hunter2-hunter2=1 flags=[2]"), /looks like/);
+  assert.match(JSON.stringify(await harness.plan("set config files retries-")), /has no key retries\..* in app\.yaml/);
+});

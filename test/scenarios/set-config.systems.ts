@@ -338,3 +338,15 @@ test("a generated ConfigMap is named without its hash, and its new name restarts
   assert.equal(used(), first);
   assert.deepEqual(errorsOf(env), []);
 });
+
+test("a .env file from Windows gives a key for each line, and one from the form gives variables", async () => {
+  await seed("dotenv", { KEPT: "1" });
+  const long = "word ".repeat(900).trim();
+  const saved = Buffer.from(`\uFEFF# Shop\r\nCITY=Zürich\r\nNAME="a & b"\r\nLONG=${long}\r\n`, "utf16le");
+  const card = await requestByFile("set config dotenv --from-env-file=app.env", saved);
+  assert.match(messageText(card), /The quotes are part of the value of NAME/);
+  await finish(card);
+  assert.deepEqual(at(live("ConfigMap", "dotenv"), "data"), { KEPT: "1", CITY: "Zürich", NAME: '"a & b"', LONG: long });
+  await finish(await requestByForm("set env dotenv --from-env-file app.env", "A=007\nB=x y"));
+  assert.match(JSON.stringify(live("Deployment", "dotenv")), /"A","value":"007"\},\{"name":"B","value":"x y"/);
+});

@@ -8,12 +8,14 @@ import { forFlag, viaFlag } from "../../core/verbs/edit-flags.ts";
 import { optionalKeyValues } from "../../core/verbs/key-values.ts";
 import { flag, parsedFlag, target } from "../../core/verbs/params.ts";
 import { attachedFile } from "./config/file.ts";
+import { formatInFiles } from "./config/in-files.ts";
 import { checkImmutable, controlRisks, formatRestoring, formatSetting, formatSlips } from "./config/keys.ts";
 import { draftRestarts } from "./config/only-restarts.ts";
 import { readPresentKeys } from "./config/present.ts";
 import { readRestartChoice } from "./config/restart-choice.ts";
 import { undoByCommand } from "./config/undo.ts";
 import { editDraft } from "./edits/draft.ts";
+import { formatKeptParts, fromEnvFileFlag, withEnvFile } from "./edits/env-file.ts";
 import { checkOtherOwner } from "./edits/other-owner.ts";
 
 export const setConfig = defineChange({
@@ -37,6 +39,7 @@ export const setConfig = defineChange({
     target: target({ kinds: ["configmaps"], scope: "object", summary: "the ConfigMap" }),
     data: optionalKeyValues({ usage: "KEY=VALUE", summary: "keys and their values; KEY- removes one" }),
     fromFile: flag({ usage: "KEY", summary: "the key that gets the attached file, or a text from a form" }),
+    fromEnvFile: fromEnvFileFlag,
     restart: parsedFlag(
       { usage: "all|needed|none", summary: "which users are restarted; needed leaves out those with refreshed files" },
       readRestartChoice,
@@ -45,7 +48,7 @@ export const setConfig = defineChange({
     for: forFlag,
     via: viaFlag,
   },
-  attachment: attachedFile,
+  attachment: withEnvFile("data", attachedFile),
   present: { params: ["data"], read: readPresentKeys },
   needs: ["clusters", "manifests", "pastChanges"],
   observe: async (ports, args, context) => {
@@ -62,6 +65,7 @@ export const setConfig = defineChange({
     const wanted = pairs.map(({ key, value }) => ({ path: ["data", key], after: value ?? undefined }));
     const isAllRemoved = pairs.length > 0 && pairs.every(({ value }) => value === null);
     const isRestoring = args.undo !== undefined || context.returning !== undefined;
+    const inFiles = isRestoring ? [] : formatInFiles(live, pairs);
     const planned =
       checkOtherOwner(
         live,
@@ -76,7 +80,7 @@ export const setConfig = defineChange({
           risks: () => controlRisks(live),
           undo: (inverse) => undoByCommand(live, inverse, { ...args, request: context.requestId }),
           alreadySo: isAllRemoved
-            ? `${fullName(live.ref)} has no key ${pairs.map(({ key }) => key).join(" or ")}.`
+            ? [`${fullName(live.ref)} has no key ${pairs.map(({ key }) => key).join(" or ")}.`, ...inFiles].join(" ")
             : `${fullName(live.ref)} has these values already.`,
         },
         context,
@@ -84,7 +88,12 @@ export const setConfig = defineChange({
     if (isRefusal(planned)) return planned;
     const isTyped = (key: string) => args.undo === undefined && key !== args.fromFile;
     const sets = pairs.map(({ key, value }) => (isTyped(key) || value === null ? { key, value } : { key }));
-    const highlights = [...warnings, ...formatSlips(live, pairs)];
+    const highlights = [
+      ...warnings,
+      ...formatSlips(live, pairs),
+      ...inFiles,
+      ...formatKeptParts(pairs.filter(({ key }) => isTyped(key))),
+    ];
     return checkImmutable(live, planned, context) ?? { ...planned, sets, highlights };
   },
   complete: async (...given) => (await import("./config/complete.ts")).addUsers(...given),

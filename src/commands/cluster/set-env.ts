@@ -12,9 +12,10 @@ import { applyEdits } from "../../kubernetes/edits.ts";
 import { changeForEdits } from "./edits/call.ts";
 import { containerFlag } from "./edits/containers.ts";
 import { type EditParts, editDraft } from "./edits/draft.ts";
+import { formatKeptParts, fromEnvFileFlag, withEnvFile } from "./edits/env-file.ts";
 import { checkOtherOwner } from "./edits/other-owner.ts";
 import { patchTemplates, templateTarget } from "./edits/template-target.ts";
-import { type EnvArgs, toAssignments, variablesParam } from "./env/args.ts";
+import { type EnvArgs, refusedAttachment, toAssignments, variablesParam } from "./env/args.ts";
 import {
   checkRevisionExists,
   type EnvChange,
@@ -52,12 +53,14 @@ export const setEnv = defineChange({
     variables: variablesParam,
     container: containerFlag,
     from: fromFlag,
+    fromEnvFile: fromEnvFileFlag,
     keys: keysFlag,
     prefix: prefixFlag,
     for: forFlag,
     undoIfWorse: undoIfWorseFlag,
     via: viaFlag,
   },
+  attachment: withEnvFile("variables", refusedAttachment),
   needs: ["clusters", "checks", "manifests", "pastChanges"],
   sets: ({ variables = [], from, prefix }) => (from === undefined ? withPrefix(variables, prefix) : null),
   present: presentVariables,
@@ -95,7 +98,12 @@ function decideEnv(facts: EnvFacts, args: EnvArgs, context: CommandContext): Dra
     ...(listEdits && { changes: [changeForEdits(holder, listEdits)] }),
     ...(holder !== live && { alsoDecidedAs: { verb: "set env", args: { target: exactName(holder.ref) } } }),
     sets: toAssignments(facts.wanted),
-    highlights: [...(planned.highlights ?? []), ...envHighlights(facts, changes), ...describeUnchecked(facts, args)],
+    highlights: [
+      ...(planned.highlights ?? []),
+      ...envHighlights(facts, changes),
+      ...describeUnchecked(facts, args),
+      ...formatKeptParts(args.variables ?? []),
+    ],
     notes: [
       ...planned.notes,
       ...(isCronJob(live) ? ["The next Job gets the change. Jobs that exist keep their variables."] : []),

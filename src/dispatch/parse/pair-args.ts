@@ -96,7 +96,7 @@ export function withPairs(
   if (problem !== null) return problem;
   const stray = typed[key];
   // A key alone says where an attached file goes.
-  if ("attachment" in action && pairs.length === 0 && /^[\w.-]+$/.test(stray ?? "")) return typed;
+  if ("fromFile" in action.params && pairs.length === 0 && /^[\w.-]+$/.test(stray ?? "")) return typed;
   if (stray !== undefined) {
     const { code, message, hint } = refuseStrayWord(undefined, stray);
     return refuse(code, message, `${hint} Usage: \`/ops help ${action.name}\``);

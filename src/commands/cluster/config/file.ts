@@ -37,7 +37,11 @@ export const attachedFile: AttachedValue = {
     const [empty, otherEmpty] = pairs.filter(({ value }) => value === "");
     const key = findFileKey(typed) ?? (otherEmpty === undefined ? empty?.key : undefined);
     if (key === undefined)
-      return refuse("bad-argument", "The command does not say which key gets the attachment.", "Add --from-file KEY.");
+      return refuse(
+        "bad-argument",
+        "The command does not say which key gets the attachment.",
+        "Add --from-file KEY. For one key from each KEY=VALUE line, add --from-env-file FILE.",
+      );
     const value = withLineEnds(text, undefined);
     if (value.trim() === "")
       return refuse("bad-argument", "The attachment is empty.", `For an empty value, type ${key}= without a file.`);

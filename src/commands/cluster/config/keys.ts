@@ -13,6 +13,7 @@ import { visible } from "../../../core/text/visible.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { KeyValue } from "../../../core/verbs/key-values.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { plainKey } from "./in-files.ts";
 
 /** Source: k8s.io/apimachinery pkg/util/validation (IsConfigMapKey). */
 export function checkKey(key: string): Refusal | null {
@@ -45,9 +46,8 @@ export function checkImmutable({ object, ref }: Live, { edits }: Draft, { declar
 /** A new key that differs from a present one only in case or in its separators is often a slip. */
 export function formatSlips({ object }: Live, pairs: readonly KeyValue[]): readonly string[] {
   const keys = Object.keys(mapAt(object, "data"));
-  const plain = (key: string): string => key.toLowerCase().replaceAll(/[-_.]/g, "");
   return pairs.flatMap(({ key, value }) => {
-    const similar = keys.includes(key) ? undefined : keys.find((other) => plain(other) === plain(key));
+    const similar = keys.includes(key) ? undefined : keys.find((other) => plainKey(other) === plainKey(key));
     if (similar === undefined) return [];
     return [`${value === null ? `There is no key ${key}` : `${key} is a new key`}. ${similar} stays as it is.`];
   });

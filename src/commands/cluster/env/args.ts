@@ -5,6 +5,7 @@ import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { Assignment } from "../../../core/policy/edited.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { checkNoSecretValues } from "../../../core/secrets/secret-values.ts";
+import type { AttachedValue } from "../../../core/verbs/action.ts";
 import { type KeyValue, optionalKeyValues, withPrefix } from "../../../core/verbs/key-values.ts";
 import { type Earlier, type From, isEarlier, type Source, variableNamePattern } from "./sources.ts";
 import { type Env, textVariable, variableName, variableText } from "./variables.ts";
@@ -13,6 +14,18 @@ export const variablesParam = optionalKeyValues({
   usage: "KEY=VALUE KEY-",
   summary: "KEY=VALUE sets a variable, and KEY- removes it",
 });
+
+/** A code block after `KEY=` arrives as an attachment, which would leave the value empty. */
+export const refusedAttachment: AttachedValue = {
+  form: () => null,
+  insert: () =>
+    refuse(
+      "bad-value",
+      "set env takes no file and no code block as a value.",
+      "Put the value in single quotes. They may hold several lines. For a file of KEY=VALUE lines, add --from-env-file FILE.",
+    ),
+  withoutText: (typed) => typed,
+};
 
 export interface EnvArgs {
   readonly target: ObjectRef;
