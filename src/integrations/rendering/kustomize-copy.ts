@@ -2,6 +2,7 @@
 import { posix } from "node:path";
 import { type Json, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import type { RenderInput } from "../../core/ports/rendering.ts";
+import type { Dummies } from "./dummies.ts";
 import { type Files, joinInside } from "./files.ts";
 import type { Release } from "./helm.ts";
 import { isAddress } from "./kustomize-fields.ts";
@@ -32,6 +33,7 @@ export interface Walk {
   readonly charts: string[];
   /** The `namespace` of each kustomization. A chart without its own inherits one. */
   readonly namespaces: Json[];
+  readonly dummies: Dummies;
   /** Builds a folder of transformers or generators, and returns the YAML text of each. */
   readonly buildPlugins: (place: Place) => Promise<readonly string[]>;
 }

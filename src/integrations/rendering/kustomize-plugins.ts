@@ -1,6 +1,7 @@
 // Checks the entries of a kustomization's `transformers`, `generators` and `validators`, and copies the files that they read.
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { joinInside } from "./files.ts";
+import { isKsops, replaceKsops } from "./ksops.ts";
 import { copyChartGenerator } from "./kustomize-charts.ts";
 import { addText, asYaml, copyFile, copyGenerator, isInline, type Place, type Walk } from "./kustomize-copy.ts";
 import { checkPlugin, isAddress } from "./kustomize-fields.ts";
@@ -9,11 +10,15 @@ import { blockRender, textsAt } from "./work.ts";
 
 const isChartGenerator = ({ kind }: JsonObject): boolean => kind === "HelmChartInflationGenerator";
 
-/** `item` is a file, a folder, an address, or the text itself. */
-export async function copyPlugin(walk: Walk, place: Place, item: Json): Promise<string> {
+/** `item` is a file, a folder, an address, or the text itself. `list` is its key in the kustomization. */
+export async function copyPlugin(walk: Walk, place: Place, item: Json, list: string): Promise<string> {
   const name = isInline(item) ? `a transformer in ${place.folder}` : `${item} of ${place.folder}`;
   const checked: string[] = [];
   for (const config of await readConfigs(walk, place, String(item), name)) {
+    if (list === "generators" && isKsops(config)) {
+      checked.push(...(await replaceKsops(walk, place, { config, where: name })).map(asYaml));
+      continue;
+    }
     blockRender(walk.work, checkPlugin(config, name));
     checked.push(asYaml(await copyInputs(walk, place, config)));
   }
@@ -42,7 +47,7 @@ async function readConfigs(walk: Walk, place: Place, item: string, name: string)
 
 const readsFiles = (config: JsonObject): boolean =>
   isChartGenerator(config) ||
-  ["path", "paths", "files", "envs", "env"].some((key) => config[key] !== undefined) ||
+  ["path", "paths", "files", "envs", "env", "secretFrom"].some((key) => config[key] !== undefined) ||
   listAt(config, "replacements").some((item) => textAt(item, "path") !== "");
 
 /** A plugin's paths are relative to the kustomization that lists it. */

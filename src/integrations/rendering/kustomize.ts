@@ -3,6 +3,7 @@
 import { posix } from "node:path";
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { RenderInput } from "../../core/ports/rendering.ts";
+import { withPlaceholders } from "./dummies.ts";
 import { type Files, joinInside } from "./files.ts";
 import { copyHelmCharts, helmFlags } from "./kustomize-charts.ts";
 import {
@@ -64,20 +65,15 @@ export async function kustomize(work: Work, build: Build): Promise<readonly stri
     });
   };
   const state = { copies: new Map(), seen: new Set([root]), remotes: new Map(), charts: [], namespaces: [] };
-  const walk: Walk = { ...state, work, decrypts, helm, buildPlugins };
+  const walk: Walk = { ...state, work, decrypts, helm, buildPlugins, dummies: new Map() };
   await visit(walk, { files, folder, root: "tree" }, kustomization);
   if (!work.isRendering) return [];
   // A build drops such an object, but as a transformer it would run.
   if (isOfPlugins && [...walk.copies.values()].some((data) => data.includes("config.kubernetes.io/local-config")))
     throw unsupported(`the annotation local-config on a transformer in the folder ${folder}`);
   // Flux, and many installations of Argo CD, let a kustomization read files above its folder. Each path was checked.
-  return splitDocuments(
-    await work.run(
-      "kustomize",
-      ["build", "--load-restrictor=LoadRestrictionsNone", ...helmFlags(walk), root],
-      walk.copies,
-    ),
-  );
+  const args = ["build", "--load-restrictor=LoadRestrictionsNone", ...helmFlags(walk), root];
+  return withPlaceholders(work, walk.dummies, splitDocuments(await work.run("kustomize", args, walk.copies)));
 }
 
 async function visit(walk: Walk, place: Place, kustomization: JsonObject): Promise<void> {
@@ -97,7 +93,7 @@ async function visit(walk: Walk, place: Place, kustomization: JsonObject): Promi
   const withPath = (role: RenderInput["role"]) => async (item: Json) =>
     textAt(item, "path") === "" ? item : { ...mapAt(item), path: await file(textAt(item, "path"), role) };
   for (const key of ["transformers", "generators", "validators"])
-    await mapItems(key, (item) => copyPlugin(walk, place, item));
+    await mapItems(key, (item) => copyPlugin(walk, place, item, key));
   await mapItems("patchesJson6902", withPath("patch"));
   await mapItems("patches", withPath("patch"));
   await mapItems("patchesStrategicMerge", async (item) =>

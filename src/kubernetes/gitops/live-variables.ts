@@ -1,5 +1,6 @@
 // Replaces the placeholders of a rendered object by what Flux has written at the same places of the live one.
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { withoutHash } from "../../core/kube/generated-name.ts";
 import { findPlaceholder, splitAtPlaceholders } from "./placeholders.ts";
 
 /** What becomes of a text that the live value does not fit, because Git has changed it or the variable is empty. */
@@ -66,6 +67,10 @@ export function fits(text: string, live: string): boolean {
   const [first = "", ...rest] = splitAtPlaceholders(text);
   const last = rest.pop();
   if (last === undefined) return text === live;
+  const { isEncrypted, variable } = findPlaceholder(text) ?? {};
+  // `db-` and any text would also fit the name of `db-admin`.
+  if (isEncrypted && variable === "HASH" && first !== "" && last === "" && rest.length === 0)
+    return withoutHash(live) !== live && `${withoutHash(live)}-` === first;
   let end = first.length;
   for (const part of rest) {
     const start = live.indexOf(part, end);

@@ -240,7 +240,7 @@ test("Guarantee (git): a render loads no remote base or file that the repository
 });
 
 test("Guarantee (git): what the bot can't render as the controller would is refused by name", async (t) => {
-  const plugin = stringify({ apiVersion: "viaduct.ai/v1", kind: "ksops" });
+  const plugin = stringify({ apiVersion: "example.com/v1", kind: "vault" });
   const inflator = stringify({ apiVersion: "builtin", kind: "HelmChartInflationGenerator" });
   const [app, inChart] = [argo({ path: "app" }), (helm: JsonObject) => argo({ path: "chart", helm })];
   const fromChart = (spec: JsonObject) => helmRelease({ chart: "chart" }, spec);
@@ -258,7 +258,7 @@ test("Guarantee (git): what the bot can't render as the controller would is refu
     ],
     [app, { "app/main.jsonnet": "{}" }, /Jsonnet/],
     [app, { "app/loop.yaml": "-> loop.yaml" }, /leads in a circle/],
-    [app, withKustomization({ generators: [plugin] }), /the plugin ksops/],
+    [app, withKustomization({ generators: [plugin] }), /the plugin vault/],
     [app, withKustomization({ generators: [inflator] }), /has no “repo”, and there is no folder/],
     [fluxKustomization({ path: "app" }), withKustomization({ helmCharts: [{ name: "a" }] }), /Flux does not render/],
     [argo({ path: "app", kustomize: { version: "v3" } }), withKustomization({}), /“version”/],

@@ -1,4 +1,4 @@
-// Refuses an edit that depends on a Flux variable from a Secret, and names the Secret.
+// Refuses an edit that depends on a Flux variable from a Secret or on an encrypted value, and names the Secret.
 import { at, type Json, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Renderer } from "../../../core/ports/rendering.ts";
@@ -33,7 +33,9 @@ export function refuseSecretVariable(
   return refuse(
     "cannot-render",
     `In ${title}, ${describePlaceholder(found)}. It is part of ${withVariableNames(what)}.`,
-    `Make this change in the Secret or in Git yourself. If ${found.variable} is no secret, set it in \`postBuild.substitute\`, or in a ConfigMap that \`substituteFrom\` lists after the Secret.`,
+    found.isEncrypted
+      ? "Make this change in Git yourself. If an earlier commit waits there, sync the app and try again."
+      : `Make this change in the Secret or in Git yourself. If ${found.variable} is no secret, set it in \`postBuild.substitute\`, or in a ConfigMap that \`substituteFrom\` lists after the Secret.`,
   );
 }
 
