@@ -27,6 +27,8 @@ export interface RenderJob {
   readonly trees: readonly [Tree, ...Tree[]];
   /** Texts that replace files of the first tree, by their paths. The tree itself stays as it is. */
   readonly edited?: ReadonlyMap<string, string>;
+  /** Gets each object that comes straight from Helm, with its template: `CHART/templates/FILE`. */
+  readonly onTemplate?: (object: KubeObject, template: string) => void;
   /** Cluster facts that charts can query. */
   readonly cluster: { readonly name: string; readonly version: string; readonly apiVersions: readonly string[] };
 }

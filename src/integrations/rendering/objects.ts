@@ -19,8 +19,12 @@ export async function parseObjects(work: Work, documents: readonly string[]): Pr
   const objects: KubeObject[] = [];
   for (const text of documents) {
     await work.step();
-    const name = /^# Source: (.*)/m.exec(text)?.[1] ?? "a rendered object";
-    for (const document of await work.yaml.documents(text, name)) objects.push(...expandList(document, name));
+    const template = /^# Source: (.*)/m.exec(text)?.[1];
+    const name = template ?? "a rendered object";
+    for (const object of (await work.yaml.documents(text, name)).flatMap((document) => expandList(document, name))) {
+      objects.push(object);
+      if (template !== undefined) work.job.onTemplate?.(object, template);
+    }
   }
   return objects;
 }

@@ -19,6 +19,7 @@ export interface Failed {
 
 export const failedEdit = (reason: string): Failed => ({ kind: "failed", reason, setsField: false });
 export const inexactEdit = (reason: string): Failed => ({ kind: "failed", reason, setsField: true });
+export const noEffect = failedEdit("does not give the wanted value");
 
 interface Checked {
   readonly kind: "checked";
@@ -37,7 +38,7 @@ export async function checkRender(
 ): Promise<Checked | Failed> {
   const workload = findTarget(after, target.workload);
   if (workload === undefined) return failedEdit("removes or renames the object");
-  if (!due.every((field) => hasValue(workload, field))) return failedEdit("does not give the wanted value");
+  if (!due.every((field) => hasValue(workload, field))) return noEffect;
   const comparison = await compare();
   if (typeof comparison === "string") return inexactEdit(comparison);
   const own = comparison.changed.find((pair) => isNamed(pair.before, target.workload));

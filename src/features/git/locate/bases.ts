@@ -16,7 +16,7 @@ const isKustomization = (path: string): boolean => /^kustomization(\.ya?ml)?$/i.
  * versions took every such patch for a base, and their requests keep their edits.
  */
 export async function makeBaseFileTest(
-  { trees: [{ directory }], isEarlierRequest }: Search,
+  { trees: [{ directory }], parent, isEarlierRequest, approvedFiles = [] }: Search,
   app: RenderedApp,
   appInputs: readonly RenderInput[],
 ): Promise<(input: RenderInput) => boolean> {
@@ -40,10 +40,20 @@ export async function makeBaseFileTest(
       ? await includedByOthers(directory, appKustomizations)
       : new Set();
   const isIncluded = (path: string): boolean => path !== "." && (included.has(path) || isIncluded(dirname(path)));
-  const overlays = outside.map(dirname).filter((folder) => !included.has(folder));
+  // `web`, which `web-dev` includes, is an environment itself. An approved request keeps its edit there.
+  const environments = outside
+    .map(dirname)
+    .filter((other) => folders.some((folder) => /^[-_.]/.test(folder.slice(other.length)) && folder.startsWith(other)))
+    .filter((other) => !approvedFiles.some((file) => isWithin(file, other)));
+  const overlays = outside
+    .map(dirname)
+    .filter((folder) => !included.has(folder) && !environments.some((other) => isWithin(folder, other)));
   const namedPaths = pathsNamedBy(app);
-  return ({ path, role }) => {
+  return ({ path, role, namedBy }) => {
     if (role === "defaults") return false;
+    // The values of a parent's `helmCharts` are its own if they are beside its own kustomization.
+    if (role === "values" && namedBy !== undefined && app === parent && isEarlierRequest !== true)
+      return !inner.map(dirname).includes(namedBy) || !isWithin(path, namedBy) || isNamedBase(path);
     // A values file that the app does not name is the target of a link.
     if (role === "values")
       return !namedPaths.includes(path) && !isNamedIndirectly.test(JSON.stringify(app.object.spec));

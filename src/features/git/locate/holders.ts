@@ -32,7 +32,8 @@ const limits = { files: 2_000, bytes: 20 * 2 ** 20, matches: 40 };
 const unsearchedPattern = /\.(md|rst|lock|sum|png|jpe?g|gif|svg|pdf|t?gz|zip|age|gpg|enc|pem|key)$|(^|\/)\.env/i;
 const secretFilePattern = /ENC\[|^\s*"?sops"?:|\$ANSIBLE_VAULT|\0|kind"?: *"?SealedSecret/m;
 
-export async function findHolders(renders: Renders, goal: Goal): Promise<Holders> {
+/** `template` is the workload's own, if it is known. */
+export async function findHolders(renders: Renders, goal: Goal, template: string | null): Promise<Holders> {
   const { app, trees } = renders.search;
   const pattern = app.title === null ? null : valuePattern(goal);
   const listed = await renders.inputs(app);
@@ -40,7 +41,9 @@ export async function findHolders(renders: Renders, goal: Goal): Promise<Holders
   const image = goal.kind === "image" ? basename(parseImage(String(goal.current)).name) : "";
   const names = [goal.names[0] ?? "", textAt(app.object, "metadata", "name"), image].filter(Boolean);
   const isNamed = (text: string) => names.some((name) => text.includes(name));
-  const all = (await listFiles(trees[0].directory, ".")).filter((path) => !unsearchedPattern.test(path));
+  const all = (await listFiles(trees[0].directory, ".")).filter(
+    (path) => !unsearchedPattern.test(path) && !isOthersTemplate(path, template),
+  );
   const ranked = Map.groupBy(all, (path) => (readsFile(listed, path) ? "read" : isNamed(path) ? "named" : "other"));
   const paths = (["read", "named", "other"] as const).flatMap((rank) => ranked.get(rank) ?? []);
   let bytes = 0;
@@ -52,12 +55,24 @@ export async function findHolders(renders: Renders, goal: Goal): Promise<Holders
     return line === 0 ? [] : [{ path, line }];
   });
   const matches = found.flat();
+  const inTemplate = matches.find(({ path }) => path === template);
+  // The same count or amount elsewhere is chance.
+  if (inTemplate !== undefined && goal.kind !== "image")
+    return { files: [{ ...inTemplate, isRead: true }], isCut: false };
   const files = await mapConcurrently(matches.slice(0, limits.matches), 4, (match) => withReaders(renders, match));
   return {
     files: files.flat().toSorted((a, b) => Number(b.isRead) - Number(a.isRead)),
     isCut: paths.length > limits.files || bytes > limits.bytes || matches.length > limits.matches,
   };
 }
+
+/** Any template may include one whose name begins with `_`. */
+const isOthersTemplate = (path: string, template: string | null): boolean =>
+  template !== null &&
+  path !== template &&
+  /(^|\/)templates\//.test(path) &&
+  !basename(path).startsWith("_") &&
+  path.startsWith(template.replace(/(^|\/)templates\/.*/, "$1"));
 
 /** Even the name of a file would tell where else a secret is used. */
 export function valuePattern(goal: Goal): RegExp | null {

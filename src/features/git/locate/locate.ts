@@ -4,7 +4,7 @@ import type { FileChange } from "../../../core/records/git.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { isNamed } from "../../../kubernetes/locate/compare.ts";
 import { fieldsFor } from "../../../kubernetes/locate/field-changes.ts";
-import { hasValue, type WantedField } from "../../../kubernetes/locate/fields.ts";
+import { hasValue, type Identity, type WantedField } from "../../../kubernetes/locate/fields.ts";
 import { toGoal } from "../../../kubernetes/locate/goal.ts";
 import { changeField } from "./change-field.ts";
 import type { ChosenEdit } from "./choose.ts";
@@ -20,11 +20,16 @@ export interface OpenSearch {
   /** Returns the workload as it is rendered from the head of the branch. */
   present(fields: readonly WantedField[]): Promise<KubeObject | Refusal>;
   locate(fields: readonly WantedField[]): Promise<Located | Refusal>;
+  /** The search for another object of the app, in the same namespace. */
+  forNeighbour(object: Omit<Identity, "namespace">): OpenSearch;
 }
 
 /** The calls of the returned search share their renders. */
-export function openSearch(search: Omit<Search, "fields">): OpenSearch {
-  const renders = openRenders({ ...search, fields: [] });
+export const openSearch = (search: Omit<Search, "fields">): OpenSearch =>
+  searchWith(openRenders({ ...search, fields: [] }));
+
+function searchWith(renders: Renders): OpenSearch {
+  const { search } = renders;
   const locateFields: OpenSearch["locate"] = async (fields) => {
     const original = await workloadInGit(renders, fields);
     if (isRefusal(original)) return original;
@@ -44,6 +49,8 @@ export function openSearch(search: Omit<Search, "fields">): OpenSearch {
   return {
     present: (fields) => workloadInGit(renders, fields),
     locate: (fields) => checkSecretVariables(renders, fields, () => locateFields(fields)),
+    forNeighbour: (object) =>
+      searchWith({ ...renders, search: { ...search, workload: { ...search.workload, ...object }, places: [] } }),
   };
 }
 

@@ -5,6 +5,7 @@ import { oneLine } from "../../../core/text/one-line.ts";
 import { argoSources } from "../../../kubernetes/gitops/argo-history.ts";
 import { describeRejected } from "../../../kubernetes/locate/choose.ts";
 import { fieldName } from "../../../kubernetes/locate/goal.ts";
+import { noEffect } from "../../../kubernetes/locate/prove.ts";
 import { soughtText } from "./candidate.ts";
 import { isInDefinition } from "./definitions.ts";
 import { findHolders, type Holder, type Holders, valuePattern } from "./holders.ts";
@@ -12,21 +13,27 @@ import { checkChartIsRead, isReadByApps } from "./inputs.ts";
 import { dottedPath } from "./nodes.ts";
 import { placeName } from "./refusals.ts";
 import { type Suggestion, suggestPlaces } from "./suggest.ts";
+import { findTemplate, withBasesTried } from "./template.ts";
 import type { FieldSearch, Unsuccessful } from "./try-places.ts";
 import type { Search } from "./wanted.ts";
 
 const maxShown = 6;
 
-export async function refuseUncertain(field: FieldSearch, failed: Unsuccessful): Promise<Refusal> {
+export async function refuseUncertain(field: FieldSearch, searched: Unsuccessful): Promise<Refusal> {
   const { renders, goal } = field;
   const { search } = renders;
-  const holders = await findHolders(renders, goal);
+  const template = await findTemplate(renders);
+  const failed = template === null ? searched : await withBasesTried(field, searched);
+  const hasPlace = failed.kind === "several" || failed.rejected.some(({ setsField }) => setsField);
+  const holders = await findHolders(renders, goal, template);
+  // An edit that sets the field has shown where the value is, however it is spelled there.
+  const whereItIs = hasPlace && holders.files?.length === 0 ? [] : formatHolders(holders);
   const suggestions = await suggestPlaces(field, failed, holders.files ?? []);
   const name = fieldName(goal, search);
   const message =
     failed.kind === "several"
       ? [`Two places in Git can set ${name}: ${failed.both.map((rival) => placeName(rival, search)).join(", and ")}.`]
-      : [`No place in Git changes only ${name}.`, ...(await findReasons(field, failed))];
+      : [`No place in Git changes only ${name}.`, ...(await findReasons(field, failed, template))];
   const hint = [
     ...formatWaysOut(field, failed),
     ...(search.hasMisplacedPattern
@@ -34,10 +41,14 @@ export async function refuseUncertain(field: FieldSearch, failed: Unsuccessful):
       : []),
   ].join(" ");
   const offer = formatSuggestions(suggestions, failed, search);
-  return refuse("no-place-in-git", [...message, ...formatHolders(holders)].join(" "), [hint, ...offer].join("\n"));
+  return refuse("no-place-in-git", [...message, ...whereItIs].join(" "), [hint, ...offer].join("\n"));
 }
 
-async function findReasons(field: FieldSearch, failed: Unsuccessful & { readonly kind: "none" }) {
+async function findReasons(
+  field: FieldSearch,
+  failed: Unsuccessful & { readonly kind: "none" },
+  template: string | null,
+) {
   const { renders, goal } = field;
   const { app, parent } = renders.search;
   const reasons = failed.places.length > 0 ? ["Only the place that the configuration names was tried."] : [];
@@ -53,8 +64,16 @@ async function findReasons(field: FieldSearch, failed: Unsuccessful & { readonly
         ? "The app that deploys its app may set it, and can't be rendered."
         : `Its parent ${parent.title} may set it. ${parentRender.message}`,
     );
+  const inTemplate = template === null ? [] : [`Its template is ${oneLine(template, 200)}.`];
+  // Keys without an effect on the field are mostly those of the chart's other workloads.
+  const isOutOfReach =
+    template !== null &&
+    failed.places.length === 0 &&
+    failed.rejected.every(({ reason }) => reason === noEffect.reason);
+  if (isOutOfReach)
+    return [...reasons, ...inTemplate, "No key that the bot has tried in the chart's values gives the wanted value."];
   const rejected = describeRejected(failed.rejected, (candidate) => placeName(candidate, renders.search));
-  return [...reasons, ...(rejected.length > 0 ? rejected : [formatNoCandidate(failed, renders.search)])];
+  return [...reasons, ...(rejected.length > 0 ? rejected : [formatNoCandidate(failed, renders.search)]), ...inTemplate];
 }
 
 function isOnlyInDefinition({ renders, goal }: FieldSearch): boolean {

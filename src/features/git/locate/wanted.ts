@@ -32,6 +32,8 @@ export interface Search extends Target {
   readonly repository?: string;
   /** An earlier version planned the request. It keeps its digest only if the search finds the same edit as then. */
   readonly isEarlierRequest?: boolean;
+  /** The files that the approved commit edits, when it or its undo is planned. */
+  readonly approvedFiles?: readonly string[];
 }
 
 export interface AppRender extends Comparison {

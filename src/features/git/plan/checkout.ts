@@ -6,6 +6,7 @@ import { fullName, type KubeObject } from "../../../core/kube/kube.ts";
 import type { OwnerInput } from "../../../core/ports/owner.ts";
 import type { RenderJob } from "../../../core/ports/rendering.ts";
 import { type Declared, podSpecPath } from "../../../core/records/edit.ts";
+import { findCommit } from "../../../core/records/git.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { valueAt } from "../../../kubernetes/edits.ts";
@@ -64,7 +65,9 @@ export async function withCheckout<T>(
   const renderer = isEarlierRequest ? withoutSecretVariables(deps.renderer) : deps.renderer;
   const repositories = deps.systems.repositories();
   const tidiesPatches = input.invocation !== undefined && deps.verbs.get(input.invocation.verb)?.sets !== undefined;
-  const options = { isEarlierRequest, tidiesPatches, ...configured };
+  const { approved, undoes } = input.commandContext;
+  const approvedFiles = findCommit(approved ?? undoes ?? [])?.files.map(({ path }) => path) ?? [];
+  const options = { isEarlierRequest, approvedFiles, tidiesPatches, ...configured };
   const openSearchIn = (trees: RenderJob["trees"]) =>
     openSearch({ renderer, manifests, trees, app, parent, others, workload, ...options });
   const declaredAt = (commit: string) =>

@@ -18,6 +18,7 @@ import type { Live } from "../../../kubernetes/live/live.ts";
 import { formatOverridden } from "../locate/overridden.ts";
 import { buildCommitChange, isSyncedByBot, type LocatedCommit } from "./change.ts";
 import type { Checkout } from "./checkout.ts";
+import { offerSetConfig } from "./env-from.ts";
 import type { DeployingApp } from "./find-app.ts";
 import { commandsForNewValues } from "./new-to-git.ts";
 import { checkImageUpdaters, findToolRisks } from "./other-tools.ts";
@@ -56,7 +57,8 @@ export async function planCommit(deps: Deps, input: Input, git: Checkout): Promi
   const updaterRisks = await checkImageUpdaters(input, edits);
   if (isRefusal(updaterRisks)) return updaterRisks;
   const located = await git.search.locate(edits.map(({ path, after }) => ({ path, value: after })));
-  if (isRefusal(located)) return located;
+  if (isRefusal(located))
+    return (located.code === "no-place-in-git" ? await offerSetConfig(deps, input, { git, edits }) : null) ?? located;
   const secretValue = await checkRestoredValues(input, git, edits);
   if (secretValue !== null) return secretValue;
   const renders = located.renders.flatMap((render) =>

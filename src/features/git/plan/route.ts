@@ -150,6 +150,6 @@ function withNextStep(refusal: Refusal, app: App): Refusal {
   return {
     ...refusal,
     hint: [`${first} ${wayOut}`, ...offer].join("\n"),
-    choices: [{ label: "Suspend the app for 1h", command }],
+    choices: [...(refusal.choices ?? []), { label: "Suspend the app for 1h", command }],
   };
 }

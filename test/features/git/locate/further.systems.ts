@@ -74,10 +74,7 @@ test("the defaults and the templates of a downloaded chart name the key", async 
   assert.equal(await changed({ ...web, set: [replicas(3)] }), "prod.yaml|+server:|+  pods:|+    replicas: 3");
   const quiet = downloaded("quiet", "a: b\n");
   assert.equal(await changed({ ...quiet, set: [replicas(3)] }), "prod.yaml|+deployment:|+  replicaCount: 3");
-  assert.match(
-    await changed({ ...quiet, set: [image("shop/web:v2")] }),
-    /does not take it from the usual keys.*No file that/,
-  );
+  assert.match(await changed({ ...quiet, set: [image("shop/web:v2")] }), /No key that the bot has tried.*No file that/);
 });
 
 test("a downloaded dependency's keys are below its alias", async () => {

@@ -19,6 +19,7 @@ export interface Layout {
   readonly kind?: "ConfigMap";
   readonly set: readonly WantedField[];
   readonly tidiesPatches?: true;
+  readonly approvedFiles?: readonly string[];
   readonly place?: Pick<ConfiguredPlace, "file" | "path">;
 }
 
@@ -138,6 +139,7 @@ export async function withSearch<T>(
     workload: { group: layout.kind ? "" : "apps", kind: layout.kind ?? "Deployment", namespace: "shop", name },
     fields: layout.set,
     tidiesPatches: layout.tidiesPatches ?? false,
+    approvedFiles: layout.approvedFiles ?? [],
     places:
       layout.place === undefined ? [] : [{ workload: `prod:shop/${name}`, value, container: null, ...layout.place }],
   };

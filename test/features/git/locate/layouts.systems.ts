@@ -13,6 +13,7 @@ import { fluxRows } from "./layouts/flux.ts";
 import { helmRows } from "./layouts/helm.ts";
 import { kustomizeRows } from "./layouts/kustomize.ts";
 import { parentRows } from "./layouts/parents.ts";
+import { templateRows } from "./layouts/templates.ts";
 
 const ports = { renderer: await realRenderer(), manifests: openManifests({ deadlineMs: 120_000 }) };
 after(() => Promise.all([ports.renderer.close(), ports.manifests.close()]));
@@ -21,6 +22,7 @@ const tables = {
   Kustomize: kustomizeRows,
   Helm: helmRows,
   "an app of apps": parentRows,
+  "refused for a chart": templateRows,
   Flux: fluxRows,
   "added and removed with Kustomize": kustomizeFieldRows,
   "added and removed with Helm": helmFieldRows,

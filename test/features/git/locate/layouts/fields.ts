@@ -277,7 +277,7 @@ export const helmFieldRows: readonly Row[] = [
     name: "a text that a map of variables would render as a number",
     ...withChart("env:\n  Z: b\n", "env: {}\n", asMap.replace("quote ", "")),
     set: [variable("Z", "1.10")],
-    gives: /does not give the wanted value/,
+    gives: /Its template is .* No key that the bot has tried/,
   },
   {
     name: "a variable of the defaults' map is removed",

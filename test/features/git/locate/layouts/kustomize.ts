@@ -23,7 +23,28 @@ const withWorker = {
 };
 const entry = ["+images:", "+- name: shop/web", '+  newTag: "1.10"'];
 
+const onProduction = {
+  files: {
+    "web/kustomization.yaml": "resources:\n- web.yaml\n",
+    "web/web.yaml": deployment("web", "shop/web:v1"),
+    "web-dev/kustomization.yaml": "resources:\n- ../web\n",
+  },
+  app: argo("web-dev", "web-dev"),
+  set,
+};
+
 export const kustomizeRows: readonly Row[] = [
+  {
+    name: "web-dev includes web, whose app the bot does not know",
+    ...onProduction,
+    gives: { "web-dev/kustomization.yaml": entry },
+  },
+  {
+    name: "an approved edit of web stays there",
+    ...onProduction,
+    approvedFiles: ["web/kustomization.yaml"],
+    gives: { "web/kustomization.yaml": entry },
+  },
   {
     name: "newTag in the overlay, which must stay a text",
     ...prod(tagged),

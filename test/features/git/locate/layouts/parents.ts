@@ -34,7 +34,32 @@ const helm = (settings: string) => `path: chart\nhelm:\n${settings}`;
 const tagged = (tag: string) => helm(`  valuesObject:\n    image:\n      tag: ${tag}\n`);
 const { parent: _, ...orphan } = child(tagged("v1"));
 
+const fromHelmCharts = (valuesFile: string) => ({
+  files: {
+    ...chart("chart"),
+    "apps/kustomization.yaml": `helmGlobals: { chartHome: ../charts }\nhelmCharts: [{ name: root, valuesFile: ../${valuesFile} }]\n`,
+    [valuesFile]: "web:\n  tag: v1\n",
+    "charts/root/Chart.yaml": "apiVersion: v2\nname: root\nversion: 1.0.0\n",
+    "charts/root/templates/web.yaml": application("web", tagged("{{ .Values.web.tag }}")),
+  },
+  app: childOf("web", tagged("v1")),
+  parent,
+  set,
+});
+
 export const parentRows: readonly Row[] = [
+  {
+    name: "the values file of the parent's own helmCharts",
+    ...fromHelmCharts("apps/values.yaml"),
+    gives: { "apps/values.yaml": ["-  tag: v1", "+  tag: v2"] },
+    changes,
+    renders: 6,
+  },
+  {
+    name: "a values file of helmCharts outside the parent",
+    ...fromHelmCharts("all/values.yaml"),
+    gives: /changes a base/,
+  },
   {
     name: "valuesObject",
     ...child(tagged("v1")),
