@@ -206,7 +206,7 @@ async function requestByFile(command: string, content: string | Buffer): Promise
   const fileIds = [env.slack.as(ana).upload("app.yaml", content).id];
   await env.slack.as(ana).say("#general", `@countersign ${command}`, { fileIds });
   return env
-    .card(({ ts, text }) => !known.includes(ts) && /Set app\.yaml .*waits/.test(text))
+    .card(({ ts, text }) => !known.includes(ts) && /Set .* in ConfigMap .*waits/.test(text))
     .catch(() =>
       assert.fail(JSON.stringify([env.slack.messages("#general").at(-1), env.slack.ephemerals(ana).at(-1)])),
     );
