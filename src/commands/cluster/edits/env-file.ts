@@ -51,7 +51,7 @@ function addPairs({ fromEnvFile: _, ...typed }: TypedArgs, param: string, text: 
 }
 
 /** A value is all that follows the first `=`, with its quotes, spaces and `#`. */
-export function parseEnvFile(text: string): readonly KeyValue[] | Refusal {
+function parseEnvFile(text: string): readonly KeyValue[] | Refusal {
   const pairs: KeyValue[] = [];
   for (const [index, whole] of text.split(/\r\n?|\n/).entries()) {
     const line = whole.trimStart();

@@ -33,7 +33,7 @@ export async function refuseUncertain(field: FieldSearch, searched: Unsuccessful
   const message =
     failed.kind === "several"
       ? [`Two places in Git can set ${name}: ${failed.both.map((rival) => placeName(rival, search)).join(", and ")}.`]
-      : [`No place in Git changes only ${name}.`, ...(await findReasons(field, failed, template))];
+      : [`No place in Git changes only ${name}.`, ...(await findReasons(field, failed, template, holders))];
   const hint = [
     ...formatWaysOut(field, failed),
     ...(search.hasMisplacedPattern
@@ -48,6 +48,7 @@ async function findReasons(
   field: FieldSearch,
   failed: Unsuccessful & { readonly kind: "none" },
   template: string | null,
+  holders: Holders,
 ) {
   const { renders, goal } = field;
   const { app, parent } = renders.search;
@@ -65,11 +66,12 @@ async function findReasons(
         : `Its parent ${parent.title} may set it. ${parentRender.message}`,
     );
   const inTemplate = template === null ? [] : [`Its template is ${oneLine(template, 200)}.`];
+  const isInTemplate = holders.files?.some(({ path }) => path === template) === true;
   // Keys without an effect on the field are mostly those of the chart's other workloads.
   const isOutOfReach =
     template !== null &&
     failed.places.length === 0 &&
-    failed.rejected.every(({ reason }) => reason === noEffect.reason);
+    failed.rejected.every(({ reason, setsField }) => reason === noEffect.reason || (isInTemplate && !setsField));
   if (isOutOfReach)
     return [...reasons, ...inTemplate, "No key that the bot has tried in the chart's values gives the wanted value."];
   const rejected = describeRejected(failed.rejected, (candidate) => placeName(candidate, renders.search));

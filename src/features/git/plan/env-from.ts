@@ -21,7 +21,7 @@ interface Variable {
   readonly value: string;
 }
 
-export interface EnvSource {
+interface EnvSource {
   readonly configMap: string;
   readonly pairs: readonly Variable[];
   /** A later source, which the app does not render, wins if it has one of the variables. */
@@ -56,7 +56,7 @@ export async function offerSetConfig(
 }
 
 /** Returns a ConfigMap only if an edit of its keys is proved. */
-export async function findEnvSource({ declared, search }: Git, edits: readonly Edit[]): Promise<EnvSource | null> {
+async function findEnvSource({ declared, search }: Git, edits: readonly Edit[]): Promise<EnvSource | null> {
   if (!edits.every(addsPlainVariable)) return null;
   const values = new Map(edits.map(({ after }) => [textAt(after, "name"), textAt(after, "value")]));
   const lists = edits.map(({ path }) => listAt(valueAt(declared.object, [...path.slice(0, -2), "envFrom"])));
