@@ -13,6 +13,8 @@ const callsPerHour = 1_000;
 const newForMs = 15 * minuteMs;
 /** Unused calls are saved for this long, so a new pull request starts with quick polls. */
 const burstMs = 6 * minuteMs;
+/** A few services that are released together start as quickly as one. */
+const quickStart = { maxWaiting: 3, forMs: minuteMs };
 const countAgainMs = 10_000;
 const maxCounted = 1_000;
 
@@ -39,7 +41,9 @@ export function openPollBudget({ deps, id, change }: Pick<CommitRun, "deps" | "i
         (other) => other.id !== id && other.host === change.identity && other.group === groupOf(request, now),
       );
       // The usual pauses keep a single one near the budget.
-      const costMs = others.length === 0 ? 0 : (unpaidCalls * (others.length + 1) * hourMs) / callsPerHour;
+      const isFree =
+        others.length === 0 || (others.length < quickStart.maxWaiting && ageMs(request, now) < quickStart.forMs);
+      const costMs = isFree ? 0 : (unpaidCalls * (others.length + 1) * hourMs) / callsPerHour;
       paidUntil = Math.max(paidUntil, now - burstMs) + costMs;
       unpaidCalls = 0;
       // A review that arrives during the last pause must still lead to a merge.
@@ -49,10 +53,12 @@ export function openPollBudget({ deps, id, change }: Pick<CommitRun, "deps" | "i
   };
 }
 
+const ageMs = ({ execution }: Request, now: number): number => now - (execution?.startedAt ?? now);
+
 /** Pull requests that have long waited for a review slow down neither a new one nor a rollback. */
-function groupOf({ plan, execution }: Request, now: number): Waiting["group"] {
-  if (plan.restored !== undefined) return "rollback";
-  return now < (execution?.startedAt ?? now) + newForMs ? "new" : "old";
+function groupOf(request: Request, now: number): Waiting["group"] {
+  if (request.plan.restored !== undefined) return "rollback";
+  return ageMs(request, now) < newForMs ? "new" : "old";
 }
 
 interface Waiting {
