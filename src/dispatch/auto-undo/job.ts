@@ -9,7 +9,8 @@ import { checkJob } from "../after-change/schedule.ts";
 import { requestItHint } from "../decide/demanded-undo.ts";
 import type { Deps } from "../deps.ts";
 import type { CommandDeps } from "../handling.ts";
-import { isKnownWorse, recordAutoUndo, recordDelay, recordReview, undoJob } from "./record.ts";
+import { isKnownWorse, recordAutoUndo, undoJob } from "./record.ts";
+import { recordDelay, recordReview } from "./record-armed.ts";
 import { requestUndo } from "./request-undo.ts";
 import { isRetryable, reviewUndo } from "./review.ts";
 

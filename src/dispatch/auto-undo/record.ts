@@ -5,7 +5,7 @@ import type { RequestId } from "../../core/ids.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
-import type { ArmedUndo, AutoUndo } from "../../core/records/auto-undo.ts";
+import type { AutoUndo } from "../../core/records/auto-undo.ts";
 import { changedObjects } from "../../core/records/plan.ts";
 import { approvingUsers, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
 import { requestEvent } from "../audit-events.ts";
@@ -34,7 +34,7 @@ export const undoJob = (id: RequestId, dueAt: number): Job => ({
   dueAt,
 });
 
-async function storeAutoUndo(tx: Tx, change: Request, autoUndo: AutoUndo): Promise<Request> {
+export async function storeAutoUndo(tx: Tx, change: Request, autoUndo: AutoUndo): Promise<Request> {
   const next = { ...change, autoUndo, revision: change.revision + 1 };
   if (!(await tx.requests.replace(next, change.revision)))
     throw new Error(`request ${change.id} changed within its own transaction`);
@@ -66,36 +66,6 @@ export async function recordAutoUndo(
 /** False for a superseded change, because whoever made the later request already knows of the harm. */
 export const isKnownWorse = ({ afterChange, state }: Request): boolean =>
   afterChange?.verdict?.kind === "worse" && state !== "superseded";
-
-/** The undo is retried until its window ends, so the requester is told of the harm at the first delay. */
-export async function recordDelay(deps: Deps, { id }: Request): Promise<void> {
-  await deps.store.transact(async (tx) => {
-    const change = await tx.requests.get(id);
-    if (change?.autoUndo?.state !== "armed" || change.autoUndo.isDelayed === true) return;
-    const next = await storeAutoUndo(tx, change, { ...change.autoUndo, isDelayed: true });
-    if (isKnownWorse(next)) await tx.outbox.put(deps.messages.troubleNotice(deps, next));
-  });
-  deps.nudge();
-}
-
-/** Stores whether an armed undo could run now. The requester is told when it no longer could. */
-export async function recordReview(
-  deps: Deps,
-  { id }: Request,
-  found: Pick<ArmedUndo, "obstacle" | "plannedFor">,
-): Promise<void> {
-  await deps.store.transact(async (tx) => {
-    const change = await tx.requests.get(id);
-    if (change?.autoUndo?.state !== "armed") return;
-    const next = await storeAutoUndo(tx, change, { ...change.autoUndo, ...found });
-    if (found.obstacle === change.autoUndo.obstacle) return;
-    await tx.outbox.put(deps.messages.cardOf(deps, next, { halted: null }));
-    if (found.obstacle === undefined || change.autoUndo.obstacle !== undefined) return;
-    const notice = { state: `blocked:${next.revision}`, says: found.obstacle, outcome: "failed" } as const;
-    await tx.outbox.put(deps.messages.autoUndoNotice(next, notice));
-  });
-  deps.nudge();
-}
 
 /** Runs in the transaction of each transition of a request. */
 export async function syncAutoUndo(deps: Deps, tx: Tx, request: Request): Promise<void> {
