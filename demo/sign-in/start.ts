@@ -2,6 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { resourceUrl } from "../../src/core/config/agent-oauth.ts";
 import { type LocalIdp, startLocalIdp } from "../idp/idp.ts";
+import { demoPeople } from "../idp/people.ts";
 import type { LocalSlackOptions } from "../slack/local-slack.ts";
 import { originOf, type SignInAddresses } from "./addresses.ts";
 import { IDP_CLIENT, LOGIN_CLIENT, SLACK_CLIENT } from "./section.ts";
@@ -16,11 +17,12 @@ export interface DemoSignIn {
 }
 
 /** Rejects when the provider's port is taken. Secrets and browser sessions are new at every start; links stay. */
-export async function startDemoSignIn({ botPort, idpPort }: SignInAddresses): Promise<DemoSignIn> {
+export async function startDemoSignIn({ botPort, idpPort }: SignInAddresses, people = demoPeople): Promise<DemoSignIn> {
   const back = originOf(botPort);
   const secrets = { providerClientSecret: newSecret(), slackClientSecret: newSecret() };
   const idp = await startLocalIdp({
     port: idpPort,
+    people,
     clients: [
       {
         clientId: IDP_CLIENT,

@@ -1,15 +1,27 @@
-// Reads the shell commands under a heading of the docs, so that a test can run them as they stand.
+// Reads the code blocks under a heading of the docs, so that a test can run them as they stand.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 
-/** Those before the next heading of any level. A line that ends in `\` or `|` goes on in the next. */
-export function commandsUnder(page: string, heading: string): readonly string[] {
+/** The text before the next heading of any level. */
+export function textUnder(page: string, heading: string): string {
   const section = readFileSync(page, "utf8")
     .split(/^#{2,} /m)
     .find((text) => text.startsWith(`${heading}\n`));
-  const commands = [...(section ?? "").matchAll(/^```sh\n(.*?)\n```$/gms)].flatMap(([, block = ""]) =>
-    block.split(/(?<![\\|])\n/),
-  );
-  assert.ok(commands.length > 0, `${page} has no commands under “${heading}”`);
-  return commands;
+  return section ?? assert.fail(`${page} has no heading “${heading}”`);
+}
+
+export function codeBlocks(markdown: string): readonly { language: string; code: string }[] {
+  return [...markdown.matchAll(/^```(\w*)\n(.*?)\n```$/gms)].map(([, language = "", code = ""]) => ({
+    language,
+    code,
+  }));
+}
+
+/** A line that ends in `\` or `|` goes on in the next. */
+export const splitCommands = (code: string): readonly string[] => code.split(/(?<![\\|])\n/);
+
+export function commandsUnder(page: string, heading: string): readonly string[] {
+  const blocks = codeBlocks(textUnder(page, heading)).filter(({ language }) => language === "sh");
+  assert.ok(blocks.length > 0, `${page} has no commands under “${heading}”`);
+  return blocks.flatMap(({ code }) => splitCommands(code));
 }

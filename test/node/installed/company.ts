@@ -5,6 +5,7 @@ import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { promisify } from "node:util";
+import type { LocalSlackOptions } from "../../../demo/slack/local-slack.ts";
 import { startLocalSlack } from "../../../demo/slack/start.ts";
 import { startTestCluster } from "../../cluster/start.ts";
 import { until } from "../../cluster/until.ts";
@@ -19,9 +20,9 @@ import { pushBotImage } from "../product.ts";
 export const inPod = "kubectl -n countersign exec deployment/countersign -- node /app/dist/src/cli.js";
 export const initFlags = `--runs-on cluster --image ${registry}/countersign --name production --policy two-approvals --engineers ana --approvers ben,chloe,finn`;
 
-export async function startCompany(t: TestContext) {
+export async function startCompany(t: TestContext, slackOptions: Partial<LocalSlackOptions> = {}) {
   const cluster = await startTestCluster();
-  const slack = await startLocalSlack({ port: 0, limits: "off", host: nodeAddress });
+  const slack = await startLocalSlack({ port: 0, limits: "off", host: nodeAddress, ...slackOptions });
   const port = Number(new URL(slack.apiUrl).port);
   const relay = await relayToLoopback(nodeAddress, port, port);
   const [cwd, bin] = [temporaryDirectory(t), temporaryDirectory(t)];
@@ -55,16 +56,21 @@ export async function startCompany(t: TestContext) {
     if (name !== undefined) await pushBotImage(name, product);
   }
 
-  /** Runs `init`, and the commands that it prints. Only the address of Slack is added. */
+  /** Runs `init`, and the commands that it prints. */
   async function init(flags: string, program = "countersign"): Promise<string> {
     const printed = await run(`${program} init ${flags}`);
     await pushNamedImage(printed, program === "released" ? released : current);
+    await install(printed);
+    return printed;
+  }
+
+  /** Runs the commands that `init` has printed. Only the address of Slack is added. */
+  async function install(printed: string): Promise<void> {
     const address = `--set-json 'env=${JSON.stringify([{ name: "SLACK_API_URL", value: slack.apiUrl }])}'`;
     for (const [command] of printed.slice(printed.indexOf("\nNext:\n")).matchAll(/(?<=^ {3})\S.*/gm))
       if (!/\bdocker /.test(command)) await run(command.startsWith("helm ") ? `${command} ${address}` : command);
     await run("kubectl -n countersign rollout status deployment --timeout=2m");
     await slack.waitForConnections(1, 60_000);
-    return printed;
   }
 
   async function follow(page: string, heading: string): Promise<string> {
@@ -75,11 +81,16 @@ export async function startCompany(t: TestContext) {
   }
 
   const chat = openChat(slack);
-  /** Asks as Ana, checks that one approval is not enough, and waits for the result. */
-  async function change(command: string, file = ""): Promise<string> {
-    assert.match(await chat.say(`ana: ${command}`, file), /2 approvals/);
+  /** Plays a step that makes a request, and checks that one approval is not enough. */
+  async function approve(step: string, file = ""): Promise<void> {
+    assert.match(await chat.say(step, file), /2 approvals/);
     assert.doesNotMatch(await chat.say("ben: approve"), /has all approvals/);
     await chat.say("chloe: approve");
+  }
+
+  /** Asks as Ana, and waits for the result. */
+  async function change(command: string, file = ""): Promise<string> {
+    await approve(`ana: ${command}`, file);
     return chat.waitFor(/done and verified|is created\. The bot does not check/i);
   }
 
@@ -105,7 +116,22 @@ export async function startCompany(t: TestContext) {
     const layers = [busyboxLayer(), layerOf({ "/www/index.html": version })];
     await pushImage(`checkout:${version}`, layers, { Cmd: ["httpd", "-f", "-p", "8080", "-h", "/www"], User: "1000" });
   }
-  return { cluster, slack, cwd, run, init, follow, change, servedVersion, podMegabytes, ...chat };
+  return {
+    cluster,
+    slack,
+    cwd,
+    env,
+    run,
+    init,
+    install,
+    pushNamedImage,
+    follow,
+    approve,
+    change,
+    servedVersion,
+    podMegabytes,
+    ...chat,
+  };
 }
 
 export const checkoutManifest = (version: string): string => `apiVersion: apps/v1

@@ -1,0 +1,68 @@
+// What each command of the guide's table must bring about. Ana types it, and checks the result with her own kubectl.
+import assert from "node:assert/strict";
+import { registry } from "../images.ts";
+import { password } from "./shop.ts";
+
+const lacksRight = /⛔|forbidden|may not|no permission|incomplete|not allowed/i;
+
+const prints = (expected: RegExp) => async (company, command: string) =>
+  assert.match(await company.run(command), expected);
+
+const answers = (expected: RegExp) => async (company, command: string) => {
+  await company.say(`ana: ${command}`);
+  const answer = await company.waitFor(expected, 10_000);
+  assert.doesNotMatch(answer, lacksRight);
+  assert.ok(!answer.includes(password));
+};
+
+const leaves =
+  (objects: string, expected: RegExp, manifest = "") =>
+  async (company, command: string) => {
+    const typed = `${command.replace("registry.example", registry)} because the guide says so`;
+    await company.change(manifest === "" ? typed : `${typed} < manifest.yaml`, manifest);
+    assert.match(await company.run(`kubectl -n shop get ${objects} --ignore-not-found -o yaml`), expected);
+  };
+
+const runs = (expected: RegExp) => async (company, command: string) => {
+  await company.approve(`ana: ${command.replace(" -- ", " because the guide says so -- ")}`);
+  await company.waitFor(expected);
+};
+
+const checkout = "deployment/checkout";
+const gone = /^$|\nitems: \[\]/;
+const banner = "{ apiVersion: v1, kind: ConfigMap, metadata: { name: banner, namespace: shop }, data: { text: sale } }";
+
+/** By the beginning of the command. */
+const rows = {
+  "kubectl get nodes": prints(/real-node.*persistentvolume/s),
+  "kubectl -n shop logs": prints(/listening/),
+  "/ops get nodes": answers(/real-node/),
+  "/ops get pv": answers(/20Gi/),
+  "/ops describe node": answers(/kwok/),
+  "/ops status": answers(/shop/),
+  "/ops logs": answers(/listening/),
+  "/ops top": answers(/checkout/),
+  "/ops diagnose": answers(/checkout/),
+  "/ops capacity": answers(/node/),
+  "/ops restart": leaves(checkout, /restartedAt/),
+  "/ops scale": leaves(checkout, /readyReplicas: 2/),
+  "/ops set image": leaves(checkout, /image: .*:v2/),
+  "/ops rollback": leaves(checkout, /image: .*:v1/),
+  "/ops set env": leaves(checkout, /value: debug/),
+  "/ops set resources": leaves(checkout, /memory: 256Mi/),
+  "/ops set config": leaves("configmap/settings", /MODE: safe/),
+  "/ops apply": leaves("configmap/banner", /text: sale/, banner),
+  "/ops delete job": leaves("job/report", gone),
+  "/ops delete pod/stuck": leaves("pod/stuck", gone),
+  "/ops run": leaves("jobs", /name: nightly-load-/),
+  "/ops cordon": leaves("node/node-1", /unschedulable: true/),
+  "/ops drain": leaves("pods --field-selector spec.nodeName=node-1", gone),
+  "/ops uncordon": leaves("nodes --field-selector spec.unschedulable=true", gone),
+  "/ops reach": answers(/8080/),
+  "/ops exec": runs(/^\s*v1$/m),
+};
+
+export function findRow(command: string) {
+  const [, play] = Object.entries(rows).find(([beginning]) => command.startsWith(beginning)) ?? [];
+  return play ?? assert.fail(`Nothing says what “${command}” must do.`);
+}
