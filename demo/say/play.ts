@@ -115,6 +115,8 @@ async function vote(session: Session, step: Vote): Promise<void> {
   }
   session.print(transcript.takeNew());
   await press(session, step.user, button);
+  // Another message may have been taken for the answer.
+  await slack.waitUntil(() => slack.openModalOf(step.user.id), "a form", cardTimeoutMs).catch(() => undefined);
   // The form of somebody who may not vote only says so.
   if (slack.openModalOf(step.user.id)?.view.submit === undefined) return;
   await submit(session, step.user, step.reason === null ? {} : { reason: step.reason });

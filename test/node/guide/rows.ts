@@ -1,5 +1,6 @@
 // What each command of the guide's table must bring about. Ana types it, and checks the result with her own kubectl.
 import assert from "node:assert/strict";
+import { until } from "../../cluster/until.ts";
 import { registry } from "../images.ts";
 import { password } from "./shop.ts";
 
@@ -20,7 +21,8 @@ const leaves =
   async (company, command: string) => {
     const typed = `${command.replace("registry.example", registry)} because the guide says so`;
     await company.change(manifest === "" ? typed : `${typed} < manifest.yaml`, manifest);
-    assert.match(await company.run(`kubectl -n shop get ${objects} --ignore-not-found -o yaml`), expected);
+    const read = () => company.run(`kubectl -n shop get ${objects} --ignore-not-found -o yaml`);
+    await until({ what: `${objects} with ${expected}`, withinMs: 15_000, everyMs: 3_000 }, async () => expected.test(await read()) || undefined);
   };
 
 const runs = (expected: RegExp) => async (company, command: string) => {

@@ -68,7 +68,7 @@ kubectl create clusterrolebinding developers-edit --clusterrole=edit --group=oid
 }
 
 async function writeKubeconfig({ run, cluster }, name: string, subject: string): Promise<void> {
-  const pki = join(cluster.kubeconfig("admin"), "../../pki");
+  const pki = join(process.env.KUBECONFIG, "../../pki");
   const config = `kubectl --kubeconfig ${name}.kubeconfig config`;
   await run(`openssl req -new -newkey ed25519 -nodes -keyout ${name}.key -subj '${subject}' |
   openssl x509 -req -CA ${pki}/ca.crt -CAkey ${pki}/ca.key -days 1 -out ${name}.crt
@@ -110,10 +110,11 @@ async function installWithSignIn({ cwd, run, slack, install, pushNamedImage }, p
   await install(printed);
 }
 
-async function logIn({ say }, name: string): Promise<void> {
+async function logIn({ say, waitFor }, name: string): Promise<void> {
   const [link] = /http:\/\/127\.0\.0\.1:\d+\/login\?s=[\w-]{43}/.exec(await say(`${name}: login`));
   const browser = openPlainBrowser({ stopAt: [] });
   let page = await browser.open(link.replace("/login?", "/login/slack?"));
   for (const button of [name, `Sign in as ${name}`, "Yes, link them"]) page = await browser.press(page, button);
   assert.match(page.html, /You are signed in/);
+  await waitFor(/account was linked/);
 }

@@ -83,7 +83,8 @@ export async function startCompany(t: TestContext, slackOptions: Partial<LocalSl
   const chat = openChat(slack);
   /** Plays a step that makes a request, and checks that one approval is not enough. */
   async function approve(step: string, file = ""): Promise<void> {
-    assert.match(await chat.say(step, file), /2 approvals/);
+    await chat.say(step, file);
+    await chat.waitFor(/2 approvals/, 15_000);
     assert.doesNotMatch(await chat.say("ben: approve"), /has all approvals/);
     await chat.say("chloe: approve");
   }

@@ -12,7 +12,7 @@ const refused = /denied .*Slack/;
 
 test("Guarantee (kubernetes): After the guide to remove permanent access, its table, the emergency and an upgrade all work", async (t) => {
   const company = await startSignedInCompany(t);
-  const { run, say, change, actAs, waitForBot, testBed } = company;
+  const { run, say, waitFor, change, actAs, waitForBot, testBed } = company;
   const { follow, unfollowed } = openGuide(company);
   /** The API server takes a moment to load admission rules. */
   const waitForWrite = (expected: RegExp) =>
@@ -21,7 +21,8 @@ test("Guarantee (kubernetes): After the guide to remove permanent access, its ta
       return expected.test(printed) || undefined;
     });
 
-  assert.match(await follow("1. See who needs no approval"), /Group oidc:sre can do anything/);
+  await follow("1. See who needs no approval");
+  await waitFor(/Group oidc:sre can do anything/);
   await follow("2. Prepare two accounts");
   assert.match(await follow("3. Give people what replaces kubectl"), / 0 failed/);
   await follow("4. Warn for two weeks");
@@ -35,7 +36,8 @@ test("Guarantee (kubernetes): After the guide to remove permanent access, its ta
     await run(`! kubectl auth can-i -n shop ${right}`);
 
   await t.test("checks bypass is complete, and lists the two accounts and no person", async () => {
-    const answer = await say("ana: checks bypass production:shop/");
+    await say("ana: checks bypass production:shop/");
+    const answer = await waitFor(/ known, /);
     assert.match(answer, /Kept for emergencies: Group emergency-admins/);
     assert.match(answer, /Kept for upgrades: Service account kube-system\/countersign-installer/);
     assert.doesNotMatch(answer, /incomplete|Delete the binding|oidc:/);
