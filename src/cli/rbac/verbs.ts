@@ -79,12 +79,18 @@ const chartKinds: readonly ListedKind[] = [
   ...["daemonsets", "deployments", "statefulsets"].map((resource) => ({ group: "apps", resource })),
 ];
 
+/** Under `--namespaces`, a listed kind is bound only there. So labels and taints of nodes need a rule for the cluster. */
+function nodeAccess({ name }: AnyAction, listed: readonly ListedKind[]): readonly AccessRule[] {
+  const patchesNodes = name === "patch" && listed.some((kind) => kindText(kind) === "nodes");
+  return patchesNodes ? [{ group: "", resource: "nodes", verbs: ["patch"], in: "cluster" }] : [];
+}
+
 function verbRights(verb: AnyAction, listed: readonly ListedKind[], isVerbNamed: boolean): VerbRights {
   const helmKinds =
     isVerbNamed && isHelmVerb(verb)
       ? [{ group: "", resource: "secrets" }, ...(listed.length > 0 ? [] : chartKinds)]
       : [];
-  const access = (verb.access ?? []).flatMap((rule): readonly AccessRule[] =>
+  const access = [...(verb.access ?? []), ...nodeAccess(verb, listed)].flatMap((rule): readonly AccessRule[] =>
     "listed" in rule ? [rule, ...helmKinds.map((kind) => ({ ...kind, verbs: rule.verbs }))] : [rule],
   );
   const resources = [

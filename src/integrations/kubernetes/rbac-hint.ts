@@ -4,6 +4,7 @@ import type { Access } from "../../core/kube/access.ts";
 
 /** The approved groups of the verbs that work on the kinds of `--kinds`. */
 const takesKinds = /:(apply|delete|patch|helm-[a-z]+)$/;
+const clusterScoped = "--cluster-scoped beside any --namespaces";
 
 /** The bot can't see the flags that its RBAC was printed with, so this names each one that the right depends on. */
 export function formatRbacHint(cluster: string, approvedGroup: string, access: Access): string {
@@ -14,8 +15,8 @@ export function formatRbacHint(cluster: string, approvedGroup: string, access: A
 function listNeeds(approvedGroup: string, { group, resource, subresource, namespace }: Access): readonly string[] {
   const place = `${namespace} among any --namespaces`;
   if (resource === "secrets" && approvedGroup.includes(":helm-")) return ["a policy rule that names this verb", place];
-  if (!takesKinds.test(approvedGroup) || subresource !== undefined)
-    return [namespace === null ? "--cluster-scoped beside any --namespaces" : place];
+  if (!takesKinds.test(approvedGroup) || subresource !== undefined) return [namespace === null ? clusterScoped : place];
   const kind = `${group === "" ? resource : `${resource}.${group}`} in --kinds`;
+  if (resource === "nodes" && approvedGroup.endsWith(":patch")) return [kind, clusterScoped];
   return [kind, namespace === null ? "no --namespaces" : place];
 }

@@ -21,6 +21,8 @@ async function listUnchecked(more: object): Promise<string> {
 
 test("workloads that the bot may not watch are not clean, while Secrets are optional", async () => {
   assert.equal(await listUnchecked({ unwatched: ["secrets"] }), "");
+  assert.equal(await listUnchecked({ unwatched: ["secrets"], hidden: ["secrets"] }), "");
+  assert.match(await listUnchecked({ hidden: ["secrets"] }), /You may not list secrets/);
   assert.match(await listUnchecked({ unwatched: ["deployments", "secrets"] }), /may not watch deployments\./);
 });
 

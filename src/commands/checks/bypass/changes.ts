@@ -53,7 +53,9 @@ function toFinding(cluster: string, changes: readonly RecentChange[]): readonly 
 const alwaysWatched = ["deployments", "statefulsets", "daemonsets", "configmaps"];
 
 function listGaps(found: OutsideChanges, now: number): readonly string[] {
-  const { gaplessSince, asOf, droppedUntil, hidden, unjudged } = found;
+  const { gaplessSince, asOf, droppedUntil, unjudged } = found;
+  // A kind that the bot does not watch has no changes to hide.
+  const hidden = found.hidden.filter((resource) => !found.unwatched.includes(resource));
   const unwatched = found.unwatched.filter((resource) => alwaysWatched.includes(resource));
   return [
     ...(unwatched.length > 0 ? [`The bot may not watch ${formatList(unwatched)}.`] : []),
