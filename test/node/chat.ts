@@ -36,5 +36,5 @@ export function openChat(slack: LocalSlack, auditChannel = "#countersign-audit")
       return seen.join("\n");
     });
 
-  return { say, waitFor };
+  return { say, waitFor, everything: () => JSON.stringify(transcript.messages()) };
 }

@@ -30,7 +30,8 @@ const objects = [
   node("dead-node", `${fateKey}: dead`),
   `${checkoutManifest("v1")}          command: [sh, -c, "echo listening; exec httpd -f -p 8080 -h /www"]\n`,
   `${deployment("worker", "v1")}      nodeSelector: { pool: kwok }\n      tolerations: [{ key: kwok }]\n`,
-  pod("stuck", "real-node"),
+  ...["stuck-1", "stuck-2", "ledger-0"].map((name) => pod(name, "real-node")),
+  "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: old, finalizers: [example.com/clean-up] }\n",
   pod("cart-0", "dead-node"),
 ];
 
@@ -52,10 +53,11 @@ helm -n shop install blog ./blog --set note=${password}
 kubectl -n shop expose deployment blog --port 8080
 kubectl -n shop create configmap settings --from-literal MODE=fast
 kubectl -n shop create secret generic database --from-literal password=${password}
-kubectl -n shop create secret tls www --cert owner.crt --key owner.key
+openssl req -x509 -newkey ed25519 -nodes -subj /CN=www.example.com -days 365 -keyout www.key -out www.crt
+kubectl -n shop create secret tls www --cert www.crt --key www.key
 kubectl -n shop create job report --image ${busybox} -- true
 kubectl -n shop create cronjob nightly-load --image ${busybox} --schedule @yearly -- true
-kubectl -n shop delete pod cart-0 --wait=false
+kubectl -n shop delete pod/cart-0 configmap/old --wait=false
 kubectl -n shop rollout status deployment --timeout=2m
 kubectl create -f spare.yaml`);
 }

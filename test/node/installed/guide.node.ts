@@ -6,6 +6,7 @@ import { until } from "../../cluster/until.ts";
 import { openGuide, tableCommands } from "../guide/page.ts";
 import { findRow } from "../guide/rows.ts";
 import { addSettings } from "../guide/settings.ts";
+import { password } from "../guide/shop.ts";
 import { oldTag, startSignedInCompany } from "../guide/signed-in-company.ts";
 
 const refused = /denied .*Slack/;
@@ -36,11 +37,11 @@ test("Guarantee (kubernetes): After the guide to remove permanent access, its ta
     await run(`! kubectl auth can-i -n shop ${right}`);
 
   await t.test("checks bypass is complete, and lists the two accounts and no person", async () => {
-    await say("ana: checks bypass production:shop/");
+    await say("ana: checks bypass production:");
     const answer = await waitFor(/ known, /);
     assert.match(answer, /Kept for emergencies: Group emergency-admins/);
     assert.match(answer, /Kept for upgrades: Service account kube-system\/countersign-installer/);
-    assert.doesNotMatch(answer, /incomplete|Delete the binding|oidc:/);
+    assert.doesNotMatch(answer, /incomplete|Delete the binding|⛔/);
   });
 
   await t.test("even an admin writes nothing there, whatever its name or label", async () => {
@@ -108,5 +109,6 @@ ${testBed} -n countersign wait --for=delete pod -l app.kubernetes.io/name=counte
     await waitForWrite(refused);
   });
 
+  assert.ok(!company.everything().includes(password));
   assert.deepEqual([...unfollowed], []);
 });
