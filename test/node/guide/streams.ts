@@ -17,7 +17,7 @@ export const opensStream =
     await say(`ana: ${command}`);
     const [button] = /Request shell[^\]]*/.exec(await waitFor(/\[Request shell/, 10_000));
     await approve(`ana: press ${button}`);
-    const handedLine = /direct message to ana:\n(?: .*\n)*? +(kubectl .*)/;
+    const handedLine = /Run this.*\n\s*(kubectl .*)/;
     const answer = await waitFor(handedLine, 30_000);
     const [, line] = handedLine.exec(answer);
     const [id] = /(?<=Approve )r-\w{7}/.exec(answer);
