@@ -129,6 +129,11 @@ export const benchmarks: readonly Benchmark[] = [
     load: async () => (await import("./output.ts")).measure,
   },
   {
+    name: "logs",
+    summary: "a search in the logs of 200 pods against kubectl, its memory, and a vote meanwhile",
+    load: async () => (await import("./logs.ts")).measure,
+  },
+  {
     name: "sql-read",
     guards: ["sql-read.gigabyte.added-memory", "sql-read.huge-value.added-memory"],
     summary: "a read of 10,000 rows against psql; the memory that a gigabyte of rows and one huge value add",

@@ -14,7 +14,7 @@ import { privateRefusal } from "./privacy/messages.ts";
 
 export async function buildCommandContext(
   deps: Deps,
-  { origin, message, isFiltered }: CommandInput,
+  { origin, message, isFiltered, lineFilter }: CommandInput,
   { parsed, person, channel }: { readonly parsed: Parsed; readonly person: Person; readonly channel: Channel },
 ): Promise<CommandContext | Refusal> {
   const { channelId } = origin;
@@ -33,6 +33,7 @@ export async function buildCommandContext(
     isForProgram: origin.surface === "agent",
     withIncident: (id) => escapedText(commandText(action, { ...typed, incident: id })),
     ...(isFiltered && { isFiltered }),
+    ...(lineFilter && { lineFilter }),
     ...(incident === null ? {} : { incident }),
     ...(message === undefined ? {} : { message }),
   };

@@ -11,6 +11,7 @@ import type { Target } from "../core/verbs/params.ts";
 import type { Denial } from "./decide/denied.ts";
 import { refuseDenied } from "./decide/denied.ts";
 import { withExpiredGroupsNote } from "./decide/expired-groups.ts";
+import { withReadDecider } from "./decide/read-decider.ts";
 import type { CommandDeps, ResolvedCommand } from "./handling.ts";
 import { withSuspects } from "./history/in-diagnosis.ts";
 import { rememberDiagnosis } from "./lookups/diagnoses.ts";
@@ -36,7 +37,10 @@ export async function answerAs(commandDeps: CommandDeps, command: ReadContext): 
   const context = { person, now: commandContext.requestedAt, dryRun: false };
   const decision = decidePolicy(deps.policy(), questionOfRead(deps.clusters, invoked, context, targets));
   if (decision.kind === "deny") return refuseDeniedCommand(commandDeps, command, decision);
-  const answer = await filteredAnswer(commandDeps, command);
+  const answer = await filteredAnswer(commandDeps, {
+    ...command,
+    commandContext: withReadDecider(deps, invoked, commandContext),
+  });
   const isFailure = !isRefusal(answer) && typeof answer.gist?.cause === "string";
   const whole = isFailure ? await withSuspects(deps, answer, { person, target: invoked.targets.target }) : answer;
   return withExpiredGroupsNote(deps, whole, { person, action: invoked.action });

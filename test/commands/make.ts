@@ -18,6 +18,7 @@ export const commandContext: CommandContext = {
   person: makePerson("U0ANA0001", ["engineers"]),
   requestedAt: startMs,
   channelId: "C1",
+  decideRead: () => "allowed",
 };
 
 const kindsByName: Readonly<Record<string, Kind>> = {

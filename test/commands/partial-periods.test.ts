@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { keptSince } from "../../src/audit/kept-since.ts";
 import { retentionProbeRange } from "../../src/commands/cluster/logs/period-start.ts";
-import { logGaps } from "../../src/commands/cluster/logs.ts";
+import { logGaps } from "../../src/commands/cluster/logs/single-answer.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import { formatCovered } from "../../src/core/messages/partial-period.ts";
 import type { AuditFilter, AuditRecord } from "../../src/core/records/audit.ts";

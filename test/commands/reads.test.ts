@@ -99,11 +99,11 @@ const reads: readonly (readonly [string, RegExp, RegExp?])[] = [
   ],
   ["describe vlt/main -n shop", /keep: 3/],
   ["describe node/node-1", /NodeNotReady: gone/],
-  ["logs checkout --tail 2", /main\.go.*the pod with most trouble, of 5.*There are more lines/s],
+  ["logs checkout --tail 2", /5 containers in 5 pods.*\] .*main\.go.*have earlier lines/s],
   ["logs checkout --previous --tail 2", /before its last restart/],
   ["logs checkout --grep panic|fatal", /Log of checkout/],
   ["logs checkout --since 1s", /^no-logs: .*has no matching lines/],
-  ["logs checkout --since 9d --grep zzz", /^no-logs: .*the container started then.*Try another --grep/],
+  ["logs checkout --since 9d --grep zzz", /^no-logs: .*container started then.*Searched: \d+ lines of 5 containers/],
   ["logs checkout --grep (", /^bad-argument: --grep “\(” is not a valid pattern/],
   ["logs payments --previous", /^no-logs: .*has not restarted/],
   ["logs payments -c nope", /^bad-argument: payments-\S+ has no container “nope”\. Its containers: payments/],
@@ -143,7 +143,15 @@ for (const [text, says, never] of reads) {
 test("logs advises a longer --since only if the log reaches further back", () => {
   const period = { fromMs: startMs - 60_000, untilMs: startMs, now: startMs, zone: null };
   const hintAt = (ageMs: number) => {
-    const facts = { pod: "cart-0", log: { text: "", container: "", more: false }, startedAt: startMs - ageMs, period };
+    const facts = {
+      kind: "single",
+      pod: "cart-0",
+      lines: [],
+      notes: [],
+      log: { container: "", more: false },
+      startedAt: startMs - ageMs,
+      period,
+    };
     const answer = logs.answer(facts as never, { since: 60_000 } as never, { requestedAt: startMs } as never);
     return isRefusal(answer) ? answer.hint : "";
   };

@@ -74,7 +74,7 @@ export async function workloadVerbsContract(t: TestContext, bed: RolloutHarness)
   });
 
   await t.test("the reads find a Rollout by its name, and only its own pods", async () => {
-    assert.match(await read("logs tips"), /Log of tips-.*of 2\./s);
+    assert.match(await read("logs tips"), /Log of tips.* in 2 pods/s);
     assert.match(await read("history tips"), /2 \(current\).*advice:v2.*advice:v1/s);
     assert.match(await read("describe tips"), /workloadRef/);
     for (const name of ["tips", "advice"]) {

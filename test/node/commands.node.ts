@@ -158,9 +158,9 @@ test("commands, logs and a drain on a real node", async (t) => {
     });
     assert.match(answer, /container writer.*cannot open the journal/s);
     assert.doesNotMatch(await sendCommand(place, ana, `diagnose ${namespace}/recorder`), /unable to retrieve/);
-    assert.match(await logs("recorder"), /Container writer has \d+ restart/);
+    assert.match(await logs("recorder"), /\/writer\] .*cannot open the journal/);
     await untilPrints("get pods -l app=safe -o jsonpath={..restartCount}", /[1-9]/);
-    assert.match(await logs("safe --previous"), /app .* has not restarted.*Container vault has/s);
+    assert.match(await logs("safe --previous"), /The policy denies you these logs/);
   });
 
   await t.test("a sidecar that never starts is named, its Job ends early, and --no-wait gets past it", async () => {

@@ -30,9 +30,9 @@ test("an auditor asks by date and by approver, and gets the file", async (t) => 
     ["events shop --since tomorrow 9am", /“tomorrow 9am” is in the future/],
     ["events shop --warnings in 2020", /^This may not cover the period asked for.*Period: 1 Jan 2020 to 31 Dec 2020/s],
     ["changes search Q3 2020", /none of the period.*Period: 1 Jul 2020 to 30 Sep 2020.*No changes/s],
-    ["logs checkout in 2020", /none of the period.*the container started then/s],
+    ["logs checkout in 2020", /none of the period.*container started then/s],
     // A new pod may be younger than a second, and then has no line in the period.
-    ["logs search --since 9d --until 1s", /the container started then.*period: \d+ \w+ \d{4}/is],
+    ["logs search --since 9d --until 1s", /container started then.*period: \d+ \w+ \d{4}/is],
     ["what did ben approve since yesterday", /--approved-by ben --since yesterday.*ben\s+approved/s],
   ] as const)
     assert.match(await sendCommand(testEnv, ana, text), expected, text);

@@ -8,7 +8,7 @@ import { ana, startTestEnv } from "../support/test-env.ts";
 const firstLines: readonly (readonly [string, RegExp])[] = [
   ["events checkout --since 3h", /^This may not cover the 3h asked for: Kubernetes keeps events/],
   ["events checkout --since 20m", /^\d+ events/],
-  ["logs checkout --since 9d", /^This covers only the last \w+ of the 9d asked for: the container started then/],
+  ["logs checkout --since 9d", /^This covers only the last \w+ of the 9d asked for: the first container started then/],
   ["logs checkout --since 9d --tail 2", /^This covers less than the 9d asked for/],
   ["logs checkout --since 9d --grep nowhere", /^This covers only the last \w+ of the 9d.*no matching lines/],
   ["audit --since 7d", /^This is complete for only the last \w+ of the 7d asked for: the bot's records begin then/],

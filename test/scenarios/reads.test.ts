@@ -27,7 +27,7 @@ const answers: readonly (readonly [string, RegExp, RegExp?])[] = [
   ["get secrets -n shop", /checkout-database/, /not-a-real|bm90LWEt/],
   ["describe secret/checkout-database", /\*\*\*/, /not-a-real|bm90LWEt/],
   ["describe checkout", /production:shop\/deployment\/checkout/, /managedFields/],
-  ["logs checkout --tail 3", /container checkout/],
+  ["logs checkout --tail 3", /containers in \d pods/],
   ["events shop --warnings", /warnings for production:shop|No warnings/],
   ["top pods -n shop", /MEMORY/],
   ["history checkout", /release v2\.41\.3/],

@@ -22,7 +22,7 @@ const table: Readonly<Record<string, readonly [command: string, says: string]>> 
   diagnose: ["diagnose NAME", "NAME"],
   reach: ["reach NAME 192.0.2.1:443", "NAME probably reaches"],
   describe: ["describe NAME", "kind: KIND"],
-  logs: ["logs NAME", "Log of NAME-"],
+  logs: ["logs NAME", "Log of NAME"],
   search: ["search timeout NAME", "/NAME"],
   events: ["events NAME", "pod/NAME-"],
   changes: ["changes NAME", "NAME:v1 → v2|-template:v1 → "],

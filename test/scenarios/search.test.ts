@@ -73,5 +73,5 @@ test("whom a rule denies the log system, `logs` does not show what it has kept",
   const gone = await sendCommand(closed, ana, "logs checkout-7c9d5f6b8b-h5z9w -n shop");
   assert.match(gone, /no longer exists/);
   assert.doesNotMatch(gone, /panic|VictoriaLogs/);
-  assert.match(await sendCommand(closed, ana, "logs cart"), /^Log of cart-/);
+  assert.match(await sendCommand(closed, ana, "logs cart"), /^Log of cart/);
 });

@@ -1,221 +1,85 @@
-// `logs`: shows the last log lines of a container, from a pod or from a workload's newest failing pod.
+// `logs`: shows the log of a container, or the merged logs of the pods of a workload or a selector.
 
-import { RE2JS } from "re2js";
-import { exactName, type ObjectRef } from "../../core/kube/kube.ts";
-import { code, message, type Part } from "../../core/messages/message.ts";
-import { formatAsked, formatShortfall, withGapsFirst, withPeriod } from "../../core/messages/partial-period.ts";
-import type { LogText } from "../../core/ports/clusters.ts";
-import type { PolicyView } from "../../core/ports/requests.ts";
-import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
-import { redact } from "../../core/secrets/secrets.ts";
-import { findLogError } from "../../core/text/log-error.ts";
-import { counted } from "../../core/text/plural.ts";
-import { withoutColours } from "../../core/text/without-colours.ts";
-import { formatPeriod, type Period, readPeriod } from "../../core/time/period.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
+import type { Ports } from "../../core/ports/index.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { readPeriod } from "../../core/time/period.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { flag, onOff, parsedFlag, target, wholeNumber } from "../../core/verbs/params.ts";
-import { periodFlags } from "../../core/verbs/period-flags.ts";
-import { maxFilteredRows } from "../../core/verbs/row-limit.ts";
-import { defaultTail, type LiveLog, readLiveLog } from "./logs/live-log.ts";
+import { formatOtherRestarts } from "./logs/containers.ts";
+import { listPods } from "./logs/list-pods.ts";
+import { type MergedLog, readMerged } from "./logs/merge.ts";
+import { mergedAnswer } from "./logs/merged-answer.ts";
+import { defaultTail, isObject, logParams, settleTail } from "./logs/params.ts";
+import { compileGrep, type LogRead, readSource, searchLog } from "./logs/read-source.ts";
+import { type SingleLog, singleAnswer } from "./logs/single-answer.ts";
+import { chooseSources } from "./logs/sources.ts";
 import { readStoredLog } from "./logs/stored-log.ts";
 
-const tailParam = { usage: "N", summary: "how many lines; 200 by default", min: 1, max: 5000 };
-
-interface Facts extends LiveLog {
-  readonly period: Period;
-  /** Why the cluster has no log, and which log system has one. */
-  readonly kept?: { readonly why: string; readonly server: string; readonly warnings: readonly string[] };
-}
+type Facts = SingleLog | MergedLog;
 
 export const logs = defineRead({
   name: "logs",
   usableBy: ["agents", "runbooks", "schedules"],
   shows: [],
-  summary: "Show a container's log",
+  summary: "Show the logs of a pod or workload",
   examples: ["logs checkout", "logs checkout --since 15m --grep timeout", "logs pod/cart-0 -n shop --previous -c app"],
-  params: {
-    target: target({
-      kinds: ["deployments.apps", "statefulsets.apps", "daemonsets.apps", "pods", "jobs.batch", "replicasets.apps"],
-      scope: "object",
-      summary: "a pod or a workload",
-      mayBeGone: true,
-    }),
-    ...periodFlags({ note: "the whole log by default", example: "logs checkout --since 15m" }),
-    grep: flag({ usage: "PATTERN", summary: "only lines that match (RE2 syntax)" }),
-    previous: onOff("the log before the last restart"),
-    container: flag({ usage: "CONTAINER", summary: "which container" }),
-    tail: parsedFlag(tailParam, wholeNumber(tailParam)),
-  },
+  params: logParams,
   needs: ["clusters", "systems", "policy"],
-  observe: async ({ clusters, systems, policy }, typed, context): Promise<Facts | Refusal> => {
-    const { person, requestedAt } = context;
-    const args = withWholeLog(typed, context);
-    const period = readPeriod(args, { now: requestedAt, zone: person.zone });
+  settle: settleTail,
+  observe: async (ports, args, context): Promise<Facts | Refusal> => {
+    if (args.allContainers && args.container !== undefined)
+      return refuse("bad-argument", "logs takes --container or --all-containers, not both.", "Leave one of them out.");
+    const period = readPeriod(args, { now: context.requestedAt, zone: context.person.zone });
     if (isRefusal(period)) return period;
-    const mayName = (container: string) => allowsContainer(policy, { ...typed, container }, context);
-    const read = await readLiveLog(clusters, { ...args, period, mayName });
-    const liveLog = isRefusal(read) ? read : { ...read, period };
-    const isGone = isRefusal(liveLog) && (liveLog.code === "no-such-target" || liveLog.code === "no-logs");
-    const isTooYoung = !isRefusal(read) && period.untilMs < period.now && (read.startedAt ?? 0) >= period.untilMs;
-    if (!(isGone || isTooYoung) || args.previous) return liveLog;
-    const max = args.grep === undefined && !context.isFiltered ? (args.tail ?? defaultTail) : 1_000;
-    const query = { object: args.target, period, max, person };
-    const found = await readStoredLog({ clusters, systems, policy }, query);
-    if (found === null) return liveLog;
-    const { pod, others, text, more, server, warnings } = found;
-    return {
-      pod,
-      others,
-      period,
-      hasFailed: false,
-      log: { container: "", text, more },
-      kept: {
-        why: isRefusal(liveLog) ? liveLog.message : "The container started after this period.",
-        server,
-        warnings,
-      },
-    };
+    const matches = args.grep === undefined ? null : compileGrep(args.grep);
+    if (isRefusal(matches)) return matches;
+    const read = { args, period, matches, isFiltered: context.isFiltered === true, isMerged: false };
+    const live = await readLiveLogs(ports.clusters, read, context);
+    const isGone = isRefusal(live) && (live.code === "no-such-target" || live.code === "no-logs");
+    const isTooYoung = !isRefusal(live) && period.untilMs < period.now && (live.startedAt ?? 0) >= period.untilMs;
+    if (!(isGone || isTooYoung)) return live;
+    const why = isRefusal(live) ? live.message : "The container started after this period.";
+    return (await readKeptLog(ports, { ...read, why }, context)) ?? live;
   },
-  answer: (facts, typed, context) => {
-    const args = withWholeLog(typed, context);
-    const { pod, others, log, kept, hasFailed, period, restartNote } = facts;
-    const lines = matchingLines(log.text, args.grep);
-    if (isRefusal(lines)) return lines;
-    const focus = hasFailed && args.grep === undefined && !context.isFiltered ? "error" : "end";
-    const shown = lines.slice(-(args.tail ?? (focus === "error" ? tailWithError(lines) : defaultTail)));
-    const counts = { read: splitLines(log.text).length, matching: lines.length, shown: shown.length };
-    const gaps = logGaps({ ...facts, counts }, period);
-    if (shown.length === 0) {
-      const isUnfiltered = args.grep === undefined && (args.since ?? args.until) === undefined;
-      const when = period.zone === null ? "" : ` in this period: ${formatPeriod(period)}`;
-      // A longer --since would not help if the log does not even cover the requested period.
-      const sinceHint = args.since !== undefined && gaps.length === 0 ? "a longer --since, " : "";
-      return withFixes(
-        isUnfiltered && args.previous
-          ? []
-          : [isUnfiltered ? { previous: "" } : { since: null, until: null, grep: null }],
-        refuse(
-          "no-logs",
-          `${gaps.map((gap) => `${gap} `).join("")}${pod}${log.container === "" ? "" : ` (container ${log.container})`} has ${isUnfiltered ? "an empty log" : "no matching lines"}${when}.${unsearchedNote(log, args.grep)}`,
-          `Try ${sinceHint}another --grep, or --previous for the log before the last restart.${formatElsewhere(facts)}`,
-        ),
-      );
-    }
-    const parts: Part[] = [
-      {
-        kind: "text",
-        icon: "info",
-        text:
-          kept === undefined
-            ? [code(pod), ` container ${log.container}`, args.previous ? formatEarlierRun(log) : ""]
-            : [`${kept.why} ${kept.server} has kept these lines of `, code(pod), "."],
-      },
-      ...(kept?.warnings ?? []).map((message): Part => ({ kind: "text", icon: "warn", text: [message] })),
-      { kind: "code", text: shown.join("\n"), focus },
-    ];
-    if (restartNote) parts.push({ kind: "small", text: [restartNote] });
-    if (others > 0)
-      parts.push({
-        kind: "small",
-        text: [
-          `Shown: the pod ${kept === undefined ? "with most trouble" : "that wrote last"}, of ${others + 1}. To see another one, name it.`,
-        ],
-      });
-    if (log.more || shown.length < lines.length)
-      parts.push({
-        kind: "small",
-        text: ["There are more lines. To choose others: --tail, --since or --grep"],
-      });
-    if (log.shortened !== undefined) parts.push({ kind: "small", text: [shortenedNote(log.shortened)] });
-    const isCut = log.more || shown.length < lines.length;
-    return withGapsFirst(withPeriod({ ...message(`Log of ${pod}`, parts), isCut }, period), gaps);
-  },
+  answer: (facts, args, context) =>
+    facts.kind === "single" ? singleAnswer(facts, args, context) : mergedAnswer(facts, args, context),
 });
 
-/** A rule may deny the log of one container, so the bot must not choose that one for the person. */
-async function allowsContainer(
-  policy: PolicyView,
-  { target: object, ...flags }: { readonly target: ObjectRef; readonly container: string },
+async function readLiveLogs(clusters: Clusters, read: LogRead, context: CommandContext): Promise<Facts | Refusal> {
+  const listed = await listPods(clusters, read.args);
+  if (isRefusal(listed)) return listed;
+  const chosen = await chooseSources(listed, read.args, context);
+  if (isRefusal(chosen)) return chosen;
+  if (chosen.sources.length > 1)
+    return readMerged(listed.cluster, chosen, { ...read, isMerged: true, lineFilter: context.lineFilter });
+  const [source] = chosen.sources;
+  const restarts = formatOtherRestarts(source.pod, source.container);
+  const log = await readSource(listed.cluster, source, read);
+  if (isRefusal(log)) return log.code === "no-logs" ? { ...log, message: `${log.message} ${restarts}`.trim() } : log;
+  const notes = [restarts, ...chosen.unread.map((what) => `Not read: ${what}.`)].filter(Boolean);
+  return { ...log, kind: "single", pod: source.name, period: read.period, notes };
+}
+
+const searchedKeptLines = 1_000;
+
+/** A log system knows neither a pod's labels nor its runs. */
+async function readKeptLog(
+  ports: Pick<Ports, "clusters" | "systems" | "policy">,
+  { args, period, matches, isFiltered, why }: LogRead & { readonly why: string },
   { person }: CommandContext,
-): Promise<boolean> {
-  const given = Object.entries(flags).filter(([, value]) => ["string", "number"].includes(typeof value));
-  const args = {
-    ...Object.fromEntries(given.map(([key, value]) => [key, String(value)])),
-    target: exactName(object),
-    previous: "",
-  };
-  const question = await policy.simulate(
-    { verb: "logs", target: { kind: "object", object }, args, gains: null },
-    person,
-  );
-  const decision = isRefusal(question) ? question : await policy.decide(question);
-  return decision.kind === "allow";
-}
-
-const formatEarlierRun = ({ isLatestRun }: LogText): string =>
-  isLatestRun ? ", its latest run, which has ended" : ", before its last restart";
-
-/** Says where else the missing lines may be. */
-const formatElsewhere = ({ kept, restartNote = "" }: Facts): string =>
-  kept === undefined ? ` A node serves only its newest log file, usually up to 10 MiB. ${restartNote}`.trimEnd() : "";
-
-/** A pipe searches as many lines as --grep does. */
-function withWholeLog<A extends { readonly tail: number | undefined }>(args: A, { isFiltered }: CommandContext): A {
-  return isFiltered ? { ...args, tail: args.tail ?? maxFilteredRows } : args;
-}
-
-const linesBeforeError = 20;
-
-/** Returns the default number of lines, or more if those would not reach back to the error. */
-function tailWithError(lines: readonly string[]): number {
-  const error = findLogError(lines);
-  return Math.max(defaultTail, error === null ? 0 : lines.length - error.at + linesBeforeError);
-}
-
-const shortenedNote = (count: number): string => `Of ${counted(count, "very long line")}, only the start was read.`;
-
-/** Says which part of the log was not searched, because “no matching lines” is true only of the part that was read. */
-function unsearchedNote({ text, more, shortened }: LogText, pattern: string | undefined): string {
-  if (pattern === undefined) return "";
-  const olderLinesNote = more ? ` Only its last ${counted(splitLines(text).length, "line")} could be searched.` : "";
-  return shortened === undefined ? olderLinesNote : `${olderLinesNote} ${shortenedNote(shortened)}`;
-}
-
-/** Strips colour codes, which programs put even inside words and nobody searches for. */
-function splitLines(text: string): readonly string[] {
-  const plain = withoutColours(text);
-  return plain.split(/\r*\n/).filter((line) => line !== "");
-}
-
-function matchingLines(text: string, pattern: string | undefined): readonly string[] | Refusal {
-  if (pattern === undefined) return splitLines(text);
-  // Otherwise a match would tell whether a guess at a secret is right.
-  const lines = splitLines(redact(withoutColours(text)));
-  try {
-    const compiled = RE2JS.compile(pattern);
-    return lines.filter((line) => compiled.matcher(line).find());
-  } catch (error) {
-    return refuse(
-      "bad-argument",
-      `--grep “${pattern}” is not a valid pattern: ${error instanceof Error ? error.message : "unknown"}.`,
-      "Plain words always work. Put a backslash before . ( [ * + ?",
-    );
-  }
-}
-
-interface LogCoverage extends Pick<LiveLog, "log" | "startedAt"> {
-  /** Numbers of lines: those that were read, those that match, and those in the answer. */
-  readonly counts: { readonly read: number; readonly matching: number; readonly shown: number };
-}
-
-/** Says why the answer of `logs --since` covers less than the period that was asked for. */
-export function logGaps({ log, startedAt, counts }: LogCoverage, period: Period): readonly string[] {
-  if (period.fromMs === 0 && period.zone === null) return [];
-  const gapPrefix = `This covers less than ${formatAsked(period)}`;
-  if (log.endsEarly) return [`${gapPrefix}: the log is too long to read up to its end. Give a later --since.`];
-  if (counts.shown < counts.matching) return [`${gapPrefix}: only the last ${counted(counts.shown, "line")} fit.`];
-  if (log.more) return [`${gapPrefix}: only the last ${counted(counts.read, "line")} could be read.`];
-  if (startedAt === undefined || startedAt <= (period.fromMs || period.untilMs)) return [];
-  return [`This covers ${formatShortfall(startedAt, period)}: the container started then.`];
+): Promise<SingleLog | null> {
+  if (!isObject(args.target) || args.target.kind.kind === "Service" || args.selector !== undefined || args.previous)
+    return null;
+  const max = matches !== null || isFiltered ? searchedKeptLines : (args.tail ?? defaultTail);
+  const found = await readStoredLog(ports, { object: args.target, period, max, person });
+  if (found === null) return null;
+  const { pod, others, text, more, server, warnings } = found;
+  const unused = (["container", "prefix", "timestamps"] as const).filter((name) => args[name]);
+  const notes = [
+    ...(others === 0 ? [] : [`Shown: the pod that wrote last, of ${others + 1}. To see another one, name it.`]),
+    ...unused.map((name) => `--${name} does not apply to kept lines.`),
+  ];
+  const log = { ...(await searchLog({ text }, matches)), log: { container: "", more }, hasFailed: false };
+  return { ...log, kind: "single", pod, period, notes, kept: { why, server, warnings } };
 }

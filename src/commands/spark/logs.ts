@@ -8,12 +8,14 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { parsedFlag, wholeNumber } from "../../core/verbs/params.ts";
 import { type Live, requireCluster } from "../../kubernetes/live/live.ts";
 import { appState, driverPodName, listExecutors } from "../../kubernetes/spark/state.ts";
+import { settleTail } from "../cluster/logs/params.ts";
 import { logs } from "../cluster/logs.ts";
 import { statusHint } from "./applications/plan.ts";
 import { readRun, sparkTarget } from "./applications/read.ts";
 
 const executor = { usage: "ID", summary: "an executor instead of the driver", min: 1, max: 999_999 };
 const { since, until, grep, tail, container } = logs.params;
+const oneContainer = { previous: false, selector: undefined, allContainers: false, prefix: false, timestamps: false };
 
 export const sparkLogs = defineRead({
   name: "spark logs",
@@ -35,6 +37,7 @@ export const sparkLogs = defineRead({
     container,
   },
   needs: logs.needs,
+  settle: settleTail,
   async observe(ports, args, commandContext) {
     const run = await readRun(ports.clusters, args.target);
     if (isRefusal(run)) return run;
@@ -48,7 +51,7 @@ export const sparkLogs = defineRead({
       (await checkLogsNotDenied(ports, target, commandContext.person)) ??
       (await checkLogsNotDenied(ports, args.target, commandContext.person));
     if (denied !== null) return denied;
-    const read = await logs.observe(ports, { ...args, target, previous: false }, commandContext);
+    const read = await logs.observe(ports, { ...args, ...oneContainer, target }, commandContext);
     if (!isRefusal(read) || read.code !== "no-such-target") return read;
     return refuse(
       "no-logs",
@@ -56,7 +59,7 @@ export const sparkLogs = defineRead({
       `To see how the run ended: \`/ops diagnose ${typedName(run.ref)}\``,
     );
   },
-  answer: (facts, args, commandContext) => logs.answer(facts, { ...args, previous: false }, commandContext),
+  answer: (facts, args, commandContext) => logs.answer(facts, { ...args, ...oneContainer }, commandContext),
 });
 
 function choosePod({ object, ref }: Live, id: number | undefined): string | Refusal {

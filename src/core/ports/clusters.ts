@@ -214,6 +214,10 @@ export interface LogQuery {
   readonly sinceSeconds?: number;
   /** Only lines before this time. The log is then read from its start, or from `sinceSeconds`. */
   readonly untilMs?: number;
+  /** Also returns `stamps`. */
+  readonly timestamps?: boolean;
+  /** The pod as this caller has just read it, which saves reading it again. Not for `shared`. */
+  readonly podObject?: KubeObject;
   readonly tailLines: number;
   readonly limitBytes: number;
   /** Includes validation results, which hold table rows. Only for evaluation: never show or store them. */
@@ -228,6 +232,8 @@ export interface LogQuery {
 export interface LogText {
   readonly container: string;
   readonly text: string;
+  /** With `timestamps`: the time of each line of the text. */
+  readonly stamps?: readonly string[];
   /** True when `limitBytes` or `tailLines` left lines out. */
   readonly more: boolean;
   /** With `untilMs`: the read stopped before that time, so the last lines of the period are missing. */

@@ -5,6 +5,7 @@ import type { Message } from "../messages/message.ts";
 import type { SlackAccount } from "../person.ts";
 import type { ProposalOptions } from "../records/agent.ts";
 import type { Refusal } from "../refusal.ts";
+import type { LineFilter } from "../verbs/line-filter.ts";
 import type { ChatMessage, IncidentChannelListener } from "./incident-channels.ts";
 
 export interface Origin {
@@ -42,6 +43,7 @@ export interface CommandInput {
   readonly isReread?: true;
   /** A pipe followed this text, so only a read may run. */
   readonly isFiltered?: true;
+  readonly lineFilter?: LineFilter;
   /** A name in this text stands for the person's “it”. Nothing runs and no form opens: the command is offered. */
   readonly isGuess?: true;
   /** The field values of a form with `byParams`. They are never parsed as a part of `text`. */

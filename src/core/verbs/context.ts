@@ -1,6 +1,7 @@
 // Defines what a verb knows about its command: who typed what, where and when.
 
 import type { RequestId } from "../ids.ts";
+import type { ObjectRef } from "../kube/kube.ts";
 import type { Person } from "../person.ts";
 import type { ChatMessage } from "../ports/incident-channels.ts";
 import type { Declared, Edit } from "../records/edit.ts";
@@ -8,6 +9,7 @@ import type { Incident } from "../records/incident.ts";
 import type { Change, Undo } from "../records/plan.ts";
 import type { Restores } from "../records/restored.ts";
 import type { DatabaseScope } from "../sql/input.ts";
+import type { LineFilter } from "./line-filter.ts";
 import type { Target } from "./params.ts";
 
 /** An outside system in one of the clusters that it covers. `cluster` is null if that is unknown. */
@@ -70,6 +72,10 @@ export interface CommandContext {
   readonly isForProgram?: boolean;
   /** A pipe filters the answer. It should have all rows, each of them once, and be marked `isCut` if it does not. */
   readonly isFiltered?: boolean;
+  /** The pipe's first greps. A read that applies them itself says so in its answer's `searched`. */
+  readonly lineFilter?: LineFilter;
+  /** For a read: what the policy says to the same command with these arguments, and about this object unless it is null. */
+  readonly decideRead?: (object: ObjectRef | null, args: TypedArgs) => "allowed" | "no-rule" | "denied";
   /** The message that contains the command, or that a shortcut was used on. */
   readonly message?: ChatMessage;
   /** For a read that is a step of a run: what started the run. */

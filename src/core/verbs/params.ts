@@ -67,6 +67,8 @@ export interface TargetSpec {
   readonly scope: "object" | "object-or-scope" | "place";
   /** If omitted, the target is everything. Without this flag it defaults to the subject of the channel or thread. */
   readonly isTypedOnly?: true;
+  /** Names a flag, such as a selector, with which the target may also be a namespace or a cluster, or be left out. */
+  readonly scopeWith?: string;
   /** A pod that is no longer there is a target too, with no uid. */
   readonly mayBeGone?: true;
   /** In `staging/checkout`, the first part may be a cluster as well as a namespace. */

@@ -29,7 +29,7 @@ export async function invokeAgain(
   for (const [key, param] of Object.entries(action.params)) {
     const text = invocation.args[key];
     if (param.target === undefined || text === undefined) continue;
-    const scope = param.target.scope === "object" ? null : exactScope(clusters, text);
+    const scope = param.target.scope === "object" && !param.target.scopeWith ? null : exactScope(clusters, text);
     if (scope !== null) {
       targets[key] = scope;
       continue;
@@ -56,9 +56,9 @@ export function readInvocation(
 
 function valueFor(param: Param<unknown> | undefined, target: Target): unknown {
   if (param?.target !== undefined && param.target.scope !== "object") return target;
-  return target.kind === "object"
-    ? target.object
-    : refuse("missing-argument", "This needs a single object.", "Write it as CLUSTER:NAMESPACE/KIND/NAME.");
+  if (target.kind === "object") return target.object;
+  if (param?.target?.scopeWith) return target;
+  return refuse("missing-argument", "This needs a single object.", "Write it as CLUSTER:NAMESPACE/KIND/NAME.");
 }
 
 /** Returns null if the text names an object, or a cluster that is no longer configured. */

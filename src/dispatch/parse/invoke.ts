@@ -13,7 +13,7 @@ import type { Parsed } from "./parsed.ts";
 import { narrowToEnvironment } from "./promotion.ts";
 import { resolveTarget } from "./resolve.ts";
 import { resolveInClusters } from "./several-clusters.ts";
-import type { DefaultScope } from "./target-query.ts";
+import type { DefaultScope, TargetQuery } from "./target-query.ts";
 import {
   exampleText,
   formatMissingArgument,
@@ -47,8 +47,7 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: Defaul
       // For a verb that has the flag itself, keep it as typed.
       cluster: parsed.cluster ?? parsed.typed.cluster ?? null,
       namespace: parsed.namespace,
-      spec: param.target,
-      context: search.context,
+      ...widenToScope({ spec: param.target, context: search.context }, typed),
       commandWith: (text: string) => commandText(parsed.action, { ...parsed.typed, [key]: text }, parsed),
     };
     let target = await find(search.clusters, query);
@@ -68,6 +67,13 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: Defaul
   const whole = { ...incomplete(), typed: { ...Object.fromEntries(given), ...parsed.typed } };
   if (done.code !== "missing-argument") return withWholeCommand(whole, done);
   return refuse(done.code, formatMissingArgument(whole) ?? done.message, exampleText(whole));
+}
+
+/** A selector takes the place of the thread's or the incident's workload. */
+function widenToScope(query: Pick<TargetQuery, "spec" | "context">, typed: Parsed["typed"]): typeof query {
+  if (typed[query.spec.scopeWith ?? ""] === undefined) return query;
+  const { service: _, ...place } = query.context;
+  return { spec: { ...query.spec, scope: "object-or-scope" }, context: { ...place, objects: [] } };
 }
 
 /** Returns the channel's cluster, or else the only or default one. It is filled in early, so that the policy sees it. */

@@ -9,8 +9,8 @@ import { commandText } from "../parse/command-text.ts";
 import { parse } from "../parse/parse.ts";
 import type { Parsed } from "../parse/parsed.ts";
 import { refusal } from "../refused.ts";
-import { filterAnswer } from "./filter.ts";
 import type { Reader } from "./filter-rows.ts";
+import { finishPipe, toLineFilter } from "./searched.ts";
 import { freeTextParam, type PipedLine, refusePipe } from "./split.ts";
 import { readPipe } from "./stages.ts";
 
@@ -22,12 +22,13 @@ export async function replyWithPipe(deps: Deps, input: CommandInput, line: Piped
   const pipe = readPipe(line.pipe);
   const typedVerb = isRefusal(parsed) || parsed.action.kind === "read" ? undefined : parsed.action;
   if (isRefusal(pipe) && !isRefusal(parsed)) return refusal(typedVerb ? refusePipe(typedVerb) : pipe);
-  const reply = await run({ ...input, text: line.head, isFiltered: true }, parsed);
+  const early = isRefusal(pipe) ? {} : { lineFilter: toLineFilter(pipe) };
+  const reply = await run({ ...input, text: line.head, isFiltered: true, ...early }, parsed);
   if (reply.kind === "message") {
     const isAfterKubectl = /^[`$\s]*(?:kubectl|kc?|oc)\s/i.test(line.head);
     const filtered = isRefusal(pipe)
       ? pipe
-      : await filterAnswer(reply.message, { ...pipe, isAfterKubectl }, await findReader(deps, input));
+      : await finishPipe(reply.message, { ...pipe, isAfterKubectl }, await findReader(deps, input));
     if (isRefusal(filtered)) return refusal(filtered);
     const isAsked = !isRefusal(parsed) && isQuestion(line.head) && parsed.action.name !== "why";
     const ran = reply.ran ?? (isAsked ? commandText(parsed.action, parsed.typed, { place: parsed }) : undefined);

@@ -11,6 +11,7 @@ import type { Runbook } from "../../core/runbooks/runbook.ts";
 import { hourMs } from "../../core/time/duration.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { checkEverAllowed } from "../../dispatch/decide/ever-allowed.ts";
+import { withReadDecider } from "../../dispatch/decide/read-decider.ts";
 import { commandText } from "../../dispatch/parse/command-text.ts";
 import { channelDefaults } from "../../dispatch/parse/default-scope.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
@@ -163,7 +164,7 @@ async function tryAsRequester(
   const found = await invokeStep(planner, typedCommand, commandContext);
   if (isRefusal(found)) return found;
   const trialResult = await (action.kind === "read"
-    ? action.observe?.(found.ports, found.invoked.args, commandContext)
+    ? action.observe?.(found.ports, found.invoked.args, withReadDecider(deps, found.invoked, commandContext))
     : planStep(deps, found, { commandContext: dryRunContext(commandContext), digestKey: "rehearsal" }));
   if (isRefusal(trialResult)) return trialResult;
   const command = withExactTargets(typedCommand, found.invoked);

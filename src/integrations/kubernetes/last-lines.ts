@@ -51,6 +51,7 @@ export class LastLines {
   }
 
   get text(): string {
+    if (this.shortened === 0) return Buffer.concat(this.#lines.flatMap(({ parts }) => parts)).toString("utf8");
     return this.#lines
       .map((line) => (this.#isTooLong(line) ? this.#truncate(line) : Buffer.concat(line.parts).toString("utf8")))
       .join("");

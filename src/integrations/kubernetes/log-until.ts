@@ -5,10 +5,14 @@ const [lineFeed, space] = [0x0a, 0x20];
 const maxStampBytes = 40;
 
 /**
- * Yields the lines before `untilMs` without their timestamps, and stops at the first later one. A line without a
- * timestamp, such as an error of the kubelet, is kept whole.
+ * Yields the lines before `untilMs` and stops at the first later one. They keep their timestamps only on request.
+ * A line without a timestamp, such as an error of the kubelet, is kept whole.
  */
-export async function* linesUntil(chunks: AsyncIterable<Uint8Array>, untilMs: number): AsyncGenerator<Uint8Array> {
+export async function* linesUntil(
+  chunks: AsyncIterable<Uint8Array>,
+  untilMs: number,
+  { timestamps = false }: { readonly timestamps?: boolean } = {},
+): AsyncGenerator<Uint8Array> {
   let held: Buffer = Buffer.alloc(0);
   let isLineStart = true;
   for await (const chunk of chunks) {
@@ -22,13 +26,14 @@ export async function* linesUntil(chunks: AsyncIterable<Uint8Array>, untilMs: nu
       const end = lineEnd === -1 ? bytes.length : lineEnd + 1;
       const line = isLineStart ? withoutStamp(bytes.subarray(at, end), untilMs) : bytes.subarray(at, end);
       if (line === null) return yield Buffer.concat(kept);
-      kept.push(line);
+      kept.push(timestamps ? bytes.subarray(at, end) : line);
       [at, isLineStart] = [end, lineEnd !== -1];
     }
     held = bytes.subarray(at);
     yield Buffer.concat(kept);
   }
-  yield withoutStamp(held, untilMs) ?? Buffer.alloc(0);
+  const last = withoutStamp(held, untilMs);
+  if (last !== null) yield timestamps ? held : last;
 }
 
 /** Returns null for a line that is too late. */

@@ -6,6 +6,7 @@ import { containerStatuses, listContainers } from "../../core/kube/containers.ts
 import { withoutRows } from "../../core/messages/without-rows.ts";
 import type { LogQuery, LogText } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { cleanLog, splitStamps } from "../../core/text/stamped-log.ts";
 import type { Api } from "./api.ts";
 import { LastLines } from "./last-lines.ts";
 import { unlessRemoved } from "./log-removed.ts";
@@ -53,9 +54,10 @@ async function readRun(api: Api, path: string, query: ContainerQuery): Promise<L
     const hasEnd = query.untilMs !== undefined;
     if (!read.isWhole && lines > 1 && !hasEnd) continue;
     const { text, shortened } = read.lines;
+    const log = query.timestamps ? splitStamps(text) : { text };
     return {
       container,
-      text: query.withRows === true ? text : withoutRows(text),
+      ...(query.withRows === true ? log : cleanLog(log, withoutRows)),
       more: read.more || lines < query.tailLines,
       ...(hasEnd && !read.isWhole ? { endsEarly: true as const } : {}),
       ...(shortened === 0 ? {} : { shortened }),
@@ -89,7 +91,7 @@ async function readTail(api: Api, path: string, query: ContainerQuery): Promise<
     maxBytes: limitBytes,
     maxLineBytes: isResult ? limitBytes : Math.ceil(limitBytes / 4),
   });
-  const chunks = untilMs === undefined ? stream.chunks : linesUntil(stream.chunks, untilMs);
+  const chunks = untilMs === undefined ? stream.chunks : linesUntil(stream.chunks, untilMs, query);
   const isWhole = await readInto(lines, { ...stream, chunks });
   if (untilMs !== undefined) stream.cancel();
   if (lines.count === 0 && !isWhole) return brokeOff(api);
@@ -128,7 +130,7 @@ async function openLog(api: Api, path: string, query: ContainerQuery): Promise<S
     query: {
       container,
       ...(whole === undefined && untilMs === undefined ? { tailLines: String(tailLines) } : {}),
-      ...(untilMs === undefined ? {} : { timestamps: "true" }),
+      ...(untilMs === undefined && !query.timestamps ? {} : { timestamps: "true" }),
       ...(previous ? { previous: "true" } : {}),
       ...(sinceSeconds === undefined ? {} : { sinceSeconds: String(sinceSeconds) }),
     },
@@ -174,7 +176,7 @@ async function readInto(lines: LastLines, stream: Stream): Promise<boolean> {
 }
 
 async function chooseContainer(api: Api, podPath: string, query: LogQuery): Promise<string | Refusal> {
-  const pod = await api.get(podPath);
+  const pod = query.podObject ?? (await api.get(podPath));
   if (isRefusal(pod)) return pod;
   if (!isJsonObject(pod)) {
     return refuse(

@@ -5,7 +5,7 @@ import { escapedText } from "../../../src/core/verbs/command-text.ts";
 import { checkPassesEnforcement } from "../../../src/features/access/model/check-line.ts";
 import { describeLimits } from "../../../src/features/access/model/enforced.ts";
 import { formatStreamLine, readRunFlag } from "../../../src/features/access/model/stream-line.ts";
-import { approve, messageText, requestChange, sendCommand } from "../../support/chat.ts";
+import { approve, messageText, sendCommand } from "../../support/chat.ts";
 import { startGrantsEnv, waitForDirectMessage } from "../../support/grants.ts";
 import { ana, ben, chloe, dev } from "../../support/test-env.ts";
 
@@ -22,11 +22,13 @@ const entries = Object.entries(roles).map(
   ([name, rules]) => `    - ${JSON.stringify({ name, title: name, rules, allowStreams: true })}\n`,
 );
 const closing = "    - { name: closed, when: { verbs: grant, args: { role: closed } }, deny: Not this one. }\n";
+const reasons =
+  "    - { name: why, when: { verbs: grant }, approvals: { count: 1, from: [payments-leads, platform], reasonToAsk: required } }\n";
 const config = (text) =>
   text
     .replace(", rbac-escalation]", "]")
     .replace("  roles:\n", `$&${entries.join("")}`)
-    .replace("\n  rules:\n", `$&${closing}`);
+    .replace("\n  rules:\n", `$&${closing}${reasons}`);
 
 test("a line that needs a stream", async (t) => {
   const here = await startGrantsEnv(t, config);
@@ -60,19 +62,27 @@ test("a line that needs a stream", async (t) => {
   ])
     await t.test(line, async () => assert.match(await say(line), expected));
 
-  await t.test("the holder gets the line, and is offered no second grant", async () => {
-    const command = `-- psql -c 'select "a" || b'`;
-    await say(`kubectl exec sts/cart because of an alarm ${command}`);
-    const { blocks } = here.testEnv.slack.ephemerals(ana).at(-1);
-    const button = blocks.flatMap(({ elements = [] }) => elements).find(({ value }) => value?.includes("grant me"));
-    assert.ok(button, JSON.stringify(blocks));
-    const card = await requestChange(here.testEnv, ana, button.value);
-    assert.match(messageText(card), /not limited to that line.*neither recorded nor cut/s);
-    for (const voter of [ben, chloe]) await approve(here.testEnv, voter, card);
-    const direct = messageText(await waitForDirectMessage(here, ana, /You have terminal/));
-    assert.ok(direct.includes(`kubectl -n shop exec statefulset/cart ${command}`), direct);
-    assert.match(await say("kubectl exec -it sts/cart -- bash"), /You already have terminal/);
-  });
+  await t.test(
+    "the button asks for a required reason; the holder gets the line, and is offered no second grant",
+    async () => {
+      const command = `-- psql -c 'select "a" || b'`;
+      await say(`kubectl exec sts/cart ${command}`);
+      const { slack } = here.testEnv;
+      const offer = slack.ephemerals(ana).at(-1);
+      const button = offer.blocks
+        .flatMap(({ elements = [] }) => elements)
+        .find(({ value }) => value?.includes("grant me"));
+      await slack.as(ana).click(offer, button.action_id);
+      await slack.waitForModal(ana);
+      await slack.as(ana).submit({ reason: "an alarm" });
+      const card = await here.testEnv.card(({ text }) => text.includes("waits to be approved"));
+      assert.match(messageText(card), /not limited to that line.*neither recorded nor cut/s);
+      for (const voter of [ben, chloe]) await approve(here.testEnv, voter, card);
+      const direct = messageText(await waitForDirectMessage(here, ana, /You have terminal/));
+      assert.ok(direct.includes(`kubectl -n shop exec statefulset/cart ${command}`), direct);
+      assert.match(await say("kubectl exec -it sts/cart -- bash"), /You already have terminal/);
+    },
+  );
 });
 
 test("Guarantee (access): The line that a grant's holder gets runs only kubectl, and names no other server or credentials", () => {

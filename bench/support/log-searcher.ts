@@ -1,0 +1,73 @@
+// Benchmark process with the whole bot and the local Slack: one person searches logs while another votes.
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { monitorEventLoopDelay } from "node:perf_hooks";
+import { setTimeout as pause } from "node:timers/promises";
+import { systemClock } from "../../src/core/time/system-clock.ts";
+import { approve, idOf, requestChange, sendCommand } from "../../test/support/chat.ts";
+import { noRateLimit } from "../../test/support/runbooks.ts";
+import { ana, ben, startBotEnv } from "../../test/support/test-env.ts";
+import { peakBytesOf } from "../processes.ts";
+import { detailOf, servePart } from "./serve-part.ts";
+
+export interface Search {
+  readonly answer: string;
+  readonly tookMs: number;
+  readonly addedBytes: number;
+  /** The longest that nothing else could run. */
+  readonly heldMs: number;
+  /** From the button to the answer to its form. */
+  readonly voteMs: number;
+  readonly idleVoteMs: number;
+}
+
+await servePart(async () => {
+  const { kubeconfig, context } = detailOf<{ readonly kubeconfig: string; readonly context: string }>();
+  const directory = mkdtempSync(join(tmpdir(), "countersign-bench-"));
+  const cleanUp: (() => unknown)[] = [() => rmSync(directory, { recursive: true, force: true })];
+  const env = await startBotEnv({ after: (work) => void cleanUp.unshift(work) }, { directory, kubeconfig, context });
+  await env.startBot({ clock: systemClock, pace: noRateLimit });
+
+  async function timeVote(meanwhile = async () => {}): Promise<number> {
+    const card = await requestChange(env, ana, "restart many-logs/web because it hangs");
+    const work = meanwhile();
+    // By then the first logs have come.
+    await pause(300);
+    const startedAt = performance.now();
+    await approve(env, ben, card);
+    const tookMs = performance.now() - startedAt;
+    await work;
+    await sendCommand(env, ana, `cancel ${idOf(card)}`);
+    return tookMs;
+  }
+
+  async function search(line: unknown): Promise<Search> {
+    const idleVoteMs = await timeVote();
+    // Resets the peak of the resident memory: proc_pid_clear_refs(5).
+    writeFileSync("/proc/self/clear_refs", "5");
+    const before = process.memoryUsage.rss();
+    const startedAt = performance.now();
+    const answer = await sendCommand(env, ana, String(line));
+    const tookMs = performance.now() - startedAt;
+    const addedBytes = peakBytesOf(process.pid) - before;
+    const holds = monitorEventLoopDelay({ resolution: 1 });
+    const voteMs = await timeVote(async () => {
+      holds.enable();
+      await sendCommand(env, ana, String(line));
+      holds.disable();
+    });
+    return { answer, tookMs, addedBytes, heldMs: holds.max / 1e6, voteMs, idleVoteMs };
+  }
+
+  // A running bot has loaded this code.
+  await sendCommand(env, ana, "kubectl logs -n many-logs ledger-0 | grep error");
+  await timeVote();
+  return {
+    facts: {},
+    answers: { search },
+    async stop() {
+      for (const work of cleanUp) await work();
+    },
+  };
+});

@@ -1,0 +1,91 @@
+// Reads several containers' logs at once, filters each one, and merges what is left.
+
+import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
+import { textAt } from "../../../core/json/json.ts";
+import { logExcerpt } from "../../../core/messages/log-excerpt.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { Period } from "../../../core/time/period.ts";
+import type { LineFilter } from "../../../core/verbs/line-filter.ts";
+import { endedWithError } from "./containers.ts";
+import { collectNewest, type MergedLine } from "./newest-lines.ts";
+import { defaultTail, formatSubject, logLimits } from "./params.ts";
+import { type LogRead, readSource, type SourceLog } from "./read-source.ts";
+import type { Source, Sources } from "./sources.ts";
+
+interface ReadSource extends Pick<SourceLog, "log" | "read" | "startedAt"> {
+  readonly pod: string;
+  /** Numbers of lines: those that the pipe got, that match it, and that it kept. */
+  readonly total: number;
+  readonly matched: number;
+  readonly kept: number;
+  /** --tail has left matches out. */
+  readonly isTailed: boolean;
+}
+
+export interface MergedLog {
+  readonly kind: "merged";
+  readonly subject: string;
+  readonly period: Period;
+  readonly lines: readonly MergedLine[];
+  readonly read: readonly ReadSource[];
+  readonly failed: readonly { readonly source: string; readonly why: Refusal }[];
+  readonly unread: readonly string[];
+  /** The end of a container that crashed, which the lines of healthy ones would push out. */
+  readonly crash: { readonly source: string; readonly text: string } | null;
+  /** When the first of the containers began, in ms. */
+  readonly startedAt: number;
+}
+
+/** Each read holds up to a few megabytes. */
+const concurrency = 8;
+
+export async function readMerged(
+  cluster: Cluster,
+  { sources, unread }: Sources,
+  query: LogRead & { readonly lineFilter: LineFilter | undefined },
+): Promise<MergedLog | Refusal> {
+  const { args, period } = query;
+  const isPlain = !query.isFiltered && (args.grep ?? args.tail ?? args.since ?? args.until) === undefined;
+  const crashed = isPlain ? sources.find(({ pod, container }) => endedWithError(pod, container, args)) : undefined;
+  const newest = collectNewest(isPlain ? defaultTail : logLimits.lines);
+  const nameOf = podNamer(sources);
+  const deadline = AbortSignal.timeout(logLimits.ms);
+  const read: ReadSource[] = [];
+  const failed: MergedLog["failed"][number][] = [];
+  let crash: MergedLog["crash"] = null;
+  await mapConcurrently(sources, concurrency, async (one) => {
+    const source = `${nameOf(one)}/${one.container}`;
+    const log = deadline.aborted ? refuseLate() : await readSource(cluster, one, query);
+    const found = isRefusal(log) ? log : await applyPipe(log, args.tail, query.lineFilter);
+    if (isRefusal(found)) return void failed.push({ source, why: found });
+    const { lines, ...counts } = found;
+    read.push({ ...counts, pod: nameOf(one) });
+    newest.add(args.prefix ? "" : `[${source}] `, lines);
+    if (one === crashed && lines.length > 0)
+      crash = { source, text: logExcerpt(lines.map(({ text }) => text).join("\n"), "error").text };
+  });
+  if (read.length === 0 && failed[0] !== undefined) return failed[0].why;
+  const startedAt = Math.min(...read.map((one) => one.startedAt ?? 0));
+  const subject = formatSubject(args, cluster.info.name);
+  return { kind: "merged", subject, period, lines: newest.lines(), read, failed, unread, crash, startedAt };
+}
+
+const refuseLate = (): Refusal =>
+  refuse("too-long", `The limit of ${logLimits.ms / 1_000} seconds was reached.`, "Narrow the command.");
+
+function podNamer(sources: readonly Source[]): (source: Source) => string {
+  const namespaceOf = ({ pod }: Source): string => textAt(pod, "metadata", "namespace");
+  const isOne = new Set(sources.map(namespaceOf)).size === 1;
+  return (source) => (isOne ? source.name : `${namespaceOf(source)}/${source.name}`);
+}
+
+/** The pipe gets the lines before they have their source, so that `grep proxy` does not match a container's name. */
+async function applyPipe(log: SourceLog, tail: number | undefined, lineFilter: LineFilter | undefined) {
+  const given = log.lines.slice(-(tail ?? log.lines.length));
+  const selected = await lineFilter?.(given.map(({ text }) => text));
+  if (isRefusal(selected)) return selected;
+  const lines = selected?.kept.flatMap((at) => given[at] ?? []) ?? given;
+  const counts = { total: given.length, matched: selected?.matched ?? lines.length, kept: lines.length };
+  return { ...log, ...counts, lines, isTailed: given.length < log.lines.length };
+}

@@ -1,0 +1,36 @@
+// Hands a pipe's first greps to the read, and applies the rest of the pipe to an answer that has used them.
+
+import { bold, code, type Message, message } from "../../core/messages/message.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
+import type { LineFilter } from "../../core/verbs/line-filter.ts";
+import { filterAnswer } from "./filter.ts";
+import { selectRows } from "./select.ts";
+import type { Pipe, Stage } from "./stages.ts";
+
+function leadingGreps({ stages }: Pipe): readonly Stage[] {
+  const end = stages.findIndex(({ kind }) => kind !== "grep");
+  return end === -1 ? stages : stages.slice(0, end);
+}
+
+export const toLineFilter =
+  (pipe: Pipe): LineFilter =>
+  (lines) =>
+    selectRows(lines, leadingGreps(pipe));
+
+export async function finishPipe(
+  ...[answer, pipe, reader]: Parameters<typeof filterAnswer>
+): Promise<Message | Refusal> {
+  const { searched } = answer;
+  if (searched === undefined) return filterAnswer(answer, pipe, reader);
+  const greps = leadingGreps(pipe);
+  const stages = pipe.stages.slice(greps.length);
+  const isCount = stages[0]?.kind === "count";
+  const rest = await filterAnswer(answer, { ...pipe, stages: isCount || searched.kept === 0 ? [] : stages }, reader);
+  if (isRefusal(rest)) return rest;
+  const all = counted(searched.total, "line");
+  const matched = isCount ? searched.kept : searched.matched;
+  const title = greps.length === 0 ? all : `${matched} of ${all} ${matched === 1 ? "matches" : "match"}`;
+  const parts = rest.parts.filter(({ kind }) => !isCount || kind !== "code");
+  return message(title, [{ kind: "text", text: [bold(title), " ", code(pipe.text)] }, ...parts], rest.attachments);
+}
