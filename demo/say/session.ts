@@ -20,7 +20,7 @@ const print = (lines: readonly string[]): void => void process.stdout.write(line
 const warn = (line: string): void => void process.stderr.write(`${line}\n`);
 
 /** Resolves with the exit code. Throws where the user's files keep the demo from starting. */
-export async function runSession(options: Options, directory: string): Promise<number> {
+export async function runSession(options: Options, directory: string, play = playAll): Promise<number> {
   const addresses = await freeAddresses({ botPort: 0, idpPort: 0 });
   // Its rules and its named query would not fit another file's policy or databases.
   const hasDatabase = options.config === null && isLibraryInstalled();
@@ -62,7 +62,7 @@ export async function runSession(options: Options, directory: string): Promise<n
       print: printIndented,
     };
     await transcript.waitForSilence();
-    return (await playAll(session, options.steps)) && !hasErrors ? 0 : 1;
+    return (await play(session, options.steps)) && !hasErrors ? 0 : 1;
   } finally {
     await demo.stop();
   }

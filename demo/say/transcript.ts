@@ -14,7 +14,7 @@ export interface Transcript {
   /** The lines to print. Of an edited message only the lines that changed. */
   takeNew(): readonly string[];
   /** Resolves once the bot has been silent for a moment. */
-  waitForSilence(): Promise<void>;
+  waitForSilence(lengthMs?: number): Promise<void>;
   format(message: Message): readonly string[];
 }
 
@@ -56,10 +56,10 @@ export function recordTranscript(slack: LocalSlack, auditChannel: string | null)
       fresh.clear();
       return lines;
     },
-    async waitForSilence() {
+    async waitForSilence(lengthMs = silenceMs) {
       const end = Date.now() + maxSilenceWaitMs;
       do await sleep(100);
-      while (Date.now() - changedAt < silenceMs && Date.now() < end);
+      while (Date.now() - changedAt < lengthMs && Date.now() < end);
     },
     format: (message) => formatEntry(entryOfMessage(message, slack, channelName), undefined),
   };

@@ -32,7 +32,6 @@ import { parse } from "./parse/parse.ts";
 import type { Parsed } from "./parse/parsed.ts";
 import { respell } from "./parse/respell.ts";
 import type { DefaultScope } from "./parse/target-query.ts";
-import { withoutComments } from "./parse/tools/comments.ts";
 import { withWholeChoices } from "./parse/verbatim/choices.ts";
 import { splitVerbatim } from "./parse/verbatim/split.ts";
 import { refusePipe, splitPipe } from "./pipes/split.ts";
@@ -88,11 +87,9 @@ async function replyTo(commandDeps: CommandDeps, typed: CommandInput, asTyped: P
   const text = readAroundDocument(input, deps.verbs);
   if (isRefusal(text)) return refusal(text);
   if (text !== input.text) return run({ ...input, text }, parse(text, deps.verbs));
-  if (!mayGuess(input)) return run(input, parsed);
-  const bare = withoutComments(text, deps.verbs);
-  const piped = splitPipe(bare, deps.verbs);
+  const piped = mayGuess(input) ? splitPipe(input.text, deps.verbs) : null;
   const filtered = piped && (await (await import("./pipes/reply.ts")).replyWithPipe(deps, input, piped, run));
-  return filtered ?? run({ ...input, text: bare }, bare === text ? parsed : parse(bare, deps.verbs));
+  return filtered ?? run(input, parsed);
 }
 
 async function replyWithHints(commandDeps: CommandDeps, input: CommandInput, parsed: Parsed | Refusal): Promise<Reply> {

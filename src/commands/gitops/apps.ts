@@ -7,9 +7,9 @@ import { fullName, type Kind } from "../../core/kube/kube.ts";
 import { message } from "../../core/messages/message.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { Ports } from "../../core/ports/index.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { scope } from "../../core/verbs/params.ts";
+import { flag, onOff, parsedFlag, scope, type Target } from "../../core/verbs/params.ts";
 import { appTitle, isArgo } from "../../kubernetes/gitops/app.ts";
 import { appRow } from "../../kubernetes/gitops/app-row.ts";
 import { deployedBy } from "../../kubernetes/gitops/deployed.ts";
@@ -18,18 +18,20 @@ import { argoResource, otherHubs } from "../../kubernetes/live/hubs.ts";
 import { createLister } from "../../kubernetes/live/list.ts";
 import { readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { readWindows } from "../../kubernetes/live/sync-windows.ts";
+import { historyMessage, objectParts } from "./apps/contents.ts";
 import { readDetails } from "./apps/details.ts";
 import { type AppDetails, type AppList, appParts, listMessage } from "./apps/render.ts";
 import { removesAutomated } from "./apps/suspension.ts";
+import { readAppKind, readToolTable, type ToolTable, toolTableMessage } from "./apps/tool-table.ts";
 
-type Facts = AppDetails | { readonly lists: readonly AppList[] };
+type Facts = AppDetails | ToolTable | { readonly lists: readonly AppList[] };
 
 export const apps = defineRead({
   name: "apps",
   usableBy: ["runbooks", "schedules"],
   shows: ["get"],
   summary: "Show which Argo CD and Flux apps are in sync",
-  examples: ["apps", "apps argocd", "apps website"],
+  examples: ["apps", "apps argocd", "apps website", "apps website --objects", "apps --kind flux"],
   params: {
     // Apps are rarely in the namespace that a channel is about.
     target: scope({
@@ -37,9 +39,22 @@ export const apps = defineRead({
       isTypedOnly: true,
       summary: "a cluster, a namespace or an app; all if left out",
     }),
+    kind: parsedFlag(
+      { usage: "KIND", summary: "a table of argocd, flux, sources, images, or one kind of Flux" },
+      readAppKind,
+    ),
+    name: flag({ usage: "NAME", summary: "with --kind: only this name" }),
+    selector: flag({ usage: "SELECTOR", summary: "with --kind: only with these labels" }),
+    notReady: onOff("with --kind: only what is not ready"),
+    objects: onOff("for one app: the objects that it deploys"),
+    history: onOff("for one Argo CD app: its past syncs"),
+    id: flag({ usage: "ID", summary: "for one Argo CD app: this past sync, or previous, with a button to go back" }),
   },
   needs: ["clusters", "checks", "clock", "pastChanges"],
-  async observe({ clusters, checks, clock, pastChanges }, { target }, { person }): Promise<Facts | Refusal> {
+  async observe({ clusters, checks, clock, pastChanges }, args, { person }): Promise<Facts | Refusal> {
+    const { target, kind } = args;
+    const mistake = checkFlags(args) ?? (args.objects ? checkMayDescribe(checks, target) : null);
+    if (mistake !== null) return mistake;
     if (target.kind === "object") {
       const cluster = requireCluster(clusters, target.object.cluster);
       if (isRefusal(cluster)) return cluster;
@@ -54,8 +69,10 @@ export const apps = defineRead({
     }
     const names = target.kind === "everything" ? clusters.all().map(({ name }) => name) : [target.cluster];
     const namespace = target.kind === "namespace" ? target.namespace : null;
+    const chosen = names.flatMap((name) => clusters.get(name) ?? []);
+    if (kind !== undefined) return readToolTable(checks, chosen, { ...args, kind, namespace });
     const lists = await Promise.all([
-      ...names.flatMap((name) => clusters.get(name) ?? []).map((cluster) => listApps(cluster, namespace)),
+      ...chosen.map((cluster) => listApps(cluster, namespace)),
       target.kind === "everything" ? [] : listAppsInHubs({ clusters, checks }, target.cluster, namespace),
     ]);
     const suspended = new Set(
@@ -63,11 +80,33 @@ export const apps = defineRead({
     );
     return { lists: lists.flat().map((list) => withSuspended(list, suspended)) };
   },
-  answer: (facts, _args, context) =>
-    "lists" in facts
-      ? listMessage(facts.lists, context)
-      : message(`${appTitle(facts.app.object)}: ${appRow(facts.app.object).state}`, appParts(facts)),
+  answer(facts, { objects, history, id }, context) {
+    if ("lists" in facts) return listMessage(facts.lists, context);
+    if ("query" in facts) return toolTableMessage(facts);
+    if (history || id !== undefined) return historyMessage(facts.app, id);
+    const { object } = facts.app;
+    const parts = appParts(facts, objects ? objectParts(object) : []);
+    return message(`${appTitle(object)}: ${appRow(object).state}`, parts);
+  },
 });
+
+/** Refuses a flag that would have no effect. */
+function checkFlags(args: { readonly target: Target } & Readonly<Record<string, unknown>>): Refusal | null {
+  const { target, kind, name, selector, notReady, objects, history, id } = args;
+  const isOneApp = target.kind === "object";
+  if (kind ? isOneApp : name || selector || notReady) {
+    const why = "--kind lists a cluster or a namespace. --name, --selector and --not-ready need it.";
+    return refuse("bad-value", why, "Example: `/ops apps --kind flux --not-ready`");
+  }
+  if ([objects, history || id].filter((given) => given).length <= (isOneApp ? 1 : 0)) return null;
+  return refuse("bad-value", "Name one app, with either --objects or --history.", "List of apps: `/ops apps`");
+}
+
+/** The objects are a part of the app's status, which `get` does not show. */
+function checkMayDescribe(checks: Ports["checks"], target: Target): Refusal | null {
+  const denied = checks.denies("describe", [target]);
+  return denied === null ? null : refuse("denied-by-policy", denied, "What you may do: `/ops whoami`");
+}
 
 async function listApps(cluster: Cluster, namespace: string | null): Promise<readonly AppList[]> {
   const kinds = await cluster.kinds();

@@ -3,6 +3,7 @@
 import { helmDiff } from "./diff.ts";
 import { helmHistory } from "./history.ts";
 import { helmList } from "./list.ts";
+import { helmManifest } from "./manifest.ts";
 import { helmRollback } from "./rollback.ts";
 import { helmTest } from "./run-tests.ts";
 import { helmStatus } from "./status.ts";
@@ -11,5 +12,5 @@ import { helmValues } from "./values.ts";
 
 export const helmVerbs = {
   title: "Helm",
-  verbs: [helmList, helmStatus, helmHistory, helmValues, helmDiff, helmRollback, helmUpgrade, helmTest],
+  verbs: [helmList, helmStatus, helmHistory, helmValues, helmManifest, helmDiff, helmRollback, helmUpgrade, helmTest],
 } as const;

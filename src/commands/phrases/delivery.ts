@@ -116,6 +116,7 @@ export const deliveryPhrases: PhraseTable = {
     context: "helm chart running set",
     samples: ["helm|chart config|settings|values", "what_values RELEASE"],
   },
+  "helm manifest": { context: "release", samples: ["helm|chart manifest"] },
   "helm diff": {
     context: "helm chart revision",
     samples: ["diff|compare|difference|differences|different RELEASE", "changed between RELEASE"],

@@ -6,10 +6,12 @@ import { converse } from "./conversation/converse.ts";
 import { shareConversations } from "./conversation/memory.ts";
 import { rememberRead } from "./conversation/remember.ts";
 import { reread, wouldBeMisread } from "./reread.ts";
+import { replyToShellLine } from "./shell/reply.ts";
 
 export const guessingFeature: Feature = {
   name: "guessing",
   run: ({ deps }, signal) => shareConversations(deps, signal),
+  expand: replyToShellLine,
   afterRead: rememberRead,
   guessing: {
     converse,

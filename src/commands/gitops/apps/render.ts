@@ -92,7 +92,7 @@ export interface AppDetails {
   readonly windows?: Windows | null;
 }
 
-export function appParts(details: AppDetails): readonly Part[] {
+export function appParts(details: AppDetails, more: readonly Part[] = []): readonly Part[] {
   const { source, children, windows, destinations } = details;
   const { object, ref } = details.app;
   const comparedAt = Date.parse(textAt(object, "status", "reconciledAt"));
@@ -113,6 +113,7 @@ export function appParts(details: AppDetails): readonly Part[] {
       kind: "fields",
       fields: Object.entries(facts).flatMap(([label, value]) => (value === "" ? [] : [{ label, value: [value] }])),
     },
+    ...more,
     ...(buttons.length === 0 ? [] : [{ kind: "buttons", buttons } as const]),
   ];
 }

@@ -73,12 +73,34 @@ export const kubectl: Tool = {
     },
     { typed: "drain", command: singleTarget("drain"), flags: { "delete-local-data": "--delete-emptydir-data" } },
     ...["cordon", "uncordon"].map((verb) => ({ typed: verb, command: singleTarget(verb) })),
-    { typed: "apply|diff", command: "{0}", flags: { ...harmless("f filename"), ...implied("server-side") } },
-    { typed: "auth can-i", command: canI, flags: implied("list") },
+    {
+      typed: "apply|diff",
+      command: "{0}",
+      flags: { ...harmless("f filename k kustomize R recursive"), ...implied("server-side") },
+      note: "The bot reads no path or URL. Attach the file to your message, or paste the manifest into the form.",
+    },
+    {
+      typed: "auth can-i",
+      command: canI,
+      // The bot's `--as` is about a grant's credential.
+      flags: { ...implied("list"), as: () => null },
+      note: "This is what you may do through the bot.",
+    },
     { typed: "auth whoami", command: "whoami" },
     { typed: "version", command: "versions" },
-    { typed: "cluster-info|config", command: "status" },
-    { typed: "wait", command: singleTarget("status") },
+    { typed: "cluster-info", command: "status" },
+    {
+      typed: "config",
+      command: "status",
+      instead: "The bot can't see your kubeconfig, and has no current context. Give --context and -n with each line.",
+    },
+    { typed: "wait", command: "get {*}", flags: implied("all"), note: "The bot does not wait: this is the state now." },
+    {
+      typed: "kustomize",
+      command: "diff",
+      instead: "The bot can't read your files. It compares a manifest that you send.",
+    },
+    { typed: "explain", command: "help get", instead: "The bot can't show the documentation of fields." },
     {
       typed: "exec|attach|debug|cp|port-forward|proxy|run",
       command: "help grant",

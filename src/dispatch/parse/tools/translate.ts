@@ -3,7 +3,10 @@
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import type { Verbs } from "../parsed.ts";
 import { type Account, accountFor, flagsOf, type LeftOut, type Match } from "./account.ts";
-import { argocd, flux, gh, helm } from "./delivery.ts";
+import { argocd } from "./argocd.ts";
+import { flux } from "./flux.ts";
+import { gh } from "./gh.ts";
+import { helm } from "./helm.ts";
 import { kubectl } from "./kubectl.ts";
 import { formatCommand, readLine } from "./line.ts";
 

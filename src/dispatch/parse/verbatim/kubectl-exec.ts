@@ -2,9 +2,9 @@
 
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
-import { isShellAlone } from "../../../core/verbs/script.ts";
 import { commandText } from "../command-text.ts";
 import type { Parsed } from "../parsed.ts";
+import { isConsole } from "./consoles.ts";
 import { quotedValue } from "./split.ts";
 
 /** Also matches each quoted value, so that `wanted`, the only group, is never found inside one. */
@@ -33,12 +33,9 @@ export function withoutKubectl(typed: string, { name }: AnyAction): { head: stri
   };
 }
 
-/** Without arguments, these wait for what somebody types. */
-const prompts = /^(?:\S*\/)?(?:psql|mysql|mariadb|mongo(?:sh)?|(?:redis|valkey)-cli|python[\d.]*|node|irb|h?top)$/;
-
 /** Any other command means the same without a terminal. */
 export function checkNoTerminal(parsed: Parsed, command = ""): Refusal | null {
-  return isShellAlone(command) || prompts.test(command) ? refuseTerminal(parsed) : null;
+  return isConsole(command) ? refuseTerminal(parsed) : null;
 }
 
 export function refuseTerminal({ action, typed: { target = "TARGET" }, ...place }: Parsed): Refusal {

@@ -18,6 +18,7 @@ import type { Parsed, Verbs } from "../parsed.ts";
 import { decodeWithMarks, findMarked, withoutMarks } from "../slack-markup.ts";
 import { moveWordsAfterCode } from "./after-code.ts";
 import { checkNoTerminal, withoutKubectl } from "./kubectl-exec.ts";
+import { checkNoLocalFile } from "./local-files.ts";
 import { listReadings, type Reading, straighten, withoutCode } from "./readings.ts";
 import { splitVerbatim, type VerbatimLine } from "./split.ts";
 import { withDashesHint } from "./without-dashes.ts";
@@ -36,6 +37,8 @@ export function parseVerbatim(line: VerbatimLine, verbs: Verbs, parseHead: HeadP
   if (mistake !== null) return mistake;
   const parseLine = (other: VerbatimLine) => parseWithText(other, [], parseHead);
   if (line.tail === null) return withDashesHint(line, parseLine);
+  const localFile = checkNoLocalFile(line, parseLine);
+  if (localFile !== null) return localFile;
   const moved = moveWordsAfterCode(line);
   if (moved !== line) return isRefusal(moved) ? moved : parseLine(moved);
   const isNamed = line.isAfterReason && hasName(parseLine({ ...line, tail: null }));

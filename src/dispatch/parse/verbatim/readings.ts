@@ -135,13 +135,27 @@ function byShell(reading: Reading): readonly (Reading | Refusal)[] {
   const words = isRefusal(line) ? [] : line.words;
   const syntax = isRefusal(line) ? "a comment or a here-document" : line.shellSyntax;
   const literal = { text: formatShellWords(words) };
-  if (syntax === null) return [{ ...reading, ...literal }];
+  if (syntax === null) return byQuotedCommand({ ...reading, ...literal }, words);
   const doubt = `It has ${syntax}, which only a shell acts on, and there is no shell unless you type one.`;
   // Debian's sh reads neither.
   const shell = syntax === "“{”" || /(?:^|[\s=])\$'/.test(text) ? "bash" : "sh";
   return [
     withChoice(reading, doubt, `In ${shell} -c`, { text: formatShellWords([shell, "-c", text]) }),
     ...(words.length === 0 ? [] : [withChoice(reading, doubt, "Without a shell", literal)]),
+  ];
+}
+
+/** `-- "ls /usr"` names a program with a space in its name. A real one runs with `env` before it. */
+function byQuotedCommand(reading: Reading, [program = "", ...others]: readonly string[]): readonly Reading[] {
+  if (others.length > 0 || !/\S\s+\S/.test(program)) return [reading];
+  const doubt = "The whole command is in quotes, so it would be the name of one program.";
+  const inner = scanShellLine(program);
+  const isPlain = !isRefusal(inner) && inner.shellSyntax === null && inner.words.length > 1;
+  const text = formatShellWords(isPlain ? inner.words : ["sh", "-c", program]);
+  const asProgram = withChoice(reading, doubt, "One program", { text: formatShellWords(["env", program]) });
+  return [
+    withChoice(reading, doubt, isPlain ? "Without the quotes" : "In sh -c", { text }),
+    ...(/^\.?\/[^=]*$/.test(program) ? [asProgram] : []),
   ];
 }
 

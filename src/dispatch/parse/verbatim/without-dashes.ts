@@ -7,7 +7,8 @@ import { maxSuggestionLength } from "../fix-value.ts";
 import { isBuiltInKind } from "../kind-names.ts";
 import { keyValuesParam } from "../pair-args.ts";
 import type { Parsed } from "../parsed.ts";
-import { refuseTerminal } from "./kubectl-exec.ts";
+import { isConsole } from "./consoles.ts";
+import { refuseTerminal, withoutKubectl } from "./kubectl-exec.ts";
 import type { VerbatimLine } from "./split.ts";
 
 type LineParser = (line: VerbatimLine) => Parsed | Refusal;
@@ -18,7 +19,8 @@ export function withDashesHint(line: VerbatimLine, parseLine: LineParser): Parse
   const found = mayLackDashes(asTyped) ? splitAfterTarget(line, parseLine) : null;
   if (found === null) return asTyped;
   const { start, head, tail } = found;
-  if (isShellAlone(tail)) return refuseTerminal(start);
+  if (isShellAlone(tail) || (withoutKubectl(head, line.action).wantsTerminal && isConsole(tail)))
+    return refuseTerminal(start);
   // The parser knows best what is wrong with a named command's `KEY=VALUE`.
   if (/^[\w-]+\s+[\w.-]+=/.test(tail)) return asTyped;
   const meant = parseLine({ ...line, head, tail });

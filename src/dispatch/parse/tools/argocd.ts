@@ -1,0 +1,113 @@
+// Translates the command lines of argocd.
+
+import { flagValue, harmless, implied, type Line, type Tool, type Translation } from "./line.ts";
+
+/** Argo CD writes `NAME` or `NAMESPACE/NAME`. With its kind, the name can't mean a namespace or an app of Flux. */
+const application = (name: string): string => name.replace(/[^/]*$/, "application/$&");
+
+/** `{}` is the application. */
+const ofApp =
+  (command: string) =>
+  ({ words: [name, other] }: Line): string | null =>
+    name === undefined || other !== undefined ? null : command.replace("{}", () => application(name));
+
+const isWhole = (line: Line): boolean => /^(?:json|yaml|name)$/.test(flagValue(line, "o", "output") ?? "");
+
+const verbBySyncPolicy = new Map([
+  ["none", "suspend"],
+  ["manual", "suspend"],
+  ["automated", "unsuspend"],
+  ["auto", "unsuspend"],
+]);
+
+const reads: readonly Translation[] = [
+  { typed: "app|apps list|ls", command: "apps --kind argocd" },
+  {
+    typed: "app get",
+    command: (line) => {
+      const [name, namespace] = (line.words[0] ?? "").split("/").reverse();
+      return isWhole(line) ? `get applications.argoproj.io ${name} ${namespace ? `-n ${namespace}` : ""}` : null;
+    },
+  },
+  { typed: "app get|resources|status", command: ofApp("apps {} --objects"), flags: implied("show-operation") },
+  {
+    typed: "app diff",
+    command: ofApp("apps {} --objects"),
+    note: "It shows which objects differ from Git. Only Argo CD's own server knows the fields.",
+  },
+  { typed: "app wait", command: ofApp("apps {} --objects"), note: "The bot does not wait: this is the state now." },
+  { typed: "app history", command: ofApp("apps {} --history") },
+  {
+    typed: "app manifests",
+    command: ofApp("apps {} --objects"),
+    instead: "The bot can't show what Argo CD has rendered. It lists the app's objects, which you can then describe.",
+  },
+  {
+    typed: "app logs",
+    command: "logs {1}",
+    note: "This is the workload with the app's name. The app may have others.",
+  },
+  { typed: "proj list", command: "get appprojects.argoproj.io" },
+  { typed: "proj get", command: "describe appproject/{1} --yaml" },
+  { typed: "appset list", command: "get applicationsets.argoproj.io" },
+  { typed: "appset get", command: "describe applicationset/{1} --yaml" },
+];
+
+const changes: readonly Translation[] = [
+  { typed: "app sync", command: ofApp("sync {}"), flags: { revision: "--to {}" } },
+  {
+    typed: "app actions run",
+    command: (line) => {
+      const [app, action] = line.words;
+      const kind = flagValue(line, "kind")?.toLowerCase();
+      return action === "restart"
+        ? `restart ${kind ? `${kind}/` : ""}${flagValue(line, "resource-name") ?? app}`
+        : null;
+    },
+    harmlessWords: [0],
+    note: "It restarts this one workload.",
+  },
+  { typed: "app terminate-op", command: ofApp("sync {} --terminate") },
+  {
+    typed: "app rollback",
+    command: ({ words: [name, id = "previous"] }) => (name ? `apps ${application(name)} --id ${id}` : null),
+    note: "Nothing is requested until you press the button.",
+  },
+  {
+    typed: "app set",
+    command: (line) => {
+      const verb = verbBySyncPolicy.get(flagValue(line, "sync-policy") ?? "");
+      return verb === undefined ? null : ofApp(`${verb} {}`)(line);
+    },
+  },
+];
+
+export const argocd: Tool = {
+  names: ["argocd", "argo"],
+  valueFlags: `o output revision timeout p project l selector server sync-policy N app-namespace resource kind resource-name
+    kube-context local strategy retry-limit port-forward-namespace`,
+  flags: {
+    ...harmless("o output grpc-web insecure plaintext core timeout async health sync refresh hard-refresh"),
+    l: "--selector {}",
+    N: "-n {}",
+    "app-namespace": "-n {}",
+    "kube-context": "--cluster {}",
+    // It picks among the app's objects, and the bot's flag of that name among apps.
+    name: () => null,
+  },
+  translations: [
+    ...reads,
+    ...changes,
+    {
+      typed: "app create|delete|set|unset|edit|patch",
+      command: "apps",
+      instead: "The bot can't change an app's definition in this way. Send kubectl's line for the Application instead.",
+    },
+    {
+      typed: "login|logout|context|account|repo|repocreds|cluster|cert|admin|version",
+      command: "apps --kind argocd",
+      instead:
+        "The bot can't call Argo CD's server. It reads applications from the cluster, and needs no login for it.",
+    },
+  ],
+};

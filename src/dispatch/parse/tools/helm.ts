@@ -1,0 +1,91 @@
+// Translates the command lines of helm.
+
+import { flagValue, harmless, implied, type Line, type Tool } from "./line.ts";
+
+const isLocal = (chart: string): boolean => /^[./~]|\.tgz$|^charts?\/|^[^:]*\/.*\/|\/$/.test(chart);
+
+const withRevision = (verb: string) => (line: Line) =>
+  `${verb} ${line.words[0] ?? ""} ${flagValue(line, "revision") ?? ""}`;
+
+const upgrade =
+  (flags: string) =>
+  ({ words: [release = "", chart = ""] }: Line) =>
+    isLocal(chart) ? null : `helm upgrade ${release} ${flags}`;
+
+const statuses = ["deployed", "failed", "pending", "superseded", "uninstalled", "uninstalling"];
+
+/** Helm's filter is a regular expression, and the bot's a part of the name. */
+const filter = (value: string): string | null => (/^[\w-]+$/.test(value) ? `--filter ${value}` : null);
+
+const keepsChart = "The release keeps its own chart and its other values.";
+
+export const helm: Tool = {
+  names: ["helm"],
+  valueFlags: `n namespace kube-context kubeconfig o output max m revision set set-string set-file set-json version f values
+    timeout filter history-max l selector description repo post-renderer`,
+  flags: {
+    ...implied("wait reuse-values"),
+    ...harmless("o output wait-for-jobs timeout debug logs"),
+    "kube-context": "--cluster {}",
+    A: "--all-namespaces",
+  },
+  translations: [
+    {
+      typed: "list|ls",
+      command: "helm list",
+      flags: {
+        ...implied("a all"),
+        ...Object.fromEntries(statuses.map((status) => [status, `--status ${status}`])),
+        filter,
+        f: filter,
+      },
+    },
+    { typed: "history|hist", command: "helm history {1}" },
+    {
+      typed: "get values",
+      command: withRevision("helm values"),
+      flags: { a: "--all", o: (value) => (value === "yaml" ? "" : null) },
+    },
+    { typed: "get manifest", command: withRevision("helm manifest") },
+    { typed: "get hooks", command: withRevision("helm manifest --hooks") },
+    {
+      typed: "get all",
+      command: withRevision("helm manifest"),
+      note: "This is only the manifest. Add --hooks for its hooks. For its values: `/ops helm values RELEASE`",
+    },
+    { typed: "get metadata", command: "helm status {1}" },
+    {
+      typed: "get notes",
+      command: "helm status {1}",
+      instead: "The bot can't show a release's notes, because charts print passwords there.",
+    },
+    { typed: "diff revision", command: "helm diff {*}" },
+    { typed: "diff rollback", command: "helm rollback {*} --dry-run" },
+    { typed: "diff upgrade", command: upgrade("--dry-run"), harmlessWords: [1], note: keepsChart },
+    { typed: "status|test|values", command: "helm {0} {1}" },
+    { typed: "rollback", command: "helm rollback {*}" },
+    {
+      typed: "upgrade",
+      command: upgrade(""),
+      note: keepsChart,
+      harmlessWords: [1],
+      flags: harmless("i install create-namespace cleanup-on-fail"),
+    },
+    ...["upgrade", "diff upgrade", "template|lint|package|dependency|dep"].map((typed) => ({
+      typed,
+      command: "help helm upgrade",
+      instead: "The bot can't read a chart from your files. It changes a release's values or its chart's version.",
+    })),
+    { typed: "diff", command: "helm diff {*}" },
+    {
+      typed: "install|uninstall|delete|del",
+      command: "helm list",
+      instead: "The bot can't install or uninstall a release.",
+    },
+    {
+      typed: "repo|search|show|inspect|pull|registry|plugin",
+      command: "helm list",
+      instead: "The bot can't do that. It needs no access to a cluster, so run it on your own machine.",
+    },
+  ],
+};
