@@ -136,6 +136,7 @@ test("list, history and status read a release", async () => {
   );
   assert.match(await bench.read("helm history blog -n web"), /2 deployed.*\n1 superseded.*Install complete/s);
   assert.match(await bench.read("helm status blog -n web"), /is deployed.*rolled out \| Deployment blog/s);
+  assert.match(await bench.read("helm manifest blog 1 -n web"), /kind: Deployment.*blog:v1/s);
   assert.match(await bench.read("helm values blog 7 -n web"), /^no-such-revision/);
   assert.match(await bench.read("helm status blog,a=b -n web"), /^bad-argument/);
 });
@@ -159,7 +160,9 @@ test("without -n a read finds the only release of that name, and the policy is a
 
 test("Guarantee (delivery): The values, diffs and plans shown for a Helm release contain none of its secrets", async () => {
   const reads = await Promise.all(
-    ["values blog --all", "diff blog", "diff wide"].map((text) => bench.read(`helm ${text} -n web`)),
+    ["values blog --all", "diff blog", "diff wide", "manifest blog", "manifest wide", "manifest wide --hooks"].map(
+      (text) => bench.read(`helm ${text} -n web`),
+    ),
   );
   const all = JSON.stringify([reads, await planned("blog"), await planned("wide")]);
   assert.match(all, /tag: v2.*replicas: 2.*blog:v1.*blog:v2.*db\?p=\*\*\*/);
@@ -173,7 +176,9 @@ test("a release that unpacks beyond the limit is refused, and hides no other", a
 
 test("a policy that denies reading Secrets denies reading releases", async () => {
   denial = "The policy rule no-secrets denies “get”.";
-  const reads = await Promise.all(["list", "values blog"].map((text) => bench.read(`helm ${text} -n web`)));
+  const reads = await Promise.all(
+    ["list", "values blog", "manifest blog"].map((text) => bench.read(`helm ${text} -n web`)),
+  );
   denial = null;
   for (const read of reads) assert.match(read, /^denied-by-policy/);
 });

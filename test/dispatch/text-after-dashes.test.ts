@@ -303,3 +303,22 @@ test("a line without a shell's syntax is split as real shells split it", () => {
       assert.deepEqual(words, split[at], `${shell}: ${JSON.stringify(text)}`);
   }
 });
+
+test("a console is refused as a terminal is, and the same program with work to do is not", () => {
+  for (const command of ["bundle exec rails c", "python manage.py shell", "psql -U app orders", "redis-cli -n 2"])
+    assert.match(refusalOf(`kubectl exec -it cart -- ${command}`).message, /no terminal/, command);
+  for (const command of ["rails db:migrate", "python manage.py check", "psql -Atc 'select 1'", "redis-cli -n 2 ping"])
+    assert.equal(parsedOf(`kubectl exec -it cart -- ${command}`).typed.command, command);
+});
+
+test("a file beside kubectl exec is the person's, and a whole command in quotes is asked about", () =>
+  assertTable(
+    {
+      "kubectl exec db -- pg_dump a &gt; a.sql": ["exec db -- pg_dump a", "help grant"],
+      "kubectl exec -i db -- psql a &lt; a.sql": ["exec db --script -- psql a", "help grant"],
+      "kubectl exec -i db -- psql &lt; a.sql orders": ["help grant"],
+      'exec cart -- "ls /usr"': ["exec cart -- ls /usr"],
+      'exec cart -- "ls | wc"': ["exec cart -- sh -c 'ls | wc'"],
+    },
+    (line) => refusalOf(line).choices?.map(({ command }) => command),
+  ));

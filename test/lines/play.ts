@@ -31,7 +31,9 @@ async function type(session: Session, text: string): Promise<string> {
     .messages()
     .slice(known)
     .flatMap((message) => message.files);
-  return [...lines, ...files.map((id) => String(slack.file(id)?.content))].join("\n");
+  return [...lines, ...files.map((id) => Buffer.from(slack.file(id)?.contentBase64 ?? "", "base64").toString())].join(
+    "\n",
+  );
 }
 
 /** Also sends the command of the one button that is offered. */

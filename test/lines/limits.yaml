@@ -1,0 +1,1 @@
+limits: { commandsPerMinute: 1000 }

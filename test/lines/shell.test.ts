@@ -1,0 +1,73 @@
+// Tests how the shell's syntax around a pasted line is read.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import fc from "fast-check";
+import { isRefusal } from "../../src/core/refusal.ts";
+import { escapedText } from "../../src/core/verbs/command-text.ts";
+import { readShellLine } from "../../src/features/guessing/shell/read.ts";
+import { asTyped } from "../../src/features/guessing/shell/syntax.ts";
+
+const read = (line: string) => readShellLine(escapedText(line), 5_000);
+
+test("one command is left, and what stood around it is named", () => {
+  for (const [line, ...expected] of [
+    ["# it's first\n$ kubectl get \\\n  nodes # it's all", "kubectl get   nodes"],
+    ["get nodes # a comment", "get nodes"],
+    ["watch -n 5 'kubectl get pods | grep a'", "kubectl get pods | grep a", "watch -n 5"],
+    [
+      "sudo k3s kubectl get pods 2>/dev/null | grep a || true",
+      "kubectl get pods | grep a",
+      "sudo",
+      "2>/dev/null",
+      "|| true",
+    ],
+    ["POD=$(kubectl get pods -o name)", "kubectl get pods -o name", "POD="],
+    ["helm get values a > a.yaml; echo done", "helm get values a", "> a.yaml", "echo done"],
+    ["KUBECONFIG=eu kubectl delete pod a", "kubectl --kubeconfig=eu delete pod a"],
+    ["kubectl annotate es a at=$(date +%s)", "kubectl annotate es a at=5"],
+    ["cat a.sql | kubectl exec -i db -- psql", "kubectl exec -i db -- psql < a.sql"],
+  ]) {
+    const { text, leftOut } = read(line);
+    assert.deepEqual([asTyped(text), ...leftOut], expected);
+  }
+});
+
+test("quotes, reasons, commands for a pod and the bot's own commands stay as they are", () => {
+  for (const line of [
+    `kubectl set env a A='$B # <c> && d' E="it's > 1"`,
+    "kubectl get pods | awk '{print $1}' | grep \"<none>\"",
+    "helm rollback a because of # 12; it costs $US > 5",
+    "helm upgrade a --set b=c;d,e=#fff,f=g>h",
+    "kubectl exec a -- echo $HOME && ls",
+    "watch flux --for 1h",
+    "note kubectl get $POD # failed",
+  ])
+    assert.equal((read(line) ?? { text: escapedText(line) }).text, escapedText(line));
+});
+
+test("Guarantee (phrases): a variable or a placeholder in a pasted line is never taken for a value", () => {
+  for (const blank of ["$TAG", "<new tag>", "$(git describe)"])
+    for (const line of [`kubectl set env a TAG=${blank}`, `helm upgrade a --set "tag=${blank}"`])
+      assert.ok(read(line).message.includes(`“${blank}”`), line);
+  assert.equal(read("kubectl logs <pod> -n a").choices[0].command, "get pods -n a");
+});
+
+test("several commands get a button each, unless one switches the context", () => {
+  const commands = ["flux suspend hr a", "flux resume hr a"];
+  for (const between of [" && ", "; sleep 5; ", "\n"])
+    assert.deepEqual(
+      read(commands.join(between)).choices.map(({ command }) => command),
+      commands,
+    );
+  assert.equal(read("kubectl config use-context eu && kubectl delete pod a").choices, undefined);
+});
+
+test("no word but a comment is dropped in silence", () => {
+  const shapes = ["%", "> %", "2>%", "< %", "&& %", "; %", "|| %", "| %", "\n%", "\\\n%", "'# %'", "-- %", "because %"];
+  fc.assert(
+    fc.property(fc.array(fc.constantFrom(...shapes), { maxLength: 5 }), (pieces) => {
+      const result = read(`kubectl get ${pieces.map((piece, at) => piece.replace("%", `word${at}`)).join(" ")}`);
+      assert.ok(!isRefusal(result) && pieces.every((_, at) => JSON.stringify(result).includes(`word${at}`)));
+    }),
+  );
+});
