@@ -8,7 +8,7 @@ import { playStep, type Session } from "../../demo/say/play.ts";
 import { runSession } from "../../demo/say/session.ts";
 import { parseStep } from "../../demo/say/steps.ts";
 import { pressablesOf } from "../../demo/slack/block-ids.ts";
-import { escapedText } from "../../src/core/verbs/command-text.ts";
+import { asTyped } from "../../src/features/guessing/shell/syntax.ts";
 import { judge, readRows, tables, verdicts } from "./corpus.ts";
 
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { all: { type: "boolean" } } });
@@ -38,10 +38,10 @@ async function type(session: Session, text: string): Promise<string> {
 
 /** Also sends the command of the one button that is offered. */
 async function paste(session: Session, line: string): Promise<string> {
-  const answer = await type(session, escapedText(line));
+  const answer = await type(session, line);
   const offer = session.transcript.messages().findLast(({ ephemeralTo }) => ephemeralTo !== undefined);
   const buttons = answer.includes("Did you mean") ? pressablesOf(offer?.blocks ?? []) : [];
-  return buttons.length === 1 ? `${answer}\n${await type(session, buttons[0]?.value ?? "")}` : answer;
+  return buttons.length === 1 ? `${answer}\n${await type(session, asTyped(buttons[0]?.value ?? ""))}` : answer;
 }
 
 async function playTables(session: Session): Promise<boolean> {

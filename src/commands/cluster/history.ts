@@ -4,11 +4,11 @@ import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
 import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import { riskParts } from "../../changes/render/risks.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
-import { bold, message, type Part, type Piece, time } from "../../core/messages/message.ts";
+import { bold, type Message, message, type Part, type Piece, time } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { target } from "../../core/verbs/params.ts";
+import { flag, target } from "../../core/verbs/params.ts";
 import { revisionOption } from "../../core/verbs/revision-option.ts";
 import type { Revision } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
@@ -26,6 +26,7 @@ export const history = defineRead({
   examples: ["history checkout", "history shop/sts/cart"],
   params: {
     target: target({ kinds: workloads, scope: "object", summary: "the workload or Rollout" }),
+    revision: flag({ usage: "N", summary: "only this one, with a button for its pod template" }),
   },
   needs: ["clusters", "pastChanges"],
   observe: async (ports, args): Promise<{ ref: ObjectRef; revisions: readonly Revision[] } | Refusal> => {
@@ -45,10 +46,11 @@ export const history = defineRead({
     revisions
       .toReversed()
       .map(({ revision, name, images }) => ({ revision, name, versions: images, containers: images.length })),
-  answer: ({ ref, revisions }, _args, { isForProgram }) => {
+  answer: ({ ref, revisions }, args, { isForProgram }) => {
     const name = fullName(ref);
     if (revisions.length === 0)
       return refuse("no-history", `${name} has no revision history.`, `Its events: \`/ops events ${name}\``);
+    if (args.revision !== undefined) return revisionMessage(ref, revisions, args.revision);
     const parts: Part[] = [
       { kind: "heading", icon: "info", text: `History of ${isForProgram ? name : formatObjectInProse(ref)}` },
       (isForProgram ? renderTable : renderList)(revisions.toReversed()),
@@ -68,6 +70,22 @@ export const history = defineRead({
     return message(`${counted(revisions.length, "revision")} of ${name}`, parts);
   },
 });
+
+/** The template is left to `describe`, so that its rules and its redaction hold. */
+function revisionMessage(ref: ObjectRef, revisions: readonly Revision[], number: string): Message | Refusal {
+  const found = revisions.find(({ revision }) => String(revision) === number);
+  const name = fullName(ref);
+  if (found === undefined)
+    return refuse("no-such-revision", `${name} has no revision ${number}.`, `Its revisions: \`/ops history ${name}\``);
+  const title = `Revision ${number} of ${formatObjectInProse(ref)}`;
+  const kind = /^(?:Stateful|Daemon)Set$/.test(ref.kind.kind) ? "controllerrevision" : "replicaset";
+  const value = `describe ${ref.cluster}:${ref.namespace}/${kind}/${found.name} --yaml`;
+  return message(title, [
+    { kind: "heading", icon: "info", text: title },
+    { kind: "text", text: [formatImages(found), " · ", time(found.createdAt), ` ${found.changeCause}`] },
+    { kind: "buttons", buttons: [{ action: "run-command", label: "Show its pod template", value }] },
+  ]);
+}
 
 const formatRevisionLabel = ({ revision, problem }: Revision, index: number): string =>
   `${revision}${index === 0 ? " (current)" : ""}${problem === undefined ? "" : " (bad)"}`;

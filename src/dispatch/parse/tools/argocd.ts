@@ -99,6 +99,11 @@ export const argocd: Tool = {
     ...reads,
     ...changes,
     {
+      typed: "app sync|wait",
+      command: "apps --kind argocd",
+      instead: "The bot can't take several apps in one command. Send a line for each.",
+    },
+    {
       typed: "app create|delete|set|unset|edit|patch",
       command: "apps",
       instead: "The bot can't change an app's definition in this way. Send kubectl's line for the Application instead.",

@@ -14,7 +14,7 @@ const table = (typed: string, kind: string): Translation => ({
 
 const ofKinds = [...fluxResourceByWords].flatMap(([typed, resource]): readonly Translation[] => [
   table(typed, resource.split(".")[0] ?? ""),
-  { typed: `export ${typed}`, command: `get ${resource} {*} --output yaml`, flags: implied("all") },
+  { typed: `export ${typed}`, command: `get ${resource} {1} --output yaml`, flags: implied("all") },
 ]);
 
 const named =
@@ -28,6 +28,11 @@ const ofApps = ["kustomization|kustomizations|ks", "helmrelease|helmreleases|hr"
     { typed: `reconcile ${typed}`, command: named(`sync ${kind}`), flags: implied("with-source") },
     { typed: `suspend ${typed}`, command: named(`suspend ${kind}`) },
     { typed: `resume ${typed}`, command: named(`unsuspend ${kind}`) },
+    {
+      typed: `reconcile|suspend|resume ${typed}`,
+      command: `apps --kind ${kind}s`,
+      instead: "The bot can't take several apps in one command. Send a line for each.",
+    },
     { typed: `debug ${typed}`, command: named(`describe --yaml ${kind}`), flags: implied("show-status") },
     {
       typed: `tree ${typed}`,

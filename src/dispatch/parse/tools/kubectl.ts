@@ -1,5 +1,6 @@
 // Translates the command lines of kubectl and its Argo Rollouts plugin.
 
+import { isBuiltInKind } from "../kind-names.ts";
 import { editTranslations } from "./kubectl-edits.ts";
 import { logTranslations } from "./kubectl-logs.ts";
 import { patchTranslations } from "./kubectl-patch.ts";
@@ -13,6 +14,10 @@ function canI(line: Line): string {
   const here = /^(?:create|update)$/.test(verb) ? "apply" : verb.replace(/^(?:list|watch)$/, "get");
   return `can-i ${here} ${/\/(?:log|exec)$/.test(what) ? "" : what}`;
 }
+
+/** With a kind and no name, kubectl takes all workloads of the namespace or the selector. */
+const listOfKind = ({ words: [kind = "", name] }: Line): string | null =>
+  name === undefined && !kind.includes("/") && isBuiltInKind(kind) ? `get ${kind}` : null;
 
 const rollouts: readonly Translation[] = [
   { typed: "list", command: "rollouts" },
@@ -44,6 +49,13 @@ export const kubectl: Tool = {
     ),
     ...readTranslations,
     ...logTranslations,
+    { typed: "rollout status", command: listOfKind },
+    ...["rollout restart|undo|pause|resume", "scale"].map((typed) => ({
+      typed,
+      command: listOfKind,
+      flags: implied("all"),
+      note: "Nothing was requested: a command changes one workload. Send the line again with names from this list.",
+    })),
     { typed: "rollout undo", command: singleTarget("rollback") },
     ...["restart", "status", "history", "pause", "resume"].map((verb) => ({
       typed: `rollout ${verb}`,
@@ -81,9 +93,13 @@ export const kubectl: Tool = {
     },
     {
       typed: "auth can-i",
+      command: (line) => (flagValue(line, "as", "as-group") === undefined ? null : "help can-i"),
+      instead: "The bot can't ask the cluster about the rights of another account.",
+    },
+    {
+      typed: "auth can-i",
       command: canI,
-      // The bot's `--as` is about a grant's credential.
-      flags: { ...implied("list"), as: () => null },
+      flags: implied("list"),
       note: "This is what you may do through the bot.",
     },
     { typed: "auth whoami", command: "whoami" },
@@ -94,7 +110,12 @@ export const kubectl: Tool = {
       command: "status",
       instead: "The bot can't see your kubeconfig, and has no current context. Give --context and -n with each line.",
     },
-    { typed: "wait", command: "get {*}", flags: implied("all"), note: "The bot does not wait: this is the state now." },
+    {
+      typed: "wait",
+      command: ({ words: [kind = "", ...names] }) => `get ${kind} ${names.join(",")}`,
+      flags: implied("all"),
+      note: "The bot does not wait: this is the state now.",
+    },
     {
       typed: "kustomize",
       command: "diff",

@@ -86,6 +86,9 @@ export function readLine(all: readonly string[], tool: Tool, translation: Transl
   };
 }
 
+export const firstWord = (all: readonly string[], { valueFlags }: Tool): string =>
+  splitFlags(all, new Set(valueFlags.split(/\s+/))).words[0]?.toLowerCase() ?? "";
+
 function splitFlags(all: readonly string[], takesValue: ReadonlySet<string>): Pick<Line, "words" | "flags"> {
   const left = [...all];
   const words: string[] = [];

@@ -1,5 +1,6 @@
 // Translates a command line of kubectl, helm, argocd, flux or gh into the bot's command.
 
+import { isOneEditApart } from "../../../core/text/nearest.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import type { Verbs } from "../parsed.ts";
 import { type Account, accountFor, flagsOf, type LeftOut, type Match } from "./account.ts";
@@ -8,7 +9,7 @@ import { flux } from "./flux.ts";
 import { gh } from "./gh.ts";
 import { helm } from "./helm.ts";
 import { kubectl } from "./kubectl.ts";
-import { formatCommand, readLine } from "./line.ts";
+import { firstWord, formatCommand, readLine } from "./line.ts";
 
 export interface Translated {
   readonly command: string;
@@ -75,7 +76,16 @@ export function translate(all: readonly string[], verbs: Verbs): Translated | nu
     if (action.kind !== "read" && account.leftOut.some(({ kind }) => kind === "word")) continue;
     return withAccount(match, account, reason);
   }
-  return null;
+  return text.startsWith("kubectl ") ? checkKnownCommand(typed, verbs) : null;
+}
+
+/** Keeps the line of a plugin, such as `kubectl cnpg restart db`, from being read as an English phrase. */
+function checkKnownCommand(typed: readonly string[], verbs: Verbs): Translated | null {
+  const word = firstWord(typed, kubectl);
+  const starts = [...verbs.keys(), ...kubectl.translations.map((translation) => translation.typed)];
+  const known = starts.flatMap((start) => start.split(" ", 1).join().split("|"));
+  if (!/^[a-z-]+$/.test(word) || known.some((other) => other === word || isOneEditApart(word, other))) return null;
+  return { command: "help", note: `The bot can't run “kubectl ${word}”.`, isInstead: true };
 }
 
 function matchLine(
