@@ -24,6 +24,8 @@ import { ana, ben } from "../support/test-env.ts";
 const rules = `  rules:
     - { name: no-way-back, when: { verbs: rollback, labels: { pinned: "yes" }, namespaces: argocd, risks: gitops-owns, args: { target: "*/deployments.apps/website" } }, deny: It is pinned. }
     - { name: no-applies, when: { verbs: apply, labels: { sealed: "yes" }, namespaces: argocd }, deny: It is sealed. }
+    - { name: no-sources, when: { verbs: get, kinds: gitrepository.source.toolkit.fluxcd.io }, deny: It is private. }
+    - { name: no-details, when: { verbs: describe, kinds: kustomization.kustomize.toolkit.fluxcd.io }, deny: It is private. }
 `;
 
 test("GitOps on one bot", async (t) => {
@@ -57,6 +59,21 @@ test("GitOps on one bot", async (t) => {
     "Guarantee (delivery): A change that Argo CD would revert is refused, and a rollback goes through Argo CD",
     () => gitOpsStory(testEnv, json),
   );
+
+  await t.test("the reads of argocd and flux show what was asked, unless a rule denies it", async () => {
+    for (const [line, shown, hidden] of [
+      ["watch argocd app list # all", /“watch”.*HEALTH.*website/s, /newsletter/],
+      ["argocd app get website", /Sync Status.*Deployment/s, /Left out/],
+      ["argocd app rollback website 0", /4f2a9c1/, /b81e07a/],
+      ["flux get all -A", /no-sources.*newsletter/s, /GitRepository|website/],
+      ["flux tree ks newsletter", /no-details/, /deployment/],
+      ["sudo kubectl scale marketing/website --replicas 3 > log", /Did you mean.*“sudo”/s, /Asked/],
+    ] as const) {
+      const answer = await sendCommand(testEnv, ben, line);
+      assert.match(answer, shown);
+      assert.doesNotMatch(answer, hidden);
+    }
+  });
 
   await t.test(
     "Guarantee (delivery): Rules on “rollback” and “apply” also cover a sync that has the same effect",

@@ -51,7 +51,10 @@ const maxListItems = 30;
 function findUnusedItems(list: string, isSame: (other: string) => boolean): readonly string[] {
   const split = list.split(",");
   const items = split.length > maxListItems ? [list] : split;
-  return items.filter((_, at) => isSame(items.with(at, otherWord).join(",")));
+  // The second try keeps the item's shape, because a slash alone may decide how the line is read.
+  return items.filter((item, at) =>
+    [otherWord, item + otherWord].some((other) => isSame(items.with(at, other).join(","))),
+  );
 }
 
 function findUnusedParts(match: Match, word: string, at: number): readonly LeftOut[] {

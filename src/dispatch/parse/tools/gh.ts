@@ -10,7 +10,7 @@ export const gh: Tool = {
     {
       typed: "run list|ls",
       command: (line) =>
-        `workflows ${flagValue(line, "w", "workflow") ?? ""}${/^fail/.test(flagValue(line, "s", "status") ?? "") ? " --failed" : ""}`,
+        `workflows ${flagValue(line, "w", "workflow") ?? ""}${/^fail(?:ed|ure)$/.test(flagValue(line, "s", "status") ?? "") ? " --failed" : ""}`,
     },
     {
       typed: "run view|watch",
