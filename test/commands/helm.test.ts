@@ -137,6 +137,7 @@ test("list, history and status read a release", async () => {
   assert.match(await bench.read("helm history blog -n web"), /2 deployed.*\n1 superseded.*Install complete/s);
   assert.match(await bench.read("helm status blog -n web"), /is deployed.*rolled out \| Deployment blog/s);
   assert.match(await bench.read("helm manifest blog 1 -n web"), /kind: Deployment.*blog:v1/s);
+  assert.match(await bench.read("helm list -n web --status failed,pending"), /^(?!.*deployed).*stuck/s);
   assert.match(await bench.read("helm values blog 7 -n web"), /^no-such-revision/);
   assert.match(await bench.read("helm status blog,a=b -n web"), /^bad-argument/);
 });

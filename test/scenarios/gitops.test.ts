@@ -24,7 +24,7 @@ import { ana, ben } from "../support/test-env.ts";
 const rules = `  rules:
     - { name: no-way-back, when: { verbs: rollback, labels: { pinned: "yes" }, namespaces: argocd, risks: gitops-owns, args: { target: "*/deployments.apps/website" } }, deny: It is pinned. }
     - { name: no-applies, when: { verbs: apply, labels: { sealed: "yes" }, namespaces: argocd }, deny: It is sealed. }
-    - { name: no-sources, when: { verbs: get, kinds: gitrepository.source.toolkit.fluxcd.io }, deny: It is private. }
+    - { name: no-sources, when: { verbs: get, args: { kind: gitrepositories } }, deny: It is private. }
     - { name: no-details, when: { verbs: describe, kinds: kustomization.kustomize.toolkit.fluxcd.io }, deny: It is private. }
 `;
 

@@ -6,7 +6,7 @@ import { isRefusal, refuse } from "../../core/refusal.ts";
 import { formatList } from "../../core/text/format-list.ts";
 import { formatKubectlAge } from "../../core/time/format-age.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { onOff } from "../../core/verbs/params.ts";
+import { flag, onOff, parsedListFlag } from "../../core/verbs/params.ts";
 import { placeParams } from "../../features/helm/model/release.ts";
 import { clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 import { checkSecretAccess, readNeeds, readSummaries } from "./releases/reading.ts";
@@ -25,7 +25,14 @@ export const helmList = defineRead({
   shows: [],
   summary: "List Helm releases",
   examples: ["helm list -n web", "helm list -A"],
-  params: { ...placeParams, allNamespaces: onOff("in all namespaces; short: -A") },
+  params: {
+    ...placeParams,
+    allNamespaces: onOff("in all namespaces; short: -A"),
+    status: parsedListFlag({ usage: "STATUS", summary: "only these, such as failed,pending" }, (text) =>
+      text.toLowerCase().split(","),
+    ),
+    filter: flag({ usage: "TEXT", summary: "only names with this text" }),
+  },
   needs: readNeeds,
   looksAt: async ({ clusters }, args) => {
     const cluster = clusterFor(clusters, args.cluster);
@@ -48,7 +55,10 @@ export const helmList = defineRead({
         "Name one: `/ops helm list -n NAMESPACE`",
       );
     if (isRefusal(all)) return all;
-    const heads = all.toSorted((a, b) => Number(a.status === "deployed") - Number(b.status === "deployed"));
+    const heads = all
+      .filter(({ name }) => name.includes(args.filter ?? ""))
+      .filter(({ status }) => args.status?.some((wanted) => status.startsWith(wanted)) ?? true)
+      .toSorted((a, b) => Number(a.status === "deployed") - Number(b.status === "deployed"));
     const where = `${searched === null ? "" : `in ${searched} `}on ${cluster.info.name}`;
     return {
       where,
@@ -57,8 +67,9 @@ export const helmList = defineRead({
       summaries: await readSummaries(helm, heads.slice(0, isFiltered ? maxChartsSearched : maxChartsRead)),
     };
   },
-  answer: ({ where, isPartial, heads, summaries }, _args, { requestedAt }) => {
-    const title = `${heads.length === 0 ? "No " : ""}Helm releases ${where}`;
+  answer: ({ where, isPartial, heads, summaries }, args, { requestedAt }) => {
+    const filters = `${args.filter ? ` with “${args.filter}” in their name` : ""}${args.status ? ` that are ${args.status.join(" or ")}` : ""}`;
+    const title = `${heads.length === 0 ? "No " : ""}Helm releases ${where}${filters}`;
     const rows = heads.map(({ namespace, name, revision, status, createdAt }, index) => [
       namespace,
       name,

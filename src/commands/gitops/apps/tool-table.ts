@@ -67,8 +67,14 @@ async function listRows(
   resource: string,
   { namespace, name, selector, notReady }: TableQuery,
 ): Promise<Omit<ToolTable, "query">> {
-  const denied = checks.denies("get", [scopeIn(cluster, namespace)], { kind: resource });
-  if (denied !== null) return { rows: [], gaps: [`${resource}: ${denied}`] };
+  const kinds = await cluster.kinds();
+  if (isRefusal(kinds)) return { rows: [], gaps: [kinds.message] };
+  const kind = kinds.find((served) => `${served.resource}.${served.group}` === resource);
+  if (kind === undefined) return { rows: [], gaps: [] };
+  const [denied] = [resource, kind.resource, kind.singular, ...kind.shortNames].flatMap(
+    (spelling) => checks.denies("get", [scopeIn(cluster, namespace)], { kind: spelling }) ?? [],
+  );
+  if (denied !== undefined) return { rows: [], gaps: [`${resource}: ${denied}`] };
   const keep = (object: JsonObject) => ({ cells: isArgo(object) ? argoCells(object) : fluxCells(object) });
   const list = await createLister(cluster, namespace, { maxPages: maxApps / 500, keep });
   if (isRefusal(list)) return { rows: [], gaps: [list.message] };
