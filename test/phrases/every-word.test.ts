@@ -30,7 +30,7 @@ test("Guarantee (phrases): every word of another tool's line is in the command, 
   for (const start of starts)
     fc.assert(
       fc.property(linesOf(start), (line) => {
-        const translated = translate(line.split(" "), verbs);
+        const translated = translate(line.split(" "), verbs, 0);
         if (translated === null || translated.isInstead) return;
         const shown = `${translated.command} ${translated.note}`;
         for (const word of line.match(/word\d+x/g) ?? []) assert.ok(shown.includes(word), `${word}: ${shown}`);

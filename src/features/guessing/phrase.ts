@@ -27,7 +27,8 @@ export async function replyToToolLine(commandDeps: CommandDeps, failed: FailedCo
   const [, topic] = /^([a-z][a-z -]*?) (?:--help|-h)$/.exec(typedPhrase(failed)) ?? [];
   if (topic !== undefined && verbs.has(topic))
     return replyToGuess({ ...failed, verbs, code: "unknown-flag" }, { commands: [`help ${topic}`], isSure: true });
-  const translated = isRefusal(words) || failed.code === null ? null : translate(words, verbs);
+  const translated =
+    isRefusal(words) || failed.code === null ? null : translate(words, verbs, commandDeps.deps.clock.now());
   if (translated === null || isSameLine(translated.command, failed, verbs)) return null;
   const { command, note, isInstead } = translated;
   if (isInstead) return refusal({ ...refuse("no-such-verb", note, "", [{ label: command, command }]), isOffer: true });

@@ -1,6 +1,9 @@
 // Translates the command lines of flux.
 
+import type { Json } from "../../../core/json/json.ts";
 import { fluxResourceByWords } from "../../../core/kube/flux-resources.ts";
+import { appResources } from "../../../core/kube/gitops-app.ts";
+import { escapeValue } from "../../../core/verbs/value-quoting.ts";
 import { flagValue, harmless, implied, type Line, type Tool, type Translation } from "./line.ts";
 
 const table = (typed: string, kind: string): Translation => ({
@@ -12,15 +15,35 @@ const table = (typed: string, kind: string): Translation => ({
   },
 });
 
-const ofKinds = [...fluxResourceByWords].flatMap(([typed, resource]): readonly Translation[] => [
-  table(typed, resource.split(".")[0] ?? ""),
-  { typed: `export ${typed}`, command: `get ${resource} {1} --output yaml`, flags: implied("all") },
-]);
-
 const named =
   (start: string) =>
   ({ words: [name, other] }: Line): string | null =>
     name === undefined || other !== undefined ? null : `${start}/${name}`;
+
+const ofKinds = [...fluxResourceByWords].flatMap(([typed, resource]): readonly Translation[] => [
+  table(typed, resource.split(".")[0] ?? ""),
+  { typed: `export ${typed}`, command: named(`describe --yaml ${resource}`) },
+  { typed: `export ${typed}`, command: `get ${resource} {1} --output yaml`, flags: implied("all") },
+]);
+
+/** Makes the writes of Flux's own program. Apps have verbs of their own. */
+const ofSources = [...fluxResourceByWords]
+  .filter(([, resource]) => !appResources.includes(resource))
+  .flatMap(([typed, resource]): readonly Translation[] => {
+    const patch = (line: Line, flags: string) => named(`patch ${resource}`)(line)?.concat(` ${flags}`) ?? null;
+    const merge = (body: Json): string => `--type merge --patch ${escapeValue(JSON.stringify(body))}`;
+    const requestAt = (now: number) => ({ "reconcile.fluxcd.io/requestedAt": new Date(now).toISOString() });
+    return [
+      {
+        typed: `reconcile ${typed}`,
+        command: (line) =>
+          line.now === undefined ? null : patch(line, merge({ metadata: { annotations: requestAt(line.now) } })),
+        note: "This asks Flux to fetch now, and does not wait for it. `/ops sync APP` fetches too, and waits.",
+      },
+      { typed: `suspend ${typed}`, command: (line) => patch(line, merge({ spec: { suspend: true } })) },
+      { typed: `resume ${typed}`, command: (line) => patch(line, merge({ spec: { suspend: false } })) },
+    ];
+  });
 
 const ofApps = ["kustomization|kustomizations|ks", "helmrelease|helmreleases|hr"].flatMap((typed) => {
   const [kind] = typed.split("|");
@@ -76,6 +99,7 @@ export const flux: Tool = {
   translations: [
     ...ofKinds,
     ...ofApps,
+    ...ofSources,
     table("all", "flux"),
     table("source|sources all", "sources"),
     table("image|images all", "images"),

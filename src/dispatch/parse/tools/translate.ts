@@ -9,7 +9,7 @@ import { flux } from "./flux.ts";
 import { gh } from "./gh.ts";
 import { helm } from "./helm.ts";
 import { kubectl } from "./kubectl.ts";
-import { firstWord, formatCommand, readLine } from "./line.ts";
+import { firstWord, formatCommand, type Line, readLine } from "./line.ts";
 
 export interface Translated {
   readonly command: string;
@@ -49,13 +49,13 @@ export const isToolWord = (word: string): boolean =>
   impliedWords.test(word) || tools.some(({ names }) => names.includes(word));
 
 /** Returns null if the words are not a command line of these tools, or if no single command matches it. */
-export function translate(all: readonly string[], verbs: Verbs): Translated | null {
+export function translate(all: readonly string[], verbs: Verbs, now?: number): Translated | null {
   const because = all.findIndex((word) => word.toLowerCase() === "because");
   const [args, reason] = because === -1 ? [all, []] : [all.slice(0, because), all.slice(because)];
   const text = args.join(" ").toLowerCase();
   if (args.length > maxWords) return null;
   const implied = impliedTools.find(([start]) => start.test(text))?.[1];
-  if (implied !== undefined) return translate([implied, ...all], verbs);
+  if (implied !== undefined) return translate([implied, ...all], verbs, now);
   const namedTool = text.startsWith("argo rollouts")
     ? undefined
     : tools.find(({ names }) => names.includes(text.split(" ")[0] ?? ""));
@@ -63,7 +63,7 @@ export function translate(all: readonly string[], verbs: Verbs): Translated | nu
   const tool = namedTool ?? kubectl;
   const typed = args.slice(namedTool === undefined ? 0 : 1);
   for (const translation of tool.translations) {
-    const match = matchLine(typed, { tool, translation }, verbs);
+    const match = matchLine(typed, { tool, translation, now }, verbs);
     if (match === null) continue;
     const { command, action } = match;
     // Without `kubectl` before them, `run` and `create` are not kubectl's.
@@ -90,10 +90,11 @@ function checkKnownCommand(typed: readonly string[], verbs: Verbs): Translated |
 
 function matchLine(
   typed: readonly string[],
-  { tool, translation }: Pick<Match, "tool" | "translation">,
+  { tool, translation, now }: Pick<Match, "tool" | "translation"> & Pick<Line, "now">,
   verbs: Verbs,
 ): Match | null {
-  const line = readLine(typed, tool, translation);
+  const read = readLine(typed, tool, translation);
+  const line = read && { ...read, now };
   const command = line && formatCommand(translation, line);
   const action = command === null ? undefined : findAction(command, verbs);
   if (line === null || command === null || action === undefined) return null;
@@ -102,7 +103,7 @@ function matchLine(
   const [cut] = line.flags.find(([name, value]) => value === null && own.get(name) === "value") ?? [];
   if (cut === undefined || translation.switches?.split(" ").includes(cut))
     return { tool, translation, line, command, action };
-  return matchLine(typed, { tool: { ...tool, valueFlags: `${tool.valueFlags} ${cut}` }, translation }, verbs);
+  return matchLine(typed, { tool: { ...tool, valueFlags: `${tool.valueFlags} ${cut}` }, translation, now }, verbs);
 }
 
 const isKubectlHabit = ({ kind, text }: LeftOut): boolean =>
