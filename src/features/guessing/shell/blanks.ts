@@ -15,7 +15,12 @@ export function withTime(text: string, now: number): string {
   return replaceExpanded(head, seconds, () => String(Math.floor(now / 1_000))) + text.slice(head.length);
 }
 
+/** The bot never runs these. It offers a grant, and the person's own shell fills in the variables. */
+const forOwnShell =
+  /^(?:kubectl|kc?|oc)(?: (?:-n|--namespace|--context)[ =][\w.-]+)* (?:(?:port-forward|cp|attach) [^;&\n]*|exec (?:-n [\w-]+ )?-it [^;&\n]* -- (?:\/bin\/)?(?:ba)?sh)$/;
+
 export function checkNoBlanks(text: string): Refusal | null {
+  if (forOwnShell.test(text) && !/\s(?:-n|--namespace|--context)[ =]"?\$|\$\(/.test(text)) return null;
   const head = beforeDashes(text);
   const found = findAll(replaceExpanded, head, `${innerCommand}|${variable}|${placeholder}`);
   const forPod = text.slice(head.length).replaceAll(/"[^"]*"/g, "");
