@@ -1,7 +1,7 @@
 // Counts the executors that a Spark application or schedule may start, for a rule's limit on replicas.
 import type { Kind, KubeObject } from "../../core/kube/kube.ts";
 import { isSpark, isSuspended, runSpecOf } from "./application.ts";
-import { runSize } from "./size.ts";
+import { createReader, executorCount } from "./settings.ts";
 
 /** Spark's own default for `maxExecutors`. */
 const noMaximum = 2 ** 31 - 1;
@@ -10,7 +10,10 @@ const noMaximum = 2 ** 31 - 1;
 export function executorsAskedBy(kind: Kind, object: KubeObject | null): number | null {
   if (object === null || !isSpark(kind)) return null;
   if (isSuspended(object)) return 0;
-  const { executors, misread } = runSize(runSpecOf({ ...object, kind: kind.kind }));
+  const spec = runSpecOf({ ...object, kind: kind.kind });
+  const read = createReader(spec);
+  const executors = executorCount(spec, read);
+  const misread = [...read.misread];
   // Spark may read a count that the bot can't, such as “+500”.
   return misread.some((msg) => /^\S*(?:instances|maxExecutors) /.test(msg)) ? noMaximum : (executors.max ?? noMaximum);
 }

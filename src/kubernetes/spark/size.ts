@@ -1,9 +1,9 @@
 // Computes the memory, cores and GPUs that the driver and executors of a Spark run request.
 // Sources: Spark's BasicDriverFeatureStep and BasicExecutorFeatureStep, and the operator's submission.go.
-import { at, type JsonObject, textAt } from "../../core/json/json.ts";
-import { parseQuantity } from "../quantity.ts";
+import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { Role } from "./application.ts";
-import { sparkAmount, sparkMiB } from "./memory.ts";
+import { sparkAmount } from "./memory.ts";
+import { createReader, executorCount, type Reader } from "./settings.ts";
 
 /** Memory in MiB. */
 export interface PodSize {
@@ -27,37 +27,6 @@ export interface RunSize extends Readonly<Record<Role, PodSize>> {
   /** A sentence for each value that Spark would refuse. With any, the numbers mean nothing. */
   readonly misread: readonly string[];
 }
-
-/** A field of the spec, or a key of sparkConf. The first that is set counts. */
-type Place = readonly string[] | string;
-type Reader = ReturnType<typeof createReader>;
-
-function createReader(spec: JsonObject) {
-  const misread = new Set<string>();
-  const reader =
-    (parse: (text: string) => number | null, expected: string) =>
-    (...places: readonly Place[]): number | null => {
-      const place = places.find((item) => (at(spec, ...settingPath(item)) ?? "") !== "");
-      if (place === undefined) return null;
-      const text = String(at(spec, ...settingPath(place)));
-      const value = parse(text);
-      if (value === null)
-        misread.add(`${[place].flat().join(".")} is “${text.slice(0, 40)}”, but Spark needs ${expected}.`);
-      return value;
-    };
-  const amount = "a whole number with a unit, such as 4g or 1536m";
-  return {
-    misread,
-    memory: reader(sparkMiB, amount),
-    bytes: reader((text) => sparkMiB(text, "b"), amount),
-    count: reader((text) => (/^\d{1,10}$/.test(text.trim()) ? Number(text) : null), "a whole number"),
-    factor: reader((text) => (/^(\d+\.?\d*|\.\d+)$/.test(text.trim()) ? Number(text) : null), "a number such as 0.2"),
-    cpu: reader(parseQuantity, "cores such as 2 or 500m"),
-    isOn: (key: string) => textAt(spec, "sparkConf", key).trim().toLowerCase() === "true",
-  };
-}
-
-const settingPath = (place: Place): readonly string[] => (typeof place === "string" ? ["sparkConf", place] : place);
 
 export function runSize(spec: JsonObject): RunSize {
   const read = createReader(spec);
@@ -93,16 +62,4 @@ function podSize(spec: JsonObject, role: Role, read: Reader): PodSize {
     requestedCores: read.cpu([role, "coreRequest"], `spark.kubernetes.${role}.request.cores`) ?? cores,
     gpus: read.count([role, "gpu", "quantity"], `spark.${role}.resource.gpu.amount`) ?? 0,
   };
-}
-
-function executorCount(spec: JsonObject, read: Reader): RunSize["executors"] {
-  const hasFields = at(spec, "dynamicAllocation", "enabled") === true;
-  if (!hasFields && !read.isOn("spark.dynamicAllocation.enabled")) {
-    const count = read.count(["executor", "instances"], "spark.executor.instances") ?? 1;
-    return { min: count, max: count, isDynamic: false };
-  }
-  // The operator passes on the fields only with `enabled`.
-  const readLimit = (name: string) =>
-    read.count(...(hasFields ? [["dynamicAllocation", name]] : []), `spark.dynamicAllocation.${name}`);
-  return { min: readLimit("minExecutors") ?? 0, max: readLimit("maxExecutors"), isDynamic: true };
 }
