@@ -61,7 +61,7 @@ test("each spelling keeps its text, also when the bot writes the command again",
 
 test("what is unclear, unseen or no patch's business is refused", async () => {
   for (const [line, answer] of [
-    ["label deploy vault app=other", /another value for app/],
+    ["label deploy vault app=other", /a value for app/],
     ["label deploy vault app=vault", /changes nothing/],
     ["label deploy vault checkout a=b", /takes one object/],
     ["annotate deploy vault note=two words", /not KEY=VALUE/],

@@ -56,6 +56,8 @@ function listsObjects(words: readonly string[]): boolean {
   const [first = "", ...names] = words;
   if (names.length === 0 || words.some((word) => english.test(word))) return false;
   if (words.every((word) => /^\S+\/\S+$/.test(word))) return true;
+  // “checkout pod” is a phrase.
+  if (!isBuiltInKind(first) && /^(?:pod|job|deployment)s?$/.test(names.at(-1) ?? "")) return false;
   const isOneTarget = names.length === 1 && isBuiltInKind(first) && !first.includes(",");
   return !isOneTarget && /^[\w.,-]+$/.test(first) && names.every((name) => /^[\w.:-]+$/.test(name));
 }

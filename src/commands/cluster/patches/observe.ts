@@ -18,7 +18,7 @@ import { checkFields, readBody } from "./body.ts";
 import { listEdits } from "./edits.ts";
 import { asShown, checkNoProbe, checkStillHidden, withoutHidden } from "./hidden.ts";
 import { contentTypes, type PatchArgs, type PatchType } from "./params.ts";
-import { taintPatch, taintsOf, taintsOnlyIn } from "./taints.ts";
+import { means, taintPatch, taintsOf } from "./taints.ts";
 
 export interface Patched {
   readonly live: Live | WorkloadWithRollouts;
@@ -63,7 +63,7 @@ export async function observePatch(
   const refusal =
     checkStillHidden(facts.before, facts.after, facts.typed) ??
     checkNewValues(facts) ??
-    (args.noOverwrite ? checkNotReplaced(facts) : null);
+    (args.noOverwrite ? checkNotReplaced(facts, args) : null);
   return refusal ?? { ...facts, ...withAnnotations(live, stored, asTyped), hide: (value) => cluster.hide(value) };
 }
 
@@ -130,14 +130,14 @@ const checkNewValues = ({ before, after }: States): Refusal | null =>
     ),
   );
 
-function checkNotReplaced({ live, before, after }: States): Refusal | null {
-  const isSameKey = (a: Json, b: Json) => ["key", "effect"].every((field) => at(a, field) === at(b, field));
-  const taint = taintsOnlyIn(after, before).find((one) => taintsOf(before).some((old) => isSameKey(one, old)));
+function checkNotReplaced({ live, before, after }: States, { taints = [] }: PatchArgs): Refusal | null {
+  // kubectl also refuses a taint whose value stays the same.
+  const taint = taints.find((one) => !one.isRemoved && taintsOf(before).some((old) => means(one, old)));
   const edit = listEdits(before.metadata, after.metadata).find(
     (one) => one.before !== undefined && one.after !== undefined,
   );
-  const key = edit?.path.at(-1) ?? at(taint, "key");
+  const key = edit?.path.at(-1) ?? taint?.key;
   if (key === undefined) return null;
-  const message = `${fullName(live.ref)} has another value for ${key} already.`;
+  const message = `${fullName(live.ref)} has a value for ${key} already.`;
   return withFixes([{ noOverwrite: null }], refuse("bad-argument", message, "kubectl's --overwrite replaces it."));
 }

@@ -31,7 +31,7 @@ export function readTaints(text: string): readonly TypedTaint[] | Refusal {
   return taints;
 }
 
-const means = ({ key, effect }: TypedTaint, taint: Json): boolean =>
+export const means = ({ key, effect }: TypedTaint, taint: Json): boolean =>
   key === textAt(taint, "key") && (effect === "" || effect === textAt(taint, "effect"));
 
 export const taintsOf = (node: Json): readonly Json[] => listAt(node, "spec", "taints");

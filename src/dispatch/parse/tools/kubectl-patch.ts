@@ -10,6 +10,11 @@ import { flagValue, harmless, type Translation } from "./line.ts";
 export const patchTranslations: readonly Translation[] = [
   {
     typed: "patch",
+    command: (line) => (flagValue(line, "all", "l", "selector", "field-selector") === undefined ? null : "help patch"),
+    instead: "A patch, a label, an annotation or a taint goes to one object. Name it, and use a command for each.",
+  },
+  {
+    typed: "patch",
     command: (line) => patchCommand(singleTarget("")(line)?.trim() ?? "", flagValue(line, "p", "patch") ?? ""),
     valueFlags: "p patch patch-file",
     flags: { type: (value) => (/^(?:merge|strategic)$/.test(value) ? "" : null) },
