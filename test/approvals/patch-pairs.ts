@@ -15,6 +15,8 @@ const settings = { apiVersion: "v1", kind: "ConfigMap", metadata: metadata("tuni
 const containers = [{ name: "app", image: "app:v1", envFrom: [{ configMapRef: { name: "tuning" } }] }];
 const pod = { apiVersion: "v1", kind: "Pod", metadata: metadata("reader"), spec: { nodeName: "node-1", containers } };
 
+const ownerReferences = [{ apiVersion: "v1", kind: "Pod", name: "gone", uid: "1" }];
+
 const spec = (fields: object) => `-p '${JSON.stringify({ spec: fields })}'`;
 const container = (fields: object) =>
   `patch deploy/checkout ${spec({ template: { spec: { containers: [{ name: "checkout", ...fields }] } } })}`;
@@ -30,6 +32,7 @@ const pairs = [
   [`patch hpa/payments ${spec({ maxReplicas: 20 })}`, "autoscale payments --max 20"],
   [`patch pvc/data-cart-0 ${spec({ resources: { requests: { storage: "200Gi" } } })}`, "expand data-cart-0 200Gi"],
   [`patch cm/tuning -p '{"data":{"LEVEL":"debug"}}'`, "set config cm/tuning LEVEL=debug --restart none"],
+  [`patch pvc/data-cart-0 -p '${JSON.stringify({ metadata: { ownerReferences } })}'`, "delete pvc/data-cart-0"],
   ["taint node node-1 broken:NoSchedule", "cordon node-1"],
   ["taint node node-1 broken:NoExecute", "delete pod/reader"],
 ] as const;

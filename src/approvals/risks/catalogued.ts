@@ -1,12 +1,13 @@
 // Finds the risks of a custom resource from the risk catalogue, and flags kinds that are not in it.
 
 import { onlyStopsSyncing } from "../../changes/stops-syncing.ts";
+import { sameJson } from "../../core/json/digest.ts";
 import { isJsonObject, type Json, type JsonObject } from "../../core/json/json.ts";
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Effect } from "./catalogue/controller.ts";
 import { catalogueEffects, isCustomKind } from "./catalogue/index.ts";
-import { nameOf, type RiskFamily, riskFact, sameJson } from "./fact.ts";
+import { nameOf, type RiskFamily, riskFact } from "./fact.ts";
 import { formatHosts } from "./hosts.ts";
 
 interface EffectRisk {

@@ -1,8 +1,10 @@
 // Finds risks to a cluster's own safeguards: admission, API extensions, certificates, Pod Security, node volumes.
+
+import { sameJson } from "../../core/json/digest.ts";
 import { at, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { isKind, nameOf, type RiskFamily, riskFact, sameJson } from "./fact.ts";
+import { isKind, nameOf, type RiskFamily, riskFact } from "./fact.ts";
 
 export const controlRisks: RiskFamily = (change) => {
   if (

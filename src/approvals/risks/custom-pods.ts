@@ -1,8 +1,10 @@
 // Finds the risks of pods that custom resources describe in their own fields (Argo, Tekton, operators).
+
+import { sameJson } from "../../core/json/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import type { PodSpec } from "../../core/kube/pod-security/pod-spec.ts";
 import { isCustomKind } from "./catalogue/index.ts";
-import { type RiskFamily, sameJson } from "./fact.ts";
+import type { RiskFamily } from "./fact.ts";
 import { risksOfPod } from "./pods.ts";
 
 /** Deeper than any known pod description. */

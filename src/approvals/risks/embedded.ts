@@ -1,9 +1,10 @@
 // Finds whole Kubernetes objects embedded in a custom resource, which its controller will create.
 // Examples are manifests for other clusters, templates and compositions.
+
+import { sameJson } from "../../core/json/digest.ts";
 import { isJsonObject, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { isCustomKind } from "./catalogue/index.ts";
-import { sameJson } from "./fact.ts";
 
 const maxDepth = 12;
 /** A reference to an object has none of these. */

@@ -1,5 +1,5 @@
 // Shared functions for building risk facts and comparing an object before and after a change.
-import { canonicalJson } from "../../core/json/digest.ts";
+import { sameJson } from "../../core/json/digest.ts";
 import { at, type Json } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
@@ -23,11 +23,6 @@ export function isKind(change: PreviewedChange, group: string, ...kinds: readonl
 /** Whether the value at a path differs after the change, including when the object is created or deleted. */
 export function changesField(change: PreviewedChange, ...path: readonly (string | number)[]): boolean {
   return !sameJson(at(change.before ?? undefined, ...path), at(change.after ?? undefined, ...path));
-}
-
-export function sameJson(a: Json | undefined, b: Json | undefined): boolean {
-  if (a === undefined || b === undefined) return a === b;
-  return canonicalJson(a) === canonicalJson(b);
 }
 
 export function readStrings(list: readonly Json[]): readonly string[] {

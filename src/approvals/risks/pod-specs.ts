@@ -1,8 +1,9 @@
 // Finds the pod specs inside any Kubernetes object, including objects of unknown kinds.
+
+import { sameJson } from "../../core/json/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../../core/json/json.ts";
 import type { PodSpec } from "../../core/kube/pod-security/pod-spec.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { sameJson } from "./fact.ts";
 
 /** Deeper than any pod template of a known kind; CronJob's is at 5. */
 const maxDepth = 12;

@@ -1,10 +1,11 @@
 // Marks the risks that a pod already had before a change.
 // A new label on an old privileged DaemonSet, for example, adds no risk.
+
+import { sameJson } from "../../core/json/digest.ts";
 import { at, type Json } from "../../core/json/json.ts";
 import { baselineViolations, hostPaths } from "../../core/kube/pod-security/baseline.ts";
 import { containersOf, type PodSpec } from "../../core/kube/pod-security/pod-spec.ts";
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
-import { sameJson } from "./fact.ts";
 import { accountReasons, hostNamespaces, taggedImages } from "./pod-reasons.ts";
 import { restrictedViolations } from "./pss-restricted.ts";
 

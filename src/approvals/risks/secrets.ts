@@ -1,6 +1,8 @@
 // Reports which keys of a Secret change, never their values.
+
+import { sameJson } from "../../core/json/digest.ts";
 import { at, isJsonObject, type Json } from "../../core/json/json.ts";
-import { isKind, type RiskFamily, riskFact, sameJson } from "./fact.ts";
+import { isKind, type RiskFamily, riskFact } from "./fact.ts";
 
 /** Values arrive replaced by tags that differ exactly when the values do. */
 export const secretRisks: RiskFamily = (change) => {

@@ -1,9 +1,11 @@
 // Finds the risks of a Spark application's pods, built from its fields, its pod templates and sparkConf.
+
+import { sameJson } from "../../core/json/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { PodSpec } from "../../core/kube/pod-security/pod-spec.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { nameOf, riskFact, sameJson } from "./fact.ts";
+import { nameOf, riskFact } from "./fact.ts";
 import { risksOfPod } from "./pods.ts";
 
 /** Adds the Spark risks to `reported`, and drops a reported fact that one of them states at least as strictly. */

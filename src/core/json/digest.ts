@@ -77,3 +77,8 @@ function isInOrder(value: Json): boolean {
   }
   return true;
 }
+
+export function sameJson(a: Json | undefined, b: Json | undefined): boolean {
+  if (a === undefined || b === undefined) return a === b;
+  return canonicalJson(a) === canonicalJson(b);
+}

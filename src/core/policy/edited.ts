@@ -1,7 +1,7 @@
 // What a verb that does a part of `apply` tells the policy: its keys and values, and the workloads that it reaches.
 
 import type { ObjectRef } from "../kube/kube.ts";
-import type { RiskFact, RiskKind } from "./risk.ts";
+import type { RiskFact } from "./risk.ts";
 
 /** One key that a command sets. It enters the audit log, so it holds only a value that somebody typed. */
 export interface Assignment {
@@ -35,8 +35,6 @@ export interface SameEffect {
   readonly args?: Readonly<Record<string, string>>;
   /** Absent: its keys are not known. */
   readonly sets?: readonly Assignment[];
-  /** The risks that it would have besides the plan's. */
-  readonly risks?: readonly RiskKind[];
 }
 
 /** Quantities or durations, as a rule spells them. `min` and `max` include their value; `above` and `below` don't. */

@@ -1,6 +1,6 @@
 // Spells the `patch` command that leads from one state of an object to another.
 
-import { sameJson } from "../../../approvals/risks/fact.ts";
+import { sameJson } from "../../../core/json/digest.ts";
 import { type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import { isBuiltInGroup } from "../../../core/policy/built-in-groups.ts";

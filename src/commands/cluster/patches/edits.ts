@@ -1,6 +1,6 @@
 // Lists the fields that differ between two states of an object, as edits and as keys for the policy.
 
-import { sameJson } from "../../../approvals/risks/fact.ts";
+import { sameJson } from "../../../core/json/digest.ts";
 import { isJsonObject, type Json, listAt, mapAt } from "../../../core/json/json.ts";
 import type { Assignment } from "../../../core/policy/edited.ts";
 import type { Edit, FieldPath, FieldStep } from "../../../core/records/edit.ts";

@@ -1,6 +1,6 @@
 // Keeps a patch from probing or uncovering the values that the bot hides.
 
-import { sameJson } from "../../../approvals/risks/fact.ts";
+import { sameJson } from "../../../core/json/digest.ts";
 import { at, type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { type FieldFault, type Refusal, refuse } from "../../../core/refusal.ts";
 import { maskSides, maskStored } from "../../../core/secrets/mask-by-origin.ts";

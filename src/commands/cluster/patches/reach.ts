@@ -1,7 +1,7 @@
 // Reads what a patched object reaches: a ConfigMap's users, an autoscaler's workload, a node's pods or a workload's Rollouts.
 
-import { changesField } from "../../../approvals/risks/fact.ts";
-import { mapAt, numberAt, textAt } from "../../../core/json/json.ts";
+import { sameJson } from "../../../core/json/digest.ts";
+import { at, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { exactName, fullName, labelsOf, resourceName } from "../../../core/kube/kube.ts";
 import type { AffectedWorkload, SameEffect } from "../../../core/policy/edited.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
@@ -57,6 +57,9 @@ export async function readReach(input: Input): Promise<Reach | Refusal> {
   const size = effects.find(({ verb }) => verb === "expand")?.args?.size;
   return size === undefined ? ofWorkload(input) : { risks: expansionRisks(live, size) };
 }
+
+const changesField = ({ before, after }: PreviewedChange, ...path: readonly string[]): boolean =>
+  !sameJson(at(before, ...path), at(after, ...path));
 
 async function ofWorkload({ cluster, live, change, effects }: Input): Promise<Reach | Refusal> {
   const rollouts = effects.length === 0 ? [] : await rolloutsRunning(cluster, live.ref);

@@ -1,7 +1,6 @@
 // Lists the verbs whose effect a changed object has. `changes/implied-verbs.ts` adds those that it finds in any plan.
 
-import { sameJson } from "../../../approvals/risks/fact.ts";
-import { riskFactsOf } from "../../../approvals/risks/risks.ts";
+import { sameJson } from "../../../core/json/digest.ts";
 import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { resourceName } from "../../../core/kube/kube.ts";
 import type { Assignment, SameEffect } from "../../../core/policy/edited.ts";
@@ -68,7 +67,7 @@ export function sameEffects(change: PreviewedChange, typed: string): readonly Sa
     .flatMap(({ path, verbs, whenOff = verbs }) => (at(after, ...path) ? verbs : whenOff));
   return [
     ...[...verbs, ...taintVerbs(change)].map((verb) => ({ verb })),
-    ...(mayDelete(change) ? [asDeletion(change)] : []),
+    ...(mayDelete(change) ? [{ verb: "delete" }] : []),
     ...[...containerEffects(change, typed), ...keyEffects(change, typed)].filter(({ sets }) => sets?.length !== 0),
   ];
 }
@@ -90,11 +89,6 @@ function mayDelete({ before, after }: PreviewedChange): boolean {
   const isReleased = textAt(before, "metadata", "deletionTimestamp") !== "" && finalizers(after) < finalizers(before);
   return isReleased || isSet("metadata", "ownerReferences") || isSet("spec", "ttlSecondsAfterFinished");
 }
-
-const asDeletion = (change: PreviewedChange): SameEffect => ({
-  verb: "delete",
-  risks: riskFactsOf([{ ...change, operation: "delete", after: null }]).map(({ kind }) => kind),
-});
 
 export const changedKeys = (before: Json | undefined, after: Json | undefined): readonly string[] =>
   Object.keys({ ...mapAt(before), ...mapAt(after) }).filter((key) => !sameJson(at(before, key), at(after, key)));
