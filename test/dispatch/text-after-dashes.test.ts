@@ -211,6 +211,7 @@ test("a terminal is refused, and a command without dashes is explained without a
     "kubectl exec -it cart -- /bin/bash",
     "exec -ti cart -- psql",
     "exec cart sh",
+    "kubectl exec -it cart",
     "kubectl exec -it cart bash",
   ]) {
     assert.match(refusalOf(line).message, /no terminal/, line);

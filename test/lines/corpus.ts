@@ -27,5 +27,7 @@ export const verdicts = ["right", "declined", "misread"] as const;
 /** A wrong answer counts as misread unless it says that it is not what was asked. */
 export function judge({ wanted, unwanted }: Row, answer: string): (typeof verdicts)[number] {
   if (wanted.every((pattern) => pattern.test(answer)) && !unwanted?.test(answer)) return "right";
-  return /⛔|Left out|The bot (?:can't|opens no)|Nothing was (?:run|requested)/.test(answer) ? "declined" : "misread";
+  return /⛔|Left out|a hidden value|The bot (?:can't|opens no)|Nothing was (?:run|requested)/.test(answer)
+    ? "declined"
+    : "misread";
 }

@@ -27,6 +27,8 @@ async function type(session: Session, text: string): Promise<string> {
   const step = { ...parseStep("ana: help", inputFile), text };
   const quick = { ...transcript, waitForSilence: () => transcript.waitForSilence(150) };
   await playStep({ ...session, transcript: quick, print: (more) => lines.push(...more) }, step);
+  // A file follows its message.
+  if (lines.some((line) => /\bfile\b/.test(line))) await transcript.waitForSilence();
   const files = transcript
     .messages()
     .slice(known)
@@ -54,7 +56,8 @@ async function playTables(session: Session): Promise<boolean> {
       const answer = await paste(session, row.line);
       const verdict = judge(row, answer);
       counts[verdict] += 1;
-      if (verdict !== "right" || values.all) console.log(`${verdict}: ${row.line}\n${answer.slice(0, 1_000)}\n`);
+      if (verdict !== "right" || values.all)
+        console.log(`${verdict}: ${row.line}\n${answer.replace(/^(.{600}).+(.{400})$/s, "$1 … $2")}\n`);
     }
     isNoneMisread &&= counts.misread === 0;
     shares.push(
@@ -67,7 +70,7 @@ async function playTables(session: Session): Promise<boolean> {
 
 const directory = mkdtempSync(join(tmpdir(), "countersign-lines-"));
 process.on("exit", () => rmSync(directory, { recursive: true, force: true, maxRetries: 3 }));
-const files = { config: inputFile("limits.yaml"), objects: [inputFile("objects.yaml")] };
+const files = { config: inputFile("config.yaml"), objects: [inputFile("objects.yaml")] };
 process.exitCode = await runSession(
   { ...files, steps: [], isSignedOut: false, printsConfig: false },
   directory,

@@ -72,7 +72,7 @@ async function listRows(
   const kind = kinds.find((served) => `${served.resource}.${served.group}` === resource);
   if (kind === undefined) return { rows: [], gaps: [] };
   const [denied] = [resource, kind.resource, kind.singular, ...kind.shortNames].flatMap(
-    (spelling) => checks.denies("get", [scopeIn(cluster, namespace)], { kind: spelling }) ?? [],
+    (spelling) => checks.denies("get", [scopeIn(cluster, namespace)], { kind: spelling }, "by-rule") ?? [],
   );
   if (denied !== undefined) return { rows: [], gaps: [`${resource}: ${denied}`] };
   const keep = (object: JsonObject) => ({ cells: isArgo(object) ? argoCells(object) : fluxCells(object) });

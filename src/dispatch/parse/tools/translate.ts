@@ -121,7 +121,11 @@ function withAccount(
   const isDry = isChange && !isWhole && ![...command.split(" "), ...flags].includes("--dry-run");
   const texts = [...leftOut.map(({ text }) => text), ...(isChange || reason.length === 0 ? [] : [reason.join(" ")])];
   const named = texts.map((text) => `“${text.replaceAll("`", "'")}”`).join(", ");
-  const notes = [named && `Left out: ${named}.`, isDry && "So this is only a dry run.", translation.note];
+  const notes = [
+    named && `Left out: ${named}.`,
+    isDry && "That may make it another change, so this is only a dry run.",
+    translation.note,
+  ];
   return {
     command: [command, ...flags, ...(isDry ? ["--dry-run"] : []), ...(isChange ? reason : [])].join(" "),
     note: notes.filter((note) => note).join(" "),

@@ -17,7 +17,7 @@ type LineParser = (line: VerbatimLine) => Parsed | Refusal;
 export function withDashesHint(line: VerbatimLine, parseLine: LineParser): Parsed | Refusal {
   const asTyped = parseLine(line);
   const found = mayLackDashes(asTyped) ? splitAfterTarget(line, parseLine) : null;
-  if (found === null) return asTyped;
+  if (found === null) return !isRefusal(asTyped) && isOnlyTerminal(line, asTyped) ? refuseTerminal(asTyped) : asTyped;
   const { start, head, tail } = found;
   if (isShellAlone(tail) || (withoutKubectl(head, line.action).wantsTerminal && isConsole(tail)))
     return refuseTerminal(start);
@@ -44,6 +44,10 @@ export function withDashesHint(line: VerbatimLine, parseLine: LineParser): Parse
     `Type \`/ops ${command}\`. The bot's own flags and the reason go before the dashes.${named}`,
   );
 }
+
+/** `exec -it cart` has no command, so it can only mean a shell. */
+const isOnlyTerminal = ({ head, action }: VerbatimLine, { typed }: Parsed): boolean =>
+  typed.target !== undefined && typed.name === undefined && withoutKubectl(head, action).wantsTerminal;
 
 /** The parser does not know the configured names. A named command takes no flags, and its values rarely look like paths. */
 function findPossibleName({ action, typed }: Parsed, tail: string): string | undefined {

@@ -1,1 +1,0 @@
-limits: { commandsPerMinute: 1000 }
