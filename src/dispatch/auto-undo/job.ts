@@ -4,11 +4,12 @@ import { undoWindowEnd } from "../../changes/render/auto-undo.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import { type ArmedUndo, undoExpiredText } from "../../core/records/auto-undo.ts";
 import { changedObjects } from "../../core/records/plan.ts";
-import { awaitsMerge, type Request } from "../../core/records/request.ts";
+import { awaitsMerge, changeStartedAt, type Request } from "../../core/records/request.ts";
 import { checkJob } from "../after-change/schedule.ts";
 import { requestItHint } from "../decide/demanded-undo.ts";
 import type { Deps } from "../deps.ts";
 import type { CommandDeps } from "../handling.ts";
+import { listRequests } from "../history/read.ts";
 import { isKnownWorse, recordAutoUndo, undoJob } from "./record.ts";
 import { recordDelay, recordReview } from "./record-armed.ts";
 import { requestUndo } from "./request-undo.ts";
@@ -83,12 +84,23 @@ async function startUndo(commandDeps: CommandDeps, change: Request, { why, at }:
   const until = Math.max(windowEnd, Math.min(at, windowEnd) + graceMs);
   const giveUp = (reason: string) => disarm(deps, change, { message: `${why} NOT undone: ${reason}`, notifies: true });
   if (now >= until) return giveUp("Its window has ended.");
+  const wasBusy = await isWrittenSince(deps, change, now);
   const refusal = await requestUndo(commandDeps, change, { why, until });
   if (refusal === null) return undefined;
-  if (refusal.code === "plan-drifted") return giveUp(`${refusal.message} ${requestItHint}`);
-  if (!isRetryable(refusal) || now + retryMs >= until) return giveUp(refusal.message);
+  if (refusal.code === "plan-drifted") {
+    // A plan that is read during another write, such as a Helm upgrade, sees only a part of that write.
+    const mayPass = now + retryMs < until && (wasBusy || (await isWrittenSince(deps, change, now)));
+    if (!mayPass) return giveUp(`${refusal.message} ${requestItHint}`);
+  } else if (!isRetryable(refusal) || now + retryMs >= until) return giveUp(refusal.message);
   await recordDelay(deps, change);
   return { againAt: now + retryMs };
+}
+
+async function isWrittenSince({ store }: Deps, { id, afterChange }: Request, since: number): Promise<boolean> {
+  const all = await Promise.all((afterChange?.workloads ?? []).map(({ object }) => listRequests(store, object)));
+  return all
+    .flat()
+    .some((other) => other.id !== id && (other.state === "executing" || (changeStartedAt(other) ?? 0) >= since));
 }
 
 /** It names no later request, which may belong to a private incident. */
