@@ -155,5 +155,5 @@ test("Guarantee (policy): The bot asks for no right for a command such as “set
   assert.deepEqual(editingVerbs(rule("old", "verbs: apply", one)), []);
   assert.deepEqual(editingVerbs(twoApprovals, rule("no", "verbs: apply", "deny: No.")), []);
   assert.deepEqual(editingVerbs(rule("new", "verbs: expand", one)), ["expand"]);
-  assert.equal(editingVerbs(twoApprovals).length, 5);
+  assert.equal(editingVerbs(twoApprovals).length, 6);
 });

@@ -131,6 +131,7 @@ test("an extension that is planned again keeps the end that was asked for", () =
       asked: { verb: "grant", args: {} },
       objects: [],
       rules: [],
+      limits: [],
     };
     return extend.decide(facts, { for: hour }, { ...commandContext, approvedLengthMs: 2 * hour });
   };

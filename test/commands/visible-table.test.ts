@@ -15,7 +15,12 @@ function read(permitted, limit = 10) {
     const rows = ["x", "y"].map((name) => ({ namespace, name, cells: [name] }));
     return { columns: [{ name: "Name", priority: 0 }], rows, remaining: 0 };
   };
-  const cluster = { info: { name: "production" }, table, hide: (same) => same, namespacesToList: async () => permitted };
+  const cluster = {
+    info: { name: "production" },
+    table,
+    hide: (same) => same,
+    namespacesToList: async () => permitted,
+  };
   return collect({ cluster, args: {} }, [{ kind: { resource: "pods" }, namespace: null }], limit);
 }
 

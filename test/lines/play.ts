@@ -25,15 +25,23 @@ async function type(session: Session, text: string): Promise<string> {
   const known = transcript.messages().length;
   transcript.takeNew();
   const step = { ...parseStep("ana: help", inputFile), text };
-  const quick = { ...transcript, waitForSilence: () => transcript.waitForSilence(150) };
+  // Cards and reminders of earlier lines arrive in between.
+  const isAnswered = () =>
+    slack.openModalOf(step.user.id) !== undefined ||
+    transcript
+      .messages()
+      .slice(known)
+      .some(({ ephemeralTo }) => ephemeralTo === step.user.id);
+  const quick = { ...transcript, hasNew: isAnswered, waitForSilence: () => transcript.waitForSilence(150) };
   await playStep({ ...session, transcript: quick, print: (more) => lines.push(...more) }, step);
+  const answer = lines.join("\n").replaceAll(/^(?:direct message to (?!ana)|.*, edited:).*(?:\n .*)*/gm, "");
   // A file follows its message.
   if (lines.some((line) => /\bfile\b/.test(line))) await transcript.waitForSilence();
   const files = transcript
     .messages()
     .slice(known)
     .flatMap((message) => message.files);
-  return [...lines, ...files.map((id) => Buffer.from(slack.file(id)?.contentBase64 ?? "", "base64").toString())].join(
+  return [answer, ...files.map((id) => Buffer.from(slack.file(id)?.contentBase64 ?? "", "base64").toString())].join(
     "\n",
   );
 }

@@ -40,7 +40,7 @@ for (const [line, command] of Object.entries(lines))
 test("Guarantee (phrases): a change from a line with a flag that the bot lacks is only a dry run, and says which flag", () => {
   for (const [line, flag] of [
     ["argocd app sync b --prune", "--prune"],
-    ["kubectl delete pod b --cascade=orphan", "--cascade"],
+    ["kubectl delete pod b --now", "--now"],
     ["helm upgrade b c -f v.yaml", "-f"],
   ]) {
     const { command, note } = translate(tokenize(line), verbs);

@@ -64,6 +64,19 @@ test("Guarantee (policy): Only a rule that names the risk permits a forced delet
   await waitForCardText(testEnv, card, /done and verified/);
 });
 
+test("--cascade=orphan keeps a workload's pods, and is refused for other kinds", async () => {
+  const pods = () => cluster.objects.list("Pod", "shop").filter(({ metadata }) => metadata.name.startsWith("cart-"));
+  const before = pods().length;
+  const card = await request("kubectl delete sts/cart -n shop --cascade=orphan");
+  assert.match(messageText(card), /Pods and other owned objects stay/);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /done and verified/);
+  await testEnv.idle();
+  assert.ok(before > 0);
+  assert.equal(pods().filter(({ metadata }) => !metadata.deletionTimestamp).length, before);
+  assert.match(await say("delete namespace/shop --cascade orphan"), /only for built-in workloads/);
+});
+
 test("after a crash, a pod that still has its grace period does not count as force-deleted", () => {
   const forced = { operation: "delete", object: { uid: "1" }, call: { body: { gracePeriodSeconds: 0 } } };
   const isDone = (deletionGracePeriodSeconds: number) => {

@@ -47,6 +47,7 @@ function describeDataLoss(change: PreviewedChange): string | null {
   if (isKind(change, "apiextensions.k8s.io", "CustomResourceDefinition")) return "all objects of its kind are deleted";
   if (isKind(change, "snapshot.storage.k8s.io", "VolumeSnapshot", "VolumeSnapshotContent"))
     return "its snapshot may be deleted";
+  if (at(change.call.body, "propagationPolicy") === "Orphan") return null;
   return isKind(change, "apps", "StatefulSet") && deletesClaims(change, "whenDeleted")
     ? "its claims and their volumes are deleted"
     : null;

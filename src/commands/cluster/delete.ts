@@ -8,7 +8,7 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { moreTargets, selectingFlags } from "../../core/verbs/more-targets.ts";
-import { flag, onOff, target } from "../../core/verbs/params.ts";
+import { flag, onOff, parsedFlag, target } from "../../core/verbs/params.ts";
 import { deployingResources } from "../../kubernetes/affected/apps.ts";
 import { deletesDeployed } from "../../kubernetes/gitops/cascade.ts";
 import { controllerReference } from "../../kubernetes/gitops/claimed-owners.ts";
@@ -19,7 +19,7 @@ import { ownershipFacts } from "../../kubernetes/ownership.ts";
 import { checkNotDeleting, readObjects } from "./deletion/objects.ts";
 
 const containerKinds = ["Namespace", "CustomResourceDefinition"];
-export const maxDeleted = 50;
+const maxDeleted = 50;
 const deletionWithinMs = 10 * minuteMs;
 
 export const deleteObject = defineChange({
@@ -42,6 +42,7 @@ export const deleteObject = defineChange({
     ...selectingFlags,
     force: onOff("remove a pod at once, without waiting for its node to stop it"),
     gracePeriod: flag({ usage: "0", summary: "as in kubectl; only 0, with --force" }),
+    cascade: parsedFlag({ usage: "background|orphan", summary: "orphan keeps a workload's pods" }, readCascade),
   },
   needs: ["clusters"],
   observe: async ({ clusters }, args) => checkGracePeriod(args) ?? readObjects(clusters, args),
@@ -51,6 +52,14 @@ export const deleteObject = defineChange({
       const message = `${fullName(undeletable.ref)} can't be deleted: the API server does not support it for this kind.`;
       return refuse("wrong-kind", message, "");
     }
+    const keepsOwned = args.cascade === "orphan";
+    // A namespace, a definition or an app takes its contents with it, whatever the call asks for.
+    if (keepsOwned && !objects.every(({ ref }) => ["apps", "batch"].includes(ref.kind.group)))
+      return refuse(
+        "bad-value",
+        "--cascade orphan is only for built-in workloads, Jobs and CronJobs.",
+        "Nothing was requested.",
+      );
     const skipped = objects.flatMap((live) => checkNotDeleting(live, args) ?? []);
     const left = objects.filter((live) => checkNotDeleting(live, args) === null);
     if (left.length === 0 && skipped[0] !== undefined) return skipped[0];
@@ -59,7 +68,8 @@ export const deleteObject = defineChange({
     const highlights = keptApps.map((live) =>
       about(live, "What it deploys is not deleted, and stops following its source."),
     );
-    const hasOwned = left.some((live) => !isApp(live) && !takesOthers(live));
+    if (keepsOwned) highlights.push("Pods and other owned objects stay, without their owner.");
+    const hasOwned = !keepsOwned && left.some((live) => !isApp(live) && !takesOthers(live));
     return draft({
       title: `${args.force ? "Force-delete" : "Delete"} ${formatObjects(left.map(({ ref }) => ref))}`,
       changes: left.map((live) => deleteChange(live, args)),
@@ -80,6 +90,16 @@ export const deleteObject = defineChange({
 interface Options {
   readonly force: boolean;
   readonly gracePeriod: string | undefined;
+  readonly cascade: Cascade | undefined;
+}
+
+type Cascade = "background" | "orphan";
+
+/** `true` and `false` are kubectl's older spellings. */
+function readCascade(text: string): Cascade | Refusal {
+  if (/^(?:background|true)$/i.test(text)) return "background";
+  if (/^(?:orphan|false)$/i.test(text)) return "orphan";
+  return refuse("bad-value", `--cascade takes background or orphan, not “${text}”.`, "Without it, it is background.");
 }
 
 function checkGracePeriod({ force, gracePeriod }: Options): Refusal | null {
@@ -88,8 +108,9 @@ function checkGracePeriod({ force, gracePeriod }: Options): Refusal | null {
   return refuse("bad-argument", "--grace-period takes only 0, together with --force.", hint);
 }
 
-function deleteChange({ object, ref }: Live, { force }: Options): ObjectChange {
-  const options = { propagationPolicy: "Background", ...(force && { gracePeriodSeconds: 0 }) };
+function deleteChange({ object, ref }: Live, { force, cascade }: Options): ObjectChange {
+  const propagationPolicy = cascade === "orphan" ? "Orphan" : "Background";
+  const options = { propagationPolicy, ...(force && { gracePeriodSeconds: 0 }) };
   return {
     kind: "object",
     object: ref,

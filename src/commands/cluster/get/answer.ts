@@ -60,10 +60,18 @@ async function tableAnswer(found: Found, context: CommandContext): Promise<Messa
   }
   if (args.noHeaders) return printedAnswer(title, text, "get.txt");
   if (context.isForProgram || listing.items.length <= maxTableRows) return message(title, parts);
+  // A terminal shows the end of a sorted list, which has the newest or the largest.
+  const isSorted = args.sortBy !== undefined;
   const preview = parts.map((part) =>
-    part.kind === "table" ? { ...part, rows: part.rows.slice(0, previewRows) } : part,
+    part.kind === "table"
+      ? { ...part, rows: isSorted ? part.rows.slice(-previewRows) : part.rows.slice(0, previewRows) }
+      : part,
   );
-  const note: Part = { kind: "text", icon: "info", text: [`These are some of ${title}. All are in the file get.txt.`] };
+  const note: Part = {
+    kind: "text",
+    icon: "info",
+    text: [`These are ${isSorted ? "the last" : "some"} of ${title}. All are in the file get.txt.`],
+  };
   return message(title, [...preview, note], [await asFile(title, text, "get.txt")]);
 }
 

@@ -90,7 +90,7 @@ function mayDelete({ before, after }: PreviewedChange): boolean {
   return isReleased || isSet("metadata", "ownerReferences") || isSet("spec", "ttlSecondsAfterFinished");
 }
 
-export const changedKeys = (before: Json | undefined, after: Json | undefined): readonly string[] =>
+const changedKeys = (before: Json | undefined, after: Json | undefined): readonly string[] =>
   Object.keys({ ...mapAt(before), ...mapAt(after) }).filter((key) => !sameJson(at(before, key), at(after, key)));
 
 export const listEnvChanges = (change: PreviewedChange): readonly EnvChange[] =>

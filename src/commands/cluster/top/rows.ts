@@ -18,9 +18,9 @@ export interface UsageTable {
 
 const addUp = (parts: readonly Usage[]): Usage =>
   parts.reduce((sum, part) => ({
-namespace: sum.namespace,
-name: sum.name,
-container: null,
+    namespace: sum.namespace,
+    name: sum.name,
+    container: null,
     cpuMillicores: sum.cpuMillicores + part.cpuMillicores,
     memoryBytes: sum.memoryBytes + part.memoryBytes,
   }));

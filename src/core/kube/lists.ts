@@ -1,6 +1,6 @@
 // What the port to clusters takes and returns for lists and tables.
 
-import type { Kind, KubeObject } from "../kube/kube.ts";
+import type { Kind, KubeObject } from "./kube.ts";
 
 export interface ListQuery {
   readonly kind: Kind;
