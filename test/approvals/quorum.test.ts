@@ -114,3 +114,12 @@ describe("the quorum is solved exactly", () => {
     assert.equal(countAlternatives({ kind: "all", of: [{ kind: "any", of: [votes(1), votes(2)] }, votes(1)] }), 2);
   });
 });
+
+test("what is missing names the wider choice, whichever rule comes first", () => {
+  const of = [
+    { kind: "votes", count: 2, groups: ["leads", "platform"] },
+    { kind: "votes", count: 1, groups: ["platform"] },
+  ];
+  const voters = ["leads", "platform"].map((group) => ({ human: group, groups: [group] }));
+  assert.deepEqual(solveNeed({ kind: "all", of }, voters).missing, [{ count: 1, groups: ["leads", "platform"] }]);
+});

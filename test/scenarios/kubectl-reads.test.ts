@@ -59,6 +59,7 @@ test("an answer says what it lacks", () =>
 
 test("names, phrases and jq's paths pick what they say", () =>
   expectAnswers({
+    "kubectl get pods -n shop -o name | rg 'cart-(0|1)'": /2 of \d+ lines match/,
     "get deploy checkout payments -n shop": /2 deployments checkout, payments/,
     "get pods in shop -o wide": /pods on production in shop.*NODE/s,
     "get all pods": /\d+ pods on production/,

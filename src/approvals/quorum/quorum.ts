@@ -164,13 +164,19 @@ function fewestMissing(leaves: readonly Leaf[], assignments: readonly (readonly 
 
 /** Matches people to slots with Kuhn's algorithm (augmenting paths), and returns the empty slots for each leaf. */
 function unfilledSlots(leaves: readonly Leaf[], people: readonly Voter[]): readonly Missing[] {
-  const slots = leaves.flatMap((leaf) => Array.from({ length: leaf.count }, () => leaf));
+  // Narrow slots are filled first, so that what is missing names the wider choice of groups.
+  const breadth = ({ groups }: Leaf): number => groups.length || Number.MAX_SAFE_INTEGER;
+  const slots = leaves
+    .toSorted((a, b) => breadth(a) - breadth(b))
+    .flatMap((leaf) => Array.from({ length: leaf.count }, () => leaf));
   const slotOf = new Map<number, number>();
   const missing = new Map<Leaf, number>();
   slots.forEach((leaf, slot) => {
     if (!assignSlot(slot, slots, people, slotOf, new Set())) missing.set(leaf, (missing.get(leaf) ?? 0) + 1);
   });
-  return [...missing].map(([leaf, count]) => ({ count, groups: leaf.groups }));
+  return leaves
+    .map((leaf) => ({ count: missing.get(leaf) ?? 0, groups: leaf.groups }))
+    .filter(({ count }) => count > 0);
 }
 
 function assignSlot(

@@ -132,7 +132,11 @@ export const grant = defineChange({
       const message = `${facts.grantee.name} can already do everything that ${facts.role.name} gives there`;
       const { heldBy } = facts.gained;
       return heldBy === null
-        ? refuse("already-so", `${message}.`, "No access is needed.")
+        ? refuse(
+            "already-so",
+            `${message}.`,
+            args.run === undefined ? "No access is needed." : "Run your line in your own terminal.",
+          )
         : refuseAlreadyHeld(message, heldBy);
     }
     return draft(grantDraft(facts, { ...grantRequest, beneficiary: facts.beneficiary }));

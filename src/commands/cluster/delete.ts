@@ -69,6 +69,8 @@ export const deleteObject = defineChange({
       about(live, "What it deploys is not deleted, and stops following its source."),
     );
     if (keepsOwned) highlights.push("Pods and other owned objects stay, without their owner.");
+    const waits = left.flatMap((live) => finalizerNotes(live).map((note) => about(live, note)));
+    if (args.force) highlights.push(...waits);
     const hasOwned = !keepsOwned && left.some((live) => !isApp(live) && !takesOthers(live));
     return draft({
       title: `${args.force ? "Force-delete" : "Delete"} ${formatObjects(left.map(({ ref }) => ref))}`,
@@ -78,7 +80,7 @@ export const deleteObject = defineChange({
       risks: left.flatMap(({ object, ref }) => ownershipFacts(object, fullName(ref), noNeighbours)),
       notes: [
         ...(hasOwned ? [`Objects that ${left.length === 1 ? "it owns" : "they own"} are deleted too.`] : []),
-        ...left.flatMap((live) => finalizerNotes(live).map((note) => about(live, note))),
+        ...(args.force ? [] : waits),
         ...skipped.map(({ message }) => `Left out: ${message}`),
       ],
       ...(highlights.length > 0 && { highlights }),

@@ -17,7 +17,7 @@ export interface PipedLine {
 }
 
 /** Matches the start of a stage that the bot can run. */
-export const knownStage = /^\|\s*(?:[ef]?grep|head|tail|wc)(?![^\s|])/i;
+export const knownStage = /^\|\s*(?:[ef]?grep|rg|head|tail|wc)(?![^\s|])/i;
 
 /** Slack's markup, text in quotes, code format or braces. */
 const opaque =

@@ -102,7 +102,7 @@ const longOptions: ReadonlyMap<string, string> = new Map(
 const grepHint = "It takes -i, -v, -E, -F, -w, -c, -e, -A, -B and -C. The command's own flags go before the |.";
 
 function readGrep(program: string, args: readonly string[]): readonly Stage[] | Refusal {
-  const options = new Set(program === "grep" ? [] : [program.charAt(0).toUpperCase()]);
+  const options = new Set(program === "grep" ? [] : [program === "fgrep" ? "F" : "E"]);
   const [patterns, words, left]: [string[], string[], string[]] = [[], [], [...args]];
   const around = { A: 0, B: 0, C: 0 };
   for (let word = left.shift(); word !== undefined; word = left.shift()) {

@@ -36,6 +36,7 @@ export function singleAnswer(facts: SingleLog, args: LogArgs, { isFiltered }: Co
       : [`${kept.why} ${kept.server} has kept these lines of `, code(pod), "."];
   const notes = [
     ...facts.notes,
+    ...(isFiltered && kept === undefined ? ["Not read: other runs of this container, and rotated log files."] : []),
     ...(isCut ? ["There are more lines. To choose others: --tail, --since or --grep"] : []),
     ...(log.shortened === undefined ? [] : [shortenedNote(log.shortened)]),
   ];

@@ -139,5 +139,8 @@ function checkNotReplaced({ live, before, after }: States, { taints = [] }: Patc
   const key = edit?.path.at(-1) ?? taint?.key;
   if (key === undefined) return null;
   const message = `${fullName(live.ref)} has a value for ${key} already.`;
-  return withFixes([{ noOverwrite: null }], refuse("bad-argument", message, "kubectl's --overwrite replaces it."));
+  return withFixes(
+    [{ noOverwrite: null }],
+    refuse("bad-argument", message, "To replace it, add --overwrite to your line."),
+  );
 }

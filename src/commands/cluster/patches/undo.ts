@@ -21,9 +21,14 @@ export function patchUndo({ live: { ref }, after, hide }: Patched, old: JsonObje
     taints === ""
       ? patchBetween(ref, hide(after), hide(old))
       : { verb: "patch", args: { target: typedName(ref), taints } };
+  const evicts = taintsOnlyIn(after, old).some((taint) => textAt(taint, "effect") === "NoExecute");
   return invocation === null
     ? { kind: "none", because: "apply the old manifest. The old values are hidden, or too long for a command." }
-    : { kind: "command", invocation, says: "Patch it back" };
+    : {
+        kind: "command",
+        invocation,
+        says: evicts ? "Remove the taint. That brings no deleted pod back" : "Patch it back",
+      };
 }
 
 /** Names each taint, so that those that the cluster sets in the meantime stay. */

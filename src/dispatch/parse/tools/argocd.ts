@@ -87,7 +87,7 @@ export const argocd: Tool = {
   valueFlags: `o output revision timeout p project l selector server sync-policy N app-namespace resource kind resource-name
     kube-context local strategy retry-limit port-forward-namespace`,
   flags: {
-    ...harmless("o output grpc-web insecure plaintext core timeout async health sync refresh hard-refresh"),
+    ...harmless("o output grpc-web insecure plaintext core timeout retry-limit async health sync refresh hard-refresh"),
     l: "--selector {}",
     N: "-n {}",
     "app-namespace": "-n {}",

@@ -126,7 +126,7 @@ export const kubectl: Tool = {
       typed: "exec|attach|debug|cp|port-forward|proxy|run",
       command: "help grant",
       instead:
-        "The bot opens no shell and no port. To use kubectl yourself, request temporary access with `/ops grant`.",
+        "The bot opens no shell or port, and copies no file. To use kubectl yourself, request temporary access with `/ops grant`.",
     },
     {
       typed: "create|edit|replace|expose|set",
