@@ -109,7 +109,7 @@ test("Guarantee (delivery): Rules on “apply” also cover a certificate renewa
     { name: "no-runs", when: { verbs: "run runbook" }, deny: "No runbooks today." },
   ]);
   assert.match(await sendCommand(testEnv, ana, "renew portal/www"), /Only by Git/);
-  assert.match(await sendCommand(testEnv, ana, 'schedule "renew portal/www" cron 0 2 1 * *'), /Only by Git/);
+  assert.match(await sendCommand(testEnv, ana, 'schedule "renew portal/www" cron 0 2 * * 1'), /Only by Git/);
   for (const verb of ["rotate", "can-i rotate"])
     assert.match(await sendCommand(testEnv, ana, `${verb} portal/secret/database`), /No runbooks today/);
 });
