@@ -36,8 +36,8 @@ function withObjectsShown(plan: Plan, clusters: Clusters): Plan {
   });
   // Copies of other manifests are not secret, so such a plan keeps its command after its end, and can be undone.
   const isSensitive = objects.some((change) => isSecret(change.object.kind)) || collectSecretValues(all).length > 0;
-  // An offered undo spells out old values, which may be copies of a Secret's.
-  const undo = isSensitive && plan.undo.kind === "none" && plan.undo.offers ? { ...plan.undo, offers: [] } : plan.undo;
+  // An offered undo spells out old values, which may be among the hidden ones.
+  const undo = plan.undo.kind === "none" && plan.undo.offers ? { ...plan.undo, offers: [] } : plan.undo;
   return { ...plan, changes, undo, sensitive: plan.sensitive || isSensitive };
 }
 
