@@ -178,3 +178,15 @@ test("as many open uses as the policy allows, and none beside an overdue one", (
     /still needs 2 reviews from leads, and it is overdue/,
   );
 });
+
+test("break-glass covers a deletion of several objects only if it covers each alone", () => {
+  const onlyPods = { ...rule, match: makeMatch({ verbs: ["delete"], args: { target: ["*/pods/*"] } }) };
+  const target = "production:shop/pods/cart-0";
+  const codeWith = (others: string) => {
+    const whole = makeQuestion({ verb: "delete", args: { target, others }, places: [place] });
+    const steps = [target, others].map((one) => ({ ...whole, step: "delete", args: { target: one } }));
+    return codeOf(checkBreakGlass(onlyPods, { request, by: onCall, question: { ...whole, steps } }));
+  };
+  assert.equal(codeWith("production:shop/pods/cart-1"), "not refused");
+  assert.equal(codeWith("production:shop/persistentvolumeclaims/data"), "breakglass-forbidden");
+});

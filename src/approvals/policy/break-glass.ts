@@ -57,8 +57,9 @@ export function checkBreakGlassPlan(rule: BreakGlass, plan: Plan, question: Ques
   // Break-glass also replaces the approvals of the undo, so it must cover the undo too.
   const { title = plan.title, questions = [] } = plan.undoIfWorse ?? {};
   const timed = (plan.timed?.questions ?? []).filter(({ verb, typed, sideEffect }) => verb === typed && !sideEffect);
-  return [...questions, ...timed].reduce(
-    (found, undo) => found ?? checkBreakGlassScope(rule, { ...question, ...undo }, title),
+  const eachAlone = question.args.others === undefined ? [] : (question.steps ?? []);
+  return [...questions, ...timed, ...eachAlone].reduce(
+    (found, part) => found ?? checkBreakGlassScope(rule, { ...question, ...part }, title),
     planRefusal,
   );
 }
