@@ -3,6 +3,7 @@
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { type Call, fullName, type KubeObject, labelsOf, type ObjectRef, pathOf } from "../../../core/kube/kube.ts";
+import { isBuiltInGroup } from "../../../core/policy/built-in-groups.ts";
 import type { ReleaseContent } from "../../../core/ports/helm.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
@@ -62,7 +63,9 @@ async function previewObject(
   if (next === undefined && textAt(live, "metadata", "annotations", "helm.sh/resource-policy") === "keep") return null;
   // The server keeps `stringData` as `data`, and both have the same tags.
   const comparable = object.kind.kind === "Secret" ? { ...live, stringData: mapAt(live, "data") } : live;
-  const declared = mapAt(declaredPart(comparable, mergedValues(next ?? {}, old ?? {})));
+  const part = mapAt(declaredPart(comparable, mergedValues(next ?? {}, old ?? {})));
+  const mergesFinalizers = next !== undefined && (isServerSide || isBuiltInGroup(object.kind.group));
+  const declared = mergesFinalizers ? withOwnFinalizers(part, [old, next]) : part;
   // A patch replaces the lists of a custom resource as a whole, so items that were added by hand count there.
   const before = ["apps", "batch"].includes(object.kind.group)
     ? mapAt(withoutAddedItems(declared, old, next))
@@ -70,6 +73,14 @@ async function previewObject(
   const ref = { ...object, uid: textAt(live, "metadata", "uid") };
   const change = previewChange(ref, before, next ?? null);
   return { change: withReplicas(change, isServerSide && sharesReplicas(live)), liveLabels: labelsOf(live) };
+}
+
+/** Helm leaves the finalizers that controllers have added. */
+function withOwnFinalizers(live: KubeObject, manifests: readonly (KubeObject | undefined)[]): KubeObject {
+  const own = manifests.flatMap((manifest) => listAt(manifest, "metadata", "finalizers"));
+  const all = listAt(live, "metadata", "finalizers");
+  if (all.length === 0) return live;
+  return { ...live, metadata: { ...mapAt(live, "metadata"), finalizers: all.filter((name) => own.includes(name)) } };
 }
 
 const kindsWithOneReplicaByDefault = [
