@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { patchBetween } from "../../src/commands/cluster/patches/between.ts";
+import { checkStillHidden } from "../../src/commands/cluster/patches/hidden.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { objectChanges } from "../../src/core/records/plan.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
@@ -130,4 +131,13 @@ test("apply does not call an object unchanged while a finalizer stays, and its h
 test("the out-of-service taint is a forced deletion", async () => {
   const { risks } = await planned("taint nodes node-1 node.kubernetes.io/out-of-service=nodeshutdown:NoExecute");
   assert.ok(risks.some(({ kind }) => kind === "forced-deletion"));
+});
+
+test("a right guess elsewhere in the patch uncovers no value", () => {
+  const before = { command: ["app", "--password"], args: ["moose-swims"] };
+  const after = { ...before, command: ["app"] };
+  for (const guesses of ["yak-sleeps.moose-swims", "yak-sleeps"]) {
+    const typed = JSON.stringify({ command: ["app"], [guesses]: null });
+    assert.match(checkStillHidden(before, after, typed)?.message ?? "", /uncover/);
+  }
 });

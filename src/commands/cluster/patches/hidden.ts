@@ -2,11 +2,14 @@
 
 import { sameJson } from "../../../core/json/digest.ts";
 import { at, type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
+import type { Edit } from "../../../core/records/edit.ts";
 import { type FieldFault, type Refusal, refuse } from "../../../core/refusal.ts";
 import { maskSides, maskStored } from "../../../core/secrets/mask-by-origin.ts";
 import { hasMask } from "../../../core/verbs/key-values.ts";
+import { valueAt } from "../../../kubernetes/edits.ts";
 import { normalizeObject } from "../../../kubernetes/normalise.ts";
 import { redactObject } from "../../../kubernetes/redact.ts";
+import { listEdits } from "./edits.ts";
 
 /** The object as `describe` shows it. Its tags are only compared, so they need no key. */
 export const asShown = (object: JsonObject): JsonObject => redactObject(object, new Uint8Array(32));
@@ -73,8 +76,14 @@ const refuseUncovering = (): Refusal =>
 /** A value is often hidden for the name beside it, which a patch can change. */
 export function checkStillHidden(before: JsonObject, after: JsonObject, typed: string): Refusal | null {
   const secrets = new Set<string>();
-  const old = JSON.stringify(maskStored(before, (secret) => secrets.add(secret) && "***"));
-  const next = JSON.stringify(maskSides(before, after, () => "***").after);
+  const shownBefore = maskStored(before, (secret) => secrets.add(secret) && "***");
+  const shownAfter = maskSides(before, after, () => "***").after;
+  const isUncovered = ({ path, before: shown }: Edit): boolean =>
+    sameJson(valueAt(before, path), valueAt(after, path)) && !sameJson(valueAt(before, path), shown);
+  // Whatever was typed: a patch has room for a thousand guesses.
+  if (listEdits(shownBefore, shownAfter).some(isUncovered)) return refuseUncovering();
+  const old = JSON.stringify(shownBefore);
+  const next = JSON.stringify(shownAfter);
   const count = (text: string, secret: string) => text.split(JSON.stringify(secret).slice(1, -1)).length;
   // What was typed may show. To refuse that would confirm a guess.
   if ([...secrets].every((secret) => count(next, secret) < count(old, secret) + count(typed, secret))) return null;
