@@ -67,9 +67,21 @@ export function sameEffects(change: PreviewedChange, typed: string): readonly Sa
     .flatMap(({ path, verbs, whenOff = verbs }) => (at(after, ...path) ? verbs : whenOff));
   return [
     ...[...verbs, ...taintVerbs(change)].map((verb) => ({ verb })),
+    ...verbs.flatMap((verb) => typedArgs(verb, change).map((args) => ({ verb, args }))),
     ...(mayDelete(change) ? [{ verb: "delete" }] : []),
     ...[...containerEffects(change, typed), ...keyEffects(change, typed)].filter(({ sets }) => sets?.length !== 0),
   ];
+}
+
+/** A rule may restrict these verbs only with certain arguments. */
+function typedArgs(verb: string, { before, after }: PreviewedChange): readonly Readonly<Record<string, string>>[] {
+  const changed = (field: string) => changedKeys(at(before, "spec", field), at(after, "spec", field));
+  if (verb === "switch")
+    return changed("selector").map((key) => ({ label: `${key}=${textAt(after, "spec", "selector", key)}` }));
+  if (verb === "promote") return changed("strategy").length > 0 ? [{ full: "" }] : [];
+  const sync = at(after, "operation", "sync");
+  const to = listAt(sync, "revisions").join() || textAt(sync, "revision");
+  return verb === "sync" && to !== "" ? [{ to }] : [];
 }
 
 function taintVerbs({ before, after }: PreviewedChange): readonly string[] {
