@@ -16,6 +16,7 @@ test("Guarantee (kubernetes): The bot plans no change of its own roles and bindi
     binding("all", "all", [user("oidc:ana@acme.example"), user(DEMO_BOT)]),
     binding("shop/approved", "view", [group("countersign:approved:scale")]),
     binding("shop/countersign", "view", [user("somebody")]),
+    binding("shop/reader", "view", [user("countersign:secret-reader")]),
     binding("shop/team", "view", [user("somebody")]),
     { ...role("printed", [rule(rbac, "roles", "get")]), metadata: { name: "printed", labels } },
   ])
@@ -26,6 +27,7 @@ test("Guarantee (kubernetes): The bot plans no change of its own roles and bindi
     "clusterrolebinding/all",
     "clusterrole/printed",
     "shop/rolebinding/approved",
+    "shop/rolebinding/reader",
     "shop/rolebinding/countersign",
   ])
     assert.match(await remove(target), /the bot's own RBAC, which the bot never changes/);

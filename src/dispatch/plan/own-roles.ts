@@ -4,6 +4,7 @@ import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import { approvedGroupPrefix } from "../../core/kube/approved-group.ts";
 import { botObjectName, type Installation, rbacManagerName } from "../../core/kube/installation.ts";
 import { fullName } from "../../core/kube/kube.ts";
+import { secretReaderUser } from "../../core/kube/secret-reader.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
@@ -41,6 +42,7 @@ function bindsBot({ object, before, after }: PreviewedChange, botUser: string, i
     const name = textAt(subject, "name");
     const kind = textAt(subject, "kind");
     if (kind === "Group") return name.startsWith(approvedGroupPrefix(installation));
+    if (kind === "User" && name === secretReaderUser(installation)) return true;
     const namespace = textAt(subject, "namespace") || object.namespace;
     return botUser === (kind === "ServiceAccount" ? `system:serviceaccount:${namespace}:${name}` : name);
   };
