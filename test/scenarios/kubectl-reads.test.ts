@@ -9,6 +9,7 @@ const rules = `  rules:
     - { name: no-services, when: { verbs: get, args: { kind: services } }, deny: No. }
     - { name: not-this, when: { verbs: get, args: { name: cart-2 } }, deny: No. }
     - { name: no-details, when: { verbs: describe, kinds: statefulset.apps, names: cart }, deny: No. }
+    - { name: no-yaml, when: { verbs: describe, kinds: namespace, args: { yaml: "*" } }, deny: No. }
     - { name: no-events, when: { verbs: events, namespaces: billing }, deny: No. }
 `;
 const testEnv = await sharedTestEnv({
@@ -34,6 +35,8 @@ test("Guarantee (policy): A denial holds for each kind and name of a get, and a 
     "kubectl get pod cart-0 cart-2 -n shop": /not-this denies/,
     "get pod/cart-0,pod/cart-2 -n shop": /not-this denies/,
     "get pods,ev -n billing": /no-events denies/,
+    "describe ns/shop --yaml": /no-yaml/,
+    "kubectl get ns shop -o yaml": /no-yaml denies/,
     "get sts -n shop": /cart/,
     "get sts -A -o jsonpath={..image}": /no-details denies/,
     "get sts cart -n shop -o json": /no-details denies/,

@@ -66,8 +66,9 @@ function typedFlags(args: GetArgs): TypedArgs {
 }
 
 /** A rule for `get` alone shows only the server's table. */
-export function checkFields({ cluster, checks }: Reading, object: Named): Refusal | null {
-  const denial = checks.denies("describe", [objectTarget(cluster, object)]);
+export function checkFields({ cluster, checks, args }: Reading, object: Named): Refusal | null {
+  const reachesAnyField = printsFields(args) && args.output?.format !== "describe";
+  const denial = checks.denies("describe", [objectTarget(cluster, object)], reachesAnyField ? { yaml: "" } : {});
   if (denial === null) return null;
   return refuse(
     "denied-by-policy",
