@@ -7,7 +7,7 @@ import type { ObjectChange } from "../../core/records/object-change.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { moreTargets, selectingFlags } from "../../core/verbs/more-targets.ts";
+import { moreTargets } from "../../core/verbs/more-targets.ts";
 import { flag, onOff, parsedFlag, target } from "../../core/verbs/params.ts";
 import { deployingResources } from "../../kubernetes/affected/apps.ts";
 import { deletesDeployed } from "../../kubernetes/gitops/cascade.ts";
@@ -16,6 +16,7 @@ import type { Live } from "../../kubernetes/live/live.ts";
 import { noNeighbours } from "../../kubernetes/live/neighbours.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { ownershipFacts } from "../../kubernetes/ownership.ts";
+import { selectorParams } from "../../kubernetes/selectors/typed.ts";
 import { checkNotDeleting, readObjects } from "./deletion/objects.ts";
 
 const containerKinds = ["Namespace", "CustomResourceDefinition"];
@@ -39,7 +40,9 @@ export const deleteObject = defineChange({
   params: {
     target: target({ kinds: [], scope: "object", summary: "the object, with its kind" }),
     others: moreTargets(maxDeleted, "more objects; or the names, after a kind"),
-    ...selectingFlags,
+    // Dispatch replaces these three with the names of the objects that they select.
+    ...selectorParams,
+    all: onOff("all of this kind in the namespace"),
     force: onOff("remove a pod at once, without waiting for its node to stop it"),
     gracePeriod: flag({ usage: "0", summary: "as in kubectl; only 0, with --force" }),
     cascade: parsedFlag({ usage: "background|orphan", summary: "orphan keeps a workload's pods" }, readCascade),

@@ -9,7 +9,7 @@ import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flag, onOff, optionalWord, parsedFlag, parsedWord } from "../../core/verbs/params.ts";
 import { checkNamespace, clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
-import { formatSelectors, selectorParams, toSelectors } from "./get/selectors.ts";
+import { formatSelectors, selectorParams, toSelectors } from "../../kubernetes/selectors/typed.ts";
 import { tableLines } from "./get/tables.ts";
 import { type UsageTable, usageTable } from "./top/rows.ts";
 

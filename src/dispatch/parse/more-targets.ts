@@ -2,10 +2,11 @@
 
 import { textAt } from "../../core/json/json.ts";
 import { exactName, type Kind, type ObjectRef } from "../../core/kube/kube.ts";
-import { readSelector } from "../../core/kube/label-selector.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
+import { createRedactor } from "../../kubernetes/print/redact.ts";
+import { probeTest, selectorParams, toSelectors } from "../../kubernetes/selectors/typed.ts";
 import { commandText } from "./command-text.ts";
 import { type Invoked, readInvocation } from "./invoke-again.ts";
 import { isBuiltInKind } from "./kind-names.ts";
@@ -139,13 +140,17 @@ async function listSelected(
   cluster: Cluster,
   place: { readonly kind: Kind; readonly namespace: string | null },
 ): Promise<Found> {
-  const { selector, fieldSelector } = parsed.typed;
-  const labelSelector = selector === undefined ? undefined : readSelector(selector);
-  if (isRefusal(labelSelector)) return labelSelector;
-  const selectors = { ...(labelSelector && { labelSelector }), ...(fieldSelector && { fieldSelector }) };
+  const selector = selectorParams.selector.read(parsed.typed.selector);
+  if (isRefusal(selector)) return selector;
+  const fieldSelector = selectorParams.fieldSelector.read(parsed.typed.fieldSelector);
+  if (isRefusal(fieldSelector)) return fieldSelector;
+  const selectors = toSelectors({ selector, fieldSelector });
   const list = await cluster.list({ ...place, ...selectors, limit: maxTargets(parsed) + 1 });
   if (isRefusal(list)) return list;
-  const objects = list.items.map((item) => ({
+  const isProbed = probeTest({ selector, fieldSelector });
+  const { hideEmbedded } = createRedactor(cluster);
+  const selected = list.items.filter((item) => !isProbed?.(hideEmbedded(item)));
+  const objects = selected.map((item) => ({
     ...place,
     cluster: cluster.info.name,
     name: textAt(item, "metadata", "name"),

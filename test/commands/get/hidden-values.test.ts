@@ -7,7 +7,7 @@ import { isRefusal } from "../../../src/core/refusal.ts";
 import { filterAnswer } from "../../../src/dispatch/pipes/filter.ts";
 import { readPipe } from "../../../src/dispatch/pipes/stages.ts";
 import { openVerbHarness } from "../harness.ts";
-import { commandContext } from "../make.ts";
+import { commandContext, refusedAs } from "../make.ts";
 
 /** Two namespaces differ only in their secrets, which are in another order, and equal in only one of them. */
 const worlds = {
@@ -135,4 +135,17 @@ test("what is not hidden beside it stays readable, and a selector says why it ca
   assert.match(await harness.read("get deploy --field-selector spec.password=guessed"), /hides such a value/);
   assert.match(await harness.read("get deploy -l token>5"), /hides such a value/);
   assert.match(await harness.read("get deploy -l token"), /item-0/);
+});
+
+test("the selectors of delete and logs confirm no guess either", async () => {
+  assert.match(await harness.read("logs -l token=yak-sleeps -n world-b"), /hides such a value/);
+  assert.match(refusedAs(await harness.plan("delete deploy -l token=yak-sleeps -n world-b")), /hides such a value/);
+  for (const selection of ["secrets -l word=yak-sleeps", "cm -l word=copy-of-yak-sleeps"])
+    assert.match(refusedAs(await harness.plan(`delete ${selection} -n world-b`)), /selects no/);
+});
+
+test("a selector takes a generated id, unless its key is a secret's", async () => {
+  const id = "spark-4f2a9c1e8b7d6a5f4e3d2c1b0a9f8e7d";
+  assert.match(await harness.read(`get pods -l spark-app-selector=${id}`), /No pods/);
+  assert.match(await harness.read(`get pods -l token=${id}`), /hides such a value/);
 });

@@ -5,12 +5,12 @@ import { asFile, printedAnswer } from "../../../core/messages/printed.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { hiddenMark } from "../../../kubernetes/print/redact.ts";
+import { formatSelectors } from "../../../kubernetes/selectors/typed.ts";
 import { describeAll, describeGaps } from "../described/index.ts";
 import type { Listing } from "./collect.ts";
 import { isTable } from "./params.ts";
 import type { Reading } from "./policy.ts";
 import { printObjects } from "./print.ts";
-import { formatSelectors } from "./selectors.ts";
 import { buildTables, tableLines, tableParts } from "./tables.ts";
 import type { Wanted } from "./wanted.ts";
 

@@ -8,10 +8,10 @@ import type { Template } from "../../../kubernetes/jsonpath/parse.ts";
 import { type Projection, project, projectionOf } from "../../../kubernetes/jsonpath/projection.ts";
 import { createRedactor, type Redactor } from "../../../kubernetes/print/redact.ts";
 import { sortByPath } from "../../../kubernetes/print/sort.ts";
+import { probeTest, toSelectors } from "../../../kubernetes/selectors/typed.ts";
 import { type Page, type PageQuery, readPages } from "./pages.ts";
 import { type GetArgs, isTable, maxObjects, printsLabels, usesFields } from "./params.ts";
 import { checkFields, type Reading } from "./policy.ts";
-import { probeTest, toSelectors } from "./selectors.ts";
 import type { Wanted } from "./wanted.ts";
 
 export interface Item extends Required<Page["rows"][number]> {

@@ -12,8 +12,8 @@ import {
   wholeNumber,
 } from "../../../core/verbs/params.ts";
 import { parsePath } from "../../../kubernetes/jsonpath/parse.ts";
+import { selectorParams } from "../../../kubernetes/selectors/typed.ts";
 import { formatNames, readOutput, withoutShellQuoting } from "./output.ts";
-import { selectorParams } from "./selectors.ts";
 
 export const maxObjects = 10_000;
 

@@ -14,6 +14,7 @@ import {
 } from "../../../core/verbs/params.ts";
 import { periodFlags } from "../../../core/verbs/period-flags.ts";
 import { maxFilteredRows } from "../../../core/verbs/row-limit.ts";
+import { selectorParams } from "../../../kubernetes/selectors/typed.ts";
 
 export const defaultTail = 200;
 
@@ -52,10 +53,10 @@ export const settleTail = (typed: TypedArgs): TypedArgs =>
 
 export const logParams = {
   target: logTarget,
-  selector: flag({
-    usage: "SELECTOR",
+  selector: {
+    ...selectorParams.selector,
     summary: "the pods with these labels; the target may then be a namespace, or be left out",
-  }),
+  },
   ...periodFlags({ note: "the whole log by default", example: "logs checkout --since 15m" }),
   grep: flag({ usage: "PATTERN", summary: "only lines that match (RE2 syntax)" }),
   previous: onOff("the log before the last restart"),

@@ -1,11 +1,12 @@
 // Reads label and field selectors. The API server compares them with the stored values, so none may name a hidden one.
 
-import { at, type Json, type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
-import { readSelector } from "../../../core/kube/label-selector.ts";
-import type { Selectors } from "../../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { type ArgsOf, parsedListFlag } from "../../../core/verbs/params.ts";
-import { createRedactor, hiddenMark } from "../../../kubernetes/print/redact.ts";
+import { at, type Json, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
+import { readSelector } from "../../core/kube/label-selector.ts";
+import type { Selectors } from "../../core/ports/clusters.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { maskFields } from "../../core/secrets/secret-fields.ts";
+import { type ArgsOf, parsedListFlag } from "../../core/verbs/params.ts";
+import { createRedactor, hiddenMark } from "../print/redact.ts";
 
 export const selectorParams = {
   selector: parsedListFlag({ usage: "SELECTOR", summary: "labels, as app=checkout,tier!=cache" }, (text) => {
@@ -58,13 +59,23 @@ function labelComparisons(text: string): readonly Comparison[] {
   );
 }
 
+/** Such as Spark's application id. It may be hidden for its random look, but nobody can guess it. */
+const generatedId = /^(?:[a-z]+-)*[0-9a-f]{32}$/;
+
 /** Whether the value would be hidden in that field of an otherwise empty object. */
 function isHiddenAlone({ keys, value }: Comparison): boolean {
   const object = mapAt(keys.reduceRight<Json>((inner, key) => ({ [key]: inner }), value));
+  if (generatedId.test(value))
+    return (
+      at(
+        maskFields(object, () => hiddenMark),
+        ...keys,
+      ) !== value
+    );
   return at(createRedactor({ hide: (same) => same }).object(object), ...keys) !== value;
 }
 
-/** It depends only on what was typed. A value that passes equals none that is hidden for its name or its look. */
+/** It depends only on what was typed. A value that passes is a generated id, or equals no hidden one. */
 function checkNotHidden(comparisons: readonly Comparison[]): Refusal | null {
   const hidden = comparisons.find(isHiddenAlone);
   if (hidden === undefined) return null;
