@@ -1,6 +1,5 @@
 // `helm manifest`: shows the objects or hooks that a release's revision has stored, with secrets masked.
 
-import { yieldToEventLoop } from "../../core/async/event-loop.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, optionalParsedWord } from "../../core/verbs/params.ts";
@@ -42,8 +41,8 @@ export const helmManifest = defineRead({
     if (isRefusal(content)) return content;
     const documents: string[] = [];
     for (const object of args.hooks ? content.hooks.map((hook) => hook.object) : content.objects) {
-      documents.push(yamlText(found.helm.show(object)));
-      await yieldToEventLoop();
+      // `show` alone leaves random values and the secrets in files, which a diff would hide afterwards.
+      documents.push(yamlText(await found.helm.showValues(found.helm.show(object))));
     }
     return { title: `${args.hooks ? "Hooks" : "Manifest"} of ${found.title}, revision ${head.revision}`, documents };
   },
