@@ -18,6 +18,7 @@ import { argoResource, otherHubs } from "../../kubernetes/live/hubs.ts";
 import { createLister } from "../../kubernetes/live/list.ts";
 import { readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { readWindows } from "../../kubernetes/live/sync-windows.ts";
+import { selectorParams } from "../../kubernetes/selectors/typed.ts";
 import { historyMessage, objectParts } from "./apps/contents.ts";
 import { readDetails } from "./apps/details.ts";
 import { type AppDetails, type AppList, appParts, listMessage } from "./apps/render.ts";
@@ -44,7 +45,7 @@ export const apps = defineRead({
       readAppKind,
     ),
     name: flag({ usage: "NAME", summary: "with --kind: only this name" }),
-    selector: flag({ usage: "SELECTOR", summary: "with --kind: only with these labels" }),
+    selector: { ...selectorParams.selector, summary: "with --kind: only with these labels" },
     notReady: onOff("with --kind: only what is not ready"),
     objects: onOff("for one app: the objects that it deploys"),
     history: onOff("for one Argo CD app: its past syncs"),

@@ -5,7 +5,6 @@ import { exactName, type Kind, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
-import { createRedactor } from "../../kubernetes/print/redact.ts";
 import { probeTest, selectorParams, toSelectors } from "../../kubernetes/selectors/typed.ts";
 import { commandText } from "./command-text.ts";
 import { type Invoked, readInvocation } from "./invoke-again.ts";
@@ -148,8 +147,7 @@ async function listSelected(
   const list = await cluster.list({ ...place, ...selectors, limit: maxTargets(parsed) + 1 });
   if (isRefusal(list)) return list;
   const isProbed = probeTest({ selector, fieldSelector });
-  const { hideEmbedded } = createRedactor(cluster);
-  const selected = list.items.filter((item) => !isProbed?.(hideEmbedded(item)));
+  const selected = list.items.filter((item) => !isProbed?.(cluster.hide(item)));
   const objects = selected.map((item) => ({
     ...place,
     cluster: cluster.info.name,

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import fc from "fast-check";
+import { revisionSecret } from "../../../demo/cluster/seed/helm.ts";
 import { get } from "../../../src/commands/cluster/get.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { filterAnswer } from "../../../src/dispatch/pipes/filter.ts";
@@ -137,7 +138,8 @@ test("what is not hidden beside it stays readable, and a selector says why it ca
   assert.match(await harness.read("get deploy -l token"), /item-0/);
 });
 
-test("the selectors of delete and logs confirm no guess either", async () => {
+test("the selectors of delete, logs and apps confirm no guess either", async () => {
+  assert.match(await harness.read("apps --kind flux --selector token=yak-sleeps"), /hides such a value/);
   assert.match(await harness.read("logs -l token=yak-sleeps -n world-b"), /hides such a value/);
   assert.match(refusedAs(await harness.plan("delete deploy -l token=yak-sleeps -n world-b")), /hides such a value/);
   for (const selection of ["secrets -l word=yak-sleeps", "cm -l word=copy-of-yak-sleeps"])
@@ -148,4 +150,11 @@ test("a selector takes a generated id, unless its key is a secret's", async () =
   const id = "spark-4f2a9c1e8b7d6a5f4e3d2c1b0a9f8e7d";
   assert.match(await harness.read(`get pods -l spark-app-selector=${id}`), /No pods/);
   assert.match(await harness.read(`get pods -l token=${id}`), /hides such a value/);
+});
+
+test("a release's manifest hides a random value, as get does", async () => {
+  const data = { seed: "k8Tq2xVb9mWz4Lr7Hs3Nd6Yc1Pf5Gj0A" };
+  const objects = [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "seeded" }, data }];
+  harness.sample.objects.put(revisionSecret({ name: "seeded", revision: 1, status: "deployed", objects }));
+  assert.match(await harness.read("helm manifest seeded -n web"), /seed: .?\*\*\*/);
 });
