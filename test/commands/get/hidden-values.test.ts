@@ -155,6 +155,7 @@ test("a selector takes a generated id, unless its key is a secret's", async () =
 test("a release's manifest hides a random value, as get does", async () => {
   const data = { seed: "k8Tq2xVb9mWz4Lr7Hs3Nd6Yc1Pf5Gj0A" };
   const objects = [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "seeded" }, data }];
+  harness.sample.objects.put({ apiVersion: "v1", kind: "Namespace", metadata: { name: "web" } });
   harness.sample.objects.put(revisionSecret({ name: "seeded", revision: 1, status: "deployed", objects }));
   assert.match(await harness.read("helm manifest seeded -n web"), /seed: .?\*\*\*/);
 });
