@@ -21,7 +21,7 @@ const object = (copy: string, replicas = 1): JsonObject => ({
 
 function planOf(before: JsonObject, ref: ObjectRef = checkout): Plan {
   const change = { kind: "object", object: ref, operation: "update", before, after: before };
-  return { changes: [change], sensitive: false, digest: "sha256:as-it-was" } as unknown as Plan;
+  return { changes: [change], undo: { kind: "none" }, sensitive: false, digest: "sha256:as-it-was" } as unknown as Plan;
 }
 const shownChange = (plan: Plan) => plan.changes[0] as PreviewedChange;
 

@@ -121,7 +121,7 @@ test("Guarantee (incidents): People outside a private incident see only the ids 
   const done = await carriedOut(room, "scale search 4 because canary");
   await carriedOut(room, "silence alertname=Leak for 1h because canary");
   await carriedOut(room, "freeze production --verbs drain for 2h because canary");
-  const schedule = await carriedOut(room, 'schedule "run grow why=canary" cron 0 2 1 * * because canary');
+  const schedule = await carriedOut(room, 'schedule "run grow why=canary" cron 0 2 1 * * --ends 60d because canary');
   const run = await carriedOut(room, "run grow why=canary because canary", /./);
   await waitForPost(testEnv, room, /please confirm/);
   await type(room, `confirm ${run}`);

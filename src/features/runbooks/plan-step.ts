@@ -14,6 +14,8 @@ import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { takesMoreTargets } from "../../core/verbs/more-targets.ts";
+import type { Target } from "../../core/verbs/params.ts";
+import { mayShow } from "../../dispatch/decide/may-read.ts";
 import { withPolicyCause } from "../../dispatch/decide/missing-setup.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { ExecutionDeps } from "../../dispatch/handling.ts";
@@ -22,6 +24,7 @@ import { planWithOptionalFetch } from "../../dispatch/optional-fetch.ts";
 import type { Invoked } from "../../dispatch/parse/invoke.ts";
 import { invoke } from "../../dispatch/parse/invoke.ts";
 import { isBuiltInKind } from "../../dispatch/parse/kind-names.ts";
+import { hasMoreTargets } from "../../dispatch/parse/more-targets.ts";
 import { readTarget } from "../../dispatch/parse/target.ts";
 import type { PlanInput } from "../../dispatch/plan/prepare.ts";
 
@@ -58,7 +61,9 @@ export async function invokeStep(
     cluster,
     namespace: targetHasPlace ? null : namespace,
   };
-  const invoked = await invoke(ports.clusters, parsed, { objects: [], cluster, namespace });
+  // A selector would name what it finds.
+  const shown = hasMoreTargets(parsed) && { mayShow: (target: Target) => mayShow(deps, commandContext.person, target) };
+  const invoked = await invoke(ports.clusters, parsed, { objects: [], cluster, namespace, ...shown });
   return isRefusal(invoked) ? invoked : { invoked, ports };
 }
 

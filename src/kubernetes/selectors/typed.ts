@@ -62,6 +62,9 @@ function labelComparisons(text: string): readonly Comparison[] {
 /** Such as Spark's application id. It may be hidden for its random look, but nobody can guess it. */
 const generatedId = /^(?:[a-z]+-)*[0-9a-f]{32}$/;
 
+/** Labels such as `auth=enabled` are hidden for their key alone. */
+const switchWord = /^(?:true|false|yes|no|on|off|(?:en|dis)abled|(?:in)?active|required|none)$/i;
+
 /** Whether the value would be hidden in that field of an otherwise empty object. */
 function isHiddenAlone({ keys, value }: Comparison): boolean {
   const object = mapAt(keys.reduceRight<Json>((inner, key) => ({ [key]: inner }), value));
@@ -75,9 +78,9 @@ function isHiddenAlone({ keys, value }: Comparison): boolean {
   return at(createRedactor({ hide: (same) => same }).object(object), ...keys) !== value;
 }
 
-/** It depends only on what was typed. A value that passes is a generated id, or equals no hidden one. */
+/** It depends only on what was typed. A value that passes is a generated id or a switch, or equals no hidden one. */
 function checkNotHidden(comparisons: readonly Comparison[]): Refusal | null {
-  const hidden = comparisons.find(isHiddenAlone);
+  const hidden = comparisons.find((one) => !switchWord.test(one.value) && isHiddenAlone(one));
   if (hidden === undefined) return null;
   return refuse(
     "bad-value",

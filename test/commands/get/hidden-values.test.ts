@@ -149,6 +149,7 @@ test("the selectors of delete, logs and apps confirm no guess either", async () 
 test("a selector takes a generated id, unless its key is a secret's", async () => {
   const id = "spark-4f2a9c1e8b7d6a5f4e3d2c1b0a9f8e7d";
   assert.match(await harness.read(`get pods -l spark-app-selector=${id}`), /No pods/);
+  assert.match(await harness.read("get pods -l auth=enabled"), /No pods/);
   assert.match(await harness.read(`get pods -l token=${id}`), /hides such a value/);
 });
 

@@ -7,17 +7,21 @@ import { patchBetween } from "../patches/between.ts";
 import type { PreparedDocument } from "./apply-object.ts";
 
 const maxCommands = 3;
-/** The names of this many objects fit into a button. */
 const maxOffered = 10;
+/** A button holds 2,000 characters, with the verb and a reason. */
+const maxNamesLength = 1_800;
 
 export function applyUndo(objects: readonly PreparedDocument[]): Undo {
   // An object is deleted before those that it needs.
   const created = objects.filter(({ live }) => live === null).toReversed();
   const because = formatWayBack(created, objects.length);
-  if (objects.length > maxOffered) return { kind: "none", because };
+  if (objects.length > maxOffered || created.map(({ ref }) => typedName(ref)).join().length > maxNamesLength)
+    return { kind: "none", because };
   if (created.length === objects.length) return { kind: "none", because, offers: [{ invocation: deletion(created) }] };
   const offers = objects.flatMap((object, change): readonly OfferedUndo[] => {
     const { ref, live, after } = object;
+    // A volume can't shrink.
+    if (live !== null && ref.kind.kind === "PersistentVolumeClaim") return [];
     const invocation = live === null ? deletion([object]) : after && patchBetween(ref, after, live);
     return invocation === null ? [] : [{ invocation, ...(objects.length > 1 && { change }) }];
   });

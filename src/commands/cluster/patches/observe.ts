@@ -1,8 +1,9 @@
 // Lets the cluster work out what a patch does, by a dry run. So each type means what it means to kubectl.
 
 import { patchChange } from "../../../changes/drafts/change.ts";
+import { sameJson } from "../../../core/json/digest.ts";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
-import { fullName, kindTitle, resourceName } from "../../../core/kube/kube.ts";
+import { fullName, kindTitle, resourceName, typedName } from "../../../core/kube/kube.ts";
 import { isBuiltInGroup } from "../../../core/policy/built-in-groups.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Ports } from "../../../core/ports/index.ts";
@@ -63,6 +64,7 @@ export async function observePatch(
   const refusal =
     checkStillHidden(facts.before, facts.after, facts.typed) ??
     checkNewValues(facts) ??
+    checkStartsNoSync(facts) ??
     (args.noOverwrite ? checkNotReplaced(facts, args) : null);
   return refusal ?? { ...facts, ...withAnnotations(live, stored, asTyped), hide: (value) => cluster.hide(value) };
 }
@@ -142,5 +144,20 @@ function checkNotReplaced({ live, before, after }: States, { taints = [] }: Patc
   return withFixes(
     [{ noOverwrite: null }],
     refuse("bad-argument", message, "To replace it, add --overwrite to your line."),
+  );
+}
+
+/** An operation can prune, roll back or bring its own manifests. Only `sync` shows and decides what it deploys. */
+function checkStartsNoSync({ live: { ref }, before, after }: States): Refusal | null {
+  if (
+    resourceName(ref) !== "applications.argoproj.io" ||
+    !after.operation ||
+    sameJson(before.operation, after.operation)
+  )
+    return null;
+  return refuse(
+    "bad-value",
+    "patch starts no operation of Argo CD.",
+    `To sync it: \`/ops sync ${typedName(ref)}\`. For a revision, add --to.`,
   );
 }

@@ -78,10 +78,7 @@ function typedArgs(verb: string, { before, after }: PreviewedChange): readonly R
   const changed = (field: string) => changedKeys(at(before, "spec", field), at(after, "spec", field));
   if (verb === "switch")
     return changed("selector").map((key) => ({ label: `${key}=${textAt(after, "spec", "selector", key)}` }));
-  if (verb === "promote") return changed("strategy").length > 0 ? [{ full: "" }] : [];
-  const sync = at(after, "operation", "sync");
-  const to = listAt(sync, "revisions").join() || textAt(sync, "revision");
-  return verb === "sync" && to !== "" ? [{ to }] : [];
+  return verb === "promote" && changed("strategy").length > 0 ? [{ full: "" }] : [];
 }
 
 function taintVerbs({ before, after }: PreviewedChange): readonly string[] {
