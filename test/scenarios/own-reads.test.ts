@@ -55,8 +55,9 @@ test("Guarantee (kubernetes): The rights printed for a bot without impersonation
     if (!needs.includes("clusters") || [...untried, ...ofDatabases].includes(name)) continue;
     const policy = { ...config.policy, rules: [{ ...rule, match: { ...rule.match, verbs: [name], verbKinds: [] } }] };
     const listed =
-      name === "delete"
+      name === "delete" || name === "patch"
         ? [
+            { group: "", resource: "services" },
             { group: "", resource: "configmaps" },
             { group: "batch", resource: "jobs" },
           ]

@@ -206,6 +206,7 @@ describe("kubernetes reads", () => {
       columns: [{ name: "Name", priority: 0 }],
       rows: [{ namespace: "shop", name: "p", cells: ["p", "3", "", "true"] }],
       remaining: 7,
+      next: "x",
     });
   });
 

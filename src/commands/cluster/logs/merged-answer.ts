@@ -2,7 +2,7 @@
 
 import { code, type Message, message, type Part } from "../../../core/messages/message.ts";
 import { formatAsked, formatShortfall, withGapsFirst, withPeriod } from "../../../core/messages/partial-period.ts";
-import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
 import { formatList } from "../../../core/text/format-list.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { formatPeriod } from "../../../core/time/period.ts";
@@ -44,7 +44,8 @@ function refuseEmpty(facts: MergedLog, args: LogArgs): Refusal {
   const when = period.zone === null ? "" : ` in this period: ${formatPeriod(period)}`;
   const found = `${subject} has ${isUnfiltered ? "only empty logs" : "no matching lines"}${when}.`;
   const sentences = [...listGaps(facts), found, formatSearched(facts, args), ...listUnread(facts), ...listCuts(facts)];
-  return refuse("no-logs", sentences.join(" "), "For other lines, see `/ops help logs`");
+  const fix = isUnfiltered ? { previous: args.previous ? null : "" } : { since: null, until: null, grep: null };
+  return withFixes([fix], refuse("no-logs", sentences.join(" "), "Try other flags."));
 }
 
 function formatSearched(facts: MergedLog, { previous, container }: LogArgs): string {

@@ -45,7 +45,7 @@ export async function observePatch(
   const live = await (workloads.includes(resourceName(target)) ? readWithRollouts : readLive)(clusters, target);
   if (isRefusal(live)) return live;
   const read = taints === undefined ? await readBody(manifests, patch, type) : taintPatch(live, taints);
-  if (isRefusal(read)) return read;
+  if (isRefusal(read)) return taints === undefined ? { ...read, hint: `${read.hint} ${fieldsHint(target)}` } : read;
   const { body } = read;
   const unfit =
     checkFields(target, body) ??
@@ -78,11 +78,13 @@ async function explainRefusal(cluster: Cluster, { call, before }: ObjectChange, 
   return refuse(refusal.code, `Cluster ${cluster.info.name} failed to merge the patch (HTTP 500).`, hint);
 }
 
-function checkArguments({ patch, taints, type }: PatchArgs): Refusal | null {
+const fieldsHint = (target: PatchArgs["target"]): string => `Its fields: \`/ops describe ${typedName(target)} --yaml\``;
+
+function checkArguments({ target, patch, taints, type }: PatchArgs): Refusal | null {
   if (taints !== undefined && (patch ?? type) !== undefined)
     return refuse("bad-argument", "--taints goes without a patch and its type.", "Use a command for each.");
   if ((patch ?? taints) !== undefined) return null;
-  const hint = `Add it in single quotes, as in -p '{"spec":{"minReadySeconds":10}}'. Usage: \`/ops help patch\``;
+  const hint = `Add it in single quotes, as in -p '{"spec":{"minReadySeconds":10}}'. ${fieldsHint(target)}`;
   return refuse("missing-argument", "patch needs a patch.", hint);
 }
 

@@ -27,7 +27,7 @@ export function objectParts(app: JsonObject): readonly Part[] {
     columns: [...columns, "STATUS", "HEALTH"],
     rows: listAt(app, "status", "resources").map((item) => paths.map((path) => textAt(item, ...path))),
   };
-  const layout = { verdict: ["STATUS"], isProblem: (row: readonly string[]) => row.includes("OutOfSync") };
+  const layout = { verdict: ["HEALTH", "STATUS"], isProblem: (row: readonly string[]) => row.includes("OutOfSync") };
   return [argoFields(app), rows.length === 0 ? noObjects : phoneTable(table, layout)];
 }
 

@@ -37,8 +37,8 @@ export async function offerSetConfig(
   { invocation, commandContext, live, app }: OwnerInput & DeployingApp,
   { git, edits }: { readonly git: Git; readonly edits: readonly Edit[] },
 ): Promise<Refusal | null> {
-  const action = verbs.get("set config");
-  if (invocation?.verb !== "set env" || action === undefined || app.title === null) return null;
+  const action = invocation?.verb === "set env" ? verbs.get("set config") : undefined;
+  if (invocation === undefined || action === undefined || app.title === null) return null;
   const source = commandContext.approved === undefined ? await findEnvSource(git, edits) : null;
   if (source === null || !canSpell(source.pairs)) return null;
   const { for: duration, undoIfWorse } = invocation.args;

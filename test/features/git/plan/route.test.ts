@@ -182,7 +182,8 @@ test("what the cluster has already is not called settled in Git while Git can't 
 
 test("a commit that an earlier version planned is not decided again from Git's values", async () => {
   const decisionsFor = async (commit: object) =>
-    (await route({ repositories: [repositoryWith()], commandContext: { approved: [commit] } })).decisions;
+    (await route({ repositories: [repositoryWith()], commandContext: { approved: [{ files: [], ...commit }] } }))
+      .decisions;
   assert.equal(await decisionsFor({ kind: "commit", apps: [] }), 0);
   assert.equal(await decisionsFor({ kind: "commit", apps: [], startsFromGit: true }), 1);
 });
