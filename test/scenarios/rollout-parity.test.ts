@@ -46,6 +46,7 @@ const table: Readonly<Record<string, readonly [command: string, says: string]>> 
   "set image": ["set image NAME *=registry.example/other:v3", "other:v3 in NAME .*all-pods-restart"],
   "set env": ["set env NAME LOG_LEVEL=debug", "LOG_LEVEL.* NAME .*all-pods-restart"],
   "set resources": ["set resources NAME --limits memory=2Gi", "NAME .*all-pods-restart"],
+  patch: [`patch NAME --type merge -p '{"spec":{"minReadySeconds":5}}'`, "Patch KIND NAME "],
   pause: ["pause NAME", "Pause the rollout of NAME "],
   resume: ["resume NAME-paused", "Resume the rollout of NAME-paused "],
   delete: ["delete NAME", "Delete KIND NAME .*deletion"],
