@@ -61,7 +61,7 @@ function readKinds(text: string): string | Refusal {
     .split("/")
     .slice(-2)
     .join("/")
-    .replace(/[,/]+$/, "");
+    .replace(/^[,/]+|[,/]+$/g, "");
   return refuse(
     "bad-argument",
     `get takes KIND or KIND/NAME, not “${text}”.`,

@@ -39,7 +39,7 @@ export async function locateLine(
       ...(!/^(?:cp|debug)$/.test(line.verb) && { otherwise: workloads, withKind }),
     },
     context,
-    commandWith: (text) => text,
+    commandWith: (text) => `describe ${text}`,
   };
   const withTarget = (kind: string | null, name: string): StreamLine => {
     const operand = `${kind === null || kind === "pod" ? "" : `${kind}/`}${name}${remote.path}`;
