@@ -12,6 +12,7 @@ import { median, medianRatio } from "./statistics.ts";
 import { benchConfig } from "./support/bench-config.ts";
 import { loadTeamOf, makeLoad } from "./support/change-load.ts";
 import { changeWorkspace } from "./support/change-workspace.ts";
+import { repeatDuring } from "./support/repeat-during.ts";
 import { type Part, startPart } from "./support/start-part.ts";
 import { inTemporaryDirectory } from "./temporary.ts";
 
@@ -63,15 +64,6 @@ async function read(slack: LocalSlack): Promise<{ readonly tookMs: number; reado
   const text = String(slack.file(await slack.waitUntil(() => files()[earlier], "the file", 60_000))?.content);
   if (text.split("\n").length !== 5_001) throw new Error(`the file begins with ${text.slice(0, 300)}`);
   return { tookMs: performance.now() - startedAt, text };
-}
-
-async function repeatDuring<T>(work: Promise<T>, step: () => Promise<unknown>): Promise<T> {
-  let isOver = false;
-  void Promise.allSettled([work]).then(() => {
-    isOver = true;
-  });
-  while (!isOver) await step();
-  return work;
 }
 
 async function addedMemory(slack: LocalSlack, bot: Part): Promise<Figure> {

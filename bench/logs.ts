@@ -37,7 +37,7 @@ export async function measure({ quick }: BenchOptions): Promise<readonly Figure[
 }
 
 function toFigures(searches: readonly Search[], kubectlMs: readonly number[]): readonly Figure[] {
-  const all = (key: Exclude<keyof Search, "answer">) => searches.map((search) => search[key]);
+  const all = (key: Exclude<keyof Search, "answer">) => searches.flatMap((search) => search[key]);
   return [
     { name: "logs.time", value: median(all("tookMs")), unit: "ms" },
     { name: "logs.time.kubectl", value: median(kubectlMs), unit: "ms" },

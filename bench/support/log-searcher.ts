@@ -7,8 +7,9 @@ import { setTimeout as pause } from "node:timers/promises";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { approve, idOf, requestChange, sendCommand } from "../../test/support/chat.ts";
 import { noRateLimit } from "../../test/support/runbooks.ts";
-import { ana, ben, startBotEnv } from "../../test/support/test-env.ts";
+import { ana, ben, finn, startBotEnv } from "../../test/support/test-env.ts";
 import { peakBytesOf } from "../processes.ts";
+import { repeatDuring } from "./repeat-during.ts";
 import { detailOf, servePart } from "./serve-part.ts";
 
 export interface Search {
@@ -18,9 +19,11 @@ export interface Search {
   /** The longest that nothing else could run. */
   readonly heldMs: number;
   /** From the button to the answer to its form. */
-  readonly voteMs: number;
-  readonly idleVoteMs: number;
+  readonly voteMs: readonly number[];
+  readonly idleVoteMs: readonly number[];
 }
+
+const votesPerSearch = 4;
 
 await servePart(async () => {
   const { kubeconfig, context } = detailOf<{ readonly kubeconfig: string; readonly context: string }>();
@@ -29,21 +32,25 @@ await servePart(async () => {
   const env = await startBotEnv({ after: (work) => void cleanUp.unshift(work) }, { directory, kubeconfig, context });
   await env.startBot({ clock: systemClock, pace: noRateLimit });
 
-  async function timeVote(meanwhile = async () => {}): Promise<number> {
+  async function timeVote(): Promise<number> {
     const card = await requestChange(env, ana, "restart many-logs/web because it hangs");
-    const work = meanwhile();
-    // By then the first logs have come.
+    // By then the bot has finished with the request, and a search has its first logs.
     await pause(300);
     const startedAt = performance.now();
     await approve(env, ben, card);
     const tookMs = performance.now() - startedAt;
-    await work;
     await sendCommand(env, ana, `cancel ${idOf(card)}`);
     return tookMs;
   }
 
+  async function timeVotes(): Promise<readonly number[]> {
+    const times: number[] = [];
+    while (times.length < votesPerSearch) times.push(await timeVote());
+    return times;
+  }
+
   async function search(line: unknown): Promise<Search> {
-    const idleVoteMs = await timeVote();
+    const idleVoteMs = await timeVotes();
     // Resets the peak of the resident memory: proc_pid_clear_refs(5).
     writeFileSync("/proc/self/clear_refs", "5");
     const before = process.memoryUsage.rss();
@@ -52,11 +59,12 @@ await servePart(async () => {
     const tookMs = performance.now() - startedAt;
     const addedBytes = peakBytesOf(process.pid) - before;
     const holds = monitorEventLoopDelay({ resolution: 1 });
-    const voteMs = await timeVote(async () => {
-      holds.enable();
-      await sendCommand(env, ana, String(line));
-      holds.disable();
+    holds.enable();
+    const voteMs = await repeatDuring(timeVotes(), async () => {
+      const again = await sendCommand(env, finn, String(line));
+      if (!again.includes("lines match")) throw new Error(`the search beside the votes failed: ${again}`);
     });
+    holds.disable();
     return { answer, tookMs, addedBytes, heldMs: holds.max / 1e6, voteMs, idleVoteMs };
   }
 

@@ -1,5 +1,6 @@
 // Handles one command from text to reply: identifies the sender, parses, checks, then reads or requests a change.
 
+import { behindVotes } from "../core/async/votes-first.ts";
 import type { Person } from "../core/person.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
@@ -259,7 +260,7 @@ async function readDocument(
 
 async function read(commandDeps: CommandDeps, command: ResolvedCommand): Promise<Reply> {
   const { deps } = commandDeps;
-  let answer = await answerAs(commandDeps, command);
+  let answer = await behindVotes(() => answerAs(commandDeps, command));
   const code = isRefusal(answer) ? answer.code : answer.isEmpty && "no-metrics";
   const meant = code ? await command.otherReading?.(code) : null;
   if (meant) return meant;

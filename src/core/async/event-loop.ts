@@ -1,19 +1,31 @@
 // Yields to the event loop between pieces of CPU-heavy work, so that they don't block everything else.
 
+import { AsyncLocalStorage } from "node:async_hooks";
+
+/** How long a piece of work may hold the event loop, and how it then waits. */
+export interface Pace {
+  readonly sliceMs: number;
+  yield(): Promise<void>;
+}
+
+const pace = new AsyncLocalStorage<Pace>();
 let lastYield: Promise<void> = Promise.resolve();
 
-export function yieldToEventLoop(): Promise<void> {
+export function yieldOneTurn(): Promise<void> {
   lastYield = lastYield.then(() => new Promise((resolve) => setImmediate(resolve)));
   return lastYield;
 }
 
-const sliceMs = 20;
+export const withPace = <T>(own: Pace, work: () => T): T => pace.run(own, work);
+export const yieldToEventLoop = (): Promise<void> => pace.getStore()?.yield() ?? yieldOneTurn();
+export const sliceMs = (): number => pace.getStore()?.sliceMs ?? 20;
 
 /** Returns a function to await in each round of a long loop. It lets other work run once the loop has had its time slice. */
 export function timeSlices(): () => Promise<void> {
+  const maxMs = sliceMs();
   let sliceStart = performance.now();
   return async () => {
-    if (performance.now() - sliceStart < sliceMs) return;
+    if (performance.now() - sliceStart < maxMs) return;
     await yieldToEventLoop();
     sliceStart = performance.now();
   };

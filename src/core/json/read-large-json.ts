@@ -1,6 +1,6 @@
 // Reads JSON of many megabytes in slices, so that Slack and health checks are answered in between.
 
-import { yieldToEventLoop } from "../async/event-loop.ts";
+import { sliceMs, yieldToEventLoop } from "../async/event-loop.ts";
 import type { Json } from "./json.ts";
 import {
   chars,
@@ -19,9 +19,11 @@ interface Options {
   readonly sliceLength?: number;
 }
 
+const charsPerMs = 10_000;
+
 /** The same result as `readJson`, without the position of an error. A reviver must only replace numbers and strings. */
 export async function readLargeJson(text: string, limits: JsonLimits, options: Options = {}): Promise<JsonResult> {
-  const { reviver, sliceLength = 200_000 } = options;
+  const { reviver, sliceLength = sliceMs() * charsPerMs } = options;
   if (text.length <= sliceLength) return readJson(text, limits, reviver);
   for (const count = { at: 0, values: 1, depth: 0 }; count.at < text.length; await yieldToEventLoop()) {
     const overLimit = countJson(text, count, { ...limits, until: Math.min(count.at + 10 * sliceLength, text.length) });

@@ -1,5 +1,6 @@
 // Reads the end of a container's log, limited in lines and bytes, or passes all of it on.
 
+import { yieldToEventLoop } from "../../core/async/event-loop.ts";
 import { at, isJsonObject, textAt } from "../../core/json/json.ts";
 import { holdsCommandOutput } from "../../core/kube/command-pods.ts";
 import { containerStatuses, listContainers } from "../../core/kube/containers.ts";
@@ -53,6 +54,7 @@ async function readRun(api: Api, path: string, query: ContainerQuery): Promise<L
     if (isRefusal(read)) return read;
     const hasEnd = query.untilMs !== undefined;
     if (!read.isWhole && lines > 1 && !hasEnd) continue;
+    await yieldToEventLoop();
     const { text, shortened } = read.lines;
     const log = query.timestamps ? splitStamps(text) : { text };
     return {

@@ -2,6 +2,7 @@
 
 import type { ModalView } from "@slack/types";
 import { withTimeout } from "../../../core/async/timeout.ts";
+import { aheadOfReads } from "../../../core/async/votes-first.ts";
 import type { Origin, Reply, VoteForm } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { openDirectChannel } from "../post.ts";
@@ -22,8 +23,8 @@ type ButtonPress = Extract<Incoming, { kind: "button" }>;
 const openMs = 2_500;
 
 export async function handleButton(slack: SlackContext, press: ButtonPress): Promise<void> {
-  if (press.action === "open-approve") return openVote(slack, press, "approve");
-  if (press.action === "open-deny") return openVote(slack, press, "deny");
+  if (press.action === "open-approve") return aheadOfReads(() => openVote(slack, press, "approve"));
+  if (press.action === "open-deny") return aheadOfReads(() => openVote(slack, press, "deny"));
   if (press.action === previousPage) return turnPage(slack, press, -1);
   if (press.action === nextPage) return turnPage(slack, press, 1);
   if (press.action === showDetails) return openDetails(slack, press);

@@ -2,6 +2,7 @@
 
 import type { ModalView } from "@slack/types";
 import { withTimeout } from "../../../core/async/timeout.ts";
+import { aheadOfReads } from "../../../core/async/votes-first.ts";
 import { message } from "../../../core/messages/message.ts";
 import type { CommandInput, Document, Form, Origin, Reply } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
@@ -157,7 +158,7 @@ function beginVote(slack: SlackContext, incoming: Submission): Outcome {
   const reason = incoming.values.get(blockIds.reason)?.text.trim() ?? "";
   const { request, version, choice, token } = memo;
   const vote = { origin, request, version, choice, token, reason: reason === "" ? null : reason };
-  return { reply: slack.surface.vote(vote), origin, fieldOf };
+  return { reply: aheadOfReads(() => slack.surface.vote(vote)), origin, fieldOf };
 }
 
 const forgedRefusal = refuse(
