@@ -33,7 +33,7 @@ RUN npm ci --ignore-scripts
 COPY tsconfig.json manifest.json countersign.schema.json ./
 COPY deploy/ascii.ts deploy/build.ts deploy/bundle.ts deploy/compact.ts deploy/compiled-schema.ts deploy/late-libraries.ts deploy/
 COPY deploy/notices.ts deploy/sbom.ts deploy/up-to-date.ts deploy/
-COPY deploy/libpg-query-notices.txt deploy/
+COPY deploy/jq-wasm-notices.txt deploy/libpg-query-notices.txt deploy/
 COPY src src
 COPY demo demo
 # The context has no .git. Without this argument, `--version` says that the commit is unknown.

@@ -32,6 +32,7 @@ export const workers: readonly Entry[] = [
   "store",
   "integrations/yaml",
   "integrations/ical",
+  "integrations/jq",
   "app/operations",
   "integrations/pictures",
 ].map((folder) => ({
@@ -100,6 +101,7 @@ export async function bundle(entries: readonly Entry[], outdir: string): Promise
     cpSync(installedAt(asset), join(outdir, "src", "integrations", "pictures", builtName(asset)));
   for (const [, module] of libraries.filter(([name]) => name.startsWith("libpg-query-")))
     cpSync(join(dirname(module), "libpg-query.wasm"), join(outdir, "src", "late", "libpg-query.wasm"));
+  cpSync(installedAt("jq-wasm/jq.wasm"), join(outdir, "src", "integrations", "jq", "jq.wasm"));
   // Modules that a plugin made up have their namespace in front.
   const inputs = made.flatMap((one) => Object.keys(one.inputs)).filter((file) => !/^[a-z-]+:/.test(file));
   return [...new Set(inputs), ...beside.map((asset) => `node_modules/${asset}`)];

@@ -33,9 +33,11 @@ function noticeOf(folder: string): string {
   return `${"-".repeat(80)}\n${name} ${version}, ${license ?? "see below"}\n${text}${compiledIn(name)}`;
 }
 
-/** This package has only the licence of its wrapper, and not those of the C code in its WebAssembly. */
+/** These packages have only the licence of their wrapper, and not those of the C code in their WebAssembly. */
 const compiledIn = (name: string): string =>
-  name === "libpg-query" ? `\n${readFileSync(new URL("libpg-query-notices.txt", import.meta.url), "utf8")}` : "";
+  name === "libpg-query" || name === "jq-wasm"
+    ? `\n${readFileSync(new URL(`${name}-notices.txt`, import.meta.url), "utf8")}`
+    : "";
 
 /** Some keep those of the parts that they took over in a folder. */
 const within = (folder: string, inner: string): readonly string[] =>

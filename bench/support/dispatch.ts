@@ -22,6 +22,7 @@ import type { Deps } from "../../src/dispatch/deps.ts";
 import { freezesInStore } from "../../src/dispatch/emergencies/freezes.ts";
 import { messages } from "../../src/dispatch/messages.ts";
 import { makeOnCall } from "../../src/identity/on-call/schedules.ts";
+import { openJq } from "../../src/integrations/jq/open.ts";
 import { openManifests } from "../../src/integrations/yaml/manifests.ts";
 import { openStore } from "../../src/store/open.ts";
 import { noIdentity } from "../../test/support/no-identity.ts";
@@ -141,6 +142,7 @@ export function benchDeps(given: Pick<Deps, "config" | "store" | "manifests" | "
     accessTargets: { get: () => null },
     effects: noEffects,
     checkChangesAllowed: () => null,
+    runJq: openJq(),
     checkAuditWritable: () => null,
   };
 }

@@ -24,6 +24,7 @@ import {
   temporaryHalts,
 } from "../dispatch/request/temporary.ts";
 import { peopleWithOnCall } from "../identity/on-call/on-call-people.ts";
+import { openJq } from "../integrations/jq/open.ts";
 import { type OpenClusters, openClusters } from "../integrations/kubernetes/clusters.ts";
 import { mapCaller } from "../integrations/kubernetes/impersonate.ts";
 import { findCredentials } from "../integrations/secretlint/find.ts";
@@ -92,6 +93,7 @@ export async function openDispatch(
       random,
       log,
       manifests,
+      runJq: openJq(),
       renderer,
       config,
       inForce,

@@ -16,6 +16,7 @@ import type { ReadFreezes } from "../core/ports/freezes.ts";
 import type { Health } from "../core/ports/health.ts";
 import type { Identity } from "../core/ports/identity.ts";
 import type { IncidentChannels } from "../core/ports/incident-channels.ts";
+import type { RunJq } from "../core/ports/jq.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { Manifests } from "../core/ports/manifests.ts";
 import type { OnCall } from "../core/ports/on-call.ts";
@@ -45,6 +46,7 @@ export interface Deps {
   readonly log: Log;
   readonly clusters: Clusters;
   readonly manifests: Manifests;
+  readonly runJq: RunJq;
   readonly renderer: Renderer;
   readonly people: People;
   readonly identity: Identity;

@@ -44,7 +44,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "commands/checks/topics/index.ts": [...pure, "commands", "integrations/index.ts"],
   "operator-kit": ["core", "integrations/https", "integrations/nats/broker.ts"],
   integrations: ["core"],
-  ...Object.fromEntries(["secretlint", "https", "pictures"].map((name) => [`integrations/${name}`, ["core"]])),
+  ...Object.fromEntries(["secretlint", "https", "pictures", "jq"].map((name) => [`integrations/${name}`, ["core"]])),
   ...Object.fromEntries(
     ["slack", "oidc", "syslog", "nats", "otlp-logs", "cloud"].map((name) => [
       `integrations/${name}`,
@@ -115,7 +115,9 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   "libpg-query": ["src/integrations/postgres/statements"],
   "@electric-sql/": ["demo/database"],
   "ical.js": ["src/integrations/ical"],
+  "jq-wasm": ["src/integrations/jq"],
   yaml: [
+    "src/integrations/jq",
     "src/config",
     "src/cli/operator.ts",
     "src/cli/rbac/reaper.ts",

@@ -64,6 +64,7 @@ test("threads and what is loaded late work in a folder without packages", async 
     metrics: true,
     picture: "PNG",
     query: "SELECT ?",
+    jq: "- one\n",
     traced: true,
   });
   assert.deepEqual(
@@ -82,5 +83,6 @@ test("threads and what is loaded late work in a folder without packages", async 
   const notices = noticesOf(repository, files);
   for (const name of ["kysely", "@bufbuild/cel", "ical.js", "@secretlint/core", "yaml", "@expo-google-fonts/inter"])
     assert.match(notices, new RegExp(`^${name} \\d`, "m"));
+  assert.match(notices, /^jq-wasm \d.*Stephen Dolan.*Kosako/ms);
   assert.match(notices, /^libpg-query \d.*PostgreSQL Global Development Group/ms);
 });

@@ -13,6 +13,7 @@ import { systemClock } from "../../src/core/time/system-clock.ts";
 import { personRate } from "../../src/dispatch/rate.ts";
 import { azureTokens, eksTokens, googleTokens } from "../../src/integrations/cloud/index.ts";
 import { readCalendar } from "../../src/integrations/ical/read.ts";
+import { openJq } from "../../src/integrations/jq/open.ts";
 import { openPictures } from "../../src/integrations/pictures/open.ts";
 import { sqlParser } from "../../src/integrations/postgres/statements/index.ts";
 import { findCredentials } from "../../src/integrations/secretlint/find.ts";
@@ -68,6 +69,7 @@ process.stdout.write(
     metrics: (await metrics.text()).includes("process_cpu_seconds_total"),
     picture: Buffer.from(png).toString("latin1", 1, 4),
     query: await sqlParser.withoutValues("SELECT 1"),
+    jq: await openJq()({ input: "a: b25l", program: "[.a | @base64d]", flags: ["-c"], reads: "yaml", prints: "yaml" }),
     clouds: await Promise.all(cloudTokens.map((source) => source.get())),
     traced: await tracing.within({ name: "command", request: null }, async () => true),
   }),

@@ -10,6 +10,7 @@ import { listRows } from "../../src/dispatch/pipes/rows.ts";
 import { splitPipe } from "../../src/dispatch/pipes/split.ts";
 import { readPipe } from "../../src/dispatch/pipes/stages.ts";
 import { systems } from "../../src/integrations/index.ts";
+import { openJq } from "../../src/integrations/jq/open.ts";
 
 const all = [...verbGroups, ...systems].flatMap((group) => group.verbs ?? []);
 const verbs = new Map(all.map((verb) => [verb.name, verb]));
@@ -57,7 +58,7 @@ const rows = [
   ["search", "a|b"],
 ];
 const table = message("4 pods", [{ kind: "table", columns: ["NAME", "STATUS"], rows }]);
-const reader = { zone: "UTC", nameOf: async (id: string) => (id === "U0BEN" ? "ben" : null) };
+const reader = { zone: "UTC", runJq: openJq(), nameOf: async (id: string) => (id === "U0BEN" ? "ben" : null) };
 
 async function filter(text: string, answer: Message = table): Promise<string> {
   const pipe = readPipe(text);
@@ -92,7 +93,11 @@ test("grep, head, tail and wc keep the rows that they would in a shell", async (
     "| grep cart | sort | head":
       "1 of 4 rows matches; cart-0; Left out: | sort | head. A pipe takes grep, head, tail and wc -l.",
     "| grep": "missing-argument: grep needs a text to look for.",
-    "| grep x -n shop": "unknown-flag: grep has no option -n here.",
+    "| grep x -n shop": "bad-argument: grep's -n and -o take no value.",
+    "| grep x -o wide": "bad-argument: grep's -n and -o take no value.",
+    "| grep -r x": "unknown-flag: grep has no option -r here.",
+    "| grep -m1 Running": "2 of 4 rows match, 1 shown; cart-0",
+    "| grep -no 't-[02]'": "2 lines; 1:t-0; 3:t-2",
     '| grep "x': "unclosed-quote: A quote after grep is not closed.",
     "| head many": "bad-argument: head takes a number of rows, not “many”.",
   };
@@ -109,6 +114,7 @@ test("people are found by name and by mention, and a cut listing says so", async
 test("Guarantee (secrets): A pipe can't tell whether a guess at a hidden value is right", async () => {
   const log = message("", [{ kind: "code", text: "start\nconnect postgres://app:hunter2secret@db/shop" }]);
   assert.equal(await filter("| grep app:hunter", log), await filter("| grep app:wrong", log));
+  assert.doesNotMatch(await filter("| grep -o 'h.*t'", log), /hunter/);
   assert.match(await filter("| grep connect", log), /^1 of 2 rows matches/);
 });
 
@@ -116,6 +122,7 @@ test("no pattern can hang the bot", async () => {
   const log = message("", [{ kind: "code", text: `${"a".repeat(5_000)}!` }]);
   assert.match(await filter("| grep -E '(a+)+$'", log), /^0 of 1 row/);
   assert.match(await filter("| grep -E '(a?){999}b'", log), /^too-long/);
+  assert.match(await filter("| grep -oE 'a|b{20}'", log), /^too-long/);
   assert.match(await filter("| grep -E '(a'", log), /^bad-argument: grep's pattern is not valid/);
 });
 

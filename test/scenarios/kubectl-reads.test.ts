@@ -55,7 +55,7 @@ test("an answer says what it lacks", () =>
     "get pods -n shop -o yaml": /The file get.yaml has all of it/,
     "kubectl get pods -n shop -o go-template={{.kind}}": /Left out: “-o go-template/,
     "kubectl get pods -n shop -w -o name | grep cart": /Left out: “-w”/,
-    "kubectl get pod cart-0 -o json | jq 'map(.a)'": /Left out:.*jq.*"kind": "Pod"/s,
+    "kubectl get pod cart-0 -o json | jq -f mine.jq": /Left out:.*jq.*"kind": "Pod"/s,
     "history checkout | grep v2 | sort": /Left out:.*sort/s,
     "describe pod/cart-0 | grep 'Restart Count'": /from kubectl's.*Restart Count: +0/s,
   }));
@@ -73,7 +73,11 @@ test("names, phrases and jq's paths pick what they say", () =>
     "kubectl get pods -n shop -o json | jq -r '.items[] | select(.metadata.name == \"cart-1\") | .spec.containers[0].image'":
       /^1 line.*cart:v3/s,
     "kubectl get pod cart-0 -o json|jq -c '.metadata | keys'": /"name","namespace"/,
-    "kubectl get pod cart-0 -o json | jq .absent[]": /does not fit/,
+    "kubectl get pod cart-0 -o json | jq .absent[]": /jq failed: Cannot iterate over null/,
+    "kubectl get pod cart-0 -o yaml | yq .metadata.name": /1 line.*cart-0/s,
+    "kubectl logs cart-0 | cut -c1-1 | sort | uniq -c": /^(?!.*Left out).* {4}\d+ \S/s,
+    "logs cart | grep . | cut -c1-6 | sort -u": /^(?!.*(?:Left out|\[cart-)).*merged by time/s,
+    "logs cart | grep -m1 .": /match, 1 shown/,
   }));
 
 test("top sorts by memory before a pipe cuts it", async () => {

@@ -145,6 +145,8 @@ export interface Message {
   /** The listing has more rows than the parts, so a pipe can't search all. No surface shows it. */
   readonly isCut?: boolean;
   readonly printed?: Printed;
+  /** For a pipe: a log's redacted lines as kubectl would print them. No surface shows them. */
+  readonly logLines?: readonly string[];
   /** The read has applied the `lineFilter` of its pipe, with these numbers of lines. No surface shows them. */
   readonly searched?: { readonly total: number; readonly matched: number; readonly kept: number };
   /** The gist of a diagnosis, for an incident's summary, for requests and for watches. No surface shows it. */

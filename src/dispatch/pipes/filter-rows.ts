@@ -5,20 +5,23 @@ import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { mapPart } from "../../core/messages/map-message.ts";
 import type { Message, Part, Span } from "../../core/messages/message.ts";
 import { plainText } from "../../core/messages/plain-text.ts";
+import type { RunJq } from "../../core/ports/jq.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { counted } from "../../core/text/plural.ts";
 import { momentText } from "../../core/time/zone.ts";
+import { filterPrinted } from "./filter-printed.ts";
 import { type Filtered, formatCount, nearMisses, small } from "./notes.ts";
 import { keepRows, listRows, type Row } from "./rows.ts";
 import { selectRows } from "./select.ts";
-import type { Stage } from "./stages.ts";
+import { rewritesLines, type Stage } from "./stages.ts";
 
 /** People look for the names and times that Slack shows them, and not for ids. */
 export interface Reader {
   readonly zone: string;
   /** null if the directory does not give the name. */
   readonly nameOf: (userId: string) => Promise<string | null>;
+  readonly runJq: RunJq;
 }
 
 export async function filterRows(whole: Message, typed: readonly Stage[], reader: Reader): Promise<Filtered | Refusal> {
@@ -28,12 +31,16 @@ export async function filterRows(whole: Message, typed: readonly Stage[], reader
   const names = await lookUpNames(rows, reader);
   const texts = rows.map((row) => formatRow(row, names, reader.zone));
   const stages = typed.map((stage) => withNames(stage, names));
+  const notes = listGaps(whole, names);
+  if (stages.some(rewritesLines)) {
+    const lines = texts.map((text) => text.replaceAll("\n", "   "));
+    const found = await filterPrinted(whole, lines.join("\n"), { stages, runJq: reader.runJq });
+    return isRefusal(found) ? found : { ...found, parts: [...found.parts, ...notes] };
+  }
   const selected = await selectRows(texts, stages);
   if (isRefusal(selected)) return selected;
   const kept = new Set(stages.at(-1)?.kind === "count" ? [] : selected.kept);
   let index = 0;
-  const unknown = [...names.values()].filter((name) => name === null).length;
-  const files = whole.attachments.map(({ title }) => title).join(", ");
   return {
     title: formatCount(selected, stages, { total: rows.length, unit: "row" }),
     isEmpty: selected.kept.length === 0,
@@ -41,12 +48,20 @@ export async function filterRows(whole: Message, typed: readonly Stage[], reader
     parts: [
       ...(selected.matched === 0 ? await nearMisses(texts, stages) : []),
       ...keepRows(shown, () => kept.has(index++)),
-      ...(unknown === 0
-        ? []
-        : [small(`${counted(unknown, "name")} could not be looked up. Grep for a mention of them.`)]),
-      ...(files === "" ? [] : [small(`Not attached, because a pipe can't filter a file: ${files}`)]),
+      ...notes,
     ],
   };
+}
+
+function listGaps(whole: Message, names: Names): readonly Part[] {
+  const unknown = [...names.values()].filter((name) => name === null).length;
+  const files = whole.attachments.map(({ title }) => title).join(", ");
+  return [
+    ...(unknown === 0
+      ? []
+      : [small(`${counted(unknown, "name")} could not be looked up. Grep for a mention of them.`)]),
+    ...(files === "" ? [] : [small(`Not attached, because a pipe can't filter a file: ${files}`)]),
+  ];
 }
 
 async function redactPart(part: Part): Promise<Part> {

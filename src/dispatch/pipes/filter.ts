@@ -8,12 +8,15 @@ import { filterPrinted } from "./filter-printed.ts";
 import { filterRows, type Reader } from "./filter-rows.ts";
 import { type Filtered, small, warning } from "./notes.ts";
 import { listRows } from "./rows.ts";
-import { type Pipe, withoutReshaping } from "./stages.ts";
+import { type Pipe, rewritesLines, withoutReshaping } from "./stages.ts";
 
 export async function filterAnswer(whole: Message, typed: Pipe, reader: Reader): Promise<Message | Refusal> {
   const { printed } = whole;
   const pipe = printed === undefined ? withoutReshaping(typed) : typed;
-  const others = printed === undefined ? "" : " Here it also takes simple forms of sort, uniq, cut, tr, awk and jq.";
+  const others =
+    (printed ?? whole.logLines) === undefined
+      ? ""
+      : " Here it also takes jq without files or shell variables, and simple forms of sort, uniq, cut, tr, awk and yq.";
   const leftOut: readonly Part[] =
     pipe.leftOut === ""
       ? []
@@ -44,8 +47,8 @@ async function search(whole: Message, { stages, isAfterKubectl }: Pipe, reader: 
   const { printed } = whole;
   const inRows = () => filterRows(whole, stages, reader);
   if (printed === undefined) return inRows();
-  const inText = () => filterPrinted(whole, printed, stages);
-  if (stages.some(({ kind }) => kind === "reshape") || listRows(whole.parts).length === 0) return inText();
+  const inText = () => filterPrinted(whole, printed.text, { stages, runJq: reader.runJq });
+  if (stages.some(rewritesLines) || listRows(whole.parts).length === 0) return inText();
   const first = await (isAfterKubectl ? inText : inRows)();
   const isSearch = stages.every((stage) => stage.kind === "grep" && !stage.options.has("v"));
   if (isRefusal(first) || !first.isEmpty || !isSearch) return first;

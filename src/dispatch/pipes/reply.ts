@@ -54,10 +54,11 @@ function withPipe(refused: Refusal, pipe: string): Refusal {
   return { ...refused, choices };
 }
 
-async function findReader({ people }: Deps, { origin }: CommandInput): Promise<Reader> {
+async function findReader({ people, runJq }: Deps, { origin }: CommandInput): Promise<Reader> {
   const asker = await people.person(origin.account.userId);
   return {
     zone: isRefusal(asker) ? "UTC" : asker.zone,
+    runJq,
     async nameOf(userId) {
       const person = await people.person(userId);
       return isRefusal(person) ? null : person.name;

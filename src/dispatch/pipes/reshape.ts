@@ -1,17 +1,19 @@
 // Reads the stages of a pipe that reorder or rewrite lines: the common forms of sort, uniq, cut, tr and awk.
-// No program runs. A form that is not listed here is named as left out.
+// A form that is not listed here is named as left out.
 
 import { mapInSlices } from "../../core/async/event-loop.ts";
 import { parseQuantity } from "../../core/kube/parse-quantity.ts";
+import type { RunJq } from "../../core/ports/jq.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { readJq } from "./jq.ts";
+import { readYq } from "./yq.ts";
 
 type Lines = readonly string[];
 
-export type Reshape = (lines: Lines) => Promise<Lines | Refusal>;
+export type Reshape = (lines: Lines, runJq: RunJq) => Promise<Lines | Refusal>;
 
 const readers: ReadonlyMap<string, (args: Lines) => Reshape | null> = new Map(
-  Object.entries({ sort: readSort, uniq: readUniq, cut: readCut, tr: readTr, awk: readAwk, jq: readJq }),
+  Object.entries({ sort: readSort, uniq: readUniq, cut: readCut, tr: readTr, awk: readAwk, jq: readJq, yq: readYq }),
 );
 
 /** Returns null for any other program or option. */
@@ -58,6 +60,10 @@ function readUniq(args: Lines): Reshape | null {
 
 function readCut(args: Lines): Reshape | null {
   const typed = args.join("").replace(/^(-f[\d,-]+)(-d.)$/s, "$2$1");
+  const [, first, last] = /^-c([1-9]\d*)?-(\d+)?$/.exec(typed) ?? [];
+  if (first ?? last)
+    return (lines) =>
+      mapInSlices(lines, (line) => [...line].slice(Number(first ?? 1) - 1, Number(last ?? Infinity)).join(""));
   const [, delimiter = "\t", list] = /^(?:-d(.))?-f(\d+(?:-\d*)?(?:,\d+(?:-\d*)?)*)$/s.exec(typed) ?? [];
   if (list === undefined) return null;
   const ranges = list.split(",").map((range) => range.split("-").map((end) => (end === "" ? Infinity : Number(end))));
@@ -79,10 +85,13 @@ function readTr(args: Lines): Reshape | null {
 
 /** Only `{print $1, $3}`, with each column at most once, so that no line grows. */
 function readAwk(args: Lines): Reshape | null {
-  const [, skipsHeader, list = ""] = /^(NR>1)?\{print([^;]+);?\}$/.exec(args.join("").replaceAll(" ", "")) ?? [];
+  const [separator = "", ...program] = args[0] === "-F" ? args.slice(1) : [" ", ...args];
+  if (separator.length !== 1 && separator !== "\\t") return null;
+  const split = (line: string) => (separator === " " ? wordsOf(line) : line.split(separator.replace("\\t", "\t")));
+  const [, skipsHeader, list = ""] = /^(NR>1)?\{print([^;]+);?\}$/.exec(program.join("").replaceAll(" ", "")) ?? [];
   const columns = list.split(",");
   if (new Set(columns).size < columns.length || !columns.every((column) => /^\$(?:[1-9]\d?|NF)$/.test(column)))
     return null;
   const pick = (words: Lines) => columns.map((column) => words.at(column === "$NF" ? -1 : Number(column.slice(1)) - 1));
-  return (lines) => mapInSlices(lines.slice(skipsHeader ? 1 : 0), (line) => pick(wordsOf(line)).join(" "));
+  return (lines) => mapInSlices(lines.slice(skipsHeader ? 1 : 0), (line) => pick(split(line)).join(" "));
 }

@@ -6,10 +6,25 @@ import { counted } from "../../core/text/plural.ts";
 import type { LineFilter } from "../../core/verbs/line-filter.ts";
 import { filterAnswer } from "./filter.ts";
 import { selectRows } from "./select.ts";
-import type { Pipe, Stage } from "./stages.ts";
+import { type Pipe, rewritesLines, type Stage } from "./stages.ts";
+
+/** Such a stage can't run on each container's log alone, nor on lines that begin with their source. */
+const needsWholeText = (stage: Stage): boolean =>
+  rewritesLines(stage) || (stage.kind === "grep" && stage.max < Infinity);
+
+function withLogAsText(answer: Message, { stages }: Pipe): Message {
+  const { logLines, parts } = answer;
+  if (!logLines?.length || !stages.some(needsWholeText)) return answer;
+  const searched = `${counted(logLines.length, "line")} of the log`;
+  return {
+    ...answer,
+    parts: parts.map((part) => (part.kind === "code" ? { ...part, text: "" } : part)),
+    printed: { text: logLines.join("\n"), searched, notSearched: "hidden values, and lines that were not read" },
+  };
+}
 
 function leadingGreps({ stages }: Pipe): readonly Stage[] {
-  const end = stages.findIndex(({ kind }) => kind !== "grep");
+  const end = stages.findIndex((stage) => stage.kind !== "grep" || needsWholeText(stage));
   return end === -1 ? stages : stages.slice(0, end);
 }
 
@@ -18,9 +33,8 @@ export const toLineFilter =
   (lines) =>
     selectRows(lines, leadingGreps(pipe));
 
-export async function finishPipe(
-  ...[answer, pipe, reader]: Parameters<typeof filterAnswer>
-): Promise<Message | Refusal> {
+export async function finishPipe(...[read, pipe, reader]: Parameters<typeof filterAnswer>): Promise<Message | Refusal> {
+  const answer = withLogAsText(read, pipe);
   const { searched } = answer;
   if (searched === undefined) return filterAnswer(answer, pipe, reader);
   const greps = leadingGreps(pipe);

@@ -74,7 +74,7 @@ function mayBeginStage(text: string, index: number): boolean {
   const start = text.slice(index, index + 20);
   return (
     knownStage.test(start) ||
-    /^\|\s*(?:sort|uniq|cut|awk|jq)(?![^\s|])/.test(start) ||
+    /^\|\s*(?:sort|uniq|cut|awk|jq|yq)(?![^\s|])/.test(start) ||
     (/\s/.test(text[index - 1] ?? "") && /^\|\s*[a-z]/i.test(start))
   );
 }

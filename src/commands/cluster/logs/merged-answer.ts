@@ -33,7 +33,7 @@ export function mergedAnswer(facts: MergedLog, args: LogArgs, { lineFilter }: Co
   const answer = {
     ...message(`Log of ${isObject(args.target) ? args.target.name : subject}`, parts),
     isCut: lines.length < searched.kept,
-    ...(lineFilter && { searched }),
+    ...(lineFilter && { searched, logLines: lines.map((line) => line.text) }),
   };
   return withGapsFirst(withPeriod(answer, period), listGaps(facts));
 }

@@ -46,7 +46,8 @@ export function singleAnswer(facts: SingleLog, args: LogArgs, { isFiltered }: Co
     { kind: "code", text: shown.join("\n"), focus },
     ...notes.map((note): Part => ({ kind: "small", text: [note] })),
   ];
-  return withGapsFirst(withPeriod({ ...message(`Log of ${pod}`, parts), isCut }, period), gaps);
+  const answer = { ...message(`Log of ${pod}`, parts), isCut, ...(isFiltered && { logLines: shown }) };
+  return withGapsFirst(withPeriod(answer, period), gaps);
 }
 
 function refuseEmpty(facts: SingleLog, args: LogArgs, gaps: readonly string[]): Refusal {
