@@ -118,6 +118,11 @@ test("Guarantee (secrets): A pipe can't tell whether a guess at a hidden value i
   assert.match(await filter("| grep connect", log), /^1 of 2 rows matches/);
 });
 
+test("an answer warns of lines that are no JSON once a secret is hidden", async () => {
+  const printed = { text: '{"token":[redacted: assigned secret],"a":1}', searched: "", notSearched: "" };
+  assert.match(await filter("| jq -R 'fromjson? | .a'", { ...table, printed }), /jq may have skipped them/);
+});
+
 test("no pattern can hang the bot", async () => {
   const log = message("", [{ kind: "code", text: `${"a".repeat(5_000)}!` }]);
   assert.match(await filter("| grep -E '(a+)+$'", log), /^0 of 1 row/);

@@ -1,12 +1,12 @@
 // Applies a pipe to the text that kubectl would have printed, line by line as a shell does.
 
+import type { RunJq } from "../../core/json/run-jq.ts";
 import type { Message } from "../../core/messages/message.ts";
 import { printedAnswer } from "../../core/messages/printed.ts";
-import type { RunJq } from "../../core/ports/jq.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { printGrep } from "./grep-lines.ts";
-import { type Filtered, formatCount, nearMisses, small } from "./notes.ts";
+import { type Filtered, formatCount, nearMisses, small, warning } from "./notes.ts";
 import { keepRows } from "./rows.ts";
 import { selectRows } from "./select.ts";
 import { rewritesLines, type Stage } from "./stages.ts";
@@ -28,7 +28,24 @@ export async function filterPrinted(
   const isEmpty = lines.length === 0;
   const hints = isEmpty && !stages.some(rewritesLines) ? await nearMisses(all, stages) : [];
   const hidden = text.includes("***") ? [small("*** stands for a hidden value.")] : [];
-  return { title, isEmpty, attachments, parts: [...hints, ...parts, ...hidden, ...keepRows(whole.parts, () => false)] };
+  return {
+    title,
+    isEmpty,
+    attachments,
+    parts: [...hints, ...warnOfBrokenJson(printed, stages), ...parts, ...hidden, ...keepRows(whole.parts, () => false)],
+  };
+}
+
+/** The mark for a hidden number has no quotes, and `fromjson?` would skip its line without a word. */
+function warnOfBrokenJson(printed: string, stages: readonly Stage[]): Filtered["parts"] {
+  const hasJq = stages.some((stage) => stage.kind === "reshape" && stage.program === "jq");
+  return hasJq && /": ?\[redacted: /.test(printed)
+    ? [
+        warning(
+          "Hiding a secret made some lines invalid JSON, so jq may have skipped them. To see them, grep for “redacted”.",
+        ),
+      ]
+    : [];
 }
 
 async function runStages(

@@ -2,10 +2,10 @@
 
 import { mapInSlices } from "../../core/async/event-loop.ts";
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
+import type { RunJq } from "../../core/json/run-jq.ts";
 import { mapPart } from "../../core/messages/map-message.ts";
 import type { Message, Part, Span } from "../../core/messages/message.ts";
 import { plainText } from "../../core/messages/plain-text.ts";
-import type { RunJq } from "../../core/ports/jq.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { counted } from "../../core/text/plural.ts";

@@ -1,6 +1,6 @@
 // Reads the options and the program of jq. The real jq runs it, behind a port.
 
-import type { JqCall, RunJq } from "../../core/ports/jq.ts";
+import type { JqCall, RunJq } from "../../core/json/run-jq.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 
 export type JqStage = (lines: readonly string[], runJq: RunJq) => Promise<readonly string[] | Refusal>;

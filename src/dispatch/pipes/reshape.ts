@@ -2,8 +2,8 @@
 // A form that is not listed here is named as left out.
 
 import { mapInSlices } from "../../core/async/event-loop.ts";
+import type { RunJq } from "../../core/json/run-jq.ts";
 import { parseQuantity } from "../../core/kube/parse-quantity.ts";
-import type { RunJq } from "../../core/ports/jq.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { readJq } from "./jq.ts";
 import { readYq } from "./yq.ts";

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { loadJq } from "jq-wasm";
-import type { JqCall } from "../../core/ports/jq.ts";
+import type { JqCall } from "../../core/json/run-jq.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { jqLimits, refuseLimit } from "./limits.ts";
 

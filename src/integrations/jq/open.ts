@@ -1,7 +1,7 @@
 // Runs jq programs one at a time, each in a new worker thread that ends with its answer or its deadline.
 import { Worker } from "node:worker_threads";
 import { threadEnv } from "../../core/async/thread-env.ts";
-import type { JqCall, RunJq } from "../../core/ports/jq.ts";
+import type { JqCall, RunJq } from "../../core/json/run-jq.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { jqLimits, refuseLimit } from "./limits.ts";
 

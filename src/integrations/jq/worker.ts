@@ -1,6 +1,6 @@
 // The worker thread that runs one jq program, so that no program can block the main thread.
 import { parentPort, workerData } from "node:worker_threads";
-import type { JqCall } from "../../core/ports/jq.ts";
+import type { JqCall } from "../../core/json/run-jq.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { callJq } from "./library.ts";
