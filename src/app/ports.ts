@@ -73,11 +73,12 @@ export function actionPorts(commandDeps: CommandDeps): PortsFor {
   return (person, action) => {
     const { kind, name, shows = [] } = action;
     const role = kind === "change" ? roleForVerb(name) : null;
-    const clusters = limitedClusters(deps, deps.clusters.as({ kind: "person", person, role, verb: name }), person);
+    const caller = { kind: "person", person, role, verb: name } as const;
+    const clusters = limitedClusters(deps, deps.clusters.as(caller), person);
     const ports: Partial<Ports> = {
       ...shared,
       withAffected: (plan) => affectedPort(clusters, nameCheck(deps, person), person.runsAs?.run)(plan),
-      checkOwnRoles: (plan) => checkOwnRoles(deps, plan),
+      checkOwnRoles: (plan) => checkOwnRoles(deps, plan, caller),
       systems: readableSystems(deps, person, { kind, name }),
       clusters: shows.length === 0 ? clusters : readableClusters(deps, clusters, person),
     };

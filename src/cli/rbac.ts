@@ -3,10 +3,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { readVersion } from "../app/version.ts";
 import type { ClusterConfig, Config } from "../core/config/config.ts";
-import { botNamespaceName } from "../core/kube/installation.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { inspectCluster } from "../integrations/kubernetes/inspect.ts";
+import { botUserName, defaultBotAccount } from "../kubernetes/grant-removers.ts";
 import type { BotAccount } from "../kubernetes/rbac.ts";
 import { writingAccounts } from "../kubernetes/rbac-accounts.ts";
 import { constrainsImpersonation } from "../kubernetes/server-version.ts";
@@ -55,11 +55,7 @@ export const rbac: CliRun = async (argv, env) => {
   const path = configFile(values.config, env);
   const config = readConfig(path);
   const cluster = chooseCluster(config, values.cluster);
-  const bot: BotAccount = {
-    kind: "ServiceAccount",
-    namespace: botNamespaceName(config.installation),
-    name: "countersign",
-  };
+  const bot = defaultBotAccount(config.installation);
   const file = rbacFileBeside(path, cluster.name);
   const { enforce } = values;
   if (enforce.length > 0) {
@@ -69,7 +65,9 @@ export const rbac: CliRun = async (argv, env) => {
       );
     const saved = readSavedRbac(file).options;
     const flags = { ...values, listed: enforcedKinds(values, saved, file).map(parseKind) };
-    process.stdout.write(enforcementManifest(config, cluster, { flags, bot: saved.bot ?? bot }));
+    const named = botAccount(values) ?? saved.bot;
+    process.stdout.write(enforcementManifest(config, cluster, { flags, bot: named ?? bot }));
+    if (named === undefined) warnOfAssumedBot(config, bot);
     process.stderr.write(formatExecNote(config, cluster, flags));
     return 0;
   }
@@ -120,6 +118,13 @@ export const rbac: CliRun = async (argv, env) => {
   return 0;
 };
 
+function warnOfAssumedBot({ access }: Config, bot: BotAccount): void {
+  if (access.roles.length === 0) return;
+  process.stderr.write(
+    `These rules let ${botUserName(bot)} and its reaper end grants. If the bot has another account, add --bot or --bot-user, or its grants can't end.\n`,
+  );
+}
+
 function enforcedKinds(values: Values, saved: Partial<RbacOptions>, file: string): readonly string[] {
   const kinds = values.kinds === undefined ? (saved.kinds ?? []) : parseList(values.kinds);
   if (values.kinds === undefined && kinds.length > 0)
@@ -166,7 +171,7 @@ function parseValues(argv: readonly string[]) {
   const enforces = argv.some((word) => /^--enforce(=|$)/.test(word));
   const { values, positionals } = parseOptions({ args: [...argv], options, strict: true, allowPositionals: enforces });
   const misplacedFlag = Object.keys(values).find(
-    (key) => !["config", "cluster", "kinds"].includes(key) && key in enforceOptions !== enforces,
+    (key) => !["config", "cluster", "kinds", "bot", "bot-user"].includes(key) && key in enforceOptions !== enforces,
   );
   if (misplacedFlag !== undefined)
     throw new UsageError(`--${misplacedFlag} ${enforces ? "does not go with" : "needs"} --enforce.`);

@@ -4,10 +4,13 @@ import type { JsonObject } from "../core/json/json.ts";
 import { approvedGroupPrefix } from "../core/kube/approved-group.ts";
 import { botObjectName, grantLabelKey, type Installation } from "../core/kube/installation.ts";
 import { requestAnnotation } from "../core/kube/kube.ts";
-import type { ListedKind } from "./rbac.ts";
+import { isRemoverExpression } from "./grant-removers.ts";
+import type { BotAccount, ListedKind } from "./rbac.ts";
 
 export interface Enforcement {
   readonly installation?: Installation;
+  /** Absent for the default account. */
+  readonly bot?: BotAccount;
   readonly cluster: string;
   /** The slash command. */
   readonly command: string;
@@ -168,13 +171,13 @@ function enforcementRules({ listed }: Enforcement): readonly JsonObject[] {
   ];
 }
 
-function enforcementConditions({ exempt }: Enforcement): readonly JsonObject[] {
+function enforcementConditions({ exempt, installation, bot }: Enforcement): readonly JsonObject[] {
   const grantLabel = grantLabelKey(undefined);
   return Object.entries({
     "no-controller": notExemptExpression([...controllers, ...exempt]),
     // Plans are made by dry runs, before there is a request.
     "no-dry-run": "!(has(request.dryRun) && request.dryRun)",
-    // Temporary access must end, also while the bot is down, and also if another bot gave it.
-    "no-end-of-a-grant": `!(request.operation == "DELETE" && request.resource.resource in ["rolebindings", "serviceaccounts"] && has(oldObject.metadata.labels) && oldObject.metadata.labels.exists(k, k == ${quoted(grantLabel)} || k.startsWith(${quoted(`${grantLabel}.`)})))`,
+    // Temporary access must end, also while the bot is down. The label only narrows what the two may delete.
+    "no-end-of-a-grant": `!(${isRemoverExpression(installation, bot)} && request.operation == "DELETE" && request.resource.resource in ["rolebindings", "serviceaccounts"] && has(oldObject.metadata.labels) && oldObject.metadata.labels.exists(k, k == ${quoted(grantLabel)} || k.startsWith(${quoted(`${grantLabel}.`)})))`,
   }).map(([condition, expression]) => ({ name: condition, expression }));
 }

@@ -17,6 +17,7 @@ test("Guarantee (kubernetes): The bot plans no change of its own roles and bindi
     binding("shop/approved", "view", [group("countersign:approved:scale")]),
     binding("shop/countersign", "view", [user("somebody")]),
     binding("shop/reader", "view", [user("countersign:secret-reader")]),
+    binding("shop/everybody", "view", [group("system:authenticated")]),
     binding("shop/team", "view", [user("somebody")]),
     { ...role("printed", [rule(rbac, "roles", "get")]), metadata: { name: "printed", labels } },
   ])
@@ -26,6 +27,8 @@ test("Guarantee (kubernetes): The bot plans no change of its own roles and bindi
   for (const target of [
     "clusterrolebinding/all",
     "clusterrole/printed",
+    "clusterrole/all",
+    "shop/rolebinding/everybody",
     "shop/rolebinding/approved",
     "shop/rolebinding/reader",
     "shop/rolebinding/countersign",

@@ -105,7 +105,15 @@ test("a namespace in which exec is refused", async (t) => {
       return true;
     });
   const enforce = async (...flags: string[]) => {
-    const common = ["--config", place.configFile, "--enforce", namespace, "--exempt", "test-bed:kwok,velero"];
+    const common = [
+      "--config",
+      place.configFile,
+      "--enforce",
+      namespace,
+      "--exempt",
+      "test-bed:kwok,velero",
+      `--bot=${namespace}/bot`,
+    ];
     const items = await printedRights([...common, "--refuse-exec", ...flags]);
     const list = JSON.stringify({ apiVersion: "v1", kind: "List", items });
     await output(cluster.kubectlWithInput("admin", list, "apply", "-f", "-"));

@@ -18,6 +18,8 @@ import { accountUser, noRateLimit, startApprovedRun, waitForRunText, withRunbook
 import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "enforced";
+/** The bot, the reaper of a release named ops, and the printed reaper. */
+const removers = [`${namespace}:bot`, `${namespace}:ops-reaper`, "countersign:countersign-reaper"];
 /** Its address and its port on the nodes are not those of its dry run. */
 const service = {
   apiVersion: "v1",
@@ -35,8 +37,8 @@ test("a namespace that is enforced", async (t) => {
     "create serviceaccount bot",
     `create clusterrolebinding ${namespace} --clusterrole=cluster-admin --serviceaccount=${namespace}:bot`,
     `create rolebinding people --clusterrole=admin --group=oidc:readers --user=${accountUser}`,
-    "create rolebinding grant --clusterrole=view --user=somebody",
-    "label rolebinding grant countersign.dev/grant=r-4k7m2qx",
+    ...removers.map((_, index) => `create rolebinding grant-${index} --clusterrole=view --user=somebody`),
+    `label rolebinding ${removers.map((_, index) => `grant-${index}`).join(" ")} countersign.dev/grant=r-4k7m2qx`,
     "create deployment web --image=registry.test/app:v1 --replicas=2",
     "create cronjob nightly --image=registry.test/app:v1 --schedule=@yearly",
   ])
@@ -79,6 +81,7 @@ test("a namespace that is enforced", async (t) => {
       "another",
       "--exempt",
       "test-bed:kwok",
+      `--bot=${namespace}/bot`,
       ...flags,
     ]);
     await output(
@@ -116,12 +119,33 @@ test("a namespace that is enforced", async (t) => {
     },
   );
 
-  await t.test("dry runs, other namespaces and the end of a grant pass", async () => {
-    for (const words of [
-      "delete deployment/web --dry-run=server",
-      `create serviceaccount ${namespace} -n default`,
-      "delete rolebinding/grant",
-    ])
+  const deleteAs = (account: string, name: string) =>
+    refusalOf(`delete rolebinding/${name} --as=system:serviceaccount:${account} --as-group=system:masters`);
+  await t.test(
+    "Guarantee (access): Under enforcement, a grant's label lets only the bot and its reaper delete a binding",
+    async () => {
+      assert.match(await refusalOf("delete rolebinding/grant-0"), /must be approved/);
+      for (const account of [`${namespace}:other`, "default:countersign-reaper"])
+        assert.match(await deleteAs(account, "grant-0"), /must be approved/, account);
+      assert.match(await deleteAs(removers[1], "people"), /must be approved/);
+      assert.equal(await deleteAs(removers[0], "grant-0"), "it passed");
+    },
+  );
+
+  await t.test(
+    "the bot refuses to delete a real binding to its namespace's group, and that binding's role",
+    async () => {
+      await kubectl(`create role by-hand --verb=get --resource=pods${group}${extra("r-4k7m2qx")}`);
+      await kubectl(
+        `create rolebinding by-hand --role=by-hand --group=system:serviceaccounts:${namespace}${group}${extra("r-4k7m2qx")}`,
+      );
+      for (const kind of ["role", "rolebinding"])
+        assert.match(await sendCommand(place, ana, `delete ${namespace}/${kind}/by-hand --dry-run`), /own RBAC/);
+    },
+  );
+
+  await t.test("dry runs and other namespaces pass", async () => {
+    for (const words of ["delete deployment/web --dry-run=server", `create serviceaccount ${namespace} -n default`])
       assert.equal(await refusalOf(words), "it passed");
   });
 
@@ -189,6 +213,12 @@ test("a namespace that is enforced", async (t) => {
         { what: "the drill's undo", withinMs: 30_000 },
         async () => (await kubectl("get deployment/web -o jsonpath={.spec.replicas}")) === "4" || undefined,
       );
+      ingress.close().closeAllConnections();
     },
   );
+
+  await t.test("both kinds of reaper end a grant while the webhook does not answer", async () => {
+    assert.match(await refusalOf(`delete rolebinding/grant-1${group}${extra("r-4k7m2qx")}`), /failed calling webhook/);
+    for (const index of [1, 2]) assert.equal(await deleteAs(removers[index], `grant-${index}`), "it passed");
+  });
 });

@@ -95,7 +95,7 @@ export function enforcementManifest(
   cluster: ClusterConfig,
   { flags, bot }: { readonly flags: EnforceFlags; readonly bot: BotAccount },
 ): string {
-  const input = buildEnforcement(config, cluster, flags);
+  const input = { ...buildEnforcement(config, cluster, flags), bot };
   const { installation } = config;
   const refusesExec = flags["refuse-exec"] === true;
   const objects = [...enforcementObjects(input), ...(refusesExec ? streamEnforcementObjects(input) : [])];

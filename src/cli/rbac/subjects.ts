@@ -2,6 +2,7 @@
 
 import { isReservedName } from "../../core/account.ts";
 import type { ClusterConfig, Config } from "../../core/config/config.ts";
+import { botUserName } from "../../kubernetes/grant-removers.ts";
 import { accountNames } from "../../kubernetes/rbac-accounts.ts";
 import { UsageError } from "../args.ts";
 import type { Rights } from "./options.ts";
@@ -12,8 +13,10 @@ export function assertSafeSubjects(config: Config, cluster: ClusterConfig, right
     throw new UsageError(`--readers “${reserved}” is not a group of people. Example: --readers oidc:developers`);
   const { bot, users, groups } = rights;
   const accounts = accountNames(config.accounts);
-  const botUser = bot.kind === "User" ? bot.name : `system:serviceaccount:${bot.namespace}:${bot.name}`;
-  const actsAs = { User: [botUser, ...(users ?? []), ...accounts.users], Group: [...groups, ...accounts.groups] };
+  const actsAs = {
+    User: [botUserName(bot), ...(users ?? []), ...accounts.users],
+    Group: [...groups, ...accounts.groups],
+  };
   const admin = cluster.admins?.find(({ kind, name }) => actsAs[kind].includes(name));
   if (admin !== undefined)
     throw new UsageError(

@@ -190,8 +190,8 @@ export interface Cluster {
    * `cluster-replaced` if it is not the one accepted under this name. Gives the last answer, unless asked for a fresh one.
    */
   identity(age?: "fresh"): Promise<string | Refusal>;
-  /** Asks the cluster for the bot's own user name, whoever the caller is. "" if it does not say. */
-  readonly botUser?: () => Promise<string>;
+  /** Asks the cluster for the bot's own user and groups, whoever the caller is. null if it does not say. */
+  readonly botNames?: () => Promise<ClusterNames | null>;
   /** Whether a call has just timed out, and none was answered since. Whoever can do without the cluster need not wait again. */
   readonly isSilent?: () => boolean;
   /** Reports whether the API server is reachable, and its version. */

@@ -50,7 +50,7 @@ export function checksPort(
 
 export async function readOwnNames(deps: Deps, cluster: string): Promise<OwnNames> {
   const { accounts, access } = deps.inForce();
-  const botUser = (await deps.clusters.get(cluster)?.botUser?.()) ?? "";
+  const botUser = (await deps.clusters.get(cluster)?.botNames?.())?.user ?? "";
   const { installation } = deps.config;
   const { admins = [], secretReader } = clusterConfig(deps, cluster) ?? {};
   const reader = secretReader === undefined ? [] : [{ user: secretReaderUser(installation), groups: [] }];

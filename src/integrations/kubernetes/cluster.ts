@@ -219,7 +219,7 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
       );
     },
     identity: (age) => (age === "fresh" ? identity.refresh() : identity.uid()),
-    botUser: () => readBotUser(api),
+    botNames: async () => (await import("./inspect.ts")).readOwnNames(api),
     health: () => health(api),
     isSilent: () => parts.isSilent?.() === true,
   };

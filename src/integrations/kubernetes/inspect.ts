@@ -1,8 +1,8 @@
 // Inspects one cluster for `doctor`: reachability, version, clock skew and the bot's permissions.
 
 import type { ClusterConfig } from "../../core/config/config.ts";
-import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
-import type { Access } from "../../core/kube/access.ts";
+import { type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import type { Access, ClusterNames } from "../../core/kube/access.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { OwnSecrets } from "../../core/secrets/own-secrets.ts";
@@ -92,8 +92,11 @@ async function identify(api: Api): Promise<Pick<InspectedCluster, "user" | "uid"
   return { ...(user !== "" && { user }), ...(!isRefusal(uid) && { uid }) };
 }
 
-/** Works like `kubectl auth whoami`, and stores nothing on the server. Returns "" if the cluster does not answer. */
-export async function readOwnName(api: Api): Promise<string> {
+/** Returns "" if the cluster does not answer. */
+export const readOwnName = async (api: Api): Promise<string> => (await readOwnNames(api))?.user ?? "";
+
+/** Works like `kubectl auth whoami`, and stores nothing on the server. */
+export async function readOwnNames(api: Api): Promise<ClusterNames | null> {
   const path = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
   const body = JSON.stringify({ apiVersion: "authentication.k8s.io/v1", kind: "SelfSubjectReview" });
   const request = {
@@ -104,5 +107,7 @@ export async function readOwnName(api: Api): Promise<string> {
     deadlineMs: api.timing.callMs,
   } as const;
   const review = api.bodyOf(await api.send(request), path);
-  return isRefusal(review) ? "" : textAt(review, "status", "userInfo", "username");
+  if (isRefusal(review)) return null;
+  const user = textAt(review, "status", "userInfo", "username");
+  return user === "" ? null : { user, groups: listAt(review, "status", "userInfo", "groups").map(String) };
 }

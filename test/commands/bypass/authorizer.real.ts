@@ -86,7 +86,7 @@ test("checks bypass and a real API server", async (t) => {
       : undefined;
   });
   const bindings = await listAll(rbac, "rolebindings", "clusterrolebindings");
-  const own = { installation, botUser: (await cluster.botUser?.()) ?? "", accounts: [], grantsNamespace: "" };
+  const own = { installation, botUser: (await cluster.botNames?.())?.user ?? "", accounts: [], grantsNamespace: "" };
   const findHolders = (installed: readonly JsonObject[]) => {
     const byName = new Map(allRoles.map(({ ref, object }) => [`${ref.namespace ?? ""}/${ref.name}`, object]));
     const find = createHolderFinder({

@@ -221,6 +221,7 @@ test("a grant is shown with its end, but not a copy of its label or a subject th
 });
 
 const input: Enforcement = {
+  bot: { kind: "ServiceAccount", namespace: "tools", name: "bot" },
   cluster: "production",
   command: "/ops",
   namespaces: ["shop"],
@@ -286,6 +287,7 @@ test("Guarantee (kubernetes): checks bypass counts a way as closed only where th
     edited("!(has(request.dryRun) && request.dryRun)", "false"),
     edited('"matchResources":{', '"matchResources":{"objectSelector":{"matchLabels":{"a":"b"}},'),
     edited('"matchConstraints":{', '"matchConstraints":{"excludeResourceRules":[{}],'),
+    edited("username.endsWith(", "username.contains("),
     edited('"operator":"In"', '"operator":"NotIn"'),
   ]) {
     const { text, digest } = check([deploy], { policies });

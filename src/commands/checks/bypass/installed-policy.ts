@@ -3,6 +3,7 @@
 
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { notExemptExpression } from "../../../kubernetes/enforcement.ts";
+import { withoutBotAccount } from "../../../kubernetes/grant-removers.ts";
 
 export interface InstalledPolicy {
   /** Where it refuses, and where it only warns or audits. */
@@ -32,7 +33,8 @@ export function readPolicy(
   if (form === undefined || !isUnfiltered(policy) || !bindings.every(selectsByName)) return "edited";
   const usual = listAt(form, "spec", "matchConditions").map((condition) => textAt(condition, "expression"));
   const conditions = listAt(policy, "spec", "matchConditions").map((condition) => textAt(condition, "expression"));
-  if (!conditions.every((condition) => usual.includes(condition) || parseExempt(condition) !== null)) return "edited";
+  const isUsual = (condition: string): boolean => usual.map(withoutBotAccount).includes(withoutBotAccount(condition));
+  if (!conditions.every((condition) => isUsual(condition) || parseExempt(condition) !== null)) return "edited";
   const isDenying = (binding: JsonObject): boolean => listAt(binding, "spec", "validationActions").includes("Deny");
   const denying = [...new Set(bindings.filter(isDenying).flatMap(boundNamespaces))];
   const [exempt = [], controllers = []] = [conditions, usual].map((all) =>
