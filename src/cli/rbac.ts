@@ -6,7 +6,7 @@ import type { ClusterConfig, Config } from "../core/config/config.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { inspectCluster } from "../integrations/kubernetes/inspect.ts";
-import { botUserName, defaultBotAccount } from "../kubernetes/grant-removers.ts";
+import { botUserName, defaultBotAccount } from "../kubernetes/grants/removers.ts";
 import type { BotAccount } from "../kubernetes/rbac.ts";
 import { writingAccounts } from "../kubernetes/rbac-accounts.ts";
 import { constrainsImpersonation } from "../kubernetes/server-version.ts";

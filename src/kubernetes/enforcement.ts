@@ -4,7 +4,7 @@ import type { JsonObject } from "../core/json/json.ts";
 import { approvedGroupPrefix } from "../core/kube/approved-group.ts";
 import { botObjectName, grantLabelKey, type Installation } from "../core/kube/installation.ts";
 import { requestAnnotation } from "../core/kube/kube.ts";
-import { isRemoverExpression } from "./grant-removers.ts";
+import { isRemoverExpression } from "./grants/removers.ts";
 import type { BotAccount, ListedKind } from "./rbac.ts";
 
 export interface Enforcement {

@@ -25,7 +25,9 @@ test("Guarantee (kubernetes): Of two bots in a cluster, one's approval gives no 
     await admin("-n", own, "create", "rolebinding", "guest", "--clusterrole=view", "--user=guest");
     const config = installationConfig(installation);
     const { configFile } = await install({ namespace, config, flags: ["--namespaces", own, "--users", "guest"] });
-    enforcing.push((await runCli(["rbac", "--config", configFile, "--enforce", own])).out);
+    const otherReaper = own === first.own ? "team-b:countersign-reaper-team-b" : "platform-tools:countersign-reaper";
+    const exempt = `--exempt=system:serviceaccount:${otherReaper}`;
+    enforcing.push((await runCli(["rbac", "--config", configFile, "--enforce", own, exempt])).out);
   }
   await grant("shop", "of-first", { label: "countersign.dev/grant", seconds: 1 });
   await grant("shop", "of-second", { label: "countersign.dev/grant.team-b", seconds: 1 });
@@ -106,10 +108,10 @@ audit: { checkpoints: ${directory}/checkpoints }
     await reap(second.namespace, "countersign-reaper-team-b");
     assert.equal(await exists("-n", "shop", "rolebinding/of-second"), false);
     assert.equal(await exists("-n", "shop", "rolebinding/of-first"), true);
-    await admin("-n", "shop", "delete", "rolebinding/of-first");
     await createNamespace(cluster, "open");
     await grant("open", "of-second", { label: "countersign.dev/grant.team-b", seconds: 0 });
     await reap(first.namespace, "countersign-reaper");
+    assert.equal(await exists("-n", "shop", "rolebinding/of-first"), false);
     assert.equal(await exists("-n", "data", "rolebinding/of-first"), false);
     assert.equal(await exists("-n", "open", "rolebinding/of-second"), true);
   });

@@ -2,7 +2,7 @@
 
 import { isReservedName } from "../../core/account.ts";
 import type { ClusterConfig, Config } from "../../core/config/config.ts";
-import { botUserName } from "../../kubernetes/grant-removers.ts";
+import { botUserName } from "../../kubernetes/grants/removers.ts";
 import { accountNames } from "../../kubernetes/rbac-accounts.ts";
 import { UsageError } from "../args.ts";
 import type { Rights } from "./options.ts";

@@ -3,7 +3,7 @@
 
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { notExemptExpression } from "../../../kubernetes/enforcement.ts";
-import { withoutBotAccount } from "../../../kubernetes/grant-removers.ts";
+import { withoutBotAccount } from "../../../kubernetes/grants/removers.ts";
 
 export interface InstalledPolicy {
   /** Where it refuses, and where it only warns or audits. */

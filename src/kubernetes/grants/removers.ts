@@ -1,7 +1,7 @@
 // Names who may delete a grant's objects under enforcement: the bot and its reaper.
 
-import { botNamespaceName, type Installation, reaperObjectName } from "../core/kube/installation.ts";
-import type { BotAccount } from "./rbac.ts";
+import { botNamespaceName, type Installation, reaperObjectName } from "../../core/kube/installation.ts";
+import type { BotAccount } from "../rbac.ts";
 
 const accountPrefix = (namespace: string): string => `system:serviceaccount:${namespace}:`;
 
