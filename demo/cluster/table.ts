@@ -26,8 +26,8 @@ interface Layout {
 const name: Row = (object) => [object.metadata.name];
 const created: Row = (object, nowMs) => [age(object.metadata.creationTimestamp, nowMs)];
 const count = (object: KubeObject, ...path: readonly string[]): number => asNumber(at(object, ...path));
-const selectorText = (object: KubeObject): string =>
-  Object.entries(asStrings(at(object, "spec", "selector", "matchLabels")))
+const selectorText = (labels: Json | undefined): string =>
+  Object.entries(asStrings(labels))
     .map(([key, value]) => `${key}=${value}`)
     .join(",") || "<none>";
 const containers = (object: KubeObject): readonly JsonObject[] =>
@@ -40,7 +40,11 @@ const imagesOf = (object: KubeObject): string =>
   containers(object)
     .map((one) => asString(one.image))
     .join(",");
-const wide: Row = (object) => [namesOf(object), imagesOf(object), selectorText(object)];
+const wide: Row = (object) => [
+  namesOf(object),
+  imagesOf(object),
+  selectorText(at(object, "spec", "selector", "matchLabels")),
+];
 const WIDE = ["Containers:string*", "Images:string*", "Selector:string*"];
 
 const LAYOUTS: Readonly<Record<string, Layout>> = {
@@ -120,17 +124,39 @@ const LAYOUTS: Readonly<Record<string, Layout>> = {
     row: (object, nowMs) => [object.metadata.name, asString(at(object, "status", "phase")), ...created(object, nowMs)],
   },
   "/nodes": {
-    columns: ["Name:string", "Status:string", "Roles:string", "Age:string", "Version:string"],
+    columns: [
+      "Name:string",
+      "Status:string",
+      "Roles:string",
+      "Age:string",
+      "Version:string",
+      ...["Internal-IP", "External-IP", "OS-Image", "Kernel-Version", "Container-Runtime"].map(
+        (title) => `${title}:string*`,
+      ),
+    ],
     row: (object, nowMs) => [
       object.metadata.name,
       nodeStatus(object),
       "<none>",
       ...created(object, nowMs),
       asString(at(object, "status", "nodeInfo", "kubeletVersion")),
+      nodeAddress(object, "InternalIP"),
+      nodeAddress(object, "ExternalIP"),
+      ...["osImage", "kernelVersion", "containerRuntimeVersion"].map(
+        (key) => asString(at(object, "status", "nodeInfo", key)) || "<unknown>",
+      ),
     ],
   },
   "/services": {
-    columns: ["Name:string", "Type:string", "Cluster-IP:string", "External-IP:string", "Port(s):string", "Age:string"],
+    columns: [
+      "Name:string",
+      "Type:string",
+      "Cluster-IP:string",
+      "External-IP:string",
+      "Port(s):string",
+      "Age:string",
+      "Selector:string*",
+    ],
     row: (object, nowMs) => [
       object.metadata.name,
       asString(at(object, "spec", "type")),
@@ -140,6 +166,7 @@ const LAYOUTS: Readonly<Record<string, Layout>> = {
         .map((port) => `${port.port}/${asString(port.protocol)}`)
         .join(","),
       ...created(object, nowMs),
+      selectorText(at(object, "spec", "selector")),
     ],
   },
   "/configmaps": {
@@ -210,6 +237,10 @@ function nodeStatus(node: KubeObject): string {
   const ready = asObjects(at(node, "status", "conditions")).find((one) => one.type === "Ready");
   const text = ready?.status === "True" ? "Ready" : "NotReady";
   return at(node, "spec", "unschedulable") === true ? `${text},SchedulingDisabled` : text;
+}
+
+function nodeAddress(node: KubeObject, type: string): string {
+  return asString(asObjects(at(node, "status", "addresses")).find((one) => one.type === type)?.address, "<none>");
 }
 
 function jobStatus(job: KubeObject): string {

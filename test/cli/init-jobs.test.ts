@@ -91,10 +91,11 @@ test("one flag sets up apply, delete and grant", async (t) => {
         ["delete", place, "deny"],
       ]),
       ["set env", `shop/${workload}`, approved],
+      ["patch", `shop/${workload}`, approved],
       ["restart", `kube-system/${workload}`, approved],
       ["grant", "", { deny: "production-wide-grants" }],
       ["grant", "shop/", "deny", { who: {} }],
-      ...protectedRows(["apply", "delete", "grant", "set image", "set env"]),
+      ...protectedRows(["apply", "delete", "grant", "set image", "set env", "patch"]),
     ]),
   );
 
@@ -142,7 +143,9 @@ test("an installation in staging, with Argo CD, adds the jobs later", async (t) 
       ["delete", "shop/pod/a", "allow"],
       ["apply", "argocd/application.argoproj.io/a", { deny: "production-manifests" }],
       ...["pod-privileged", "host-path", "service-account-power"].flatMap((risk) =>
-        ["apply", "set image", "set env"].map((verb): Row => [verb, `shop/${workload}`, approved, { risks: [risk] }]),
+        ["apply", "set image", "set env", "patch"].map(
+          (verb): Row => [verb, `shop/${workload}`, approved, { risks: [risk] }],
+        ),
       ),
       ["delete", `shop/${workload}`, approved],
       ["exec", `shop/${workload}`, approved],

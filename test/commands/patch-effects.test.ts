@@ -1,9 +1,14 @@
 // Tests that a patch tells the policy the arguments of the verb whose effect it has.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { decide } from "../../src/approvals/policy/decide.ts";
+import { canaryParams } from "../../src/commands/canary/params.ts";
 import { observePatch } from "../../src/commands/cluster/patches/observe.ts";
 import { sameEffects } from "../../src/commands/cluster/patches/same-effect.ts";
 import type { PreviewedChange } from "../../src/core/records/object-change.ts";
+import { withEdits } from "../../src/dispatch/plan/edit-questions.ts";
+import { makeQuestion } from "../approvals/make.ts";
+import { loadRules } from "../approvals/yaml-policy.ts";
 
 test("a rule on the arguments of switch or promote sees those of a patch", () => {
   for (const [resource, group, after, effect] of [
@@ -31,4 +36,36 @@ test("a patch starts no operation of Argo CD", async () => {
   const ports = { clusters: { get: () => cluster }, manifests: { read: async () => [{ content: { patch } }] } };
   const { message } = await observePatch(ports, { target, type: "merge", patch: JSON.stringify(patch) });
   assert.equal(message, "patch starts no operation of Argo CD.");
+});
+
+test("Guarantee (policy): A rule that restricts a canary by any of its arguments holds for the patch of a route", () => {
+  const kind = { resource: "httproutes", singular: "httproute", group: "gateway.networking.k8s.io" };
+  const object = { cluster: "production", kind, namespace: "shop", name: "web" };
+  const effects = sameEffects({ object, before: {}, after: { spec: { rules: [] } } }, "");
+  assert.deepEqual(["target", ...effects[0].unknownArgs], Object.keys(canaryParams));
+  const plan = { changes: [], risks: [], affected: [{ object, labels: {}, effects }] };
+  const context = {
+    action: { name: "patch", params: {}, sets: () => null },
+    args: {},
+    plan,
+    environmentOf: () => "production",
+  };
+  const question = withEdits(context, makeQuestion({ verb: "patch" }));
+  const decided = (condition: string, effect: string) => {
+    const rules = [
+      "{ name: patches, when: { verbs: patch }, allow: true }",
+      `{ name: careful, when: { verbs: canary, ${condition} }, ${effect} }`,
+    ];
+    return decide(loadRules(rules).policy, question).kind;
+  };
+  for (const effect of ["deny: No.", "approvals: { count: 2, from: platform }"]) {
+    for (const condition of [
+      "args: { backend: v2 }",
+      `if: 'has(args.steps) && args.steps == "100"'`,
+      `if: '"every" in args'`,
+    ])
+      assert.notEqual(decided(condition, effect), "allow", condition);
+    for (const condition of ['args: { target: "*/other" }', `if: 'args.target.endsWith("/other")'`])
+      assert.equal(decided(condition, effect), "allow", condition);
+  }
 });

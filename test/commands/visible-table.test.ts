@@ -18,10 +18,9 @@ function read(permitted, limit = 10) {
   const cluster = {
     info: { name: "production" },
     table,
-    hide: (same) => same,
     namespacesToList: async () => permitted,
   };
-  return collect({ cluster, args: {} }, [{ kind: { resource: "pods" }, namespace: null }], limit);
+  return collect({ cluster, args: {} }, [{ kind: { group: "", resource: "pods" }, namespace: null }], limit);
 }
 
 test("the limit holds for all namespaces together, and the rest is counted", async () => {

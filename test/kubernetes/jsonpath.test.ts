@@ -52,7 +52,7 @@ test("a path finds the same in the redacted projection as in the whole redacted 
   const texts = fc
     .tuple(step, step)
     .chain(([a, b]) => fc.constantFrom(`{${a}}`, `{${a}${b}}`, `{range ${a}}-{${b}}{end}`));
-  const redactor = createRedactor({ hide: (same) => same });
+  const redactor = createRedactor();
   await fc.assert(
     fc.asyncProperty(map, texts, async (object, text) => {
       const cut = project(object, projectionOf(parseTemplate(text)));

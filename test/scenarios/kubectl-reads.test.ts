@@ -86,3 +86,48 @@ test("top sorts by memory before a pipe cuts it", async () => {
   const largest = (await amounts("top pods -A --no-headers")).sort((a, b) => b - a).slice(0, 3);
   assert.deepEqual(await amounts("kubectl top pods -A --sort-by=memory | head -4"), largest);
 });
+
+const put = (kind: string, name: string, fields: object) =>
+  testEnv.cluster.objects.put({ apiVersion: "v1", kind, metadata: { name, namespace: "data" }, ...fields });
+
+test("Guarantee (secrets): Listing an object beside a Secret confirms no guess of its value", () => {
+  const secret = { stringData: { word: "yak-sleeps" } };
+  put("Secret", "probed", {
+    ...secret,
+    metadata: { name: "probed", namespace: "data", labels: { own: "yak-sleeps" } },
+  });
+  put("ConfigMap", "copy", { data: { copy: JSON.stringify({ kind: "Secret", ...secret }) } });
+  put("ConfigMap", "guesses", { data: { guess: "yak-sleeps or yak-wanders" } });
+  const unconfirmed = /\*{3} yak-sleeps or yak-wanders/;
+  return expectAnswers({
+    "get secrets,cm -n data -o jsonpath='{..own} {..guess}'": unconfirmed,
+    "get secret/probed,cm/guesses -n data -o jsonpath='{..own} {..guess}'": unconfirmed,
+    "get cm copy,guesses -n data -o jsonpath='{..copy} {..guess}'": unconfirmed,
+  });
+});
+
+test("describe takes any kind without a name, and names the pods of a claim", () => {
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  for (const name of ["mounted", "spare"]) put("PersistentVolumeClaim", name, { spec });
+  const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "mounted" } }];
+  put("Pod", "writer", { spec: { containers: [{ name: "app", image: "app:v1" }], volumes } });
+  put("ServiceAccount", "writer", {});
+  return expectAnswers({
+    "kubectl describe sa -n data": /Name: +writer/,
+    "describe sa -n data": /get sa -n data.* -o describe/,
+    "describe checkout -n shop": /deployment\/checkout/,
+    "kubectl describe pvc mounted -n data": /Used By\W+writer/,
+    "kubectl describe pvc -n data | grep 'Used By'": /Used By: +writer\nUsed By: +<none>/,
+  });
+});
+
+test("discovery and wide tables have kubectl's columns", () =>
+  expectAnswers({
+    "kubectl api-resources | grep deploy": /deployments +deploy +apps\/v1 +true +Deployment/,
+    "kubectl api-resources --namespaced=false --verbs=list,get -o name":
+      /^(?!.*Left out).*namespaces\nnodes\npersistentvolumes/s,
+    "kubectl api-resources --api-group batch --sort-by kind": /Left out: “--sort-by.*cronjobs/s,
+    "kubectl api-resources -o yaml": /takes only/,
+    "kubectl api-versions": /apps\/v1\n/,
+    "kubectl get nodes -o wide | head -2": /INTERNAL-IP.*containerd/s,
+  }));

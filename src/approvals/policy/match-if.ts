@@ -30,7 +30,7 @@ export function ifConditions(match: Match, question: Question): PerPlace {
       cel.expression,
     );
   const buildValues = (): Values => ({
-    ...toCelValues(question),
+    ...withoutUnknownArgs(question, cel.expression),
     ...withoutUnknownFields("who", question.who, cel.expression),
     ...withoutUnknownFields("beneficiary", question.beneficiary ?? question.who, cel.expression),
     now: nowValue(question.now, cel.zone),
@@ -43,6 +43,15 @@ export function ifConditions(match: Match, question: Question): PerPlace {
     const placeValues = place === undefined ? values : { ...values, place: placeValue(place) };
     return [toCondition(expression.evaluate(placeValues), cel.expression)];
   };
+}
+
+/** Removes `args` if the expression names an unknown argument, or uses the map in any other way than `args.NAME`. */
+function withoutUnknownArgs(question: Question, text: string): Values {
+  const { unknownArgs } = question;
+  if (unknownArgs === undefined) return toCelValues(question);
+  const uses = [...text.matchAll(/\bargs\b(?:\.(\w+)\b(?!\s*\())?/g)];
+  const { args: _args, ...others } = toCelValues(question);
+  return uses.some(([, name]) => name === undefined || unknownArgs.includes(name)) ? others : toCelValues(question);
 }
 
 /** Removes a person's field entirely if the expression tests it for something that is unknown. */

@@ -37,8 +37,11 @@ export function commandConditions(match: Match, question: Question): readonly Co
   }
   for (const [argument, values] of Object.entries(match.args)) {
     const actual = getOwn(question.args, argument);
-    if (argument === "target" && mayStartWith(values, question.targetStart))
-      conditions.push(makeCondition("argument target", "any", values, "open"));
+    if (
+      question.unknownArgs?.includes(argument) ||
+      (argument === "target" && mayStartWith(values, question.targetStart))
+    )
+      conditions.push(makeCondition(`argument ${argument}`, "any", values, "open"));
     else
       add(
         `argument ${argument}`,

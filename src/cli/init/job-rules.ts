@@ -41,8 +41,9 @@ export function jobRules(job: Job, { cluster, count, isOpenToAll, manifestsRule 
   const replaces = manifestsRule === null ? {} : { replaces: manifestsRule };
   switch (job) {
     case "apply":
+      // Unlike the other edits, a patch reaches any field. So it comes with these kinds and the rule on risks.
       return [
-        rule("apply", { verbs: "apply", kinds }, { ...(isOpenToAll ? allowed : approved), ...replaces }),
+        rule("apply", { verbs: ["apply", "patch"], kinds }, { ...(isOpenToAll ? allowed : approved), ...replaces }),
         ...(isOpenToAll ? [rule("risky", { verbs: ["apply", "set image"], kinds, newRisks: escapeRisks })] : []),
       ];
     case "delete":

@@ -12,6 +12,7 @@ import { type Live, readLive, requireCluster } from "../../kubernetes/live/live.
 import { createRedactor } from "../../kubernetes/print/redact.ts";
 import { redactObject } from "../../kubernetes/redact.ts";
 import { yamlText } from "../../kubernetes/yaml-text.ts";
+import { readUsedBy } from "./described/claim.ts";
 import { describeEvents, describeGaps, describeOne } from "./described/index.ts";
 import { withoutManagedFields } from "./get/collect.ts";
 import { containerParts } from "./pages/containers.ts";
@@ -21,6 +22,8 @@ import { type Events, eventList, eventParts, eventTable, listEvents } from "./wo
 interface Facts {
   /** kubectl's text, for a pipe. */
   readonly text: string | null;
+  /** The pods of a claim. */
+  readonly usedBy: readonly string[] | null;
   readonly live: Live;
   readonly events: Events;
   /** Null if the object is shown as YAML. */
@@ -51,15 +54,13 @@ export const describe = defineRead({
     const page = args.yaml ? null : await renderPage(cluster, live.ref, object);
     const text =
       isFiltered && !args.yaml
-        ? await describeOne(
-            cluster,
-            createRedactor(cluster).object(object),
-            describeEvents(cluster, events, requestedAt),
-          )
+        ? await describeOne(cluster, createRedactor().object(object), describeEvents({ ...events, lines }, requestedAt))
         : null;
-    return { text, live: { ...live, object }, events: { ...events, lines }, page };
+    const showsUsers = live.ref.kind.kind === "PersistentVolumeClaim" && !isFiltered && !args.yaml;
+    const usedBy = showsUsers ? await readUsedBy(object, cluster) : null;
+    return { text, usedBy, live: { ...live, object }, events: { ...events, lines }, page };
   },
-  answer: ({ live, events, page, text }, { yaml }, { isForProgram = false, isFiltered }) => {
+  answer: ({ live, events, page, text, usedBy }, { yaml }, { isForProgram = false, isFiltered }) => {
     const { lines } = events;
     if (isFiltered) {
       const all = page ?? objectParts(live, [], yaml);
@@ -75,6 +76,7 @@ export const describe = defineRead({
     const isUnwell = listAt(live.object, "status", "conditions").some(isProblem);
     const parts: Part[] = [
       { kind: "heading", icon: isUnwell && !isForProgram ? "warn" : "info", text: fullName(live.ref) },
+      ...(usedBy ? [usedByPart(usedBy)] : []),
       ...(page === null ? objectParts(live, lineParts, yaml || isForProgram) : [...page, ...lineParts]),
     ];
     if (lines.length > 15 || events.remaining > 0)
@@ -84,6 +86,13 @@ export const describe = defineRead({
     return message(fullName(live.ref), parts);
   },
 });
+
+const maxUsers = 20;
+
+function usedByPart(pods: readonly string[]): Part {
+  const more = pods.length > maxUsers ? ` and ${pods.length - maxUsers} more` : "";
+  return { kind: "text", text: [bold("Used By"), `: ${pods.slice(0, maxUsers).join(", ") || "no pod"}${more}`] };
+}
 
 /** Makes a sentence a row, so that a pipe does not keep it as a title. */
 const asRow = (part: Part): Part => (part.kind === "text" ? { kind: "list", rows: [[part]], toSee: "" } : part);

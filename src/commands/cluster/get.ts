@@ -3,9 +3,10 @@
 import type { Message } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { checkNamespace, clusterFor } from "../../kubernetes/live/cluster-scope.ts";
+import { checkNamespace, clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 import { buildAnswer, maxTableRows } from "./get/answer.ts";
 import { collect } from "./get/collect.ts";
+import { answerDiscovery, isDiscovery } from "./get/discovery.ts";
 import { getParams, maxObjects } from "./get/params.ts";
 import { checkWanted, placeOf } from "./get/policy.ts";
 import { resolveWanted } from "./get/wanted.ts";
@@ -29,6 +30,7 @@ export const get = defineRead({
   looksAt: async ({ clusters }, args) => {
     const cluster = clusterFor(clusters, args.cluster);
     if (isRefusal(cluster)) return cluster;
+    if (isDiscovery(args)) return [scopeIn(cluster, args.namespace ?? null)];
     const wanted = await resolveWanted(cluster, args);
     return isRefusal(wanted) ? wanted : wanted.map((one) => placeOf({ cluster, args }, one));
   },
@@ -36,6 +38,7 @@ export const get = defineRead({
   observe: async ({ clusters, checks }, args, context): Promise<Message | Refusal> => {
     const cluster = clusterFor(clusters, args.cluster);
     if (isRefusal(cluster)) return cluster;
+    if (isDiscovery(args)) return answerDiscovery(cluster, args, context);
     const wanted = await resolveWanted(cluster, args);
     if (isRefusal(wanted)) return wanted;
     const reading = { cluster, checks, args };

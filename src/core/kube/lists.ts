@@ -1,13 +1,13 @@
 // What the port to clusters takes and returns for lists and tables.
 
-import type { Kind, KubeObject } from "./kube.ts";
+import type { Kind, KubeObject, Locator } from "./kube.ts";
 
 export interface ListQuery {
   readonly kind: Kind;
   readonly namespace: string | null;
   /** The pod of a command's Job has its workload's labels. It is left out unless this selects a Job's pods. */
   readonly labelSelector?: string;
-  /** For `get`: no pod is left out, and each Secret has its own values hidden wherever it repeats them. */
+  /** For `get`: no pod is left out, and each Secret has its own values hidden wherever it repeats them. `hide` learns none. */
   readonly forDisplay?: true;
   readonly fieldSelector?: string;
   /** For Secrets: only `metadata` and `type`. With `certificates` also `certificate`, a `PublicCertificate` or null. */
@@ -16,6 +16,8 @@ export interface ListQuery {
   /** The previous page's `next`. The other fields must be the same as for that page. */
   readonly from?: string;
 }
+
+export type ReadQuery = Locator & Pick<ListQuery, "forDisplay">;
 
 export type Selectors = Pick<ListQuery, "labelSelector" | "fieldSelector">;
 

@@ -33,6 +33,7 @@ export interface AffectedWorkload {
 export interface SameEffect {
   readonly verb: string;
   readonly args?: Readonly<Record<string, string>>;
+  readonly unknownArgs?: readonly string[];
   /** Absent: its keys are not known. */
   readonly sets?: readonly Assignment[];
 }

@@ -14,6 +14,8 @@ export interface Question {
   readonly verb: string;
   readonly verbKind: "read" | "change" | "own";
   readonly args: Readonly<Record<string, string>>;
+  /** On an implied question: arguments that may have any value. A rule on one of them restricts, and never allows. */
+  readonly unknownArgs?: readonly string[];
   /** Only for a verb that does a part of `apply`. Empty: its keys are not known. */
   readonly sets?: readonly Assignment[];
   readonly who: PolicyRequester;
@@ -69,7 +71,7 @@ export interface Question {
 }
 
 export type ImpliedQuestion = Pick<Question, "verb" | "args" | "sets" | "places" | "isTypedWord" | "needsRule"> &
-  Partial<Pick<Question, "risks" | "newRisks">>;
+  Partial<Pick<Question, "risks" | "newRisks" | "unknownArgs">>;
 
 export interface StepQuestion
   extends Pick<

@@ -6,7 +6,7 @@ import type { Access, ClusterNames } from "../kube/access.ts";
 import type { ArgoDestination } from "../kube/argo-destination.ts";
 import type { AppRow } from "../kube/gitops-app.ts";
 import type { Call, Kind, KubeObject, Locator, ObjectRef } from "../kube/kube.ts";
-import type { KubeList, KubeTable, ListQuery, Selectors, TableQuery } from "../kube/lists.ts";
+import type { KubeList, KubeTable, ListQuery, ReadQuery, Selectors, TableQuery } from "../kube/lists.ts";
 import type { PodHistory } from "../kube/pod-past.ts";
 import type { PodSummary } from "../kube/pod-summary.ts";
 import type { PublicCertificate } from "../kube/public-certificate.ts";
@@ -86,7 +86,7 @@ export interface Cluster {
   namespacesToList(kind: Kind): Promise<readonly (string | null)[] | Refusal>;
 
   /** One object, fresh from the server; null when there is none. Secret values are replaced before they leave the adapter. */
-  read(object: Locator): Promise<KubeObject | null | Refusal>;
+  read(object: ReadQuery): Promise<KubeObject | null | Refusal>;
   /** Returns the public fields of the certificate in a Secret, or null if there is none. The private key is never read. */
   certificateIn(secret: Locator): Promise<PublicCertificate | null | Refusal>;
   /** Returns the documents of these kinds from a Helm release's Secret, or null if it holds no release. Never returns Secrets. The result is for comparing, not for display. */

@@ -12,6 +12,7 @@ import { withKindChoices } from "../../kubernetes/kind-choices.ts";
 import { findRollouts } from "../../kubernetes/live/find-rollouts.ts";
 import { argoResource, findInHubs } from "../../kubernetes/live/hubs.ts";
 import { findMeantConfigMap } from "./config-map-target.ts";
+import { offerWholeKind } from "./describe-kind.ts";
 import { findDeletedPod } from "./gone-pod.ts";
 import { isBuiltInKind } from "./kind-names.ts";
 import { withKubectlHint } from "./kubectl-habits.ts";
@@ -47,7 +48,10 @@ export async function resolveTarget(clusters: Clusters, query: TargetQuery): Pro
   const found = isRefusal(own) ? ((await findAppInHubs(clusters, query, { parts, candidates, own })) ?? own) : own;
   if (isRefusal(found) && found.code === "no-such-target" && isClusterWord(query))
     return chooseCluster(query, candidates);
-  return isRefusal(found) ? withKubectlHint(found, query.verb, query.commandWith(query.text)) : found;
+  if (!isRefusal(found)) return found;
+  const mayBeKind = query.verb === "describe" && found.code === "no-such-target";
+  const offer = mayBeKind ? await offerWholeKind(clusters, { ...query, text: query.text }, candidates) : null;
+  return offer ?? withKubectlHint(found, query.verb, query.commandWith(query.text));
 }
 
 /** A cluster that was typed, or is the channel's, also stands for the apps that its hubs deploy to it. */

@@ -63,8 +63,9 @@ export function withEdits<Q extends Asked>(context: EditContext, question: Q): Q
 }
 
 /** A deletion has risks of its own, such as `data-loss`. */
-function asTyped({ verb, args, sets = [] }: SameEffect, on: Asked, { changes }: EditContext["plan"]): ImpliedQuestion {
-  const command = { verb, args: { ...on.args, ...args }, sets };
+function asTyped(effect: SameEffect, on: Asked, { changes }: EditContext["plan"]): ImpliedQuestion {
+  const { verb, args, sets = [] } = effect;
+  const command = { ...effect, args: { ...on.args, ...args }, sets };
   if (verb !== "delete") return { ...command, places: on.places };
   const own = allObjectChanges(changes).filter(({ object }) => exactName(object) === on.args.target);
   const { risks } = riskFields(riskFactsOf(own.map((change) => ({ ...change, operation: verb, after: null }))));

@@ -3,7 +3,8 @@
 import type { ClusterConfig, ImpersonationConfig } from "../../core/config/config.ts";
 import type { RandomBytes } from "../../core/ids.ts";
 import { isJsonObject, textAt } from "../../core/json/json.ts";
-import { apiVersionOf, type KubeObject, type Locator, pathOf } from "../../core/kube/kube.ts";
+import { apiVersionOf, type KubeObject, pathOf } from "../../core/kube/kube.ts";
+import type { ReadQuery } from "../../core/kube/lists.ts";
 import { secretReaderUser } from "../../core/kube/secret-reader.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Caller, Cluster, ClusterInfo, ListQuery, OverviewScope } from "../../core/ports/clusters.ts";
@@ -28,7 +29,6 @@ import type { HelmParts } from "./helm/open.ts";
 import { extractHelmManifest } from "./helm-manifest.ts";
 import { Identity } from "./identity.ts";
 import { type CallerIdentity, type Impersonation, mapCaller } from "./impersonate.ts";
-import { listedSecretsMask } from "./listed-secrets.ts";
 import { list, table } from "./lists.ts";
 import { logs } from "./logs.ts";
 import { Namespaces, readableNamespaces } from "./namespaces.ts";
@@ -123,17 +123,18 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
     if (tagged !== object) known.learn(object);
     return tagged;
   };
-  const readAt = async (api: Api, object: Locator, subresource?: string): Promise<KubeObject | null | Refusal> => {
+  const shownAlone = (object: KubeObject): KubeObject =>
+    tagSecret(object, parts.secretTagKey) === object ? object : knownSecrets(parts.secretTagKey).hide(object);
+  const readAt = async (api: Api, object: ReadQuery, subresource?: string): Promise<KubeObject | null | Refusal> => {
     const body = await api.get(pathOf(object, subresource));
     if (isRefusal(body) || !isJsonObject(body)) return isRefusal(body) ? body : null;
     const typeMeta = subresource === undefined ? { apiVersion: apiVersionOf(object.kind), kind: object.kind.kind } : {};
-    return shown({ ...typeMeta, ...body });
+    return (object.forDisplay ? shownAlone : shown)({ ...typeMeta, ...body });
   };
-  const listed = listedSecretsMask(parts.secretTagKey, known);
   const createReads = (api: Api): Cluster["shared"] => ({
     read: (object) => readAt(api, object),
-    list: (query) => list(api, query, query.forDisplay ? listed : shown),
-    table: (query) => table(api, query, listed),
+    list: (query) => list(api, query, query.forDisplay ? shownAlone : shown),
+    table: (query) => table(api, query, shownAlone),
     logs: (query) => logs(api, query),
   });
   // The bot treats a missing object as proof, for example that a grant has ended. It would be missing in a wrong cluster too.

@@ -2,7 +2,6 @@
 // Every hidden value becomes the same `***`. Tags would tell which of them are equal, and so confirm a guess.
 
 import { isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../../core/json/json.ts";
-import type { Cluster } from "../../core/ports/clusters.ts";
 import { leafMask } from "../../core/secrets/mask-by-origin.ts";
 import { type MaskLeaf, maskFields } from "../../core/secrets/secret-fields.ts";
 import { maskText } from "../../core/secrets/secrets.ts";
@@ -15,6 +14,9 @@ export const hiddenMark = "***";
 const anyKey = new Uint8Array(32);
 const mask = () => hiddenMark;
 
+/** If one object's secrets were hidden in another, a guess in a ConfigMap of one's own would be confirmed. */
+export const hideAlone = <T extends Json>(value: T): T => knownSecrets(anyKey).hide(value);
+
 export interface Redactor {
   /** Hides the values of the Secrets that are embedded in an object. Call it before the object is cut down. */
   hideEmbedded(object: JsonObject): JsonObject;
@@ -24,7 +26,7 @@ export interface Redactor {
 }
 
 /** The objects of a listing repeat most of their texts, so each is judged once. */
-export function createRedactor({ hide }: Pick<Cluster, "hide">): Redactor {
+export function createRedactor(): Redactor {
   const [leaves, texts, copies] = [createCache<string>(), createCache<string>(), createCache<boolean>()];
   const storedLeaf = leafMask(mask, () => true);
   const leaf: MaskLeaf = (value, place) =>
@@ -39,8 +41,8 @@ export function createRedactor({ hide }: Pick<Cluster, "hide">): Redactor {
     return isSecretObject(value);
   };
   return {
-    hideEmbedded: (object) => (holdsSecret(object) ? knownSecrets(anyKey).hide(object) : object),
-    object: (object) => mapAt(maskAsSent(maskFields(hide(object), mask, leaf), "", text)),
+    hideEmbedded: (object) => (holdsSecret(object) ? hideAlone(object) : object),
+    object: (object) => mapAt(maskAsSent(maskFields(hideAlone(object), mask, leaf), "", text)),
     text,
   };
 }

@@ -75,7 +75,7 @@ function isHiddenAlone({ keys, value }: Comparison): boolean {
         ...keys,
       ) !== value
     );
-  return at(createRedactor({ hide: (same) => same }).object(object), ...keys) !== value;
+  return at(createRedactor().object(object), ...keys) !== value;
 }
 
 /** It depends only on what was typed. A value that passes is a generated id or a switch, or equals no hidden one. */

@@ -30,7 +30,7 @@ function objectsWith(namespace: string, secret: string, at: number) {
       { name: "DB", value: `postgres://app:${secret}@db` },
     ],
   };
-  const template = { metadata: { labels: { app: name } }, spec: { containers: [container] } };
+  const template = { metadata: { labels: { app: name, passphrase: secret } }, spec: { containers: [container] } };
   const labelled = (labels: object) => ({ name, namespace, labels });
   return [
     { apiVersion: "v1", kind: "Secret", metadata: labelled({ word: secret }), data: { word: btoa(secret) } },
@@ -44,7 +44,7 @@ function objectsWith(namespace: string, secret: string, at: number) {
       apiVersion: "apps/v1",
       kind: "Deployment",
       metadata: labelled({ token: secret }),
-      spec: { replicas: 0, selector: { matchLabels: { app: name } }, template },
+      spec: { replicas: 0, selector: { matchLabels: template.metadata.labels }, template },
     },
   ];
 }
@@ -89,7 +89,7 @@ const reads = oneOf(...Object.entries(pathsByKind)).chain(([kind, paths]) => {
   const path = oneOf(...paths);
   const label = kind === "deploy" ? "token" : "word";
   const output = fc.oneof(
-    oneOf("yaml", "json", "name", "describe"),
+    oneOf("yaml", "json", "name", "describe", "wide"),
     path.map((one) => `custom-columns=A:${one}`),
     path.map((one) => `jsonpath={range .items[*]}{${one}}{end}`),
     fc

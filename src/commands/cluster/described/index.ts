@@ -4,8 +4,9 @@ import { timeSlices } from "../../../core/async/event-loop.ts";
 import { at, type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { createRedactor } from "../../../kubernetes/print/redact.ts";
+import { createRedactor, hideAlone } from "../../../kubernetes/print/redact.ts";
 import { type EventLine, type Events, formatSeen, listEvents } from "../workloads/events.ts";
+import { describeClaim } from "./claim.ts";
 import {
   aligned,
   allFields,
@@ -38,6 +39,7 @@ const describers: ReadonlyMap<string, Describer> = new Map<string, Describer>([
   ["v1 Pod", describePod],
   ["v1 Node", describeNode],
   ["v1 Service", describeService],
+  ["v1 PersistentVolumeClaim", describeClaim],
   ...workloads.map((kind) => [kind, describeWorkload] as const),
 ]);
 
@@ -68,16 +70,17 @@ export async function describeOne(cluster: Cluster, object: JsonObject, events: 
   ]).join("\n");
 }
 
-export function describeEvents(cluster: Cluster, { lines, remaining }: Events, now: number): Lines {
-  const { text } = createRedactor(cluster);
+export function describeEvents({ lines, remaining }: Events, now: number): Lines {
+  const { text } = createRedactor();
   const row = (event: EventLine) =>
-    [event.type, event.reason, formatSeen(event, now), event.source, cluster.hide(event.text)].map(text);
+    [event.type, event.reason, formatSeen(event, now), event.source, hideAlone(event.text)].map(text);
   const rows = table(["Type", "Reason", "Age", "From", "Message"], lines.toSorted((a, b) => a.at - b.at).map(row));
   return section("Events", [...rows, ...(remaining > 0 ? ["Some may be missing: there are too many to read."] : [])]);
 }
 
 /** Each of these costs a call for its pods or endpoints. */
-const maxNodesAndServices = 100;
+const withRelated = ["Node", "Service", "PersistentVolumeClaim"];
+const maxWithRelated = 100;
 
 interface Described {
   readonly namespace: string | null;
@@ -90,10 +93,10 @@ export async function describeAll(
   items: readonly Described[],
   now: number,
 ): Promise<string | Refusal> {
-  if (items.filter(({ object }) => object.kind === "Node" || object.kind === "Service").length > maxNodesAndServices)
+  if (items.filter(({ object }) => withRelated.includes(textAt(object, "kind"))).length > maxWithRelated)
     return refuse(
       "too-long",
-      `The bot describes up to ${maxNodesAndServices} nodes and Services at once.`,
+      `The bot describes up to ${maxWithRelated} nodes, Services and claims at once.`,
       "Select some with -l.",
     );
   const [texts, pause] = [new Map<Described, string>(), timeSlices()];
@@ -108,7 +111,7 @@ export async function describeAll(
       );
       const events = isRefusal(found)
         ? field("Events", `not read. ${found.message}`)
-        : describeEvents(cluster, { ...found, lines }, now);
+        : describeEvents({ ...found, lines }, now);
       texts.set(item, await describeOne(cluster, item.object, events));
       await pause();
     }

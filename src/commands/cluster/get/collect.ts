@@ -3,14 +3,16 @@
 import { mapInSlices, timeSlices } from "../../../core/async/event-loop.ts";
 import { type JsonObject, mapAt } from "../../../core/json/json.ts";
 import type { Kind } from "../../../core/kube/kube.ts";
+import { isBuiltInGroup } from "../../../core/policy/built-in-groups.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Template } from "../../../kubernetes/jsonpath/parse.ts";
 import { type Projection, project, projectionOf } from "../../../kubernetes/jsonpath/projection.ts";
 import { createRedactor, type Redactor } from "../../../kubernetes/print/redact.ts";
+import { mayPrintHidden, redactCells } from "../../../kubernetes/print/redact-cells.ts";
 import { sortByPath } from "../../../kubernetes/print/sort.ts";
 import { probeTest, toSelectors } from "../../../kubernetes/selectors/typed.ts";
 import { type Page, type PageQuery, readPages } from "./pages.ts";
-import { type GetArgs, isTable, maxObjects, printsLabels, usesFields } from "./params.ts";
+import { type GetArgs, isTable, isWide, maxObjects, printsLabels, usesFields } from "./params.ts";
 import { checkFields, type Reading } from "./policy.ts";
 import type { Wanted } from "./wanted.ts";
 
@@ -40,13 +42,15 @@ interface Collector extends Reading {
 const pageSize = 250;
 /** A Secret may have a megabyte, and a page of them is masked at once. */
 const secretsPageSize = 20;
+/** Some custom resources are large, such as scan reports and Argo CD's apps. */
+const customPageSize = 50;
 const maxKeptChars = 10_000_000;
 const narrow = "Narrow it with -n, -l or --field-selector";
 
 export async function collect(reading: Reading, all: readonly Wanted[], limit: number): Promise<Listing | Refusal> {
-  const { args, cluster } = reading;
+  const { args } = reading;
   const listing: Listing = { items: [], remaining: 0, onlyIn: new Map(), missing: [], forbidden: [] };
-  const redactor = createRedactor(cluster);
+  const redactor = createRedactor();
   const collector: Collector = {
     ...reading,
     listing,
@@ -68,7 +72,6 @@ export async function collect(reading: Reading, all: readonly Wanted[], limit: n
   }
   if (args.sortBy !== undefined && listing.remaining > 0)
     return refuse("too-long", `The bot sorts up to ${maxObjects} objects, and there are more.`, `${narrow}.`);
-  // Only now are the values of all listed Secrets known, which other objects may repeat.
   const items = await mapInSlices(listing.items, (item) => ({
     ...item,
     cells: item.cells.map(redactor.text),
@@ -95,15 +98,30 @@ async function collectOne(collector: Collector, wanted: Wanted): Promise<Refusal
         listing.remaining = isProbed === null ? page.rows.length - at + page.remaining : 1;
         return null;
       }
-      const refusal = keep(collector, { ...row, object, kind, columns: page.columns });
+      const cells = checksCells(collector.args, kind)
+        ? redactCells(
+            row.cells,
+            withoutManagedFields(row.object ?? {}),
+            collector.redactor.object(withoutManagedFields(object)),
+          )
+        : row.cells;
+      const refusal = keep(collector, { ...row, cells, object, kind, columns: page.columns });
       if (refusal !== null) return refusal;
     }
   }
   return null;
 }
 
+const checksCells = (args: GetArgs, kind: Kind): boolean =>
+  isTable(args) && mayPrintHidden(kind, isWide(args) ? "wide" : "normal");
+
+function objectsPerPage({ kind, group }: Kind): number {
+  if (kind === "Secret") return secretsPageSize;
+  return isBuiltInGroup(group) ? pageSize : customPageSize;
+}
+
 function toQuery({ args, limit, isProbed }: Collector, { kind, namespace, name }: Wanted): PageQuery {
-  const withObjects = usesFields(args) || isProbed !== null;
+  const withObjects = usesFields(args) || isProbed !== null || checksCells(args, kind);
   return {
     kind,
     namespace,
@@ -111,7 +129,7 @@ function toQuery({ args, limit, isProbed }: Collector, { kind, namespace, name }
     ...toSelectors(args),
     withObjects,
     forDisplay: true,
-    limit: Math.min(withObjects && kind.kind === "Secret" ? secretsPageSize : pageSize, limit + 1),
+    limit: Math.min(withObjects ? objectsPerPage(kind) : pageSize, limit + 1),
     form: isTable(args) || !withObjects ? "table" : "objects",
   };
 }

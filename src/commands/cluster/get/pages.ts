@@ -65,7 +65,7 @@ async function readPage(cluster: Cluster, query: PageQuery): Promise<Page | Refu
   const { kind, namespace, name, labelSelector, fieldSelector } = query;
   // One object needs only the right to get it.
   if (name !== undefined && (namespace !== null || !kind.namespaced) && !labelSelector && !fieldSelector) {
-    const object = await cluster.read({ cluster: cluster.info.name, kind, namespace, name });
+    const object = await cluster.read({ cluster: cluster.info.name, kind, namespace, name, forDisplay: true });
     return isRefusal(object) ? object : { columns: [], rows: object === null ? [] : [toRow(object)], remaining: 0 };
   }
   const fields = [fieldSelector, name && `metadata.name=${name}`].filter((part) => part).join(",");

@@ -46,6 +46,8 @@ export type GetArgs = ArgsOf<typeof getParams>;
 /** Whether the answer is the API server's table. */
 export const isTable = ({ output }: GetArgs): boolean => output === undefined || output.format === "wide";
 
+export const isWide = (args: GetArgs): boolean => args.wide || args.output?.format === "wide";
+
 export const printsFields = (args: GetArgs): boolean => !isTable(args) && args.output?.format !== "name";
 
 export const printsLabels = (args: GetArgs): boolean => args.showLabels || args.labelColumns !== undefined;

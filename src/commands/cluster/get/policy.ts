@@ -6,7 +6,7 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { TypedArgs } from "../../../core/verbs/context.ts";
 import type { Target } from "../../../core/verbs/params.ts";
 import { scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
-import { type GetArgs, printsFields } from "./params.ts";
+import { type GetArgs, isWide, printsFields } from "./params.ts";
 import type { Wanted } from "./wanted.ts";
 
 export interface Reading {
@@ -59,7 +59,7 @@ function typedFlags(args: GetArgs): TypedArgs {
     ...args,
     name: undefined,
     output: args.output?.format,
-    wide: args.wide || args.output?.format === "wide",
+    wide: isWide(args),
   };
   const given = Object.entries(flags).filter(([, value]) => value && typeof value !== "object");
   return Object.fromEntries(given.map(([key, value]) => [key, value === true ? "" : String(value)]));

@@ -8,7 +8,7 @@ import { alignColumns } from "../../../kubernetes/print/columns.ts";
 import { sortedEntries } from "../../../kubernetes/print/values.ts";
 import { podLines, tableLayout } from "../workloads/table-layout.ts";
 import type { Item } from "./collect.ts";
-import type { GetArgs } from "./params.ts";
+import { type GetArgs, isWide } from "./params.ts";
 import { kindPrefix, type Wanted } from "./wanted.ts";
 
 type Column = readonly [header: string, cell: (item: Item) => string];
@@ -26,7 +26,6 @@ export function buildTables(items: readonly Item[], wanted: readonly Wanted[], a
 }
 
 function chooseColumns({ columns, kind }: Item, args: GetArgs, prefix: string): readonly Column[] {
-  const isWide = args.wide || args.output?.format === "wide";
   const namespace: Column = ["NAMESPACE", (item) => item.namespace ?? ""];
   const served = columns.map(
     ({ name }, at): Column => [name.toUpperCase(), ({ cells }) => `${name === "Name" ? prefix : ""}${cells[at] ?? ""}`],
@@ -37,7 +36,7 @@ function chooseColumns({ columns, kind }: Item, args: GetArgs, prefix: string): 
   ];
   return [
     ...(kind.namespaced && (args.namespace === undefined || args.allNamespaces) ? [namespace] : []),
-    ...served.filter((_, at) => isWide || columns[at]?.priority === 0),
+    ...served.filter((_, at) => isWide(args) || columns[at]?.priority === 0),
     ...(args.labelColumns ?? []).map(label),
     ...(args.showLabels ? [["LABELS", formatLabels] as const] : []),
   ];

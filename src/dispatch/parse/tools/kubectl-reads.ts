@@ -18,7 +18,8 @@ const hasFlag = (line: Line, ...names: string[]): boolean => flagValue(line, ...
 /** One object has the bot's own page. A kind, a selector or several names give kubectl's text. */
 function describe(line: Line): string | null {
   const [first = "", ...names] = line.words;
-  const isKind = isBuiltInKind(first) && !first.includes("/");
+  // kubectl takes no name without a kind.
+  const isKind = (isBuiltInKind(first) || (line.namesTool && first !== "")) && !first.includes("/");
   const isList = first.includes(",") || hasFlag(line, "l", "selector", "A", "all-namespaces");
   const isOne = names.length === 0 ? !isKind : names.length === 1 && !first.includes("/");
   return isOne && !isList
@@ -48,6 +49,17 @@ const output = (value: string): string | null =>
     ? `--output ${quoted(value)}`
     : null;
 
+function apiResources(line: Line): string {
+  const group = flagValue(line, "api-group");
+  const namespaced = flagValue(line, "namespaced");
+  const fields = [
+    ...(group === undefined ? [] : [`group=${group}`]),
+    ...(namespaced === undefined ? [] : [`namespaced=${namespaced ?? true}`]),
+    ...(flagValue(line, "verbs")?.split(",") ?? []).map((verb) => `verbs=${verb}`),
+  ];
+  return `get api-resources${fields.length === 0 ? "" : ` --field-selector ${quoted(fields.join())}`}`;
+}
+
 export const readTranslations: readonly Translation[] = [
   {
     typed: "get",
@@ -65,5 +77,12 @@ export const readTranslations: readonly Translation[] = [
     command: (line) => `events ${flagValue(line, "for") ?? line.words.join(" ")}`,
     flags: { types: byType("--warnings", null) },
   },
+  {
+    typed: "api-resources",
+    command: apiResources,
+    valueFlags: "api-group verbs categories",
+    flags: { o: output, output, "sort-by": () => null },
+  },
+  { typed: "api-versions", command: "get api-versions" },
   { typed: "top", command: withNames("top"), flags: implied("use-protocol-buffers") },
 ];

@@ -12,6 +12,8 @@ export interface Line {
   readonly flags: readonly Flag[];
   /** What follows the command, from `--` or an operator of the shell. */
   readonly rest: string;
+  /** It begins with the tool's name. Otherwise it may be a command of the bot. */
+  readonly namesTool?: boolean | undefined;
   /** When it was sent, if the caller has a clock. */
   readonly now?: number | undefined;
 }

@@ -63,7 +63,7 @@ export function translate(all: readonly string[], verbs: Verbs, now?: number): T
   const tool = namedTool ?? kubectl;
   const typed = args.slice(namedTool === undefined ? 0 : 1);
   for (const translation of tool.translations) {
-    const match = matchLine(typed, { tool, translation, now }, verbs);
+    const match = matchLine(typed, { tool, translation, now, namesTool: namedTool !== undefined }, verbs);
     if (match === null) continue;
     const { command, action } = match;
     // Without `kubectl` before them, `run` and `create` are not kubectl's.
@@ -90,11 +90,11 @@ function checkKnownCommand(typed: readonly string[], verbs: Verbs): Translated |
 
 function matchLine(
   typed: readonly string[],
-  { tool, translation, now }: Pick<Match, "tool" | "translation"> & Pick<Line, "now">,
+  { tool, translation, ...context }: Pick<Match, "tool" | "translation"> & Pick<Line, "now" | "namesTool">,
   verbs: Verbs,
 ): Match | null {
   const read = readLine(typed, tool, translation);
-  const line = read && { ...read, now };
+  const line = read && { ...read, ...context };
   const command = line && formatCommand(translation, line);
   const action = command === null ? undefined : findAction(command, verbs);
   if (line === null || command === null || action === undefined) return null;
@@ -103,7 +103,11 @@ function matchLine(
   const [cut] = line.flags.find(([name, value]) => value === null && own.get(name) === "value") ?? [];
   if (cut === undefined || translation.switches?.split(" ").includes(cut))
     return { tool, translation, line, command, action };
-  return matchLine(typed, { tool: { ...tool, valueFlags: `${tool.valueFlags} ${cut}` }, translation, now }, verbs);
+  return matchLine(
+    typed,
+    { tool: { ...tool, valueFlags: `${tool.valueFlags} ${cut}` }, translation, ...context },
+    verbs,
+  );
 }
 
 const isKubectlHabit = ({ kind, text }: LeftOut): boolean =>

@@ -1,0 +1,56 @@
+// Describes a PersistentVolumeClaim with the pods that use it, in kubectl's words and order.
+
+import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { readPages } from "../get/pages.ts";
+import { maxObjects } from "../get/params.ts";
+import { nameOf } from "../pages/related.ts";
+import { allFields, conditions, field, type Lines, labelsAndAnnotations, list } from "./fields.ts";
+
+export async function describeClaim(claim: JsonObject, cluster: Cluster): Promise<Lines> {
+  const { storageClassName, volumeName, volumeMode, accessModes, ...others } = mapAt(claim, "spec");
+  const isDeleting = textAt(claim, "metadata", "deletionTimestamp") !== "";
+  const modes = listAt(accessModes).map((mode) => textAt(mode).replace("Many", "X").replaceAll(/[a-z]/g, ""));
+  return [
+    ...field("StorageClass", storageClassName),
+    ...field("Status", isDeleting ? "Terminating" : at(claim, "status", "phase")),
+    ...field("Volume", volumeName),
+    ...labelsAndAnnotations(claim),
+    ...field("Finalizers", `[${listAt(claim, "metadata", "finalizers").join(" ")}]`),
+    ...field("Capacity", at(claim, "status", "capacity", "storage")),
+    ...field("Access Modes", modes.join(",")),
+    ...field("VolumeMode", volumeMode),
+    ...allFields(others),
+    ...list("Used By", await readUsedBy(claim, cluster)),
+    ...conditions(claim, ["type", "status", "lastTransitionTime", "reason", "message"]),
+  ];
+}
+
+const unknown = "unknown: the pods could not all be listed";
+const pageSize = 250;
+
+/** People delete a claim that no pod uses, so a partial list never passes for a whole one. */
+export async function readUsedBy(claim: JsonObject, cluster: Cluster): Promise<Lines> {
+  const kind = await cluster.kindOfManifest("v1", "Pod");
+  if (isRefusal(kind)) return [unknown];
+  const namespace = textAt(claim, "metadata", "namespace");
+  const names: string[] = [];
+  let count = 0;
+  for await (const page of readPages(cluster, { kind, namespace, limit: pageSize, form: "objects" })) {
+    if (isRefusal(page) || count >= maxObjects) return [unknown];
+    count += page.rows.length;
+    names.push(
+      ...page.rows.filter(({ object = {} }) => claimsOf(object).includes(nameOf(claim))).map(({ name }) => name),
+    );
+  }
+  return names.sort();
+}
+
+function claimsOf(pod: JsonObject): readonly string[] {
+  const claimOf = (volume: Json) =>
+    at(volume, "ephemeral") === undefined
+      ? textAt(volume, "persistentVolumeClaim", "claimName")
+      : `${nameOf(pod)}-${textAt(volume, "name")}`;
+  return listAt(pod, "spec", "volumes").map(claimOf);
+}
