@@ -1,7 +1,7 @@
 // Tests that a patch tells the policy the arguments of the verb whose effect it has.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { decide } from "../../src/approvals/policy/decide.ts";
+import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { canaryParams } from "../../src/commands/canary/params.ts";
 import { observePatch } from "../../src/commands/cluster/patches/observe.ts";
 import { sameEffects } from "../../src/commands/cluster/patches/same-effect.ts";
@@ -56,7 +56,7 @@ test("Guarantee (policy): A rule that restricts a canary by any of its arguments
       "{ name: patches, when: { verbs: patch }, allow: true }",
       `{ name: careful, when: { verbs: canary, ${condition} }, ${effect} }`,
     ];
-    return decide(loadRules(rules).policy, question).kind;
+    return decidePolicy(loadRules(rules).policy, question).kind;
   };
   for (const effect of ["deny: No.", "approvals: { count: 2, from: platform }"]) {
     for (const condition of [

@@ -87,6 +87,13 @@ function rewriteHasCalls(expr: Expr): Expr {
       exprKind: { ...equality.exprKind, value: { ...equality.exprKind.value, args: [field, field] } },
     };
   }
+  // Unlike `has()`, `in` fails if `args` itself is unknown.
+  if (
+    exprKind.case === "selectExpr" &&
+    exprKind.value.testOnly &&
+    exprKind.value.operand?.exprKind.case === "identExpr"
+  )
+    return parse(`${JSON.stringify(exprKind.value.field)} in args`).expr ?? expr;
   return mapSubexpressions(expr, rewriteHasCalls);
 }
 
