@@ -4,6 +4,7 @@ import { after, before, test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";
 import { objectChanges, type Plan } from "../../src/core/records/plan.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import { guardedBody } from "../../src/integrations/kubernetes/guard.ts";
 import { openVerbHarness, type VerbHarness } from "./harness.ts";
 import { refusedAs } from "./make.ts";
 
@@ -52,6 +53,22 @@ test("the node is cordoned first, then each pod is evicted but those of DaemonSe
     podsOn("node-1").map(({ metadata }) => metadata.deletionTimestamp),
     here.map(() => undefined),
   );
+});
+
+test("the grace period is on the card and in each eviction that is sent, and 0 is a forced deletion", async () => {
+  for (const seconds of [45, 0]) {
+    const plan = await planned(`drain node-1 --grace-period=${seconds}`);
+    assert.match(plan.highlights.join(), new RegExp(`gets ${seconds} seconds`));
+    assert.equal(
+      plan.risks.some(({ kind }) => kind === "forced-deletion"),
+      seconds === 0,
+    );
+    for (const { call } of objectChanges(plan.changes).slice(1)) {
+      const sent = guardedBody(call, { fresh: { metadata: { uid: "u", resourceVersion: "1" } }, requestId: "r" });
+      assert.deepEqual(JSON.parse(sent).deleteOptions, { gracePeriodSeconds: seconds, preconditions: { uid: "u" } });
+    }
+  }
+  assert.deepEqual((await planned("drain node-1 --grace-period -1")).changes, (await planned("drain node-1")).changes);
 });
 
 test("lost data and pods that nothing creates again are asked for by kubectl's flags, and told to approvers", async () => {

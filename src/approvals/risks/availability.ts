@@ -16,7 +16,7 @@ export const outOfServiceRisks: RiskFamily = (change) => {
 export const availabilityRisks: RiskFamily = (change) =>
   change.operation === "delete"
     ? isEviction(change.call)
-      ? []
+      ? forcedRisks(change, "deleteOptions")
       : deletionRisks(change)
     : [...scalingRisks(change), ...restartRisks(change), ...cordonRisks(change), ...finalizerRisks(change)];
 
@@ -27,11 +27,14 @@ function finalizerRisks(change: PreviewedChange): readonly RiskFact[] {
   return removed.length === 0 ? [] : [riskFact("finalizer-removal", "high", message, change)];
 }
 
-function deletionRisks(change: PreviewedChange): readonly RiskFact[] {
-  const facts = [riskFact("deletion", "high", `${nameOf(change)} is deleted.`, change)];
+function forcedRisks(change: PreviewedChange, ...optionsPath: readonly string[]): readonly RiskFact[] {
+  if (at(change.call.body, ...optionsPath, "gracePeriodSeconds") !== 0) return [];
   const danger = isKind(change, "", "Pod") ? " Its containers may still run, even beside a replacement." : "";
-  if (at(change.call.body, "gracePeriodSeconds") === 0)
-    facts.unshift(riskFact("forced-deletion", "high", `${nameOf(change)} gets no grace period.${danger}`, change));
+  return [riskFact("forced-deletion", "high", `${nameOf(change)} gets no grace period.${danger}`, change)];
+}
+
+function deletionRisks(change: PreviewedChange): readonly RiskFact[] {
+  const facts = [...forcedRisks(change), riskFact("deletion", "high", `${nameOf(change)} is deleted.`, change)];
   const lost = describeDataLoss(change);
   if (lost !== null) facts.unshift(riskFact("data-loss", "high", `With ${nameOf(change)}, ${lost}.`, change));
   return facts;

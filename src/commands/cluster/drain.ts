@@ -20,6 +20,7 @@ import {
   planEviction,
   sortGuardedLast,
 } from "./nodes/evictions.ts";
+import { gracePeriodFlag, gracePeriodLine } from "./nodes/grace-period.ts";
 import { countOtherSchedulableNodes, noNodesLeftRisks, otherNodesNotes } from "./nodes/other-nodes.ts";
 import { listBudgets, namespacedName, type PodsOnNode, podsOnNode } from "./nodes/pods-on-node.ts";
 
@@ -51,6 +52,7 @@ export const drain = defineChange({
     target: target({ kinds: ["nodes"], scope: "object", summary: "the node" }),
     deleteEmptydirData: onOff("also evict pods that lose the data of their emptyDir volumes"),
     force: onOff("also evict pods that no controller creates again"),
+    gracePeriod: gracePeriodFlag,
     ignoreDaemonsets: onOff("always so: pods of DaemonSets stay"),
   },
   needs: ["clusters"],
@@ -92,7 +94,9 @@ export const drain = defineChange({
         `To allow new pods on it: \`/ops uncordon ${name}\``,
       );
     const cordon = isCordoned ? [] : [patchChange(live, { spec: { unschedulable: true } })];
-    const evictions = approvedEvictions ?? toEvict.map((pod) => planEviction(pod, { cluster: live.ref.cluster, kind }));
+    const { gracePeriod } = args;
+    const evictions =
+      approvedEvictions ?? toEvict.map((pod) => planEviction(pod, { cluster: live.ref.cluster, kind }, gracePeriod));
     const uids = new Set(evictions.map(({ object }) => object.uid));
     const ended = findEndedWork(
       pods.filter((pod) => uids.has(textAt(pod, "metadata", "uid"))),
@@ -100,7 +104,7 @@ export const drain = defineChange({
     );
     const maxGraceSeconds = Math.max(
       0,
-      ...toEvict.map(({ pod }) => numberAt(pod, 30, "spec", "terminationGracePeriodSeconds")),
+      ...toEvict.map(({ pod }) => gracePeriod ?? numberAt(pod, 30, "spec", "terminationGracePeriodSeconds")),
     );
     return draft({
       title: `Drain node ${formatObjectInProse(live.ref)}: evict ${counted(evictions.length, "pod")}`,
@@ -119,6 +123,7 @@ export const drain = defineChange({
         "Only these pods are evicted. Pods that come to the node later are named at the end.",
         "Uncordon does not bring evicted pods back.",
       ],
+      ...(gracePeriod !== undefined && { highlights: [gracePeriodLine(gracePeriod)] }),
       verifyWithinMs: podExitTimeoutMs + maxGraceSeconds * 1_000,
     });
   },

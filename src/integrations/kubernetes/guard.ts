@@ -34,7 +34,8 @@ export function guardedBody(call: Call, versions: Versions): string {
       });
     case "eviction-preconditions": {
       const { uid } = freshVersion(versions.fresh);
-      return canonicalJson({ ...objectBody(call), deleteOptions: { preconditions: { uid } } });
+      const deleteOptions = { ...mapAt(call.body, "deleteOptions"), preconditions: { uid } };
+      return canonicalJson({ ...objectBody(call), deleteOptions });
     }
     case "json-patch-test":
       return canonicalJson(patchBody(call, versions, annotates));

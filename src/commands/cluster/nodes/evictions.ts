@@ -22,6 +22,7 @@ export interface PodToEvict {
 export function planEviction(
   { pod, outcome }: PodToEvict,
   { cluster, kind }: Pick<ObjectRef, "cluster" | "kind">,
+  gracePeriodSeconds?: number,
 ): ObjectChange {
   const { name = "", namespace = "", uid = "", labels = {}, ownerReferences = [] } = mapAt(pod, "metadata");
   const object: ObjectRef = { cluster, kind, name: String(name), namespace: String(namespace), uid: String(uid) };
@@ -35,7 +36,12 @@ export function planEviction(
       path: pathOf(object, "eviction"),
       query: {},
       contentType: "application/json",
-      body: { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } },
+      body: {
+        apiVersion: "policy/v1",
+        kind: "Eviction",
+        metadata: { name, namespace },
+        ...(gracePeriodSeconds !== undefined && { deleteOptions: { gracePeriodSeconds } }),
+      },
       guard: "eviction-preconditions",
     },
     before: {
