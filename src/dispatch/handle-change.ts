@@ -244,6 +244,7 @@ async function dryRun(
     message: dryRunMessage(plan, decision, {
       missing,
       frozen,
+      leftOutFlags: resolved.parsed.leftOutFlags,
       command: commandToRequest(deps.verbs, resolved, plan),
       halted: runsDuringHalt({ plan, requester: person }) ? null : await currentHaltText(deps),
     }),

@@ -131,3 +131,10 @@ test("a dry run has a button only if approvals are needed and nothing blocks the
   for (const text of [shown("deny"), shown("approvals", { frozen }), shown("approvals", { halted: "Halted." })])
     assert.doesNotMatch(text, /Request it|restart cart/);
 });
+
+test("a dry run names the flag that was left out of the line, and its button says so", async () => {
+  const { parsed } = await resolve(fakeHandling(), "restart shop/checkout --left-out=--prune --dry-run");
+  const facts = { ...parsed, missing: "1 approval", frozen: null, halted: null, command: "restart cart" };
+  const shown = dryRunMessage(makePlan("Restart"), { kind: "approvals", rules: ["all"] } as never, facts);
+  assert.match(JSON.stringify(shown), /Left out of your line.*--prune.*"Request it without that"/);
+});

@@ -46,7 +46,7 @@ test("a hint keeps the text unchanged, and puts the bot's flags before it", asyn
   );
   assert.match(
     (await send("exec checkout --force -- echo --force")).text,
-    /`\/ops exec checkout --dry-run -- echo --force`/,
+    /`\/ops exec checkout --left-out=--force --dry-run -- echo --force`/,
   );
   assert.match((await send("exec chekout because x -- echo chekout")).text, /checkout because x -- echo chekout`/);
   assert.deepEqual((await send("exec checkout -- app --dry-run")).buttons, [

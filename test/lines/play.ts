@@ -41,9 +41,7 @@ async function type(session: Session, text: string): Promise<string> {
     .messages()
     .slice(known)
     .flatMap((message) => message.files);
-  return [answer, ...files.map((id) => Buffer.from(slack.file(id)?.contentBase64 ?? "", "base64").toString())].join(
-    "\n",
-  );
+  return [answer, ...files.map((id) => slack.file(id)?.content.toString() ?? "")].join("\n");
 }
 
 /** Also sends the command of the one button that is offered. */

@@ -29,6 +29,10 @@ const lines = {
   "kubectl -n a cnpg restart b": "help",
   "kubectl rollout restart deploy -n a": "get deploy -n a",
   "helm upgrade b ./chart": "help helm upgrade",
+  "kubectl drain b --grace-period 60 --timeout=5m --force=true": "drain b --grace-period 60 --force",
+  "kubectl drain b --pod-selector a=b": "drain b --left-out=--pod-selector --dry-run",
+  "kubectl create -f b.yaml -n a": "apply -n a",
+  "flux delete hr b -s": "delete helmreleases.helm.toolkit.fluxcd.io/b",
   "logs b --tial 5": undefined,
   "roll b back": undefined,
 };

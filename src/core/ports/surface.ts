@@ -113,6 +113,8 @@ export interface Form {
   readonly byParams?: true;
   /** The command that opens it again with its values, if that is more than `text`. */
   readonly reopen?: string;
+  /** The pasted line from which it was filled in. Sending that again opens it again. */
+  readonly pastedLine?: string;
   /** Describes what the command lacks. It is shown where no form can be opened yet. */
   readonly lacks?: Refusal;
 }

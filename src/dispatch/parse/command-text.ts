@@ -9,6 +9,7 @@ interface Extras {
   readonly reason?: string | null;
   readonly keepsReason?: boolean;
   readonly dryRun?: boolean;
+  readonly leftOutFlags?: string | undefined;
   readonly share?: boolean;
   /** The default for targets that name no place. */
   readonly place?: { readonly cluster: string | null; readonly namespace: string | null };
@@ -34,6 +35,7 @@ export function commandText(action: AnyAction, typed: Readonly<Record<string, st
   const { cluster = null, namespace = null } = more.place ?? {};
   if (cluster !== null) words.push("--cluster", quoted(cluster));
   if (namespace !== null) words.push("-n", quoted(namespace));
+  if (more.leftOutFlags) words.push(`--left-out=${quoted(more.leftOutFlags)}`);
   if (more.dryRun === true) words.push("--dry-run");
   if (more.keepsReason === true) words.push("--keep-reason");
   if (more.share === true) words.push("--share");

@@ -2,9 +2,11 @@
 
 import { isRefusal, type WrongFlag } from "../../core/refusal.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
+import { asTypedParam } from "./as-typed.ts";
 import { withEscapedValues } from "./escape-values.ts";
 import { parse } from "./parse.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
+import { proseParam } from "./prose.ts";
 import { plainText } from "./tokens.ts";
 import { splitVerbatim } from "./verbatim/split.ts";
 
@@ -33,8 +35,14 @@ export function withFlagFixed(text: string, wrong: WrongFlag | undefined, verbs:
   // The flag may have meant “only these” or “not yet”, so no command that takes effect is offered without it.
   const harmless = removed
     .filter(({ action }) => action.kind !== "own")
-    .map((fix) => ({ ...fix, dryRun: fix.action.kind === "change" }));
+    .map((fix) => (fix.action.kind === "change" ? asDryRunWithout(fix, typed) : fix));
   return { fixed: harmless, lead: harmless[0]?.dryRun ? "To see what it would do without it:" : "Without it:", verb };
+}
+
+/** A verb that takes free text would read `--left-out` as a part of it. */
+function asDryRunWithout(fix: Parsed, flag: string): Parsed {
+  const takesText = (proseParam(fix.action) ?? asTypedParam(fix.action)) !== null;
+  return { ...fix, dryRun: true, leftOutFlags: takesText ? undefined : flag.split("=")[0] };
 }
 
 /** A line of dataos-ctl is refused with its flag and value as one word, however they were typed. */

@@ -162,6 +162,7 @@ export function parseArguments(
     reason: reasons.length > 0 ? [...new Set(reasons)].join("; ") : (common.get("reason") ?? null),
     ...(common.has("keep-reason") && { keepsReason: true }),
     dryRun: common.has("dry-run"),
+    ...(common.has("left-out") && { leftOutFlags: common.get("left-out") }),
     share: common.has("share"),
     ...place,
   };

@@ -11,6 +11,8 @@ export interface Parsed {
   /** `--keep-reason`: a time in the reason says neither when to start nor how long to last. */
   readonly keepsReason?: boolean;
   readonly dryRun: boolean;
+  /** `--left-out`: the flags of the person's line that this dry run lacks. */
+  readonly leftOutFlags?: string | undefined;
   readonly share: boolean;
   /** kubectl's `--cluster` and `-n`, for targets that leave them out. */
   readonly cluster: string | null;

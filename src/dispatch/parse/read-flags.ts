@@ -155,6 +155,7 @@ function flagSpec(action: AnyAction, match: RegExpExecArray): Spec | null {
   }
   if (name === "cluster" || name === "namespace") return { key: null, name, takesValue: true };
   if (name === "keep-reason" && action.kind !== "read") return { key: null, name, takesValue: false };
+  if (name === "left-out" && action.kind === "change") return { key: null, name, takesValue: true };
   const common = commonFlags[action.kind].find((flag) => flag.name === name);
   return common === undefined ? null : { key: null, name, takesValue: common.usage !== "" };
 }

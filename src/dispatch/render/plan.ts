@@ -17,10 +17,12 @@ export interface DryRunFacts {
   readonly halted: string | null;
   /** The command without `--dry-run`; null if it is not to be offered. */
   readonly command: string | null;
+  readonly leftOutFlags?: string | undefined;
 }
 
 export function dryRunMessage(plan: Plan, decision: Decision, facts: DryRunFacts): Message {
-  const { frozen, halted, command } = facts;
+  const { frozen, halted, command, leftOutFlags } = facts;
+  const what = leftOutFlags ? "it without that" : "it";
   const parts: Part[] = [
     { kind: "heading", icon: "info", text: `Dry run: ${plan.title}` },
     { kind: "text", icon: decision.kind === "deny" ? "stop" : "info", text: [formatDecision(decision, facts)] },
@@ -28,16 +30,23 @@ export function dryRunMessage(plan: Plan, decision: Decision, facts: DryRunFacts
     ...(halted === null ? [] : [{ kind: "text", icon: "stop", text: sentenceText(halted) } as const]),
     ...planParts(plan),
     { kind: "small", text: ["Nothing was changed."] },
-    ...(command === null || frozen !== null || halted !== null ? [] : requestParts(decision, command)),
+    ...(leftOutFlags ? [leftOutPart(leftOutFlags)] : []),
+    ...(command === null || frozen !== null || halted !== null ? [] : requestParts(decision, command, what)),
   ];
   return message(`Dry run: ${plan.title}`, parts, isSmallPlan(plan) ? [] : diffAttachment(plan, "dry-run"));
 }
 
+function leftOutPart(flags: string): Part {
+  return { kind: "text", icon: "warn", text: ["Left out of your line, and of this plan: ", code(flags)] };
+}
+
 /** A button can't start a change that needs no approval, so that one is shown to be typed. */
-function requestParts(decision: Decision, command: string): readonly Part[] {
+function requestParts(decision: Decision, command: string, what: string): readonly Part[] {
   if (decision.kind === "deny") return [];
-  if (decision.kind === "allow") return [{ kind: "text", text: ["To run it, type ", code(`/ops ${command}`)] }];
-  return [{ kind: "buttons", buttons: [{ action: "run-command", label: "Request it", value: escapedText(command) }] }];
+  if (decision.kind === "allow") return [{ kind: "text", text: [`To run ${what}, type `, code(`/ops ${command}`)] }];
+  return [
+    { kind: "buttons", buttons: [{ action: "run-command", label: `Request ${what}`, value: escapedText(command) }] },
+  ];
 }
 
 function frozenParts(frozen: Freeze | null): readonly Part[] {

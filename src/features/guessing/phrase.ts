@@ -14,6 +14,7 @@ import { translate } from "../../dispatch/parse/tools/translate.ts";
 import { refusal } from "../../dispatch/refused.ts";
 import { prefersPhrase } from "./is-meant.ts";
 import { type Line, typedPhrase } from "./line.ts";
+import { replyWithManifest } from "./manifests/reply.ts";
 import { exactCommands } from "./names/exact-commands.ts";
 import { type Asker, findAsker, formatParsed } from "./names/resolution.ts";
 import { noMatch, type Understood, understand } from "./phrases/understand.ts";
@@ -27,6 +28,8 @@ export async function replyToToolLine(commandDeps: CommandDeps, failed: FailedCo
   const [, topic] = /^([a-z][a-z -]*?) (?:--help|-h)$/.exec(typedPhrase(failed)) ?? [];
   if (topic !== undefined && verbs.has(topic))
     return replyToGuess({ ...failed, verbs, code: "unknown-flag" }, { commands: [`help ${topic}`], isSure: true });
+  const form = failed.code === null ? null : await replyWithManifest(commandDeps, failed);
+  if (form !== null) return form;
   const translated =
     isRefusal(words) || failed.code === null ? null : translate(words, verbs, commandDeps.deps.clock.now());
   if (translated === null || isSameLine(translated.command, failed, verbs)) return null;

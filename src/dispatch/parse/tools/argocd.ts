@@ -49,6 +49,7 @@ const reads: readonly Translation[] = [
   },
   { typed: "proj list", command: "get appprojects.argoproj.io" },
   { typed: "proj get", command: "describe appproject/{1} --yaml" },
+  { typed: "proj windows|role list", command: "describe appproject/{1} --yaml" },
   { typed: "appset list", command: "get applicationsets.argoproj.io" },
   { typed: "appset get", command: "describe applicationset/{1} --yaml" },
 ];
@@ -67,6 +68,7 @@ const changes: readonly Translation[] = [
     harmlessWords: [0],
     note: "It restarts this one workload.",
   },
+  { typed: "appset delete", command: "delete applicationsets.argoproj.io/{1}", flags: implied("y yes") },
   { typed: "app terminate-op", command: ofApp("sync {} --terminate") },
   {
     typed: "app rollback",

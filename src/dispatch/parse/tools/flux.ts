@@ -24,6 +24,7 @@ const ofKinds = [...fluxResourceByWords].flatMap(([typed, resource]): readonly T
   table(typed, resource.split(".")[0] ?? ""),
   { typed: `export ${typed}`, command: named(`describe --yaml ${resource}`) },
   { typed: `export ${typed}`, command: `get ${resource} {1} --output yaml`, flags: implied("all") },
+  { typed: `delete ${typed}`, command: named(`delete ${resource}`), flags: implied("s silent") },
 ]);
 
 /** Makes the writes of Flux's own program. Apps have verbs of their own. */

@@ -1,5 +1,6 @@
 // Translates kubectl's lines for variables, resources, ConfigMaps, autoscalers and volumes.
 
+import { escapeValue } from "../../../core/verbs/value-quoting.ts";
 import { editFlagHints } from "../kubectl-habits.ts";
 import { singleTarget } from "./kubectl-target.ts";
 import { implied, type Line, type Translation } from "./line.ts";
@@ -34,9 +35,17 @@ export const editTranslations: readonly Translation[] = [
     flags: { ...flags, e: "{}", env: "{}" },
   },
   { typed: "set resources", command: singleTarget("set resources"), valueFlags, flags },
+  { typed: "set serviceaccount|sa", command: setServiceAccount },
   { typed: "autoscale", command: singleTarget("autoscale"), valueFlags },
   { typed: "edit", command: (line) => formCommand(singleTarget("")(line)?.trim() ?? "") },
 ];
+
+function setServiceAccount(line: Line): string | null {
+  const start = singleTarget("patch")({ ...line, words: line.words.slice(0, -1) }) ?? "";
+  if (!/^patch (?:deploy(?:ments?)?|sts|statefulsets?|ds|daemonsets?)\/./.test(start)) return null;
+  const patch = { spec: { template: { spec: { serviceAccountName: line.words.at(-1) } } } };
+  return `${start} --patch ${escapeValue(JSON.stringify(patch))}`;
+}
 
 /** Without values, these verbs open a form that shows the present ones. */
 function formCommand(target: string): string | null {

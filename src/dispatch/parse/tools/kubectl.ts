@@ -83,13 +83,28 @@ export const kubectl: Tool = {
         /^(?:cronjobs?|cj)(?:\.batch)?\//.test(flagValue(line, "from") ?? "") ? `run ${flagValue(line, "from")}` : null,
       harmlessWords: [0],
     },
-    { typed: "drain", command: singleTarget("drain"), flags: { "delete-local-data": "--delete-emptydir-data" } },
+    {
+      typed: "drain",
+      command: singleTarget("drain"),
+      valueFlags: "pod-selector skip-wait-for-delete-timeout",
+      flags: {
+        ...harmless("skip-wait-for-delete-timeout chunk-size"),
+        "delete-local-data": "--delete-emptydir-data",
+        "disable-eviction": (value) => (value === "false" ? "" : null),
+      },
+    },
     ...["cordon", "uncordon"].map((verb) => ({ typed: verb, command: singleTarget(verb) })),
     {
       typed: "apply|diff",
       command: "{0}",
       flags: { ...harmless("f filename k kustomize R recursive"), ...implied("server-side") },
       note: "The bot reads no path or URL. Attach the file to your message, or paste the manifest into the form.",
+    },
+    {
+      typed: "create|replace",
+      command: (line) => (line.flags.some(([name]) => /^(?:f|filename)$/.test(name)) ? "apply" : null),
+      flags: harmless("f filename R recursive save-config"),
+      note: "The bot reads no path or URL, so paste the manifest into the form. It is applied: a missing object is created, and an existing one keeps the fields that others set.",
     },
     {
       typed: "auth can-i",
@@ -123,7 +138,13 @@ export const kubectl: Tool = {
     },
     { typed: "explain", command: "help get", instead: "The bot can't show the documentation of fields." },
     {
-      typed: "exec|attach|debug|cp|port-forward|proxy|run",
+      typed: "proxy",
+      command: "help grant",
+      instead:
+        "kubectl proxy needs no grant: it runs on your machine, with the rights that you have. For a filled-in grant to reach a Service, send its kubectl port-forward line.",
+    },
+    {
+      typed: "exec|attach|debug|cp|port-forward|run",
       command: "help grant",
       instead:
         "The bot opens no shell or port, and copies no file. To use kubectl yourself, request temporary access with `/ops grant`.",

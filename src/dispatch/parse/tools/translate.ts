@@ -114,15 +114,19 @@ const isKubectlHabit = ({ kind, text }: LeftOut): boolean =>
   kind === "harmless" ||
   /^(?:-[fAl]|--(?:follow|field-selector|sort-by|show-labels|timestamps|prefix|all-\w+)|\|)(?![\w-])/.test(text);
 
-function withAccount(
+/** A value may be secret, and does not belong in a button. */
+const withoutValue = ({ text }: LeftOut): string => /^--?\w[\w-]*(?:=false$)?/.exec(text)?.[0] ?? "...";
+
+export function withAccount(
   { command, action, translation }: Match,
   { flags, leftOut }: Account,
   reason: readonly string[],
 ): Translated {
   const isChange = action.kind === "change";
-  const isWhole = leftOut.every(({ kind }) => kind === "harmless");
+  const lacking = isChange ? leftOut.filter(({ kind }) => kind !== "harmless").map(withoutValue) : [];
+  const reminder = lacking.length === 0 ? [] : [`--left-out=${[...new Set(lacking)].join(",")}`];
   // The flag may have meant “only these” or “not yet”, so no command that takes effect is offered.
-  const isDry = isChange && !isWhole && ![...command.split(" "), ...flags].includes("--dry-run");
+  const isDry = lacking.length > 0 && ![...command.split(" "), ...flags].includes("--dry-run");
   const texts = [...leftOut.map(({ text }) => text), ...(isChange || reason.length === 0 ? [] : [reason.join(" ")])];
   const named = texts.map((text) => `“${text.replaceAll("`", "'")}”`).join(", ");
   const notes = [
@@ -131,7 +135,7 @@ function withAccount(
     translation.note,
   ];
   return {
-    command: [command, ...flags, ...(isDry ? ["--dry-run"] : []), ...(isChange ? reason : [])].join(" "),
+    command: [command, ...flags, ...reminder, ...(isDry ? ["--dry-run"] : []), ...(isChange ? reason : [])].join(" "),
     note: notes.filter((note) => note).join(" "),
     isInstead: false,
   };

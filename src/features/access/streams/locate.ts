@@ -20,6 +20,19 @@ export interface LocatedLine {
 const workloads = ["deployments.apps", "statefulsets.apps", "daemonsets.apps"];
 const withKind = ["services", "jobs.batch", "replicasets.apps"];
 
+/** Without -n, kubectl makes the pod in the context's namespace, or else in `default`. The offer names the place. */
+async function placeNewPod(
+  clusters: Clusters,
+  query: TargetQuery,
+): Promise<Pick<TargetQuery, "cluster" | "namespace">> {
+  const { context, verb } = query;
+  const node =
+    verb === "run" ? null : await resolveTarget(clusters, { ...query, spec: { kinds: ["nodes"], scope: "object" } });
+  const isShown = node?.kind === "object" && context.mayShow?.(node) === true;
+  const cluster = isShown ? node.object.cluster : (query.cluster ?? context.cluster);
+  return { cluster, namespace: (cluster === context.cluster ? context.namespace : null) ?? "default" };
+}
+
 /** `clusters` has the person's rights. */
 export async function locateLine(
   clusters: Clusters,
@@ -58,6 +71,7 @@ export async function locateLine(
     text: undefined,
     cluster: parts?.cluster ?? query.cluster,
     namespace: parts?.namespace ?? query.namespace,
+    ...(isNewPod && query.namespace === null && (await placeNewPod(clusters, query))),
   });
   if (place.kind !== "namespace") {
     const message = isRefusal(place) ? place.message : `${remote.target} was not found in exactly one namespace.`;

@@ -70,7 +70,10 @@ async function openForm(
   const render = (): ModalView => formView(form, formMemo(form, origin), slack.selects.now());
   if (trigger.triggerId !== "" && (await openWithFallback(slack, render, trigger))) return;
   // Only a click or a slash command lets a bot open a form: a message gets a button to click.
-  const command = form.reopen ?? (form.text.startsWith(form.verb) ? form.text : `${form.verb} ${form.text}`.trim());
+  const command =
+    form.reopen ??
+    form.pastedLine ??
+    (form.text.startsWith(form.verb) ? form.text : `${form.verb} ${form.text}`.trim());
   const content: Pick<Message, "summary" | "parts"> =
     form.lacks === undefined
       ? { summary: `${form.title}: open the form`, parts: [{ kind: "text", text: [form.intro || form.title] }] }
