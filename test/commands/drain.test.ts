@@ -81,6 +81,7 @@ test("lost data and pods that nothing creates again are asked for by kubectl's f
   );
   assert.match(refused, /`\/ops drain production:node\/node-1 --delete-emptydir-data --force`/);
   assert.match(refusedAs(await bench.plan("drain node-1 --force")), /emptyDir data: data\/lossy/);
+  assert.match(refusedAs(await bench.plan("drain node-1 --grace-period 9")), /--force --grace-period 9`/);
   const { risks } = await planned("drain node-1 --force --delete-emptydir-data");
   const said = risks.map(({ kind, level, says }) => `${kind} ${level}: ${says}`).join("\n");
   assert.match(said, /data-loss high: Pod data\/lossy loses its emptyDir data: scratch\./);

@@ -14,7 +14,7 @@ const lines = [
   "create ns a",
   "create sa a",
   `create cm a --from-literal=b="c, d" --from-literal e=f=1 --from-literal=g=on`,
-  "create deployment a --image=registry.test:5000/b/my_app.x:1 --replicas=1",
+  "create deployment a --image=registry.test:5000/b/my-app:1 --replicas=1",
   "create deploy a --image b -r 3 --port 80 -- sleep 5",
   "create job a --image=b -- sh -c 'echo a b'",
   "create cronjob a --image=b --schedule='*/5 1,2 * * *' -- date",

@@ -133,12 +133,13 @@ interface DrainArgs {
   readonly name: string;
   readonly deleteEmptydirData: boolean;
   readonly force: boolean;
+  readonly gracePeriod: number | undefined;
 }
 
 /** Refuses permanent loss unless a flag allows it. The hint lists all the flags that are needed. */
 function checkLossAllowed(
   toEvict: readonly PodToEvict[],
-  { name, deleteEmptydirData, force }: DrainArgs,
+  { name, deleteEmptydirData, force, gracePeriod }: DrainArgs,
 ): Refusal | null {
   const losingData = deleteEmptydirData ? [] : toEvict.filter(({ outcome }) => outcome.loses.length > 0);
   const unmanaged = force ? [] : toEvict.filter(({ outcome }) => outcome.isUnmanaged);
@@ -154,6 +155,7 @@ function checkLossAllowed(
   const flags = [
     ...(deleteEmptydirData || losingData.length > 0 ? [" --delete-emptydir-data"] : []),
     ...(force || unmanaged.length > 0 ? [" --force"] : []),
+    ...(gracePeriod === undefined ? [] : [` --grace-period ${gracePeriod}`]),
   ].join("");
   return refuse("missing-argument", message.join(" "), `To evict them too: \`/ops drain ${name}${flags}\``);
 }

@@ -24,6 +24,7 @@ const deployment: Make = (line, command) => {
   const [image, other] = allValues(line, "image").flatMap((list) => list.split(","));
   if (image === undefined || other !== undefined) return null;
   const [app = null] = line.words;
+  // kubectl also adds a random suffix to a name that it had to change.
   const name = image.split("/").at(-1)?.split(/[:@]/)[0]?.toLowerCase().replaceAll(/[_.]/g, "-");
   return {
     apiVersion: "apps/v1",
