@@ -1,5 +1,6 @@
 // Translates a kubectl line that creates an object into `apply` and its manifest.
 
+import { tryJson } from "../../../core/json/read-json.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { scanShellLine } from "../../../core/verbs/shell-words.ts";
 import type { Verbs } from "../../../dispatch/parse/parsed.ts";
@@ -38,7 +39,7 @@ export function generateManifest(text: string, verbs: Verbs, among = generators)
     const match = { tool: kubectl, translation, line, command, action };
     const account = accountFor({ ...match, line: withoutDefaults(match) });
     const isTailUnused = tail !== undefined && command === formatCommand(asTranslation(generator, undefined), line);
-    const manifest = exactYaml(JSON.parse(decodeURIComponent(command)));
+    const manifest = exactYaml(tryJson(decodeURIComponent(command)) ?? null);
     if (isTailUnused || manifest.length > maxLength || account.leftOut.some(({ kind }) => kind === "word")) return null;
     return { ...withAccount({ ...match, command: "apply" }, account, reason), manifest };
   }
