@@ -2,6 +2,7 @@
 
 import type { DatabaseEntry, LoginKind } from "../../core/config/databases.ts";
 import type { ConnectFailure } from "../../core/ports/databases.ts";
+import type { ServerMessage } from "./query-error.ts";
 
 export interface Connector {
   readonly entry: DatabaseEntry;
@@ -47,6 +48,15 @@ export interface QueryOptions {
    * `skip` drops the further rows, and lets the statement run to its end.
    */
   readonly beyondLimit?: "fail" | "stop" | "skip";
+  /** Code can raise any number of notices, so keep only some. Without this, they are skipped unread. */
+  readonly onNotice?: (notice: Notice) => void;
+}
+
+/** Its texts may quote values, and are cut after 4 kB. */
+export interface Notice extends ServerMessage {
+  /** Never translated: `WARNING`, `NOTICE`, `INFO`, `LOG` or `DEBUG`. */
+  readonly severity: string;
+  readonly sqlState: string;
 }
 
 export interface QueryResult {

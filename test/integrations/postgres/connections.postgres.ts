@@ -186,3 +186,14 @@ test("a standby says that it is one, and a server that shuts down says so", asyn
   while (!readFileSync(pidFile, "utf8").includes("stopping")) await longPause();
   assert.match(await failure(standby.entry), /^starting: /);
 });
+
+test("a statement's listener gets its notices, cut to size, also before an error", async () => {
+  const heard: string[] = [];
+  const onNotice = ({ severity, message }) => heard.push(`${severity} ${message.slice(0, 3)} ${message.length < 4000}`);
+  const block = "DO $$ BEGIN RAISE NOTICE '%', repeat('x', 99999); RAISE WARNING 'äöü'; RAISE 'no'; END $$";
+  await inSession(pooled.entry, async ({ query }) => {
+    await assert.rejects(query(block, { onNotice }), { kind: "server" });
+    await assert.rejects(query(block), { kind: "server" });
+  });
+  assert.deepEqual(heard, ["NOTICE xxx true", "WARNING äöü true"]);
+});

@@ -7,7 +7,9 @@ import { free } from "../../../core/free-buffer.ts";
 import { QueryError } from "../query-error.ts";
 import { createMessageReader, type MessageSink } from "./messages.ts";
 
-interface ClientSettings extends Pick<MessageSink, "takesRow"> {
+type Receiver = Omit<MessageSink, "deliver">;
+
+export interface ClientSettings {
   readonly user: string;
   readonly database: string;
   readonly applicationName: string;
@@ -16,9 +18,9 @@ interface ClientSettings extends Pick<MessageSink, "takesRow"> {
 }
 
 /** Takes nothing from the PG variables or from ~/.pgpass. Call `connect` at once. */
-export function createClient(socket: Socket, settings: ClientSettings): pg.Client {
-  const { user, database, applicationName, password, takesRow } = settings;
-  const stream = () => new CheckedStream(socket, takesRow);
+export function createClient(socket: Socket, settings: ClientSettings, receiver: Receiver): pg.Client {
+  const { user, database, applicationName, password } = settings;
+  const stream = () => new CheckedStream(socket, receiver);
   const client = new pg.Client({ user, database, password, stream, ssl: false, sslnegotiation: "postgres" });
   // A running statement gets the error too.
   client.on("error", () => socket.destroy());
@@ -39,11 +41,11 @@ export function toQueryError(error: unknown): QueryError {
 class CheckedStream extends Duplex {
   readonly #socket: Socket;
 
-  constructor(socket: Socket, takesRow: MessageSink["takesRow"]) {
+  constructor(socket: Socket, receiver: Receiver) {
     super();
     this.#socket = socket;
     // `push` may deliver later, and then the limit on rows would lag behind.
-    const read = createMessageReader({ takesRow, deliver: (message) => this.emit("data", message) });
+    const read = createMessageReader({ ...receiver, deliver: (message) => this.emit("data", message) });
     socket.on("data", (chunk: Buffer) => {
       try {
         read(chunk);

@@ -6,7 +6,7 @@ import type { QueryOptions, QueryResult } from "../port.ts";
 import { QueryError, type QueryErrorKind } from "../query-error.ts";
 import type { Server } from "../server.ts";
 import { onAbort } from "./abort.ts";
-import { createClient } from "./client.ts";
+import { type ClientSettings, createClient } from "./client.ts";
 import { openSocket, waitFor } from "./socket.ts";
 import { Statement } from "./statement.ts";
 
@@ -25,11 +25,14 @@ export class Connection {
   #last: Promise<unknown> = Promise.resolve();
   #end: { readonly kind: QueryErrorKind; readonly closed: Promise<void> } | null = null;
 
-  constructor(server: Server, socket: Socket, login: Omit<Parameters<typeof createClient>[1], "takesRow">) {
+  constructor(server: Server, socket: Socket, login: ClientSettings) {
     this.#server = server;
     this.#socket = socket;
     this.#ipAddress = socket.remoteAddress;
-    this.#client = createClient(socket, { ...login, takesRow: (bytes) => this.#running?.takesRow(bytes) ?? false });
+    this.#client = createClient(socket, login, {
+      takesRow: (bytes) => this.#running?.takesRow(bytes) ?? false,
+      noticeListener: () => this.#running?.onNotice,
+    });
     this.#client.connection.once("backendKeyData", ({ processID, secretKey }) => {
       this.#cancelKey = Buffer.alloc(8);
       this.#cancelKey.writeInt32BE(processID, 0);

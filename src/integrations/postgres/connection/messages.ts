@@ -2,22 +2,28 @@
 // `pg` buffers a message of any length, and its parser loops for ever on an error message without an end.
 // Source: PostgreSQL's manual, “Message Formats”.
 
+import type { QueryOptions } from "../port.ts";
+import { parseNotice } from "./notice.ts";
+
 const headerBytes = 5;
 /** The description of a row with all 1,664 columns takes 137 kB. */
 const maxMessageBytes = 256 * 1024;
 /** An error may quote a value of any size. Its code comes first. */
 const maxErrorBytes = 16 * 1024;
+const maxNoticeBytes = 4_000;
 /** SCRAM has the most. */
 const maxSignInMessages = 4;
 
-/** Notices, notifications and changed settings. */
-const droppedTypes = "NAS";
+/** Notifications and changed settings. */
+const droppedTypes = "AS";
 /** `COPY` to or from the client is not among them. */
 const passedTypes = "RKZ123nsICTt";
 
 export interface MessageSink {
   /** Asked before a row is read. A row that is not taken is skipped. */
   takesRow(bytes: number): boolean;
+  /** Asked before a notice is read. Without a listener, it is skipped. */
+  noticeListener?: () => QueryOptions["onNotice"];
   deliver(message: Buffer): void;
 }
 
@@ -41,7 +47,9 @@ export function createMessageReader(sink: MessageSink): (chunk: Buffer) => void 
       [missing, offset] = [missing - (end - offset), end];
       if (missing > 0) return;
       filled = 0;
-      if (message !== null) sink.deliver(completed(message));
+      if (message === null) continue;
+      if (typeOf(message) === "N") sink.noticeListener?.()?.(parseNotice(message.subarray(headerBytes)));
+      else sink.deliver(completed(message));
     }
   };
 }
@@ -55,6 +63,7 @@ function createSizeCheck(sink: MessageSink): (type: string, bytes: number) => nu
     if (bytes < 0) throw new Error("a message has a negative length");
     if (type === "D") return sink.takesRow(bytes) ? bytes : null;
     if (type === "E") return Math.min(bytes, maxErrorBytes) + 2;
+    if (type === "N") return sink.noticeListener?.() === undefined ? null : Math.min(bytes, maxNoticeBytes);
     if (droppedTypes.includes(type)) return null;
     if (type === "R") signInMessages += 1;
     if (passedTypes.includes(type) && bytes <= maxMessageBytes && signInMessages <= maxSignInMessages) return bytes;

@@ -11,8 +11,9 @@ import { toQueryError } from "./client.ts";
 export type StatementEnd = "done" | "cut" | QueryError;
 
 export class Statement implements pg.Submittable {
+  readonly onNotice: QueryOptions["onNotice"];
   readonly #text: string;
-  readonly #options: Required<Omit<QueryOptions, "withinMs">>;
+  readonly #options: Required<Omit<QueryOptions, "withinMs" | "onNotice">>;
   readonly #end = Promise.withResolvers<StatementEnd>();
   readonly #rows: QueryResult["rows"][number][] = [];
   #columns: QueryResult["columns"] = [];
@@ -24,6 +25,7 @@ export class Statement implements pg.Submittable {
     // The protocol ends a text at this character, and would read the rest as something else.
     if (text.includes("\0")) throw new Error("a statement holds a zero byte");
     const { values = [], maxRows = 10_000, maxBytes = 4 * mebibyte, beyondLimit = "fail" } = options;
+    this.onNotice = options.onNotice;
     this.#text = text;
     this.#options = { values, maxRows, maxBytes, beyondLimit };
   }
