@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
+import { installNewestPostgres, isAboutSql } from "./postgres/newest.ts";
 import { runChild, stopChildrenOnExit } from "./runner/children.ts";
 import { logFailures } from "./runner/failure-log.ts";
 import { formatFailures, formatTotal, print } from "./runner/format.ts";
@@ -36,17 +37,21 @@ async function runTier(tier: Tier, files: readonly string[], scratch: string): P
   ]);
 }
 
-const [name = "", ...given] = process.argv.slice(2);
+const [name = "", ...args] = process.argv.slice(2);
+const isNewest = name === "postgres" && args[0] === "--newest";
+const given = args.slice(isNewest ? 1 : 0);
 const tier = tiers[name] ?? refuse(`There is no tier "${name}". The tiers are ${Object.keys(tiers).join(", ")}.`);
 if (given.includes("--help")) {
   print(`npm run test:${name} [-- FILE...]   every file test/**/*.${name}.ts, or only the given ones`);
   process.exit(0);
 }
 const all = findTierFiles(name);
-const files = given.length === 0 ? all : given.map((file) => relative(".", file));
+const byDefault = isNewest ? all.filter(isAboutSql) : all;
+const files = given.length === 0 ? byDefault : given.map((file) => relative(".", file));
 if (files.length === 0) refuse(`There is no file test/**/*.${name}.ts.`);
 for (const file of files) if (!all.includes(file)) refuse(`${file} is not among the files test/**/*.${name}.ts.`);
 
+if (isNewest) process.env.PG_BIN = await installNewestPostgres();
 stopChildrenOnExit();
 const scratch = mkdtempSync(join(tmpdir(), "countersign-tier-"));
 process.on("exit", () => rmSync(scratch, { recursive: true, force: true }));

@@ -43,7 +43,8 @@ export function planCi(args: readonly string[]): CiPlan {
 }
 
 function planTier(tier: CiTier, { all }: { readonly all: boolean }): PlannedTier {
-  const { name, commands, needs, needsForAll, usesPackage, runsBeside } = tier;
+  const { name, commandsForAll = [], needs, needsForAll, usesPackage, runsBeside } = tier;
+  const commands = all ? [...tier.commands, ...commandsForAll] : tier.commands;
   const files = all ? undefined : shortRun[name];
   const needed = all ? [needs, needsForAll] : [needs];
   return {

@@ -12,6 +12,8 @@ export interface CiTier {
   readonly name: string;
   /** The arguments of npm. In the short run the tier's files follow them. */
   readonly commands: readonly (readonly string[])[];
+  /** What only `--all` runs after them. */
+  readonly commandsForAll?: readonly (readonly string[])[];
   readonly needs?: Needs;
   /** What only `--all` needs besides. */
   readonly needsForAll?: Needs;
@@ -33,6 +35,7 @@ export const ciTiers: readonly CiTier[] = [
   {
     name: "postgres",
     commands: [["run", "test:postgres", "--"]],
+    commandsForAll: [["run", "test:postgres", "--", "--newest"]],
     needs: { packages: ["postgresql", "openssl"] },
     needsForAll: { packages: ["pgbouncer"] },
   },

@@ -12,8 +12,17 @@ export async function condaProgram(name: string, version: string): Promise<strin
   const variable = `TEST_${name.toUpperCase().replaceAll("-", "_")}`;
   const given = process.env[variable];
   if (given) return given;
+  return join(await condaPackage(name, version, { variable, cache: cacheRoot(process.env) }), name);
+}
+
+/** The package's folder of programs. `variable` is named as the way out if it can't be installed. */
+export async function condaPackage(
+  name: string,
+  version: string,
+  { variable, cache }: { readonly variable: string; readonly cache: string },
+): Promise<string> {
   // Packages have their folder's path written into them, so the folder can't be prepared elsewhere and moved.
-  const folder = join(cacheRoot(process.env), "conda", `${name}-${version}`);
+  const folder = join(cache, "conda", `${name}-${version}`);
   const finished = join(folder, "finished");
   const install = async (): Promise<void> => {
     if (existsSync(finished)) return;
@@ -30,5 +39,5 @@ export async function condaProgram(name: string, version: string): Promise<strin
     await mkdir(dirname(folder), { recursive: true });
     await withLock(`${folder}.installing`, console.error, install);
   }
-  return join(folder, "bin", name);
+  return join(folder, "bin");
 }

@@ -25,7 +25,7 @@ runs:
         node-version: 24
         package-manager-cache: false
 
-    - if: inputs.tier == 'real' || inputs.tier == 'systems'
+    - if: inputs.tier == 'real' || inputs.tier == 'systems' || inputs.tier == 'postgres'
       uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
       with:
         micromamba-version: 2.9.0-0
