@@ -2,8 +2,8 @@
 
 import { canonicalJson } from "../core/json/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
+import { parseQuantity } from "../core/kube/parse-quantity.ts";
 import type { Edit, FieldPath, FieldStep } from "../core/records/edit.ts";
-import { parseQuantity } from "./quantity.ts";
 import { itemNames } from "./three-way-merge.ts";
 
 /** -1 where the list has no item of that name. */

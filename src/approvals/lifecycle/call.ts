@@ -3,7 +3,8 @@
 import { isHuman, type Person, type PersonRef } from "../../core/person.ts";
 import type { NotifiedApprovers, Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { formatNextOpening, isOpenAt } from "../quorum/hours.ts";
+import { formatNextOpening } from "../quorum/format-opening.ts";
+import { isOpenAt } from "../quorum/hours.ts";
 import { auditEffect } from "./audit-events.ts";
 import type { Applied, LifecycleContext, LifecycleEvent } from "./events.ts";
 import { requestDetailsHint } from "./messages.ts";

@@ -2,7 +2,7 @@
 // Source: apimachinery pkg/api/resource/quantity.go, CanonicalizeBytes.
 
 import { isJsonObject, type Json, type JsonObject, listAt, mapValues, textAt } from "../../core/json/json.ts";
-import { parseQuantity } from "../../kubernetes/quantity.ts";
+import { parseQuantity } from "../../core/kube/parse-quantity.ts";
 
 /** A custom resource, such as a Rollout, keeps what was written. */
 export const withStoredAmounts = (workload: JsonObject): JsonObject =>

@@ -1,6 +1,6 @@
 // Reads the settings of a Spark run from its spec and its sparkConf, and the number of executors that they ask for.
 import { at, type JsonObject, textAt } from "../../core/json/json.ts";
-import { parseQuantity } from "../quantity.ts";
+import { parseQuantity } from "../../core/kube/parse-quantity.ts";
 import { sparkMiB } from "./memory.ts";
 
 /** A field of the spec, or a key of sparkConf. The first that is set counts. */
