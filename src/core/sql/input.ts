@@ -21,6 +21,8 @@ export type SqlTable = {
 
 /** The `input` of the effect `sql`, all of which is in the digest. */
 export type SqlInput = {
+  /** Absent in a plan of 0.2.0. That is planned again without the newer facts, so it keeps its digest and its meaning. */
+  readonly format?: 2;
   /** Exactly the text that is sent. */
   readonly text: string;
   /** The strongest kind in it. Only a `read` runs on the reading login. */

@@ -6,7 +6,7 @@ import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import type { Database } from "../../../core/ports/databases.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import type { PolicyView, SimulatedCommand } from "../../../core/ports/requests.ts";
-import { type SqlInput, sqlVerb } from "../../../core/records/sql.ts";
+import { findSql, type SqlInput, sqlVerb } from "../../../core/records/sql.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { SqlInspection } from "../../../core/sql/inspection.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
@@ -33,9 +33,11 @@ export async function observeSql(
   const { text, values } = wanted.source;
   const statements = await database.readStatements(text);
   if (isRefusal(statements)) return statements;
-  const input = buildInput(entry, wanted, statements);
-  if (isRefusal(input)) return input;
+  const built = buildInput(entry, wanted, statements);
+  if (isRefusal(built)) return built;
   const { approved, requestId } = context;
+  const isOlder = approved !== undefined && findSql(approved)?.format === undefined;
+  const input: SqlInput = isOlder ? built : { ...built, format: 2 };
   const isDenied = approved === undefined && (await deniesText(ports.policy, { entry, input }, context));
   if (isRefusal(isDenied)) return isDenied;
   // Dispatch words the denial and records it, as for any other plan.
