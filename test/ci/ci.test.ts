@@ -76,7 +76,9 @@ test("--all runs every test script once, but for the mutation run and the long s
   const { calls } = await runCi(["--all"]);
   const scripts = Object.keys(JSON.parse(readFileSync("package.json", "utf8")).scripts);
   const wanted = scripts.filter((name) => /^(test|bench)/.test(name) && !/^test:(mutation|simulation)$/.test(name));
-  assert.deepEqual(scriptsIn(calls), wanted.toSorted());
+  const onNewest = calls.filter((call) => call.includes("--newest"));
+  assert.deepEqual(scriptsIn(onNewest), ["test:postgres"]);
+  assert.deepEqual(scriptsIn(calls.filter((call) => !onNewest.includes(call))), wanted.toSorted());
   assert.doesNotMatch(calls.filter((call) => call.includes("npm ")).join(" "), /\.ts\b/);
 });
 
