@@ -169,7 +169,7 @@ function isSecret(text: string, assignment: Assignment, { value, kind }: { value
   if (form === "equals" && secretCertainty(name) !== "when-random") return true;
   if (secretCertainty(name) === "always" || (form === "flag" && secretCertainty(name) === "when-assigned"))
     return !isSentence(text, value);
-  const word = written.split(" ", 1)[0]?.replace(/[,!?)}\]]$/, "") ?? "";
+  const word = written.split(/ |",/, 1)[0]?.replace(/[,!?)}\]]$/, "") ?? "";
   return !isPlainName(word) && !camelCase.test(word);
 }
 

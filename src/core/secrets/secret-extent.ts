@@ -21,6 +21,8 @@ export interface ExtentOptions {
 const wordEnd = /\s|\\?["'`](?!\w)|,\\?["']|[;,&](?=[\w.-]{1,40}=|\s|$)/g;
 /** Prose may quote a text whose line ends are escapes. */
 const proseWordEnd = new RegExp(`${wordEnd.source}|\\\\n`, "g");
+/** As a logged form or header has its values. */
+const stringList = /\["(?:[^"\\\n]|\\.|", ?"){1,2000}"\]/y;
 const scheme = /(?:bearer|basic|token|apikey) (?=\S)/iy;
 
 /** Returns null if there is no single value, or only a mask. */
@@ -33,6 +35,9 @@ export function findValue(text: string, from: number, { kind, reach, indent, fin
   if (reach === "element") return plain(findNext(/</g, start));
   const block = matchAt(kind === "config" ? /(?:[|>][+\d-]{0,2})?\r?\n/y : /[|>][+\d-]{0,2}\r?\n/y, text, from);
   if (block !== "") return findBlock(text, from + block.length, indent);
+  // The brackets and the outer quotes stay, so that a log line is still JSON.
+  const strings = kind === "prose" ? matchAt(stringList, text, start) : "";
+  if (strings !== "") return { start: start + 2, end: start + strings.length - 2, isQuoted: true };
   if (matchAt(/\{["'\s}]|\[[{\s\]]|\["/y, text, start) !== "")
     return kind === "config" && text[start] === "[" ? plain(findNext(/(?<=\])/g, start + 1)) : null;
   if (reach === "line") return plain(findNext(/\r?\n| → | #|(?<=\S)["'],?$|, ?["']?\w{1,40}["']?: /g, start));

@@ -1,0 +1,18 @@
+// Tests the redaction of log lines whose values are lists, as those of forms and headers are.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { redact } from "../../src/core/secrets/secrets.ts";
+
+test("a list of strings under a secret's name is hidden, and the line stays JSON", () => {
+  for (const password of [["abc123xyz"], ["abc123xyz", 'x"]abc123xyz']]) {
+    const shown = redact(JSON.stringify({ password, user: ["ana"] }));
+    assert.doesNotMatch(shown, /abc123xyz/);
+    assert.deepEqual(JSON.parse(shown).user, ["ana"]);
+    assert.equal(redact(shown), shown);
+  }
+});
+
+test("a list of names stays", () => {
+  const line = JSON.stringify({ keys: ["name", "size"], secrets: ["db-login", "tls"] });
+  assert.equal(redact(line), line);
+});
