@@ -1,0 +1,111 @@
+// Runs SQL through the whole bot on one database and through psql on its twin, and compares the results.
+import { execFile } from "node:child_process";
+import { dirname, join } from "node:path";
+import { promisify } from "node:util";
+import { eventually } from "../faults/history/fleet.ts";
+import { createDatabase, startDatabaseServer, type TestDatabase } from "../postgres/databases.ts";
+import { sql } from "../postgres/fresh.ts";
+import { approve, cardOf, sendCommand } from "../support/chat.ts";
+import { noRateLimit } from "../support/runbooks.ts";
+import { currentText, hasEnded, withWrites } from "../support/sql-writes.ts";
+import { ana, ben, startTestEnv, type Teardown } from "../support/test-env.ts";
+
+/** `differs` is a fault: the bot said that it was done, or changed something, and psql's result is another. */
+export type Verdict = "same" | "both-fail" | "refused" | "failed" | "differs";
+
+export interface Played {
+  readonly verdict: Verdict;
+  /** The bot's last card or its refusal, and psql's output. */
+  readonly bot: string;
+  readonly psql: string;
+  /** The lines that only one side's dump has. */
+  readonly differences: readonly string[];
+}
+
+/** Each has a server of its own, so that its roles have the same names. */
+async function createTwin(t: Teardown): Promise<TestDatabase> {
+  const database = await createDatabase(await startDatabaseServer(t, ["timezone=America/New_York"]), "shop");
+  await sql(database.adminUrl, "GRANT shop_app TO shop_write; CREATE ROLE web");
+  return { ...database, entry: { ...database.entry, owner: "shop_app", settings: ["app.tenant"] } };
+}
+
+function runProgram({ server }: TestDatabase, name: string, args: readonly string[], input = "") {
+  const program = join(dirname(server.place.programs.postgres), name);
+  const running = promisify(execFile)(program, args, { env: { PGCLIENTENCODING: "UTF8" }, maxBuffer: 2 ** 28 });
+  running.child.stdin?.on("error", () => undefined).end(input);
+  return running;
+}
+
+/** As the application's owner, whose password the bot replaces. */
+function psql(database: TestDatabase, text: string) {
+  return runProgram(database, "psql", ["-Xq", "--csv", "-v", "ON_ERROR_STOP=1", database.appUrl], text).then(
+    ({ stdout, stderr }) => ({ isDone: true, stdout, stderr }),
+    ({ stdout, stderr }) => ({ isDone: false, stdout, stderr }),
+  );
+}
+
+/** With owners and grants. A row is one line with its table's name, since rows have no order. */
+async function dump(database: TestDatabase): Promise<readonly string[]> {
+  const { stdout } = await runProgram(database, "pg_dump", ["--inserts", database.adminUrl]);
+  return stdout.split(";\n").map((statement) => statement.replaceAll(/^(--|\\(un)?restrict ).*$/gm, "").trim());
+}
+
+function compare(bot: readonly string[], other: readonly string[]): readonly string[] {
+  const counts = new Map<string, number>();
+  for (const line of bot) counts.set(line, (counts.get(line) ?? 0) + 1);
+  for (const line of other) counts.set(line, (counts.get(line) ?? 0) - 1);
+  return [...counts].flatMap(([line, count]) => (count === 0 ? [] : `${count > 0 ? "bot" : "psql"}: ${line}`));
+}
+
+export async function startTwins(t: Teardown) {
+  const [ours, theirs] = await Promise.all([createTwin(t), createTwin(t)]);
+  const config = withWrites(ours);
+  const testEnv = await startTestEnv(t, { config, slack: { limits: "off" } });
+  await testEnv.startBot({ pace: noRateLimit });
+  let known: readonly string[] = [];
+
+  async function request(text: string, flags: string) {
+    const answer = await sendCommand(testEnv, ana, `sql shop ${flags} -- ${text}`);
+    if (flags === "" && answer.includes("needs --max-rows")) return request(text, "--max-rows 10000");
+    const id = /r-[0-9a-z]{7}/.exec(answer)?.[0];
+    if (id === undefined) return { end: /^\W*dry run/im.test(answer) ? "done" : "refused", text: answer };
+    const card = await cardOf(testEnv, id);
+    await approve(testEnv, ben, card);
+    await eventually("its end", () => hasEnded(currentText(testEnv, card)));
+    const last = currentText(testEnv, card);
+    const output = await sendCommand(testEnv, ana, `output ${id}`);
+    return { end: /^.*is done/.test(last) ? "done" : "failed", text: `${last}\n${output}` };
+  }
+
+  /** Only the new ones, so that one difference does not count for all later scripts. */
+  async function findDifferences(): Promise<readonly string[]> {
+    const before = new Set(known);
+    known = compare(...(await Promise.all([dump(ours), dump(theirs)])));
+    return known.filter((line) => !before.has(line));
+  }
+
+  return {
+    /** Runs in psql on both. */
+    async setUp(text: string): Promise<void> {
+      for (const { isDone, stderr } of await Promise.all([psql(ours, text), psql(theirs, text)]))
+        if (!isDone) throw new Error(stderr);
+      await findDifferences();
+    },
+    async play(text: string, flags = ""): Promise<Played> {
+      const bot = await request(text, flags);
+      const untouched = bot.end === "done" ? [] : await findDifferences();
+      const other = await psql(theirs, text);
+      // Later migrations build on this one.
+      if (bot.end !== "done") await psql(ours, text);
+      const after = await findDifferences();
+      const differences = bot.end === "done" ? after : untouched;
+      const verdict = differences.length > 0 ? "differs" : judge(bot.end, other.isDone);
+      return { verdict, bot: bot.text, psql: other.stdout + other.stderr, differences };
+    },
+  };
+}
+
+function judge(end: string, isDoneInPsql: boolean): Verdict {
+  if (end === "done") return isDoneInPsql ? "same" : "differs";
+  return isDoneInPsql ? (end as Verdict) : "both-fail";
+}
