@@ -1,0 +1,19 @@
+// What a server said beside its results, and the sentence about its warnings that a channel may see.
+
+import { counted } from "../text/plural.ts";
+
+export interface SqlNotices {
+  /** As psql prints them. They may quote values, so they are for a requester who may read, and only once redacted. */
+  readonly lines: readonly string[];
+  /** Of all warnings, also those that `lines` had no room for. */
+  readonly warnings: number;
+  /** What the known ones among them mean. */
+  readonly meanings: readonly string[];
+}
+
+/** Empty without a warning. It holds no word of the server. */
+export function formatWarnings({ warnings, meanings }: SqlNotices): string {
+  if (warnings === 0) return "";
+  const meaning = meanings.length === 0 ? ", so it may not have done all that was asked" : `: ${meanings.join("; ")}`;
+  return `Warning: the database sent ${counted(warnings, "warning")}${meaning}.`;
+}
