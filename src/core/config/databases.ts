@@ -22,6 +22,12 @@ export interface DatabaseEntry {
   readonly caFile?: string;
   /** The name that the certificate must have, if it is not the host's. */
   readonly serverName?: string;
+  /** Absent: the database's own. */
+  readonly timeZone?: string;
+  /** The role as which DDL runs. */
+  readonly owner?: string;
+  /** The names that SQL may SET, in any case. */
+  readonly settings?: readonly string[];
   readonly connectTimeoutMs: number;
   readonly logins: Readonly<Partial<Record<LoginKind, DatabaseLogin>>>;
   readonly limits: {

@@ -1,5 +1,7 @@
 // Types for SQL in a plan: what approvers approve, and what the policy knows of its database.
 
+import type { SqlSession } from "./session.ts";
+
 /** `write` changes rows, TRUNCATE included. `ddl` is all else that changes the database. */
 export type SqlKind = "read" | "write" | "ddl";
 
@@ -20,7 +22,7 @@ export type SqlTable = {
 };
 
 /** The `input` of the effect `sql`, all of which is in the digest. */
-export type SqlInput = {
+export type SqlInput = SqlSession & {
   /** Absent in a plan of 0.2.0. That is planned again without the newer facts, so it keeps its digest and its meaning. */
   readonly format?: 2;
   /** Exactly the text that is sent. */

@@ -15,6 +15,7 @@ import { name } from "../../kinds.ts";
 import { checkKnownName } from "../../suggestion.ts";
 import { limits, timeLimit } from "./limits.ts";
 import { logins, passwordKeys } from "./logins.ts";
+import { sessionKeys } from "./session.ts";
 
 const placeSyntax = /^([\w.-]+):([a-z0-9-]+)\/([a-z0-9.-]+)$/;
 const checkPlace = checkThatText((text) => placeSyntax.test(text), "is not written as CLUSTER:NAMESPACE/NAME.");
@@ -53,6 +54,7 @@ const entry = s.object(
       "The name that its certificate must have. Default: the host of `url`.",
       { examples: ["db.example.com"] },
     ),
+    ...sessionKeys,
     connectTimeout: timeLimit("The longest time to connect and sign in.", "5s"),
     logins,
     limits,

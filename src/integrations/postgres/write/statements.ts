@@ -34,12 +34,19 @@ export async function runStatements(transaction: Transaction, script: Script): P
   let room = { maxRows: mayReturn ? (sql.maxRows ?? limits.maxRows) : 0, maxBytes: sql.maxBytes ?? limits.maxBytes };
   const tags: string[] = [];
   const returned: SqlRows[] = [];
-  for (const { text, line, parameters } of [...statements, fireDeferred]) {
+  for (const statement of [...statements, undefined]) {
+    const { text, line, parameters } = statement ?? fireDeferred;
     const withinMs = endsAt - clock.now();
     if (withinMs <= 0) return { kind: "timeout" };
     const values = ownValues(parameters, sql.values);
     try {
-      const { tag, ...rows } = await transaction.queryAsLogin(text, { ...room, values, withinMs, beyondLimit: "skip" });
+      const { tag, ...rows } = await transaction.queryAsLogin(text, {
+        ...room,
+        statement,
+        values,
+        withinMs,
+        beyondLimit: "skip",
+      });
       tags.push(tag);
       if (mayReturn && rows.columns.length > 0) returned.push(rows);
       room = subtractRows(room, rows);

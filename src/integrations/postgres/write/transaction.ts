@@ -2,8 +2,11 @@
 
 import { listAt } from "../../../core/json/json.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
+import { runsAsOwner, type SqlSession, sessionSettings } from "../../../core/sql/session.ts";
+import type { SqlStatement } from "../../../core/sql/statements.ts";
 import type { QueryOptions, QueryResult, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
+import { setLocal } from "../session/set-local.ts";
 
 /** For each of the bot's own statements. */
 export const ownStatementMs = 10_000;
@@ -30,6 +33,14 @@ interface TransactionSettings {
   readonly requestId: string;
   readonly lockTimeoutMs: number;
   readonly idleLimitMs: number;
+  /** The plan, whose time zone, settings and owner hold for what was approved. */
+  readonly sql?: SqlSession;
+}
+
+interface ApprovedOptions extends QueryOptions {
+  readonly withinMs: number;
+  /** The statement that the text stands for. If it is DDL, it runs as the plan's owner. */
+  readonly statement?: SqlStatement | undefined;
 }
 
 export class Transaction {
@@ -66,8 +77,10 @@ export class Transaction {
   }
 
   async begin(): Promise<void> {
-    await this.query("BEGIN");
+    const { sql = {} } = this.#settings;
+    await this.query(sql.isolation === undefined ? "BEGIN" : `BEGIN ISOLATION LEVEL ${sql.isolation}`);
     await this.query("SET LOCAL client_encoding = 'UTF8'");
+    await setLocal(this.session, sessionSettings(sql));
     const [searchPath, jit, schemas, isolation] = (await this.query(readLogin)).rows[0] ?? [];
     this.#loginPlanning = { searchPath: searchPath ?? "", jit: jit ?? "off" };
     this.#schemas = listAt(tryJson(schemas ?? "")).map(String);
@@ -101,9 +114,19 @@ export class Transaction {
   }
 
   /** Runs what was approved, or what may call its triggers. Code in an earlier statement may have changed any setting. */
-  async queryAsLogin(text: string, options: QueryOptions & { readonly withinMs: number }): Promise<QueryResult> {
+  async queryAsLogin(text: string, { statement, ...options }: ApprovedOptions): Promise<QueryResult> {
+    const { sql = {} } = this.#settings;
+    const { owner, statementTimeoutMs = Infinity } = sql;
     await this.#setAll(this.#loginPlanning, options.withinMs);
-    return this.query(text, options);
+    await setLocal(this.session, {
+      ...sessionSettings(sql),
+      ...(statement && statementTimeoutMs < options.withinMs && { statement_timeout: String(statementTimeoutMs) }),
+      ...(statement && owner !== undefined && runsAsOwner(statement) && { role: owner }),
+    });
+    const result = await this.query(text, options);
+    // After an error, the rollback ends the role.
+    if (owner !== undefined) await setLocal(this.session, { role: null });
+    return result;
   }
 
   /** Behind a pooler, the next write would inherit the role, settings, temporary tables and locks that code has left. */
