@@ -1,8 +1,11 @@
 // Checks that this replica's version knows a request's verb, since two versions share the store during an upgrade.
+
 import { at } from "../core/json/json.ts";
 import { helmUpgradeVerb, releaseIn } from "../core/records/helm.ts";
 import { type Plan, settingChanges } from "../core/records/plan.ts";
 import type { Request } from "../core/records/request.ts";
+import { findSql } from "../core/records/sql.ts";
+import { findLongWork } from "../core/sql/long-work.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { Deps } from "./deps.ts";
 import { findVerb } from "./hooks.ts";
@@ -16,10 +19,18 @@ export function versionMismatch(deps: Pick<Deps, "verbs" | "features">, { invoca
 
 /**
  * An older replica would replan another verb's Helm upgrade as a patch, and would make a timed edit without its return.
- * It can neither set nor end a freeze of one workload. So each of these makes a plan's schema one higher.
+ * It can neither set nor end a freeze of one workload, and would take long SQL for one transaction.
+ * So each of these makes a plan's schema one higher.
  */
 export function planSchema({ name, schema = 1 }: AnyAction, plan: Pick<Plan, "changes" | "timed" | "returns">): number {
   const isEditViaHelm = name !== helmUpgradeVerb && releaseIn(plan.changes)?.action === "upgrade";
   const isOfWorkload = settingChanges(plan.changes).some(({ before, after }) => at(after ?? before, "workload"));
-  return schema + Number(isEditViaHelm) + Number(isOfWorkload) + Number((plan.timed ?? plan.returns) !== undefined);
+  const isLongSql = findLongWork(findSql(plan.changes) ?? {}) !== null;
+  return (
+    schema +
+    Number(isLongSql) +
+    Number(isEditViaHelm) +
+    Number(isOfWorkload) +
+    Number((plan.timed ?? plan.returns) !== undefined)
+  );
 }

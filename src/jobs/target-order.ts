@@ -70,9 +70,13 @@ function jobLimits({ targets = [] }: QueuedJob, { perCluster, slots = Infinity }
   for (const key of targets) {
     const cluster = /^([^\s:/]+):/.exec(key)?.[1];
     if (cluster !== undefined) limits.set(cluster, perCluster);
-    const [, database, read] = /^system postgres\/([^\s/]+)\/\S+( read \S+)?$/.exec(key) ?? [];
+    const [, database, read, long] =
+      /^system postgres\/([^\s/]+)\/\S+(?:( read \S+)| (maintenance|batches))?$/.exec(key) ?? [];
     if (read !== undefined) limits.set(`database ${database}`, readsPerDatabase);
-    if (database !== undefined) limits.set("the databases", Math.max(1, slots - slotsWithoutSql));
+    const sqlSlots = Math.max(1, slots - slotsWithoutSql);
+    // Work of hours takes at most half of these, and never the only one.
+    if (long !== undefined) limits.set("the databases, as long work", Math.max(1, Math.floor(sqlSlots / 2)));
+    if (database !== undefined && (long === undefined || sqlSlots > 1)) limits.set("the databases", sqlSlots);
   }
   return limits;
 }

@@ -29,3 +29,17 @@ test("writes in many databases leave two slots, and one starts however few there
   assert.deepEqual(started(jobs), ["w1", "w2", "w3", "w4", "w5", "w6", "y-kill", "z-restart"]);
   assert.deepEqual(started(jobs, 1), ["w1", "y-kill", "z-restart"]);
 });
+
+test("maintenance and batches keep no write waiting, in their database or for a slot", () => {
+  const long = (id: string, database: string, work: object) =>
+    job(id, lockKeys({ changes: [sqlChange(scope(database), { kind: "write", ...work }, id)] }));
+  const jobs = [
+    long("a1", "shop", { maintenance: {} }),
+    long("a2", "shop", { maintenance: {} }),
+    long("b", "shop", { batches: {} }),
+    ...numbers.map((n) => long(`c${n}`, `shard-${n}`, { batches: {} })),
+    sqlJob("w", "shop", "write"),
+  ];
+  assert.deepEqual(started(jobs), ["a1", "b", "c1", "w"]);
+  assert.deepEqual(started(jobs, 2), ["a1", "w"]);
+});

@@ -19,7 +19,7 @@ import { reasonProblems, ticketProblems } from "./reason.ts";
 import { freeCommandsProblems, runsTextProblems } from "./runs-text.ts";
 import { setsProblems } from "./sets.ts";
 import { signInProblems } from "./sign-in.ts";
-import { sqlRuleProblems } from "./sql.ts";
+import { longSqlProblems, sqlRuleProblems } from "./sql.ts";
 import { calendarProblems, windowProblems } from "./time.ts";
 import { undoProblems } from "./undo.ts";
 import { unreachableRuleProblems } from "./unreachable.ts";
@@ -46,6 +46,7 @@ export function checkPolicy(facts: PolicyFacts): readonly PolicyProblem[] {
     ...(facts.setsOnePersonMeets === true ? [] : pairProblems(policy.rules)),
     ...breakGlassProblems(facts),
     ...freeCommandsProblems(facts),
+    ...(policy.breakGlass ? longSqlProblems(policy.breakGlass) : []),
     ...agentProblems(facts),
     ...signInProblems(facts),
   ];

@@ -6,6 +6,7 @@ import { describeAffected } from "../../core/policy/affected.ts";
 import type { Match } from "../../core/policy/match.ts";
 import { execTraits, execVerb } from "../../core/policy/pod-commands.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
+import { longSqlRisks } from "../../core/policy/risk.ts";
 import type { BreakGlass } from "../../core/records/break-glass.ts";
 import { helmUpgradeVerb, isEditViaHelm } from "../../core/records/helm.ts";
 import { findRunbookChange, objectChanges, type Plan, settingChanges } from "../../core/records/plan.ts";
@@ -197,6 +198,9 @@ export function checkBreakGlassScope(rule: BreakGlass, question: Question, title
     return forbidden("Break-glass can't run SQL unless its “when.verbs” lists sql.", "Wait for its approvals.");
   if (question.verb === sqlVerb && isFreeText(sqlTraits.runsText, question) && rule.match.sql === undefined)
     return forbidden("Break-glass can't run free SQL unless “when.sql” lists its kinds.", "Wait for its approvals.");
+  const long = longSqlRisks.find((kind) => question.risks.includes(kind) && !rule.longSql?.includes(kind));
+  if (long !== undefined)
+    return forbidden(`Break-glass can't run this SQL unless its “longSql” lists ${long}.`, "Wait for its approvals.");
   const isLikeApply = question.sets !== undefined && !spellsOut(rule.match, question.verb);
   const others = isLikeApply ? [sameApply(question), ...(question.implied ?? []).filter((q) => q.needsRule)] : [];
   const all = [question, ...others.map((other) => ({ ...question, ...other, typed: other.verb }))];

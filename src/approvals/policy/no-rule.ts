@@ -28,10 +28,12 @@ export function noRuleDenial(
 ): Denial {
   const command = `“${question.verb}”${formatPlace(question.places[place])}`;
   const ruleAfterSignIn = rules.find(({ rule, matched }) => rule.effect.kind !== "deny" && matched.ifLinked.has(place));
+  const named = namedRisks.find((kind) => question.risks.includes(kind));
   if (ruleAfterSignIn === undefined && question.verb === sqlVerb) {
     const kind = question.places[place]?.sql?.kind ?? "KIND";
     const needed = text && question.args[text.namedBy] ? `verbs: ${sqlVerb}` : `sql: ${kind}`;
-    const reason = `You may not use ${command}: ${formatNotAllowed(question.who)}. Only a rule with “${needed}” permits this.`;
+    const risk = named === undefined ? "" : `, risks: ${named}`;
+    const reason = `You may not use ${command}: ${formatNotAllowed(question.who)}. Only a rule with “${needed}${risk}” permits this.`;
     return { kind: "deny", code: "no-rule", rule: "", reason };
   }
   if (ruleAfterSignIn === undefined) {
@@ -40,7 +42,6 @@ export function noRuleDenial(
     const why = system === undefined ? formatNotAllowed(question.who) : `only a rule with “${needed}” can allow it`;
     const risk = text && isFreeText(text, question) ? `, risks: ${text.risk}` : "";
     const covers = text && question.args[text.namedBy] ? ` that covers ${question.args[text.namedBy]}` : "";
-    const named = namedRisks.find((kind) => question.risks.includes(kind));
     const words = text ? `verbs: ${question.verb}${risk}` : named && `risks: ${named}`;
     const naming = words ? ` Only a rule with “${words}”${covers} permits this.` : "";
     return { kind: "deny", code: "no-rule", rule: "", reason: `You may not use ${command}: ${why}.${naming}` };

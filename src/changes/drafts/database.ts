@@ -4,12 +4,14 @@ import type { JsonObject } from "../../core/json/json.ts";
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { type DatabaseScope, type SqlInput, type SqlTable, sqlTraits, sqlVerb } from "../../core/records/sql.ts";
+import { findLongRisk, findLongWork } from "../../core/sql/long-work.ts";
 import { visible } from "../../core/text/visible.ts";
 import { countedRows } from "../database-places.ts";
 
-/** Writes and DDL in one database run one at a time. A read waits for nothing. */
+/** Writes and DDL in one database run one at a time, beside its long work. A read waits for nothing. */
 export function sqlChange(database: DatabaseScope, input: SqlInput, requestId: string): EffectChange {
-  return { ...databaseChange(database, sqlVerb, input), ...(input.kind === "read" && { turn: `read ${requestId}` }) };
+  const turn = input.kind === "read" ? `read ${requestId}` : findLongWork(input);
+  return { ...databaseChange(database, sqlVerb, input), ...(turn !== null && { turn }) };
 }
 
 /** The effects of `db cancel` and `db kill`. They don't wait for SQL, which may be what they must stop. */
@@ -29,6 +31,12 @@ function databaseChange(scope: DatabaseScope, effect: string, input: JsonObject)
   return { kind: "effect", system: `${sqlTraits.system}/${name}`, effect, on: name, input, before: null, database };
 }
 
+const longRiskTexts = {
+  concurrently: "It runs outside a transaction. A failure or a stop can leave an invalid index.",
+  vacuum: "It runs outside a transaction, and can load the disks for a long time.",
+  batches: "Each batch commits by itself. A stop leaves it partly done.",
+} as const;
+
 /** The risks for the draft of `sql`. */
 export function sqlRisks(input: SqlInput): readonly RiskFact[] {
   const { kind, otherKinds = [], tables, hiddenCode = [], lostData = [], name } = input;
@@ -39,9 +47,11 @@ export function sqlRisks(input: SqlInput): readonly RiskFact[] {
   const names = (test: (table: SqlTable) => boolean) => tables.filter(test).map((table) => table.name);
   const [withoutWhere, foreign] = [names((table) => table.lacksWhere === true), names((t) => t.isForeign === true)];
   const emptied = names(({ operation }) => operation === "truncate" || operation === "drop");
+  const long = findLongRisk(input);
   const isUnbounded = kind !== "read" && countedRows(input) === null;
   return [
     ...riskOfAny("data-loss", "It deletes all data of", [...emptied, ...lostData]),
+    ...(long === null ? [] : [risk(long, longRiskTexts[long])]),
     ...riskOfAny("no-where", "No WHERE narrows it, so it can change every row of", withoutWhere),
     ...([kind, ...otherKinds].includes("ddl") ? [risk("ddl", "It can change the schema, and can lock tables.")] : []),
     ...riskOfAny("hidden-code", "It runs code whose effect the bot can't see", hiddenCode),

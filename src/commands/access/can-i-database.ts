@@ -1,5 +1,6 @@
 // Parses the arguments that `can-i` takes for `sql` and the `db` commands.
 
+import { longSqlKinds, longSqlRisks } from "../../core/policy/risk.ts";
 import type { SimulatedCommand } from "../../core/ports/requests.ts";
 import { isDatabaseVerb, sqlKinds, sqlVerb } from "../../core/records/sql.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
@@ -7,7 +8,7 @@ import { flag } from "../../core/verbs/params.ts";
 
 export const canIDatabaseParams = {
   database: flag({ usage: "NAME", summary: "for sql and db: the database" }),
-  sql: flag({ usage: "KIND", summary: "for sql: read, write or ddl; read if left out" }),
+  sql: flag({ usage: "KIND", summary: "for sql: read, write, ddl, concurrently, vacuum or batches; read if left out" }),
   maxRows: flag({ usage: "N", summary: "for sql: the bound on rows; 1 if left out" }),
 };
 
@@ -28,8 +29,9 @@ export function canIDatabaseArgs(
   if (verb !== sqlVerb) return { args };
   if (name !== undefined)
     return (sql ?? maxRows) === undefined ? { args } : bad("The entry of a named query fixes --sql and --max-rows.");
-  const kind = sqlKinds.find((one) => one === (sql?.toLowerCase() ?? "read"));
-  if (kind === undefined) return bad(`--sql takes read, write or ddl, not “${sql}”.`);
+  const risk = longSqlRisks.find((one) => one === sql?.toLowerCase());
+  const kind = risk ? longSqlKinds[risk] : sqlKinds.find((one) => one === (sql?.toLowerCase() ?? "read"));
+  if (kind === undefined) return bad(`--sql takes read, write, ddl, concurrently, vacuum or batches, not “${sql}”.`);
   if (!/^\d{1,9}$/.test(maxRows ?? "1")) return bad(`--max-rows takes a number, not “${maxRows}”.`);
-  return { args, sql: { kind, rows: Number(maxRows ?? 1) } };
+  return { args, sql: { kind, rows: Number(maxRows ?? 1), ...(risk && { risk }) } };
 }

@@ -1,7 +1,7 @@
 // Defines the `breakglass` section: who can run a request without its approvals, and who reviews that.
 
 import * as s from "../../core/config/settings.ts";
-import type { RiskKind } from "../../core/policy/risk.ts";
+import type { LongSqlRisk, RiskKind } from "../../core/policy/risk.ts";
 import type { BreakGlass } from "../../core/records/break-glass.ts";
 import { assurance, channels, group, groups, reason } from "../kinds.ts";
 import { type ConditionContext, planCondition, toMatch } from "./conditions.ts";
@@ -37,6 +37,9 @@ export const breakGlass = s.object(
     assurance: assurance("How surely the bot must know the person, at least.", { default: "directory" }),
     throughFreezes: s.flag("Also run changes that a freeze blocks.", { default: false }),
     freeCommands: s.flag("Also run free commands in pods. `when.verbs` must list `exec`.", { default: false }),
+    longSql: s.oneOrMany<LongSqlRisk>()(
+      "Also run this SQL, if `when` covers it: `concurrently`, `vacuum` or `batches`.",
+    ),
     maxUnreviewed: s.whole("How many unreviewed uses one person can have. The next one is refused.", {
       ...countRange,
       was: "openUses",

@@ -33,6 +33,8 @@ export interface DatabaseEntry {
   readonly limits: {
     readonly read: StatementLimits & { readonly maxBytes: number };
     readonly write: StatementLimits & { readonly lockTimeoutMs: number };
+    /** Read it with `longLimits`. */
+    readonly long?: Partial<StatementLimits>;
   };
 }
 

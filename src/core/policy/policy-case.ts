@@ -4,6 +4,7 @@ import type { Assurance } from "../person.ts";
 import type { Severity } from "../records/incident-status.ts";
 import type { SqlKind } from "../sql/input.ts";
 import type { Place, Question } from "./policy.ts";
+import type { LongSqlRisk } from "./risk.ts";
 
 export interface PolicyCase {
   readonly name: string;
@@ -31,6 +32,7 @@ export interface SimulatedRequest extends Omit<Question, "verbKind" | "who" | "b
 export interface SimulatedSql {
   readonly kind: SqlKind;
   readonly rows?: number;
+  readonly risk?: LongSqlRisk;
 }
 
 export interface SimulatedIncident {

@@ -29,6 +29,9 @@ export const riskKinds = {
   "hidden-code": "SQL runs code whose effect the bot can't see, such as a function, a trigger or a DO block.",
   "foreign-table": "SQL uses a table of another server.",
   unbounded: "No bound on rows holds for all that SQL changes.",
+  concurrently: "An index is built, rebuilt or dropped with CONCURRENTLY. Only a rule that names this permits it.",
+  vacuum: "SQL runs VACUUM, also with FULL. Only a rule that names this permits it.",
+  batches: "A write commits in batches, so a stop leaves it partly done. Only a rule that names this permits it.",
   // Data and availability
   deletion: "Something is deleted.",
   "forced-deletion": "A deletion does not wait for a pod to stop. Only a rule that names this permits it.",
@@ -67,8 +70,12 @@ export const riskKinds = {
 
 export type RiskKind = keyof typeof riskKinds;
 
+export const longSqlRisks = ["concurrently", "vacuum", "batches"] as const;
+export const longSqlKinds = { concurrently: "ddl", vacuum: "ddl", batches: "write" } as const;
+export type LongSqlRisk = (typeof longSqlRisks)[number];
+
 /** Only a rule that lists such a risk permits a change that has it. */
-export const namedRisks: readonly RiskKind[] = ["forced-deletion", "finalizer-removal"];
+export const namedRisks: readonly RiskKind[] = ["forced-deletion", "finalizer-removal", ...longSqlRisks];
 
 export interface RiskFact {
   readonly kind: RiskKind;

@@ -4,7 +4,7 @@ import type { GroupName, HumanId, RequestId } from "../ids.ts";
 import type { Digest } from "../json/digest.ts";
 import type { Assurance, PersonRef } from "../person.ts";
 import type { Match, ReasonRule } from "../policy/match.ts";
-import type { RiskKind } from "../policy/risk.ts";
+import type { LongSqlRisk, RiskKind } from "../policy/risk.ts";
 
 /** The break-glass permission in the policy. It only replaces missing approvals: what a rule denies stays denied. */
 export interface BreakGlass {
@@ -25,6 +25,7 @@ export interface BreakGlass {
   readonly throughFreezes: boolean;
   /** Free commands in pods can run this way too. */
   readonly freeCommands?: true;
+  readonly longSql?: readonly LongSqlRisk[];
   /** How many unreviewed uses one person may have. The next is refused. */
   readonly openUses: number;
   readonly review: ReviewRule;

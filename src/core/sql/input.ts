@@ -1,5 +1,6 @@
 // Types for SQL in a plan: what approvers approve, and what the policy knows of its database.
 
+import type { SqlMaintenance } from "./maintenance.ts";
 import type { SqlSession } from "./session.ts";
 
 /** `write` changes rows, TRUNCATE included. `ddl` is all else that changes the database. */
@@ -55,6 +56,10 @@ export type SqlInput = SqlSession & {
   /** As in `SqlInspection`. Without `definitions`, the database was not asked. */
   readonly effects?: readonly string[];
   readonly definitions?: string;
+  /** It is one statement that runs outside a transaction. */
+  readonly maintenance?: SqlMaintenance;
+  /** It commits in batches of this many rows. `maxRows` and `timeoutMs` hold for all of them together. */
+  readonly batches?: { readonly size: number };
   /** The name that the configuration gives it. Absent for free SQL. */
   readonly name?: string;
   /** With `name`: the values of `$1`, `$2` and so on, and its entry's description. */

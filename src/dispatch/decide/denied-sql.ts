@@ -4,6 +4,7 @@ import { countedRows } from "../../changes/database-places.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { findSql, type SqlInput } from "../../core/records/sql.ts";
 import type { Refusal } from "../../core/refusal.ts";
+import { findLongRisk } from "../../core/sql/long-work.ts";
 import { formatList } from "../../core/text/format-list.ts";
 import { visible } from "../../core/text/visible.ts";
 
@@ -31,5 +32,7 @@ function listUncounted({ kind, uncounted = [], hiddenCode = [], tables }: SqlInp
   return [...new Set(kind === "ddl" ? ["DDL"] : [...uncounted, ...hiddenCode, ...foreign])];
 }
 
-const formatFlags = ({ name, kind, maxRows }: SqlInput): string =>
-  name === undefined ? `--sql ${kind}${maxRows === null ? "" : ` --max-rows ${maxRows}`}` : `--name ${name}`;
+const formatFlags = ({ name, kind, maxRows, ...work }: SqlInput): string =>
+  name === undefined
+    ? `--sql ${findLongRisk(work) ?? kind}${maxRows === null ? "" : ` --max-rows ${maxRows}`}`
+    : `--name ${name}`;

@@ -271,7 +271,11 @@ function sumProgress(all: readonly (Progress | null)[]): Progress {
  * Returns a function that shows progress on the card. Updates are written one at a time, and the newest wins. A failed
  * update is logged, and the next one is still tried.
  */
-export function progressReporter(deps: Deps, request: Pick<Request, "id">): (progress: Progress) => void {
+export function progressReporter(
+  deps: Deps,
+  request: Pick<Request, "id">,
+  state: Request["state"] = "verifying",
+): (progress: Progress) => void {
   let next: Progress | null = null;
   let busy = false;
   const run = async (): Promise<void> => {
@@ -281,7 +285,7 @@ export function progressReporter(deps: Deps, request: Pick<Request, "id">): (pro
         const progress = next;
         next = null;
         const now = await deps.store.requests.get(request.id);
-        if (now === null || now.state !== "verifying") break;
+        if (now === null || now.state !== state) break;
         await deps.messages.refreshCard(deps, now, progress);
         deps.nudge();
       }

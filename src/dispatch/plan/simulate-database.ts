@@ -27,7 +27,9 @@ export function simulateDatabaseCommand(question: Question, simulation: Database
   const ownLimit = query?.kind === "read" ? database?.limits?.read.maxRows : undefined;
   const fixed = query && { kind: query.kind, maxRows: query.maxRows ?? ownLimit ?? null };
   const input = { ...simulatedInput(sql, question), ...fixed };
-  const risks = [...new Set([...question.risks, ...sqlRisks(input).map(({ kind }) => kind)])];
+  const risks = [
+    ...new Set([...question.risks, ...(sql.risk ? [sql.risk] : []), ...sqlRisks(input).map(({ kind }) => kind)]),
+  ];
   const args = Object.entries(question.args).filter(([key]) => !isTextParam(sqlTraits.runsText, key));
   return { ...question, args: Object.fromEntries(args), places: sqlPlaces(places, input), risks };
 }

@@ -5,6 +5,7 @@ import { type Database, findDatabase } from "../../core/ports/databases.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import type { SqlInput } from "../../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { findLongRisk, longLimits } from "../../core/sql/long-work.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 
 export function findApprovedDatabase(deps: Pick<Deps, "systems">, change: EffectChange): Database | Refusal {
@@ -19,6 +20,7 @@ export function findApprovedDatabase(deps: Pick<Deps, "systems">, change: Effect
   const { kind, maxRows, timeoutMs } = change.input as SqlInput;
   const login = kind === "read" ? "read" : "write";
   if (logins[login] === undefined) return changed(`no longer has a login to ${login}`);
-  const isWithin = timeoutMs <= limits[login].maxTimeoutMs && (maxRows ?? 0) <= limits[login].maxRows;
+  const own = findLongRisk(change.input as SqlInput) === null ? limits[login] : longLimits(database.entry);
+  const isWithin = timeoutMs <= own.maxTimeoutMs && (maxRows ?? 0) <= own.maxRows;
   return isWithin ? database : changed("has lower limits now");
 }

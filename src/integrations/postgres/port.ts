@@ -21,6 +21,8 @@ export interface SessionOptions {
   readonly withinMs: number;
   /** `application_name` is `countersign`, followed by this. */
   readonly requestId?: string;
+  /** For maintenance and batches. Their connections are counted apart, so they leave a write all of its own. */
+  readonly isLong?: true;
   /** Ends the session as its deadline does. */
   readonly signal?: AbortSignal;
 }

@@ -3,22 +3,26 @@
 import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import type { SqlInput, SqlKind } from "../../../core/records/sql.ts";
 import { type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
+import { longLimits } from "../../../core/sql/long-work.ts";
 import { formatDuration, formatDurationArg } from "../../../core/time/duration.ts";
 
 export interface WantedLimits {
   readonly maxRows: number | undefined;
   readonly timeoutMs: number | undefined;
+  /** It is CONCURRENTLY, VACUUM or a write in batches. */
+  readonly isLong?: boolean;
 }
 
 type Limits = Pick<SqlInput, "maxRows" | "timeoutMs" | "lockTimeoutMs" | "maxBytes">;
 
 /** The strongest of `kinds` comes first. */
 export function chooseLimits(entry: DatabaseEntry, kinds: readonly SqlKind[], wanted: WantedLimits): Limits | Refusal {
-  const { read, write } = entry.limits;
+  const { read } = entry.limits;
+  const write = wanted.isLong ? longLimits(entry) : entry.limits.write;
   const isRead = kinds[0] === "read";
   const own = isRead ? read : write;
   const { timeoutMs = own.timeoutMs, maxRows = isRead ? read.maxRows : null } = wanted;
-  const what = `A ${isRead ? "read" : "write"} in database ${entry.name}`;
+  const what = `${wanted.isLong ? "Long work" : `A ${isRead ? "read" : "write"}`} in database ${entry.name}`;
   // DDL alone may go without: a new column rewrites rows that nobody would call changed.
   if (maxRows === null && kinds.some((kind) => kind !== "ddl"))
     return refuseWith(

@@ -5,10 +5,13 @@ import { mebibyte } from "../../../core/files/read-limited.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import { checkThat } from "../../checks.ts";
 
-export function timeLimit<const Default extends string>(description: string, byDefault: Default) {
+export function timeLimit<const Default extends string>(description: string, byDefault: Default, maxHours = 1) {
   const plain = s.duration(description);
-  const isInRange = (ms: number): boolean => ms > 0 && ms <= hourMs;
-  const check = checkThat((written) => isInRange(s.readSetting(plain, written)), "Write more than 0s, and at most 1h.");
+  const isInRange = (ms: number): boolean => ms > 0 && ms <= maxHours * hourMs;
+  const check = checkThat(
+    (written) => isInRange(s.readSetting(plain, written)),
+    `Write more than 0s, and at most ${maxHours}h.`,
+  );
   return s.duration(description, { default: byDefault, check });
 }
 
@@ -17,10 +20,16 @@ const times = {
   maxTimeout: timeLimit("The longest time limit that a request may name.", "5m"),
 };
 
-const checkTimes = checkThat((written) => {
-  const { timeoutMs, maxTimeoutMs } = s.readSetting(s.object("", [], times), written);
-  return timeoutMs <= maxTimeoutMs;
-}, "“timeout” is longer than “maxTimeout”. Set both.");
+const longTimes = {
+  timeout: timeLimit("The time limit of a request that names none.", "1h", 72),
+  maxTimeout: timeLimit("The longest time limit that a request may name.", "12h", 72),
+};
+
+const checkTimes = (keys: typeof times | typeof longTimes) =>
+  checkThat((written) => {
+    const { timeoutMs, maxTimeoutMs } = s.readSetting(s.object("", [], keys), written);
+    return timeoutMs <= maxTimeoutMs;
+  }, "“timeout” is longer than “maxTimeout”. Set both.");
 
 export const limits = s.optional("No request goes beyond these, whatever the rules allow.", {
   read: s.object(
@@ -35,7 +44,7 @@ export const limits = s.optional("No request goes beyond these, whatever the rul
         default: 4 * mebibyte,
       }),
     },
-    { default: {}, check: checkTimes },
+    { default: {}, check: checkTimes(times) },
   ),
   write: s.object(
     "For writes.",
@@ -49,6 +58,18 @@ export const limits = s.optional("No request goes beyond these, whatever the rul
       }),
       lockTimeout: timeLimit("How long a write waits for a lock. Other sessions may queue behind it meanwhile.", "2s"),
     },
-    { default: {}, check: checkTimes },
+    { default: {}, check: checkTimes(times) },
+  ),
+  long: s.object(
+    "For `CONCURRENTLY`, `VACUUM` and writes in batches.",
+    [],
+    {
+      ...longTimes,
+      maxRows: s.whole("The most rows that all batches of a write can be approved for. Without it, `write.maxRows`.", {
+        minimum: 1,
+        maximum: 1_000_000_000,
+      }),
+    },
+    { check: checkTimes(longTimes) },
   ),
 });

@@ -14,6 +14,7 @@ type SignedIn = Awaited<ReturnType<typeof signIn>>;
 
 /** Each login has its own, so that reads that hang leave room to find and cancel them. */
 const slotsByLogin = new WeakMap<Passwords, Slots>();
+const longSlotsByLogin = new WeakMap<Passwords, Slots>();
 
 export async function withSession<T>(
   server: Server,
@@ -42,8 +43,9 @@ export async function withSession<T>(
 async function open(server: Server, options: SessionOptions): Promise<SignedIn & { readonly slots: Slots }> {
   if (!(options.withinMs >= 0 && options.withinMs < 2 ** 31)) throw new Error("a session needs a deadline");
   const login = findLogin(server, options);
-  const slots = slotsByLogin.get(login.passwords) ?? new Slots();
-  slotsByLogin.set(login.passwords, slots);
+  const byLogin = options.isLong ? longSlotsByLogin : slotsByLogin;
+  const slots = byLogin.get(login.passwords) ?? new Slots();
+  byLogin.set(login.passwords, slots);
   const connecting = new AbortController();
   const listeners = [AbortSignal.timeout(server.entry.connectTimeoutMs), options.signal].map((signal) =>
     onAbort(signal, () => connecting.abort()),
