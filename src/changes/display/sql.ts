@@ -69,7 +69,7 @@ function formatKind({ kind, otherKinds = [] }: SqlInput): string {
   return `${name}, in one transaction.${otherKinds.includes("read") ? " The requester gets rows from it." : ""}`;
 }
 
-function boundLines({ kind, maxRows, uncounted = [], hiddenCode = [], tables }: SqlInput): readonly string[] {
+function boundLines({ kind, maxRows, isExact, uncounted = [], hiddenCode = [], tables }: SqlInput): readonly string[] {
   if (maxRows === null) return ["Bound: none"];
   if (kind === "read") return [`Bound: it returns at most ${counted(maxRows, "row")}`];
   const unseen = [
@@ -77,7 +77,8 @@ function boundLines({ kind, maxRows, uncounted = [], hiddenCode = [], tables }: 
     ...(tables.some(({ isForeign }) => isForeign) ? ["foreign tables"] : []),
     ...(hiddenCode.length > 0 ? ["whatever else its code does"] : []),
   ];
-  const bound = `Bound: ${counted(maxRows, "changed row")} in all tables. With more, it is rolled back.`;
+  const rows = `${isExact ? "exactly " : ""}${counted(maxRows, "changed row")}`;
+  const bound = `Bound: ${rows} in all tables. With more${isExact ? " or fewer" : ""}, it is rolled back.`;
   const covers = "It counts the rows inserted, updated or deleted in this database";
   return unseen.length === 0 ? [bound] : [bound, `${covers}. Not counted: ${formatList(unseen)}.`];
 }

@@ -29,6 +29,7 @@ import {
   type Vote,
   writtenAsApproved,
 } from "../../core/records/request.ts";
+import { findSql } from "../../core/records/sql.ts";
 import { isCommandOrSql } from "../../core/sql/command-or-sql.ts";
 import { plural } from "../../core/text/plural.ts";
 import { visible } from "../../core/text/visible.ts";
@@ -280,6 +281,7 @@ export function formatState(request: Request): string {
   if (alreadyDone !== undefined) return `was already done${alreadyDone.by === null ? "" : ` by ${alreadyDone.by}`}`;
   if (request.state === "done" && request.plan.changes.some(isHttpCall)) return "was answered, not read back";
   if (request.state === "done" && startsUnwatchedRun(request.plan)) return "is done";
+  if (hasSqlWarning(request)) return "is done, with a warning";
   const commandLabel = request.plan.changes.some(isCommandOrSql) ? commandStateLabels[request.state] : undefined;
   if (commandLabel !== undefined) return commandLabel;
   if (request.state === "done" && request.statement !== undefined) return "is approved and signed";
@@ -310,7 +312,13 @@ function isPlannedLater({ plan, state, quorumAt }: Request): boolean {
   return state === "planned" || state === "pending";
 }
 
-export const stateIcons = {
+/** The outcome of SQL holds only the bot's own sentences, and each warning among them begins with this word. */
+const hasSqlWarning = ({ state, plan, says }: Request): boolean =>
+  state === "done" && findSql(plan.changes) !== null && says.includes("Warning: ");
+
+export const stateIcon = (request: Request): Icon => (hasSqlWarning(request) ? "warn" : stateIcons[request.state]);
+
+const stateIcons = {
   planned: "wait",
   pending: "wait",
   approved: "wait",

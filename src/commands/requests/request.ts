@@ -9,7 +9,7 @@ import {
   planParts,
   requestFields,
   sentence,
-  stateIcons,
+  stateIcon,
   stepParts,
   voteParts,
 } from "../../changes/render/request.ts";
@@ -66,7 +66,7 @@ export const request = defineRead({
   },
   answer: ({ found, approvalStatus, cardHold, reviews, verdict, now }, _args, context) => {
     const parts: Part[] = [
-      { kind: "heading", icon: stateIcons[found.state], text: `${found.plan.title}` },
+      { kind: "heading", icon: stateIcon(found), text: `${found.plan.title}` },
       {
         kind: "text",
         text: [

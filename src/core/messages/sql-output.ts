@@ -1,4 +1,4 @@
-// Renders the saved output of SQL: one page of each table, the CSV files, and the database's message.
+// Renders the saved output of SQL: one page of each table, the files, and the database's message.
 import { constants, gunzipSync } from "node:zlib";
 import { free, toText } from "../free-buffer.ts";
 import type { SavedOutput } from "../records/output.ts";
@@ -12,7 +12,8 @@ export interface RenderedOutput {
 
 export function renderSqlOutput({ request, tables = [], output }: SavedOutput, page: number): RenderedOutput[] {
   const rendered = tables.map((table, index) => {
-    const fileName = `${request}${tables.length === 1 ? "" : `-${index + 1}`}.csv`;
+    const ending = table.gzippedJsonLines === undefined ? "csv" : "jsonl";
+    const fileName = `${request}${tables.length === 1 ? "" : `-${index + 1}`}.${ending}`;
     return renderTable(table, { request, page, fileName });
   });
   const { text } = output.stderr;
@@ -27,25 +28,25 @@ interface Shown {
 }
 
 function renderTable(table: SavedTable, { request, page, fileName }: Shown): RenderedOutput {
-  const { pages, warning, notes, gzippedCsv } = table;
+  const { pages, warning, notes, gzippedCsv, gzippedJsonLines } = table;
+  const gzipped = gzippedCsv ?? gzippedJsonLines;
   const shown = pages[page - 1];
   const inFile = warning === undefined ? "All of it is" : "The rows up to the cut are";
   const sentences = [
     ...(shown === undefined && page > 1 ? ["It has no such page."] : []),
-    ...(gzippedCsv === undefined
-      ? []
-      : [`This is a part. ${inFile} in the file ${fileName}, which comes with page 1.`]),
+    ...(gzippedCsv === undefined ? [] : ["This is a part."]),
+    ...(gzipped === undefined ? [] : [`${inFile} in the file ${fileName}, which comes with page 1.`]),
     ...notes,
   ];
   const next = page < pages.length ? [" Next page: ", code(`/ops output ${request} --page ${page + 1}`)] : [];
-  const csv = gzippedCsv === undefined || page > 1 ? null : decompress(gzippedCsv);
+  const text = gzipped === undefined || page > 1 ? null : decompress(gzipped);
   return {
     parts: [
       ...(warning === undefined ? [] : [{ kind: "text", icon: "warn", text: [warning] } as const]),
       ...(shown === undefined ? [] : [renderPage(table, shown)]),
       { kind: "small", text: [sentences.join(" "), ...next] },
     ],
-    files: csv === null ? [] : [{ name: fileName, title: fileName, text: csv, isVerbatim: true, isSanitized: true }],
+    files: text === null ? [] : [{ name: fileName, title: fileName, text, isVerbatim: true, isSanitized: true }],
   };
 }
 

@@ -17,7 +17,12 @@ export const sqlTraits = {
   // Only for named queries.
   usableBy: ["agents", "runbooks", "schedules"],
   stops: false,
-  runsText: { namedBy: "query", freeIn: ["statement", "script"], valuesIn: ["values", "maxRows"], risk: "free-sql" },
+  runsText: {
+    namedBy: "query",
+    freeIn: ["statement", "script"],
+    valuesIn: ["values", "maxRows", "rows"],
+    risk: "free-sql",
+  },
 } as const satisfies ChangeTraits & { readonly system: string };
 
 export const isDatabaseVerb = (verb: string): boolean => /^(sql|db)( |$)/.test(verb);

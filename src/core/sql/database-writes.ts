@@ -2,6 +2,7 @@
 
 import type { Clock } from "../ports/clock.ts";
 import type { SqlInput } from "../records/sql.ts";
+import type { SqlNotices } from "./notices.ts";
 import type { SqlRows } from "./output.ts";
 import type { SqlTransaction } from "./transaction.ts";
 
@@ -24,6 +25,15 @@ export interface WriteJob {
   readonly idleLimitMs: number;
   /** Called once, with all locks held. COMMIT is sent only after null. A text says why not. */
   beforeCommit(transaction: TransactionId, changed: ChangedRows): Promise<string | null>;
+  /** Gets the counts of the statements and the server's notices so far: before `beforeCommit`, and at the end. */
+  onReport?(report: WriteReport): void;
+}
+
+export interface WriteReport {
+  /** Those that ran to their end. A tag is the server's answer, such as `UPDATE 3`. */
+  readonly statements: readonly { readonly line: number; readonly tag: string }[];
+  /** With a line for each of the statements. */
+  readonly notices: SqlNotices;
 }
 
 export interface ChangedRows {
@@ -51,7 +61,7 @@ export type WriteEnd =
 export type RollbackCause =
   | { readonly kind: "timeout" | "stopped" | "lost" | "not-counted" }
   | { readonly kind: "refused"; readonly message: string }
-  | { readonly kind: "too-many-rows"; readonly changed: ChangedRows }
+  | { readonly kind: "too-many-rows" | "too-few-rows"; readonly changed: ChangedRows }
   /** What the plan did not show. For `ddl`, `names` has the tables that it locked against all use. */
   | { readonly kind: "ddl" | "foreign-table"; readonly names: readonly string[] }
   /** `added` has the lines that a new card would add. It is empty if only a definition has changed. */

@@ -37,6 +37,10 @@ export type SqlInput = SqlSession & {
   readonly otherKinds?: readonly SqlKind[];
   /** The most rows that it may change, summed over all tables, and the most that it returns. null: no bound. */
   readonly maxRows: number | null;
+  /** It must change exactly `maxRows` rows. */
+  readonly isExact?: true;
+  /** Its rows come as a file of JSON lines, and not of CSV. */
+  readonly asJson?: true;
   /** Whether the database counts all that it changes. */
   readonly countable: boolean;
   readonly timeoutMs: number;

@@ -28,4 +28,6 @@ export interface SavedTable {
   readonly notes: readonly string[];
   /** In base64. Absent where the first page has all of it. */
   readonly gzippedCsv?: string;
+  /** In its place, where the requester asked for JSON. */
+  readonly gzippedJsonLines?: string;
 }

@@ -16,6 +16,8 @@ export type ServerRun = {
 export type SqlTransaction = ServerRun & {
   /** From `pg_current_xact_id()`. */
   readonly id: string;
-  /** Its counts by table, as a sentence. */
+  /** Its COMMIT waits for a synchronous standby. */
+  readonly awaitsStandby?: true;
+  /** Its counts by table and its warnings, as sentences. */
   readonly changes: string;
 };

@@ -46,7 +46,7 @@ export async function storeOutput(deps: Deps, request: Request, redacted: Redact
     const details = outputTotals(saved.output);
     await recordAudit(deps, tx, requestEvent("output.saved", request, { actor: null, details }));
     await tx.jobs.put({ id: `erase-output:${id}`, kind: "erase-output", request: id, dueAt: saved.expiresAt });
-    const isEmpty = output.stdout.bytes + output.stderr.bytes === 0;
+    const isEmpty = output.stdout.bytes + output.stderr.bytes + (tables?.length ?? 0) === 0;
     const isSilent = isEmpty && (request.under !== undefined || tables !== undefined);
     // An account has no direct messages.
     if (!isSilent && /^[UW]/.test(requester.userId)) await tx.outbox.put(deliveryRow(id, requester.userId));

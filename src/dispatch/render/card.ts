@@ -12,7 +12,7 @@ import {
   notRestoredParts,
   plannedStartText,
   sentence,
-  stateIcons,
+  stateIcon,
   stepParts,
   undoText,
   voteParts,
@@ -69,7 +69,7 @@ export function requestCard(facts: CardFacts): Message {
   const parts: Part[] = [
     {
       kind: "heading",
-      icon: stateIcons[request.state],
+      icon: stateIcon(request),
       text: undoes ? `Undo of ${undoes.request}: ${plan.title}` : cardTitle(plan),
     },
     ...(isOver(request) ? finishedParts(facts) : openParts(facts)),
@@ -329,7 +329,7 @@ function votingButtons(request: Request, value: string): Part {
 export function resultMessage(request: Request, undoCommand: string | null): Message {
   const text = [person(request.requester.userId), " ", code(request.id), " ", ...resultText(request)];
   const parts: Part[] = [
-    { kind: "text", icon: stateIcons[request.state], text },
+    { kind: "text", icon: stateIcon(request), text },
     ...leftCommitParts(request),
     ...unusualStepParts(request),
   ];

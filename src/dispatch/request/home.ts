@@ -4,7 +4,7 @@ import { unreadableRequestRefusal } from "../../approvals/lifecycle/unreadable.t
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { grantParts } from "../../changes/render/grant.ts";
 import { heldCardPart } from "../../changes/render/held-card.ts";
-import { formatState, lookingParts, stateIcons } from "../../changes/render/request.ts";
+import { formatState, lookingParts, stateIcon } from "../../changes/render/request.ts";
 import { calledText, remindButtons, voteButtons } from "../../changes/render/review.ts";
 import { expiringEditParts } from "../../changes/render/timed-edit.ts";
 import { fullName } from "../../core/kube/kube.ts";
@@ -193,7 +193,7 @@ function line(request: Request): Part {
   const byAgent = agent === undefined ? "" : `, proposed by an agent (${agent.title})`;
   return {
     kind: "text",
-    icon: stateIcons[request.state],
+    icon: stateIcon(request),
     text: [code(request.id), ` ${formatState(request)}: ${request.plan.title}${byAgent}`, ...unreadableText(request)],
   };
 }

@@ -51,7 +51,11 @@ function formatSqlInTitle({ input, statements }: ObservedSql): string {
   if (input.name !== undefined) return input.name;
   if (first === undefined || others.length > 0) return `${statements.length} SQL statements`;
   const changed = [...first.writes.map(({ relation }) => relation), ...first.defines];
-  const command = hidesWrite(first) ? (first.kind === "ddl" ? "DDL and a write" : "a write") : first.command;
+  const command = hidesWrite({ ...first, kind: input.kind })
+    ? first.kind === "ddl"
+      ? "DDL and a write"
+      : "a write"
+    : first.command;
   const [table = "", ...more] = new Set((changed.length > 0 ? changed : first.reads).map(({ name }) => name));
   return more.length === 0 && /^\w{1,40}$/.test(table) ? `${command} on ${table}` : command;
 }

@@ -6,9 +6,10 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { formatSqlName, listTableUses, toSqlTable } from "../../../core/sql/table-uses.ts";
 import { chooseLimits, type WantedLimits } from "./limits.ts";
+import { addedKinds, checkResultFlags, type ResultFlags } from "./result-flags.ts";
 import type { SqlSource } from "./text.ts";
 
-export interface WantedSql extends WantedLimits {
+export interface WantedSql extends WantedLimits, ResultFlags {
   readonly source: SqlSource;
 }
 
@@ -17,7 +18,9 @@ export function buildInput(
   wanted: WantedSql,
   statements: readonly SqlStatement[],
 ): SqlInput | Refusal {
-  const found = statements.flatMap(listKinds);
+  const found = [...statements.flatMap(listKinds), ...addedKinds(wanted, statements)];
+  const badFlag = checkResultFlags(wanted, found);
+  if (badFlag !== null) return badFlag;
   const [kind = "read", ...otherKinds] = sqlKinds.filter((one) => found.includes(one)).toReversed();
   const limits = checkStatements(kind, wanted.source, statements) ?? chooseLimits(entry, [kind, ...otherKinds], wanted);
   if (isRefusal(limits)) return limits;
@@ -30,6 +33,8 @@ export function buildInput(
     kind,
     ...(otherKinds.length > 0 && { otherKinds }),
     ...limits,
+    ...(wanted.rows !== undefined && { isExact: true }),
+    ...(wanted.json && { asJson: true }),
     countable: uncounted.length === 0,
     tables: listTableUses(statements).map(toSqlTable),
     ...(hiddenCode.length > 0 && { hiddenCode }),

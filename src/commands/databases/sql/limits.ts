@@ -8,6 +8,8 @@ import { formatDuration, formatDurationArg } from "../../../core/time/duration.t
 
 export interface WantedLimits {
   readonly maxRows: number | undefined;
+  /** The exact number, which is the bound too. */
+  readonly rows?: number | undefined;
   readonly timeoutMs: number | undefined;
   /** It is CONCURRENTLY, VACUUM or a write in batches. */
   readonly isLong?: boolean;
@@ -21,7 +23,7 @@ export function chooseLimits(entry: DatabaseEntry, kinds: readonly SqlKind[], wa
   const write = wanted.isLong ? longLimits(entry) : entry.limits.write;
   const isRead = kinds[0] === "read";
   const own = isRead ? read : write;
-  const { timeoutMs = own.timeoutMs, maxRows = isRead ? read.maxRows : null } = wanted;
+  const { timeoutMs = own.timeoutMs, maxRows = isRead ? read.maxRows : (wanted.rows ?? null) } = wanted;
   const what = `${wanted.isLong ? "Long work" : `A ${isRead ? "read" : "write"}`} in database ${entry.name}`;
   // DDL alone may go without: a new column rewrites rows that nobody would call changed.
   if (maxRows === null && kinds.some((kind) => kind !== "ddl"))
@@ -32,7 +34,7 @@ export function chooseLimits(entry: DatabaseEntry, kinds: readonly SqlKind[], wa
     );
   if (maxRows !== null && maxRows > own.maxRows)
     return refuseWith(
-      { maxRows: String(own.maxRows) },
+      { maxRows: String(own.maxRows), ...(wanted.rows !== undefined && { rows: null }) },
       `${what} may ${isRead ? "return" : "change"} at most ${own.maxRows} rows, not ${maxRows}.`,
       "Split it into several requests.",
     );
@@ -51,5 +53,5 @@ export function chooseLimits(entry: DatabaseEntry, kinds: readonly SqlKind[], wa
   };
 }
 
-const refuseWith = (fix: Readonly<Record<string, string | null>>, message: string, hint: string): Refusal =>
+export const refuseWith = (fix: Readonly<Record<string, string | null>>, message: string, hint: string): Refusal =>
   withFixes([fix], refuse("bad-argument", message, hint));

@@ -7,6 +7,7 @@ import { type NamedQuery, numberPlaceholders } from "../../../core/named/query.t
 import { isRefusal } from "../../../core/refusal.ts";
 import type { SqlParser } from "../../../core/sql/statements.ts";
 import { buildInput } from "./input.ts";
+import { addedKinds } from "./result-flags.ts";
 
 type Parser = Pick<SqlParser, "readStatements">;
 
@@ -39,7 +40,8 @@ export async function checkQuery(query: NamedQuery, database: DatabaseEntry, par
   if (misplaced !== null) return misplaced;
   const ddl = statements.find((one) => one.kind === "ddl" && !one.canExplain && one.parameters.length > 0);
   if (ddl !== undefined) return `PostgreSQL binds no value in ${ddl.command}, at line ${ddl.line}.`;
-  const wanted = { source: { text, values: parameters }, maxRows: 1, timeoutMs: undefined };
+  const write = addedKinds({ write: query.kind === "write" }, statements).length > 0;
+  const wanted = { source: { text, values: parameters }, maxRows: 1, timeoutMs: undefined, write };
   const input = buildInput(database, wanted, statements);
   if (isRefusal(input)) return input.message;
   const { kind, otherKinds = [] } = input;

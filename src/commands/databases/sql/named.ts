@@ -11,9 +11,10 @@ import type { KeyValue } from "../../../core/verbs/key-values.ts";
 import { reasonField, valueFields } from "../../runbooks/parameter-fields.ts";
 import type { WantedSql } from "./input.ts";
 import { checkQuery } from "./named-check.ts";
+import type { ResultFlags } from "./result-flags.ts";
 import { freeSql, type SqlSource } from "./text.ts";
 
-interface SqlArgs {
+interface SqlArgs extends ResultFlags {
   readonly database: string;
   readonly query: string | undefined;
   readonly values: readonly KeyValue[] | undefined;
@@ -30,10 +31,11 @@ export async function chooseSql(
   args: SqlArgs,
 ): Promise<WantedSql | Refusal> {
   const { name } = database.entry;
+  const { rows, write, json } = args;
   const free = freeSql(name, args);
   if (!isRefusal(free)) {
     if ((args.query ?? args.values) === undefined)
-      return { source: free, maxRows: args.maxRows, timeoutMs: args.timeout };
+      return { source: free, maxRows: args.maxRows, timeoutMs: args.timeout, rows, write, json };
     const hint = `For a named query leave out the SQL.\n${formatQueries(all, name)}`;
     return refuse("bad-argument", "A name or KEY=VALUE can't go with SQL of your own.", hint);
   }
@@ -45,13 +47,16 @@ export async function chooseSql(
   if (why !== null)
     return refuse("sql-refused", `${query.name} can't run. ${why}`, "Admin: correct its entry in namedQueries.");
   const source = checkNoLimits(query, args) ?? bindValues(query, name, args.values ?? []);
-  return isRefusal(source) ? source : { source, maxRows: query.maxRows, timeoutMs: query.timeoutMs };
+  return isRefusal(source)
+    ? source
+    : { source, maxRows: query.maxRows, timeoutMs: query.timeoutMs, write: query.kind === "write", json };
 }
 
 /** A rule that permits a name would otherwise permit more than its entry says. */
-function checkNoLimits({ name }: NamedQuery, { maxRows, timeout }: SqlArgs): Refusal | null {
-  if ((maxRows ?? timeout) === undefined) return null;
-  const flag = maxRows === undefined ? "--timeout" : "--max-rows";
+function checkNoLimits({ name }: NamedQuery, { maxRows, rows, timeout, write }: SqlArgs): Refusal | null {
+  const given = { "--max-rows": maxRows, "--rows": rows, "--timeout": timeout, "--write": write || undefined };
+  const [flag] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
+  if (flag === undefined) return null;
   return refuse("bad-argument", `The configuration fixes the limits of ${name}.`, `Leave out ${flag}.`);
 }
 

@@ -6,7 +6,7 @@ import { sqlTraits, sqlVerb } from "../../../core/records/sql.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { defineChange } from "../../../core/verbs/action.ts";
 import { optionalKeyValues } from "../../../core/verbs/key-values.ts";
-import { optionalWord, parsedFlag, wholeNumber, word } from "../../../core/verbs/params.ts";
+import { onOff, optionalWord, parsedFlag, wholeNumber, word } from "../../../core/verbs/params.ts";
 import { readDuration } from "../../../core/verbs/read-args.ts";
 import { plainSpacesFlag } from "../../../core/verbs/script.ts";
 import { attachedSql, sqlScriptParam, statementParam } from "./text.ts";
@@ -33,6 +33,12 @@ export const sql = defineChange({
       { usage: "N", summary: "the most rows that a write may change in all tables, or that a read returns" },
       wholeNumber({ usage: "N", summary: "", min: 0, max: 999_999_999 }),
     ),
+    rows: parsedFlag(
+      { usage: "N", summary: "the exact number of rows that a write must change in all tables" },
+      wholeNumber({ usage: "N", summary: "", min: 0, max: 999_999_999 }),
+    ),
+    write: onOff("run a SELECT as a write, because a function in it changes rows"),
+    json: onOff("send the rows as a file of JSON lines, with exact values"),
     timeout: parsedFlag({ usage: "DURATION", summary: "the time limit; the database's own if left out" }, readDuration),
   },
   attachment: attachedSql,

@@ -12,7 +12,7 @@ import { verbatim } from "../../../core/verbs/verbatim.ts";
 /** What runs: free text, or a query of the configuration with its values. */
 export type SqlSource = Pick<SqlInput, "text" | "name" | "description" | "version" | "parameters" | "values">;
 
-const exact = verbatim({ usage: "STATEMENT", summary: "one read, or statements that run in one transaction" });
+const exact = verbatim({ usage: "STATEMENT", summary: "one or more statements, which run in one transaction" });
 
 export const statementParam: Param<string | undefined> = {
   ...exact,
@@ -35,16 +35,16 @@ export const sqlScriptParam: Param<string | undefined> = {
 const field = { optional: true, choices: [], initial: "" } as const;
 
 export const attachedSql: AttachedValue = {
-  form({ database, statement, script, maxRows }) {
+  form({ database, statement, script, maxRows, rows }) {
     if (database === undefined || statement !== undefined || script !== "") return null;
     const hint = `Paste it, or upload a file below. At most ${maxScriptLength} characters`;
     const bound = { name: "max-rows", label: "Max rows", hint: "A write needs it: the most rows that it may change" };
     return {
       title: "Run SQL",
-      intro: "One read, or statements that run in one transaction. Approvers see all of it.",
+      intro: "All statements run in one transaction. Approvers see all of it.",
       fields: [
         { ...field, name: "script", label: "SQL", hint, kind: "manifest" },
-        ...(maxRows === undefined ? [{ ...field, ...bound, kind: "text" } as const] : []),
+        ...((maxRows ?? rows) === undefined ? [{ ...field, ...bound, kind: "text" } as const] : []),
       ],
     };
   },

@@ -1,43 +1,58 @@
-// Redacts a result's rows and writes them as CSV, in batches, until the CSV has reached its limit.
+// Redacts a result's rows and writes them as CSV or JSON lines, in batches, until the file has reached its limit.
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { SqlRow, SqlRows } from "../../../core/sql/output.ts";
-import { byteOrderMark, formatCsvLine } from "../../../core/text/csv.ts";
+import { byteOrderMark, type CsvLine, formatCsvLine } from "../../../core/text/csv.ts";
 import { createRedactor, escapeValue, isColumnClean } from "./cells.ts";
+import { jsonLineFormat } from "./json-lines.ts";
 
 /** Redaction is slow on some texts, so other work gets a turn after this many rows. */
 const batchRows = 500;
 
 export interface TableContext {
   readonly ownSecrets: readonly string[];
-  /** The limit of the result. Quotes and escapes may make its CSV twice as long, and further rows are left out. */
+  /** The limit of the result. Quotes and escapes may make its file twice as long, and further rows are left out. */
   readonly maxBytes: number;
-  /** Gets the CSV before redaction, in parts. */
+  /** Gets the file before redaction, in parts. */
   readonly onOriginal: (part: string | Buffer) => void;
+  readonly asJson?: true | undefined;
 }
 
-/** The first of the returned rows has the columns' names. The CSV is in parts, since it may not be needed. */
-export async function cleanRows({ columns, rows }: SqlRows, { ownSecrets, maxBytes, onOriginal }: TableContext) {
+/** The first of the returned rows has the columns' names. The file is in parts, since it may not be needed. */
+export async function cleanRows({ columns, rows }: SqlRows, context: TableContext) {
+  const { ownSecrets, maxBytes, onOriginal, asJson } = context;
   const header = columns.map(({ name }) => name);
   const room = 2 * maxBytes + header.join().length * 10;
-  const cleaned: Cleaned = { rows: [], csv: [], room, redacted: 0, isEscaped: false, isGuarded: false };
+  const cleaned: Cleaned = { rows: [], file: [], room, redacted: 0, isEscaped: false, isGuarded: false };
   const forNames = columns.map(() => createRedactor({ name: "" }, ownSecrets));
-  onOriginal(byteOrderMark);
-  addBatch(cleaned, { rows: [header], redactors: forNames, onOriginal });
+  if (!asJson) onOriginal(byteOrderMark);
+  addBatch(cleaned, { rows: [header], redactors: forNames, onOriginal, format: asJson ? noLine : csvLine });
+  const format = asJson ? jsonLine(cleaned.rows[0] ?? []) : csvLine;
   for (let from = 0; from < rows.length && cleaned.room >= 0; from += batchRows) {
     const batch = rows.slice(from, from + batchRows);
     const redactors = columns.map((column, at) =>
       isColumnClean(column, () => batch.map((row) => row[at]), ownSecrets) ? null : createRedactor(column, ownSecrets),
     );
-    addBatch(cleaned, { rows: batch, redactors, onOriginal });
+    addBatch(cleaned, { rows: batch, redactors, onOriginal, format });
     await nextTurn();
   }
   return cleaned;
 }
 
+/** `row` has its invisible characters escaped, and `exact` has not. */
+type LineFormat = (values: { readonly row: SqlRow; readonly exact: SqlRow }) => CsvLine;
+
+const csvLine: LineFormat = ({ row }) => formatCsvLine(row);
+const noLine: LineFormat = () => ({ text: "", isGuarded: false });
+
+function jsonLine(names: SqlRow): LineFormat {
+  const format = jsonLineFormat(names.map(String));
+  return ({ exact }) => ({ text: format(exact), isGuarded: false });
+}
+
 interface Cleaned {
   readonly rows: SqlRow[];
-  readonly csv: Buffer[];
-  /** In characters of the CSV. Negative once a row did not fit. */
+  readonly file: Buffer[];
+  /** In characters of the file. Negative once a row did not fit. */
   room: number;
   redacted: number;
   isEscaped: boolean;
@@ -46,14 +61,18 @@ interface Cleaned {
 
 /** null for a column that stays as it is. */
 type Redactors = readonly (((value: string) => string) | null)[];
-type Batch = Pick<TableContext, "onOriginal"> & { readonly rows: readonly SqlRow[]; readonly redactors: Redactors };
+type Batch = Pick<TableContext, "onOriginal"> & {
+  readonly rows: readonly SqlRow[];
+  readonly redactors: Redactors;
+  readonly format: LineFormat;
+};
 
-function addBatch(cleaned: Cleaned, { rows, redactors, onOriginal }: Batch): void {
+function addBatch(cleaned: Cleaned, { rows, redactors, onOriginal, format }: Batch): void {
   const isClean = redactors.every((redactor) => redactor === null);
   let [text, original] = ["", ""];
   for (const row of rows) {
-    const clean = isClean ? { row, redacted: 0, isEscaped: false } : cleanRow(row, redactors, cleaned.room);
-    const line = clean && formatCsvLine(clean.row);
+    const clean = isClean ? { row, exact: row, redacted: 0, isEscaped: false } : cleanRow(row, redactors, cleaned.room);
+    const line = clean && format(clean);
     cleaned.room -= line?.text.length ?? Infinity;
     if (clean === null || line === null || cleaned.room < 0) break;
     cleaned.rows.push(clean.row);
@@ -61,16 +80,16 @@ function addBatch(cleaned: Cleaned, { rows, redactors, onOriginal }: Batch): voi
     cleaned.isEscaped ||= clean.isEscaped;
     cleaned.isGuarded ||= line.isGuarded;
     text += line.text;
-    if (!isClean) original += clean.redacted === 0 && !clean.isEscaped ? line.text : formatCsvLine(row).text;
+    if (!isClean) original += clean.redacted === 0 && !clean.isEscaped ? line.text : format({ row, exact: row }).text;
   }
   const bytes = Buffer.from(text);
-  cleaned.csv.push(bytes);
+  cleaned.file.push(bytes);
   onOriginal(isClean ? bytes : original);
 }
 
 /** Returns null if the row's escapes don't fit. */
 function cleanRow(values: SqlRow, redactors: Redactors, room: number) {
-  const clean = { row: [...values], redacted: 0, isEscaped: false };
+  const clean = { row: [...values], exact: [...values], redacted: 0, isEscaped: false };
   let left = room;
   for (const [at, value] of values.entries()) {
     const hidden = value === null ? undefined : redactors[at]?.(value);
@@ -79,6 +98,7 @@ function cleanRow(values: SqlRow, redactors: Redactors, room: number) {
     if (shown === null) return null;
     left -= shown.length;
     clean.row[at] = shown;
+    clean.exact[at] = hidden;
     if (hidden !== value) clean.redacted += 1;
     clean.isEscaped ||= shown !== hidden;
   }

@@ -17,6 +17,9 @@ export interface SqlOutput extends Pick<SavedOutput, "result" | "summary"> {
   readonly maxBytes?: number | undefined;
   /** The database's own words, not redacted. */
   readonly error?: string | undefined;
+  /** The same, for what it said before. */
+  readonly notices?: readonly string[] | undefined;
+  readonly asJson?: true | undefined;
 }
 
 /** A second call for the same request changes nothing. Without rows or a message, no direct message is sent. */
@@ -24,9 +27,10 @@ export async function saveSqlOutput(deps: Deps, request: Request, output: SqlOut
   await storeOutput(deps, request, await redactSqlOutput(output, deps.ownSecretValues?.() ?? []));
 }
 
-/** The size and the digest of stdout are those of the CSV files before redaction, one after the other. */
+/** The size and the digest of stdout are those of the files before redaction, one after the other. */
 export async function redactSqlOutput(output: SqlOutput, ownSecrets: readonly string[]): Promise<RedactedOutput> {
-  const { tables: results = [], maxBytes = 4 * mebibyte, error = "", ...rest } = output;
+  const { tables: results = [], maxBytes = 4 * mebibyte, notices = [], error: last, asJson, ...rest } = output;
+  const error = [...notices, last].filter(Boolean).join("\n");
   const digest = createHash("sha256");
   let bytes = 0;
   const onOriginal = (part: string | Buffer): void => {
@@ -34,7 +38,7 @@ export async function redactSqlOutput(output: SqlOutput, ownSecrets: readonly st
     bytes += Buffer.byteLength(part);
   };
   const tables: SavedTable[] = [];
-  for (const result of results) tables.push(await buildTable(result, { ownSecrets, maxBytes, onOriginal }));
+  for (const result of results) tables.push(await buildTable(result, { ownSecrets, maxBytes, onOriginal, asJson }));
   const stdout = { bytes, sha256: digest.digest("hex"), text: formatFirstRows(tables), notes: [] };
   const text = visibleLines(hideSecrets(error, ownSecrets));
   const stderr = { bytes: Buffer.byteLength(error), sha256: hash("sha256", error), text, notes: [] };
@@ -48,7 +52,8 @@ function formatFirstRows([first, ...others]: readonly SavedTable[]): string {
   if (first === undefined) return "";
   const [page = []] = first.pages;
   const lines = page.slice(0, maxTextLines).map((row) => row.join(" | "));
-  const hasMore = others.length > 0 || first.gzippedCsv !== undefined || page.length > lines.length;
+  const hasMore =
+    others.length > 0 || (first.gzippedCsv ?? first.gzippedJsonLines) !== undefined || page.length > lines.length;
   const notes = [first.warning, ...first.notes, hasMore && "The command “output” has more."].filter(Boolean);
   return [...lines, ...(notes.length === 0 ? [] : [`(${notes.join(" ")})`])].join("\n");
 }

@@ -12,13 +12,13 @@ import { cleanRows, type TableContext } from "./rows.ts";
 export async function buildTable(result: SqlRows, context: TableContext): Promise<SavedTable> {
   const {
     rows: [header = [], ...rows],
-    csv,
+    file,
     ...changes
   } = await cleanRows(result, context);
   const names = header.map(String);
   const { pages, isPlan, isWhole, notes } = layOutPages(names, rows);
   const cutBy = rows.length < result.rows.length ? "bytes" : result.cutBy;
-  const hasCsv = rows.length > 0 && (!isWhole || cutBy !== null);
+  const hasCsv = !context.asJson && rows.length > 0 && (!isWhole || cutBy !== null);
   const hasType = (...oids: readonly number[]) => result.columns.some(({ typeOid }) => oids.includes(typeOid));
   const hasZone = hasType(typeOids.timestamptz, typeOids.timestamptzArray, typeOids.tstzrange);
   const sentences = [
@@ -28,20 +28,23 @@ export async function buildTable(result: SqlRows, context: TableContext): Promis
     hasType(typeOids.money) && "The sign and the decimals of money come from the locale, not from its currency.",
     changes.redacted > 0 && `Secrets are hidden in ${counted(changes.redacted, "value")}.`,
     changes.isEscaped && "Invisible characters are written as \\uXXXX.",
-    hasCsv && changes.isGuarded && "In the file, an apostrophe stands before text that would be a formula.",
+    hasCsv &&
+      changes.isGuarded &&
+      "In the file, an apostrophe stands before text that would be a formula. For exact values, request it with --json.",
   ];
   return {
     pages,
     notes: sentences.filter((sentence) => sentence !== false),
     ...(isPlan && { isPlan }),
     ...(cutBy !== null && { warning: `${describeCut(cutBy, rows.length)} ${result.narrow ?? ""}`.trim() }),
-    ...(hasCsv && { gzippedCsv: await compress(csv) }),
+    ...(hasCsv && { gzippedCsv: await compress([Buffer.from(byteOrderMark), ...file]) }),
+    ...(context.asJson && rows.length > 0 && { gzippedJsonLines: await compress(file) }),
   };
 }
 
 /** The store encrypts and copies its text several times, which for 4 MiB would take some 100 MB. It frees the parts. */
 async function compress(parts: readonly Buffer[]): Promise<string> {
-  const file = Buffer.concat([Buffer.from(byteOrderMark), ...parts]);
+  const file = Buffer.concat(parts);
   for (const part of parts) free(part);
   const gzipped = await promisify(gzip)(file, { level: 1, chunkSize: 256 * 1024 });
   free(file);
@@ -49,6 +52,7 @@ async function compress(parts: readonly Buffer[]): Promise<string> {
 }
 
 function describeCut(cutBy: "rows" | "bytes", kept: number): string {
+  if (kept === 0 && cutBy === "rows") return "The result is left out: the limit on rows was reached before it.";
   if (kept === 0) return "The result is cut: its first row is over the limit on bytes.";
   return `The result is cut after ${counted(kept, "row")}, at the limit on ${cutBy}.`;
 }

@@ -1,6 +1,7 @@
-// Saves what only the requester of a write may see: the rows that it returned, or the database's message.
+// Saves what only the requester of a write may see: the rows that it returned, and the database's messages.
 
 import type { Request } from "../../../core/records/request.ts";
+import { findSql } from "../../../core/records/sql.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { saveSqlOutput } from "../../../dispatch/output/sql/save.ts";
 import type { WriteResult } from "./run.ts";
@@ -9,11 +10,12 @@ const narrow = "The write itself is complete. To see more, request a read.";
 
 /** Never rejects, since the outcome must still be recorded. The result then says that the output is lost. */
 export async function saveForRequester(deps: Deps, request: Request, found: WriteResult): Promise<WriteResult> {
-  const { kind, message, returned = [], serverText: error } = found;
-  if (returned.length === 0 && error === undefined) return found;
+  const { kind, message, returned = [], notices = [], serverText: error } = found;
+  if (returned.length === 0 && notices.length === 0 && error === undefined) return found;
   try {
     const tables = returned.map((rows) => ({ ...rows, narrow }));
-    await saveSqlOutput(deps, request, { result: { kind, message }, summary: message, tables, error });
+    const asJson = findSql(request.plan.changes)?.asJson;
+    await saveSqlOutput(deps, request, { result: { kind, message }, summary: message, tables, notices, error, asJson });
     return found;
   } catch (thrown) {
     const fields = { request: request.id, error: thrown instanceof Error ? thrown : undefined };

@@ -11,6 +11,7 @@ import { visible } from "../../../core/text/visible.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 
 const maxNames = 10;
+const notReplicated = "Warning: the synchronous standby may not have it yet, and until then a failover can lose it.";
 
 const formatNumber = (number: number): string => number.toLocaleString("en-US");
 const formatRows = (rows: number): string => `${formatNumber(rows)} ${plural(rows, "row")}`;
@@ -33,9 +34,15 @@ export function formatChanges(changed: ChangedRows, { countable }: SqlInput): st
 }
 
 /** Without a duration, the bot has asked the database. */
-export function formatCommitted({ id, changes }: SqlTransaction, tookMs: number | null): string {
+export function formatCommitted({ id, changes, awaitsStandby }: SqlTransaction, tookMs: number | null): string {
   if (tookMs !== null) return `Committed after ${formatTook(tookMs)}. ${changes}`;
-  return `Committed: the answer was lost, but the database confirms transaction ${id}. ${changes}`;
+  const confirmed = `Committed: the answer was lost, but the database confirms transaction ${id}. ${changes}`;
+  return awaitsStandby ? `${confirmed} ${notReplicated}` : confirmed;
+}
+
+/** A server warns at COMMIT if its wait for the standby was cancelled. */
+export function formatCommitWarning({ awaitsStandby }: SqlTransaction): string {
+  return awaitsStandby ? notReplicated : "Warning: the database sent a warning at the commit.";
 }
 
 export function formatRolledBack(why: string, sql: SqlInput, tookMs: number | null): string {
@@ -56,8 +63,10 @@ export function formatForeignUnknown({ id }: SqlTransaction): string {
 export function formatCause(cause: RollbackCause, sql: SqlInput, stopped: string): string {
   const asBlock = "To allow that, request it in a DO block, which is approved as DDL.";
   switch (cause.kind) {
+    case "too-few-rows":
     case "too-many-rows": {
-      const approved = `At most ${formatRows(sql.maxRows ?? 0)} may change`;
+      const bound = formatRows(sql.maxRows ?? 0);
+      const approved = sql.isExact ? `Exactly ${bound} must change` : `At most ${bound} may change`;
       return `${approved}, but it changed ${formatRows(cause.changed.total)}${formatTables(cause.changed)}.`;
     }
     case "ddl": {

@@ -4,7 +4,7 @@ import { textAt } from "../../../core/json/json.ts";
 import type { Database } from "../../../core/ports/databases.ts";
 import type { Request } from "../../../core/records/request.ts";
 import type { SqlInput } from "../../../core/records/sql.ts";
-import type { RollbackCause, WriteJob } from "../../../core/sql/database-writes.ts";
+import type { RollbackCause, WriteEnd, WriteJob } from "../../../core/sql/database-writes.ts";
 import type { SqlRows } from "../../../core/sql/output.ts";
 import type { SqlTransaction } from "../../../core/sql/transaction.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
@@ -17,10 +17,12 @@ import {
   formatCause,
   formatChanges,
   formatCommitted,
+  formatCommitWarning,
   formatForeignUnknown,
   formatRolledBack,
   formatUnknown,
 } from "./render.ts";
+import { emptyReport, listForRequester, listWarnings } from "./report.ts";
 import type { Watch } from "./watch.ts";
 
 export interface Write {
@@ -35,9 +37,10 @@ export interface WriteResult {
   readonly kind: "committed" | "not-committed" | "unknown";
   /** For the channel. */
   readonly message: string;
-  /** These two are for the requester alone. */
+  /** These three are for the requester alone. */
   readonly returned?: readonly SqlRows[];
   readonly serverText?: string;
+  readonly notices?: readonly string[];
 }
 
 /** Returns null if this process must leave before it knows the outcome. */
@@ -45,20 +48,42 @@ export async function runTransaction(write: Write, database: Database): Promise<
   const { deps, request, sql, step, watch } = write;
   const { clock } = deps;
   let transaction: SqlTransaction | undefined;
+  let report = emptyReport;
+  let warningsBeforeCommit = 0;
+  const onReport: WriteJob["onReport"] = (latest) => {
+    report = latest;
+  };
   const beforeCommit: WriteJob["beforeCommit"] = (id, changed) => {
-    transaction = { ...id, changes: formatChanges(changed, sql) };
+    warningsBeforeCommit = report.notices.warnings;
+    transaction = { ...id, changes: [formatChanges(changed, sql), ...listWarnings(report, changed, sql)].join(" ") };
     return checkBeforeCommit(deps, { ...step, request, transaction });
   };
   const startedAt = clock.now();
   // The lease is renewed after the last statement. So the server ends the transaction of a silent bot before its lease ends.
   const job = { requestId: request.id, sql, clock, signal: watch.mustStop, idleLimitMs: leaseMs, beforeCommit };
-  const end = await database.write(job);
-  const tookMs = clock.now() - startedAt;
+  const end = await database.write({ ...job, onReport });
+  const warnedAtCommit = report.notices.warnings > warningsBeforeCommit;
+  const result = await toResult(write, end, { transaction, tookMs: clock.now() - startedAt, warnedAtCommit });
+  const notices = listForRequester(report, sql);
+  return result === null || notices.length === 0 ? result : { ...result, notices };
+}
+
+interface Attempt {
+  readonly transaction: SqlTransaction | undefined;
+  readonly tookMs: number;
+  readonly warnedAtCommit: boolean;
+}
+
+async function toResult(write: Write, end: WriteEnd, attempt: Attempt): Promise<WriteResult | null> {
+  const { transaction, tookMs, warnedAtCommit } = attempt;
   if (end.kind === "not-started") return { kind: "not-committed", message: `Nothing was run. ${end.message}` };
   if (end.kind === "rolled-back") return rolledBack(write, end.cause, tookMs);
-  if (transaction === undefined) throw new Error(`${request.id} sent COMMIT without its checks`);
+  if (transaction === undefined) throw new Error(`${write.request.id} sent COMMIT without its checks`);
   const { returned } = end;
-  if (end.kind === "committed") return { kind: "committed", message: formatCommitted(transaction, tookMs), returned };
+  if (end.kind === "committed") {
+    const warning = warnedAtCommit ? ` ${formatCommitWarning(transaction)}` : "";
+    return { kind: "committed", message: formatCommitted(transaction, tookMs) + warning, returned };
+  }
   const found = await lookUp(write, transaction, rolledBack(write, end.cause, tookMs));
   return found?.kind === "committed" ? { ...found, returned } : found;
 }

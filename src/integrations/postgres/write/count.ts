@@ -1,6 +1,7 @@
 // Counts the rows that a transaction has changed, in every table. A command tag misses cascades, triggers and WITH.
 
 import type { ChangedRows, TableCount } from "../../../core/sql/database-writes.ts";
+import { changedByTag } from "../../../core/sql/tags.ts";
 import type { Transaction } from "./transaction.ts";
 
 interface Count extends TableCount {
@@ -52,7 +53,7 @@ export function toChangedRows(counts: Counts, tags: readonly string[]): ChangedR
   const tables = [...counts.values()]
     .flatMap(({ isCatalog, ...count }) => (isCatalog ? [] : [count]))
     .toSorted((a, b) => sum(b) - sum(a) || (a.table < b.table ? -1 : 1));
-  const reported = tags.map((tag) => Number(/^(?:INSERT \d+|UPDATE|DELETE|MERGE) (\d+)$/.exec(tag)?.[1] ?? 0));
+  const reported = tags.map((tag) => changedByTag(tag) ?? 0);
   const add = (numbers: readonly number[]) => numbers.reduce((total, number) => total + number, 0);
   return { tables, total: Math.max(add(tables.map(sum)), add(reported)) };
 }

@@ -9,6 +9,7 @@ import { sqlParser } from "../statements/index.ts";
 import { readCounts, subtractCounts, toChangedRows } from "./count.ts";
 import { readServerRun } from "./outcome.ts";
 import type { Write } from "./reach.ts";
+import { type Reporter, startReport } from "./report.ts";
 import { runStatements, toCause } from "./statements.ts";
 import { ownStatementMs, Transaction } from "./transaction.ts";
 import { findUnapproved } from "./unapproved.ts";
@@ -22,6 +23,8 @@ const checkConnection = "SET LOCAL client_connection_check_interval = '1s'";
 /** So “committed” is true after a crash too. It follows the statements, whose code may turn it off. */
 const commitToDisk = `SELECT set_config('synchronous_commit', 'local', true)
   WHERE current_setting('synchronous_commit') = 'off'`;
+const commitQuery = `SELECT pg_current_xact_id(),
+  current_setting('synchronous_standby_names') <> '' AND current_setting('synchronous_commit') <> 'local'`;
 
 export async function runWrite(connector: Connector, job: WriteJob): Promise<WriteEnd> {
   const { requestId, sql, signal } = job;
@@ -37,8 +40,10 @@ async function run(session: Session, write: Write): Promise<WriteEnd> {
   if (session.isStandby) return { kind: "not-started", message: `The address of ${name} leads to a standby.` };
   const lockTimeoutMs = write.sql.lockTimeoutMs ?? limits.write.lockTimeoutMs;
   const transaction = new Transaction(session, { ...write, lockTimeoutMs });
-  const prepared = await prepare(transaction, write).catch((error: unknown) => toCause(error));
-  const end = prepared.kind === "ready" ? await commit(transaction, prepared.returned) : rolledBack(prepared);
+  const reporter = startReport(write.sql.text);
+  const prepared = await prepare(transaction, write, reporter).catch((error: unknown) => toCause(error));
+  const end = prepared.kind === "ready" ? await commit(transaction, prepared.returned, reporter) : rolledBack(prepared);
+  write.onReport?.(reporter.read());
   // Closing rolls back too. But the locks should be free before the answer, and a pooler would drop its connection.
   // After code it must drop it, since a session's advisory locks outlast a rollback.
   if (end.kind === "rolled-back" && !runsCode(write))
@@ -50,7 +55,7 @@ const runsCode = ({ sql }: Write): boolean => sql.kind === "ddl" || (sql.hiddenC
 
 type Ready = { readonly kind: "ready"; readonly returned: readonly SqlRows[] };
 
-async function prepare(transaction: Transaction, write: Write): Promise<Ready | RollbackCause> {
+async function prepare(transaction: Transaction, write: Write, reporter: Reporter): Promise<Ready | RollbackCause> {
   const { sql } = write;
   await transaction.begin();
   if (!transaction.isCounting) return { kind: "not-counted" };
@@ -60,31 +65,40 @@ async function prepare(transaction: Transaction, write: Write): Promise<Ready | 
   const server = await readServerRun(transaction);
   const before = await readCounts(transaction);
 
-  const ran = await runStatements(transaction, { ...write, limits: write.connector.entry.limits.read });
+  const ran = await runStatements(transaction, { ...write, reporter, limits: write.connector.entry.limits.read });
   if (ran.kind !== "ran") return ran;
 
   await transaction.useCatalog();
   if (!transaction.isCounting) return { kind: "not-counted" };
   const counts = subtractCounts(await readCounts(transaction), before);
-  const changed = toChangedRows(counts, ran.tags);
+  const changed = toChangedRows(ran.filled.reduce(subtractCounts, counts), ran.tags);
   if (sql.maxRows !== null && changed.total > sql.maxRows) return { kind: "too-many-rows", changed };
+  if (sql.isExact && changed.total !== sql.maxRows) return { kind: "too-few-rows", changed };
   const unapproved = await findUnapproved(transaction, write, counts);
   if (unapproved !== null) return unapproved;
 
   if (runsCode(write)) await transaction.resetSession();
   await transaction.query(commitToDisk);
-  const id = (await transaction.query("SELECT pg_current_xact_id()")).rows[0]?.[0];
+  const [id, awaitsStandby] = (await transaction.query(commitQuery)).rows[0] ?? [];
   if (typeof id !== "string") return { kind: "lost" };
   // A deferred trigger can defer more work to COMMIT, where nothing would count it.
   await transaction.queryAsLogin("SET TRANSACTION READ ONLY", { withinMs: ownStatementMs });
-  const message = await write.beforeCommit({ ...server, id }, changed);
+  write.onReport?.(reporter.read());
+  const message = await write.beforeCommit(
+    { ...server, id, ...(awaitsStandby === "t" && { awaitsStandby: true }) },
+    changed,
+  );
   return message === null ? { kind: "ready", returned: ran.returned } : { kind: "refused", message };
 }
 
 /** Even an error proves no rollback: it may come from a pooler, or from a server that shuts down. */
-async function commit(transaction: Transaction, returned: readonly SqlRows[]): Promise<WriteEnd> {
+async function commit(
+  transaction: Transaction,
+  returned: readonly SqlRows[],
+  { onNotice }: Reporter,
+): Promise<WriteEnd> {
   try {
-    const { tag } = await transaction.query("COMMIT");
+    const { tag } = await transaction.query("COMMIT", { onNotice });
     return tag === "COMMIT" ? { kind: "committed", returned } : { kind: "in-doubt", returned, cause: { kind: "lost" } };
   } catch (error) {
     const cause = toCause(error);

@@ -6,6 +6,9 @@ import type { SqlRows } from "../../../core/sql/output.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { QueryError } from "../query-error.ts";
 import { formatServerError } from "../server-error.ts";
+import type { Counts } from "./count.ts";
+import { watchFilling } from "./filled.ts";
+import type { Reporter } from "./report.ts";
 import type { Transaction } from "./transaction.ts";
 
 interface RowLimits {
@@ -17,28 +20,33 @@ interface Script extends Pick<WriteJob, "sql" | "clock"> {
   readonly statements: readonly SqlStatement[];
   /** For returned rows, where the plan has none. */
   readonly limits: RowLimits;
+  readonly reporter: Reporter;
 }
 
 interface Ran {
   readonly kind: "ran";
   readonly tags: readonly string[];
   readonly returned: readonly SqlRows[];
+  /** For each statement, the rows that don't count. */
+  readonly filled: readonly Counts[];
 }
 
 const fireDeferred = { text: "SET CONSTRAINTS ALL IMMEDIATE", line: null, parameters: [] };
 
 export async function runStatements(transaction: Transaction, script: Script): Promise<Ran | RollbackCause> {
-  const { sql, clock, statements, limits } = script;
+  const { sql, clock, statements, limits, reporter } = script;
   const endsAt = clock.now() + sql.timeoutMs;
   const mayReturn = sql.otherKinds?.includes("read") === true;
   let room = { maxRows: mayReturn ? (sql.maxRows ?? limits.maxRows) : 0, maxBytes: sql.maxBytes ?? limits.maxBytes };
   const tags: string[] = [];
   const returned: SqlRows[] = [];
+  const filled: Counts[] = [];
   for (const statement of [...statements, undefined]) {
     const { text, line, parameters } = statement ?? fireDeferred;
     const withinMs = endsAt - clock.now();
     if (withinMs <= 0) return { kind: "timeout" };
     const values = ownValues(parameters, sql.values);
+    const findFilled = await watchFilling(transaction, statement);
     try {
       const { tag, ...rows } = await transaction.queryAsLogin(text, {
         ...room,
@@ -46,15 +54,18 @@ export async function runStatements(transaction: Transaction, script: Script): P
         values,
         withinMs,
         beyondLimit: "skip",
+        onNotice: reporter.onNotice,
       });
       tags.push(tag);
+      if (line !== null) reporter.addStatement(line, tag);
+      filled.push(await findFilled(tag));
       if (mayReturn && rows.columns.length > 0) returned.push(rows);
       room = subtractRows(room, rows);
     } catch (error) {
       return toCause(error, line === null ? undefined : { text, line, prefix: transaction.comment });
     }
   }
-  return { kind: "ran", tags, returned };
+  return { kind: "ran", tags, returned, filled };
 }
 
 function subtractRows({ maxRows, maxBytes }: RowLimits, { rows }: SqlRows): RowLimits {

@@ -21,7 +21,8 @@ const readLogin = `SELECT pg_catalog.current_setting('search_path'), pg_catalog.
 const setAll = `SELECT pg_catalog.current_setting('track_counts'), pg_catalog.set_config('client_encoding', 'UTF8', true),
   pg_catalog.set_config('standard_conforming_strings', 'on', true), pg_catalog.set_config('search_path', $1, true),
   pg_catalog.set_config('statement_timeout', $2, true), pg_catalog.set_config('lock_timeout', $3, true),
-  pg_catalog.set_config('idle_in_transaction_session_timeout', $4, true), pg_catalog.set_config('jit', $5, true)`;
+  pg_catalog.set_config('idle_in_transaction_session_timeout', $4, true), pg_catalog.set_config('jit', $5, true),
+  pg_catalog.set_config('client_min_messages', 'notice', true)`;
 
 /** One statement, so that the transaction is never idle without its limit. */
 const resetSession = (idleLimitMs: number): string => `DO $$ BEGIN

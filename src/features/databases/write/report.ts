@@ -1,0 +1,43 @@
+// Words what the server said during a write: warnings without values for the card, and all of it for the requester.
+
+import type { SqlInput } from "../../../core/records/sql.ts";
+import type { ChangedRows, WriteReport } from "../../../core/sql/database-writes.ts";
+import { formatWarnings } from "../../../core/sql/notices.ts";
+import { changedByTag } from "../../../core/sql/tags.ts";
+import { formatList } from "../../../core/text/format-list.ts";
+import { plural } from "../../../core/text/plural.ts";
+
+const maxListed = 5;
+
+export const emptyReport: WriteReport = { statements: [], notices: { lines: [], warnings: 0, meanings: [] } };
+
+/** A notice can quote any row. A denial of reads refuses all SQL but a named write that returns no rows. */
+const maySeeNotices = ({ name, kind, otherKinds = [] }: SqlInput): boolean =>
+  name === undefined || kind === "ddl" || otherKinds.includes("read");
+
+export function listWarnings(report: WriteReport, changed: ChangedRows, sql: SqlInput): readonly string[] {
+  const where = maySeeNotices(sql)
+    ? "Only the requester gets the text."
+    : "A named write that returns no rows shows no text of a warning.";
+  const ofServer = report.notices.warnings === 0 ? [] : [formatWarnings(report.notices), where];
+  return [...ofServer, ...(sql.maxRows === 0 ? [] : listZeroWarnings(report, changed, sql))];
+}
+
+function listZeroWarnings({ statements }: WriteReport, { total }: ChangedRows, sql: SqlInput): readonly string[] {
+  const empty = statements.flatMap(({ tag, line }, index) =>
+    changedByTag(tag) === 0 ? `${index + 1} (${tag.split(" ")[0]}${line > 1 ? ` at line ${line}` : ""})` : [],
+  );
+  if (empty.length > 0 && statements.length > 1)
+    return [`Warning: ${plural(empty.length, "statement")} ${formatList(empty, maxListed)} reported 0 rows.`];
+  if (empty.length > 0) return ["Warning: the statement reported 0 rows."];
+  // The tag of a SELECT does not tell what its WITH or its functions changed.
+  const mayChange = sql.hiddenCode !== undefined || sql.tables.some(({ operation }) => operation !== "select");
+  const isCounted = sql.uncounted === undefined && !sql.tables.some(({ isForeign }) => isForeign);
+  return total === 0 && mayChange && isCounted ? ["Warning: no row was changed."] : [];
+}
+
+/** Empty where the card says as much: for one statement without a notice. */
+export function listForRequester({ statements, notices }: WriteReport, sql: SqlInput): readonly string[] {
+  const lines = maySeeNotices(sql) ? notices.lines : statements.map(({ tag }) => tag);
+  return lines.length === 1 && statements.length === 1 ? [] : lines;
+}
