@@ -17,7 +17,11 @@ export function databasePlaces(database: DatabaseScope, environmentOf: (cluster:
 /** Each kind of statement is a place of its own, so a request that mixes them must pass the rules of each. */
 export function sqlPlaces(places: readonly Place[], input: Omit<SqlInput, "text" | "timeoutMs">): readonly Place[] {
   const kinds = [...new Set([input.kind, ...(input.otherKinds ?? [])])];
-  return kinds.flatMap((kind) => places.map((place) => ({ ...place, sql: { kind, rows: countedRows(input) } })));
+  const bound = countedRows(input);
+  const returned = bound === null ? null : (input.maxReturnedRows ?? bound);
+  return kinds.flatMap((kind) =>
+    places.map((place) => ({ ...place, sql: { kind, rows: kind === "read" ? returned : bound } })),
+  );
 }
 
 /** The bound on rows, or null if it does not hold for all that the SQL does. */

@@ -63,10 +63,11 @@ function factLines(sql: SqlInput, max: number): readonly string[] {
 const firstLines = (lines: readonly string[], max: number): readonly string[] =>
   lines.length <= max ? lines : [...lines.slice(0, max - 1), `… and ${lines.length - max + 1} more in the diff`];
 
-function formatKind({ kind, otherKinds = [] }: SqlInput): string {
+function formatKind({ kind, otherKinds = [], maxReturnedRows }: SqlInput): string {
   if (kind === "read") return "read. Only the requester gets the rows.";
   const name = kind === "write" ? kind : otherKinds.includes("write") ? "DDL and write" : "DDL";
-  return `${name}, in one transaction.${otherKinds.includes("read") ? " The requester gets rows from it." : ""}`;
+  const rows = maxReturnedRows === undefined ? "rows" : `up to ${counted(maxReturnedRows, "row")}`;
+  return `${name}, in one transaction.${otherKinds.includes("read") ? ` The requester gets ${rows} from it.` : ""}`;
 }
 
 function boundLines({ kind, maxRows, isExact, uncounted = [], hiddenCode = [], tables }: SqlInput): readonly string[] {

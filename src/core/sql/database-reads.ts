@@ -1,11 +1,18 @@
 // The part of a database's port that runs an approved read.
 
 import type { Refusal } from "../refusal.ts";
+import type { SqlInput } from "./input.ts";
+import type { SqlNotices } from "./notices.ts";
 import type { SqlRows } from "./output.ts";
+import type { SqlStatement } from "./statements.ts";
 
 export interface ReadOrder {
   /** One statement. The server refuses a text with several. */
   readonly text: string;
+  /** They are sent one by one in place of `text`, and share its limits. */
+  readonly statements?: readonly Pick<SqlStatement, "text" | "line" | "parameters">[] | undefined;
+  /** What the plan says that it reaches. */
+  readonly reach?: Pick<SqlInput, "tables" | "effects" | "hiddenCode" | "name">;
   /** For `$1`, `$2` and so on. They never become part of the text. */
   readonly values: readonly (string | null)[];
   readonly requestId: string;
@@ -23,11 +30,20 @@ export interface ReadOrder {
 export type ReadFailure = "error" | "timeout" | "lock" | "recovery-conflict" | "left-read-only" | "lost" | "aborted";
 
 /** However it ends, its transaction is rolled back. */
-export type ReadEnd = { readonly durationMs: number } & (
-  | { readonly kind: "rows"; readonly result: SqlRows }
+export type ReadEnd = { readonly durationMs: number; readonly notices?: SqlNotices } & (
+  | {
+      readonly kind: "rows";
+      /** Of the last statement that ran, and of those before it. */
+      readonly result: SqlRows;
+      readonly earlier?: readonly SqlRows[];
+      /** Why the rows may not be all, or not the newest. These sentences hold no value. */
+      readonly caveats?: readonly string[];
+    }
   | {
       readonly kind: ReadFailure;
       readonly sqlState: string | null;
+      /** Which of several failed, from 1. */
+      readonly statement?: number;
       /** The server's own words, for the requester alone. */
       readonly serverError?: string | undefined;
     }

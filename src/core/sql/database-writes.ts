@@ -34,6 +34,8 @@ export interface WriteReport {
   readonly statements: readonly { readonly line: number; readonly tag: string }[];
   /** With a line for each of the statements. */
   readonly notices: SqlNotices;
+  /** The bot's own warnings, which hold no value. */
+  readonly caveats?: readonly string[];
 }
 
 export interface ChangedRows {

@@ -37,6 +37,8 @@ export type SqlInput = SqlSession & {
   readonly otherKinds?: readonly SqlKind[];
   /** The most rows that it may change, summed over all tables, and the most that it returns. null: no bound. */
   readonly maxRows: number | null;
+  /** The most rows that a write returns, where that is not `maxRows`. */
+  readonly maxReturnedRows?: number;
   /** It must change exactly `maxRows` rows. */
   readonly isExact?: true;
   /** Its rows come as a file of JSON lines, and not of CSV. */

@@ -76,7 +76,6 @@ test("mistakes and limits are named before any card", async () => {
     [`shop -- ${paid}`, /needs --max-rows.*sql shop --max-rows 1 -- UPDATE orders SET status = 'paid' WHERE id = 7/s],
     [`shop --max-rows 10001 -- ${paid}`, /at most 10000 rows/],
     ["shop --timeout 1h -- SELECT 1", /from 1s to 5m/],
-    ["shop -- SELECT 1; SELECT 2", /A read is one statement/],
     ["shop -- SELECT $1", /\$1 has no value/],
     ["shop -- SELECT 1 FORM orders", /Syntax error at line 1, column 15.*\^/s],
     ["shop -- SELECT nope FROM orders", /no such column: line 1, column 8.*\^/s],

@@ -5,6 +5,7 @@ import { sqlChange, sqlRisks } from "../../../changes/drafts/database.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import type { SqlInput } from "../../../core/records/sql.ts";
 import type { SqlInspection } from "../../../core/sql/inspection.ts";
+import { offerWrite } from "../../../core/sql/offer-write.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
@@ -16,13 +17,14 @@ export function draftSql(facts: ObservedSql, { requestId }: CommandContext): Dra
   const input = inspection === null ? facts.input : withCatalog(facts.input, inspection);
   const because =
     input.kind === "read" ? "not needed. A read is rolled back." : "not possible. The bot keeps no copy of the data.";
+  const asWrite = input.kind === "read" ? offerWrite(input) : null;
   return draft({
     title: `Run ${formatSqlInTitle(facts)} in database ${entry.name}`,
     changes: [sqlChange(entry, input, requestId ?? "")],
     goals: [{ kind: "effect", change: 0 }],
     undo: { kind: "none", because },
     risks: sqlRisks(input),
-    highlights: [...estimateLines(facts), ...(backup === null ? [] : [backup])],
+    highlights: [...estimateLines(facts), ...[asWrite, backup].filter((line) => line !== null)],
     // Its own time limit must come first, so that its result is saved before the request ends.
     verifyWithinMs: input.timeoutMs + entry.connectTimeoutMs + minuteMs,
   });

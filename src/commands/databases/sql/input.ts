@@ -22,7 +22,7 @@ export function buildInput(
   const badFlag = checkResultFlags(wanted, found);
   if (badFlag !== null) return badFlag;
   const [kind = "read", ...otherKinds] = sqlKinds.filter((one) => found.includes(one)).toReversed();
-  const limits = checkStatements(kind, wanted.source, statements) ?? chooseLimits(entry, [kind, ...otherKinds], wanted);
+  const limits = checkStatements(wanted.source, statements) ?? chooseLimits(entry, [kind, ...otherKinds], wanted);
   if (isRefusal(limits)) return limits;
   const hiddenCode = distinct(statements.filter(({ hasHiddenCode }) => hasHiddenCode).map(codeName));
   const uncounted = distinct(statements.flatMap(({ uncountable }) => uncountable ?? []));
@@ -56,13 +56,7 @@ function listKinds({ kind, command, hasReturning, writes }: SqlStatement): reado
   return returnsRows ? [...kinds, "read"] : kinds;
 }
 
-function checkStatements(kind: SqlKind, source: SqlSource, statements: readonly SqlStatement[]): Refusal | null {
-  if (kind === "read" && statements.length > 1)
-    return refuse(
-      "sql-refused",
-      `A read is one statement, and this has ${statements.length}.`,
-      "Send each by itself, or join them with UNION ALL.",
-    );
+function checkStatements(source: SqlSource, statements: readonly SqlStatement[]): Refusal | null {
   const unbound = statements.flatMap(({ parameters }) => parameters).find((n) => n > (source.values?.length ?? 0));
   if (unbound === undefined) return null;
   return refuse("sql-refused", `The parameter $${unbound} has no value.`, "Write the value itself.");

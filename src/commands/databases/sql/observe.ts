@@ -3,6 +3,7 @@
 import { sqlPlaces } from "../../../changes/database-places.ts";
 import { sqlRisks } from "../../../changes/drafts/database.ts";
 import type { DatabaseEntry } from "../../../core/config/databases.ts";
+import type { Decision } from "../../../core/policy/policy.ts";
 import type { Database } from "../../../core/ports/databases.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import type { PolicyView, SimulatedCommand } from "../../../core/ports/requests.ts";
@@ -13,6 +14,7 @@ import type { SqlStatement } from "../../../core/sql/statements.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { describeLastBackup } from "./backup.ts";
 import { buildInput, type WantedSql } from "./input.ts";
+import { withReturnedRows } from "./returned-rows.ts";
 
 export interface ObservedSql {
   readonly entry: DatabaseEntry;
@@ -38,29 +40,32 @@ export async function observeSql(
   const { approved, requestId } = context;
   const isOlder = approved !== undefined && findSql(approved)?.format === undefined;
   const input: SqlInput = isOlder ? built : { ...built, format: 2 };
-  const isDenied = approved === undefined && (await deniesText(ports.policy, { entry, input }, context));
-  if (isRefusal(isDenied)) return isDenied;
+  const decide = (asked: SqlInput) => decideText(ports.policy, { entry, input: asked }, context);
+  const decision = approved === undefined ? await decide(input) : null;
+  if (isRefusal(decision)) return decision;
   // Dispatch words the denial and records it, as for any other plan.
-  if (isDenied) return { entry, statements, input, inspection: null, backup: null };
+  if (decision?.kind === "deny") return { entry, statements, input, inspection: null, backup: null };
   const login = input.kind === "read" ? "read" : "write";
   const [inspection, backup] = await Promise.all([
     database.inspect({ login, text, statements, ...(values && { values }), ...(requestId && { requestId }) }),
     login === "read" ? null : describeLastBackup(ports, entry, context.requestedAt),
   ]);
-  return isRefusal(inspection) ? inspection : { entry, statements, input, inspection, backup };
+  if (isRefusal(inspection)) return inspection;
+  const limited = await withReturnedRows(input, { statements, readLimit: entry.limits.read.maxRows, approved, decide });
+  return { entry, statements, input: limited, inspection, backup };
 }
 
 /** The catalog only adds risks and takes the bound away, so it can't make SQL more harmless than its text. */
-async function deniesText(
+async function decideText(
   policy: PolicyView,
   { entry, input }: Pick<ObservedSql, "entry" | "input">,
   context: CommandContext,
-): Promise<boolean | Refusal> {
+): Promise<Decision | Refusal> {
   const args = { database: entry.name, ...(input.name && { query: input.name }) };
   const command: SimulatedCommand = { verb: sqlVerb, target: { kind: "everything" }, args, gains: null };
   const question = await policy.simulate(command, context.person, context);
   if (isRefusal(question)) return question;
-  const decision = await policy.decide({
+  return policy.decide({
     ...question,
     places: sqlPlaces(question.places, input),
     risks: sqlRisks(input).map(({ kind }) => kind),
@@ -68,5 +73,4 @@ async function deniesText(
     // A freeze takes no right away, and a dry run is shown during one.
     dryRun: true,
   });
-  return isRefusal(decision) ? decision : decision.kind === "deny";
 }

@@ -2,7 +2,9 @@
 
 import type { Refusal } from "../../../core/refusal.ts";
 import type { ReadEnd, ReadFailure, ReadOrder } from "../../../core/sql/database-reads.ts";
-import type { SavedTable } from "../../../core/sql/output.ts";
+import { formatWarnings } from "../../../core/sql/notices.ts";
+import { offerWrite } from "../../../core/sql/offer-write.ts";
+import type { SavedTable, SqlRows } from "../../../core/sql/output.ts";
 import { formatSqlState } from "../../../core/sql/states.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { valueText } from "../../../core/text/value-text.ts";
@@ -23,15 +25,33 @@ export const notRun = ({ message, hint }: Refusal): Outcome => ({
   message: `The read was not run. ${message} ${hint}`.trimEnd(),
 });
 
-export function readOutcome(end: ReadEnd, order: ReadOrder, table: SavedTable | undefined): Outcome {
+export function readOutcome(end: ReadEnd, order: ReadOrder, tables: readonly SavedTable[] = []): Outcome {
   const duration = valueText(end.durationMs / 1_000, "seconds");
   if (end.kind !== "rows") {
     const why = describeFailure(end.kind, order, `${formatSqlState(end.sqlState)} after ${duration}`);
-    return { kind: "failed", message: `${why} ${unchanged}` };
+    const which = end.statement !== undefined && `That was statement ${end.statement}.`;
+    const triedToWrite = end.kind === "left-read-only" || end.sqlState === "25006" || end.sqlState === "42501";
+    return { kind: "failed", message: join([why, which, unchanged, triedToWrite && offerWrite(order.reach ?? {})]) };
   }
-  const cut = table?.warning === undefined ? "" : " The result is cut at a limit.";
-  return { kind: "reached", message: `Read ${counted(end.result.rows.length, "row")} in ${duration}.${cut}` };
+  const counts = listResults(end).map(({ rows }) => rows.length);
+  const total = counted(
+    counts.reduce((sum, count) => sum + count),
+    "row",
+  );
+  const left = (order.statements?.length ?? 1) - counts.length;
+  const message = join([
+    `Read ${total}${counts.length > 1 ? ` (${counts.join(" + ")})` : ""} in ${duration}.`,
+    tables.some(({ warning }) => warning !== undefined) && "The result is cut at a limit.",
+    left > 0 && `Warning: ${counted(left, "statement")} after the cut did not run.`,
+    end.notices !== undefined && formatWarnings(end.notices),
+    ...(end.caveats ?? []),
+  ]);
+  return { kind: "reached", message };
 }
+
+const join = (sentences: readonly (string | false | null)[]): string => sentences.filter(Boolean).join(" ");
+
+const listResults = ({ earlier = [], result }: Extract<ReadEnd, { kind: "rows" }>) => [...earlier, result];
 
 function describeFailure(kind: ReadFailure, order: ReadOrder, error: string): string {
   switch (kind) {
@@ -58,13 +78,15 @@ const notUtf8Hint = "If a stored text is not UTF-8, select encode(convert_to(COL
 
 /** For the requester alone. */
 export function readOutput(end: ReadEnd, { maxBytes }: ReadOrder): SqlOutput {
+  const notices = end.notices?.lines;
   if (end.kind !== "rows") {
     const error = end.sqlState === "22021" ? `${end.serverError}\n${notUtf8Hint}` : end.serverError;
-    return { result: {}, error };
+    return { result: {}, notices, error };
   }
-  const narrow =
-    end.result.cutBy === "rows"
+  const narrow = ({ cutBy }: SqlRows) =>
+    cutBy === "rows"
       ? "Narrow it with WHERE, or read on with ORDER BY and OFFSET."
       : `That limit is ${valueText(maxBytes, "bytes")}. Select fewer columns or rows, or cut long values with left(COLUMN, 1000).`;
-  return { result: {}, tables: [{ ...end.result, narrow }], maxBytes };
+  const tables = listResults(end).map((rows) => ({ ...rows, narrow: narrow(rows) }));
+  return { result: {}, tables, notices, maxBytes };
 }

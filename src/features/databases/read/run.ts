@@ -41,10 +41,14 @@ export async function runApprovedRead(deps: Deps, { id, change, signal }: Approv
   const database = findApprovedDatabase(deps, change);
   if (isRefusal(database)) return notRun(database);
   const input = change.input as SqlInput;
+  const statements = input.text.includes(";") ? await database.readStatements(input.text) : undefined;
+  if (isRefusal(statements)) return notRun(statements);
   const limits = database.entry.limits.read;
   const over = new AbortController();
   const order: ReadOrder = {
     text: input.text,
+    statements,
+    reach: input,
     values: input.values ?? [],
     requestId: id,
     timeoutMs: input.timeoutMs,
@@ -56,7 +60,7 @@ export async function runApprovedRead(deps: Deps, { id, change, signal }: Approv
   };
   const end = await database.read(order).finally(() => over.abort("over"));
   if (isRefusal(end)) return order.signal.aborted ? interrupted : notRun(end);
-  return end.kind === "aborted" ? interrupted : save(deps, { id, signal, order }, end);
+  return end.kind === "aborted" ? interrupted : save(deps, { id, signal, order, input }, end);
 }
 
 /** Most reads end within the grace, and the next process then finds their result. */
@@ -82,11 +86,12 @@ async function findOpenRequest({ store }: Deps, id: RequestId): Promise<Request 
   return request === null || isOver(request) ? null : request;
 }
 
-type Running = Pick<ApprovedRead, "id" | "signal"> & { readonly order: ReadOrder };
+type Running = Pick<ApprovedRead, "id" | "signal"> & { readonly order: ReadOrder; readonly input: SqlInput };
 
-async function save(deps: Deps, { id, signal, order }: Running, end: ReadEnd): Promise<GoalOutcome> {
-  const output = await redactSqlOutput(readOutput(end, order), deps.ownSecretValues?.() ?? []);
-  const outcome = readOutcome(end, order, output.tables?.[0]);
+async function save(deps: Deps, { id, signal, order, input }: Running, end: ReadEnd): Promise<GoalOutcome> {
+  const original = { ...readOutput(end, order), asJson: input.asJson };
+  const output = await redactSqlOutput(original, deps.ownSecretValues?.() ?? []);
+  const outcome = readOutcome(end, order, output.tables);
   for (let attempt = 1; attempt <= saveAttempts; attempt += 1) {
     try {
       // Another replica may have cancelled it.

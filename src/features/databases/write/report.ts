@@ -20,7 +20,7 @@ export function listWarnings(report: WriteReport, changed: ChangedRows, sql: Sql
     ? "Only the requester gets the text."
     : "A named write that returns no rows shows no text of a warning.";
   const ofServer = report.notices.warnings === 0 ? [] : [formatWarnings(report.notices), where];
-  return [...ofServer, ...(sql.maxRows === 0 ? [] : listZeroWarnings(report, changed, sql))];
+  return [...ofServer, ...(sql.maxRows === 0 ? [] : listZeroWarnings(report, changed, sql)), ...(report.caveats ?? [])];
 }
 
 function listZeroWarnings({ statements }: WriteReport, { total }: ChangedRows, sql: SqlInput): readonly string[] {

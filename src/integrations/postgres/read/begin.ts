@@ -21,6 +21,7 @@ export async function beginRead(session: Session, order: ReadOrder): Promise<{ r
     ...exactValueSettings,
     TimeZone: readTimeZone,
     lc_monetary: "C",
+    client_min_messages: "notice",
     statement_timeout: order.timeoutMs,
     lock_timeout: order.lockTimeoutMs,
     idle_in_transaction_session_timeout: idleMs,

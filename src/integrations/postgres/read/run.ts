@@ -1,13 +1,16 @@
-// Runs one approved statement on the reading login, in a read-only transaction that is never committed.
+// Runs an approved read on the reading login, in a read-only transaction that is never committed.
 // The connection is closed inside the transaction. That rolls it back, and makes PgBouncer drop its server connection,
 // so what survives a rollback, such as an advisory lock or a prepared statement, reaches no other client.
 
-import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { ReadEnd, ReadFailure, ReadOrder } from "../../../core/sql/database-reads.ts";
+import { warnOfHiddenRows } from "../hidden-rows.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { formatServerError } from "../server-error.ts";
 import { beginRead, isStillReadOnly, readTimeZone } from "./begin.ts";
+import { describeStandby } from "./standby.ts";
+import { type StatementOrder, sendEach } from "./statements.ts";
 
 /** The server's limit comes first, because its error says more. The bot's holds where the server's does not. */
 const serverLeadMs = 1_000;
@@ -20,16 +23,19 @@ export function runRead(connector: Connector, order: ReadOrder): Promise<ReadEnd
   return connector.withSession(
     { login: "read", requestId, signal, withinMs: timeoutMs + overheadMs },
     async (session) => {
-      const blocker = (await order.checkBeforeSend()) ?? (await begin(connector.entry.name, session, order));
-      return blocker ?? send(session, order);
+      const caveats = (await order.checkBeforeSend()) ?? (await begin(connector.entry.name, session, order));
+      if (isRefusal(caveats)) return caveats;
+      const end = await sendEach(session, order, send);
+      return end.kind === "rows" ? { ...end, caveats } : end;
     },
   );
 }
 
-async function begin(name: string, session: Session, order: ReadOrder): Promise<Refusal | null> {
+/** Returns the caveats. They are found first, since a result of too many bytes closes the connection. */
+async function begin(name: string, session: Session, order: ReadOrder): Promise<Refusal | readonly string[]> {
   const hint = "Admin: run countersign doctor";
   try {
-    if (!(await beginRead(session, order)).isSuperuser) return null;
+    if (!(await beginRead(session, order)).isSuperuser) return await findCaveats(name, session, order);
     // A read-only transaction does not keep a superuser from reading the server's files, or from ending sessions.
     return refuse("target-unreachable", `The reading login of database ${name} is a superuser.`, hint);
   } catch (error) {
@@ -38,14 +44,19 @@ async function begin(name: string, session: Session, order: ReadOrder): Promise<
   }
 }
 
-async function send(session: Session, order: ReadOrder): Promise<ReadEnd> {
-  const { text, values, maxRows, maxBytes, timeoutMs, requestId } = order;
+async function findCaveats(name: string, session: Session, { reach }: ReadOrder): Promise<readonly string[]> {
+  const lag = session.isStandby ? [await describeStandby(session)] : [];
+  return reach === undefined ? lag : [...lag, ...(await warnOfHiddenRows(session, name, reach))];
+}
+
+async function send(session: Session, order: StatementOrder): Promise<ReadEnd> {
+  const { text, values, maxRows, maxBytes, timeoutMs, requestId, onNotice } = order;
   // By default, the server's log has the statement but not the application's name.
   const comment = `/* countersign ${requestId.replace(/[^\w-]/g, "")} */ `;
   const limits = { maxRows, maxBytes, withinMs: timeoutMs + serverLeadMs, beyondLimit: "stop" } as const;
   const startedAt = performance.now();
   try {
-    const { columns, rows, cutBy } = await session.query(`${comment}${text}`, { values, ...limits });
+    const { columns, rows, cutBy } = await session.query(`${comment}${text}`, { values, onNotice, ...limits });
     const durationMs = Math.round(performance.now() - startedAt);
     // The limit on bytes has closed the connection.
     if (cutBy !== "bytes" && !(await isStillReadOnly(session)))

@@ -3,6 +3,7 @@
 import { isRefusal } from "../../../core/refusal.ts";
 import type { RollbackCause, WriteEnd, WriteJob } from "../../../core/sql/database-writes.ts";
 import type { SqlRows } from "../../../core/sql/output.ts";
+import { warnOfHiddenRows } from "../hidden-rows.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { sqlParser } from "../statements/index.ts";
@@ -77,13 +78,14 @@ async function prepare(transaction: Transaction, write: Write, reporter: Reporte
   const unapproved = await findUnapproved(transaction, write, counts);
   if (unapproved !== null) return unapproved;
 
+  const caveats = await warnOfHiddenRows(transaction.session, write.connector.entry.name, sql);
   if (runsCode(write)) await transaction.resetSession();
   await transaction.query(commitToDisk);
   const [id, awaitsStandby] = (await transaction.query(commitQuery)).rows[0] ?? [];
   if (typeof id !== "string") return { kind: "lost" };
   // A deferred trigger can defer more work to COMMIT, where nothing would count it.
   await transaction.queryAsLogin("SET TRANSACTION READ ONLY", { withinMs: ownStatementMs });
-  write.onReport?.(reporter.read());
+  write.onReport?.({ ...reporter.read(), caveats });
   const message = await write.beforeCommit(
     { ...server, id, ...(awaitsStandby === "t" && { awaitsStandby: true }) },
     changed,

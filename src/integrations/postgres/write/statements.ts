@@ -5,16 +5,12 @@ import type { RollbackCause, WriteJob } from "../../../core/sql/database-writes.
 import type { SqlRows } from "../../../core/sql/output.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { QueryError } from "../query-error.ts";
+import { type RowLimits, subtractRows } from "../row-limits.ts";
 import { formatServerError } from "../server-error.ts";
 import type { Counts } from "./count.ts";
 import { watchFilling } from "./filled.ts";
 import type { Reporter } from "./report.ts";
 import type { Transaction } from "./transaction.ts";
-
-interface RowLimits {
-  readonly maxRows: number;
-  readonly maxBytes: number;
-}
 
 interface Script extends Pick<WriteJob, "sql" | "clock"> {
   readonly statements: readonly SqlStatement[];
@@ -37,7 +33,8 @@ export async function runStatements(transaction: Transaction, script: Script): P
   const { sql, clock, statements, limits, reporter } = script;
   const endsAt = clock.now() + sql.timeoutMs;
   const mayReturn = sql.otherKinds?.includes("read") === true;
-  let room = { maxRows: mayReturn ? (sql.maxRows ?? limits.maxRows) : 0, maxBytes: sql.maxBytes ?? limits.maxBytes };
+  const maxRows = mayReturn ? (sql.maxReturnedRows ?? sql.maxRows ?? limits.maxRows) : 0;
+  let room = { maxRows, maxBytes: sql.maxBytes ?? limits.maxBytes };
   const tags: string[] = [];
   const returned: SqlRows[] = [];
   const filled: Counts[] = [];
@@ -66,11 +63,6 @@ export async function runStatements(transaction: Transaction, script: Script): P
     }
   }
   return { kind: "ran", tags, returned, filled };
-}
-
-function subtractRows({ maxRows, maxBytes }: RowLimits, { rows }: SqlRows): RowLimits {
-  const bytes = rows.flat().reduce((total, value) => total + Buffer.byteLength(value ?? ""), 0);
-  return { maxRows: maxRows - rows.length, maxBytes: Math.max(0, maxBytes - bytes) };
 }
 
 interface Sent extends Pick<SqlStatement, "text" | "line"> {

@@ -1,0 +1,38 @@
+// Warns where the server leaves rows out without saying so: under row security, and in its views of other sessions.
+
+import type { SqlInput } from "../../core/sql/input.ts";
+import { formatList } from "../../core/text/format-list.ts";
+import { visible } from "../../core/text/visible.ts";
+import type { Session } from "./port.ts";
+
+type Reach = Pick<SqlInput, "tables" | "effects">;
+
+const maxNames = 5;
+
+/** It does not hold for a table's owner, or for a login with BYPASSRLS. */
+const securedQuery = `SELECT name FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace,
+  pg_catalog.format('%I.%I', nspname, relname) name
+WHERE relrowsecurity AND $1::pg_catalog.jsonb ? name AND pg_catalog.row_security_active(c.oid) ORDER BY 1`;
+
+const sessionViews = /\.pg_stat_(?:activity|statements|replication|wal_receiver|ssl|gssapi|progress_\w+)$/;
+
+/** Returns sentences for the card. It asks the server only if the plan gives a reason. */
+export async function warnOfHiddenRows(session: Session, database: string, reach: Reach): Promise<readonly string[]> {
+  return [...(await warnOfRowSecurity(session, reach)), ...(await warnOfSessions(session, database, reach))];
+}
+
+async function warnOfRowSecurity(session: Session, { tables, effects = [] }: Reach): Promise<readonly string[]> {
+  if (!effects.some((effect) => effect.startsWith("Row security on "))) return [];
+  const searched = tables.filter(({ operation }) => ["select", "update", "delete"].includes(operation));
+  const { rows } = await session.query(securedQuery, { values: [JSON.stringify(searched.map(({ name }) => name))] });
+  const names = visible(formatList(rows.flat().map(String), maxNames));
+  return rows.length === 0 ? [] : [`Warning: row security on ${names} may have hidden rows from this login.`];
+}
+
+async function warnOfSessions(session: Session, database: string, { tables }: Reach): Promise<readonly string[]> {
+  if (!tables.some(({ name }) => sessionViews.test(name))) return [];
+  const { rows } = await session.query("SELECT pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')");
+  if (rows[0]?.[0] === "t") return [];
+  const offer = `To see them: \`/ops db slow ${database}\``;
+  return [`Warning: this login can't see what other logins' sessions do, so rows or values may be missing. ${offer}.`];
+}

@@ -1,0 +1,34 @@
+// Says how old the data of a standby may be.
+
+import { formatDuration } from "../../../core/time/duration.ts";
+import type { Session } from "../port.ts";
+import { QueryError } from "../query-error.ts";
+
+/** A busy standby always has something left to replay. */
+const harmlessLagMs = 10_000;
+
+const lagQuery = `SELECT pg_catalog.pg_is_wal_replay_paused(), EXISTS (SELECT FROM pg_catalog.pg_stat_wal_receiver),
+  pg_catalog.pg_last_wal_receive_lsn() > pg_catalog.pg_last_wal_replay_lsn(),
+  extract(epoch FROM pg_catalog.clock_timestamp() - pg_catalog.pg_last_xact_replay_timestamp())`;
+
+/** Some hosted standbys lack these functions. */
+export async function describeStandby(session: Session): Promise<string> {
+  await session.query("SAVEPOINT lag");
+  const { rows } = await session.query(lagQuery).catch((error: unknown) => {
+    if (error instanceof QueryError && error.kind === "server") return session.query("ROLLBACK TO lag");
+    throw error;
+  });
+  await session.query("RELEASE lag");
+  return rows[0] === undefined ? "It ran on a standby, which does not tell its lag." : formatLag(rows[0]);
+}
+
+/** The age alone proves no lag: the primary may have had nothing to commit. */
+export function formatLag([isPaused, isStreaming, hasBacklog, seconds = null]: readonly (string | null)[]): string {
+  const ageMs = Number(seconds) * 1_000;
+  const age = seconds === null ? "" : ` Its newest commit is ${formatDuration(ageMs)} old.`;
+  if (isPaused === "t") return `Warning: it ran on a standby whose replay is paused.${age}`;
+  if (isStreaming !== "t") return `Warning: it ran on a standby that is not streaming from its primary.${age}`;
+  if (hasBacklog === "t" && (seconds === null || ageMs > harmlessLagMs))
+    return `Warning: it ran on a standby that has not replayed all that it received.${age}`;
+  return `It ran on a standby.${age}`;
+}
