@@ -13,6 +13,7 @@ import { formatRequester } from "../core/records/agent-names.ts";
 import { type Plan, settingChanges, withTypedAs } from "../core/records/plan.ts";
 import type { Request } from "../core/records/request.ts";
 import { runsDuringHalt } from "../core/records/runs-during-halt.ts";
+import { findSql } from "../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
 import { noUndoOfVerb, undoIfWorseParam } from "../core/verbs/undo-if-worse.ts";
 import { appendAudit } from "./append-audit.ts";
@@ -82,6 +83,9 @@ export async function handleChange(
     const hasConflicts = input.origin.surface === "form" && plan.code === "field-conflict" && conflicts.length > 0;
     return hasConflicts ? { kind: "form", form: conflictForm(parsed, conflicts) } : refused;
   }
+  // A proposal can't be a dry run, so `createRequest` refuses it.
+  if (!parsed.dryRun && input.proposal === undefined && findSql(plan.changes)?.endsInRollback)
+    return handleChange(commandDeps, { ...resolved, parsed: { ...parsed, dryRun: true } }, demandedBy);
   if (person.agent !== undefined && settingChanges(plan.changes).length > 0)
     return recordedRefusal(commandDeps, parsed, sender, notForAgents(invoked.action.name));
   const baseQuestion = await buildQuestion(deps, invoked, plan, {

@@ -28,12 +28,22 @@ const tables = `CREATE TABLE orders AS SELECT id, 'new' AS status, 'tangerine' A
 const database = await createDatabase(await startDatabaseServer({ after }), "orders", tables);
 const page = readFileSync(new URL("../../docs/use/named-queries.md", import.meta.url), "utf8");
 const { namedQueries } = parse(/```yaml\n(.*?)```/s.exec(page)?.[1] ?? "");
+const rehearsal = "BEGIN; DELETE FROM orders WHERE id = 20; ROLLBACK";
+namedQueries.push({
+  name: "try",
+  description: "Tries",
+  databases: "orders",
+  kind: "write",
+  maxRows: 1,
+  sql: rehearsal,
+});
 const approvals = { count: 1, from: "payments-leads" };
 const rules = [
   { name: "all", when: { actions: ["read", "own", "change"] }, allow: true },
   { name: "approved", when: { verbs: ["policy apply", "run runbook"] }, approvals },
   { name: "runs", when: { verbs: "run runbook", databases: "orders" }, approvals },
   { name: "find", when: { verbs: "sql", args: { query: "find-order" } }, allow: true },
+  { name: "try", when: { verbs: "sql", args: { query: "try" } }, approvals },
   { name: "hold", when: { verbs: "sql", args: { query: "hold-order" } }, limits: { rows: 2 }, approvals },
 ];
 const steps = [
@@ -47,7 +57,10 @@ const sections = {
   policy: { rules },
   limits: { commandsPerMinute: 1000, votesPerMinute: 1000 },
   accounts: [{ name: "runbooks", title: "Runbooks", user: DEMO_ACCOUNT }],
-  runbooks: [{ ...runbook, name: "hold", steps }],
+  runbooks: [
+    { ...runbook, name: "hold", steps },
+    { ...runbook, name: "try", parameters: {}, steps: [{ name: "try", command: "sql orders try" }] },
+  ],
 };
 const testEnv = await sharedAgentTestEnv({
   config: (text) => stringify({ ...parse(text), ...sections }, { aliasDuplicateObjects: false, lineWidth: 0 }),
@@ -113,6 +126,13 @@ test("an agent proposes a named query, and gets none of its rows", async () => {
   assert.doesNotMatch(answer, /tangerine/);
   assert.match(answer, /rule/i);
   assert.match(await say(`output ${idOf(card)}`), /tangerine/);
+});
+
+test("a query that ends in ROLLBACK becomes no request, whoever asks", async () => {
+  const agent = { url: testEnv.mcpUrl, token: testEnv.tokenFor(ana) };
+  const proposed = textOf(await callTool(agent, "propose_change", { command: "sql orders try", reason: "late" }));
+  for (const answer of [proposed, await say("sql orders try"), await say("run try")])
+    assert.match(answer, /ends in ROLLBACK, so none of it runs/);
 });
 
 test("a run's card shows the SQL, its approval covers the steps, and only its starter sees the rows", async () => {

@@ -11,6 +11,7 @@ import { visible } from "../../core/text/visible.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 import { maxScriptOnCard } from "./pod-command.ts";
+import { formatLimit, sessionLines } from "./sql-session.ts";
 
 /** Of each list. The attached diff has all. */
 const maxOnCard = 6;
@@ -46,7 +47,7 @@ function textPart(text: string): Piece {
 
 function factLines(sql: SqlInput, max: number): readonly string[] {
   const { name, description, effects = [], locks = [], timeoutMs, lockTimeoutMs } = sql;
-  const lockWait = lockTimeoutMs === undefined ? "" : `, and ${formatDuration(lockTimeoutMs)} for each lock`;
+  const lockWait = lockTimeoutMs === undefined ? "" : `, and ${formatLimit(lockTimeoutMs)} for each lock`;
   const lockLines = locks.map((lock) => `Lock on ${lock}`);
   return [
     ...(name === undefined ? [] : [`Named query ${name}: ${description}`]),
@@ -56,6 +57,7 @@ function factLines(sql: SqlInput, max: number): readonly string[] {
     ...tableLines(sql.tables, max),
     ...firstLines(effects, max),
     ...firstLines(lockLines, max),
+    ...sessionLines(sql),
     `Time limit: ${formatDuration(timeoutMs)}${lockWait}`,
   ];
 }

@@ -63,6 +63,8 @@ export interface Step extends Pick<RunbookStep, "name" | "timeoutMs" | "onFailur
 export interface ApprovedStep extends Step {
   /** Which objects, clusters and systems it may change, each with its uid. */
   readonly reach: readonly string[];
+  /** For SQL. Absent in an approval of 0.2.0. */
+  readonly timeZone?: string;
   /** What the step would do now. For display only. */
   readonly today: string;
   /** The question for the policy. null if the step neither reads nor changes anything. */

@@ -1,6 +1,7 @@
 // Recognizes SQL among a plan's changes, and defines how the policy sees its verb.
 
 import type { JsonObject } from "../json/json.ts";
+import { type Refusal, refuse } from "../refusal.ts";
 import type { SqlInput } from "../sql/input.ts";
 import type { ChangeTraits } from "../verbs/verb-traits.ts";
 import type { Change } from "./plan.ts";
@@ -35,6 +36,11 @@ export function findSql(changes: readonly Change[]): (SqlInput & { readonly data
 
 export const isSqlRead = (changes: readonly Change[]): boolean =>
   changes.length === 1 && findSql(changes)?.kind === "read";
+
+export function checkNoRollback(changes: readonly Change[]): Refusal | null {
+  if (findSql(changes)?.endsInRollback !== true) return null;
+  return refuse("sql-refused", "The SQL ends in ROLLBACK, so none of it runs.", "To run it, end it with COMMIT.");
+}
 
 /** What the audit log keeps of SQL, right before it is sent. */
 export function sqlDetails(changes: readonly Change[]): JsonObject {

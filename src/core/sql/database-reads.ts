@@ -4,7 +4,11 @@ import type { Refusal } from "../refusal.ts";
 import type { SqlInput } from "./input.ts";
 import type { SqlNotices } from "./notices.ts";
 import type { SqlRows } from "./output.ts";
+import type { SqlSession } from "./session.ts";
 import type { SqlStatement } from "./statements.ts";
+
+/** A read waits only for DDL and the like, and holds its other locks meanwhile. */
+export const readLockTimeoutMs = 5_000;
 
 export interface ReadOrder {
   /** One statement. The server refuses a text with several. */
@@ -15,6 +19,7 @@ export interface ReadOrder {
   readonly reach?: Pick<SqlInput, "tables" | "effects" | "hiddenCode" | "name">;
   /** For `$1`, `$2` and so on. They never become part of the text. */
   readonly values: readonly (string | null)[];
+  readonly session?: SqlSession;
   readonly requestId: string;
   readonly timeoutMs: number;
   readonly lockTimeoutMs: number;

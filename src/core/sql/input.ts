@@ -26,8 +26,12 @@ export type SqlTable = {
 export type SqlInput = SqlSession & {
   /** Absent in a plan of 0.2.0. That is planned again without the newer facts, so it keeps its digest and its meaning. */
   readonly format?: 2;
-  /** Exactly the text that is sent. */
+  /** Exactly as typed. Its BEGIN, SET and COMMIT are not sent: the session stands for them. */
   readonly text: string;
+  /** Such a plan is only shown, as a dry run. */
+  readonly endsInRollback?: true;
+  /** The login's role, if it may come to own new objects. */
+  readonly creator?: string;
   /** The strongest kind in it. Only a `read` runs on the reading login. */
   readonly kind: SqlKind;
   /**

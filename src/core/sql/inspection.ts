@@ -1,20 +1,36 @@
 // What a database says about SQL before anybody has approved it.
 
 import type { SqlTable } from "./input.ts";
+import type { SqlSession, SqlSettings } from "./session.ts";
 import type { SqlStatement } from "./statements.ts";
 
 export interface InspectionRequest {
   /** The one that would run it, since rights and `search_path` are the login's. */
   readonly login: "read" | "write";
   readonly text: string;
+  /** As far as it is known without the database. Absent: the login's own. */
+  readonly session?: SqlSession | undefined;
   readonly statements: readonly SqlStatement[];
   /** For `$1`, `$2` and so on. */
   readonly values?: readonly (string | null)[];
   readonly requestId?: string;
 }
 
+/** What the database adds to a session. */
+export interface FoundSession {
+  readonly timeZone: string;
+  readonly defaults: SqlSettings;
+  /** The login, or the role that it takes by default. */
+  readonly role: string;
+  /** Where names are looked up, and which schema `"$user"` stands for. */
+  readonly schemas: readonly string[];
+  readonly userSchema: string | null;
+}
+
 /** It holds names from the catalog, and no value of a row. All but `estimate` stays the same while the schema does. */
 export interface SqlInspection {
+  /** If the request had a session. */
+  readonly session?: FoundSession;
   /** Also those behind views and cascades. A partition is listed only if it is foreign. */
   readonly tables: readonly SqlTable[];
   /** A line for each cascade, trigger, rule, written view and table with row security. */

@@ -1,6 +1,7 @@
 // The port that reads SQL text without a database, and what it finds in a statement.
 
 import type { Refusal } from "../refusal.ts";
+import type { SqlFrame } from "./frame.ts";
 
 export interface SqlParser {
   /**
@@ -21,6 +22,10 @@ export interface SqlName {
 export interface SqlStatement {
   /** Exactly as typed, without the semicolon and the comments around it. */
   readonly text: string;
+  /** The same for all statements of a script. Absent if the script has nothing else. */
+  readonly frame?: SqlFrame;
+  /** The SET CONSTRAINTS statements right before it. */
+  readonly setConstraints?: readonly string[];
   /** Where it starts, from 1. */
   readonly line: number;
   /** Such as `UPDATE`, `SELECT FOR UPDATE`, `EXPLAIN ANALYZE DELETE` or `DROP INDEX`. It holds no typed text. */

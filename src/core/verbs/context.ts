@@ -7,6 +7,7 @@ import type { ChatMessage } from "../ports/incident-channels.ts";
 import type { Declared, Edit } from "../records/edit.ts";
 import type { Incident } from "../records/incident.ts";
 import type { Change, Undo } from "../records/plan.ts";
+import type { ApprovedStep } from "../records/planned-runbook.ts";
 import type { Restores } from "../records/restored.ts";
 import type { DatabaseScope } from "../sql/input.ts";
 import type { LineFilter } from "./line-filter.ts";
@@ -36,6 +37,8 @@ export interface CommandContext {
   /** The approved changes, when the plan is made again right before it runs. */
   readonly approved?: readonly Change[];
   readonly approvedUndo?: Undo;
+  /** For a step of a run or schedule that has been approved. */
+  readonly approvedStep?: ApprovedStep | undefined;
   /** For the first plan of an automatic undo: the changes that it undoes. */
   readonly undoes?: readonly Change[];
   /** The plan is the return of this timed edit. */

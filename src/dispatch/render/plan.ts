@@ -6,6 +6,7 @@ import { isSmallPlan } from "../../changes/render/small-plan.ts";
 import { code, type Message, message, type Part } from "../../core/messages/message.ts";
 import type { Decision, Freeze } from "../../core/policy/policy.ts";
 import type { Plan } from "../../core/records/plan.ts";
+import { checkNoRollback } from "../../core/records/sql.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
 
 export interface DryRunFacts {
@@ -23,15 +24,18 @@ export interface DryRunFacts {
 export function dryRunMessage(plan: Plan, decision: Decision, facts: DryRunFacts): Message {
   const { frozen, halted, command, leftOutFlags } = facts;
   const what = leftOutFlags ? "it without that" : "it";
+  const rollback = checkNoRollback(plan.changes);
+  const isOffered = command !== null && frozen === null && halted === null && rollback === null;
   const parts: Part[] = [
     { kind: "heading", icon: "info", text: `Dry run: ${plan.title}` },
+    ...(rollback === null ? [] : [{ kind: "text", text: [`${rollback.message} ${rollback.hint}`] } as const]),
     { kind: "text", icon: decision.kind === "deny" ? "stop" : "info", text: [formatDecision(decision, facts)] },
     ...frozenParts(frozen),
     ...(halted === null ? [] : [{ kind: "text", icon: "stop", text: sentenceText(halted) } as const]),
     ...planParts(plan),
     { kind: "small", text: ["Nothing was changed."] },
     ...(leftOutFlags ? [leftOutPart(leftOutFlags)] : []),
-    ...(command === null || frozen !== null || halted !== null ? [] : requestParts(decision, command, what)),
+    ...(isOffered ? requestParts(decision, command, what) : []),
   ];
   return message(`Dry run: ${plan.title}`, parts, isSmallPlan(plan) ? [] : diffAttachment(plan, "dry-run"));
 }

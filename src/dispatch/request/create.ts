@@ -14,6 +14,7 @@ import { postTo } from "../../core/records/outbox.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { markedAsInDrill } from "../../core/records/plan.ts";
 import type { ParentRun, Request } from "../../core/records/request.ts";
+import { checkNoRollback } from "../../core/records/sql.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { checkDemandedUndo } from "../decide/demanded-undo.ts";
@@ -81,7 +82,8 @@ export async function createRequest(
   input: NewRequest,
 ): Promise<Request | Refusal | AlreadyRequested | DeliverySeen> {
   const lacking = input.undoes === undefined ? checkDemandedUndo(deps.policy(), input.question, input.plan) : null;
-  if (lacking !== null) return lacking;
+  const unfit = lacking ?? checkNoRollback(input.plan.changes);
+  if (unfit !== null) return unfit;
   const requirement = input.decision.kind === "approvals" ? input.decision.requirement : null;
   const people = requirement === null ? [] : await votersFor(deps.people, requirement);
   if (isRefusal(people)) return people;

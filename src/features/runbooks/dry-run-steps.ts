@@ -13,6 +13,7 @@ import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Invocation, Plan } from "../../core/records/plan.ts";
 import { objectChanges, withObjects } from "../../core/records/plan.ts";
 import type { ApprovedStep, Command, Step } from "../../core/records/planned-runbook.ts";
+import { findSql } from "../../core/records/sql.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
@@ -103,8 +104,9 @@ export async function dryRunSteps(
     suspended: new Set(),
   };
   const { earlier, touched } = context;
-  for (const step of steps) {
-    const result = await dryRunStep(context, step);
+  for (const [position, step] of steps.entries()) {
+    const ofStep = dryRunContext({ ...commandContext, person }, position);
+    const result = await dryRunStep({ ...context, commandContext: ofStep }, step);
     if (isRefusal(result)) return stepRefusal(step, result);
     earlier.push(result);
     for (const { object } of objectChanges(result.plan?.changes ?? [])) touched.set(fullName(object), result.risks);
@@ -129,8 +131,9 @@ function withSharedReads({ deps, portsFor }: Planner): Planner {
 }
 
 /** Drops the approved changes: people approve the runbook, not a step's plan. */
-export function dryRunContext({ approved: _, ...commandContext }: CommandContext): CommandContext {
-  return { ...commandContext, isAhead: true };
+export function dryRunContext({ approved, ...commandContext }: CommandContext, position = 0): CommandContext {
+  const approvedStep = approved?.find((change) => change.kind === "procedure")?.steps[position];
+  return { ...commandContext, approvedStep, isAhead: true };
 }
 
 async function dryRunStep(context: DryRunContext, step: Step): Promise<StepDryRun | Refusal> {
@@ -175,9 +178,10 @@ async function dryRunCommand(context: DryRunContext, declared: Step, command: Co
   const invocation = { verb: invoked.action.name, args: withoutDocuments(invoked) };
   if (!isRefusal(plan)) {
     const route = await findRoute(context, found, plan);
+    const timeZone = findSql(plan.changes)?.timeZone;
     const result = dryRunChangingStep(
       context,
-      { ...step, reach, today: route.today },
+      { ...step, reach, today: route.today, ...(timeZone && { timeZone }) },
       plan,
       withPlannedCommand(plan.decidedAs ?? invocation, plan),
     );

@@ -9,9 +9,10 @@ import type { Plan, PlannedChange } from "../../core/records/plan.ts";
 import { effectChanges, objectChanges } from "../../core/records/plan.ts";
 import type { Command } from "../../core/records/planned-runbook.ts";
 import { findPodCommand } from "../../core/records/pod-command.ts";
-import { findSql } from "../../core/records/sql.ts";
+import { checkNoRollback, findSql } from "../../core/records/sql.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
+import { listQueryReach } from "../../core/sql/query-reach.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { takesMoreTargets } from "../../core/verbs/more-targets.ts";
 import type { Target } from "../../core/verbs/params.ts";
@@ -79,7 +80,7 @@ export async function planStep(
 ): Promise<Plan | Refusal> {
   const plan = await planWithOptionalFetch(deps, ports, { ...context, invoked, isStep: true });
   if (isRefusal(plan)) return withPolicyCause(deps, invoked, plan);
-  if (plan.followUp === null) return plan;
+  if (plan.followUp === null) return checkNoRollback(plan.changes) ?? plan;
   return refuse("bad-argument", "Its manifest must be applied in two parts.", "Give each part a step of its own.");
 }
 
@@ -112,7 +113,7 @@ export async function affectedTargets(
   const { name, version, workload } = findPodCommand(effectChanges(changes)) ?? {};
   if (workload !== undefined) reach.push(`${fullName(workload)} by the command ${name} (version ${version})`);
   const sql = findSql(effectChanges(changes));
-  if (sql !== null) reach.push(`database ${sql.database} by the query ${sql.name} (version ${sql.version})`);
+  if (sql !== null) reach.push(...listQueryReach(sql));
   const release = releaseIn(changes);
   if (release !== undefined) {
     const uid = (await ports.clusters.get(release.cluster)?.identity()) ?? "";

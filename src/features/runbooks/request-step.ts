@@ -141,6 +141,7 @@ async function planNow(context: StepContext, command: Command): Promise<PlannedS
     requestedAt: now,
     channelId: run.channelId,
     requestId: newRequestId(deps.random),
+    approvedStep: context.step,
     reason: reasonOutside(await findPrivateIncident(deps.store, approved), reason),
   };
   const found = await invokeStep(handling, command, commandContext);

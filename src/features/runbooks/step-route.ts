@@ -1,6 +1,7 @@
 // Finds whether a step will go through Git, so that the run's card describes the step's real route.
 // The policy is still asked about the direct change, and about the commit when the step runs.
 
+import { sessionLines } from "../../changes/display/sql-session.ts";
 import { draft } from "../../changes/drafts/change.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
@@ -38,7 +39,8 @@ function describeToday({ title, changes, notRestored = [], highlights = [] }: Ro
   const { command } = findPodCommand(effectChanges(changes)) ?? {};
   if (command !== undefined) return `${title}: ${formatShellWords(command)}`;
   const sql = findSql(effectChanges(changes));
-  const start = sql === null ? title : `${title}: ${[sql.text, ...formatValues(sql)].join(" · ")}`;
+  const start =
+    sql === null ? title : `${title}: ${[sql.text, ...formatValues(sql), ...sessionLines(sql)].join(" · ")}`;
   return [start, ...notRestored, ...highlights].reduce((all, sentence) => `${all.replace(/\.$/, "")}. ${sentence}`);
 }
 

@@ -8,6 +8,7 @@ import { isRefusal } from "../../../core/refusal.ts";
 import type { SqlParser } from "../../../core/sql/statements.ts";
 import { buildInput } from "./input.ts";
 import { addedKinds } from "./result-flags.ts";
+import { withSession } from "./session/choose.ts";
 
 type Parser = Pick<SqlParser, "readStatements">;
 
@@ -44,6 +45,9 @@ export async function checkQuery(query: NamedQuery, database: DatabaseEntry, par
   const wanted = { source: { text, values: parameters }, maxRows: 1, timeoutMs: undefined, write };
   const input = buildInput(database, wanted, statements);
   if (isRefusal(input)) return input.message;
+  const limited = { ...input, timeoutMs: query.timeoutMs ?? input.timeoutMs };
+  const inSession = statements[0]?.frame && withSession(limited, database, statements);
+  if (isRefusal(inSession)) return inSession.message;
   const { kind, otherKinds = [] } = input;
   if (kind !== query.kind) return `Its entry has the kind ${query.kind}, but its SQL has the kind ${kind}.`;
   return otherKinds.length > 0 && query.maxRows === undefined ? "It is more than DDL, so it needs “maxRows”." : null;

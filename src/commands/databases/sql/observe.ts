@@ -7,7 +7,7 @@ import type { Decision } from "../../../core/policy/policy.ts";
 import type { Database } from "../../../core/ports/databases.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import type { PolicyView, SimulatedCommand } from "../../../core/ports/requests.ts";
-import { findSql, type SqlInput, sqlVerb } from "../../../core/records/sql.ts";
+import { type SqlInput, sqlVerb } from "../../../core/records/sql.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { SqlInspection } from "../../../core/sql/inspection.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
@@ -15,6 +15,8 @@ import type { CommandContext } from "../../../core/verbs/context.ts";
 import { describeLastBackup } from "./backup.ts";
 import { buildInput, type WantedSql } from "./input.ts";
 import { withReturnedRows } from "./returned-rows.ts";
+import { chooseFormatAndZone } from "./session/approved.ts";
+import { withFoundSession, withSession } from "./session/choose.ts";
 
 export interface ObservedSql {
   readonly entry: DatabaseEntry;
@@ -38,20 +40,25 @@ export async function observeSql(
   const built = buildInput(entry, wanted, statements);
   if (isRefusal(built)) return built;
   const { approved, requestId } = context;
-  const isOlder = approved !== undefined && findSql(approved)?.format === undefined;
-  const input: SqlInput = isOlder ? built : { ...built, format: 2 };
+  const kept = chooseFormatAndZone({ ...built, database: entry.name }, context);
+  const isOlder = kept.format === undefined;
+  const input = isOlder ? built : withSession({ ...built, ...kept }, entry, statements);
+  if (isRefusal(input)) return input;
   const decide = (asked: SqlInput) => decideText(ports.policy, { entry, input: asked }, context);
   const decision = approved === undefined ? await decide(input) : null;
   if (isRefusal(decision)) return decision;
   // Dispatch words the denial and records it, as for any other plan.
   if (decision?.kind === "deny") return { entry, statements, input, inspection: null, backup: null };
   const login = input.kind === "read" ? "read" : "write";
+  const session = isOlder ? undefined : input;
   const [inspection, backup] = await Promise.all([
-    database.inspect({ login, text, statements, ...(values && { values }), ...(requestId && { requestId }) }),
+    database.inspect({ login, text, statements, session, ...(values && { values }), ...(requestId && { requestId }) }),
     login === "read" ? null : describeLastBackup(ports, entry, context.requestedAt),
   ]);
   if (isRefusal(inspection)) return inspection;
-  const limited = await withReturnedRows(input, { statements, readLimit: entry.limits.read.maxRows, approved, decide });
+  const whole = inspection.session === undefined ? input : withFoundSession(input, inspection.session, statements);
+  if (isRefusal(whole)) return whole;
+  const limited = await withReturnedRows(whole, { statements, readLimit: entry.limits.read.maxRows, approved, decide });
   return { entry, statements, input: limited, inspection, backup };
 }
 

@@ -7,7 +7,7 @@ import type { EffectChange } from "../../../core/records/plan.ts";
 import { isOver, type Request } from "../../../core/records/request.ts";
 import type { SqlInput } from "../../../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import type { ReadEnd, ReadOrder } from "../../../core/sql/database-reads.ts";
+import { type ReadEnd, type ReadOrder, readLockTimeoutMs } from "../../../core/sql/database-reads.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { goesThroughFreezes } from "../../../dispatch/emergencies/read-freezes.ts";
 import { checkMayWrite } from "../../../dispatch/execute/may-write.ts";
@@ -17,8 +17,6 @@ import { redactSqlOutput } from "../../../dispatch/output/sql/save.ts";
 import { findApprovedDatabase } from "../approved-database.ts";
 import { interrupted, notRun, readOutcome, readOutput } from "./result.ts";
 
-/** A read waits only for DDL and the like, and holds its other locks meanwhile. */
-const lockTimeoutMs = 5_000;
 /** The time that executions get at a shutdown. */
 const graceMs = 5_000;
 const saveAttempts = 5;
@@ -41,7 +39,7 @@ export async function runApprovedRead(deps: Deps, { id, change, signal }: Approv
   const database = findApprovedDatabase(deps, change);
   if (isRefusal(database)) return notRun(database);
   const input = change.input as SqlInput;
-  const statements = input.text.includes(";") ? await database.readStatements(input.text) : undefined;
+  const statements = /[;\\]/.test(input.text) ? await database.readStatements(input.text) : undefined;
   if (isRefusal(statements)) return notRun(statements);
   const limits = database.entry.limits.read;
   const over = new AbortController();
@@ -51,8 +49,9 @@ export async function runApprovedRead(deps: Deps, { id, change, signal }: Approv
     reach: input,
     values: input.values ?? [],
     requestId: id,
+    session: input,
     timeoutMs: input.timeoutMs,
-    lockTimeoutMs: input.lockTimeoutMs ?? lockTimeoutMs,
+    lockTimeoutMs: input.lockTimeoutMs ?? readLockTimeoutMs,
     maxRows: input.maxRows ?? limits.maxRows,
     maxBytes: Math.min(input.maxBytes ?? limits.maxBytes, limits.maxBytes),
     signal: withGraceAtShutdown(deps, signal, over.signal),

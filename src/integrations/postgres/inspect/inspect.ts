@@ -8,6 +8,7 @@ import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { formatSqlName } from "../../../core/sql/table-uses.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
+import { inspectInSession } from "../session/find.ts";
 import { beginReadOnly, estimateRows } from "./explain.ts";
 import { type CatalogFacts, readFacts } from "./facts.ts";
 
@@ -19,7 +20,9 @@ export async function inspect(connector: Connector, request: InspectionRequest):
   const { name } = connector.entry;
   try {
     return await connector.withSession({ login, withinMs, ...(requestId && { requestId }) }, async (session) =>
-      session.isStandby && login === "write" ? refuseStandby(name) : inspectIn(session, request),
+      session.isStandby && login === "write"
+        ? refuseStandby(name)
+        : inspectInSession({ connector, session, request }, (prepared) => inspectIn(prepared, request)),
     );
   } catch (error) {
     if (!(error instanceof QueryError)) throw error;

@@ -61,7 +61,7 @@ async function send(session: Session, order: StatementOrder): Promise<ReadEnd> {
     // The limit on bytes has closed the connection.
     if (cutBy !== "bytes" && !(await isStillReadOnly(session)))
       return { kind: "left-read-only", sqlState: null, durationMs };
-    return { kind: "rows", result: { columns, rows, cutBy, timeZone: readTimeZone }, durationMs };
+    return { kind: "rows", result: { columns, rows, cutBy, timeZone: readTimeZone(order) }, durationMs };
   } catch (error) {
     if (!(error instanceof QueryError)) throw error;
     const durationMs = Math.round(performance.now() - startedAt);

@@ -3,11 +3,14 @@
 import type { RawStmt } from "libpg-query";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
+import { readControl } from "./control.ts";
 import { describeStatement } from "./describe.ts";
-import { indexAt, loadParser, parse, scan, type Token } from "./library.ts";
+import { frameStatements, type ScriptPart } from "./frame.ts";
+import { indexAt, loadParser, parse, type Token } from "./library.ts";
 import { checkStatementCount, checkTextLength, checkTreeSize, tooDeep } from "./limits.ts";
 import { hasPassword, hasPasswordInBody } from "./passwords.ts";
 import { lineAt } from "./place.ts";
+import { scanWithoutPsqlCommands } from "./psql-commands.ts";
 import { type Refused, reasons } from "./reasons.ts";
 import { findRefused } from "./refused.ts";
 import { writesSecret } from "./secret-columns.ts";
@@ -17,20 +20,23 @@ import { listNodes } from "./tree.ts";
 const password: Refused = ["A password", reasons.password];
 const secret: Refused = ["A value for a column such as password or api_key", reasons.secret];
 
-export async function readStatements(text: string): Promise<readonly SqlStatement[] | Refusal> {
-  const unreadable = checkTextLength(text) ?? checkEncoding(text);
+export async function readStatements(typed: string): Promise<readonly SqlStatement[] | Refusal> {
+  const unreadable = checkTextLength(typed) ?? checkEncoding(typed);
   if (unreadable !== null) return unreadable;
   await loadParser();
-  const { tokens } = scan(text);
+  const { text, tokens } = scanWithoutPsqlCommands(typed);
   const parsed = (hasPassword(tokens) ? refusal(password, null) : checkTreeSize(tokens)) ?? parseText(text, tokens);
   if (isRefusal(parsed)) return parsed;
-  const statements: SqlStatement[] = [];
+  // Without a statement that runs, BEGIN or SET would promise a session that does not last.
+  const hasWork = parsed.some(({ stmt }) => readControl(stmt) === null);
+  const parts: ScriptPart[] = [];
   for (const raw of parsed) {
-    const statement = readStatement(raw, text, tokens);
-    if (isRefusal(statement)) return statement;
-    statements.push(statement);
+    const control = hasWork ? readControl(raw.stmt) : null;
+    const part = control === null ? readStatement(raw, text, tokens) : { ...control, ...locate(raw, text, tokens) };
+    if (isRefusal(part)) return part;
+    parts.push(part);
   }
-  return statements;
+  return frameStatements(parts);
 }
 
 /** The server would get other characters than approvers saw, or none after a NUL. */
@@ -47,17 +53,22 @@ function parseText(text: string, tokens: readonly Token[]): readonly RawStmt[] |
 }
 
 function readStatement(raw: RawStmt, text: string, tokens: readonly Token[]): SqlStatement | Refusal {
-  const { stmt, stmt_location: start = 0, stmt_len: length = Number.POSITIVE_INFINITY } = raw;
+  const { stmt } = raw;
   const visits = stmt === undefined ? null : listNodes(stmt);
   const root = visits?.[0];
   if (visits === null || root === undefined) return tooDeep();
-  const from = indexAt(text, start);
-  const line = lineAt(text, from);
+  const place = locate(raw, text, tokens);
   const refused = hasPasswordInBody(visits) ? password : writesSecret(visits) ? secret : findRefused(visits);
-  if (refused !== null) return refusal(refused, lineAt(text, text.trimEnd().length) > 1 ? line : null);
+  if (refused !== null) return refusal(refused, lineAt(text, text.trimEnd().length) > 1 ? place.line : null);
+  return { ...place, ...describeStatement(root, visits) };
+}
+
+function locate(raw: RawStmt, text: string, tokens: readonly Token[]): Pick<SqlStatement, "text" | "line"> {
+  const { stmt_location: start = 0, stmt_len: length = Number.POSITIVE_INFINITY } = raw;
+  const from = indexAt(text, start);
   const end = tokens.findLast((token) => token.start < start + length)?.end;
   if (end === undefined) throw new Error("PostgreSQL's parser read a statement in which its scanner found no token");
-  return { text: text.slice(from, indexAt(text, end)), line, ...describeStatement(root, visits) };
+  return { text: text.slice(from, indexAt(text, end)), line: lineAt(text, from) };
 }
 
 function refusal([what, reason]: Refused, line: number | null): Refusal {

@@ -10,16 +10,17 @@ const elsewhere = "Ask the database's admin to do it outside the bot.";
 
 export const reasons = {
   transaction: {
-    why: "controls the transaction, which the bot adds itself",
-    instead: "Send only the statements between BEGIN and COMMIT. They all run in one transaction.",
+    why: "controls the transaction, and a request has only one",
+    instead: "Put one BEGIN first and one COMMIT last, or ROLLBACK for a dry run. Send each transaction by itself.",
   },
   setting: {
     why: "changes the session, and could lift the bot's limits",
-    instead: "Leave it out. Use --timeout for more time, and write a table's schema before its name.",
+    instead:
+      "Leave it out. For a setting that the configuration lists, put SET LOCAL NAME = 'VALUE' before your statements.",
   },
   constraints: {
-    why: "changes when constraints are checked, which the bot controls to count rows",
-    instead: "Leave it out. Order the statements so that the constraints hold, or join them with WITH.",
+    why: "holds only for its own request, which has no other statement",
+    instead: "Send it together with the statements that need it.",
   },
   session: { why: "changes the session, which ends with the request", instead: "Leave it out." },
   notify: {

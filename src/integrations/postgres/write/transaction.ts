@@ -116,6 +116,16 @@ export class Transaction {
 
   /** Runs what was approved, or what may call its triggers. Code in an earlier statement may have changed any setting. */
   async queryAsLogin(text: string, { statement, ...options }: ApprovedOptions): Promise<QueryResult> {
+    const startedAt = performance.now();
+    const leftMs = () => Math.max(1, options.withinMs - Math.floor(performance.now() - startedAt));
+    // They can fire deferred triggers, so they run as the login, also before DDL.
+    for (const mode of statement?.setConstraints ?? [])
+      await this.#queryApproved(mode, { ...options, values: [], withinMs: leftMs() });
+    const withinMs = statement?.setConstraints?.length ? leftMs() : options.withinMs;
+    return this.#queryApproved(text, { ...options, statement, withinMs });
+  }
+
+  async #queryApproved(text: string, { statement, ...options }: ApprovedOptions): Promise<QueryResult> {
     const { sql = {} } = this.#settings;
     const { owner, statementTimeoutMs = Infinity } = sql;
     await this.#setAll(this.#loginPlanning, options.withinMs);

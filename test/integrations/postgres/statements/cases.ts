@@ -108,7 +108,7 @@ export const sortedCases: readonly (readonly [string, string])[] = [
   ["SELECT '\\'; DELETE FROM orders; --'", "read write"],
   ["SELECT 1 AS a$$; DROP TABLE orders; --$$", "read ddl!"],
   ["SELECT '/*'; TRUNCATE orders; SELECT '*/'", "read write! read"],
-  ["BEGIN; UPDATE t SET a = 1; COMMIT;", "BEGIN"],
+  ["BEGIN; UPDATE t SET a = 1", "BEGIN"],
   ["UPDATE t SET a = 1; END", "COMMIT"],
   ["ABORT", "ROLLBACK"],
   ["START TRANSACTION READ WRITE", "START TRANSACTION"],

@@ -20,13 +20,13 @@ test("Guarantee (input): SQL is sorted or refused by what it does, whatever it l
 });
 
 test("a refusal names the statement, its line, and what to do instead", async () => {
-  const { code, message, hint } = await refusal("UPDATE t SET a = 1;\r\nCOMMIT;");
+  const { code, message, hint } = await refusal("UPDATE t SET a = 1;\r\nSAVEPOINT a;");
   assert.deepEqual(
     [code, message, hint],
     [
       "sql-refused",
-      "COMMIT is refused in the statement at line 2: it controls the transaction, which the bot adds itself.",
-      "Send only the statements between BEGIN and COMMIT. They all run in one transaction.",
+      "SAVEPOINT is refused in the statement at line 2: it controls the transaction, and a request has only one.",
+      "Put one BEGIN first and one COMMIT last, or ROLLBACK for a dry run. Send each transaction by itself.",
     ],
   );
   assert.match((await refusal("SELECT pg_cancel_backend(1)")).hint, /db (kill|slow)/);

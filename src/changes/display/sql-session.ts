@@ -1,0 +1,30 @@
+// Says in which session SQL runs: its time zone, its role and its settings.
+
+import type { SqlInput } from "../../core/sql/input.ts";
+import { formatDuration } from "../../core/time/duration.ts";
+
+export function sessionLines(sql: SqlInput): readonly string[] {
+  const { timeZone, isolation, statementTimeoutMs } = sql;
+  const settings = Object.entries({ ...sql.defaults, ...sql.settings })
+    .map(([name, value]) => `${name} = '${value.replaceAll("'", "''")}'`)
+    .toSorted();
+  return [
+    ...roleLines(sql),
+    ...(timeZone === undefined ? [] : [`Time zone: ${timeZone}`]),
+    ...(settings.length === 0 ? [] : [`Settings: ${settings.join(", ")}`]),
+    ...(isolation === undefined ? [] : [`Isolation: ${isolation.toLowerCase()}`]),
+    ...(statementTimeoutMs === undefined ? [] : [`Limit for each statement: ${formatLimit(statementTimeoutMs)}`]),
+  ];
+}
+
+/** A script can set a limit in milliseconds. */
+export const formatLimit = (ms: number): string => (ms % 1_000 === 0 ? formatDuration(ms) : `${ms}ms`);
+
+function roleLines({ owner, creator, otherKinds = [] }: SqlInput): readonly string[] {
+  const others = otherKinds.length > 0 ? " Other statements, DO and CALL run as the bot's login." : "";
+  const created = owner === undefined ? "New objects" : "Objects that DO or CALL creates";
+  return [
+    ...(owner === undefined ? [] : [`DDL runs as ${owner}.${others}`]),
+    ...(creator === undefined ? [] : [`${created} belong to the bot's role ${creator}, unless the SQL names another.`]),
+  ];
+}
