@@ -65,12 +65,17 @@ const shapes: readonly Shape[] = [
 ];
 
 /** Most texts contain no hint, and one search for all is cheaper than one for each. It has only fixed texts, so it is linear. */
-const anyHint = new RegExp(
-  shapes.flatMap(({ hints }) => hints.map((hint) => hint.replaceAll(/\W/g, "\\$&"))).join("|"),
-);
+const anyOf = (hints: readonly string[]) => new RegExp(hints.map((hint) => hint.replaceAll(/\W/g, "\\$&")).join("|"));
+const allHints = shapes.flatMap(({ hints }) => hints);
+const anyHint = anyOf(allHints);
+/** In a long text it is several times faster to look for a hint's first sign or capital before the hint. */
+const hintsBySign = Map.groupBy(allHints, (hint) => /[^a-z\d ]/.exec(hint)?.[0] ?? "");
+const searches = [...hintsBySign].map(([sign, hints]) => ({ sign, any: anyOf(hints) }));
+const hasHint = (text: string): boolean =>
+  text.length < 4_000 ? anyHint.test(text) : searches.some(({ sign, any }) => text.includes(sign) && any.test(text));
 
 export function maskShapes(text: string, mask: Mask): string {
-  if (!anyHint.test(text)) return text;
+  if (!hasHint(text)) return text;
   let clean = text;
   for (const { kind, hints, pattern, keep } of shapes) {
     if (!hints.some((hint) => clean.includes(hint))) continue;

@@ -3,6 +3,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import type { SqlRow, SqlRows } from "../../../core/sql/output.ts";
 import { byteOrderMark, type CsvLine, formatCsvLine } from "../../../core/text/csv.ts";
 import { createRedactor, escapeValue, isColumnClean } from "./cells.ts";
+import { type Compressor, startCompressor } from "./compress.ts";
 import { jsonLineFormat } from "./json-lines.ts";
 
 /** Redaction is slow on some texts, so other work gets a turn after this many rows. */
@@ -17,14 +18,17 @@ export interface TableContext {
   readonly asJson?: true | undefined;
 }
 
-/** The first of the returned rows has the columns' names. The file is in parts, since it may not be needed. */
+/** The first of the returned rows has the columns' names. */
 export async function cleanRows({ columns, rows }: SqlRows, context: TableContext) {
   const { ownSecrets, maxBytes, onOriginal, asJson } = context;
   const header = columns.map(({ name }) => name);
   const room = 2 * maxBytes + header.join().length * 10;
-  const cleaned: Cleaned = { rows: [], file: [], room, redacted: 0, isEscaped: false, isGuarded: false };
+  const file = startCompressor();
+  const cleaned: Cleaned = { rows: [], file, room, redacted: 0, isEscaped: false, isGuarded: false };
   const forNames = columns.map(() => createRedactor({ name: "" }, ownSecrets));
-  if (!asJson) onOriginal(byteOrderMark);
+  const start = asJson ? "" : byteOrderMark;
+  onOriginal(start);
+  file.add(Buffer.from(start));
   addBatch(cleaned, { rows: [header], redactors: forNames, onOriginal, format: asJson ? noLine : csvLine });
   const format = asJson ? jsonLine(cleaned.rows[0] ?? []) : csvLine;
   for (let from = 0; from < rows.length && cleaned.room >= 0; from += batchRows) {
@@ -35,7 +39,7 @@ export async function cleanRows({ columns, rows }: SqlRows, context: TableContex
     addBatch(cleaned, { rows: batch, redactors, onOriginal, format });
     await nextTurn();
   }
-  return cleaned;
+  return { ...cleaned, file: await file.end() };
 }
 
 /** `row` has its invisible characters escaped, and `exact` has not. */
@@ -51,7 +55,7 @@ function jsonLine(names: SqlRow): LineFormat {
 
 interface Cleaned {
   readonly rows: SqlRow[];
-  readonly file: Buffer[];
+  readonly file: Compressor;
   /** In characters of the file. Negative once a row did not fit. */
   room: number;
   redacted: number;
@@ -83,8 +87,8 @@ function addBatch(cleaned: Cleaned, { rows, redactors, onOriginal, format }: Bat
     if (!isClean) original += clean.redacted === 0 && !clean.isEscaped ? line.text : format({ row, exact: row }).text;
   }
   const bytes = Buffer.from(text);
-  cleaned.file.push(bytes);
   onOriginal(isClean ? bytes : original);
+  cleaned.file.add(bytes);
 }
 
 /** Returns null if the row's escapes don't fit. */

@@ -1,9 +1,5 @@
 // Turns one result into what is saved of it: its redacted pages and CSV, and the notes that say how they differ from it.
-import { promisify } from "node:util";
-import { gzip } from "node:zlib";
-import { free, toText } from "../../../core/free-buffer.ts";
 import type { SavedTable, SqlRows } from "../../../core/sql/output.ts";
-import { byteOrderMark } from "../../../core/text/csv.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { typeOids } from "./cells.ts";
 import { layOutPages } from "./pages.ts";
@@ -37,18 +33,9 @@ export async function buildTable(result: SqlRows, context: TableContext): Promis
     notes: sentences.filter((sentence) => sentence !== false),
     ...(isPlan && { isPlan }),
     ...(cutBy !== null && { warning: `${describeCut(cutBy, rows.length)} ${result.narrow ?? ""}`.trim() }),
-    ...(hasCsv && { gzippedCsv: await compress([Buffer.from(byteOrderMark), ...file]) }),
-    ...(context.asJson && rows.length > 0 && { gzippedJsonLines: await compress(file) }),
+    ...(hasCsv && { gzippedCsv: file }),
+    ...(context.asJson && rows.length > 0 && { gzippedJsonLines: file }),
   };
-}
-
-/** The store encrypts and copies its text several times, which for 4 MiB would take some 100 MB. It frees the parts. */
-async function compress(parts: readonly Buffer[]): Promise<string> {
-  const file = Buffer.concat(parts);
-  for (const part of parts) free(part);
-  const gzipped = await promisify(gzip)(file, { level: 1, chunkSize: 256 * 1024 });
-  free(file);
-  return toText(gzipped, "base64");
 }
 
 function describeCut(cutBy: "rows" | "bytes", kept: number): string {
