@@ -1,5 +1,6 @@
 // Lifecycle steps that cancel a request, for a person or for the run that it belongs to.
 
+import { cancelBatches } from "./cancel-batches.ts";
 import { isHuman, type Person } from "../../core/person.ts";
 import { formatAgentSuffix } from "../../core/records/agent-names.ts";
 import { findPodCommand, isPodCommand, jobIsBeingDeleted, mayStillRun } from "../../core/records/pod-command.ts";
@@ -45,6 +46,7 @@ export function cancel(
       `Ask ${request.requester.name} to type \`/ops cancel ${request.id}\``,
     );
   const write = request.execution === null ? null : findSqlWrite(request.plan.changes);
+  if (write?.batches !== undefined) return cancelBatches(request, { by, reason });
   if (write !== null) return cancelWrite(request, write, { by, reason, now });
   if (request.state === "executing")
     return refuse(

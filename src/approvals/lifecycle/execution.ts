@@ -88,6 +88,11 @@ export function onStepRecorded(
     );
   if (isIntent && halted && !runsDuringHalt(request)) return haltedRefusal(halt);
   const prior = held.execution.steps.find((other) => other.index === step.index);
+  // The audit log has the intent of all batches, and gets their sum at the end.
+  if (isIntent && prior?.state === "intended" && step.batch !== undefined) {
+    if (held.execution.stop !== undefined) return refuse("request-over", held.execution.stop, "");
+    return { request: { ...request, execution: { ...held.execution, steps: [step] }, says: step.says }, effects: [] };
+  }
   const isCommit = isIntent && prior?.state === "intended" && !prior.transaction && step.transaction !== undefined;
   if (!isCommit && (prior?.state === step.state || (isIntent && prior !== undefined && prior.state !== "unknown")))
     return refuse(

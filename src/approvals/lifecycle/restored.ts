@@ -1,9 +1,10 @@
 // The two steps of a request that was open in a restored backup: it needs its approvals again, or it ends.
 
+import { counted } from "../../core/text/plural.ts";
 import type { Nonce } from "../../core/ids.ts";
 import { isPodCommand, mayStillRun } from "../../core/records/pod-command.ts";
 import { activeVotes, isUnmerged, type Request, voidBreakGlassUse } from "../../core/records/request.ts";
-import { isSqlRead } from "../../core/records/sql.ts";
+import { findSql, isSqlRead } from "../../core/records/sql.ts";
 import { formatRemainingNeed } from "../quorum/format-need.ts";
 import { auditEffect } from "./audit-events.ts";
 import type { Applied, Effect } from "./events.ts";
@@ -77,6 +78,11 @@ function describeEnd(request: Request): { readonly state: Request["state"]; read
     return { state: "unknown", message: `It is no longer watched, because ${why}. ${mayStillRun}` };
   if (request.state === "verifying" && !isUnmerged(request))
     return { state: "unconfirmed", message: `It was written, and is no longer watched, because ${why}.` };
+  if (findSql(request.plan.changes)?.batches !== undefined) {
+    const rows = counted(request.execution?.steps[0]?.batch?.before?.changed.total ?? 0, "changed row");
+    const done = `It may be partly or fully done: the backup knows of ${rows}, and later batches may have committed.`;
+    return { state: "unknown", message: `It does not continue, because ${why}. ${done} Requesting it again starts over.` };
+  }
   const check = "It may have run after that backup: check before you request it again.";
   return { state: "unknown", message: `It does not run, because ${why}. ${check}` };
 }
@@ -87,7 +93,7 @@ function fenceExecution({ execution, plan }: Request): Request["execution"] {
   const unknownStep = { index: 0, object: plan.title, state: "unknown", says: "It may have been sent." } as const;
   const steps =
     execution.steps.length > 0 ? execution.steps : [{ ...unknownStep, resourceVersion: null, auditId: null }];
-  return { ...execution, fence: execution.fence + 1, steps };
+  return { ...execution, fence: execution.fence + 1, steps: steps.map(({ batch: _, ...step }) => step) };
 }
 
 function digestEffects(before: Request, next: Request, now: number): readonly Effect[] {

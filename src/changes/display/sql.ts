@@ -1,5 +1,6 @@
 // Shows SQL: exactly what runs, where, under which bound, and what else it reaches.
 
+import { batchLines } from "./sql-batches.ts";
 import { digestOfText, shortDigest } from "../../core/json/digest.ts";
 import type { Piece } from "../../core/messages/message.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
@@ -53,7 +54,7 @@ function factLines(sql: SqlInput, max: number): readonly string[] {
     ...(name === undefined ? [] : [`Named query ${name}: ${description}`]),
     ...formatValues(sql),
     `Kind: ${formatKind(sql)}`,
-    ...boundLines(sql),
+    ...(sql.batches === undefined ? boundLines(sql) : batchLines(sql)),
     ...tableLines(sql.tables, max),
     ...firstLines(effects, max),
     ...firstLines(lockLines, max),
@@ -65,7 +66,8 @@ function factLines(sql: SqlInput, max: number): readonly string[] {
 const firstLines = (lines: readonly string[], max: number): readonly string[] =>
   lines.length <= max ? lines : [...lines.slice(0, max - 1), `… and ${lines.length - max + 1} more in the diff`];
 
-function formatKind({ kind, otherKinds = [], maxReturnedRows }: SqlInput): string {
+function formatKind({ kind, otherKinds = [], maxReturnedRows, batches }: SqlInput): string {
+  if (batches !== undefined) return "write, in one transaction for each batch.";
   if (kind === "read") return "read. Only the requester gets the rows.";
   const name = kind === "write" ? kind : otherKinds.includes("write") ? "DDL and write" : "DDL";
   const rows = maxReturnedRows === undefined ? "rows" : `up to ${counted(maxReturnedRows, "row")}`;

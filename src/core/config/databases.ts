@@ -34,7 +34,7 @@ export interface DatabaseEntry {
     readonly read: StatementLimits & { readonly maxBytes: number };
     readonly write: StatementLimits & { readonly lockTimeoutMs: number };
     /** Read it with `longLimits`. */
-    readonly long?: Partial<StatementLimits>;
+    readonly long?: Partial<StatementLimits> & { readonly maxLagMs?: number };
   };
 }
 

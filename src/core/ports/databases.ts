@@ -1,5 +1,6 @@
 // The port through which verbs and features reach the configured databases.
 
+import type { DatabaseBatches } from "../sql/database-batches.ts";
 import { type DatabaseEntry, databaseSystem, type LoginKind } from "../config/databases.ts";
 import { type Refusal, refuse } from "../refusal.ts";
 import type { ReadEnd, ReadOrder } from "../sql/database-reads.ts";
@@ -16,6 +17,7 @@ export interface Database extends DatabaseWrites {
   /** Connects and runs one harmless statement. Returns null if that worked. */
   check(login: LoginKind): Promise<ConnectFailure | null>;
   readonly monitor: DatabaseMonitor;
+  readonly batches: DatabaseBatches;
   /** Needs no connection. */
   readonly readStatements: SqlParser["readStatements"];
   /** Runs nothing of the SQL. Refuses, in words that a channel may see, if it would fail or the catalog can't be read. */

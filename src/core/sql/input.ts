@@ -1,5 +1,6 @@
 // Types for SQL in a plan: what approvers approve, and what the policy knows of its database.
 
+import type { BatchPlan } from "./batch-plan.ts";
 import type { SqlMaintenance } from "./maintenance.ts";
 import type { SqlSession } from "./session.ts";
 
@@ -69,7 +70,7 @@ export type SqlInput = SqlSession & {
   /** It is one statement that runs outside a transaction. */
   readonly maintenance?: SqlMaintenance;
   /** It commits in batches of this many rows. `maxRows` and `timeoutMs` hold for all of them together. */
-  readonly batches?: { readonly size: number };
+  readonly batches?: { readonly size: number; readonly plan?: BatchPlan };
   /** The name that the configuration gives it. Absent for free SQL. */
   readonly name?: string;
   /** With `name`: the values of `$1`, `$2` and so on, and its entry's description. */

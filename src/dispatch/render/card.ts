@@ -37,7 +37,7 @@ import type { ApprovalStatus } from "../../core/ports/requests.ts";
 import { findRunbookChange } from "../../core/records/plan.ts";
 import { findPodCommand } from "../../core/records/pod-command.ts";
 import { activeVotes, awaitsMerge, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
-import { isSqlRead } from "../../core/records/sql.ts";
+import { findSql, isSqlRead } from "../../core/records/sql.ts";
 import { isBeforeCommit } from "../../core/sql/write.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
@@ -262,6 +262,8 @@ function progressParts(request: Request, progress: Progress | null): readonly Pa
 function buttonParts({ request, progress, undoCommand }: CardFacts): readonly Part[] {
   const value = `${request.id}:${request.version}`;
   if (request.state === "pending" || request.state === "approved") return [votingButtons(request, value)];
+  if (request.state === "executing" && findSql(request.plan.changes)?.batches !== undefined)
+    return [{ kind: "buttons", buttons: [{ action: "cancel-request", label: "Stop the batches", value }] }];
   if (isBeforeCommit(request))
     return [{ kind: "buttons", buttons: [{ action: "cancel-request", label: "Cancel and roll back", value }] }];
   if (request.state === "verifying" && findRunbookChange(request.plan) !== undefined)

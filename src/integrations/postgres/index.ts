@@ -1,5 +1,6 @@
 // Defines PostgreSQL as an outside system. Each entry of the section `databases` is one of its servers.
 
+import { createBatches } from "./batch/index.ts";
 import { type DatabaseEntry, databaseSystem, loginKinds } from "../../core/config/databases.ts";
 import type { Database } from "../../core/ports/databases.ts";
 import type { DatabaseSystem } from "../system/database.ts";
@@ -17,6 +18,7 @@ function createDatabase(connector: Connector): Database {
     check: (login) => connector.check(login),
     write: async (job) => (await import("./write/run.ts")).runWrite(connector, job),
     findTransaction: async (...asked) => (await import("./write/outcome.ts")).findTransaction(connector, ...asked),
+    batches: createBatches(connector),
     monitor: createMonitor(connector),
     readStatements: sqlParser.readStatements,
     inspect: async (request) => (await import("./inspect/inspect.ts")).inspect(connector, request),

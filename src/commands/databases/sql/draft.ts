@@ -77,6 +77,7 @@ function estimateLines({ input, statements, inspection }: ObservedSql): readonly
   if (estimate === null) return ["Estimate: none. The planner would run code, or gave no answer."];
   const rounded = estimate < 100 ? estimate : Number(estimate.toPrecision(2));
   const line = `Estimate: about ${counted(rounded, "row")}${effects.length > 0 ? ", without cascades and triggers" : ""}.`;
+  const end = input.batches === undefined ? "be rolled back" : "stop partly done";
   const isAbove = input.maxRows !== null && estimate > input.maxRows;
-  return isAbove ? [line, `Warning: that is above the bound of ${input.maxRows}, so it may be rolled back.`] : [line];
+  return isAbove ? [line, `Warning: that is above the bound of ${input.maxRows}, so it may ${end}.`] : [line];
 }

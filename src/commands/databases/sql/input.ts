@@ -1,5 +1,6 @@
 // Says what approvers approve of SQL, as far as its text tells: its kind, its limits, its tables and its locks.
 
+import { checkBatchFlag } from "./batches.ts";
 import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import { type SqlInput, type SqlKind, sqlKinds } from "../../../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
@@ -19,7 +20,7 @@ export function buildInput(
   statements: readonly SqlStatement[],
 ): SqlInput | Refusal {
   const found = [...statements.flatMap(listKinds), ...addedKinds(wanted, statements)];
-  const badFlag = checkResultFlags(wanted, found);
+  const badFlag = checkBatchFlag(wanted, statements) ?? checkResultFlags(wanted, found);
   if (badFlag !== null) return badFlag;
   const [kind = "read", ...otherKinds] = sqlKinds.filter((one) => found.includes(one)).toReversed();
   const limits = checkStatements(wanted.source, statements) ?? chooseLimits(entry, [kind, ...otherKinds], wanted);
@@ -35,6 +36,7 @@ export function buildInput(
     ...limits,
     ...(wanted.rows !== undefined && { isExact: true }),
     ...(wanted.json && { asJson: true }),
+    ...(wanted.batch !== undefined && { batches: { size: wanted.batch } }),
     countable: uncounted.length === 0,
     tables: listTableUses(statements).map(toSqlTable),
     ...(hiddenCode.length > 0 && { hiddenCode }),

@@ -10,6 +10,8 @@ export interface WantedLimits {
   readonly maxRows: number | undefined;
   /** The exact number, which is the bound too. */
   readonly rows?: number | undefined;
+  /** The rows of one batch. */
+  readonly batch?: number | undefined;
   readonly timeoutMs: number | undefined;
   /** It is CONCURRENTLY, VACUUM or a write in batches. */
   readonly isLong?: boolean;

@@ -21,6 +21,7 @@ interface SqlArgs extends ResultFlags {
   readonly statement: string | undefined;
   readonly script: string | undefined;
   readonly maxRows: number | undefined;
+  readonly batch?: number | undefined;
   readonly timeout: number | undefined;
 }
 
@@ -32,10 +33,11 @@ export async function chooseSql(
 ): Promise<WantedSql | Refusal> {
   const { name } = database.entry;
   const { rows, write, json } = args;
+  const inBatches = args.batch !== undefined && { batch: args.batch, isLong: true };
   const free = freeSql(name, args);
   if (!isRefusal(free)) {
     if ((args.query ?? args.values) === undefined)
-      return { source: free, maxRows: args.maxRows, timeoutMs: args.timeout, rows, write, json };
+      return { source: free, maxRows: args.maxRows, timeoutMs: args.timeout, rows, write, json, ...inBatches };
     const hint = `For a named query leave out the SQL.\n${formatQueries(all, name)}`;
     return refuse("bad-argument", "A name or KEY=VALUE can't go with SQL of your own.", hint);
   }
@@ -53,8 +55,8 @@ export async function chooseSql(
 }
 
 /** A rule that permits a name would otherwise permit more than its entry says. */
-function checkNoLimits({ name }: NamedQuery, { maxRows, rows, timeout, write }: SqlArgs): Refusal | null {
-  const given = { "--max-rows": maxRows, "--rows": rows, "--timeout": timeout, "--write": write || undefined };
+function checkNoLimits({ name }: NamedQuery, { maxRows, rows, timeout, write, batch }: SqlArgs): Refusal | null {
+  const given = { "--max-rows": maxRows, "--rows": rows, "--batch": batch, "--timeout": timeout, "--write": write || undefined };
   const [flag] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
   if (flag === undefined) return null;
   return refuse("bad-argument", `The configuration fixes the limits of ${name}.`, `Leave out ${flag}.`);

@@ -37,6 +37,10 @@ export const sql = defineChange({
       { usage: "N", summary: "the exact number of rows that a write must change in all tables" },
       wholeNumber({ usage: "N", summary: "", min: 0, max: 999_999_999 }),
     ),
+    batch: parsedFlag(
+      { usage: "ROWS", summary: "commit one UPDATE or DELETE in batches of this size; --max-rows is their total" },
+      wholeNumber({ usage: "ROWS", summary: "", min: 1, max: 100_000 }),
+    ),
     write: onOff("run a SELECT as a write, because a function in it changes rows"),
     json: onOff("send the rows as a file of JSON lines, with exact values"),
     timeout: parsedFlag({ usage: "DURATION", summary: "the time limit; the database's own if left out" }, readDuration),
@@ -46,14 +50,16 @@ export const sql = defineChange({
   observe: async (ports, args, context) => {
     const database = findDatabase(ports.systems, args.database);
     if (isRefusal(database)) return database;
-    const [{ chooseSql }, { observeSql }, { draftSql }] = await Promise.all([
+    const [{ chooseSql }, { observeSql }, { draftSql }, { withBatchPlan }] = await Promise.all([
       import("./named.ts"),
       import("./observe.ts"),
       import("./draft.ts"),
+import("./batches.ts"),
     ]);
     const wanted = await chooseSql(ports.namedQueries(), database, args);
     const facts = isRefusal(wanted) ? wanted : await observeSql(ports, { database, ...wanted }, context);
-    return isRefusal(facts) ? facts : draftSql(facts, context);
+    const planned = isRefusal(facts) ? facts : await withBatchPlan(database, facts);
+    return isRefusal(planned) ? planned : draftSql(planned, context);
   },
   decide: (draft) => draft,
   // An agent can't fill in a form, and the refusal names what is missing.

@@ -1,5 +1,6 @@
 // Types and helpers for a request: the stored record of one requested change, its votes and its outcome.
 
+import type { LastBatch } from "../../sql/batches.ts";
 import type { HumanId, Nonce, RequestId } from "../../ids.ts";
 import type { Digest } from "../../json/digest.ts";
 import type { Thread } from "../../messages/thread.ts";
@@ -102,6 +103,8 @@ export interface StepRecord {
   readonly auditId: string | null;
   /** In the second intent of a write in a database, which precedes its COMMIT. */
   readonly transaction?: SqlTransaction;
+  /** In the intent of a write in batches. Each batch replaces it before its COMMIT. */
+  readonly batch?: LastBatch;
 }
 
 export interface Execution {
@@ -116,6 +119,8 @@ export interface Execution {
   readonly as?: Person;
   readonly commit?: CommitProgress;
   readonly restarts?: readonly SentRestart[];
+  /** A sentence on who has cancelled its batches. */
+  readonly stop?: string;
 }
 
 /** Ties a request to the run that it is a step of. */

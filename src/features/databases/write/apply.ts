@@ -1,8 +1,9 @@
 // Applies an approved write at most once: records its intent, runs it under the request's lease, and records its end.
 
+import { runInBatches } from "../batch/run.ts";
 import { effectView } from "../../../changes/effect.ts";
 import type { Request } from "../../../core/records/request.ts";
-import type { SqlInput } from "../../../core/records/sql.ts";
+import { findSql, type SqlInput } from "../../../core/records/sql.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { leaseMs } from "../../../dispatch/execute/context.ts";
 import { recordChangeStep } from "../../../dispatch/execute/step.ts";
@@ -12,7 +13,7 @@ import { saveForRequester } from "./output.ts";
 import { findInterrupted, runTransaction, type Write, type WriteResult } from "./run.ts";
 import { leaseLostText, startWatch } from "./watch.ts";
 
-const stepStates = { committed: "written", "not-committed": "refused", unknown: "unknown" } as const;
+const stepStates = { committed: "written", "partly-committed": "changed", "not-committed": "refused", unknown: "unknown" } as const;
 
 export async function applyWrite(
   execution: ExecutionContext,
@@ -36,7 +37,8 @@ interface Task {
 
 async function watchAndRecord(execution: ExecutionContext, request: Request, task: Task): Promise<CommitOutcome> {
   const { deps } = execution;
-  const { step, work } = task;
+  const { step } = task;
+  const work = findSql([step.change])?.batches === undefined ? task.work : runInBatches;
   const watch = startWatch(deps, request, step);
   const result = await work({ deps, request, sql: step.change.input as SqlInput, step, watch })
     .then((found) => found && saveForRequester(deps, request, found))
@@ -46,7 +48,7 @@ async function watchAndRecord(execution: ExecutionContext, request: Request, tas
   const recorded = await recordChangeStep(execution, request, step, { state: stepStates[kind], says: message });
   if (isRefusal(recorded) && recorded.code !== "already-so") return afterRefusal(recorded);
   if (kind === "committed" && !isRefusal(recorded)) return { kind: "stepped", request: recorded };
-  return { kind: "stopped", outcome: kind === "not-committed" ? "failed" : "unknown", message };
+  return { kind: "stopped", outcome: kind === "not-committed" || kind === "partly-committed" ? "failed" : "unknown", message };
 }
 
 const notStarted = ({ message }: Refusal): CommitOutcome => ({

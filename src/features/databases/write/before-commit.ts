@@ -1,8 +1,7 @@
 // Decides a write again while its transaction holds its locks, and stores the transaction's id before COMMIT.
 
-import type { Request } from "../../../core/records/request.ts";
+import type { Request, StepRecord } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import type { SqlTransaction } from "../../../core/sql/transaction.ts";
 import { incidentGuard } from "../../../dispatch/decide/incident-guard.ts";
 import { refreshIdentities } from "../../../dispatch/decide/refresh-identities.ts";
 import { checkSamePolicy } from "../../../dispatch/decide/same-policy.ts";
@@ -23,7 +22,8 @@ const maxAttempts = 3;
 interface Commit extends Pick<EffectStep, "holder" | "change"> {
   /** With the intent of its write. */
   readonly request: Request;
-  readonly transaction: SqlTransaction;
+  /** What the intent gets before COMMIT. */
+  readonly record: Pick<StepRecord, "says" | "transaction" | "batch">;
 }
 
 /** Returns why COMMIT must not be sent, or null. Never rejects. */
@@ -48,7 +48,7 @@ export async function checkBeforeCommit(deps: Deps, commit: Commit): Promise<str
 /** The store takes the id only from the holder of a live lease, for an open request, and not during a halt. */
 async function decideAndStore(
   deps: Deps,
-  { request, change, holder, transaction }: Commit,
+  { request, change, holder, record }: Commit,
 ): Promise<Request | Refusal> {
   const { since } = deps.policyFile.inForce();
   const guard = await incidentGuard(deps, request);
@@ -59,7 +59,7 @@ async function decideAndStore(
   if (refusal !== null) return refusal;
   const [intent] = request.execution?.steps ?? [];
   if (intent === undefined) throw new Error(`${request.id} has no intent`);
-  const step = { ...intent, says: `Committing transaction ${transaction.id}. ${transaction.changes}`, transaction };
+  const step = { ...intent, ...record };
   return transition(
     deps,
     request.id,

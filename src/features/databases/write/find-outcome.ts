@@ -3,8 +3,7 @@
 import { poll } from "../../../core/async/poll.ts";
 import { findDatabase } from "../../../core/ports/databases.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import type { TransactionStatus } from "../../../core/sql/database-writes.ts";
-import type { SqlTransaction } from "../../../core/sql/transaction.ts";
+import type { TransactionId, TransactionStatus } from "../../../core/sql/database-writes.ts";
 import { formatDuration, minuteMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 
@@ -15,7 +14,7 @@ const intervalMs = { firstMs: 100, maxMs: 5_000 };
 interface Question {
   readonly database: string;
   readonly requestId: string;
-  readonly transaction: SqlTransaction;
+  readonly transaction: TransactionId;
 }
 
 export type Outcome = Exclude<TransactionStatus, { kind: "ask-again" }>;

@@ -34,7 +34,7 @@ export interface Write {
 }
 
 export interface WriteResult {
-  readonly kind: "committed" | "not-committed" | "unknown";
+  readonly kind: "committed" | "partly-committed" | "not-committed" | "unknown";
   /** For the channel. */
   readonly message: string;
   /** These three are for the requester alone. */
@@ -56,7 +56,8 @@ export async function runTransaction(write: Write, database: Database): Promise<
   const beforeCommit: WriteJob["beforeCommit"] = (id, changed) => {
     warningsBeforeCommit = report.notices.warnings;
     transaction = { ...id, changes: [formatChanges(changed, sql), ...listWarnings(report, changed, sql)].join(" ") };
-    return checkBeforeCommit(deps, { ...step, request, transaction });
+    const record = { says: `Committing transaction ${id.id}. ${transaction.changes}`, transaction };
+    return checkBeforeCommit(deps, { ...step, request, record });
   };
   const startedAt = clock.now();
   // The lease is renewed after the last statement. So the server ends the transaction of a silent bot before its lease ends.

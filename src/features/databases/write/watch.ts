@@ -45,6 +45,7 @@ export function startWatch(deps: Deps, request: Request, step: Pick<EffectStep, 
     if (step.mustLeave()) return leave.abort("The bot shut down before it could commit.");
     const now = await deps.store.requests.get(request.id);
     if (now === null || isOver(now)) return leave.abort("The request has ended.");
+    if (now.execution?.stop !== undefined) return forbid.abort(now.execution.stop);
     const refusal = await checkMayWrite(deps, now, { throughFreezes: goesThroughFreezes(deps, now) });
     if (refusal !== null && lastingCodes.has(refusal.code)) forbid.abort(refusal.message);
   });

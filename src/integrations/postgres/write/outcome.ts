@@ -52,15 +52,20 @@ async function ask(transaction: Transaction, stored: TransactionId): Promise<Tra
 
 /** Returns why the server's answer proves nothing, or null. */
 export function compareRuns(then: ServerRun, now: ServerRun): string | null {
+  const change = findRunChange(then, now);
+  return change === null ? null : `${change}, so another transaction may have its id.`;
+}
+
+/** Returns the start of a sentence, or null for the same run of the same server. */
+export function findRunChange(then: ServerRun, now: ServerRun): string | null {
   const differs = (key: keyof ServerRun) => then[key] !== null && now[key] !== null && then[key] !== now[key];
-  const doubt = (what: string) => `${what}, so another transaction may have its id.`;
-  if (differs("systemId")) return doubt("Another server answers now");
-  if (differs("timeline")) return doubt("The database has had a failover or a restore since");
-  if (differs("startedAt")) return doubt("The server has been restarted or replaced since");
+  if (differs("systemId")) return "Another server answers now";
+  if (differs("timeline")) return "The database has had a failover or a restore since";
+  if (differs("startedAt")) return "The server has been restarted or replaced since";
   if (then.statisticsResetAt === null || then.statisticsResetAt !== now.statisticsResetAt)
-    return doubt("The server may have crashed since");
+    return "The server may have crashed since";
   if (then.walPosition !== null && now.walPosition !== null && toNumber(now.walPosition) < toNumber(then.walPosition))
-    return doubt("The server has gone back to an earlier state");
+    return "The server has gone back to an earlier state";
   return null;
 }
 

@@ -32,11 +32,17 @@ export async function runWrite(connector: Connector, job: WriteJob): Promise<Wri
   const statements = await sqlParser.readStatements(sql.text);
   if (isRefusal(statements)) return { kind: "not-started", message: statements.message };
   const options = { login: "write", withinMs: sql.timeoutMs + marginMs, requestId, signal } as const;
-  const end = await connector.withSession(options, (session) => run(session, { ...job, statements, connector }));
+  const end = await connector.withSession(options, (session) => runInSession(session, { ...job, statements, connector }));
   return isRefusal(end) ? { kind: "not-started", message: end.message } : end;
 }
 
-async function run(session: Session, write: Write): Promise<WriteEnd> {
+/** A batch wraps these two steps. */
+interface SteppedWrite extends Write {
+  readonly runStatements?: typeof runStatements;
+  readonly findUnapproved?: typeof findUnapproved;
+}
+
+export async function runInSession(session: Session, write: SteppedWrite): Promise<WriteEnd> {
   const { name, limits } = write.connector.entry;
   if (session.isStandby) return { kind: "not-started", message: `The address of ${name} leads to a standby.` };
   const lockTimeoutMs = write.sql.lockTimeoutMs ?? limits.write.lockTimeoutMs;
@@ -56,7 +62,7 @@ const runsCode = ({ sql }: Write): boolean => sql.kind === "ddl" || (sql.hiddenC
 
 type Ready = { readonly kind: "ready"; readonly returned: readonly SqlRows[] };
 
-async function prepare(transaction: Transaction, write: Write, reporter: Reporter): Promise<Ready | RollbackCause> {
+async function prepare(transaction: Transaction, write: SteppedWrite, reporter: Reporter): Promise<Ready | RollbackCause> {
   const { sql } = write;
   await transaction.begin();
   if (!transaction.isCounting) return { kind: "not-counted" };
@@ -66,7 +72,7 @@ async function prepare(transaction: Transaction, write: Write, reporter: Reporte
   const server = await readServerRun(transaction);
   const before = await readCounts(transaction);
 
-  const ran = await runStatements(transaction, { ...write, reporter, limits: write.connector.entry.limits.read });
+  const ran = await (write.runStatements ?? runStatements)(transaction, { ...write, reporter, limits: write.connector.entry.limits.read });
   if (ran.kind !== "ran") return ran;
 
   await transaction.useCatalog();
@@ -75,7 +81,7 @@ async function prepare(transaction: Transaction, write: Write, reporter: Reporte
   const changed = toChangedRows(ran.filled.reduce(subtractCounts, counts), ran.tags);
   if (sql.maxRows !== null && changed.total > sql.maxRows) return { kind: "too-many-rows", changed };
   if (sql.isExact && changed.total !== sql.maxRows) return { kind: "too-few-rows", changed };
-  const unapproved = await findUnapproved(transaction, write, counts);
+  const unapproved = await (write.findUnapproved ?? findUnapproved)(transaction, write, counts);
   if (unapproved !== null) return unapproved;
 
   const caveats = await warnOfHiddenRows(transaction.session, write.connector.entry.name, sql);

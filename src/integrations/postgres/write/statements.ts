@@ -12,14 +12,14 @@ import { watchFilling } from "./filled.ts";
 import type { Reporter } from "./report.ts";
 import type { Transaction } from "./transaction.ts";
 
-interface Script extends Pick<WriteJob, "sql" | "clock"> {
+export interface Script extends Pick<WriteJob, "sql" | "clock"> {
   readonly statements: readonly SqlStatement[];
   /** For returned rows, where the plan has none. */
   readonly limits: RowLimits;
   readonly reporter: Reporter;
 }
 
-interface Ran {
+export interface Ran {
   readonly kind: "ran";
   readonly tags: readonly string[];
   readonly returned: readonly SqlRows[];

@@ -1,0 +1,17 @@
+// Cancels a write in batches. No further batch can be stored, and so none is committed.
+// The request stays open, since only its runner can find out whether the last batch has committed.
+
+import { formatAgentSuffix } from "../../core/records/agent-names.ts";
+import type { Request } from "../../core/records/request.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { Applied, EventOfKind } from "./events.ts";
+import { requestDetailsHint } from "./messages.ts";
+
+export function cancelBatches(request: Request, { by, reason }: Omit<EventOfKind<"cancel">, "kind">): Applied | Refusal {
+  const { id, state, execution } = request;
+  if (state !== "executing" || execution === null || execution.stop !== undefined)
+    return refuse("already-so", `${id} is already ending.`, requestDetailsHint(request));
+  const stop = `It was cancelled by ${by.name}${formatAgentSuffix(by)}${reason === null ? "" : ` (${reason})`}.`;
+  const says = "being stopped. Committed batches stay, and its card will say how many.";
+  return { request: { ...request, execution: { ...execution, stop }, says }, effects: [{ kind: "card" }] };
+}

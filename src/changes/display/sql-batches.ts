@@ -1,0 +1,19 @@
+// Shows how a write is divided into batches, and how its result may differ from that of one statement.
+
+import type { SqlInput } from "../../core/records/sql.ts";
+import { counted } from "../../core/text/plural.ts";
+import { formatDuration } from "../../core/time/duration.ts";
+
+export function batchLines({ batches, maxRows, effects = [], hiddenCode = [] }: SqlInput): readonly string[] {
+  if (batches?.plan === undefined) return [];
+  const { key, timeoutMs, differences } = batches.plan;
+  const runsCode = hiddenCode.length > 0 || effects.some((line) => line.startsWith("Trigger "));
+  const ofCode = runsCode ? ["Triggers and functions see each batch as a statement of its own, at its own time."] : [];
+  return [
+    `Bound: ${counted(maxRows ?? 0, "changed row")} in all tables and batches. It stops before the batch that would change more.`,
+    ...(hiddenCode.length > 0 ? ["Not counted: whatever else its code does."] : []),
+    `Batches: ${counted(batches.size, "row")} of the table in at most ${formatDuration(timeoutMs)} each, by (${key.join(", ")}), up to the highest key at the start.`,
+    "After a stop, the requester gets the last finished key. Requesting it again starts over.",
+    ...[...differences, ...ofCode].map((line) => `Unlike one statement: ${line}`),
+  ];
+}
