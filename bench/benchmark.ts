@@ -134,6 +134,12 @@ export const benchmarks: readonly Benchmark[] = [
     load: async () => (await import("./logs.ts")).measure,
   },
   {
+    name: "sql-backfill",
+    summary:
+      "a million rows in batches through the whole bot, against the same batches in psql; the memory that they add",
+    load: async () => (await import("./sql-backfill.ts")).measure,
+  },
+  {
     name: "sql-read",
     guards: ["sql-read.gigabyte.added-memory", "sql-read.huge-value.added-memory"],
     summary: "a read of 10,000 rows against psql; the memory that a gigabyte of rows and one huge value add",

@@ -77,3 +77,21 @@ test("an aborted COMMIT is a rollback, but not for the server of a foreign table
   };
   assert.deepEqual([await find("select"), await find("update")], ["not-committed", "unknown"]);
 });
+
+test("Guarantee (execution): no batch is committed after a cancel, a halt, a restore or a takeover", () => {
+  const changes = [{ ...change, input: { ...input, batches: { size: 10 } } }];
+  const batch = { before: { changed: { total: 20 }, reached: ["heron"] }, after: {} };
+  const { request, effects } = ok(record({ ...running, plan: { ...running.plan, changes } }, { batch }));
+  assert.deepEqual([effects, ok(record(request, { batch })).request.execution.steps.length], [[], 1]);
+  const late = context({ now: start + minute });
+  const restored = endAfterRestore(request, start).request;
+  const refusals = [
+    record(ok(cancel(request)).request, { batch }),
+    record(request, { batch }, context({ halted: true })),
+    record(restored, { batch }),
+    record(ok(step(request, { kind: "recovered", runner: "r2", leaseMs: minute }, late)).request, { batch }),
+  ];
+  assert.deepEqual(refusals.map(codeOf), ["request-over", "halted", "request-over", "execution-started"]);
+  assert.match(`${restored.state} ${restored.says}`, /^unknown .*partly or fully done.*20 changed rows/);
+  assert.doesNotMatch(JSON.stringify(restored), /heron/);
+});

@@ -21,7 +21,8 @@ const shop = await createDatabase(
   CREATE TABLE flags AS SELECT false AS is_on`,
 );
 const bump = "sql shop --batch 10 --max-rows 50 -- UPDATE users SET n = n + 1";
-const twoBatches = /Partly done\. Committed 2 batches\. It changed 20 rows in public\.users \(20 updated\).*starts over/;
+const twoBatches =
+  /Partly done\. Committed 2 batches\. It changed 20 rows in public\.users \(20 updated\).*starts over/;
 
 test("writes in batches", async (t) => {
   const proxy = await startProxy(t, shop.adminUrl);
@@ -31,9 +32,12 @@ test("writes in batches", async (t) => {
   await testEnv.startBot({ pace: noRateLimit });
   const holder = await openClient(t, shop.appUrl);
   const say = (text: string) => sendCommand(testEnv, ana, text);
-  const untilShown = (card, wanted: RegExp) => eventually(`${wanted}`, () => wanted.test(currentText(testEnv, card)));
+  const untilShown = (card, wanted: RegExp) =>
+    slack
+      .waitUntil(() => wanted.exec(currentText(testEnv, card)) ?? undefined, `${wanted}`, 60_000)
+      .catch(() => assert.match(currentText(testEnv, card), wanted));
   const untilSent = (wanted: RegExp) =>
-    eventually(`${wanted}`, () => slack.directMessages(ana).some((one) => wanted.test(messageText(one))));
+    slack.waitUntil(() => slack.directMessages(ana).find((one) => wanted.test(messageText(one))), `${wanted}`, 60_000);
   const start = async (command: string) => {
     const card = await requestChange(testEnv, ana, command);
     await approve(testEnv, ben, card);
@@ -59,7 +63,6 @@ test("writes in batches", async (t) => {
 
   await t.test("the card names the key, what a stop leaves, and what differs from one statement", async () => {
     const card = await requestChange(testEnv, ana, `${bump} WHERE now() > '2020-01-01'`);
-    if (process.env.SHOW) console.log(messageText(card));
     for (const wanted of [/A stop leaves it partly done/, /by \(name\)/, /now\(\), is later in each batch/])
       assert.match(messageText(card), wanted);
     whole = idOf(card);
@@ -76,7 +79,6 @@ test("writes in batches", async (t) => {
   await t.test("it stops before the batch that would pass the total, and only the requester gets the key", async () => {
     await expectEnd(await start(bump.replace("50", "29")), 20, twoBatches, /above the bound of 29 rows/);
     await untilSent(/heron30/);
-    if (process.env.SHOW) console.log(slack.directMessages(ana).map(messageText).join("\n--\n"));
   });
 
   await t.test("no row changes twice when a statement, a COMMIT or its answer is lost", async () => {
@@ -138,13 +140,18 @@ test("writes in batches", async (t) => {
     const card = await holdThirdBatch();
     await say("freeze production for 1h because of the sale");
     await expectEnd(card, 20, twoBatches, /frozen/);
-    if (process.env.SHOW) console.log(currentText(testEnv, card));
   });
 
   await testEnv.stopBot();
   const records = await testEnv.records();
   const writes = records.filter(({ request, code }) => request === whole && code.startsWith("write."));
-  assert.deepEqual(writes.map(({ code, details }) => [code, details.batchKey]), [["write.intended", ["name"]], ["write.done", undefined]]);
+  assert.deepEqual(
+    writes.map(({ code, details }) => [code, details.batchKey]),
+    [
+      ["write.intended", ["name"]],
+      ["write.done", undefined],
+    ],
+  );
   const channels = ["#general", "#platform-approvals", "#countersign-audit"].map((name) => slack.messages(name));
   assert.doesNotMatch(JSON.stringify([channels, records]), /heron/);
   assert.deepEqual(testEnv.faults, []);

@@ -7,7 +7,10 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Applied, EventOfKind } from "./events.ts";
 import { requestDetailsHint } from "./messages.ts";
 
-export function cancelBatches(request: Request, { by, reason }: Omit<EventOfKind<"cancel">, "kind">): Applied | Refusal {
+export function cancelBatches(
+  request: Request,
+  { by, reason }: Omit<EventOfKind<"cancel">, "kind">,
+): Applied | Refusal {
   const { id, state, execution } = request;
   if (state !== "executing" || execution === null || execution.stop !== undefined)
     return refuse("already-so", `${id} is already ending.`, requestDetailsHint(request));

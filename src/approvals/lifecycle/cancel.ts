@@ -1,6 +1,5 @@
 // Lifecycle steps that cancel a request, for a person or for the run that it belongs to.
 
-import { cancelBatches } from "./cancel-batches.ts";
 import { isHuman, type Person } from "../../core/person.ts";
 import { formatAgentSuffix } from "../../core/records/agent-names.ts";
 import { findPodCommand, isPodCommand, jobIsBeingDeleted, mayStillRun } from "../../core/records/pod-command.ts";
@@ -10,6 +9,7 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { findSqlWrite } from "../../core/sql/write.ts";
 import { mayDeny } from "../quorum/counting-votes.ts";
 import { auditEffect } from "./audit-events.ts";
+import { cancelBatches } from "./cancel-batches.ts";
 import { cancelWrite } from "./cancel-write.ts";
 import type { Applied, EventOfKind, LifecycleContext } from "./events.ts";
 import { requestDetailsHint } from "./messages.ts";

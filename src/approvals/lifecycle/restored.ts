@@ -1,10 +1,10 @@
 // The two steps of a request that was open in a restored backup: it needs its approvals again, or it ends.
 
-import { counted } from "../../core/text/plural.ts";
 import type { Nonce } from "../../core/ids.ts";
 import { isPodCommand, mayStillRun } from "../../core/records/pod-command.ts";
 import { activeVotes, isUnmerged, type Request, voidBreakGlassUse } from "../../core/records/request.ts";
 import { findSql, isSqlRead } from "../../core/records/sql.ts";
+import { counted } from "../../core/text/plural.ts";
 import { formatRemainingNeed } from "../quorum/format-need.ts";
 import { auditEffect } from "./audit-events.ts";
 import type { Applied, Effect } from "./events.ts";
@@ -81,7 +81,10 @@ function describeEnd(request: Request): { readonly state: Request["state"]; read
   if (findSql(request.plan.changes)?.batches !== undefined) {
     const rows = counted(request.execution?.steps[0]?.batch?.before?.changed.total ?? 0, "changed row");
     const done = `It may be partly or fully done: the backup knows of ${rows}, and later batches may have committed.`;
-    return { state: "unknown", message: `It does not continue, because ${why}. ${done} Requesting it again starts over.` };
+    return {
+      state: "unknown",
+      message: `It does not continue, because ${why}. ${done} Requesting it again starts over.`,
+    };
   }
   const check = "It may have run after that backup: check before you request it again.";
   return { state: "unknown", message: `It does not run, because ${why}. ${check}` };

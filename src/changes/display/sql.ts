@@ -1,6 +1,5 @@
 // Shows SQL: exactly what runs, where, under which bound, and what else it reaches.
 
-import { batchLines } from "./sql-batches.ts";
 import { digestOfText, shortDigest } from "../../core/json/digest.ts";
 import type { Piece } from "../../core/messages/message.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
@@ -12,6 +11,7 @@ import { visible } from "../../core/text/visible.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 import { maxScriptOnCard } from "./pod-command.ts";
+import { batchLines } from "./sql-batches.ts";
 import { formatLimit, sessionLines } from "./sql-session.ts";
 
 /** Of each list. The attached diff has all. */

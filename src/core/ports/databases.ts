@@ -1,8 +1,8 @@
 // The port through which verbs and features reach the configured databases.
 
-import type { DatabaseBatches } from "../sql/database-batches.ts";
 import { type DatabaseEntry, databaseSystem, type LoginKind } from "../config/databases.ts";
 import { type Refusal, refuse } from "../refusal.ts";
+import type { DatabaseBatches } from "../sql/database-batches.ts";
 import type { ReadEnd, ReadOrder } from "../sql/database-reads.ts";
 import type { Activity, DatabaseState, SlowQueries } from "../sql/database-state.ts";
 import type { DatabaseWrites } from "../sql/database-writes.ts";

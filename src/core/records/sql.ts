@@ -47,6 +47,7 @@ export function sqlDetails(changes: readonly Change[]): JsonObject {
   const sql = findSql(changes);
   if (sql === null) return {};
   const { text: statement, kind: sqlKind, maxRows, name: query, values = [], batches } = sql;
-  if (batches !== undefined) return { statement, sqlKind, maxRows, batchRows: batches.size, batchKey: batches.plan?.key ?? [] };
+  if (batches !== undefined)
+    return { statement, sqlKind, maxRows, batchRows: batches.size, batchKey: batches.plan?.key ?? [] };
   return { statement, sqlKind, ...(maxRows !== null && { maxRows }), ...(query && { query, values }) };
 }

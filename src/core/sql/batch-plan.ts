@@ -10,4 +10,3 @@ export type BatchPlan = {
   /** Sentences on how the result may differ from that of one statement. */
   readonly differences: readonly string[];
 };
-

@@ -21,7 +21,8 @@ export interface StandbyLag {
   readonly lagMs: number;
 }
 
-export interface BatchJob extends Pick<WriteJob, "requestId" | "sql" | "clock" | "signal" | "idleLimitMs" | "onReport"> {
+export interface BatchJob
+  extends Pick<WriteJob, "requestId" | "sql" | "clock" | "signal" | "idleLimitMs" | "onReport"> {
   readonly plan: BatchPlan;
   /** The rows of the table in one range. */
   readonly rows: number;

@@ -1,10 +1,10 @@
 // Defines PostgreSQL as an outside system. Each entry of the section `databases` is one of its servers.
 
-import { createBatches } from "./batch/index.ts";
 import { type DatabaseEntry, databaseSystem, loginKinds } from "../../core/config/databases.ts";
 import type { Database } from "../../core/ports/databases.ts";
 import type { DatabaseSystem } from "../system/database.ts";
 import type { ConfiguredServer } from "../system/define.ts";
+import { createBatches } from "./batch/index.ts";
 import { openConnector } from "./connector.ts";
 import { createMonitor, openStopEffect } from "./monitor/index.ts";
 import type { Connector } from "./port.ts";

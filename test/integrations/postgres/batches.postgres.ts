@@ -9,7 +9,11 @@ import { openDatabase } from "../../support/databases.ts";
 import { readValue, requestId } from "../../support/sql-writes.ts";
 
 const server = await startDatabaseServer({ after }, ["timezone=Asia/Kolkata", "datestyle=SQL,DMY"]);
-const shop = await createDatabase(server, "shop", "CREATE TYPE size AS ENUM ('s', 'm', 'l'); CREATE DOMAIN code AS varchar(9)");
+const shop = await createDatabase(
+  server,
+  "shop",
+  "CREATE TYPE size AS ENUM ('s', 'm', 'l'); CREATE DOMAIN code AS varchar(9)",
+);
 const asApp = (text: string) => sql(shop.appUrl, text);
 const reset = (more = "") =>
   asApp(`DROP TABLE IF EXISTS t, other CASCADE; CREATE TABLE t (id int PRIMARY KEY, n int DEFAULT 0);
@@ -55,7 +59,9 @@ for (const [columns, values] of [
   ["a timestamptz, b bytea, PRIMARY KEY (a, b)", "now() + i * interval '1 microsecond', '\\x00ff'"],
 ])
   test(`each row changes once, by the key ${columns}`, async () => {
-    await reset(`DROP TABLE t; CREATE TABLE t (n int, ${columns}); INSERT INTO t SELECT 0, ${values} FROM generate_series(1, 20) i`);
+    await reset(
+      `DROP TABLE t; CREATE TABLE t (n int, ${columns}); INSERT INTO t SELECT 0, ${values} FROM generate_series(1, 20) i`,
+    );
     const { kind, commits, ...why } = await runBatches(bump);
     assert.equal(kind, "finished", JSON.stringify(why));
     assert.deepEqual([commits.map(({ changed }) => changed.total), await changedOnce()], [[7, 14, 20], "20"]);

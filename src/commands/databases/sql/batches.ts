@@ -1,13 +1,16 @@
 // Plans `--batch`: checks that it goes with the SQL and the other flags, and has the database choose the key.
 
-import type { SqlInput } from "../../../core/sql/input.ts";
-import type { SqlInspection } from "../../../core/sql/inspection.ts";
 import type { Database } from "../../../core/ports/databases.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { SqlInput } from "../../../core/sql/input.ts";
+import type { SqlInspection } from "../../../core/sql/inspection.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { refuseWith, type WantedLimits } from "./limits.ts";
 
-export function checkBatchFlag({ batch, maxRows, rows }: WantedLimits, statements: readonly SqlStatement[]): Refusal | null {
+export function checkBatchFlag(
+  { batch, maxRows, rows }: WantedLimits,
+  statements: readonly SqlStatement[],
+): Refusal | null {
   if (batch === undefined) return null;
   if (statements.length > 1 || !/^(?:UPDATE|DELETE)$/.test(statements[0]?.command ?? ""))
     return refuseWith({ batch: null }, "--batch takes exactly one UPDATE or DELETE.", "");

@@ -1,11 +1,11 @@
 // Says what approvers approve of SQL, as far as its text tells: its kind, its limits, its tables and its locks.
 
-import { checkBatchFlag } from "./batches.ts";
 import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import { type SqlInput, type SqlKind, sqlKinds } from "../../../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { formatSqlName, listTableUses, toSqlTable } from "../../../core/sql/table-uses.ts";
+import { checkBatchFlag } from "./batches.ts";
 import { chooseLimits, type WantedLimits } from "./limits.ts";
 import { addedKinds, checkResultFlags, type ResultFlags } from "./result-flags.ts";
 import type { SqlSource } from "./text.ts";

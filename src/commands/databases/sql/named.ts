@@ -56,7 +56,13 @@ export async function chooseSql(
 
 /** A rule that permits a name would otherwise permit more than its entry says. */
 function checkNoLimits({ name }: NamedQuery, { maxRows, rows, timeout, write, batch }: SqlArgs): Refusal | null {
-  const given = { "--max-rows": maxRows, "--rows": rows, "--batch": batch, "--timeout": timeout, "--write": write || undefined };
+  const given = {
+    "--max-rows": maxRows,
+    "--rows": rows,
+    "--batch": batch,
+    "--timeout": timeout,
+    "--write": write || undefined,
+  };
   const [flag] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
   if (flag === undefined) return null;
   return refuse("bad-argument", `The configuration fixes the limits of ${name}.`, `Leave out ${flag}.`);

@@ -54,7 +54,7 @@ export const sql = defineChange({
       import("./named.ts"),
       import("./observe.ts"),
       import("./draft.ts"),
-import("./batches.ts"),
+      import("./batches.ts"),
     ]);
     const wanted = await chooseSql(ports.namedQueries(), database, args);
     const facts = isRefusal(wanted) ? wanted : await observeSql(ports, { database, ...wanted }, context);

@@ -65,7 +65,9 @@ export const limits = s.optional("No request goes beyond these, whatever the rul
     [],
     {
       ...longTimes,
-      maxLag: s.duration("Batches wait while a standby lags by more than this. `0s`: they never wait.", { default: "10s" }),
+      maxLag: s.duration("Batches wait while a standby lags by more than this. `0s`: they never wait.", {
+        default: "10s",
+      }),
       maxRows: s.whole("The most rows that all batches of a write can be approved for. Without it, `write.maxRows`.", {
         minimum: 1,
         maximum: 1_000_000_000,

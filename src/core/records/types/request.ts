@@ -1,11 +1,11 @@
 // Types and helpers for a request: the stored record of one requested change, its votes and its outcome.
 
-import type { LastBatch } from "../../sql/batches.ts";
 import type { HumanId, Nonce, RequestId } from "../../ids.ts";
 import type { Digest } from "../../json/digest.ts";
 import type { Thread } from "../../messages/thread.ts";
 import type { Assurance, Person, PersonRef } from "../../person.ts";
 import type { Requirement } from "../../policy/policy.ts";
+import type { LastBatch } from "../../sql/batches.ts";
 import type { SqlTransaction } from "../../sql/transaction.ts";
 import type { Beneficiary } from "../access.ts";
 import type { AfterChange } from "../after-change.ts";

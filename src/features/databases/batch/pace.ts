@@ -9,7 +9,8 @@ import { toProgress } from "./render.ts";
 import { createStandbyWait } from "./standbys.ts";
 
 const defaultMaxLagMs = 10_000;
-const blind = "Batches ran while the bot could not see the lag of standbys. That needs a monitor login with pg_monitor.";
+const blind =
+  "Batches ran while the bot could not see the lag of standbys. That needs a monitor login with pg_monitor.";
 
 export interface Pace {
   /** No further batch may commit. Its reason is a sentence. */

@@ -67,6 +67,11 @@ export function unknown(sql: SqlInput, done: Batches | null, why: string): Write
   return { kind: "unknown", message, ...lastKey(sql, done) };
 }
 
+export function unreachable(sql: SqlInput, done: Batches | null, why: string): WriteResult {
+  if (done === null) return stopped(sql, done, why);
+  return unknown(sql, done, join(why, "If it fails over, committed batches may be lost."));
+}
+
 export function inDoubt(sql: SqlInput, { before, after }: LastBatch, why: string): WriteResult {
   const rows = formatCount(after.changed.total - (before?.changed.total ?? 0), "row");
   const batch = `Batch ${after.count}, with ${rows} in transaction ${after.transaction.id}, may have committed.`;

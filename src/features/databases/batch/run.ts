@@ -1,23 +1,23 @@
 // Runs an approved write in batches, or continues one that another process began.
 // A range is sent again only when its last transaction has surely not committed.
 
-import { transition } from "../../../dispatch/execute/transition.ts";
-import { checkStillAllowed } from "../../../dispatch/execute/recover.ts";
-import { emptyReport } from "../write/report.ts";
 import { textAt } from "../../../core/json/json.ts";
-import { readSavedResult } from "../../../dispatch/output/save.ts";
-import type { WriteReport } from "../../../core/sql/database-writes.ts";
 import type { Database } from "../../../core/ports/databases.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Batches, LastBatch } from "../../../core/sql/batches.ts";
 import type { BatchEnd } from "../../../core/sql/database-batches.ts";
+import type { WriteReport } from "../../../core/sql/database-writes.ts";
 import { leaseMs } from "../../../dispatch/execute/context.ts";
+import { checkStillAllowed } from "../../../dispatch/execute/recover.ts";
+import { transition } from "../../../dispatch/execute/transition.ts";
+import { readSavedResult } from "../../../dispatch/output/save.ts";
 import { findApprovedDatabase } from "../approved-database.ts";
 import { checkBeforeCommit } from "../write/before-commit.ts";
 import { findOutcome, type Outcome } from "../write/find-outcome.ts";
+import { emptyReport } from "../write/report.ts";
 import type { Write, WriteResult } from "../write/run.ts";
 import { type Pace, startPace } from "./pace.ts";
-import { finished, inDoubt, stopped, stoppedBy, toProgress, unknown } from "./render.ts";
+import { finished, inDoubt, stopped, stoppedBy, toProgress, unknown, unreachable } from "./render.ts";
 
 const resultKinds = ["committed", "partly-committed", "not-committed", "unknown"] as const;
 /** For one range. */
@@ -102,7 +102,7 @@ async function runToEnd(backfill: Backfill, start: Batches | null): Promise<Writ
     if (done !== before) failures = 0;
     const delayMs = mayPass(end) ? retryDelaysMs[failures] : undefined;
     if (delayMs === undefined)
-      return end.kind === "unreachable" ? stopped(sql, done, end.message) : stoppedBy(sql, done, end.cause);
+      return end.kind === "unreachable" ? unreachable(sql, done, end.message) : stoppedBy(sql, done, end.cause);
     await deps.clock.wait(delayMs, pace.signal);
   }
 }
@@ -128,7 +128,8 @@ async function runOnOneConnection(backfill: Backfill, start: Batches | null) {
     signal: pace.signal,
     idleLimitMs: leaseMs,
     onReport: backfill.onReport,
-beforeCommit: (batch) => checkBeforeCommit(deps, { ...step, request, record: { says: toProgress(sql, done, []).message, batch } }),
+    beforeCommit: (batch) =>
+      checkBeforeCommit(deps, { ...step, request, record: { says: toProgress(sql, done, []).message, batch } }),
     async afterCommit(committed) {
       done = committed;
       if (done.reached !== null) await pace.beforeBatch(done);

@@ -36,7 +36,8 @@ export function createStandbyWait({ clock, signal, maxLagMs, read }: Pacing): St
         onWait(why);
         await clock.wait(intervalMs, signal);
         const standbys = await read(signal);
-        why = standbys === null ? "Waiting: a standby lagged, and the bot can't see it now." : findLag(standbys, maxLagMs);
+        why =
+          standbys === null ? "Waiting: a standby lagged, and the bot can't see it now." : findLag(standbys, maxLagMs);
       }
       nextAt = clock.now() + intervalMs;
     },

@@ -1,6 +1,5 @@
 // Applies an approved write at most once: records its intent, runs it under the request's lease, and records its end.
 
-import { runInBatches } from "../batch/run.ts";
 import { effectView } from "../../../changes/effect.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { findSql, type SqlInput } from "../../../core/records/sql.ts";
@@ -9,11 +8,17 @@ import { leaseMs } from "../../../dispatch/execute/context.ts";
 import { recordChangeStep } from "../../../dispatch/execute/step.ts";
 import type { CommitOutcome, EffectStep, ExecutionContext } from "../../../dispatch/handling.ts";
 import { findApprovedDatabase } from "../approved-database.ts";
+import { runInBatches } from "../batch/run.ts";
 import { saveForRequester } from "./output.ts";
 import { findInterrupted, runTransaction, type Write, type WriteResult } from "./run.ts";
 import { leaseLostText, startWatch } from "./watch.ts";
 
-const stepStates = { committed: "written", "partly-committed": "changed", "not-committed": "refused", unknown: "unknown" } as const;
+const stepStates = {
+  committed: "written",
+  "partly-committed": "changed",
+  "not-committed": "refused",
+  unknown: "unknown",
+} as const;
 
 export async function applyWrite(
   execution: ExecutionContext,
@@ -48,7 +53,11 @@ async function watchAndRecord(execution: ExecutionContext, request: Request, tas
   const recorded = await recordChangeStep(execution, request, step, { state: stepStates[kind], says: message });
   if (isRefusal(recorded) && recorded.code !== "already-so") return afterRefusal(recorded);
   if (kind === "committed" && !isRefusal(recorded)) return { kind: "stepped", request: recorded };
-  return { kind: "stopped", outcome: kind === "not-committed" || kind === "partly-committed" ? "failed" : "unknown", message };
+  return {
+    kind: "stopped",
+    outcome: kind === "not-committed" || kind === "partly-committed" ? "failed" : "unknown",
+    message,
+  };
 }
 
 const notStarted = ({ message }: Refusal): CommitOutcome => ({

@@ -46,10 +46,7 @@ export async function checkBeforeCommit(deps: Deps, commit: Commit): Promise<str
 }
 
 /** The store takes the id only from the holder of a live lease, for an open request, and not during a halt. */
-async function decideAndStore(
-  deps: Deps,
-  { request, change, holder, record }: Commit,
-): Promise<Request | Refusal> {
+async function decideAndStore(deps: Deps, { request, change, holder, record }: Commit): Promise<Request | Refusal> {
   const { since } = deps.policyFile.inForce();
   const guard = await incidentGuard(deps, request);
   const database = findApprovedDatabase(deps, change);

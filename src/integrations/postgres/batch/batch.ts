@@ -53,7 +53,7 @@ export class Batch {
 
   async run(session: Session): Promise<Committed | BatchEnd> {
     const end = await runInSession(session, {
-...this.#toWrite(),
+      ...this.#toWrite(),
       runStatements: (transaction, script) => this.#change(transaction, script),
       findUnapproved: (transaction, write, counts) => this.#check(transaction, write, counts),
     });
@@ -75,7 +75,7 @@ export class Batch {
       statements: [statement],
       sql: { ...job.sql, maxRows, timeoutMs: job.plan.timeoutMs },
       onReport: (report) => {
-job.onReport?.(report);
+        job.onReport?.(report);
         this.#warnings = (this.#before?.warnings ?? 0) + report.notices.warnings;
       },
       beforeCommit: (transaction, changed) => this.#record(transaction, changed),
@@ -86,7 +86,9 @@ job.onReport?.(report);
     const { job, statement, parts } = this.#run;
     this.#next = await findNextRange(transaction, job, this.#before);
     const { range } = this.#next;
-    const condition = range ? rangeCondition({ ...job.plan, table: parts.alias }, range) : { text: "false", values: [] };
+    const condition = range
+      ? rangeCondition({ ...job.plan, table: parts.alias }, range)
+      : { text: "false", values: [] };
     const id = statement.command === "UPDATE" ? this.#before?.resumedAfter : undefined;
     const check = range === null || id === undefined ? null : { range, id };
     const older = check === null ? 0 : await countOlderRows(transaction, job, check);

@@ -33,6 +33,7 @@ export async function changeRange(
   });
   if (ran.kind !== "ran") return ran;
   const [rows = ran.tags[0]?.split(" ")[1], stays] = ran.returned[0]?.rows[0] ?? [];
-  if (stays === "f") return { kind: "refused", message: "A trigger changed the key of a row, which could then change twice." };
+  if (stays === "f")
+    return { kind: "refused", message: "A trigger changed the key of a row, which could then change twice." };
   return { ...ran, returned: [], rows: Number(rows) };
 }

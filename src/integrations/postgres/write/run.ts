@@ -32,7 +32,9 @@ export async function runWrite(connector: Connector, job: WriteJob): Promise<Wri
   const statements = await sqlParser.readStatements(sql.text);
   if (isRefusal(statements)) return { kind: "not-started", message: statements.message };
   const options = { login: "write", withinMs: sql.timeoutMs + marginMs, requestId, signal } as const;
-  const end = await connector.withSession(options, (session) => runInSession(session, { ...job, statements, connector }));
+  const end = await connector.withSession(options, (session) =>
+    runInSession(session, { ...job, statements, connector }),
+  );
   return isRefusal(end) ? { kind: "not-started", message: end.message } : end;
 }
 
@@ -62,7 +64,11 @@ const runsCode = ({ sql }: Write): boolean => sql.kind === "ddl" || (sql.hiddenC
 
 type Ready = { readonly kind: "ready"; readonly returned: readonly SqlRows[] };
 
-async function prepare(transaction: Transaction, write: SteppedWrite, reporter: Reporter): Promise<Ready | RollbackCause> {
+async function prepare(
+  transaction: Transaction,
+  write: SteppedWrite,
+  reporter: Reporter,
+): Promise<Ready | RollbackCause> {
   const { sql } = write;
   await transaction.begin();
   if (!transaction.isCounting) return { kind: "not-counted" };
@@ -72,7 +78,11 @@ async function prepare(transaction: Transaction, write: SteppedWrite, reporter: 
   const server = await readServerRun(transaction);
   const before = await readCounts(transaction);
 
-  const ran = await (write.runStatements ?? runStatements)(transaction, { ...write, reporter, limits: write.connector.entry.limits.read });
+  const ran = await (write.runStatements ?? runStatements)(transaction, {
+    ...write,
+    reporter,
+    limits: write.connector.entry.limits.read,
+  });
   if (ran.kind !== "ran") return ran;
 
   await transaction.useCatalog();
