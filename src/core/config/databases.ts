@@ -28,6 +28,8 @@ export interface DatabaseEntry {
   readonly owner?: string;
   /** The names that SQL may SET, in any case. */
   readonly settings?: readonly string[];
+  /** Columns that no login may read. Read it with `listHiddenColumns`. */
+  readonly hiddenColumns?: readonly string[];
   readonly connectTimeoutMs: number;
   readonly logins: Readonly<Partial<Record<LoginKind, DatabaseLogin>>>;
   readonly limits: {

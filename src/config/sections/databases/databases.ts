@@ -10,6 +10,7 @@ import {
 } from "../../../core/config/databases.ts";
 import * as s from "../../../core/config/settings.ts";
 import { at, type Json, mapAt, textAt } from "../../../core/json/json.ts";
+import { parseHiddenColumn } from "../../../core/sql/hidden-columns.ts";
 import { checkThat, checkThatText, listKeys, prefixProblemPaths, uniqueNames } from "../../checks.ts";
 import { name } from "../../kinds.ts";
 import { checkKnownName } from "../../suggestion.ts";
@@ -19,6 +20,7 @@ import { sessionKeys } from "./session.ts";
 
 const placeSyntax = /^([\w.-]+):([a-z0-9-]+)\/([a-z0-9.-]+)$/;
 const checkPlace = checkThatText((text) => placeSyntax.test(text), "is not written as CLUSTER:NAMESPACE/NAME.");
+const checkColumn = checkThatText((text) => parseHiddenColumn(text) !== null, "is not [SCHEMA.]TABLE.COLUMN.");
 const reservedNames = ["slow", "cancel", "kill", "because"];
 
 const entry = s.object(
@@ -55,6 +57,10 @@ const entry = s.object(
       { examples: ["db.example.com"] },
     ),
     ...sessionKeys,
+    hiddenColumns: s.names("Columns that no login may read, each as `[SCHEMA.]TABLE.COLUMN`. Grants enforce it.", {
+      examples: ["public.users.password_hash"],
+      check: (written) => [written].flat().flatMap(checkColumn),
+    }),
     connectTimeout: timeLimit("The longest time to connect and sign in.", "5s"),
     logins,
     limits,
