@@ -69,3 +69,9 @@ test("Guarantee (policy): A rule that restricts a canary by any of its arguments
       assert.equal(decided(condition, effect), "allow", condition);
   }
 });
+
+test("a taint that evicts counts as a drain that may lose data and bare pods", () => {
+  const after = { spec: { taints: [{ key: "repair", effect: "NoExecute" }] } };
+  const effects = sameEffects({ object: { kind: { resource: "nodes", group: "" } }, before: {}, after }, "");
+  assert.deepEqual(effects.at(-1), { verb: "drain", unknownArgs: ["deleteEmptydirData", "force"] });
+});

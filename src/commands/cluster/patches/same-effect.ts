@@ -59,10 +59,11 @@ const fields: readonly Field[] = [
   { of: /^sparkapplications\./, path: ["spec"], verbs: ["spark rerun", "run", "delete"] },
 ];
 
-/** A changed route may send any share to any backend, without a check. */
-const anyCanary: SameEffect = {
-  verb: "canary",
-  unknownArgs: ["backend", "steps", "every", "maxErrors", "minRequests", "instance"],
+/** A changed route may send any share to any backend, without a check. A taint evicts any pod, whatever it loses. */
+const unknownArgs: Readonly<Record<string, readonly string[]>> = {
+  canary: ["backend", "steps", "every", "maxErrors", "minRequests", "instance"],
+  drain: ["deleteEmptydirData", "force"],
+  sync: ["noFetch"],
 };
 
 /** Pure. `typed` is the patch's text. */
@@ -72,7 +73,10 @@ export function sameEffects(change: PreviewedChange, typed: string): readonly Sa
     .filter(({ of, path }) => of.test(resourceName(object)) && !sameJson(at(before, ...path), at(after, ...path)))
     .flatMap(({ path, verbs, whenOff = verbs }) => (at(after, ...path) ? verbs : whenOff));
   return [
-    ...[...verbs, ...taintVerbs(change)].map((verb) => (verb === "canary" ? anyCanary : { verb })),
+    ...[...verbs, ...taintVerbs(change)].map((verb) => ({
+      verb,
+      ...(unknownArgs[verb] && { unknownArgs: unknownArgs[verb] }),
+    })),
     ...verbs.flatMap((verb) => typedArgs(verb, change).map((args) => ({ verb, args }))),
     ...(mayDelete(change) ? [{ verb: "delete" }] : []),
     ...[...containerEffects(change, typed), ...keyEffects(change, typed)].filter(({ sets }) => sets?.length !== 0),
