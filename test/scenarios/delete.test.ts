@@ -32,6 +32,15 @@ test("Guarantee (approvals): A selector deletes only the objects that it selecte
   assert.deepEqual(existing("one", "two", "late"), ["late"]);
 });
 
+test("-A selects in every namespace, and each one's rules hold", async () => {
+  for (const namespace of ["shop", "data"]) put("scratch", { namespace, labels: { wide: "yes" } });
+  assert.match(await say("kubectl delete sa -A -l wide --dry-run"), /Delete 2 serviceaccounts/);
+  put("guarded", { namespace: "data", labels: { wide: "yes" } });
+  assert.match(await say("kubectl delete sa -A -l wide"), /may not use “delete” on \S+guarded/);
+  assert.match(await say("delete sa/guarded -A"), /-A needs a selector/);
+  assert.match(await say("delete sa -A -l wide -n shop"), /either -A or -n/);
+});
+
 test("it goes on when a later object has gone, or has a new version, after the first was deleted", async () => {
   for (const name of ["a", "b", "c"]) put(name);
   const card = await request("delete production:shop/serviceaccount/a shop/sa/b shop/sa/c");

@@ -105,6 +105,15 @@ test("a pod's bare name is taken, also in a line of kubectl", async () => {
   await sendCommand(testEnv, ana, `cancel ${idOf(card)}`);
 });
 
+test("a Service's pods are offered, and --context is the cluster only before the dashes", async () => {
+  await sendCommand(testEnv, ana, "kubectl --context=production exec -n shop svc/cart -- echo --context 'a&b'");
+  const buttons = slack
+    .ephemerals(ana)
+    .at(-1)
+    .blocks.find(({ type }) => type === "actions").elements;
+  assert.match(buttons[0].value, /^exec production:shop\/pod\/cart-0 -- echo --context 'a&amp;b'$/);
+});
+
 test("the same command of two people runs twice", async () => {
   const first = await ask("checkout -- echo twice");
   const second = await requestChange(testEnv, chloe, "exec checkout --timeout 5m -- echo twice");

@@ -40,10 +40,11 @@ export const deleteObject = defineChange({
   params: {
     target: target({ kinds: [], scope: "object", summary: "the object, with its kind" }),
     others: moreTargets(maxDeleted, "more objects; or the names, after a kind"),
-    // Dispatch replaces these three with the names of the objects that they select.
+    // Dispatch replaces these four with the names of the objects that they select.
     selector: { ...selectorParams.selector, summary: "those with these labels, as app=checkout" },
     fieldSelector: { ...selectorParams.fieldSelector, summary: "those with these fields, as status.phase=Failed" },
     all: onOff("all of this kind in the namespace"),
+    allNamespaces: onOff("select in every namespace"),
     force: onOff("remove a pod at once, without waiting for its node to stop it"),
     gracePeriod: flag({ usage: "0", summary: "as in kubectl; only 0, with --force" }),
     cascade: parsedFlag({ usage: "background|orphan", summary: "orphan keeps a workload's pods" }, readCascade),

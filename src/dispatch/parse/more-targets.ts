@@ -26,17 +26,27 @@ const selects = ({ typed }: Parsed): boolean => (typed.selector ?? typed.fieldSe
 const maxTargets = ({ action }: Parsed): number => action.params.others?.maxTargets ?? 0;
 
 export const hasMoreTargets = (parsed: Parsed): boolean =>
-  maxTargets(parsed) > 0 && (parsed.typed.others !== undefined || selects(parsed));
+  maxTargets(parsed) > 0 &&
+  (parsed.typed.others !== undefined || parsed.typed.allNamespaces !== undefined || selects(parsed));
 
 export async function invokeOnAll(search: Search): Promise<Invoked | Refusal> {
   const { parsed } = search;
   const found = await (selects(parsed) ? findSelected(search) : findNamed(search));
   if (isRefusal(found)) return found;
+  if (parsed.typed.allNamespaces !== undefined && !selects(parsed) && found.some(({ kind }) => kind.namespaced))
+    return refuse("bad-argument", "-A needs a selector or --all.", "With a name, write -n NAMESPACE.");
   const objects = [...new Map(found.map((object) => [exactName(object), object])).values()];
   if (new Set(objects.map(({ cluster }) => cluster)).size > 1)
     return refuse("bad-argument", "These objects are in several clusters.", "Use a command for each cluster.");
   const [target = "", ...others] = objects.map(exactName);
-  const { others: _others, selector: _selector, fieldSelector: _fields, all: _all, ...flags } = parsed.typed;
+  const {
+    others: _others,
+    selector: _selector,
+    fieldSelector: _fields,
+    all: _all,
+    allNamespaces: _everywhere,
+    ...flags
+  } = parsed.typed;
   const typed = { ...flags, target, ...(others.length > 0 && { others: others.join(" ") }) };
   const targets = objects.map((object, at) => [at === 0 ? "target" : `others.${at}`, { kind: "object", object }]);
   return readInvocation(parsed.action, typed, Object.fromEntries(targets));
@@ -118,12 +128,14 @@ async function findSelected(search: Search): Promise<Found> {
   const cluster = clusterFor(clusters, parsed.cluster ?? context.cluster ?? undefined);
   if (isRefusal(cluster)) return cluster;
   const isHere = (context.cluster ?? cluster.info.name) === cluster.info.name;
-  const namespace = parsed.namespace ?? (isHere ? context.namespace : null);
+  const isEverywhere = parsed.typed.allNamespaces !== undefined;
+  if (isEverywhere && parsed.namespace !== null) return refuse("bad-argument", "Use either -A or -n.", example);
+  const namespace = parsed.namespace ?? (isHere && !isEverywhere ? context.namespace : null);
   const objects: ObjectRef[] = [];
   for (const word of new Set(target.split(","))) {
     const kind = await cluster.kindOf(word);
     if (isRefusal(kind)) return kind;
-    if (kind.namespaced && namespace === null)
+    if (kind.namespaced && namespace === null && !isEverywhere)
       return refuse("bad-argument", `In which namespace are these ${kind.resource}?`, "Add -n NAMESPACE.");
     const listed = await listSelected(search, cluster, { kind, namespace: kind.namespaced ? namespace : null });
     if (isRefusal(listed)) return listed;
@@ -149,7 +161,8 @@ async function listSelected(
   const isProbed = probeTest({ selector, fieldSelector });
   const selected = list.items.filter((item) => !isProbed?.(cluster.hide(item)));
   const objects = selected.map((item) => ({
-    ...place,
+    kind: place.kind,
+    namespace: place.namespace ?? (textAt(item, "metadata", "namespace") || null),
     cluster: cluster.info.name,
     name: textAt(item, "metadata", "name"),
     uid: textAt(item, "metadata", "uid"),

@@ -17,6 +17,7 @@ import { findDeletedPod } from "./gone-pod.ts";
 import { isBuiltInKind } from "./kind-names.ts";
 import { withKubectlHint } from "./kubectl-habits.ts";
 import { ambiguous, noSuchCluster, notFound, wrongKind } from "./not-found.ts";
+import { offerPods, selectingKinds } from "./pods-behind.ts";
 import { chooseCluster, findScope, isClusterWord } from "./scope.ts";
 import { readTarget, type TargetParts } from "./target.ts";
 import type { TargetQuery } from "./target-query.ts";
@@ -49,9 +50,21 @@ export async function resolveTarget(clusters: Clusters, query: TargetQuery): Pro
   if (isRefusal(found) && found.code === "no-such-target" && isClusterWord(query))
     return chooseCluster(query, candidates);
   if (!isRefusal(found)) return found;
-  const mayBeKind = query.verb === "describe" && found.code === "no-such-target";
-  const offer = mayBeKind ? await offerWholeKind(clusters, { ...query, text: query.text }, candidates) : null;
+  const offer = await offerInstead(clusters, { ...query, text: query.text }, { found, parts, candidates });
   return offer ?? withKubectlHint(found, query.verb, query.commandWith(query.text));
+}
+
+/** kubectl's verbs of these names take more than the bot's. */
+async function offerInstead(
+  clusters: Clusters,
+  query: TargetQuery & { readonly text: string },
+  { found, parts, candidates }: { found: Refusal; parts: TargetParts; candidates: readonly ClusterInfo[] },
+): Promise<Refusal | null> {
+  if (query.verb === "describe" && found.code === "no-such-target") return offerWholeKind(clusters, query, candidates);
+  if (query.verb !== "exec" || found.code !== "wrong-kind") return null;
+  const spec = { kinds: selectingKinds, scope: "object" } as const;
+  const owner = await findObject(clusters, { ...query, spec }, parts, candidates);
+  return owner.kind === "object" ? offerPods(clusters, query, owner.object) : null;
 }
 
 /** A cluster that was typed, or is the channel's, also stands for the apps that its hubs deploy to it. */

@@ -39,6 +39,8 @@ export async function replyToGuess({ verbs, input, code, run }: GuessContext, gu
     const hint = `${reply.refusal.hint}\nThat was read as \`/ops ${command}\`\n${guess.note ?? ""}`.trim();
     return { kind: "refusal", refusal: { ...reply.refusal, hint } };
   }
+  if (reply.kind === "form" && guess.note)
+    return { ...reply, form: { ...reply.form, intro: `${guess.note}\n${reply.form.intro}` } };
   if (reply.kind !== "message") return reply;
   const note = guess.note ? [{ kind: "small", text: sentence(guess.note) } as const] : [];
   return { ran: command, ...reply, message: { ...reply.message, parts: [...note, ...reply.message.parts] } };

@@ -49,7 +49,7 @@ const ofSources = [...fluxResourceByWords]
 const ofApps = ["kustomization|kustomizations|ks", "helmrelease|helmreleases|hr"].flatMap((typed) => {
   const [kind] = typed.split("|");
   return [
-    { typed: `reconcile ${typed}`, command: named(`sync ${kind}`), flags: implied("with-source") },
+    { typed: `reconcile ${typed}`, command: named(`sync ${kind}`), flags: implied("with-source reset") },
     { typed: `suspend ${typed}`, command: named(`suspend ${kind}`) },
     { typed: `resume ${typed}`, command: named(`unsuspend ${kind}`) },
     {

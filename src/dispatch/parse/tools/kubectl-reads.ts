@@ -63,6 +63,11 @@ function apiResources(line: Line): string {
 export const readTranslations: readonly Translation[] = [
   {
     typed: "get",
+    command: (line) => (hasFlag(line, "raw") ? "help get" : null),
+    instead: "The bot can't call a path of the API with --raw. It lists objects by their kind.",
+  },
+  {
+    typed: "get",
     command: withNames("get"),
     flags: { ...implied("ignore-not-found"), L: "--label-columns {}", o: output, output },
   },

@@ -14,6 +14,7 @@ const removeOutside = (text: string, pattern: RegExp): string =>
   text.replace(pattern, (whole, found?: string) => (found === undefined ? whole : ""));
 
 const terminalFlags = outsideValues(/(?<=\s)(?:[-–][itq]{1,3}|(?:--|[—–])(?:stdin|tty|quiet)(?:=true)?)(?![^\s`])/);
+const contextFlag = outsideValues(/(?<=\s)--context(?=[=\s])/);
 const continuedLine = outsideValues(/(?<=\s)\\\r?\n/);
 const reasonWord = outsideValues(/\s(?:[Bb]ecause|BECAUSE)\s/);
 
@@ -27,8 +28,9 @@ export function withoutKubectl(typed: string, { name }: AnyAction): { head: stri
     new RegExp(`^[^\`]*?\\s(?=${name}(?!\\S))`, "i").exec(own.toLowerCase().startsWith(name) ? "" : own)?.[0] ?? "";
   const flags = start.replace(/^(?:(?:\$|\/[\w-]+|kubectl|kc?|oc)\s+)+/i, "");
   const moved = start === "" ? own : `${name} ${flags}${own.slice(start.length + name.length)}`;
+  const placed = moved.replace(contextFlag, (whole, found?: string) => (found === undefined ? whole : "--cluster"));
   return {
-    head: removeOutside(moved, terminalFlags) + line.slice(reasonAt),
+    head: removeOutside(placed, terminalFlags) + line.slice(reasonAt),
     wantsTerminal: findOutside(own, terminalFlags).some(([flag]) => /^.[iq]*t[iq]*$|tty/.test(flag)),
   };
 }
