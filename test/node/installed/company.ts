@@ -85,6 +85,8 @@ export async function startCompany(t: TestContext, slackOptions: Partial<LocalSl
   async function approve(step: string, file = ""): Promise<void> {
     await chat.say(step, file);
     await chat.waitFor(/2 approvals/, 15_000);
+    // A card gets its buttons once its diff is attached. Until then, a vote would go to the card before it.
+    await chat.waitFor(/\[Review and approve\] \[Deny\] \[⋯/, 15_000);
     assert.doesNotMatch(await chat.say("ben: approve"), /has all approvals/);
     await chat.say("chloe: approve");
   }
