@@ -10,6 +10,7 @@ import { findSqlWrite } from "../../core/sql/write.ts";
 import { mayDeny } from "../quorum/counting-votes.ts";
 import { auditEffect } from "./audit-events.ts";
 import { cancelBatches } from "./cancel-batches.ts";
+import { cancelMaintenance } from "./cancel-maintenance.ts";
 import { cancelWrite } from "./cancel-write.ts";
 import type { Applied, EventOfKind, LifecycleContext } from "./events.ts";
 import { requestDetailsHint } from "./messages.ts";
@@ -47,6 +48,7 @@ export function cancel(
     );
   const write = request.execution === null ? null : findSqlWrite(request.plan.changes);
   if (write?.batches !== undefined) return cancelBatches(request, { by, reason });
+  if (write?.maintenance !== undefined) return cancelMaintenance(request, { by, reason });
   if (write !== null) return cancelWrite(request, write, { by, reason, now });
   if (request.state === "executing")
     return refuse(

@@ -3,7 +3,7 @@
 import { podCommandDetails } from "../../core/records/pod-command.ts";
 import type { Execution, Request, StepRecord } from "../../core/records/request.ts";
 import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
-import { sqlDetails } from "../../core/records/sql.ts";
+import { findSql, sqlDetails } from "../../core/records/sql.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { auditEffect } from "./audit-events.ts";
 import type { Applied, Effect, EventOfKind, Holder, LifecycleContext } from "./events.ts";
@@ -116,7 +116,8 @@ function stepAudit(request: Request, step: StepRecord): Effect {
   if (state === "intended") return auditEffect("write.intended", request, { details: { ...details, ...command } });
   if (state === "written" || state === "changed" || state === "found-done")
     return auditEffect("write.done", request, { details });
-  const known = state === "refused" && "statement" in command && { known: "not-written" };
+  const isRolledBack = "statement" in command && findSql(changes)?.maintenance === undefined;
+  const known = state === "refused" && isRolledBack && { known: "not-written" };
   const outcome = state === "refused" ? "refused" : "failed";
   return auditEffect("write.failed", request, { outcome, details: { ...details, ...known } });
 }

@@ -66,8 +66,9 @@ function factLines(sql: SqlInput, max: number): readonly string[] {
 const firstLines = (lines: readonly string[], max: number): readonly string[] =>
   lines.length <= max ? lines : [...lines.slice(0, max - 1), `… and ${lines.length - max + 1} more in the diff`];
 
-function formatKind({ kind, otherKinds = [], maxReturnedRows, batches }: SqlInput): string {
+function formatKind({ kind, otherKinds = [], maxReturnedRows, batches, maintenance }: SqlInput): string {
   if (batches !== undefined) return "write, in one transaction for each batch.";
+  if (maintenance !== undefined) return "maintenance, outside a transaction. A stop keeps what is done by then.";
   if (kind === "read") return "read. Only the requester gets the rows.";
   const name = kind === "write" ? kind : otherKinds.includes("write") ? "DDL and write" : "DDL";
   const rows = maxReturnedRows === undefined ? "rows" : `up to ${counted(maxReturnedRows, "row")}`;

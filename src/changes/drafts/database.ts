@@ -34,6 +34,8 @@ function databaseChange(scope: DatabaseScope, effect: string, input: JsonObject)
 const longRiskTexts = {
   concurrently: "It runs outside a transaction. A failure or a stop can leave an invalid index.",
   vacuum: "It runs outside a transaction, and can load the disks for a long time.",
+  "vacuum-full":
+    "It blocks all reads and writes of each table while it rewrites it, and needs disk space for the copy.",
   batches: "Each batch commits by itself. A stop leaves it partly done.",
 } as const;
 

@@ -8,7 +8,10 @@ import { flag } from "../../core/verbs/params.ts";
 
 export const canIDatabaseParams = {
   database: flag({ usage: "NAME", summary: "for sql and db: the database" }),
-  sql: flag({ usage: "KIND", summary: "for sql: read, write, ddl, concurrently, vacuum or batches; read if left out" }),
+  sql: flag({
+    usage: "KIND",
+    summary: "for sql: read, write, ddl, concurrently, vacuum, vacuum-full or batches; read if left out",
+  }),
   maxRows: flag({ usage: "N", summary: "for sql: the bound on rows; 1 if left out" }),
 };
 
@@ -31,7 +34,8 @@ export function canIDatabaseArgs(
     return (sql ?? maxRows) === undefined ? { args } : bad("The entry of a named query fixes --sql and --max-rows.");
   const risk = longSqlRisks.find((one) => one === sql?.toLowerCase());
   const kind = risk ? longSqlKinds[risk] : sqlKinds.find((one) => one === (sql?.toLowerCase() ?? "read"));
-  if (kind === undefined) return bad(`--sql takes read, write, ddl, concurrently, vacuum or batches, not “${sql}”.`);
+  if (kind === undefined)
+    return bad(`--sql takes read, write, ddl, concurrently, vacuum, vacuum-full or batches, not “${sql}”.`);
   if (!/^\d{1,9}$/.test(maxRows ?? "1")) return bad(`--max-rows takes a number, not “${maxRows}”.`);
   return { args, sql: { kind, rows: Number(maxRows ?? 1), ...(risk && { risk }) } };
 }

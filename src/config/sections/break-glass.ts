@@ -38,7 +38,7 @@ export const breakGlass = s.object(
     throughFreezes: s.flag("Also run changes that a freeze blocks.", { default: false }),
     freeCommands: s.flag("Also run free commands in pods. `when.verbs` must list `exec`.", { default: false }),
     longSql: s.oneOrMany<LongSqlRisk>()(
-      "Also run this SQL, if `when` covers it: `concurrently`, `vacuum` or `batches`.",
+      "Also run this SQL, if `when` covers it: `concurrently`, `vacuum`, `vacuum-full` or `batches`.",
     ),
     maxUnreviewed: s.whole("How many unreviewed uses one person can have. The next one is refused.", {
       ...countRange,

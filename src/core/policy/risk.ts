@@ -30,7 +30,8 @@ export const riskKinds = {
   "foreign-table": "SQL uses a table of another server.",
   unbounded: "No bound on rows holds for all that SQL changes.",
   concurrently: "An index is built, rebuilt or dropped with CONCURRENTLY. Only a rule that names this permits it.",
-  vacuum: "SQL runs VACUUM, also with FULL. Only a rule that names this permits it.",
+  vacuum: "SQL runs VACUUM without FULL. Only a rule that names this permits it.",
+  "vacuum-full": "VACUUM FULL rewrites tables, and blocks all use of them. Only a rule that names this permits it.",
   batches: "A write commits in batches, so a stop leaves it partly done. Only a rule that names this permits it.",
   // Data and availability
   deletion: "Something is deleted.",
@@ -70,8 +71,8 @@ export const riskKinds = {
 
 export type RiskKind = keyof typeof riskKinds;
 
-export const longSqlRisks = ["concurrently", "vacuum", "batches"] as const;
-export const longSqlKinds = { concurrently: "ddl", vacuum: "ddl", batches: "write" } as const;
+export const longSqlRisks = ["concurrently", "vacuum", "vacuum-full", "batches"] as const;
+export const longSqlKinds = { concurrently: "ddl", vacuum: "ddl", "vacuum-full": "ddl", batches: "write" } as const;
 export type LongSqlRisk = (typeof longSqlRisks)[number];
 
 /** Only a rule that lists such a risk permits a change that has it. */

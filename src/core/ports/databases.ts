@@ -3,6 +3,7 @@
 import { type DatabaseEntry, databaseSystem, type LoginKind } from "../config/databases.ts";
 import { type Refusal, refuse } from "../refusal.ts";
 import type { DatabaseBatches } from "../sql/database-batches.ts";
+import type { DatabaseMaintenance } from "../sql/database-maintenance.ts";
 import type { ReadEnd, ReadOrder } from "../sql/database-reads.ts";
 import type { Activity, DatabaseState, SlowQueries } from "../sql/database-state.ts";
 import type { DatabaseWrites } from "../sql/database-writes.ts";
@@ -18,6 +19,7 @@ export interface Database extends DatabaseWrites {
   check(login: LoginKind): Promise<ConnectFailure | null>;
   readonly monitor: DatabaseMonitor;
   readonly batches: DatabaseBatches;
+  maintenance(): Promise<DatabaseMaintenance>;
   /** Needs no connection. */
   readonly readStatements: SqlParser["readStatements"];
   /** Runs nothing of the SQL. Refuses, in words that a channel may see, if it would fail or the catalog can't be read. */

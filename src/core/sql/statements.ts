@@ -2,6 +2,7 @@
 
 import type { Refusal } from "../refusal.ts";
 import type { SqlFrame } from "./frame.ts";
+import type { SqlMaintenance } from "./maintenance.ts";
 
 export interface SqlParser {
   /**
@@ -50,6 +51,7 @@ export interface SqlStatement {
   /** 1 for `$1`, in ascending order. */
   readonly parameters: readonly number[];
   readonly hasReturning: boolean;
+  readonly maintenance?: MaintenanceStatement;
   /** TRUNCATE or DDL with CASCADE, which reaches objects that the text does not name. */
   readonly hasCascade: boolean;
   /** It runs or defines code, as DO, CALL and CREATE FUNCTION do. Whether `functions` are such code, the catalog knows. */
@@ -88,3 +90,14 @@ export type SqlLockMode =
   | "SHARE ROW EXCLUSIVE"
   | "EXCLUSIVE"
   | "ACCESS EXCLUSIVE";
+
+export interface MaintenanceStatement extends SqlMaintenance {
+  /** Tables or indexes. Without any, it works on all tables of `schema`, or of the database. */
+  readonly relations: readonly SqlName[];
+  readonly schema?: string | undefined;
+  readonly newIndex?: string | undefined;
+  /** IF EXISTS or IF NOT EXISTS. */
+  readonly isOptional?: boolean | undefined;
+  /** VACUUM with ANALYZE. */
+  readonly alsoAnalyzes?: boolean;
+}

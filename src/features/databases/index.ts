@@ -17,6 +17,10 @@ export const databasesFeature: Feature = {
   },
   applyEffect(execution, request, step) {
     if (findSqlWrite([step.change]) === null) return null;
+    if (findSql([step.change])?.maintenance !== undefined)
+      return import("./maintenance/apply.ts").then(({ applyMaintenance }) =>
+        applyMaintenance(execution, request, step),
+      );
     return import("./write/apply.ts").then(({ applyWrite }) => applyWrite(execution, request, step));
   },
 };

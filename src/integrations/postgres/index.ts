@@ -20,6 +20,7 @@ function createDatabase(connector: Connector): Database {
     findTransaction: async (...asked) => (await import("./write/outcome.ts")).findTransaction(connector, ...asked),
     batches: createBatches(connector),
     monitor: createMonitor(connector),
+    maintenance: async () => (await import("./maintenance/index.ts")).createMaintenance(connector),
     readStatements: sqlParser.readStatements,
     inspect: async (request) => (await import("./inspect/inspect.ts")).inspect(connector, request),
     read: async (order) => (await import("./read/run.ts")).runRead(connector, order),

@@ -25,6 +25,8 @@ export interface SessionOptions {
   readonly isLong?: true;
   /** Ends the session as its deadline does. */
   readonly signal?: AbortSignal;
+  /** Closes the connection without a cancel, so a running statement goes on. */
+  readonly leave?: AbortSignal;
 }
 
 /** A pooler may give each transaction another server connection. So use `SET LOCAL`, never `SET`. */
@@ -32,6 +34,8 @@ export interface Session {
   /** `server_version_num`, such as 150004. */
   readonly version: number;
   readonly isStandby: boolean;
+  /** The pid that the other end gave for cancels. A pooler makes one up. */
+  readonly announcedPid?: number | undefined;
   /** Runs exactly one statement: the server refuses a text with several. Calls run in their order. Throws `QueryError`. */
   query(text: string, options?: QueryOptions): Promise<QueryResult>;
 }

@@ -7,6 +7,7 @@ import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { formatSqlName, listTableUses, toSqlTable } from "../../../core/sql/table-uses.ts";
 import { checkBatchFlag } from "./batches.ts";
 import { chooseLimits, type WantedLimits } from "./limits.ts";
+import { checkAlone, needsNoTransaction } from "./maintenance.ts";
 import { addedKinds, checkResultFlags, type ResultFlags } from "./result-flags.ts";
 import type { SqlSource } from "./text.ts";
 
@@ -20,10 +21,13 @@ export function buildInput(
   statements: readonly SqlStatement[],
 ): SqlInput | Refusal {
   const found = [...statements.flatMap(listKinds), ...addedKinds(wanted, statements)];
-  const badFlag = checkBatchFlag(wanted, statements) ?? checkResultFlags(wanted, found);
+  const badFlag =
+    checkBatchFlag(wanted, statements) ?? checkAlone(statements, wanted.rows) ?? checkResultFlags(wanted, found);
   if (badFlag !== null) return badFlag;
   const [kind = "read", ...otherKinds] = sqlKinds.filter((one) => found.includes(one)).toReversed();
-  const limits = checkStatements(wanted.source, statements) ?? chooseLimits(entry, [kind, ...otherKinds], wanted);
+  const isLong = wanted.isLong || statements.some(needsNoTransaction);
+  const limits =
+    checkStatements(wanted.source, statements) ?? chooseLimits(entry, [kind, ...otherKinds], { ...wanted, isLong });
   if (isRefusal(limits)) return limits;
   const hiddenCode = distinct(statements.filter(({ hasHiddenCode }) => hasHiddenCode).map(codeName));
   const uncounted = distinct(statements.flatMap(({ uncountable }) => uncountable ?? []));

@@ -42,7 +42,7 @@ export async function checkQuery(query: NamedQuery, database: DatabaseEntry, par
   const ddl = statements.find((one) => one.kind === "ddl" && !one.canExplain && one.parameters.length > 0);
   if (ddl !== undefined) return `PostgreSQL binds no value in ${ddl.command}, at line ${ddl.line}.`;
   const write = addedKinds({ write: query.kind === "write" }, statements).length > 0;
-  const wanted = { source: { text, values: parameters }, maxRows: 1, timeoutMs: undefined, write };
+  const wanted = { source: { text, values: parameters }, maxRows: 1, timeoutMs: query.timeoutMs, write };
   const input = buildInput(database, wanted, statements);
   if (isRefusal(input)) return input.message;
   const limited = { ...input, timeoutMs: query.timeoutMs ?? input.timeoutMs };

@@ -14,6 +14,7 @@ import type { SqlStatement } from "../../../core/sql/statements.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { describeLastBackup } from "./backup.ts";
 import { buildInput, type WantedSql } from "./input.ts";
+import { checkMaintenance, withMaintenance } from "./maintenance.ts";
 import { withReturnedRows } from "./returned-rows.ts";
 import { chooseFormatAndZone } from "./session/approved.ts";
 import { withFoundSession, withSession } from "./session/choose.ts";
@@ -42,7 +43,7 @@ export async function observeSql(
   const { approved, requestId } = context;
   const kept = chooseFormatAndZone({ ...built, database: entry.name }, context);
   const isOlder = kept.format === undefined;
-  const input = isOlder ? built : withSession({ ...built, ...kept }, entry, statements);
+  const input = isOlder ? built : withSession(withMaintenance({ ...built, ...kept }, statements), entry, statements);
   if (isRefusal(input)) return input;
   const decide = (asked: SqlInput) => decideText(ports.policy, { entry, input: asked }, context);
   const decision = approved === undefined ? await decide(input) : null;
@@ -58,7 +59,14 @@ export async function observeSql(
   if (isRefusal(inspection)) return inspection;
   const whole = inspection.session === undefined ? input : withFoundSession(input, inspection.session, statements);
   if (isRefusal(whole)) return whole;
-  const limited = await withReturnedRows(whole, { statements, readLimit: entry.limits.read.maxRows, approved, decide });
+  const checked = await checkMaintenance(database, whole, requestId);
+  if (isRefusal(checked)) return checked;
+  const limited = await withReturnedRows(checked, {
+    statements,
+    readLimit: entry.limits.read.maxRows,
+    approved,
+    decide,
+  });
   return { entry, statements, input: limited, inspection, backup };
 }
 

@@ -6,6 +6,7 @@ import * as s from "../../../core/config/settings.ts";
 import type { Json } from "../../../core/json/json.ts";
 import { listPlaceholders } from "../../../core/named/command.ts";
 import { type NamedQuery, numberPlaceholders } from "../../../core/named/query.ts";
+import { longLimits } from "../../../core/sql/long-work.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 import { checkCommandText, maxScriptLength } from "../../../core/verbs/command-checks.ts";
 import { checkThatText, prefixProblemPaths, uniqueNames } from "../../checks.ts";
@@ -86,10 +87,12 @@ function limitProblems({ kind, maxRows = 0, timeoutMs = 0 }: NamedQuery, databas
   const login = kind === "read" ? "read" : "write";
   const limit = database.limits[login];
   const start = `Database “${database.name}”`;
-  const longest = formatDuration(limit.maxTimeoutMs);
+  // Only the parser knows whether DDL is long work, and it checks the limit again.
+  const maxTimeoutMs = Math.max(limit.maxTimeoutMs, kind === "ddl" ? longLimits(database).maxTimeoutMs : 0);
+  const longest = formatDuration(maxTimeoutMs);
   return [
     ...problemIf(database.logins[login] === undefined, ["databases"], `${start} has no login to ${login}.`),
     ...problemIf(maxRows > limit.maxRows, ["maxRows"], `${start} allows at most ${limit.maxRows} rows.`),
-    ...problemIf(timeoutMs > limit.maxTimeoutMs, ["timeout"], `${start} allows at most ${longest}.`),
+    ...problemIf(timeoutMs > maxTimeoutMs, ["timeout"], `${start} allows at most ${longest}.`),
   ];
 }

@@ -6,6 +6,7 @@ import type { Thread } from "../../messages/thread.ts";
 import type { Assurance, Person, PersonRef } from "../../person.ts";
 import type { Requirement } from "../../policy/policy.ts";
 import type { LastBatch } from "../../sql/batches.ts";
+import type { MaintenanceStart } from "../../sql/maintenance.ts";
 import type { SqlTransaction } from "../../sql/transaction.ts";
 import type { Beneficiary } from "../access.ts";
 import type { AfterChange } from "../after-change.ts";
@@ -101,6 +102,10 @@ export interface StepRecord {
   readonly resourceVersion: string | null;
   /** Audit-Id of the API server, to join its record with ours. */
   readonly auditId: string | null;
+  /** In the intent of maintenance. */
+  readonly maintenance?: MaintenanceStart;
+  /** A button that requests the clean-up of what it has left. */
+  readonly offer?: { readonly label: string; readonly command: string };
   /** In the second intent of a write in a database, which precedes its COMMIT. */
   readonly transaction?: SqlTransaction;
   /** In the intent of a write in batches. Each batch replaces it before its COMMIT. */
@@ -118,9 +123,9 @@ export interface Execution {
   /** For a plan that starts an Argo CD sync: the requester at the start, with whose rights the bot can stop it. */
   readonly as?: Person;
   readonly commit?: CommitProgress;
-  readonly restarts?: readonly SentRestart[];
-  /** A sentence on who has cancelled its batches. */
+  /** A sentence that says who has asked the executor to stop its SQL. */
   readonly stop?: string;
+  readonly restarts?: readonly SentRestart[];
 }
 
 /** Ties a request to the run that it is a step of. */

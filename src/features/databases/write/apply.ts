@@ -13,7 +13,7 @@ import { saveForRequester } from "./output.ts";
 import { findInterrupted, runTransaction, type Write, type WriteResult } from "./run.ts";
 import { leaseLostText, startWatch } from "./watch.ts";
 
-const stepStates = {
+export const stepStates = {
   committed: "written",
   "partly-committed": "changed",
   "not-committed": "refused",
@@ -60,13 +60,13 @@ async function watchAndRecord(execution: ExecutionContext, request: Request, tas
   };
 }
 
-const notStarted = ({ message }: Refusal): CommitOutcome => ({
+export const notStarted = ({ message }: Refusal): CommitOutcome => ({
   kind: "stopped",
   outcome: "failed",
   message: `Nothing was run. ${message}`,
 });
 
 /** A cancel has recorded its own end, and is no takeover. */
-function afterRefusal({ code, message }: Refusal): CommitOutcome {
+export function afterRefusal({ code, message }: Refusal): CommitOutcome {
   return code === "request-over" ? { kind: "stopped", outcome: "failed", message } : { kind: "lost", message };
 }

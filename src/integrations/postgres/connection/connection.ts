@@ -40,6 +40,10 @@ export class Connection {
     });
   }
 
+  get announcedPid(): number | undefined {
+    return this.#cancelKey?.readInt32BE(0);
+  }
+
   /** Rejects as the client of `pg` does. */
   async signIn(): Promise<void> {
     await this.#client.connect();
@@ -55,6 +59,12 @@ export class Connection {
   close(kind: QueryErrorKind): Promise<void> {
     this.#end ??= { kind, closed: this.#close(kind) };
     return this.#end.closed;
+  }
+
+  /** Closes it without a cancel. */
+  leave(): Promise<void> {
+    this.#cancelKey = null;
+    return this.close("aborted");
   }
 
   async #run(text: string, options: QueryOptions): Promise<QueryResult> {

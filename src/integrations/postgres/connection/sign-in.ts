@@ -70,7 +70,7 @@ async function readFacts(connection: Connection): Promise<ServerFacts> {
   const [version, isStandby, conforms, isStore] = rows[0] ?? [];
   if (isStore !== "f") throw new ConnectError(isStore === "t" ? "own-store" : "closed");
   if (conforms !== "on") throw new ConnectError("backslashes");
-  return { version: Number(version), isStandby: isStandby === "t" };
+  return { version: Number(version), isStandby: isStandby === "t", announcedPid: connection.announcedPid };
 }
 
 /** Any other error may quote a secret. */

@@ -29,6 +29,7 @@ export async function withSession<T>(
   const { connection, slots, ...facts } = opened;
   const listeners = [
     onAbort(AbortSignal.timeout(Math.ceil(options.withinMs)), () => void connection.close("timeout")),
+    onAbort(options.leave, () => void connection.leave()),
     onAbort(options.signal, () => void connection.close("aborted")),
   ];
   try {

@@ -6,6 +6,7 @@ import { lostData } from "./data-loss.ts";
 import { definedRelations, hasCascade } from "./ddl-locks.ts";
 import { takesLock, writesUncounted } from "./functions.ts";
 import { findLocks } from "./locks.ts";
+import { describeMaintenance } from "./maintenance.ts";
 import { fieldNames, functionNames, operatorNames, typeNames } from "./names.ts";
 import { readRelations, writesOf } from "./relations.ts";
 import { distinct, isOptionOn, type NodeType, ofType, relationName, type Visit } from "./tree.ts";
@@ -53,6 +54,7 @@ export function describeStatement(root: Visit, visits: readonly Visit[]): Omit<S
     hasHiddenCode: running.some(({ type }) => withCode.includes(type)),
     canExplain: explainable.includes(root.type),
     locks: findLocks(visits, running),
+    ...describeMaintenance(root),
   };
 }
 

@@ -26,7 +26,7 @@ const sameRows: Effect = { blocks: "rows", effect: "blocks writes to the same ro
 /** The planner opens every index of a table, and REINDEX locks them exclusively. */
 const reindexing: Effect = { blocks: "everything", effect: "blocks all writes, and nearly all reads" };
 
-const lock = (relation: SqlName | null, mode: SqlLockMode, effect = effects[mode]): SqlLock => ({
+export const lock = (relation: SqlName | null, mode: SqlLockMode, effect = effects[mode]): SqlLock => ({
   relation,
   mode,
   ...effect,

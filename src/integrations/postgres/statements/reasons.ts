@@ -43,15 +43,16 @@ export const reasons = {
     why: "works on a lock that outlives the transaction",
     instead: "Use pg_advisory_xact_lock(), whose lock ends with the transaction.",
   },
-  noTransaction: { why: "can't run in a transaction, and the bot runs everything in one", instead: elsewhere },
+  noTransaction: {
+    why: "can't run in a transaction, and is no maintenance that the bot can check",
+    instead: elsewhere,
+  },
   concurrently: {
-    why: "can't run in a transaction, and the bot runs everything in one",
+    why: "can't run in a transaction, and is no maintenance that the bot can check",
     instead: "Use your migration tool. For a small table, leave out CONCURRENTLY: the card then shows the lock.",
   },
-  vacuum: {
-    why: "can't run in a transaction, and the bot runs everything in one",
-    instead: `For new statistics, send ANALYZE alone. Otherwise: ${elsewhere}`,
-  },
+  oneIndex: { why: "takes only one index, and no CASCADE", instead: "Send a request for each index." },
+  allIndexes: { why: "blocks one table after the other", instead: "Add CONCURRENTLY, or name a table." },
   copy: {
     why: "moves data through a file, a program or a stream that approvers can't see",
     instead: "To export rows, send a SELECT: a long result comes as CSV. To add rows, send an INSERT.",

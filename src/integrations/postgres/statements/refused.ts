@@ -92,19 +92,21 @@ function changesSession({ type, node, parent, field }: Visit): Refused | null {
 const temporary: Refused = ["A temporary object", reasons.temporary];
 const isTemporarySchema = (name = ""): boolean => /^pg_temp(_\d+)?$/.test(name);
 
-function needsNoTransaction({ type, node }: Visit): Refused | null {
+function needsNoTransaction({ type, node, parent }: Visit): Refused | null {
   switch (type) {
-    case "VacuumStmt":
-      return node.is_vacuumcmd ? ["VACUUM", reasons.vacuum] : null;
     case "IndexStmt":
-      return node.concurrent ? ["CREATE INDEX CONCURRENTLY", reasons.concurrently] : null;
+      return node.concurrent && parent !== null ? ["CONCURRENTLY in CREATE SCHEMA", reasons.concurrently] : null;
     case "DropStmt":
-      return node.concurrent ? ["DROP INDEX CONCURRENTLY", reasons.concurrently] : null;
+      return node.concurrent && (node.objects?.length !== 1 || node.behavior === "DROP_CASCADE")
+        ? ["This DROP INDEX CONCURRENTLY", reasons.oneIndex]
+        : null;
     case "PartitionCmd":
       return node.concurrent ? ["DETACH PARTITION CONCURRENTLY", reasons.concurrently] : null;
     case "ReindexStmt":
-      if (node.relation === undefined) return ["REINDEX of a schema or database", reasons.noTransaction];
-      return isOptionOn(node.params, "concurrently") ? ["REINDEX CONCURRENTLY", reasons.concurrently] : null;
+      if (node.kind === "REINDEX_OBJECT_SYSTEM") return ["REINDEX SYSTEM", reasons.noTransaction];
+      return node.relation || isOptionOn(node.params, "concurrently")
+        ? null
+        : ["REINDEX of a schema or database", reasons.allIndexes];
     case "ClusterStmt":
       return node.relation === undefined ? ["CLUSTER without a table", reasons.noTransaction] : null;
     case "AlterDatabaseStmt":

@@ -30,6 +30,8 @@ const resetSession = (idleLimitMs: number): string => `DO $$ BEGIN
   EXECUTE 'CLOSE ALL'; DISCARD TEMP; PERFORM pg_catalog.pg_advisory_unlock_all();
 END $$`;
 
+export const requestComment = (requestId: string): string => `/* countersign ${requestId.replace(/[^\w-]/g, "?")} */ `;
+
 interface TransactionSettings {
   readonly requestId: string;
   readonly lockTimeoutMs: number;
@@ -91,7 +93,7 @@ export class Transaction {
 
   /** It precedes each statement, because the default `log_line_prefix` lacks the application's name. */
   get comment(): string {
-    return `/* countersign ${this.#settings.requestId.replace(/[^\w-]/g, "?")} */ `;
+    return requestComment(this.#settings.requestId);
   }
 
   query(text: string, options: QueryOptions = {}): Promise<QueryResult> {

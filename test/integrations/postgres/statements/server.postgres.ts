@@ -45,15 +45,9 @@ test("the strongest lock that the server takes on each named relation is the one
 test("what is refused because it can't run in a transaction, the server refuses there too", (t) =>
   withSchema(t, (client) =>
     assertRows(
-      [
-        "VACUUM t",
-        "CREATE INDEX CONCURRENTLY ON t (a)",
-        "DROP INDEX CONCURRENTLY i",
-        "REINDEX (CONCURRENTLY) TABLE t",
-        "REINDEX SCHEMA public",
-        "ALTER TABLE p DETACH PARTITION p1 CONCURRENTLY",
-        "CLUSTER",
-      ].map((text) => [text, "25001"] as const),
+      ["REINDEX SCHEMA public", "ALTER TABLE p DETACH PARTITION p1 CONCURRENTLY", "CLUSTER"].map(
+        (text) => [text, "25001"] as const,
+      ),
       async (text) => {
         assert.match((await refusal(text)).message, /can't run in a transaction/);
         await client.query("BEGIN");

@@ -1,0 +1,13 @@
+// The buttons on the card of maintenance in a database, from its start on.
+
+import type { Part } from "../../core/messages/message.ts";
+import type { Request } from "../../core/records/request.ts";
+import { canStopMaintenance } from "../../core/sql/write.ts";
+
+export function maintenanceButtons(request: Request, value: string): readonly Part[] {
+  if (canStopMaintenance(request))
+    return [{ kind: "buttons", buttons: [{ action: "cancel-request", label: "Stop", value }] }];
+  const offer = request.execution?.steps[0]?.offer;
+  if (offer === undefined) return [];
+  return [{ kind: "buttons", buttons: [{ action: "run-command", label: offer.label, value: offer.command }] }];
+}
