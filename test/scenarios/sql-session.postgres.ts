@@ -58,7 +58,7 @@ async function leaveWork(id: number) {
   const time = new Date(dueAt).toISOString().slice(11, 16);
   return {
     id,
-    read: await ask("sql shop zone"),
+    read: await ask(`sql shop -- SELECT ${id}, 'read in ' || current_setting('timezone')`),
     write: await ask(`sql shop note id=${id}`),
     run: await ask(`run both id=${id}`),
     schedule: await complete(await ask(`schedule "run both id=${id}" daily at ${time} UTC`)),
@@ -96,6 +96,6 @@ test("Guarantee (input): A script that ends in ROLLBACK is a dry run, and nothin
   const script = "BEGIN; DELETE FROM zones WHERE id = 1;";
   assert.match(await say(`sql shop --dry-run --max-rows 3 -- ${script} COMMIT`), /Request it/);
   const answer = await say(`sql shop --max-rows 3 -- ${script} ROLLBACK`);
-  assert.match(answer, /Dry run: .*ends in ROLLBACK, so none of it runs.*Europe\/Berlin/s);
+  assert.match(answer, /Dry run: .*ends in ROLLBACK, so none of it runs/s);
   assert.doesNotMatch(answer, /Request it|\br-[a-z0-9]{7}\b/);
 });

@@ -1,9 +1,11 @@
 // Types for a runbook or schedule in a plan: steps that people approve once and the bot runs one by one.
+
 import type { RequestId } from "../ids.ts";
 import type { Affects } from "../policy/affected.ts";
 import type { StepQuestion } from "../policy/policy.ts";
 import type { RiskKind } from "../policy/risk.ts";
 import type { Objectives, Pause, Runbook, RunbookStep } from "../runbooks/runbook.ts";
+import type { SqlInput } from "../sql/input.ts";
 import type { Timing } from "../time/timing.ts";
 
 /** The change that starts a run or, with `repeat`, a schedule. */
@@ -63,8 +65,8 @@ export interface Step extends Pick<RunbookStep, "name" | "timeoutMs" | "onFailur
 export interface ApprovedStep extends Step {
   /** Which objects, clusters and systems it may change, each with its uid. */
   readonly reach: readonly string[];
-  /** For SQL. Absent in an approval of 0.2.0. */
-  readonly timeZone?: string;
+  /** What its later plans of SQL keep. Absent in an approval of 0.2.0. It has no zone if the database was not asked. */
+  readonly sql?: Pick<SqlInput, "format" | "timeZone">;
   /** What the step would do now. For display only. */
   readonly today: string;
   /** The question for the policy. null if the step neither reads nor changes anything. */

@@ -178,10 +178,11 @@ async function dryRunCommand(context: DryRunContext, declared: Step, command: Co
   const invocation = { verb: invoked.action.name, args: withoutDocuments(invoked) };
   if (!isRefusal(plan)) {
     const route = await findRoute(context, found, plan);
-    const timeZone = findSql(plan.changes)?.timeZone;
+    const { format, timeZone } = findSql(plan.changes) ?? {};
+    const sql = format && { format, ...(timeZone && { timeZone }) };
     const result = dryRunChangingStep(
       context,
-      { ...step, reach, today: route.today, ...(timeZone && { timeZone }) },
+      { ...step, reach, today: route.today, ...(sql && { sql }) },
       plan,
       withPlannedCommand(plan.decidedAs ?? invocation, plan),
     );

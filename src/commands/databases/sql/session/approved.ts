@@ -15,5 +15,5 @@ export function chooseFormatAndZone(
   }
   // Another query, or another version of it, needs new approvals anyway.
   if (!approvedStep?.reach.includes(formatQueryReach(sql))) return { format: 2 };
-  return approvedStep.timeZone === undefined ? {} : { format: 2, timeZone: approvedStep.timeZone };
+  return approvedStep.sql ?? {};
 }
