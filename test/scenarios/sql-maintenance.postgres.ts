@@ -87,6 +87,7 @@ test("maintenance", async (t) => {
     assert.doesNotMatch(text, /heron/);
     assert.match(JSON.stringify(testEnv.slack.messages(card.channel)), /Drop the invalid index/);
     assert.match(await say(`sql shop -- ${unique}`), /is invalid.*DROP INDEX CONCURRENTLY public.by_email/s);
+    assert.match(await say(`sql shop -- ${unique.replace(" CONCURRENTLY", "")}`), /is invalid/);
     assert.match(await run("REINDEX TABLE CONCURRENTLY orders"), /failed.*does not show public.by_email as rebuilt/s);
     await run("DROP INDEX CONCURRENTLY public.by_email");
     assert.equal(await indexState(shop, "by_email"), "absent");
@@ -129,7 +130,7 @@ test("maintenance", async (t) => {
     const card = await start("REINDEX TABLE CONCURRENTLY orders", "pooled");
     await eventually("the blocker", () => currentText(testEnv, card).includes("of pooled_app"));
     assert.match(await say(`cancel ${idOf(card)}`), /being stopped/);
-    assert.match(await end(card), /Stopped by ana.*Left invalid: .*by_n_ccnew.*Only a superuser/s);
+    assert.match(await end(card), /cancelled by ana.*Left invalid: .*by_n_ccnew.*Only a superuser/s);
   });
 
   await t.test("it stops at its time limit", async () => {

@@ -6,11 +6,11 @@ import { findPodCommand, isPodCommand, jobIsBeingDeleted, mayStillRun } from "..
 import { awaitsMerge, isUnmerged, type Request } from "../../core/records/request.ts";
 import { isSqlRead } from "../../core/records/sql.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { findLongWork } from "../../core/sql/long-work.ts";
 import { findSqlWrite } from "../../core/sql/write.ts";
 import { mayDeny } from "../quorum/counting-votes.ts";
 import { auditEffect } from "./audit-events.ts";
-import { cancelBatches } from "./cancel-batches.ts";
-import { cancelMaintenance } from "./cancel-maintenance.ts";
+import { cancelLongWork } from "./cancel-long-work.ts";
 import { cancelWrite } from "./cancel-write.ts";
 import type { Applied, EventOfKind, LifecycleContext } from "./events.ts";
 import { requestDetailsHint } from "./messages.ts";
@@ -47,8 +47,7 @@ export function cancel(
       `Ask ${request.requester.name} to type \`/ops cancel ${request.id}\``,
     );
   const write = request.execution === null ? null : findSqlWrite(request.plan.changes);
-  if (write?.batches !== undefined) return cancelBatches(request, { by, reason });
-  if (write?.maintenance !== undefined) return cancelMaintenance(request, { by, reason });
+  if (write !== null && findLongWork(write) !== null) return cancelLongWork(request, { by, reason });
   if (write !== null) return cancelWrite(request, write, { by, reason, now });
   if (request.state === "executing")
     return refuse(

@@ -6,11 +6,14 @@ import type { RollbackCause } from "./database-writes.ts";
 import type { SqlInput } from "./input.ts";
 import type { MaintenanceStart } from "./maintenance.ts";
 import type { SqlNotices } from "./notices.ts";
+import type { SqlStatement } from "./statements.ts";
 
 /** A channel may see each refusal. */
 export interface DatabaseMaintenance {
   /** Changes nothing, and refuses what is sure to fail. `in-transaction`: at this address it runs only as ordinary DDL. */
   check(order: MaintenanceOrder): Promise<"alone" | "in-transaction" | Refusal>;
+  /** For ordinary DDL: refuses an IF NOT EXISTS that an invalid index would satisfy. */
+  checkOptionalIndexes(order: MaintenanceOrder, statements: readonly SqlStatement[]): Promise<Refusal | null>;
   /** Sends the statement once. After a refusal it was not sent. After any end but an answer, it may still run. */
   run(job: MaintenanceJob): Promise<MaintenanceEnd | Refusal>;
   /** Finds the request's statement, whichever process sent it. Null if it does not run. */

@@ -52,6 +52,8 @@ export interface SqlStatement {
   readonly parameters: readonly number[];
   readonly hasReturning: boolean;
   readonly maintenance?: MaintenanceStatement;
+  /** The name in a CREATE INDEX IF NOT EXISTS without CONCURRENTLY. */
+  readonly optionalIndex?: string;
   /** TRUNCATE or DDL with CASCADE, which reaches objects that the text does not name. */
   readonly hasCascade: boolean;
   /** It runs or defines code, as DO, CALL and CREATE FUNCTION do. Whether `functions` are such code, the catalog knows. */

@@ -16,11 +16,6 @@ export function isBeforeCommit({ state, plan, execution }: Request): boolean {
   return state === "executing" && findSqlWrite(plan.changes) !== null && isOpen === true;
 }
 
-export function canStopMaintenance(request: Request): boolean {
-  const isMaintenance = findSql(request.plan.changes)?.maintenance !== undefined;
-  return isMaintenance && isBeforeCommit(request) && request.execution?.stop === undefined;
-}
-
 /** Adds the note on sequences if the SQL could have moved one. */
 export function withRollbackNote(message: string, { tables, hiddenCode = [], countable }: SqlInput): string {
   const inserts = tables.some(({ operation }) => operation === "insert" || operation === "merge");

@@ -2,10 +2,9 @@
 
 import type { Part } from "../../core/messages/message.ts";
 import type { Request } from "../../core/records/request.ts";
-import { canStopMaintenance } from "../../core/sql/write.ts";
 
 export function maintenanceButtons(request: Request, value: string): readonly Part[] {
-  if (canStopMaintenance(request))
+  if (request.state === "executing")
     return [{ kind: "buttons", buttons: [{ action: "cancel-request", label: "Stop", value }] }];
   const offer = request.execution?.steps[0]?.offer;
   if (offer === undefined) return [];

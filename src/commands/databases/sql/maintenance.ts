@@ -31,7 +31,16 @@ export function withMaintenance(input: SqlInput, [first, ...others]: readonly Sq
   return { ...input, maintenance: { task, risk }, maxRows: null, ...(mayWait && { lockTimeoutMs: input.timeoutMs }) };
 }
 
-export async function checkMaintenance(database: Database, sql: SqlInput, requestId = ""): Promise<SqlInput | Refusal> {
+export async function checkMaintenance(
+  database: Database,
+  sql: SqlInput,
+  {
+    statements,
+    requestId = "",
+  }: { readonly statements: readonly SqlStatement[]; readonly requestId?: string | undefined },
+): Promise<SqlInput | Refusal> {
+  if (sql.format !== undefined && statements.some(({ optionalIndex }) => optionalIndex !== undefined))
+    return (await (await database.maintenance()).checkOptionalIndexes({ requestId, sql }, statements)) ?? sql;
   const { maintenance, ...asDdl } = sql;
   if (maintenance === undefined) return sql;
   const way = await (await database.maintenance()).check({ requestId, sql });

@@ -59,7 +59,7 @@ export async function observeSql(
   if (isRefusal(inspection)) return inspection;
   const whole = inspection.session === undefined ? input : withFoundSession(input, inspection.session, statements);
   if (isRefusal(whole)) return whole;
-  const checked = await checkMaintenance(database, whole, requestId);
+  const checked = await checkMaintenance(database, whole, { statements, requestId });
   if (isRefusal(checked)) return checked;
   const limited = await withReturnedRows(checked, {
     statements,

@@ -4,6 +4,7 @@ import { isRefusal } from "../../../core/refusal.ts";
 import type { DatabaseMaintenance } from "../../../core/sql/database-maintenance.ts";
 import type { Connector } from "../port.ts";
 import { readRelations } from "./catalog.ts";
+import { checkOptionalIndexes } from "./optional-indexes.ts";
 import { prepare } from "./prepare.ts";
 import { findRunning } from "./progress.ts";
 import { compareCatalog } from "./result.ts";
@@ -17,6 +18,12 @@ export function createMaintenance(connector: Connector): DatabaseMaintenance {
       const prepared = await ask(connector, order.requestId, (session) => prepare(session, work));
       return isRefusal(prepared) ? prepared : prepared.way;
     },
+    checkOptionalIndexes: (order, statements) =>
+      ask(connector, order.requestId, (session) =>
+        inTransaction(session, order, (transaction) =>
+          checkOptionalIndexes(transaction, { ...order, database: connector.entry.name }, statements),
+        ),
+      ),
     run: async (job) => runMaintenance(connector, { ...job, ...(await readWork(connector, job)) }),
     find: (requestId, action) => ask(connector, requestId, (session) => findRunning(session, requestId, action)),
     async readResult(order, start) {

@@ -94,10 +94,14 @@ function checkNewName(
   if (!isNameTaken || (isOptional && index?.isValid)) return null;
   if (index === undefined || index.isValid)
     return refuse("sql-invalid", `The name ${newIndex} is taken.`, "Give the index another name.");
-  const drop = dropIndexCommand(database, index.name);
+  return refuseInvalid(database, index.name);
+}
+
+export function refuseInvalid(database: string, index: string): Refusal {
+  const drop = dropIndexCommand(database, index);
   return refuse(
     "sql-invalid",
-    `The index ${index.name} exists, but is invalid.${isOptional ? " IF NOT EXISTS would leave it so." : ""}`,
+    `The index ${index} exists, but is invalid. This statement would leave it so.`,
     `Unless it is still being built, drop it first${drop === null ? "." : `: \`/ops ${drop}\``}`,
   );
 }

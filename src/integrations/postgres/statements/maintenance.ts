@@ -6,13 +6,14 @@ import { listedRelations } from "./ddl-locks.ts";
 import { lock } from "./locks.ts";
 import { as, isOptionOn, relationName, type Visit } from "./tree.ts";
 
-type Described = Partial<Pick<SqlStatement, "maintenance" | "command" | "locks">>;
+type Described = Partial<Pick<SqlStatement, "maintenance" | "optionalIndex" | "command" | "locks">>;
 
 const concurrentCommands = { "create-index": "CREATE INDEX", "drop-index": "DROP INDEX", reindex: "REINDEX" };
 
 export function describeMaintenance(root: Visit): Described {
   const maintenance = readMaintenance(root);
-  if (maintenance === null) return {};
+  if (maintenance === null)
+    return root.type === "IndexStmt" && root.node.if_not_exists ? { optionalIndex: root.node.idxname ?? "" } : {};
   const { task, risk, relations } = maintenance;
   if (risk === null || task === "analyze") return { maintenance };
   const isFull = risk === "vacuum-full";

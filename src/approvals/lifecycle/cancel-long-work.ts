@@ -1,13 +1,14 @@
-// Cancels a write in batches. No further batch can be stored, and so none is committed.
-// The request stays open, since only its runner can find out whether the last batch has committed.
+// Cancels maintenance or a write in batches. No further batch can be stored, and so none is committed.
+// The request stays open, since only its runner can find out what was done.
 
 import { formatAgentSuffix } from "../../core/records/agent-names.ts";
 import type { Request } from "../../core/records/request.ts";
+import { findSql } from "../../core/records/sql.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Applied, EventOfKind } from "./events.ts";
 import { requestDetailsHint } from "./messages.ts";
 
-export function cancelBatches(
+export function cancelLongWork(
   request: Request,
   { by, reason }: Omit<EventOfKind<"cancel">, "kind">,
 ): Applied | Refusal {
@@ -15,6 +16,8 @@ export function cancelBatches(
   if (state !== "executing" || execution === null || execution.stop !== undefined)
     return refuse("already-so", `${id} is already ending.`, requestDetailsHint(request));
   const stop = `It was cancelled by ${by.name}${formatAgentSuffix(by)}${reason === null ? "" : ` (${reason})`}.`;
-  const says = "being stopped. Committed batches stay, and its card will say how many.";
+  const says = findSql(request.plan.changes)?.batches
+    ? "being stopped. Committed batches stay, and its card will say how many."
+    : "being stopped. Its card will say what was done.";
   return { request: { ...request, execution: { ...execution, stop }, says }, effects: [{ kind: "card" }] };
 }
