@@ -5,11 +5,12 @@ import type { BatchPlan } from "./batch-plan.ts";
 import type { Batches, LastBatch } from "./batches.ts";
 import type { RollbackCause, WriteJob } from "./database-writes.ts";
 import type { SqlTable } from "./input.ts";
+import type { SqlSession } from "./session.ts";
 import type { SqlStatement } from "./statements.ts";
 
 export interface DatabaseBatches {
   /** Reads only the catalog. Refuses what would mean something else in batches. `tables` are all that it reaches. */
-  plan(statement: SqlStatement, tables: readonly SqlTable[]): Promise<BatchPlan | Refusal>;
+  plan(statement: SqlStatement, tables: readonly SqlTable[], session?: SqlSession): Promise<BatchPlan | Refusal>;
   /** Runs batches on one connection, each in its own transaction. It never tries one again. */
   run(job: BatchJob): Promise<BatchEnd>;
   /** Null if the monitoring login can't see them. */

@@ -1,8 +1,10 @@
 // Tests the time zone, the owner and the settings of planned SQL on the real PostgreSQL, also behind PgBouncer.
+
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { dirname, join } from "node:path";
 import { after, test } from "node:test";
+import { withBatchPlan } from "../../../src/commands/databases/sql/batches.ts";
 import { draftSql } from "../../../src/commands/databases/sql/draft.ts";
 import { observeSql } from "../../../src/commands/databases/sql/observe.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
@@ -120,6 +122,11 @@ test("“$user” is the owner's schema for every statement", async () => {
   assert.match(await run(database, "CREATE TABLE t ()"), /sees other schemas/);
   await sql(database.appUrl, "GRANT USAGE ON SCHEMA own_app TO own_read, own_write");
   await assertBoth(database, "current_schema", "own_app");
+  await sql(database.appUrl, "CREATE TABLE t (id int PRIMARY KEY); GRANT ALL ON t TO own_write");
+  const port = openDatabase(database.entry).database;
+  const observe = (text) => observeSql({ policy }, { database: port, source: { text }, maxRows: 9, batch: 3 }, {});
+  assert.equal((await withBatchPlan(port, await observe("DELETE FROM t"))).input.batches.plan.table, "own_app.t");
+  assert.match((await observe("BEGIN; DELETE FROM t; COMMIT")).message, /each batch commits by itself/);
 });
 
 test("what pg_dump writes restores its table", async () => {

@@ -14,6 +14,8 @@ export function checkBatchFlag(
   if (batch === undefined) return null;
   if (statements.length > 1 || !/^(?:UPDATE|DELETE)$/.test(statements[0]?.command ?? ""))
     return refuseWith({ batch: null }, "--batch takes exactly one UPDATE or DELETE.", "");
+  if (statements[0]?.frame?.hasBegin)
+    return refuseWith({ batch: null }, "--batch can't go with BEGIN: each batch commits by itself.", "Leave one out.");
   if (rows !== undefined) {
     const message = "--rows can't go with --batch: the total is known only after the batches have committed.";
     return refuseWith({ rows: null, maxRows: String(rows) }, message, "");
@@ -33,6 +35,6 @@ export async function withBatchPlan<T extends Facts>(database: Database, facts: 
   const { input, inspection } = facts;
   const [statement] = facts.statements;
   if (input.batches === undefined || inspection === null || statement === undefined) return facts;
-  const plan = await database.batches.plan(statement, inspection.tables);
+  const plan = await database.batches.plan(statement, inspection.tables, input);
   return isRefusal(plan) ? plan : { ...facts, input: { ...input, batches: { ...input.batches, plan } } };
 }

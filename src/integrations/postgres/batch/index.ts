@@ -5,7 +5,8 @@ import type { Connector } from "../port.ts";
 
 export function createBatches(connector: Connector): DatabaseBatches {
   return {
-    plan: async (...asked) => (await import("./plan.ts")).planBatches(connector, ...asked),
+    plan: async (statement, reached, planned = {}) =>
+      (await import("./plan.ts")).planBatches(connector, statement, { reached, planned }),
     run: async (job) => (await import("./run.ts")).runBatches(connector, job),
     readStandbys: async (signal) => (await import("./standbys.ts")).readStandbys(connector, signal),
   };

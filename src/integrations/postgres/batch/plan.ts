@@ -3,12 +3,14 @@
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { BatchPlan } from "../../../core/sql/batch-plan.ts";
 import type { SqlTable } from "../../../core/sql/input.ts";
+import { type SqlSession, sessionSettings } from "../../../core/sql/session.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { beginReadOnly } from "../inspect/explain.ts";
 import { findSetColumns } from "../inspect/plain-triggers.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
+import { withSettings } from "../session/set-local.ts";
 import { readBatchStatement, refuseBatches } from "./statement.ts";
 import { type BatchTable, readTable } from "./table.ts";
 
@@ -17,13 +19,15 @@ const withinMs = 10_000;
 export async function planBatches(
   connector: Connector,
   statement: SqlStatement,
-  reached: readonly SqlTable[],
+  { reached, planned }: { readonly reached: readonly SqlTable[]; readonly planned: SqlSession },
 ): Promise<BatchPlan | Refusal> {
   const { name, limits } = connector.entry;
   const read = readBatchStatement(statement);
   if (isRefusal(read)) return read;
   const table = await connector
-    .withSession({ login: "write", withinMs }, (session) => findTable(session, read.table))
+    .withSession({ login: "write", withinMs }, (session) =>
+      findTable(withSettings(session, sessionSettings(planned)), read.table),
+    )
     .catch((error: unknown) => {
       if (!(error instanceof QueryError)) throw error;
       const message = `The bot can't read the catalog of database ${name}: ${error.message}.`;
