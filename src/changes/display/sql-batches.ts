@@ -8,7 +8,9 @@ export function batchLines({ batches, maxRows, effects = [], hiddenCode = [] }: 
   if (batches?.plan === undefined) return [];
   const { key, timeoutMs, differences } = batches.plan;
   const runsCode = hiddenCode.length > 0 || effects.some((line) => line.startsWith("Trigger "));
-  const ofCode = runsCode ? ["Triggers and functions see each batch as a statement of its own, at its own time."] : [];
+  const ofCode = runsCode
+    ? ["Triggers and functions run at each batch's time, and see what earlier batches changed."]
+    : [];
   return [
     `Bound: ${counted(maxRows ?? 0, "changed row")} in all tables and batches. It stops before the batch that would change more.`,
     ...(hiddenCode.length > 0 ? ["Not counted: whatever else its code does."] : []),

@@ -104,6 +104,7 @@ test("what batches would change the meaning of is refused by the catalog", async
     ["CREATE VIEW v AS TABLE t", "UPDATE t SET n = (SELECT max(n) + 1 FROM v)", /reads public\.t,/],
     ["CREATE VIEW v AS TABLE t", "UPDATE v SET n = 1", /is a view/],
     ["ALTER TABLE t DROP CONSTRAINT t_pkey, ADD u int UNIQUE", bump, /has no key/],
+    ["REVOKE SELECT ON t FROM shop_write; GRANT SELECT (n) ON t TO shop_write", bump, /has no key/],
     ["CREATE TABLE other () INHERITS (t)", bump, /inherit/],
     ["ALTER TABLE t ADD parent int REFERENCES t ON DELETE SET NULL", "DELETE FROM t", /its own rows/],
     ["CREATE RULE r AS ON UPDATE TO t DO ALSO NOTIFY x", bump, /a rule/],

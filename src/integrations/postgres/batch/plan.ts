@@ -79,7 +79,7 @@ function chooseKey({ name, keys, triggers }: BatchTable, statement: SqlStatement
   if (keys.length === 0)
     return refuseBatches(
       `${visible(name)} has no key to divide it by`,
-      "It needs a primary key, or a unique index on NOT NULL columns, of types such as integer, text, uuid or timestamp.",
+      "It needs a unique index on NOT NULL columns that the writing login may read, of types such as integer, text or uuid.",
     );
   const set = statement.command === "DELETE" ? [] : [...statement.setColumns, ...triggers.flatMap(assignedColumns)];
   const key = keys.find(({ columns }) => !columns.some((column) => set.includes(column)));

@@ -33,6 +33,7 @@ WHERE indrelid = c.oid AND indisunique AND indisvalid AND indpred IS NULL AND in
   AND (attrelid, attnum) = (c.oid, indkey[place]) AND t.oid = atttypid AND o.oid = indclass[place]
 GROUP BY indexrelid, indisprimary
 HAVING bool_and(attnotnull AND attgenerated = '' AND opcdefault AND attcollation = indcollation[place]
+  AND has_column_privilege(c.oid, attnum, 'SELECT')
   AND (typtype = 'e' OR ARRAY[t.oid, typbasetype] && '${keyTypes}'::regtype[]::oid[])
   AND NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = c.oid AND contype = 'n' AND NOT convalidated AND attnum = ANY (conkey)))
 ORDER BY indisprimary DESC, count(*), 1`;
