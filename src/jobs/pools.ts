@@ -41,6 +41,7 @@ const poolOfKind: Readonly<Record<JobKind, JobPool>> = {
   "check-alerts": "people",
   prune: "people",
   "erase-output": "people",
+  "erase-saved-rows": "people",
 };
 
 export function jobPoolOf(kind: JobKind): JobPool {

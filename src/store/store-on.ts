@@ -42,6 +42,7 @@ import { insertRequest, readRequestIn, replaceRequest, requestReader, requestSea
 import { insertReview, replaceReview, reviewReads } from "./reviews.ts";
 import { rowOperations, rowReads } from "./rows.ts";
 import { runOperations, runReads, scheduleOperations, scheduleReads } from "./runs.ts";
+import { savedRowOperations, savedRowReads } from "./saved-rows.ts";
 import { forgetSeen, markSeen } from "./seen.ts";
 import { readSettingIn, settingReader, writeSetting } from "./settings.ts";
 import { eraseExpiredSecrets, insertSignIn, removeSignIns, replaceSignIn, signInReads } from "./sign-ins.ts";
@@ -132,6 +133,7 @@ export function createStore(backend: Backend, options: StoreOptions): Store {
     grants: grantReads(database),
     grantTokens: grantTokenReads(database),
     outputs: outputReads(database, sealer.key),
+    savedRows: savedRowReads(database, sealer.key),
     reviews: reviewReads(database),
     checks: { get: (id) => readCheckMemory(database, id) },
     quality: { get: (id) => readQualityHistory(database, id) },
@@ -220,6 +222,7 @@ function createTx(transaction: Transaction, { clock, seal }: StoreOptions, conte
     },
     grantTokens: grantTokenOperations(transaction, context),
     outputs: outputOperations(transaction, context),
+    savedRows: savedRowOperations(transaction, context),
     checks: { put: (memory) => putCheckMemory(transaction, memory) },
     quality: {
       get: (id) => readQualityHistory(transaction.database, id),

@@ -31,6 +31,7 @@ export interface Tables {
   readonly refresh_tokens: { link: string; sealed: string; claimed_until: number };
   /** `encrypted` is AES-256-GCM, in hexadecimal. */
   readonly outputs: { request: string; encrypted: string };
+  readonly saved_rows: { request: string; encrypted: string; undone_by: string | null };
   readonly locks: { key: string; owner: string };
   readonly settings: { name: string; value: string };
   readonly reviews: ReviewRow;

@@ -55,6 +55,7 @@ async function stopped(t: TestContext, records = 1_500) {
     await tx.reviews.insert(sampleReview("a:1"));
     await tx.outbox.put(sampleMessage());
     await tx.outputs.insert(savedOutput);
+    await tx.savedRows.insert({ request: requestId("1"), url: "", expiresAt: 7, tables: [] });
     await tx.jobs.put({ id: "a", kind: "execute", request: requestId("1"), dueAt: 5 });
     await tx.seen.mark("event", Number.MAX_SAFE_INTEGER);
     await tx.settings.set("halted", { by: "U1" });
@@ -136,6 +137,7 @@ test("move copies every table, proves that the record is the same, and puts the 
   assert.deepEqual([kept?.plan, kept?.says], [secret, "” \u0000 \u2028 ü \\ '"], "what is encrypted opens there too");
   assert.deepEqual(await copy.grants.get(requestId("1")), sampleGrant());
   assert.deepEqual(await copy.outputs.get(requestId("1")), savedOutput);
+  assert.equal((await copy.savedRows.get(requestId("1")))?.expiresAt, 7);
   assert.deepEqual(await copy.settings.get("halted"), { by: "U1" });
   assert.equal((await copy.transact((tx) => tx.audit.append(sampleEvent()))).seq, 1_500, "and it goes on where it was");
   assert.equal(await copy.transact((tx) => tx.seen.mark("event", 9)), false);

@@ -79,6 +79,16 @@ export function storeContract(name: string, open: OpenForTest): void {
     assert.equal(await store.outputs.get(saved.request), null);
   });
 
+  rule("the saved rows of a write come back with a digest, and can be marked and erased", async (store) => {
+    const saved = { request: requestId("1"), url: "ü\0", expiresAt: now, tables: [] };
+    await store.transact((tx) => tx.savedRows.insert(saved));
+    const { digest } = await store.savedRows.get(saved.request);
+    await store.transact((tx) => tx.savedRows.markUndone(saved.request, requestId("2")));
+    assert.deepEqual(await store.savedRows.get(saved.request), { ...saved, digest, undoneBy: requestId("2") });
+    await store.transact((tx) => tx.savedRows.erase(saved.request));
+    assert.equal(await store.savedRows.get(saved.request), null);
+  });
+
   rule("work that throws leaves nothing, and its error is passed on", async (store) => {
     const fault = new Error("no");
     await assert.rejects(

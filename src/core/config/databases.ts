@@ -31,6 +31,8 @@ export interface DatabaseEntry {
   /** Columns that no login may read. Read it with `listHiddenColumns`. */
   readonly hiddenColumns?: readonly string[];
   readonly connectTimeoutMs: number;
+  /** With it, the rows before and after each write are saved. */
+  readonly undo?: { readonly keepForMs: number };
   readonly logins: Readonly<Partial<Record<LoginKind, DatabaseLogin>>>;
   readonly limits: {
     readonly read: StatementLimits & { readonly maxBytes: number };

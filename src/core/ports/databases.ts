@@ -8,6 +8,7 @@ import type { ReadEnd, ReadOrder } from "../sql/database-reads.ts";
 import type { Activity, DatabaseState, SlowQueries } from "../sql/database-state.ts";
 import type { DatabaseWrites } from "../sql/database-writes.ts";
 import type { InspectionRequest, SqlInspection } from "../sql/inspection.ts";
+import type { DatabaseUndo } from "../sql/saved-rows.ts";
 import type { SqlParser } from "../sql/statements.ts";
 import { formatList } from "../text/format-list.ts";
 import { nearest } from "../text/nearest.ts";
@@ -20,6 +21,7 @@ export interface Database extends DatabaseWrites {
   readonly monitor: DatabaseMonitor;
   readonly batches: DatabaseBatches;
   maintenance(): Promise<DatabaseMaintenance>;
+  undo(): Promise<DatabaseUndo>;
   /** Needs no connection. */
   readonly readStatements: SqlParser["readStatements"];
   /** Runs nothing of the SQL. Refuses, in words that a channel may see, if it would fail or the catalog can't be read. */

@@ -21,6 +21,7 @@ import type { OutputReads, OutputWrites } from "./outputs.ts";
 import type { LeftoverReads, PrunedRequest, PrunedRequestReads, PruningReads } from "./pruning.ts";
 import type { TableReads, TableWrites } from "./rows.ts";
 import type { RunReads, RunWrites, ScheduleReads } from "./runbooks.ts";
+import type { SavedRowReads, SavedRowWrites } from "./saved-rows.ts";
 import type { Claim, Job, JobKind, JobReads, JobRetry } from "./stored-jobs.ts";
 
 /**
@@ -47,6 +48,7 @@ export interface Store extends TableReads {
   readonly grants: GrantReads;
   readonly grantTokens: GrantTokenReads;
   readonly outputs: OutputReads;
+  readonly savedRows: SavedRowReads;
   readonly reviews: ReviewReads;
   readonly runs: RunReads;
   readonly incidents: IncidentReads;
@@ -132,6 +134,7 @@ export interface Tx extends TableWrites {
   };
   readonly grantTokens: GrantTokenReads & GrantTokenWrites;
   readonly outputs: OutputWrites;
+  readonly savedRows: SavedRowWrites;
   readonly reviews: ReviewReads & {
     insert(review: Review): Promise<void>;
     /** Compare-and-set on `revision`. Stores `next`, whose revision is one higher, and returns true. Otherwise changes nothing and returns false. */

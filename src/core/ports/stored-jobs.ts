@@ -35,6 +35,7 @@ export const allJobKinds = [
   "check-alerts",
   "prune",
   "erase-output",
+  "erase-saved-rows",
 ] as const;
 
 export type JobKind = (typeof allJobKinds)[number];

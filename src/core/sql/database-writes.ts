@@ -4,6 +4,7 @@ import type { Clock } from "../ports/clock.ts";
 import type { SqlInput } from "../records/sql.ts";
 import type { SqlNotices } from "./notices.ts";
 import type { SqlRows } from "./output.ts";
+import type { ChangedTable } from "./saved-rows.ts";
 import type { SqlTransaction } from "./transaction.ts";
 
 export interface DatabaseWrites {
@@ -23,6 +24,10 @@ export interface WriteJob {
   readonly signal: AbortSignal;
   /** The server ends the transaction if the bot is silent for this long, also during `beforeCommit`. */
   readonly idleLimitMs: number;
+  /** Called before `beforeCommit`, if the plan has `savesRows`. Returns whether they are durable. */
+  saveRows?(tables: readonly ChangedTable[]): Promise<boolean>;
+  /** For an undo, whose text is the `statement` of these rows. */
+  readonly restores?: readonly ChangedTable[];
   /** Called once, with all locks held. COMMIT is sent only after null. A text says why not. */
   beforeCommit(transaction: TransactionId, changed: ChangedRows): Promise<string | null>;
   /** Gets the counts of the statements and the server's notices so far: before `beforeCommit`, and at the end. */

@@ -1,5 +1,6 @@
 // Types for SQL in a plan: what approvers approve, and what the policy knows of its database.
 
+import type { RequestId } from "../ids.ts";
 import type { BatchPlan } from "./batch-plan.ts";
 import type { SqlMaintenance } from "./maintenance.ts";
 import type { SqlSession } from "./session.ts";
@@ -22,6 +23,9 @@ export type SqlTable = {
   readonly lacksWhere?: true;
   readonly isForeign?: true;
 };
+
+/** The rows that a write saved, and their keyed digest. */
+export type SavedRowsRef = { readonly request: RequestId; readonly digest: string };
 
 /** The `input` of the effect `sql`, all of which is in the digest. */
 export type SqlInput = SqlSession & {
@@ -67,6 +71,10 @@ export type SqlInput = SqlSession & {
   /** As in `SqlInspection`. Without `definitions`, the database was not asked. */
   readonly effects?: readonly string[];
   readonly definitions?: string;
+  /** It commits only once its rows are saved for an undo. `notRestored` has the columns that triggers set. */
+  readonly savesRows?: { readonly keepMs: number; readonly notRestored: readonly string[] };
+  /** A read shows these rows, and a write restores them. `text` then only describes it, and is never sent. */
+  readonly savedRows?: SavedRowsRef;
   /** It is one statement that runs outside a transaction. */
   readonly maintenance?: SqlMaintenance;
   /** It commits in batches of this many rows. `maxRows` and `timeoutMs` hold for all of them together. */

@@ -4,10 +4,12 @@ import { findSql } from "../../core/records/sql.ts";
 import { findSqlWrite } from "../../core/sql/write.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { readEffect } from "./read/effect.ts";
+import { savedRowHooks } from "./undo/hooks.ts";
 import { committedWrite } from "./write/effect.ts";
 
 export const databasesFeature: Feature = {
   name: "databases",
+  ...savedRowHooks,
   effect(deps, id, change) {
     const sql = findSql([change]);
     if (sql === null) return null;

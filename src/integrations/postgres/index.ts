@@ -21,6 +21,7 @@ function createDatabase(connector: Connector): Database {
     batches: createBatches(connector),
     monitor: createMonitor(connector),
     maintenance: async () => (await import("./maintenance/index.ts")).createMaintenance(connector),
+    undo: async () => (await import("./undo/port.ts")).createUndo(connector),
     readStatements: sqlParser.readStatements,
     inspect: async (request) => (await import("./inspect/inspect.ts")).inspect(connector, request),
     read: async (order) => (await import("./read/run.ts")).runRead(connector, order),

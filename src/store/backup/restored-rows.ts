@@ -4,10 +4,10 @@ import type { Backup } from "./format.ts";
 import type { Schema, TableShape } from "./schema.ts";
 
 /**
- * Leases belong to a process. A sign-in link and a grant's token work once, and may have been used since. Output must
- * not outlive its day in a backup.
+ * Leases belong to a process. A sign-in link and a grant's token work once, and may have been used since. Output and
+ * saved rows must not outlive their time in a backup.
  */
-const transientTables: readonly string[] = ["leases", "sign_ins", "grant_tokens", "outputs"];
+const transientTables: readonly string[] = ["leases", "sign_ins", "grant_tokens", "outputs", "saved_rows"];
 
 export const isBackedUp = ({ name }: TableShape): boolean => !transientTables.includes(name);
 

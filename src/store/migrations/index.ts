@@ -25,6 +25,7 @@ import { timedEdits } from "./0021-timed-edits.ts";
 import { outputs } from "./0022-outputs.ts";
 import { jobReruns } from "./0023-job-reruns.ts";
 import { workloads } from "./0024-workloads.ts";
+import { savedRows } from "./0025-saved-rows.ts";
 
 export const migrations: readonly Migration[] = [
   firstTables,
@@ -51,4 +52,5 @@ export const migrations: readonly Migration[] = [
   outputs,
   jobReruns,
   workloads,
+  savedRows,
 ];

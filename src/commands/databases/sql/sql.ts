@@ -10,6 +10,7 @@ import { onOff, optionalWord, parsedFlag, wholeNumber, word } from "../../../cor
 import { readDuration } from "../../../core/verbs/read-args.ts";
 import { plainSpacesFlag } from "../../../core/verbs/script.ts";
 import { attachedSql, sqlScriptParam, statementParam } from "./text.ts";
+import { undoParams } from "./undo/params.ts";
 
 export const sql = defineChange({
   name: sqlVerb,
@@ -44,22 +45,27 @@ export const sql = defineChange({
     write: onOff("run a SELECT as a write, because a function in it changes rows"),
     json: onOff("send the rows as a file of JSON lines, with exact values"),
     timeout: parsedFlag({ usage: "DURATION", summary: "the time limit; the database's own if left out" }, readDuration),
+    ...undoParams,
   },
   attachment: attachedSql,
-  needs: ["systems", "policy", "checks", "clusters", "clock", "namedQueries"],
+  needs: ["systems", "policy", "checks", "clusters", "clock", "namedQueries", "savedWrites"],
   observe: async (ports, args, context) => {
     const database = findDatabase(ports.systems, args.database);
     if (isRefusal(database)) return database;
-    const [{ chooseSql }, { observeSql }, { draftSql }, { withBatchPlan }] = await Promise.all([
+    const id = args.undo ?? args.savedRows;
+    if (id !== undefined) return (await import("./undo/plan.ts")).planSavedRows(ports, { database, id, args }, context);
+    const [{ chooseSql }, { observeSql }, { draftSql }, { withBatchPlan }, { withUndoForecast }] = await Promise.all([
       import("./named.ts"),
       import("./observe.ts"),
       import("./draft.ts"),
       import("./batches.ts"),
+      import("./undo/forecast.ts"),
     ]);
     const wanted = await chooseSql(ports.namedQueries(), database, args);
     const facts = isRefusal(wanted) ? wanted : await observeSql(ports, { database, ...wanted }, context);
     const planned = isRefusal(facts) ? facts : await withBatchPlan(database, facts);
-    return isRefusal(planned) ? planned : draftSql(planned, context);
+    if (isRefusal(planned)) return planned;
+    return withUndoForecast(draftSql(planned, context), { ...planned, database, noUndo: args.noUndo }, context);
   },
   decide: (draft) => draft,
   // An agent can't fill in a form, and the refusal names what is missing.

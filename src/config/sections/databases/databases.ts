@@ -17,6 +17,7 @@ import { checkKnownName } from "../../suggestion.ts";
 import { limits, timeLimit } from "./limits.ts";
 import { logins, passwordKeys } from "./logins.ts";
 import { sessionKeys } from "./session.ts";
+import { undo } from "./undo.ts";
 
 const placeSyntax = /^([\w.-]+):([a-z0-9-]+)\/([a-z0-9.-]+)$/;
 const checkPlace = checkThatText((text) => placeSyntax.test(text), "is not written as CLUSTER:NAMESPACE/NAME.");
@@ -64,6 +65,7 @@ const entry = s.object(
     connectTimeout: timeLimit("The longest time to connect and sign in.", "5s"),
     logins,
     limits,
+    undo,
   },
   { check: transportProblems },
 );

@@ -12,9 +12,10 @@ import type { Deps } from "../../../dispatch/deps.ts";
 import { goesThroughFreezes } from "../../../dispatch/emergencies/read-freezes.ts";
 import { checkMayWrite } from "../../../dispatch/execute/may-write.ts";
 import { shutdownReason } from "../../../dispatch/execute/verify.ts";
-import { readSavedResult, storeOutput } from "../../../dispatch/output/save.ts";
+import { type RedactedOutput, readSavedResult, storeOutput } from "../../../dispatch/output/save.ts";
 import { redactSqlOutput } from "../../../dispatch/output/sql/save.ts";
 import { findApprovedDatabase } from "../approved-database.ts";
+import { showSavedRows } from "../undo/show.ts";
 import { interrupted, notRun, readOutcome, readOutput } from "./result.ts";
 
 /** The time that executions get at a shutdown. */
@@ -39,7 +40,9 @@ export async function runApprovedRead(deps: Deps, { id, change, signal }: Approv
   const database = findApprovedDatabase(deps, change);
   if (isRefusal(database)) return notRun(database);
   const input = change.input as SqlInput;
-  const statements = /[;\\]/.test(input.text) ? await database.readStatements(input.text) : undefined;
+  const { savedRows } = input;
+  const mayBeScript = savedRows === undefined && /[;\\]/.test(input.text);
+  const statements = mayBeScript ? await database.readStatements(input.text) : undefined;
   if (isRefusal(statements)) return notRun(statements);
   const limits = database.entry.limits.read;
   const over = new AbortController();
@@ -57,6 +60,10 @@ export async function runApprovedRead(deps: Deps, { id, change, signal }: Approv
     signal: withGraceAtShutdown(deps, signal, over.signal),
     checkBeforeSend: () => checkMayRead(deps, id),
   };
+  if (savedRows !== undefined) {
+    const shown = await showSavedRows(deps, database, { ref: savedRows, order }).finally(() => over.abort("over"));
+    return isRefusal(shown) ? notRun(shown) : store(deps, { id, signal }, shown);
+  }
   const end = await database.read(order).finally(() => over.abort("over"));
   if (isRefusal(end)) return order.signal.aborted ? interrupted : notRun(end);
   return end.kind === "aborted" ? interrupted : save(deps, { id, signal, order, input }, end);
@@ -90,7 +97,13 @@ type Running = Pick<ApprovedRead, "id" | "signal"> & { readonly order: ReadOrder
 async function save(deps: Deps, { id, signal, order, input }: Running, end: ReadEnd): Promise<GoalOutcome> {
   const original = { ...readOutput(end, order), asJson: input.asJson };
   const output = await redactSqlOutput(original, deps.ownSecretValues?.() ?? []);
-  const outcome = readOutcome(end, order, output.tables);
+  return store(deps, { id, signal }, { output, outcome: readOutcome(end, order, output.tables) });
+}
+
+type Result = { readonly output: RedactedOutput; readonly outcome: ReturnType<typeof readOutcome> };
+
+async function store(deps: Deps, { id, signal }: Pick<Running, "id" | "signal">, result: Result): Promise<GoalOutcome> {
+  const { output, outcome } = result;
   for (let attempt = 1; attempt <= saveAttempts; attempt += 1) {
     try {
       // Another replica may have cancelled it.

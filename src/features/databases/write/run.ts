@@ -11,6 +11,7 @@ import type { Deps } from "../../../dispatch/deps.ts";
 import { leaseMs } from "../../../dispatch/execute/context.ts";
 import type { EffectStep } from "../../../dispatch/handling.ts";
 import { readSavedResult } from "../../../dispatch/output/save.ts";
+import { listSavedNotes, writeWithSavedRows } from "../undo/write.ts";
 import { checkBeforeCommit } from "./before-commit.ts";
 import { findOutcome } from "./find-outcome.ts";
 import {
@@ -55,14 +56,18 @@ export async function runTransaction(write: Write, database: Database): Promise<
   };
   const beforeCommit: WriteJob["beforeCommit"] = (id, changed) => {
     warningsBeforeCommit = report.notices.warnings;
-    transaction = { ...id, changes: [formatChanges(changed, sql), ...listWarnings(report, changed, sql)].join(" ") };
+    const saved = listSavedNotes(request.id, { ...sql, database: step.change.on }, changed);
+    transaction = {
+      ...id,
+      changes: [formatChanges(changed, sql), ...listWarnings(report, changed, sql), ...saved].join(" "),
+    };
     const record = { says: `Committing transaction ${id.id}. ${transaction.changes}`, transaction };
     return checkBeforeCommit(deps, { ...step, request, record });
   };
   const startedAt = clock.now();
   // The lease is renewed after the last statement. So the server ends the transaction of a silent bot before its lease ends.
   const job = { requestId: request.id, sql, clock, signal: watch.mustStop, idleLimitMs: leaseMs, beforeCommit };
-  const end = await database.write({ ...job, onReport });
+  const end = await writeWithSavedRows(deps, database, { ...job, onReport });
   const warnedAtCommit = report.notices.warnings > warningsBeforeCommit;
   const result = await toResult(write, end, { transaction, tookMs: clock.now() - startedAt, warnedAtCommit });
   const notices = listForRequester(report, sql);

@@ -7,6 +7,7 @@ import { warnOfHiddenRows } from "../hidden-rows.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { sqlParser } from "../statements/index.ts";
+import { startRowHooks } from "../undo/start.ts";
 import { readCounts, subtractCounts, toChangedRows } from "./count.ts";
 import { readServerRun } from "./outcome.ts";
 import type { Write } from "./reach.ts";
@@ -77,10 +78,13 @@ async function prepare(
   await transaction.tryQuery(checkConnection);
   const server = await readServerRun(transaction);
   const before = await readCounts(transaction);
+  const hooks = await startRowHooks(transaction, write);
+  if (hooks.kind !== "hooks") return hooks;
 
   const ran = await (write.runStatements ?? runStatements)(transaction, {
     ...write,
     reporter,
+    send: hooks.send,
     limits: write.connector.entry.limits.read,
   });
   if (ran.kind !== "ran") return ran;
@@ -93,6 +97,8 @@ async function prepare(
   if (sql.isExact && changed.total !== sql.maxRows) return { kind: "too-few-rows", changed };
   const unapproved = await (write.findUnapproved ?? findUnapproved)(transaction, write, counts);
   if (unapproved !== null) return unapproved;
+  const unfinished = await hooks.finish(changed);
+  if (unfinished !== null) return unfinished;
 
   const caveats = await warnOfHiddenRows(transaction.session, write.connector.entry.name, sql);
   if (runsCode(write)) await transaction.resetSession();

@@ -17,6 +17,7 @@ export interface Script extends Pick<WriteJob, "sql" | "clock"> {
   /** For returned rows, where the plan has none. */
   readonly limits: RowLimits;
   readonly reporter: Reporter;
+  readonly send: Transaction["queryAsLogin"];
 }
 
 export interface Ran {
@@ -45,7 +46,7 @@ export async function runStatements(transaction: Transaction, script: Script): P
     const values = ownValues(parameters, sql.values);
     const findFilled = await watchFilling(transaction, statement);
     try {
-      const { tag, ...rows } = await transaction.queryAsLogin(text, {
+      const { tag, ...rows } = await script.send(text, {
         ...room,
         statement,
         values,

@@ -44,6 +44,8 @@ interface ApprovedOptions extends QueryOptions {
   readonly withinMs: number;
   /** The statement that the text stands for. If it is DDL, it runs as the plan's owner. */
   readonly statement?: SqlStatement | undefined;
+  /** The bot's own, which override the plan's. They last until the end of the transaction. */
+  readonly settings?: SqlSession["settings"];
 }
 
 export class Transaction {
@@ -127,12 +129,13 @@ export class Transaction {
     return this.#queryApproved(text, { ...options, statement, withinMs });
   }
 
-  async #queryApproved(text: string, { statement, ...options }: ApprovedOptions): Promise<QueryResult> {
+  async #queryApproved(text: string, { statement, settings, ...options }: ApprovedOptions): Promise<QueryResult> {
     const { sql = {} } = this.#settings;
     const { owner, statementTimeoutMs = Infinity } = sql;
     await this.#setAll(this.#loginPlanning, options.withinMs);
     await setLocal(this.session, {
       ...sessionSettings(sql),
+      ...settings,
       ...(statement && statementTimeoutMs < options.withinMs && { statement_timeout: String(statementTimeoutMs) }),
       ...(statement && owner !== undefined && runsAsOwner(statement) && { role: owner }),
     });

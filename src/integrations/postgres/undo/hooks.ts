@@ -1,0 +1,12 @@
+// What saving rows, or restoring them, adds to the transaction of a write.
+
+import type { ChangedRows, RollbackCause } from "../../../core/sql/database-writes.ts";
+import type { Transaction } from "../write/transaction.ts";
+
+export interface RowHooks {
+  readonly kind: "hooks";
+  /** Sends one of the write's statements. */
+  readonly send: Transaction["queryAsLogin"];
+  /** Called after the count, with all locks held. It leaves the transaction at `useCatalog`. */
+  finish(changed: ChangedRows): Promise<RollbackCause | null>;
+}

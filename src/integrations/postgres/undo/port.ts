@@ -1,0 +1,60 @@
+// Answers the questions about an undo that need only the catalog.
+
+import { listAt } from "../../../core/json/json.ts";
+import { tryJson } from "../../../core/json/read-json.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { type DatabaseUndo, listNotRestored } from "../../../core/sql/saved-rows.ts";
+import { visible } from "../../../core/text/visible.ts";
+import { beginReadOnly } from "../inspect/explain.ts";
+import type { Connector, Session } from "../port.ts";
+import { QueryError } from "../query-error.ts";
+import { findAltered } from "./catalog.ts";
+import { planSaving } from "./plan.ts";
+import { listReadable } from "./readable.ts";
+import { buildUndo } from "./statement.ts";
+
+const withinMs = 10_000;
+
+export function createUndo(connector: Connector): DatabaseUndo {
+  return {
+    forecast: (sql, statements) =>
+      inCatalog(connector, "write", async (session, path) => {
+        const plan = await planSaving(session, { sql, statements }, path);
+        if (plan.kind === "none") return plan;
+        return { kind: plan.kind, notRestored: listNotRestored([...plan.tables.values()].map(({ shape }) => shape)) };
+      }),
+    statement(tables) {
+      const { text, bound } = buildUndo(tables);
+      return { text, values: bound.map(() => "[]") };
+    },
+    checkShapes: (shapes) =>
+      inCatalog(connector, "write", async (session) => {
+        const altered = await findAltered(session, shapes);
+        return altered === null
+          ? null
+          : refuse("no-history", visible(altered), "Restore the rows with SQL of your own.");
+      }),
+    listReadable: (shapes) => inCatalog(connector, "read", (session) => listReadable(session, shapes, connector.entry)),
+  };
+}
+
+async function inCatalog<T>(
+  connector: Connector,
+  login: "read" | "write",
+  work: (session: Session, path: readonly string[]) => Promise<T>,
+): Promise<T | Refusal> {
+  try {
+    return await connector.withSession({ login, withinMs }, async (session) => {
+      await beginReadOnly(session, withinMs);
+      const { rows } = await session.query("SELECT pg_catalog.array_to_json(pg_catalog.current_schemas(true))");
+      await session.query("SET LOCAL search_path = pg_catalog");
+      const result = await work(session, listAt(tryJson(rows[0]?.[0] ?? "")).map(String));
+      await session.query("ROLLBACK");
+      return result;
+    });
+  } catch (error) {
+    if (!(error instanceof QueryError)) throw error;
+    const message = `The bot can't read the catalog of database ${connector.entry.name}: ${error.message}.`;
+    return refuse("target-unreachable", message, "Try again.");
+  }
+}
