@@ -57,7 +57,6 @@ async function finish(card) {
   const asked = messageText(card);
   await approve(testEnv, ben, card);
   await eventually("its end", () => hasEnded(currentText(testEnv, card)));
-  if (process.env.SHOW) console.log(asked, "\n=>", currentText(testEnv, card));
   return { id: idOf(card), asked, ended: currentText(testEnv, card) };
 }
 const run = async (command: string, user = ana) => finish(await requestChange(testEnv, user, command));
@@ -67,7 +66,7 @@ test("Guarantee (SQL): an undo is a new request, decided as the write that it is
   const before = await dumpRows(shop, "orders", "items");
   const { id, asked, ended } = await run("sql shop --max-rows 5 -- DELETE FROM orders WHERE id = 1");
   deletion = id;
-  assert.match(asked, /Undo: +possible for 2 hours after the write/);
+  assert.match(asked, /Undo: +possible for 2h after the write/);
   assert.match(ended, /is done.*Its rows are saved/s);
   const press = async () => pressLabel(testEnv, ana, await cardOf(testEnv, id), "Plan the undo");
   await waitForEphemeral(testEnv, ana, /1 to insert again in public.items/, press);
@@ -121,7 +120,7 @@ test("the write of a private incident is undone only there", async () => {
     const findCard = () =>
       slack.directMessages(ben).find((one) => one.text.includes(id) && messageText(one).includes("Cancel"));
     await approve(testEnv, ben, await slack.waitUntil(findCard, "its card", 60_000));
-    await waitForPost(testEnv, room, new RegExp(`${id} is done`));
+    await waitForPost(testEnv, room, new RegExp(`^(?=.*${id}).*Committed after`));
     return id;
   };
   const id = await runInRoom("sql shop --rows 1 -- DELETE FROM orders WHERE id = 5", /r-\w+ waits/);
