@@ -1,6 +1,6 @@
 // Stores the rows before and after a write encrypted.
 import { createHmac } from "node:crypto";
-import type { SavedRowReads, SavedRowWrites } from "../core/ports/saved-rows.ts";
+import type { SavedRowReads, SavedRowWrites } from "../core/ports/outputs.ts";
 import type { SavedRows } from "../core/sql/saved-rows.ts";
 import type { Transaction } from "./backend.ts";
 import { type Database, toStatement } from "./dialect.ts";

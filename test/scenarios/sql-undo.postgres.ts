@@ -9,7 +9,7 @@ import { eventually } from "../faults/history/fleet.ts";
 import { dumpRows } from "../integrations/postgres/undo/stage.ts";
 import { createDatabase, startDatabaseServer } from "../postgres/databases.ts";
 import { sql } from "../postgres/fresh.ts";
-import { approve, cardOf, idOf, messageText, requestChange, requestIn, sendCommand } from "../support/chat.ts";
+import { approve, idOf, messageText, requestChange, requestIn, sendCommand } from "../support/chat.ts";
 import { declareIncident, pressLabel, waitForEphemeral, waitForPost } from "../support/incidents.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { currentText, hasEnded } from "../support/sql-writes.ts";
@@ -57,18 +57,18 @@ async function finish(card) {
   const asked = messageText(card);
   await approve(testEnv, ben, card);
   await eventually("its end", () => hasEnded(currentText(testEnv, card)));
-  return { id: idOf(card), asked, ended: currentText(testEnv, card) };
+  return { id: idOf(card), card, asked, ended: currentText(testEnv, card) };
 }
 const run = async (command: string, user = ana) => finish(await requestChange(testEnv, user, command));
 let deletion = "";
 
 test("Guarantee (SQL): an undo is a new request, decided as the write that it is", async () => {
   const before = await dumpRows(shop, "orders", "items");
-  const { id, asked, ended } = await run("sql shop --max-rows 5 -- DELETE FROM orders WHERE id = 1");
+  const { id, card, asked, ended } = await run("sql shop --max-rows 5 -- DELETE FROM orders WHERE id = 1");
   deletion = id;
   assert.match(asked, /Undo: +possible for 2h after the write/);
   assert.match(ended, /is done.*Its rows are saved/s);
-  const press = async () => pressLabel(testEnv, ana, await cardOf(testEnv, id), "Plan the undo");
+  const press = () => pressLabel(testEnv, ana, card, "Plan the undo");
   await waitForEphemeral(testEnv, ana, /1 to insert again in public.items/, press);
   assert.match(await say(`undo ${id}`, chloe), /leads-write/);
   assert.match(await say(`sql shop find-order --undo ${id}`), /--undo takes no SQL, no named query/);
@@ -119,7 +119,9 @@ test("the write of a private incident is undone only there", async () => {
     const id = requestIn((await waitForPost(testEnv, room, title)).text.match(/r-\w+ waits/)[0]);
     const findCard = () =>
       slack.directMessages(ben).find((one) => one.text.includes(id) && messageText(one).includes("Cancel"));
-    await approve(testEnv, ben, await slack.waitUntil(findCard, "its card", 60_000));
+    const card = await slack.waitUntil(findCard, "its card", 60_000);
+    await testEnv.idle();
+    await approve(testEnv, ben, card);
     await waitForPost(testEnv, room, new RegExp(`^(?=.*${id}).*Committed after`));
     return id;
   };

@@ -17,11 +17,10 @@ import type { Schedule } from "../records/run.ts";
 import type { AccountLink, SignIn } from "../records/sign-in.ts";
 import type { IssuedToken } from "./clusters.ts";
 import type { IncidentReads, IncidentWrites } from "./incidents.ts";
-import type { OutputReads, OutputWrites } from "./outputs.ts";
+import type { OutputReads, OutputWrites, SavedRowReads, SavedRowWrites } from "./outputs.ts";
 import type { LeftoverReads, PrunedRequest, PrunedRequestReads, PruningReads } from "./pruning.ts";
 import type { TableReads, TableWrites } from "./rows.ts";
 import type { RunReads, RunWrites, ScheduleReads } from "./runbooks.ts";
-import type { SavedRowReads, SavedRowWrites } from "./saved-rows.ts";
 import type { Claim, Job, JobKind, JobReads, JobRetry } from "./stored-jobs.ts";
 
 /**

@@ -50,7 +50,7 @@ export interface SavedRows {
 
 /** `why` is a sentence that a channel may see. */
 export type NoUndo = { readonly kind: "none"; readonly why: string };
-export type UndoForecast = NoUndo | { readonly kind: "possible"; readonly notRestored: readonly string[] };
+type UndoForecast = NoUndo | { readonly kind: "possible"; readonly notRestored: readonly string[] };
 
 export interface DatabaseUndo {
   /** Reads only the catalog. */

@@ -2,7 +2,7 @@
 
 import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import type { RequestId } from "../../../core/ids.ts";
-import type { StoredRows } from "../../../core/ports/saved-rows.ts";
+import type { StoredRows } from "../../../core/ports/outputs.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { SavedRowsRef } from "../../../core/sql/input.ts";
 import { findSqlWrite } from "../../../core/sql/write.ts";

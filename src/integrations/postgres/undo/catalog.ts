@@ -26,7 +26,7 @@ export interface Table {
   readonly triggers: readonly TableTrigger[];
 }
 
-export interface Column extends SavedColumn {
+interface Column extends SavedColumn {
   readonly isAlwaysIdentity: boolean;
   readonly canSelect: boolean;
   readonly canInsert: boolean;

@@ -1,6 +1,6 @@
 // Writes what stands in place of SQL on the card, in the plan and in the audit log of a request for saved rows.
 
-import type { StoredRows } from "../../../../core/ports/saved-rows.ts";
+import type { StoredRows } from "../../../../core/ports/outputs.ts";
 import { countChanges } from "../../../../core/sql/saved-rows.ts";
 import type { SqlSession } from "../../../../core/sql/session.ts";
 import { visible } from "../../../../core/text/visible.ts";
