@@ -11,14 +11,14 @@ const maxListed = 5;
 
 export const emptyReport: WriteReport = { statements: [], notices: { lines: [], warnings: 0, meanings: [] } };
 
-/** A notice can quote any row. A denial of reads refuses all SQL but a named write that returns no rows. */
-const maySeeNotices = ({ name, kind, otherKinds = [] }: SqlInput): boolean =>
-  name === undefined || kind === "ddl" || otherKinds.includes("read");
+/** A notice can quote any row, and in an undo a saved one. A denial of reads does not refuse a named write without rows. */
+const maySeeNotices = ({ name, kind, otherKinds = [], savedRows }: SqlInput): boolean =>
+  savedRows === undefined && (name === undefined || kind === "ddl" || otherKinds.includes("read"));
 
 export function listWarnings(report: WriteReport, changed: ChangedRows, sql: SqlInput): readonly string[] {
   const where = maySeeNotices(sql)
     ? "Only the requester gets the text."
-    : "A named write that returns no rows shows no text of a warning.";
+    : "Nobody gets the text, since it may quote rows.";
   const ofServer = report.notices.warnings === 0 ? [] : [formatWarnings(report.notices), where];
   return [...ofServer, ...(sql.maxRows === 0 ? [] : listZeroWarnings(report, changed, sql)), ...(report.caveats ?? [])];
 }
