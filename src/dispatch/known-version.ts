@@ -5,7 +5,6 @@ import { helmUpgradeVerb, releaseIn } from "../core/records/helm.ts";
 import { type Plan, settingChanges } from "../core/records/plan.ts";
 import type { Request } from "../core/records/request.ts";
 import { findSql } from "../core/records/sql.ts";
-import { findLongWork } from "../core/sql/long-work.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { Deps } from "./deps.ts";
 import { findVerb } from "./hooks.ts";
@@ -25,7 +24,8 @@ export function versionMismatch(deps: Pick<Deps, "verbs" | "features">, { invoca
 export function planSchema({ name, schema = 1 }: AnyAction, plan: Pick<Plan, "changes" | "timed" | "returns">): number {
   const isEditViaHelm = name !== helmUpgradeVerb && releaseIn(plan.changes)?.action === "upgrade";
   const isOfWorkload = settingChanges(plan.changes).some(({ before, after }) => at(after ?? before, "workload"));
-  const isLongSql = findLongWork(findSql(plan.changes) ?? {}) !== null;
+  const sql = findSql(plan.changes);
+  const isLongSql = (sql?.maintenance ?? sql?.batches) !== undefined;
   return (
     schema +
     Number(isLongSql) +
