@@ -7,7 +7,8 @@ import { createDatabase, startDatabaseServer, type TestDatabase } from "../postg
 import { sql } from "../postgres/fresh.ts";
 import { approve, cardOf, sendCommand } from "../support/chat.ts";
 import { noRateLimit } from "../support/runbooks.ts";
-import { currentText, hasEnded, withWrites } from "../support/sql-writes.ts";
+import { withMaintenance } from "../support/sql-maintenance.ts";
+import { currentText, hasEnded } from "../support/sql-writes.ts";
 import { ana, ben, startTestEnv, type Teardown } from "../support/test-env.ts";
 
 /** `differs` is a fault: the bot said that it was done, or changed something, and psql's result is another. */
@@ -59,7 +60,7 @@ function compare(bot: readonly string[], other: readonly string[]): readonly str
 
 export async function startTwins(t: Teardown) {
   const [ours, theirs] = await Promise.all([createTwin(t), createTwin(t)]);
-  const config = withWrites(ours);
+  const config = withMaintenance(ours);
   const testEnv = await startTestEnv(t, { config, slack: { limits: "off" } });
   await testEnv.startBot({ pace: noRateLimit });
   let known: readonly string[] = [];
