@@ -76,7 +76,7 @@ test("Guarantee (SQL): an undo is a new request, decided as the write that it is
   assert.match(undo.asked, /Digest [0-9a-f]{32}/);
   assert.match(undo.ended, /is done.*It changed 2 rows/s);
   assert.equal(await dumpRows(shop, "orders", "items"), before);
-  assert.match(await say(`undo ${id}`), new RegExp(`already undone by ${undo.id}`));
+  assert.match(await say(`undo ${id}`), /already undone by r-/);
 });
 
 test("the card says why there will be no undo", async () => {

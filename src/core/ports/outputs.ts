@@ -46,3 +46,14 @@ export interface SavedRowWrites {
   markUndone(request: RequestId, by: RequestId): Promise<void>;
   erase(request: RequestId): Promise<void>;
 }
+
+/** What the store keeps only for a time, and leaves out of backups. */
+export interface ExpiringReads {
+  readonly outputs: OutputReads;
+  readonly savedRows: SavedRowReads;
+}
+
+export interface ExpiringWrites {
+  readonly outputs: OutputWrites;
+  readonly savedRows: SavedRowWrites;
+}

@@ -17,7 +17,7 @@ import type { Schedule } from "../records/run.ts";
 import type { AccountLink, SignIn } from "../records/sign-in.ts";
 import type { IssuedToken } from "./clusters.ts";
 import type { IncidentReads, IncidentWrites } from "./incidents.ts";
-import type { OutputReads, OutputWrites, SavedRowReads, SavedRowWrites } from "./outputs.ts";
+import type { ExpiringReads, ExpiringWrites } from "./outputs.ts";
 import type { LeftoverReads, PrunedRequest, PrunedRequestReads, PruningReads } from "./pruning.ts";
 import type { TableReads, TableWrites } from "./rows.ts";
 import type { RunReads, RunWrites, ScheduleReads } from "./runbooks.ts";
@@ -28,7 +28,7 @@ import type { Claim, Job, JobKind, JobReads, JobRetry } from "./stored-jobs.ts";
  * a transaction or none of it. If `work` throws, it is rolled back and the error is passed on. Throws
  * `StoreUnavailable` if the disk is full, read-only, gone or hangs past the deadline. The write is then not guaranteed.
  */
-export interface Store extends TableReads {
+export interface Store extends TableReads, ExpiringReads {
   /** `reads` names a request that the work will read, so that one query can serve several waiting transactions. */
   transact<T>(work: (tx: Tx) => Promise<T>, reads?: { readonly request: RequestId }): Promise<T>;
   /** No other process can have it open, so anything that another runner held is stale. */
@@ -46,8 +46,6 @@ export interface Store extends TableReads {
   readonly settings: { get(name: SettingName): Promise<Json | null> };
   readonly grants: GrantReads;
   readonly grantTokens: GrantTokenReads;
-  readonly outputs: OutputReads;
-  readonly savedRows: SavedRowReads;
   readonly reviews: ReviewReads;
   readonly runs: RunReads;
   readonly incidents: IncidentReads;
@@ -66,7 +64,7 @@ export interface Store extends TableReads {
   close(): Promise<void>;
 }
 
-export interface Tx extends TableWrites {
+export interface Tx extends TableWrites, ExpiringWrites {
   readonly requests: RequestReads & {
     insert(request: Request): Promise<void>;
     /** Compare-and-set on `revision`. Stores `next`, whose revision is one higher, and returns true. Otherwise changes nothing and returns false. */
@@ -132,8 +130,6 @@ export interface Tx extends TableWrites {
     replace(next: Grant, expectedRevision: number): Promise<boolean>;
   };
   readonly grantTokens: GrantTokenReads & GrantTokenWrites;
-  readonly outputs: OutputWrites;
-  readonly savedRows: SavedRowWrites;
   readonly reviews: ReviewReads & {
     insert(review: Review): Promise<void>;
     /** Compare-and-set on `revision`. Stores `next`, whose revision is one higher, and returns true. Otherwise changes nothing and returns false. */
