@@ -2,7 +2,6 @@
 import { execFile } from "node:child_process";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { parse, stringify } from "yaml";
 import { eventually } from "../faults/history/fleet.ts";
 import { createDatabase, startDatabaseServer, type TestDatabase } from "../postgres/databases.ts";
 import { sql } from "../postgres/fresh.ts";
