@@ -3,6 +3,7 @@
 import { troubleNotice } from "./after-change/notice.ts";
 import { autoUndoNotice } from "./auto-undo/notice.ts";
 import type { Messages } from "./deps.ts";
+import { formatRequestAgainHint } from "./parse/command-text.ts";
 import { auditLine } from "./render/audit-line.ts";
 import { closeAnnouncement } from "./request/announcement.ts";
 import { buildCard, buildReplacedCard, requestMessages } from "./request/messages.ts";
@@ -14,6 +15,7 @@ export const messages: Messages = {
   cardOf: buildCard,
   closeAnnouncement,
   messagesOf: requestMessages,
+  formatRequestAgainHint,
   refreshCard,
   replacedCardOf: buildReplacedCard,
   troubleNotice,

@@ -13,7 +13,6 @@ import { clusterConfig } from "../cluster-config.ts";
 import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
 import type { ApplyOutcome, ChangeStep, EarlyOutcome, ExecutionContext } from "../handling.ts";
 import { beforeChange, changeExecutor, firstResult } from "../hooks.ts";
-import { formatRequestAgainHint } from "../parse/command-text.ts";
 import { applyEffectChange } from "./apply-effect.ts";
 import { awaitChangeBefore } from "./await-change.ts";
 import { leaseMs, type MaySend, planAgain, writeDeadlineMs } from "./context.ts";
@@ -290,5 +289,5 @@ async function replanChange(
   const deletesNoMore = plan.timesGrown === request.plan.timesGrown;
   if (replanned !== undefined && deletesNoMore && hasSameMeaning(replanned, approved)) return replanned;
   const message = `${name} changed after the approval, so the approved change no longer fits. Nothing was written to it.`;
-  return refuse("plan-drifted", message, formatRequestAgainHint(execution.deps.verbs, request));
+  return refuse("plan-drifted", message, execution.deps.messages.formatRequestAgainHint(execution.deps.verbs, request));
 }
