@@ -18,19 +18,13 @@ export function versionMismatch(deps: Pick<Deps, "verbs" | "features">, { invoca
 
 /**
  * An older replica would replan another verb's Helm upgrade as a patch, and would make a timed edit without its return.
- * It can neither set nor end a freeze of one workload, and would take long SQL for one transaction.
+ * It can neither set nor end a freeze of one workload, and would run SQL in another zone, as another role or without its undo.
  * So each of these makes a plan's schema one higher.
  */
 export function planSchema({ name, schema = 1 }: AnyAction, plan: Pick<Plan, "changes" | "timed" | "returns">): number {
   const isEditViaHelm = name !== helmUpgradeVerb && releaseIn(plan.changes)?.action === "upgrade";
   const isOfWorkload = settingChanges(plan.changes).some(({ before, after }) => at(after ?? before, "workload"));
-  const sql = findSql(plan.changes);
-  const isLongSql = (sql?.maintenance ?? sql?.batches) !== undefined;
-  return (
-    schema +
-    Number(isLongSql) +
-    Number(isEditViaHelm) +
-    Number(isOfWorkload) +
-    Number((plan.timed ?? plan.returns) !== undefined)
-  );
+  const isNewerSql = findSql(plan.changes)?.format !== undefined;
+  const isTimed = (plan.timed ?? plan.returns) !== undefined;
+  return schema + [isEditViaHelm, isOfWorkload, isNewerSql, isTimed].filter(Boolean).length;
 }

@@ -16,7 +16,7 @@ const plans = [
   { kind: "ddl", maintenance: { task: "vacuum", risk: "vacuum-full" } },
   { kind: "write", batches: { size: 10 }, maxRows: 1_000 },
 ].map((work) => {
-  const sql = { text: "", maxRows: null, countable: true, timeoutMs: 1, tables: [], ...work };
+  const sql = { format: 2, text: "", maxRows: null, countable: true, timeoutMs: 1, tables: [], ...work };
   return {
     changes: [sqlChange({ name: "shop", environment: "production", workloads: [] }, sql, "r-1")],
     risks: sqlRisks(sql),
@@ -69,4 +69,6 @@ test("the lint and can-i know the risks", () => {
 
 test("their plans have a higher schema than a replica of 0.2.0 runs or recovers", () => {
   for (const plan of plans) assert.ok(planSchema({ name: "sql", schema: 1 }, plan) > 1);
+  const schemaOf = (input) => planSchema({ name: "sql" }, { changes: [{ ...plans[0].changes[0], input }] });
+  assert.deepEqual([{ kind: "write" }, { kind: "write", format: 2 }].map(schemaOf), [1, 2]);
 });
