@@ -41,12 +41,12 @@ export function loginsSql(logins: readonly NewLogin[], scope: LoginScope): strin
 
 /** The role pg_read_all_data is not used, because it covers password hashes and the server's other databases. */
 function grants({ kind, user }: NewLogin, { schemas, owner }: LoginScope): readonly string[] {
-  if (kind === "monitor") return [`GRANT pg_monitor, pg_signal_backend TO ${user};`];
   const where = `SCHEMA ${schemas.map(quote).join(", ")}`;
   const grantAll = (rights: string, objects: string) => [
     `GRANT ${rights} ON ALL ${objects} IN ${where} TO ${user};`,
     `ALTER DEFAULT PRIVILEGES ${owner === "" ? "" : `FOR ROLE ${quote(owner)} `}IN ${where} GRANT ${rights} ON ${objects} TO ${user};`,
   ];
+  if (kind === "monitor") return [`GRANT pg_monitor, pg_signal_backend TO ${user};`, ...grantAll("SELECT", "SEQUENCES")];
   const usage = `GRANT USAGE ON ${where} TO ${user};`;
   if (kind === "read") return [usage, ...grantAll("SELECT", "TABLES")];
   return [

@@ -63,6 +63,25 @@ export interface DatabaseState extends Activity {
   readonly idAges: readonly IdAge[] | null;
   /** The roles that have a connection limit. */
   readonly roleLimits: readonly { readonly user: string; readonly limit: number }[] | null;
+  /** The pids of running queries that differ only in their values. Only the oldest sessions are in a group. */
+  readonly queryGroups: readonly (readonly number[])[];
+  readonly sequences: readonly SequenceUse[] | null;
+  readonly invalidIndexes: readonly InvalidIndex[] | null;
+}
+
+export interface SequenceUse {
+  readonly name: string;
+  /** The column whose type ends with the sequence, or before it. */
+  readonly column: { readonly name: string; readonly type: string } | null;
+  readonly left: number;
+  /** Of the way from its start to that end; at most 1. */
+  readonly share: number;
+}
+
+export interface InvalidIndex {
+  readonly name: string;
+  readonly table: string;
+  readonly isUnique: boolean;
 }
 
 export interface ServerSettings {

@@ -26,7 +26,7 @@ export function problemsParts(problems: readonly Problem[], view: SessionView): 
 function problemParts(problem: Problem, view: SessionView): readonly Piece[] {
   const { kind, level, title, details, next, culprits = [], clients = [] } = problem;
   const owners = formatOwners(clients, view);
-  const whose = kind === "connections" ? owners : owners.slice(0, 2).map((line) => `Waiting: ${line}`);
+  const whose = kind === "connections" || kind === "pile-up" ? owners : owners.slice(0, 2).map((line) => `Waiting: ${line}`);
   return [
     { kind: "text", icon: level === "outage" ? "stop" : "warn", text: [bold(capitalize(title))] },
     ...(details.length + whose.length === 0 ? [] : [small([...details, ...whose].join("\n"))]),
@@ -72,6 +72,9 @@ export function formatFigures({ version, isStandby, sessions, settings, replicas
   ];
   return figures.filter((figure) => figure !== false).join(" · ");
 }
+
+/** Applications may use a pooler that the bot does not. */
+export const neverSeen = "The bot does not see the server's CPU or disk, or clients that wait in a pool.";
 
 export const unseenParts = (unseen: readonly string[]): readonly Piece[] =>
   unseen.length === 0 ? [] : [{ kind: "text", icon: "warn", text: [unseen.join("\n")] }];

@@ -15,7 +15,7 @@ import type { Problem } from "./judge/problem.ts";
 import { readWorkloadAddresses } from "./pod-addresses.ts";
 import { failureParts, formatFailure, isOnlyAboutBot } from "./render-failure.ts";
 import { runButton, type SessionView, small } from "./render-session.ts";
-import { formatFigures, maxProblems, problemsParts, unseenParts } from "./render-state.ts";
+import { formatFigures, maxProblems, neverSeen, problemsParts, unseenParts } from "./render-state.ts";
 
 export type ReadPorts = Pick<Ports, "systems" | "checks" | "clusters" | "clock">;
 
@@ -96,7 +96,7 @@ async function renderOne(ports: ReadPorts, examined: Examined): Promise<Message>
   return answer([
     ...problemsParts(problems, view),
     ...unseenParts(state.unseen),
-    small(formatFigures(state)),
+    small(`${formatFigures(state)}\n${neverSeen}`),
     ...buttonRow([runButton("Slow queries", `db slow ${name}`), again]),
   ]);
 }
@@ -115,5 +115,6 @@ function renderSeveral(all: readonly Examined[]): Message {
   return message(`${title}.`, [
     { kind: "heading", icon: sorted[0]?.icon ?? "ok", text: title },
     { kind: "list", rows, toSee: "Name a database to see it." },
+small(neverSeen),
   ]);
 }

@@ -70,7 +70,7 @@ async function examineInTime(
     return { databases: sharedSteps.includes(state.step) ? [failure] : [], unread: [state.message] };
   }
   const databases = problems.slice(0, 1).map(({ kind, level, title, forMs, clients = [] }): DatabaseTrouble => {
-    const isWaiting = level === "outage" && (kind === "blocked" || kind === "commits-wait");
+    const isWaiting = level === "outage" && ["blocked", "commits-wait", "pile-up"].includes(kind);
     const warning = kind === "connections" ? "nearly-full" : "warning";
     return {
       ...common,

@@ -67,7 +67,7 @@ export function withCatalog<T>(
         return null;
       }
     };
-    const result = await work({ version: session.version, isStandby: session.isStandby, read, unseen });
+    const result = await work({ ...session, read, unseen });
     if (isBegun) await rollBack(session);
     return result;
   });

@@ -1,9 +1,10 @@
 // Reads the server's sessions and the locks that they wait for. A query's text leaves this file only without its values.
 
-import type { Activity, DatabaseSession, LockWait } from "../../../core/sql/database-state.ts";
+import type { Activity, DatabaseSession, DatabaseState, LockWait } from "../../../core/sql/database-state.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { sqlParser } from "../statements/index.ts";
 import { type Catalog, msSince, type Row } from "./catalog.ts";
+import { groupByQuery } from "./query-groups.ts";
 
 /** Of waiting sessions, and of others. Each call of pg_blocking_pids stops the lock manager for a moment. */
 const maxDetailed = 200;
@@ -42,8 +43,12 @@ SELECT pid, backend_type, is_here, datname, usename, application_name, host(clie
   ${startTimes.transaction} AS transaction_started_at, CASE WHEN is_detailed THEN ${queryStart} END AS query
 FROM sessions LEFT JOIN pg_roles roles ON roles.oid = usesysid`;
 
+interface Sessions extends Omit<Activity, "unseen"> {
+  readonly groupQueries: () => Promise<DatabaseState["queryGroups"]>;
+}
+
 /** The query of `pid` is read even if it is not among the oldest. */
-export async function readActivity(catalog: Catalog, pid = 0): Promise<Omit<Activity, "unseen"> | null> {
+export async function readActivity(catalog: Catalog, pid = 0): Promise<Sessions | null> {
   const rows = await catalog.read("the sessions and their locks", sessionsQuery(catalog.version), [String(pid)]);
   if (rows === null) return null;
   const hidden = rows.filter((row) => row.text("backend_type") === null);
@@ -53,10 +58,12 @@ export async function readActivity(catalog: Catalog, pid = 0): Promise<Omit<Acti
   if (untracked.length > 0)
     catalog.unseen.push(`track_activities is off for ${counted(untracked.length, "session")}: their work is hidden.`);
   const queries = new Map(rows.map((row) => [row.number("pid"), row.text("query")]));
-  return { sessions: rows.map(toSession), showQuery: (shown) => showQuery(queries.get(shown) ?? null) };
+  const running = rows.filter((row) => row.text("state") === "active" && row.text("query") !== null);
+  return { sessions: rows.map(toSession), showQuery: (shown) => showQuery(queries.get(shown) ?? null),
+    groupQueries: () => groupByQuery(new Map(running.map((row) => [row.number("pid"), row.text("query") ?? ""]))) };
 }
 
-export const noActivity: Omit<Activity, "unseen"> = { sessions: [], showQuery: async () => null };
+export const noActivity: Sessions = { sessions: [], showQuery: async () => null, groupQueries: async () => [] };
 
 const maxQueryLength = 300;
 

@@ -11,14 +11,21 @@ import type {
 } from "../../../core/sql/database-state.ts";
 import type { Connector } from "../port.ts";
 import { type Catalog, msSince, withCatalog } from "./catalog.ts";
+import { readInvalidIndexes } from "./indexes.ts";
+import { noteBusyPool } from "./pooler.ts";
 import { readReplay, readReplicas, readSlots } from "./replication.ts";
+import { readSequences } from "./sequences.ts";
 import { noActivity, readActivity } from "./sessions.ts";
 
 export function readState(connector: Connector, signal?: AbortSignal): Promise<DatabaseState | ConnectFailure> {
-  return withCatalog(connector, signal, async (catalog) => ({
+  return withCatalog(connector, signal, async (catalog) => {
+const { groupQueries, ...activity } = (await readActivity(catalog)) ?? noActivity;
+await noteBusyPool(catalog, activity.sessions);
+return {
     version: catalog.version,
     isStandby: catalog.isStandby,
-    ...((await readActivity(catalog)) ?? noActivity),
+    ...activity,
+queryGroups: await groupQueries(),
     settings: await readSettings(catalog),
     prepared: await readPrepared(catalog),
     replicas: await readReplicas(catalog),
@@ -26,8 +33,11 @@ export function readState(connector: Connector, signal?: AbortSignal): Promise<D
     slots: await readSlots(catalog),
     idAges: await readIdAges(catalog),
     roleLimits: await readRoleLimits(catalog),
+invalidIndexes: await readInvalidIndexes(catalog),
+// Last, since it keeps locks until the transaction ends.
+sequences: await readSequences(catalog),
     unseen: catalog.unseen,
-  }));
+  };});
 }
 
 export function readSessions(connector: Connector, pid: number): Promise<Activity | Refusal> {

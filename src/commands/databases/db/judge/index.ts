@@ -3,8 +3,10 @@
 import type { DatabaseEntry } from "../../../../core/config/databases.ts";
 import type { DatabaseState } from "../../../../core/sql/database-state.ts";
 import { judgeLocks } from "./locks.ts";
+import { judgePileUp } from "./pile-ups.ts";
 import { type Problem, problemKinds, type Thresholds, thresholds } from "./problem.ts";
 import { judgeCommits, judgeReplay, judgeReplicas, judgeSlots } from "./replication.ts";
+import { judgeIndexes, judgeSequences } from "./schema.ts";
 import { judgeConnections, judgeOpenTransactions } from "./sessions.ts";
 
 export function judgeDatabase(
@@ -20,6 +22,9 @@ export function judgeDatabase(
     ...judgeWraparound(state, limits),
     ...judgeReadOnly(state, entry),
     ...locks,
+...judgePileUp(state, limits),
+...judgeSequences(state, limits),
+...judgeIndexes(state),
     ...judgeConnections(state, limits),
     ...judgeOpenTransactions(state, limits, locks),
     ...judgeReplicas(state, limits),
@@ -40,7 +45,7 @@ function judgeWraparound({ idAges }: DatabaseState, limits: Thresholds): readonl
       level: maxIdAge - age <= lastIds ? "outage" : "warning",
       title: `${Math.floor((age / maxIdAge) * 100)} % of the ${kind} ids are used up, and writes stop before wraparound`,
       details: [`About ${Math.floor((maxIdAge - age) / 1e6)} million are left. The oldest are in “${database}”.`],
-      next: "End old transactions, also prepared ones, and drop unused slots. Then run VACUUM in that database, as a superuser.",
+      next: "End old transactions, also prepared ones, and drop unused slots. Then a superuser must run VACUUM in that database, in psql.",
     }));
 }
 
@@ -57,6 +62,6 @@ function judgeReadOnly({ isStandby, settings }: DatabaseState, { logins }: Pick<
   if (isStandby || settings?.isReadOnly !== true) return [];
   return readOnly(
     "it is read-only, because default_transaction_read_only is on",
-    "Check its disk first: providers set this when it is full. Then reset it for the server and the database.",
+    "Check its disk first: providers set this when it is full. Then an admin must reset it for the server and the database, in psql.",
   );
 }

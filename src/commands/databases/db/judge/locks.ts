@@ -4,6 +4,7 @@ import type { DatabaseSession, DatabaseState, LockWait } from "../../../../core/
 import { formatList } from "../../../../core/text/format-list.ts";
 import { counted, plural } from "../../../../core/text/plural.ts";
 import { formatDuration } from "../../../../core/time/duration.ts";
+import { groupSessions, oldestOfEach } from "./pile-ups.ts";
 import { helpfulStops, type Problem, type Thresholds } from "./problem.ts";
 
 type Waiter = DatabaseSession & { readonly lockWait: LockWait };
@@ -48,17 +49,29 @@ export function judgeLocks(state: DatabaseState, limits: Thresholds): readonly P
     const [root, blocked] = [byPid.get(pid), findBlocked(waiters, pid)];
     // An ordinary autovacuum gives way after a second.
     const isOld = ageMs(pid) >= limits.oldBlockerMs && (root?.kind !== "autovacuum" || root.preventsWraparound);
-    if (!isOld && longestWait(blocked) < limits.lockWaitMs) return [];
+    const blocksMany = blocked.length >= limits.manySessions && ageMs(pid) >= limits.lockWaitMs;
+    if (!isOld && !blocksMany && longestWait(blocked) < limits.lockWaitMs) return [];
     for (const waiter of blocked) explained.add(waiter.pid);
     if (state.isStandby && root?.kind === "other" && !root.isHere) return [toProblem(blocked, replayedLock)];
     const advice = root === undefined ? advisePrepared(state) : adviseSession(root, others.length, limits);
     return [toProblem(blocked, withQueue(blocked, advice))];
   });
-  const rest = waiters.filter(({ pid, lockWait }) => !explained.has(pid) && lockWait.waitedMs >= limits.lockWaitMs);
+  const rest = waiters.filter(({ pid }) => !explained.has(pid));
   return [
     ...problems.toSorted((a, b) => (b.clients?.length ?? 0) - (a.clients?.length ?? 0)),
-    ...(rest.length === 0 ? [] : [toProblem(rest, unknownBlocker)]),
+    ...judgeOtherWaits(state, rest, limits),
   ];
+}
+
+/** Those that no lasting blocker explains. */
+function judgeOtherWaits(state: DatabaseState, waiters: readonly Waiter[], limits: Thresholds): readonly Problem[] {
+  const long = waiters.filter(({ lockWait }) => lockWait.waitedMs >= limits.lockWaitMs);
+  if (long.length > 0) return [toProblem(long, unknownBlocker)];
+  if (waiters.length < limits.manySessions) return [];
+  // These queries end before anybody could approve a cancel.
+  const culprits = oldestOfEach(groupSessions(state, waiters)).map((culprit) => ({ ...culprit, stops: [] }));
+  const next = "Each wait is short so far, but many wait. If that lasts, send fewer transactions that take the same lock, or shorten them.";
+  return [toProblem(waiters, { culprits, next })];
 }
 
 const unknownBlocker: Advice = {
@@ -103,7 +116,7 @@ function advisePrepared({ prepared }: DatabaseState): Advice {
 }
 
 export const endPrepared =
-  "It has no session to kill. Find its gid in pg_prepared_xacts. Ask its application whether to COMMIT PREPARED or ROLLBACK PREPARED.";
+  "It has no session to kill. Find its gid in pg_prepared_xacts. Ask its application whether to COMMIT PREPARED or ROLLBACK PREPARED. The bot runs neither: its user or a superuser must, in psql.";
 
 function adviseSession(session: DatabaseSession, others: number, limits: Thresholds): Advice {
   const detail = others === 0 ? {} : { detail: `${counted(others + 1, "session")} hold the lock. This is the oldest.` };

@@ -9,10 +9,13 @@ export const problemKinds = [
   "wraparound",
   "read-only",
   "blocked",
+  "pile-up",
   "connections",
+  "sequence",
   "open-transaction",
   "replication",
   "slot",
+  "invalid-index",
 ] as const;
 
 export interface Problem {
@@ -46,6 +49,11 @@ export const thresholds = {
   oldBlockerMs: minuteMs,
   /** A younger transaction is only the current one of many that take the same lock. */
   passingBlockerMs: 1_000,
+  /** So many waits for locks are a problem however short each is, and so many slow queries however they differ. */
+  manySessions: 10,
+  sameQueries: 5,
+  pileUpMs: 5_000,
+  sequenceShare: 0.8,
   commitWaitMs: 5_000,
   idleTransactionMs: minuteMs,
   longTransactionMs: hourMs,

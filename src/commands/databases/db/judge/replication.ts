@@ -6,6 +6,7 @@ import { valueText } from "../../../../core/text/value-text.ts";
 import { formatDuration } from "../../../../core/time/duration.ts";
 import type { Problem, Thresholds } from "./problem.ts";
 
+const dropSlot = "The bot can't: a role with REPLICATION must call pg_drop_replication_slot, in psql.";
 const maxListed = 3;
 const bytes = (count: number): string => valueText(count, "bytes");
 
@@ -91,13 +92,13 @@ export function judgeSlots({ slots }: DatabaseState, limits: Thresholds): readon
         ({ name, isActive, keptBytes }) =>
           `“${name}” keeps ${bytes(keptBytes)}, and is ${isActive ? "in use" : "unused"}.`,
       ),
-    next: "Start or speed up its consumer. If that is gone for good, drop the slot with pg_drop_replication_slot.",
+    next: `Start or speed up its consumer. If that is gone for good, drop the slot. ${dropSlot}`,
   };
   const hasLost: Problem = {
     ...warning,
     title: `${counted(lost.length, slotsText)} ${plural(lost.length, "is", "are")} lost`,
     details: lost.slice(0, maxListed).map(({ name }) => `The consumer of “${name}” can't go on from it.`),
-    next: "Drop the slot, and set up its consumer again.",
+    next: `Drop the slot, and set up its consumer again. ${dropSlot}`,
   };
   return [...(keeping.length === 0 ? [] : [keeps]), ...(lost.length === 0 ? [] : [hasLost])];
 }
