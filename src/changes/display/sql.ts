@@ -66,9 +66,10 @@ function factLines(sql: SqlInput, max: number): readonly string[] {
 const firstLines = (lines: readonly string[], max: number): readonly string[] =>
   lines.length <= max ? lines : [...lines.slice(0, max - 1), `… and ${lines.length - max + 1} more in the diff`];
 
-function formatKind({ kind, otherKinds = [], maxReturnedRows, batches, maintenance }: SqlInput): string {
+function formatKind({ kind, explainsWrite, otherKinds = [], maxReturnedRows, batches, maintenance }: SqlInput): string {
   if (batches !== undefined) return "write, in one transaction for each batch.";
   if (maintenance !== undefined) return "maintenance, outside a transaction. A stop keeps what is done by then.";
+  if (explainsWrite) return "read. The writing login only plans it, and only the requester gets the plan.";
   if (kind === "read") return "read. Only the requester gets the rows.";
   const name = kind === "write" ? kind : otherKinds.includes("write") ? "DDL and write" : "DDL";
   const rows = maxReturnedRows === undefined ? "rows" : `up to ${counted(maxReturnedRows, "row")}`;

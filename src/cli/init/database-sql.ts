@@ -46,7 +46,8 @@ function grants({ kind, user }: NewLogin, { schemas, owner }: LoginScope): reado
     `GRANT ${rights} ON ALL ${objects} IN ${where} TO ${user};`,
     `ALTER DEFAULT PRIVILEGES ${owner === "" ? "" : `FOR ROLE ${quote(owner)} `}IN ${where} GRANT ${rights} ON ${objects} TO ${user};`,
   ];
-  if (kind === "monitor") return [`GRANT pg_monitor, pg_signal_backend TO ${user};`, ...grantAll("SELECT", "SEQUENCES")];
+  if (kind === "monitor")
+    return [`GRANT pg_monitor, pg_signal_backend TO ${user};`, ...grantAll("SELECT", "SEQUENCES")];
   const usage = `GRANT USAGE ON ${where} TO ${user};`;
   if (kind === "read") return [usage, ...grantAll("SELECT", "TABLES")];
   return [

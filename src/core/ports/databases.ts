@@ -7,6 +7,7 @@ import type { DatabaseMaintenance } from "../sql/database-maintenance.ts";
 import type { ReadEnd, ReadOrder } from "../sql/database-reads.ts";
 import type { Activity, DatabaseState, SlowQueries } from "../sql/database-state.ts";
 import type { DatabaseWrites } from "../sql/database-writes.ts";
+import type { SqlInput } from "../sql/input.ts";
 import type { InspectionRequest, SqlInspection } from "../sql/inspection.ts";
 import type { DatabaseUndo } from "../sql/saved-rows.ts";
 import type { SqlParser } from "../sql/statements.ts";
@@ -26,6 +27,8 @@ export interface Database extends DatabaseWrites {
   readonly readStatements: SqlParser["readStatements"];
   /** Runs nothing of the SQL. Refuses, in words that a channel may see, if it would fail or the catalog can't be read. */
   inspect(request: InspectionRequest): Promise<SqlInspection | Refusal>;
+  /** Whether the writing login may explain these writes for a read. `read` checks that again. */
+  checkWritePlan(input: SqlInput): Promise<Refusal | null>;
   /** Each call sends the statement once. After a refusal it was not sent. */
   read(order: ReadOrder): Promise<ReadEnd | Refusal>;
 }

@@ -50,6 +50,8 @@ export type SqlInput = SqlSession & {
   readonly maxReturnedRows?: number;
   /** It must change exactly `maxRows` rows. */
   readonly isExact?: true;
+  /** A read that only explains writes. It uses the writing login, in a read-only transaction. */
+  readonly explainsWrite?: true;
   /** Its rows come as a file of JSON lines, and not of CSV. */
   readonly asJson?: true;
   /** Whether the database counts all that it changes. */

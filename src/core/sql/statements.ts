@@ -31,6 +31,10 @@ export interface SqlStatement {
   readonly line: number;
   /** Such as `UPDATE`, `SELECT FOR UPDATE`, `EXPLAIN ANALYZE DELETE` or `DROP INDEX`. It holds no typed text. */
   readonly command: string;
+  /** Such as `\dt`, if that was typed. `text` is then the bot's own query for it. */
+  readonly psqlCommand?: string;
+  /** What the write under a plain EXPLAIN would do. */
+  readonly explainedWrite?: Pick<SqlStatement, "writes" | "setColumns">;
   readonly kind: "read" | "write" | "ddl";
   /** One entry for each operation, so an upsert has two, and a MERGE has `merge` and its actions. */
   readonly writes: readonly SqlWrite[];

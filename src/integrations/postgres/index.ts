@@ -24,6 +24,7 @@ function createDatabase(connector: Connector): Database {
     undo: async () => (await import("./undo/port.ts")).createUndo(connector),
     readStatements: sqlParser.readStatements,
     inspect: async (request) => (await import("./inspect/inspect.ts")).inspect(connector, request),
+    checkWritePlan: async (input) => (await import("./read/write-plan.ts")).checkWritePlan(connector, input),
     read: async (order) => (await import("./read/run.ts")).runRead(connector, order),
   };
 }

@@ -34,7 +34,10 @@ test("a chain of row locks is traced to its idle root, also through PgBouncer", 
   for (const database of [shop, await throughPgbouncer(t, shop)]) {
     const { titles, culprits, problems, state } = await examine(database, { ...atOnce, idleTransactionMs: 0 });
     assert.deepEqual(titles, ["outage: 2 sessions wait for a lock"]);
-assert.match(state.unseen.join(), database === shop ? /^$/ : /^All 3 connections of user “shop_app” are busy.*POOLS\.$/);
+    assert.match(
+      state.unseen.join(),
+      database === shop ? /^$/ : /^All 3 connections of user “shop_app” are busy.*POOLS\.$/,
+    );
     assert.deepEqual(culprits, [[root.pid, "kill-session"]]);
     assert.match(problems[0].details[0], /on public\.orders/);
   }

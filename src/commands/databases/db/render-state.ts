@@ -26,7 +26,8 @@ export function problemsParts(problems: readonly Problem[], view: SessionView): 
 function problemParts(problem: Problem, view: SessionView): readonly Piece[] {
   const { kind, level, title, details, next, culprits = [], clients = [] } = problem;
   const owners = formatOwners(clients, view);
-  const whose = kind === "connections" || kind === "pile-up" ? owners : owners.slice(0, 2).map((line) => `Waiting: ${line}`);
+  const whose =
+    kind === "connections" || kind === "pile-up" ? owners : owners.slice(0, 2).map((line) => `Waiting: ${line}`);
   return [
     { kind: "text", icon: level === "outage" ? "stop" : "warn", text: [bold(capitalize(title))] },
     ...(details.length + whose.length === 0 ? [] : [small([...details, ...whose].join("\n"))]),

@@ -115,6 +115,6 @@ function renderSeveral(all: readonly Examined[]): Message {
   return message(`${title}.`, [
     { kind: "heading", icon: sorted[0]?.icon ?? "ok", text: title },
     { kind: "list", rows, toSee: "Name a database to see it." },
-small(neverSeen),
+    small(neverSeen),
   ]);
 }

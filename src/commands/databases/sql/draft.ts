@@ -51,6 +51,7 @@ function withCatalog(input: SqlInput, { tables, effects, definitions, ...found }
 function formatSqlInTitle({ input, statements }: ObservedSql): string {
   const [first, ...others] = statements;
   if (input.name !== undefined) return input.name;
+  if (first?.psqlCommand !== undefined) return [...new Set(statements.map((one) => one.psqlCommand))].join(", ");
   if (first === undefined || others.length > 0) return `${statements.length} SQL statements`;
   const changed = [...first.writes.map(({ relation }) => relation), ...first.defines];
   const command = hidesWrite({ ...first, kind: input.kind })

@@ -18,6 +18,7 @@ import { checkMaintenance, withMaintenance } from "./maintenance.ts";
 import { withReturnedRows } from "./returned-rows.ts";
 import { chooseFormatAndZone } from "./session/approved.ts";
 import { withFoundSession, withSession } from "./session/choose.ts";
+import { withWritePlan } from "./write-plan.ts";
 
 export interface ObservedSql {
   readonly entry: DatabaseEntry;
@@ -67,7 +68,7 @@ export async function observeSql(
     approved,
     decide,
   });
-  return { entry, statements, input: limited, inspection, backup };
+  return withWritePlan(database, { entry, statements, input: limited, inspection, backup });
 }
 
 /** The catalog only adds risks and takes the bound away, so it can't make SQL more harmless than its text. */

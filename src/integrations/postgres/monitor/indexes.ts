@@ -20,5 +20,11 @@ ORDER BY indisunique DESC, indexrelid`;
 /** A standby does not know what its primary is building. */
 export async function readInvalidIndexes(catalog: Catalog): Promise<readonly InvalidIndex[] | null> {
   const rows = catalog.isStandby ? null : await catalog.read("the indexes", invalidQuery);
-  return rows?.map((row) => ({ name: row.name("name"), table: row.name("table_name"), isUnique: row.flag("indisunique") })) ?? null;
+  return (
+    rows?.map((row) => ({
+      name: row.name("name"),
+      table: row.name("table_name"),
+      isUnique: row.flag("indisunique"),
+    })) ?? null
+  );
 }

@@ -47,7 +47,9 @@ export async function readSequences(catalog: Catalog): Promise<readonly Sequence
   const byObstacle = Map.groupBy(rows, (row) => row.text("obstacle"));
   for (const [obstacle, unread] of byObstacle) {
     if (obstacle === null) continue;
-    catalog.unseen.push(`The bot can't see what is left of ${counted(unread.length, "sequence")}. ${explain(obstacle, unread)}`);
+    catalog.unseen.push(
+      `The bot can't see what is left of ${counted(unread.length, "sequence")}. ${explain(obstacle, unread)}`,
+    );
   }
   return (byObstacle.get(null) ?? []).map(toSequence);
 }

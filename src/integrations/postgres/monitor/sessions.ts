@@ -59,8 +59,11 @@ export async function readActivity(catalog: Catalog, pid = 0): Promise<Sessions 
     catalog.unseen.push(`track_activities is off for ${counted(untracked.length, "session")}: their work is hidden.`);
   const queries = new Map(rows.map((row) => [row.number("pid"), row.text("query")]));
   const running = rows.filter((row) => row.text("state") === "active" && row.text("query") !== null);
-  return { sessions: rows.map(toSession), showQuery: (shown) => showQuery(queries.get(shown) ?? null),
-    groupQueries: () => groupByQuery(new Map(running.map((row) => [row.number("pid"), row.text("query") ?? ""]))) };
+  return {
+    sessions: rows.map(toSession),
+    showQuery: (shown) => showQuery(queries.get(shown) ?? null),
+    groupQueries: () => groupByQuery(new Map(running.map((row) => [row.number("pid"), row.text("query") ?? ""]))),
+  };
 }
 
 export const noActivity: Sessions = { sessions: [], showQuery: async () => null, groupQueries: async () => [] };

@@ -19,25 +19,26 @@ import { noActivity, readActivity } from "./sessions.ts";
 
 export function readState(connector: Connector, signal?: AbortSignal): Promise<DatabaseState | ConnectFailure> {
   return withCatalog(connector, signal, async (catalog) => {
-const { groupQueries, ...activity } = (await readActivity(catalog)) ?? noActivity;
-await noteBusyPool(catalog, activity.sessions);
-return {
-    version: catalog.version,
-    isStandby: catalog.isStandby,
-    ...activity,
-queryGroups: await groupQueries(),
-    settings: await readSettings(catalog),
-    prepared: await readPrepared(catalog),
-    replicas: await readReplicas(catalog),
-    replay: await readReplay(catalog),
-    slots: await readSlots(catalog),
-    idAges: await readIdAges(catalog),
-    roleLimits: await readRoleLimits(catalog),
-invalidIndexes: await readInvalidIndexes(catalog),
-// Last, since it keeps locks until the transaction ends.
-sequences: await readSequences(catalog),
-    unseen: catalog.unseen,
-  };});
+    const { groupQueries, ...activity } = (await readActivity(catalog)) ?? noActivity;
+    await noteBusyPool(catalog, activity.sessions);
+    return {
+      version: catalog.version,
+      isStandby: catalog.isStandby,
+      ...activity,
+      queryGroups: await groupQueries(),
+      settings: await readSettings(catalog),
+      prepared: await readPrepared(catalog),
+      replicas: await readReplicas(catalog),
+      replay: await readReplay(catalog),
+      slots: await readSlots(catalog),
+      idAges: await readIdAges(catalog),
+      roleLimits: await readRoleLimits(catalog),
+      invalidIndexes: await readInvalidIndexes(catalog),
+      // Last, since it keeps locks until the transaction ends.
+      sequences: await readSequences(catalog),
+      unseen: catalog.unseen,
+    };
+  });
 }
 
 export function readSessions(connector: Connector, pid: number): Promise<Activity | Refusal> {

@@ -11,6 +11,7 @@ import { formatServerError } from "../server-error.ts";
 import { beginRead, isStillReadOnly, readTimeZone } from "./begin.ts";
 import { describeStandby } from "./standby.ts";
 import { type StatementOrder, sendEach } from "./statements.ts";
+import { checkMayExplain } from "./write-plan.ts";
 
 /** The server's limit comes first, because its error says more. The bot's holds where the server's does not. */
 const serverLeadMs = 1_000;
@@ -21,9 +22,9 @@ const overheadMs = 15_000;
 export function runRead(connector: Connector, order: ReadOrder): Promise<ReadEnd | Refusal> {
   const { requestId, signal, timeoutMs } = order;
   return connector.withSession(
-    { login: "read", requestId, signal, withinMs: timeoutMs + overheadMs },
+    { login: order.reach?.explainsWrite ? "write" : "read", requestId, signal, withinMs: timeoutMs + overheadMs },
     async (session) => {
-      const caveats = (await order.checkBeforeSend()) ?? (await begin(connector.entry.name, session, order));
+      const caveats = (await order.checkBeforeSend()) ?? (await begin(connector, session, order));
       if (isRefusal(caveats)) return caveats;
       const end = await sendEach(session, order, send);
       return end.kind === "rows" ? { ...end, caveats } : end;
@@ -32,12 +33,21 @@ export function runRead(connector: Connector, order: ReadOrder): Promise<ReadEnd
 }
 
 /** Returns the caveats. They are found first, since a result of too many bytes closes the connection. */
-async function begin(name: string, session: Session, order: ReadOrder): Promise<Refusal | readonly string[]> {
+async function begin(connector: Connector, session: Session, order: ReadOrder): Promise<Refusal | readonly string[]> {
+  const { name } = connector.entry;
+  const explainsWrite = order.reach?.explainsWrite;
   const hint = "Admin: run countersign doctor";
   try {
-    if (!(await beginRead(session, order)).isSuperuser) return await findCaveats(name, session, order);
+    if (!(await beginRead(session, order)).isSuperuser)
+      return explainsWrite
+        ? ((await checkMayExplain(connector, session, order.text)) ?? [])
+        : await findCaveats(name, session, order);
     // A read-only transaction does not keep a superuser from reading the server's files, or from ending sessions.
-    return refuse("target-unreachable", `The reading login of database ${name} is a superuser.`, hint);
+    return refuse(
+      "target-unreachable",
+      `The ${explainsWrite ? "writing" : "reading"} login of database ${name} is a superuser.`,
+      hint,
+    );
   } catch (error) {
     if (!(error instanceof QueryError)) throw error;
     return refuse("target-unreachable", `Database ${name} began no transaction: ${error.message}.`, hint);

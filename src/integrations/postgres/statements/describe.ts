@@ -40,6 +40,7 @@ export function describeStatement(root: Visit, visits: readonly Visit[]): Omit<S
     command: [root, ...(explained === undefined ? [] : [explained])].map(commandName).join(" "),
     ...sort(running, writes),
     writes,
+    ...(explained !== undefined && !running.includes(explained) && describeExplained(visits)),
     setColumns: distinct(ofType(running, "ResTarget").flatMap(setColumn)),
     reads: distinct(readRelations(visits).map(({ node }) => relationName(node))),
     defines: distinct(running.flatMap(definedRelations)),
@@ -56,6 +57,12 @@ export function describeStatement(root: Visit, visits: readonly Visit[]): Omit<S
     locks: findLocks(visits, running),
     ...describeMaintenance(root),
   };
+}
+
+function describeExplained(visits: readonly Visit[]): Pick<SqlStatement, "explainedWrite"> {
+  const writes = distinct(visits.flatMap(writesOf));
+  if (writes.length === 0 || sort(visits, writes).kind !== "write") return {};
+  return { explainedWrite: { writes, setColumns: distinct(ofType(visits, "ResTarget").flatMap(setColumn)) } };
 }
 
 const setColumn = ({ node, parent, field }: Visit<"ResTarget">): readonly string[] =>

@@ -3,6 +3,7 @@
 import type { RawStmt } from "libpg-query";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
+import { readDescribeCommands } from "../psql/commands.ts";
 import { readControl } from "./control.ts";
 import { describeStatement } from "./describe.ts";
 import { frameStatements, type ScriptPart } from "./frame.ts";
@@ -25,6 +26,8 @@ export async function readStatements(typed: string): Promise<readonly SqlStateme
   if (unreadable !== null) return unreadable;
   await loadParser();
   const { text, tokens } = scanWithoutPsqlCommands(typed);
+  const described = tokens[0]?.word === "\\" ? await readDescribeCommands(text, readStatements) : null;
+  if (described !== null) return described;
   const parsed = (hasPassword(tokens) ? refusal(password, null) : checkTreeSize(tokens)) ?? parseText(text, tokens);
   if (isRefusal(parsed)) return parsed;
   // Without a statement that runs, BEGIN or SET would promise a session that does not last.

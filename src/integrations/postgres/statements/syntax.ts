@@ -5,14 +5,15 @@ import { indexAt, type ParseError, type Token } from "./library.ts";
 import { placeAt } from "./place.ts";
 
 const hints = {
-  psqlCommand: "Commands with a backslash belong to psql, not to the server. Send SQL only.",
+  psqlCommand:
+    "Commands with a backslash belong to psql, not to the server. The bot takes \\d NAME, \\dt, \\di, \\dv, \\df, \\dn and \\du, without other SQL.",
   psqlVariable: "Variables with a colon belong to psql, not to the server. Write the value itself.",
   backtick: "Backticks are MySQL's. Write a name without them, or in double quotes.",
   escapedQuote: "A backslash does not escape a quote in PostgreSQL. Write the quote twice, as in 'it''s'.",
   limit: "UPDATE and DELETE have no LIMIT or ORDER BY in PostgreSQL. Write WHERE id IN (SELECT id FROM … LIMIT 10).",
   placeholder: "A ? is a placeholder of a database driver. Write the value itself.",
   hash: "A comment starts with -- in PostgreSQL, not with #.",
-  describe: "That command is MySQL's. Query information_schema.columns or information_schema.tables.",
+  describe: "That command is MySQL's. Write \\d TABLE, or query information_schema.columns.",
   pasted: "It has a curly quote or a special space, which PostgreSQL reads as a letter. Use a plain one.",
   number: "Only PostgreSQL 16 and newer read this number, and older ones may read another. Write plain digits.",
   parameter: "Parameters start at $1.",

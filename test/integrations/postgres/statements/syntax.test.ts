@@ -35,7 +35,11 @@ test("Slack and the command line show the line with its caret", async () => {
 
 test("the hint names the habit that a mistake comes from", async () => {
   const rows = [
-    ["\\dt", "backslash belong to psql"],
+    ["\\copy t to x", "backslash belong to psql"],
+    ["\\dt\nSELECT 1", "backslash belong to psql"],
+    ["\\d a; DELETE FROM a", "backslash belong to psql"],
+    ["\\d (a|b)", "backslash belong to psql"],
+    ["\\dn a.b", "backslash belong to psql"],
     ["SELECT 1 \\gset", "backslash belong to psql"],
     ["SELECT * FROM t WHERE id = :id", "colon belong to psql"],
     ["SELECT :'name'", "colon belong to psql"],

@@ -70,7 +70,8 @@ function judgeOtherWaits(state: DatabaseState, waiters: readonly Waiter[], limit
   if (waiters.length < limits.manySessions) return [];
   // These queries end before anybody could approve a cancel.
   const culprits = oldestOfEach(groupSessions(state, waiters)).map((culprit) => ({ ...culprit, stops: [] }));
-  const next = "Each wait is short so far, but many wait. If that lasts, send fewer transactions that take the same lock, or shorten them.";
+  const next =
+    "Each wait is short so far, but many wait. If that lasts, send fewer transactions that take the same lock, or shorten them.";
   return [toProblem(waiters, { culprits, next })];
 }
 

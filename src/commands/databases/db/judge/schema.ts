@@ -7,7 +7,9 @@ import type { Problem, Thresholds } from "./problem.ts";
 const maxListed = 5;
 
 export function judgeSequences({ sequences }: DatabaseState, limits: Thresholds): readonly Problem[] {
-  const near = (sequences ?? []).filter(({ share }) => share >= limits.sequenceShare).toSorted((a, b) => b.share - a.share);
+  const near = (sequences ?? [])
+    .filter(({ share }) => share >= limits.sequenceShare)
+    .toSorted((a, b) => b.share - a.share);
   return [...Map.groupBy(near, ({ left }) => left === 0)].map(([isUsedUp, found]) => ({
     kind: "sequence",
     level: isUsedUp ? "outage" : "warning",
