@@ -1,7 +1,7 @@
 // Describes a change in an outside system for the policy and the digest.
 
 import { canonicalJson } from "../core/json/digest.ts";
-import { isJsonObject, type Json, textAt } from "../core/json/json.ts";
+import { isJsonObject, type Json, listAt, textAt } from "../core/json/json.ts";
 import type { HeldMembership } from "../core/records/access.ts";
 import { findMembership, type MembershipTransition, toMembershipGoal } from "../core/records/membership.ts";
 import type { EffectChange, Goal, PlannedChange } from "../core/records/plan.ts";
@@ -54,6 +54,8 @@ export function effectView(change: EffectChange): EffectView {
     places: ({ environmentOf, clustersOf }) => {
       if (change.database !== undefined) {
         const [places, sql] = [databasePlaces(change.database, environmentOf), findSql([change])];
+        const moreSessions = listAt(input, "others").length;
+        if (turn === "stop" && moreSessions > 0) return places.map((place) => ({ ...place, moreSessions }));
         return sql?.kind === undefined ? places : sqlPlaces(places, sql);
       }
       if (objects !== undefined)

@@ -24,7 +24,7 @@ export function planNumbers(places: readonly Place[]): PlanNumbers {
   const inNamespaces = all.filter((place) => place.namespace !== null);
   const sum = (side: "before" | "after") => all.reduce((total, place) => total + (place.replicas?.[side] ?? 0), 0);
   return {
-    objects: all.length,
+    objects: all.length + all.reduce((max, place) => Math.max(max, place.moreSessions ?? 0), 0),
     namespaces: new Set(inNamespaces.map((place) => `${place.cluster}\n${place.namespace}`)).size,
     deletions: all.filter((place) => place.operation === "delete").length,
     replicas: { before: sum("before"), after: sum("after") },

@@ -3,7 +3,7 @@
 
 import { databaseSystem } from "../../core/config/databases.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import type { StopEffect } from "../../core/sql/database-state.ts";
+import { maxStoppedSessions, type StopEffect } from "../../core/sql/database-state.ts";
 import { defineChange, defineRead } from "../../core/verbs/action.ts";
 import type { TypedArgs } from "../../core/verbs/context.ts";
 import { optionalWord, parsedFlag, parsedWord, wholeNumber, word } from "../../core/verbs/params.ts";
@@ -63,6 +63,10 @@ function defineStop(effect: StopEffect, words: { name: string; summary: string; 
     params: {
       database: word({ usage: "DATABASE", summary: "the database" }),
       pid: parsedWord(pid, wholeNumber({ ...pid, min: 1, max: 999_999_999 })),
+      maxSessions: parsedFlag(
+        { usage: "N", summary: "also its user's other sessions that run the same query, up to N in all" },
+        wholeNumber({ usage: "N", summary: "", min: 1, max: maxStoppedSessions }),
+      ),
       connected: parsedFlag({ usage: "START", summary: "when the session began; a button gives it" }, readStartTime),
       started: parsedFlag(
         { usage: "START", summary: `when its ${words.work} began; a button gives it` },

@@ -6,6 +6,7 @@ export interface Activity {
   readonly sessions: readonly DatabaseSession[];
   /** The query without its values. Null for another database, and beyond the oldest sessions. */
   readonly showQuery: (pid: number) => Promise<string | null>;
+  readonly groupQueries: () => Promise<DatabaseState["queryGroups"]>;
   /** A sentence for each thing that was not seen. */
   readonly unseen: readonly string[];
 }
@@ -152,5 +153,10 @@ export interface QueryCost {
 
 export type StopEffect = "cancel-query" | "kill-session";
 
-/** The input of both effects. `started` is that of the query for a cancel, and of the transaction for a kill. */
-export type StopInput = { readonly pid: number; readonly connected: string; readonly started: string };
+/** `started` is that of the query for a cancel, and of the transaction for a kill. */
+export type SessionWork = { readonly pid: number; readonly connected: string; readonly started: string };
+
+/** The input of both effects. */
+export type StopInput = SessionWork & { readonly others?: readonly SessionWork[] };
+
+export const maxStoppedSessions = 50;

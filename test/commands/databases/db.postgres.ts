@@ -22,7 +22,7 @@ const pooled = await throughPgbouncer(file, orders);
 const silent = atPort(payroll, await listen(file, () => undefined));
 const rules = `  rules:
     - { name: outages, when: { verbs: [db, db slow], groups: engineers }, allow: true }
-    - { name: stops, when: { verbs: [db cancel, db kill] }, approvals: { count: 1, from: payments-leads }, replaces: two-people }
+    - { name: stops, when: { verbs: [db cancel, db kill] }, limits: { objects: 3 }, approvals: { count: 1, from: payments-leads }, replaces: two-people }
     - { name: no-payroll, when: { databases: payroll }, deny: Ask HR. }
 `;
 const wrongLogin = { monitor: { ...payroll.entry.logins.monitor, user: "nobody" } };
@@ -132,6 +132,34 @@ test("Guarantee (databases): An approved kill of a typed pid does not hit that s
   assert.match(
     await ask(`db kill orders ${(await openSession(t, orders, "SELECT 1", orders.adminUrl)).pid}`),
     /superuser's/,
+  );
+});
+
+test("Guarantee (databases): A cancel of several sessions hits only the queries in its plan", async (t) => {
+  const sleep = async (text: string) => {
+    const session = await openSession(t, orders);
+    return { ...session, ...(await session.start(text, "PgSleep")) };
+  };
+  const different = await sleep("SELECT pg_sleep(600) FROM orders");
+  const same = [];
+  for (const n of [1, 2, 3, 4]) same.push(await sleep(`SELECT pg_sleep(60${n}), 'MARKED'`));
+  const [first, second, third, beyond] = same;
+  assert.match(await ask(`db cancel orders ${first.pid} --max-sessions 4`), /stops/);
+  const card = await requestChange(testEnv, ana, `db cancel orders ${first.pid} --max-sessions 3`);
+  t.diagnostic(messageText(card));
+  await sql(orders.adminUrl, `SELECT pg_cancel_backend(${first.pid})`);
+  await first.ended;
+  await first.start("SELECT pg_sleep(601), 'MARKED'", "PgSleep");
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
+  assert.deepEqual([await second.ended, await third.ended], ["57014", "57014"]);
+  const left = await sql(
+    orders.adminUrl,
+    "SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep' ORDER BY backend_start",
+  );
+  assert.deepEqual(
+    left.map(({ pid }) => pid),
+    [different.pid, first.pid, beyond.pid],
   );
 });
 

@@ -2,7 +2,12 @@
 
 import type { Button, Piece } from "../../../core/messages/message.ts";
 import { buttonRow } from "../../../core/messages/notice.ts";
-import type { DatabaseSession, StopEffect, StopInput } from "../../../core/sql/database-state.ts";
+import {
+  type DatabaseSession,
+  maxStoppedSessions,
+  type StopEffect,
+  type StopInput,
+} from "../../../core/sql/database-state.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 import type { Culprit } from "./judge/problem.ts";
 import type { WorkloadsByAddress } from "./pod-addresses.ts";
@@ -18,7 +23,7 @@ export const small = (text: string): Piece => ({ kind: "small", text: [text] });
 
 export const runButton = (label: string, command: string): Button => ({ action: "run-command", label, value: command });
 
-export function sessionParts({ role, session, stops }: Culprit, view: SessionView): readonly Piece[] {
+export function sessionParts({ role, session, stops, count }: Culprit, view: SessionView): readonly Piece[] {
   const { pid, kind, isHere, state } = session;
   const name = `${role} ${kind === "autovacuum" ? "autovacuum, process" : kind === "client" ? "session" : "process"} ${pid}`;
   if (!isHere) return [{ kind: "text", text: [`${name}, which is not in this database.`] }];
@@ -34,9 +39,18 @@ export function sessionParts({ role, session, stops }: Culprit, view: SessionVie
     ...owner,
     ...(query === null ? [] : queryParts),
     ...(obstacle === null
-      ? buttonRow(stops.flatMap((effect) => stopButton(view.database, session, effect)))
+      ? buttonRow(
+          stops
+            .flatMap((effect) => stopButton(view.database, session, effect))
+            .map((button) => forSeveral(button, count)),
+        )
       : [small(`${obstacle.message} ${obstacle.hint}`)]),
   ];
+}
+
+function forSeveral(button: Button, count = 1): Button {
+  const max = Math.min(count, maxStoppedSessions);
+  return max === 1 ? button : runButton(`${button.label} and ${max - 1} more`, `${button.value} --max-sessions ${max}`);
 }
 
 export function formatOwner({ user, application, address }: DatabaseSession, workloads: WorkloadsByAddress): string {

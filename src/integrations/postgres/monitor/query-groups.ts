@@ -12,8 +12,6 @@ export async function groupByQuery(queries: ReadonlyMap<number, string>): Promis
 async function toShape(text: string): Promise<string> {
   const shown = await sqlParser.withoutValues(text);
   // `DO …` stands for any block.
-  if (/^(?:\w+ ){0,2}…$/.test(shown)) return text;
-  // The server cuts a long query, at a place that depends on its values.
-  const start = shown.endsWith("…") ? shown.slice(0, 300) : shown;
-  return start.replace(/\$\d+|-\?/g, "?").replace(/\?(?:, ?\?)+/g, "?");
+  if (shown.includes("…")) return text;
+  return shown.replace(/\$\d+|-\?/g, "?").replace(/\?(?:, ?\?)+/g, "?");
 }

@@ -1,6 +1,6 @@
 // Reads the server's sessions and the locks that they wait for. A query's text leaves this file only without its values.
 
-import type { Activity, DatabaseSession, DatabaseState, LockWait } from "../../../core/sql/database-state.ts";
+import type { Activity, DatabaseSession, LockWait } from "../../../core/sql/database-state.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { sqlParser } from "../statements/index.ts";
 import { type Catalog, msSince, type Row } from "./catalog.ts";
@@ -43,12 +43,8 @@ SELECT pid, backend_type, is_here, datname, usename, application_name, host(clie
   ${startTimes.transaction} AS transaction_started_at, CASE WHEN is_detailed THEN ${queryStart} END AS query
 FROM sessions LEFT JOIN pg_roles roles ON roles.oid = usesysid`;
 
-interface Sessions extends Omit<Activity, "unseen"> {
-  readonly groupQueries: () => Promise<DatabaseState["queryGroups"]>;
-}
-
 /** The query of `pid` is read even if it is not among the oldest. */
-export async function readActivity(catalog: Catalog, pid = 0): Promise<Sessions | null> {
+export async function readActivity(catalog: Catalog, pid = 0): Promise<Omit<Activity, "unseen"> | null> {
   const rows = await catalog.read("the sessions and their locks", sessionsQuery(catalog.version), [String(pid)]);
   if (rows === null) return null;
   const hidden = rows.filter((row) => row.text("backend_type") === null);
@@ -66,7 +62,11 @@ export async function readActivity(catalog: Catalog, pid = 0): Promise<Sessions 
   };
 }
 
-export const noActivity: Sessions = { sessions: [], showQuery: async () => null, groupQueries: async () => [] };
+export const noActivity: Omit<Activity, "unseen"> = {
+  sessions: [],
+  showQuery: async () => null,
+  groupQueries: async () => [],
+};
 
 const maxQueryLength = 300;
 

@@ -19,13 +19,13 @@ import { noActivity, readActivity } from "./sessions.ts";
 
 export function readState(connector: Connector, signal?: AbortSignal): Promise<DatabaseState | ConnectFailure> {
   return withCatalog(connector, signal, async (catalog) => {
-    const { groupQueries, ...activity } = (await readActivity(catalog)) ?? noActivity;
+    const activity = (await readActivity(catalog)) ?? noActivity;
     await noteBusyPool(catalog, activity.sessions);
     return {
       version: catalog.version,
       isStandby: catalog.isStandby,
       ...activity,
-      queryGroups: await groupQueries(),
+      queryGroups: await activity.groupQueries(),
       settings: await readSettings(catalog),
       prepared: await readPrepared(catalog),
       replicas: await readReplicas(catalog),

@@ -46,6 +46,6 @@ export function groupSessions({ queryGroups }: DatabaseState, sessions: readonly
 export function oldestOfEach(groups: Groups): readonly Culprit[] {
   return groups.slice(0, maxGroups).flatMap(([session, ...others]) => {
     const role = others.length === 0 ? "" : `${others.length + 1} run this query. The oldest is`;
-    return session === undefined ? [] : [{ role, session, stops: helpfulStops(session) }];
+    return session === undefined ? [] : [{ role, session, stops: helpfulStops(session), count: others.length + 1 }];
   });
 }

@@ -40,6 +40,8 @@ export interface Culprit {
   readonly role: string;
   readonly session: DatabaseSession;
   readonly stops: readonly StopEffect[];
+  /** How many sessions run its query, if the buttons should stop them together. */
+  readonly count?: number;
 }
 
 /** docs/use/databases.md states them. */
