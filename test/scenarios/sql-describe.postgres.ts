@@ -120,7 +120,6 @@ test("both are reads to the policy, and only the requester gets them", async (t)
       .map(messageText)
       .filter((one) => one.includes(`Output of ${idOf(asked)}`))
       .join("\n");
-    t.diagnostic(`${messageText(asked)}\n${output}`);
     return { card: messageText(asked) + currentText(testEnv, asked), output };
   };
   const table = await run("\\d customers");

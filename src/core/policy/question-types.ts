@@ -111,6 +111,8 @@ export interface Place {
   readonly clusterEnvironment?: string;
   /** For the verb `sql`. It comes from the plan. */
   readonly sql?: SqlFacts;
+  /** The further sessions that a cancel or a kill stops there. Each counts as an object. */
+  readonly moreSessions?: number;
 }
 
 /** An object that a write affects besides its own. Without a name it stands for any object of its kind and namespace. */
