@@ -1,7 +1,7 @@
 // Says where a command on a database takes place, for rules and freezes.
 
 import type { Place } from "../core/policy/policy.ts";
-import { type DatabaseScope, type SqlInput, sqlTraits } from "../core/records/sql.ts";
+import { type DatabaseScope, isDefinerRead, type SqlInput, sqlTraits } from "../core/records/sql.ts";
 
 /** One place for each namespace that uses it. Without workloads, its cluster and namespace may be any. */
 export function databasePlaces(database: DatabaseScope, environmentOf: (cluster: string) => string): readonly Place[] {
@@ -19,8 +19,9 @@ export function sqlPlaces(places: readonly Place[], input: Omit<SqlInput, "text"
   const kinds = [...new Set([input.kind, ...(input.otherKinds ?? [])])];
   const bound = countedRows(input);
   const returned = bound === null ? null : (input.maxReturnedRows ?? bound);
+  const held = isDefinerRead(input) && ({ callsDefiner: true } as const);
   return kinds.flatMap((kind) =>
-    places.map((place) => ({ ...place, sql: { kind, rows: kind === "read" ? returned : bound } })),
+    places.map((place) => ({ ...place, sql: { kind, rows: kind === "read" ? returned : bound, ...held } })),
   );
 }
 

@@ -1,4 +1,5 @@
 // `countersign init`: asks what it needs, writes the files of an installation or adds to them, and runs `doctor`.
+
 import { existsSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { loadContext } from "../app/load-context.ts";
@@ -19,6 +20,7 @@ import { addAlerts, tokenFileName } from "./init/alerts.ts";
 import { homeCluster } from "./init/cluster-setup.ts";
 import { addCluster } from "./init/clusters.ts";
 import { addDatabase } from "./init/database.ts";
+import { addDatabaseGrants } from "./init/database-grants.ts";
 import { mapDestinations } from "./init/destinations.ts";
 import { casesFileName, type Draft, pathBesideConfig, readText, secretName, YamlFile } from "./init/draft.ts";
 import { type OutputFile, writeFiles } from "./init/files.ts";
@@ -47,7 +49,7 @@ const answerFlags = [
   ...["context", "name", "environment", "with", "prometheus-url", "alertmanager-url", "loki-url"],
   ...["cloud-identity", "bot-user", "destinations", "on-call", "time-zone", "url"],
   ...["issuer", "client-id", "slack-client-id", "idp-engineers", "idp-approvers", "user-prefix"],
-  ...["workloads", "logins", "schemas", "owner", "tls", "ca-file"],
+  ...["workloads", "logins", "schemas", "owner", "tls", "ca-file", "hidden-columns", "ddl-owner"],
 ];
 
 const options = {
@@ -208,6 +210,7 @@ async function addToInstallation(run: InitRun): Promise<(() => void) | undefined
       { value: "access", label: "Temporary access", hint: "or further people's cluster users" },
       { value: "exec", label: "Commands in pods", hint: "each needs approval" },
       { value: "destinations", label: "The destinations of an Argo CD hub", hint: "which cluster each one is" },
+      { value: "database-grants", label: "Hidden columns of a database, or the role for its DDL" },
       { value: "rbac", label: "Nothing: write the RBAC again", hint: "after an upgrade, or a change of the policy" },
       { value: "tokens", label: "Nothing: replace tokens" },
     ],
@@ -224,6 +227,7 @@ async function addToInstallation(run: InitRun): Promise<(() => void) | undefined
   else if (choice === "access") await addJobs(run, "grant");
   else if (choice === "exec") await addJobs(run, "exec");
   if (choice === "cluster" || choice === "destinations") await mapDestinations(run);
+  if (choice === "database-grants") return addDatabaseGrants(questions, draft, loadDraftConfig(draft));
   return choice === "database" ? await addDatabase(questions, draft, env) : undefined;
 }
 

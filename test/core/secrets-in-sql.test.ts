@@ -27,3 +27,21 @@ test("the keywords of SQL are readable only without quotes, and only in prose", 
     "password: ***",
   );
 });
+
+test("in a statement, an expression without a literal is no secret", () => {
+  const { read } = verbatim({ usage: "STATEMENT", summary: "" });
+  const calls = ["gen_random_uuid()", "encode(gen_random_bytes(32), 'hex')", "md5(random()::text)", "app.new_key(id)"];
+  for (const value of [...calls, "DEFAULT", "old_api_key", "(SELECT k FROM u)"])
+    for (const text of [
+      `UPDATE t SET api_key = ${value} WHERE id = 1`,
+      `UPDATE t\nSET\n  api_key = ${value};\nTABLE t`,
+    ])
+      assert.equal(read(text), text);
+  for (const text of [
+    "password = hunter(2)",
+    "UPDATE t SET password = md5('hunter')",
+    "UPDATE t SET password = md5($$hunter$$)",
+    "UPDATE t SET password = 'hunter()'",
+  ])
+    assert.doesNotMatch(redact(text), /hunter/);
+});

@@ -38,12 +38,17 @@ export function asReachableKinds(question: Question): readonly Question[] {
   });
 }
 
-/** A freeze holds a read only if it lists reads. One of the environment of a workload's cluster holds too. */
+const unboundedWrite = { kind: "write", rows: null } as const;
+
+/** A freeze holds a plain read only if it lists reads. One of the environment of a workload's cluster holds too. */
 export function asSeenByFreeze({ sql: frozenKinds }: Match, question: Question): readonly Question[] {
   const isSql = question.places.some(({ sql }) => sql !== undefined);
-  return (isSql ? asReachableKinds(question) : [question]).map((one) => {
-    const held = one.places.filter(({ sql }) => sql?.kind !== "read" || frozenKinds?.includes("read"));
-    const others = held.flatMap((at) => (at.clusterEnvironment ? { ...at, environment: at.clusterEnvironment } : []));
-    return isSql || others.length > 0 ? { ...one, places: [...held, ...others] } : one;
-  });
+  const writes = question.places.flatMap((at) => (at.sql?.callsDefiner ? { ...at, sql: unboundedWrite } : []));
+  return (isSql ? asReachableKinds({ ...question, places: [...question.places, ...writes] }) : [question]).map(
+    (one) => {
+      const held = one.places.filter(({ sql }) => sql?.kind !== "read" || frozenKinds?.includes("read"));
+      const others = held.flatMap((at) => (at.clusterEnvironment ? { ...at, environment: at.clusterEnvironment } : []));
+      return isSql || others.length > 0 ? { ...one, places: [...held, ...others] } : one;
+    },
+  );
 }

@@ -58,6 +58,7 @@ function factLines(sql: SqlInput, max: number): readonly string[] {
     ...tableLines(sql.tables, max),
     ...firstLines(effects, max),
     ...firstLines(lockLines, max),
+    ...(sql.callsDefiner ? ["It may call a SECURITY DEFINER function, so halts and freezes hold for it."] : []),
     ...sessionLines(sql),
     `Time limit: ${formatDuration(timeoutMs)}${lockWait}`,
   ];

@@ -9,6 +9,7 @@ import type { Connector } from "../../integrations/postgres/port.ts";
 import { readRights } from "../../integrations/postgres/rights/read.ts";
 import type { ConfiguredServer } from "../../integrations/system/define.ts";
 import { configuredServers, openInstance, type SecretLookup } from "../../integrations/system/open.ts";
+import { judgeGrants } from "./database-grants.ts";
 import { judgeLogin } from "./database-logins.ts";
 import { type CheckContext, type Finding, fail, warn } from "./finding.ts";
 
@@ -58,7 +59,8 @@ async function checkLogin(connector: Connector, kind: LoginKind): Promise<readon
     const rights = await readRights(connector, kind);
     if (isRefusal(rights)) return [fail(topic, rights.message, rights.hint.replace(/^Admin: (.)/, capitalize))];
     if (rights.version < oldestVersion) return [fail(topic, "The server is older than PostgreSQL 14.", "Upgrade it.")];
-    return judgeLogin(topic, kind, rights);
+    const login = { ...rights.grants, entry: connector.entry, kind };
+    return [...judgeLogin(topic, kind, rights), ...judgeGrants(topic, login)];
   } catch (error) {
     return [fail(topic, `Its rights are unknown: ${errorMessage(error)}.`, "Let it read the system catalogs.")];
   }

@@ -2,6 +2,7 @@
 
 import { createHmac, hash, pbkdf2Sync } from "node:crypto";
 import type { LoginKind } from "../../core/config/databases.ts";
+import { type Grants, grantsSql } from "./database-grants-sql.ts";
 
 export interface NewLogin {
   readonly kind: LoginKind;
@@ -20,7 +21,8 @@ export interface LoginScope {
 
 const quote = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
-export function loginsSql(logins: readonly NewLogin[], scope: LoginScope): string {
+export function loginsSql(logins: readonly NewLogin[], scope: LoginScope, more: Grants = {}): string {
+  const byKind = Object.fromEntries(logins.map((login) => [login.kind, login]));
   const sections = logins.map((login) => [
     `CREATE ROLE ${login.user} LOGIN PASSWORD '${scramVerifier(login)}';`,
     `GRANT CONNECT ON DATABASE ${quote(scope.database)} TO ${login.user};`,
@@ -33,6 +35,7 @@ export function loginsSql(logins: readonly NewLogin[], scope: LoginScope): strin
   return [
     ["-- This creates the bot's logins. Run it in the database, as its admin.", "BEGIN;"],
     ...sections,
+    ...grantsSql({ ...more, logins: byKind }).map((section) => [section]),
     [...oldDefault, "COMMIT;"],
   ]
     .map((lines) => lines.join("\n"))
@@ -50,12 +53,7 @@ function grants({ kind, user }: NewLogin, { schemas, owner }: LoginScope): reado
     return [`GRANT pg_monitor, pg_signal_backend TO ${user};`, ...grantAll("SELECT", "SEQUENCES")];
   const usage = `GRANT USAGE ON ${where} TO ${user};`;
   if (kind === "read") return [usage, ...grantAll("SELECT", "TABLES")];
-  return [
-    usage,
-    ...grantAll("SELECT, INSERT, UPDATE, DELETE", "TABLES"),
-    ...grantAll("USAGE", "SEQUENCES"),
-    `-- Only a table's owner can alter it. To allow that: GRANT ${owner === "" ? "OWNER" : quote(owner)} TO ${user};`,
-  ];
+  return [usage, ...grantAll("SELECT, INSERT, UPDATE, DELETE", "TABLES"), ...grantAll("USAGE", "SEQUENCES")];
 }
 
 /** What PostgreSQL stores of a password (RFC 5803). With it, neither the terminal nor the server's log gets the password. */

@@ -6,6 +6,7 @@ import { isLoopback, type LoginKind, parseDatabaseUrl } from "../../core/config/
 import { type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { UsageError } from "../args.ts";
 import { checkLine } from "./answers.ts";
+import { askGrants } from "./database-grants.ts";
 import { addDatabaseRules } from "./database-rules.ts";
 import { type LoginScope, loginsSql, type NewLogin } from "./database-sql.ts";
 import { addSecret, type Draft } from "./draft.ts";
@@ -32,9 +33,10 @@ export async function addDatabase(questions: Questions, draft: Draft, env: NodeJ
   const database = parseDatabaseUrl(entry.url)?.database ?? "";
   const needsTables = kinds.some((kind) => kind !== "monitor");
   const scope = { database, ...(needsTables ? await askTables(questions) : { schemas: [], owner: "" }) };
+  const grants = await askGrants(questions, kinds);
   for (const { variable, password } of logins) addSecret(draft, variable, password);
   const written = logins.map(({ kind, user, variable }) => [kind, { user, passwordEnv: variable }]);
-  config.add(["databases"], { ...entry, logins: Object.fromEntries(written) });
+  config.add(["databases"], { ...entry, ...grants, logins: Object.fromEntries(written) });
   const path = config.find(["databases"], entry.name) ?? [];
   config.unfold(path);
   config.unfold([...path, "logins"]);
@@ -44,7 +46,8 @@ export async function addDatabase(questions: Questions, draft: Draft, env: NodeJ
     `Run the SQL above in the database ${database}, as its admin. ${check === null ? "Then run doctor --unapproved in the bot's pod." : `Then check the logins:\n  ${check}`}`,
   );
   addDatabaseRules(draft, { ...entry, logins: kinds });
-  return () => questions.print(`\n${loginsSql(logins, scope)}`);
+  return () =>
+    questions.print(`\n${loginsSql(logins, { ...scope, owner: scope.owner || (grants.owner ?? "") }, grants)}`);
 }
 
 async function askEntry(questions: Questions, draft: Draft) {

@@ -37,6 +37,10 @@ export function findSql(changes: readonly Change[]): (SqlInput & { readonly data
 export const isSqlRead = (changes: readonly Change[]): boolean =>
   changes.length === 1 && findSql(changes)?.kind === "read";
 
+/** Halts and freezes hold for such a read. A plan of 0.2.0 does not say it, so there all hidden code counts. */
+export const isDefinerRead = ({ kind, format, callsDefiner, hiddenCode = [] }: Partial<SqlInput>): boolean =>
+  kind === "read" && (format === undefined ? hiddenCode.length > 0 : callsDefiner === true);
+
 export function checkNoRollback(changes: readonly Change[]): Refusal | null {
   if (findSql(changes)?.endsInRollback !== true) return null;
   return refuse("sql-refused", "The SQL ends in ROLLBACK, so none of it runs.", "To run it, end it with COMMIT.");

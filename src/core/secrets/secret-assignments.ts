@@ -156,7 +156,7 @@ function isSecret(text: string, assignment: Assignment, { value, kind }: { value
   const { name, form, index } = assignment;
   const written = text.slice(value.start, value.end);
   if (isHarmless(written) || maskStart.test(written)) return false;
-  if (kind === "prose" && !value.isQuoted && isSqlValue(name, written)) return false;
+  if (kind === "prose" && !value.isQuoted && (isSqlValue(name, written) || isSqlExpression(text, value))) return false;
   if (kind === "config" && substitution.test(written.slice(0, 1_000))) return false;
   if (form === "flag" && (/^(?:--|-\w?$|[|&;<>\\]+$)/.test(written) || name.toUpperCase().endsWith(`-${written}`)))
     return false;
@@ -203,6 +203,18 @@ function isSqlValue(name: string, written: string): boolean {
   if (column === name.slice(name.lastIndexOf(".") + 1)) return true;
   const keyword = /^(?:null|true|false|now\(\)(?:[+-]interval)?)\)*[,;]?$/i;
   return keyword.test(written) || (/_id$/i.test(name) && /^\d{1,10};$/.test(written));
+}
+
+const sqlStart =
+  /(?:\b|\\[nt])(?:update(?:\s|\\n)(?:[^;]{0,200}(?:\s|\\[nt]))?set|select\b[^;]{1,500}from)\b[^;]*=\s*$/i;
+const expressionStart =
+  /^(?:\(*[a-z_][\w.]*\(|\(select\b|(?:default|case|[a-z_.]*[_.](?:key|token|hash|id))(?:[\s),;:]|$))/i;
+
+/** In a statement: a call, a subquery or another column, without a literal that could be the secret. */
+function isSqlExpression(text: string, { start, end }: Extent): boolean {
+  const written = text.slice(start, end).replace(/, ?'(?:hex|base64|-|)'/g, "");
+  if (!/^[\w\s().,:;|]{0,299}[\w),;]$/.test(written) || /\d{4}/.test(written)) return false;
+  return expressionStart.test(written) && sqlStart.test(text.slice(Math.max(0, start - 600), start));
 }
 
 /** A vendor or an error: `GitHub`, `NotFound`. */

@@ -64,6 +64,8 @@ export type SqlInput = SqlSession & {
   readonly tables: readonly SqlTable[];
   /** The code that it runs and whose effect can't be seen, such as "DO block" or "trigger audit on orders". */
   readonly hiddenCode?: readonly string[];
+  /** A read that may call a SECURITY DEFINER function. */
+  readonly callsDefiner?: true;
   /** What the text does that no count of rows sees, such as "TRUNCATE". */
   readonly uncounted?: readonly string[];
   /** As in `SqlStatement`. */
@@ -96,4 +98,6 @@ export interface SqlFacts {
   readonly kind: SqlKind;
   /** The request's bound. null if it has none, or if its effect can't be counted. */
   readonly rows: number | null;
+  /** A read that freezes take for a write. */
+  readonly callsDefiner?: true;
 }

@@ -36,6 +36,8 @@ export interface SqlInspection {
   /** A line for each cascade, trigger, rule, written view and table with row security. */
   readonly effects: readonly string[];
   readonly hiddenCode: readonly string[];
+  /** As in `SqlInput`. */
+  readonly callsDefiner?: true;
   /** A digest of the functions, triggers, rules, views and policies that it reaches. */
   readonly definitions: string;
   /** The rows that the planner expects the statements themselves to change. Null if it was not asked, or gave none. */

@@ -4,7 +4,12 @@ export type SqlRow = readonly (string | null)[];
 
 /** Not redacted, so they must never be stored, logged or shown. Each value is the server's own text. */
 export interface SqlRows {
-  readonly columns: readonly { readonly name: string; readonly typeOid: number }[];
+  /** `sources` are the columns such as `password` that it is made from. */
+  readonly columns: readonly {
+    readonly name: string;
+    readonly typeOid: number;
+    readonly sources?: readonly string[];
+  }[];
   readonly rows: readonly SqlRow[];
   /** The limit for which rows are missing. */
   readonly cutBy: "rows" | "bytes" | null;

@@ -1,5 +1,6 @@
 // Formats the server's own words about a statement, with the place that they point to. They may quote values.
 
+import { hideErrorValues } from "./columns/error-values.ts";
 import type { QueryError } from "./query-error.ts";
 import { placeAt } from "./statements/place.ts";
 
@@ -8,8 +9,9 @@ import { placeAt } from "./statements/place.ts";
  * Returns undefined if the server said nothing.
  */
 export function formatServerError(error: QueryError, text: string, prefixLength = 0): string | undefined {
-  const said = error.serverMessage();
-  if (said === null) return undefined;
+  const original = error.serverMessage();
+  if (original === null) return undefined;
+  const said = hideErrorValues(original, error.sqlState ?? "", text);
   // The server counts code points, from 1.
   const before = Number(said.position) - 1 - prefixLength;
   const place = before >= 0 ? placeAt(text, [...text].slice(0, before).join("").length) : undefined;

@@ -45,6 +45,6 @@ test("the can-i of a denial asks about the same SQL", async () => {
 
 test("a key in an INSERT gets no card", async () => {
   const answer = await say("sql shop --max-rows 1 -- INSERT INTO orders (id, api_key) VALUES (1, 'hunter2')");
-  assert.match(answer, /column such as password or api_key is refused/);
+  assert.match(answer, /column such as password, api_key or card_number is refused/);
   assert.doesNotMatch(answer, /hunter2/);
 });

@@ -43,6 +43,7 @@ function withCatalog(input: SqlInput, { tables, effects, definitions, ...found }
     tables,
     ...(all.length > 0 && { hiddenCode: [...all.slice(0, maxHiddenCode), ...more] }),
     ...(effects.length > 0 && { effects }),
+    ...(input.format === 2 && found.callsDefiner && { callsDefiner: true }),
     definitions,
   };
 }

@@ -3,6 +3,7 @@
 import type { SqlInput } from "../../../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { secretCertainty } from "../../../core/secrets/secret-names.ts";
+import { hasCardNumber } from "../../../core/sql/secret-columns.ts";
 import type { AttachedValue } from "../../../core/verbs/action.ts";
 import { maxScriptLength } from "../../../core/verbs/command-checks.ts";
 import type { Param } from "../../../core/verbs/params.ts";
@@ -21,9 +22,11 @@ export const statementParam: Param<string | undefined> = {
 
 /** Only the parser finds `crypt('…')` or the key in an INSERT, and a command can be refused and recorded before it is asked. */
 function mayHoldSecret(text: string): boolean {
-  if (/password|crypt|identified/i.test(text)) return true;
+  if (/password|crypt|identified/i.test(text) || hasCardNumber(text)) return true;
   const writesLiteral = /\b(?:insert|update)\b/i.test(text) && /['$]/.test(text);
-  return writesLiteral && text.split(/\W+/).some((word) => secretCertainty(word) !== "never");
+  // Only the database knows the columns of an INSERT that lists none.
+  const lacksColumns = /\binsert\b(?!\s+into\s+[\w."]+\s*\((?!\s*(?:select|values|with|\()))/i.test(text);
+  return writesLiteral && (lacksColumns || text.split(/[^\w.-]+/).some((word) => secretCertainty(word) !== "never"));
 }
 
 export const sqlScriptParam: Param<string | undefined> = {

@@ -1,10 +1,12 @@
 // Redacts a result's rows and writes them as CSV or JSON lines, in batches, until the file has reached its limit.
+
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { SqlRow, SqlRows } from "../../../core/sql/output.ts";
 import { byteOrderMark, type CsvLine, formatCsvLine } from "../../../core/text/csv.ts";
-import { createRedactor, escapeValue, isColumnClean } from "./cells.ts";
+import { createRedactor, escapeValue } from "./cells.ts";
 import { type Compressor, startCompressor } from "./compress.ts";
 import { jsonLineFormat } from "./json-lines.ts";
+import { chooseRedactors, type Redactors } from "./redactors.ts";
 
 /** Redaction is slow on some texts, so other work gets a turn after this many rows. */
 const batchRows = 500;
@@ -33,9 +35,7 @@ export async function cleanRows({ columns, rows }: SqlRows, context: TableContex
   const format = asJson ? jsonLine(cleaned.rows[0] ?? []) : csvLine;
   for (let from = 0; from < rows.length && cleaned.room >= 0; from += batchRows) {
     const batch = rows.slice(from, from + batchRows);
-    const redactors = columns.map((column, at) =>
-      isColumnClean(column, () => batch.map((row) => row[at]), ownSecrets) ? null : createRedactor(column, ownSecrets),
-    );
+    const redactors = chooseRedactors({ columns, rows: batch }, ownSecrets);
     addBatch(cleaned, { rows: batch, redactors, onOriginal, format });
     await nextTurn();
   }
@@ -63,8 +63,6 @@ interface Cleaned {
   isGuarded: boolean;
 }
 
-/** null for a column that stays as it is. */
-type Redactors = readonly (((value: string) => string) | null)[];
 type Batch = Pick<TableContext, "onOriginal"> & {
   readonly rows: readonly SqlRow[];
   readonly redactors: Redactors;
@@ -96,7 +94,7 @@ function cleanRow(values: SqlRow, redactors: Redactors, room: number) {
   const clean = { row: [...values], exact: [...values], redacted: 0, isEscaped: false };
   let left = room;
   for (const [at, value] of values.entries()) {
-    const hidden = value === null ? undefined : redactors[at]?.(value);
+    const hidden = value === null ? undefined : redactors[at]?.(value, values);
     if (hidden === undefined) continue;
     const shown = escapeValue(hidden, left);
     if (shown === null) return null;

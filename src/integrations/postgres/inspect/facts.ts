@@ -6,6 +6,7 @@ import type { SqlName, SqlStatement } from "../../../core/sql/statements.ts";
 import { listTableUses, type TableUse, toSqlTable } from "../../../core/sql/table-uses.ts";
 import type { Session } from "../port.ts";
 import { type CatalogFunction, type FindIds, lookUpNames, select } from "./catalog.ts";
+import { mayCallDefiner } from "./definers.ts";
 import { isHidden, isSafeToPlan } from "./functions.ts";
 import { eventTriggersQuery, functionsQuery, typeCodeQuery } from "./queries.ts";
 import { followUses, type NamedUse } from "./reach.ts";
@@ -43,6 +44,7 @@ export async function readFacts(
     tables: sorted([...allTables.keys()]).flatMap((key) => allTables.get(key) ?? []),
     effects: sorted([...causes, ...steps.flatMap((step) => step.effects)]),
     hiddenCode,
+    ...(login === "read" && (await mayCallDefiner(session, code)) && { callsDefiner: true }),
     definitions: shortDigest(digestOf([sorted(definitions), hiddenCode])),
     canPlan: !callsCode && rules.length === 0 && !tables.some(({ isForeign }) => isForeign),
     missing,

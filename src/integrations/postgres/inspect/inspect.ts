@@ -6,6 +6,7 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { InspectionRequest, SqlInspection } from "../../../core/sql/inspection.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { formatSqlName } from "../../../core/sql/table-uses.ts";
+import { checkColumns } from "../columns/check.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { inspectInSession } from "../session/find.ts";
@@ -22,7 +23,9 @@ export async function inspect(connector: Connector, request: InspectionRequest):
     return await connector.withSession({ login, withinMs, ...(requestId && { requestId }) }, async (session) =>
       session.isStandby && login === "write"
         ? refuseStandby(name)
-        : inspectInSession({ connector, session, request }, (prepared) => inspectIn(prepared, request)),
+        : inspectInSession({ connector, session, request }, async (prepared) =>
+            checkColumns(prepared, { ...request, entry: connector.entry }, await inspectIn(prepared, request)),
+          ),
     );
   } catch (error) {
     if (!(error instanceof QueryError)) throw error;

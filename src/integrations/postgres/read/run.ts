@@ -8,6 +8,7 @@ import { warnOfHiddenRows } from "../hidden-rows.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { formatServerError } from "../server-error.ts";
+import { traceSources } from "../statements/sources.ts";
 import { beginRead, isStillReadOnly, readTimeZone } from "./begin.ts";
 import { describeStandby } from "./standby.ts";
 import { type StatementOrder, sendEach } from "./statements.ts";
@@ -66,12 +67,17 @@ async function send(session: Session, order: StatementOrder): Promise<ReadEnd> {
   const limits = { maxRows, maxBytes, withinMs: timeoutMs + serverLeadMs, beyondLimit: "stop" } as const;
   const startedAt = performance.now();
   try {
+    const withSources = await traceSources(session, text);
     const { columns, rows, cutBy } = await session.query(`${comment}${text}`, { values, onNotice, ...limits });
     const durationMs = Math.round(performance.now() - startedAt);
     // The limit on bytes has closed the connection.
     if (cutBy !== "bytes" && !(await isStillReadOnly(session)))
       return { kind: "left-read-only", sqlState: null, durationMs };
-    return { kind: "rows", result: { columns, rows, cutBy, timeZone: readTimeZone(order) }, durationMs };
+    return {
+      kind: "rows",
+      result: { columns: withSources(columns), rows, cutBy, timeZone: readTimeZone(order) },
+      durationMs,
+    };
   } catch (error) {
     if (!(error instanceof QueryError)) throw error;
     const durationMs = Math.round(performance.now() - startedAt);

@@ -19,7 +19,7 @@ import { checkTokens, syntaxRefusal } from "./syntax.ts";
 import { listNodes } from "./tree.ts";
 
 const password: Refused = ["A password", reasons.password];
-const secret: Refused = ["A value for a column such as password or api_key", reasons.secret];
+const secret: Refused = ["A value for a column such as password, api_key or card_number", reasons.secret];
 
 export async function readStatements(typed: string): Promise<readonly SqlStatement[] | Refusal> {
   const unreadable = checkTextLength(typed) ?? checkEncoding(typed);
@@ -73,6 +73,8 @@ function locate(raw: RawStmt, text: string, tokens: readonly Token[]): Pick<SqlS
   if (end === undefined) throw new Error("PostgreSQL's parser read a statement in which its scanner found no token");
   return { text: text.slice(from, indexAt(text, end)), line: lineAt(text, from) };
 }
+
+export const refuseSecret = (): Refusal => refusal(secret, null);
 
 function refusal([what, reason]: Refused, line: number | null): Refusal {
   const code = reason === reasons.password || reason === reasons.secret ? "contains-credential" : "sql-refused";

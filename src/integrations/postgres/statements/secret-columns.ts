@@ -1,37 +1,85 @@
 // Finds a literal that is written to a column such as `password`, also where the text has them apart, as in INSERT.
 
-import type { Node } from "libpg-query";
+import type { Node, RangeVar } from "libpg-query";
 import { secretCertainty } from "../../../core/secrets/secret-names.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
-import { as, nameParts, type Visit } from "./tree.ts";
+import {
+  hasCardNumber,
+  isCardColumn,
+  isNameColumn,
+  isValueColumn,
+  namesSecret,
+} from "../../../core/sql/secret-columns.ts";
+import type { SqlName } from "../../../core/sql/statements.ts";
+import { as, listNodes, nameParts, ofType, relationName, type Visit } from "./tree.ts";
+import { isJsonKey, listComparisons, listValueNodes, literalOf } from "./value-flow.ts";
 
 type Assignment = readonly [column: string | undefined, value: Node | undefined];
 
-/** A pair is a secret if redaction would hide it in `column = 'literal'`, so that all spellings get one answer. */
-export function writesSecret(visits: readonly Visit[]): boolean {
-  return visits.flatMap(listAssignments).some(([column = "", value]) => {
-    const literal = secretCertainty(column) === "never" ? undefined : findLiteral(value);
-    if (literal === undefined) return false;
-    const text = `SET ${column} = '${literal.replaceAll("'", "''")}'`;
-    return redact(text) !== text;
+type FindColumns = (table: SqlName) => readonly string[] | undefined;
+
+/** `findColumns` gives a table's columns in their order, for an INSERT that lists none. */
+export function writesSecret(visits: readonly Visit[], findColumns: FindColumns = () => undefined): boolean {
+  if (listComparisons(visits).some(([column, text]) => isCardColumn(column) && hasCardNumber(text))) return true;
+  return visits.some((visit) => {
+    const rows = listWrittenRows(visit, (table) => findCreated(visits, table) ?? findColumns(table));
+    const where = visit.type === "UpdateStmt" ? visit.node.whereClause : undefined;
+    const compared = listComparisons((where && listNodes(where)) ?? []);
+    return rows.some((row) => hasSecret(row, compared));
   });
 }
 
-function listAssignments({ type, node }: Visit): readonly Assignment[] {
+export const insertsByPosition = (visits: readonly Visit[]): boolean =>
+  visits.some((visit) => literalOf(visit) !== undefined) &&
+  visits.some(
+    ({ type, node }) =>
+      (type === "InsertStmt" && !node.cols) || (type === "MergeWhenClause" && node.values && !node.targetList),
+  );
+
+/** In a table of names and values, the row's name stands for the column's. */
+function hasSecret(row: readonly Assignment[], compared: readonly (readonly [string, string])[]): boolean {
+  const written = row.flatMap(([column = "", value]) => listLiterals(value).map((text) => [column, text] as const));
+  const settings = [...written, ...compared].flatMap(([column, text]) =>
+    isNameColumn(column) && namesSecret(text) ? text : [],
+  );
+  return written.some(([column, text]) =>
+    [column, ...(isValueColumn(column) ? settings : [])].some((name) => isSecret(name, text)),
+  );
+}
+
+/** A pair is a secret if redaction would hide it in `column = 'literal'`, so that all spellings get one answer. */
+function isSecret(column: string, literal: string): boolean {
+  if (secretCertainty(column) === "never") return isCardColumn(column) && hasCardNumber(literal);
+  const text = `SET ${column.replaceAll(/[^\w.-]/g, "_")} = '${literal.replaceAll("'", "''")}'`;
+  return redact(text) !== text;
+}
+
+function listWrittenRows({ type, node, parent }: Visit, findColumns: FindColumns): readonly (readonly Assignment[])[] {
+  const columnsOf = (listed: readonly Node[] | undefined, table: RangeVar | undefined) =>
+    listed?.map((column) => as("ResTarget", column)?.name) ?? findColumns(relationName(table)) ?? [];
   switch (type) {
-    case "InsertStmt":
+    case "InsertStmt": {
+      const columns = columnsOf(node.cols, node.relation);
+      const onConflict = listSet(node.onConflictClause?.targetList);
+      return listRows(node.selectStmt).map((row) => [...pair(columns, row), ...onConflict]);
+    }
+    case "MergeWhenClause": {
+      const table = parent?.type === "MergeStmt" ? parent.node.relation : undefined;
       return [
-        ...listRows(node.selectStmt).flatMap((row) => pair(node.cols, row)),
-        ...listSet(node.onConflictClause?.targetList),
+        node.values === undefined ? listSet(node.targetList) : pair(columnsOf(node.targetList, table), node.values),
       ];
-    case "MergeWhenClause":
-      return node.values === undefined ? listSet(node.targetList) : pair(node.targetList, node.values);
+    }
     case "UpdateStmt":
-      return listSet(node.targetList);
+      return [listSet(node.targetList)];
     default:
       return [];
   }
 }
+
+const findCreated = (visits: readonly Visit[], { name }: SqlName): readonly string[] | undefined =>
+  ofType(visits, "CreateStmt")
+    .find(({ node }) => node.relation?.relname === name)
+    ?.node.tableElts?.flatMap((element) => as("ColumnDef", element)?.colname ?? []);
 
 function listRows(source: Node | undefined): readonly (readonly (Node | undefined)[])[] {
   const { valuesLists, targetList = [], larg, rarg } = as("SelectStmt", source) ?? {};
@@ -41,8 +89,8 @@ function listRows(source: Node | undefined): readonly (readonly (Node | undefine
   );
 }
 
-const pair = (columns: readonly Node[] | undefined, values: readonly (Node | undefined)[]): readonly Assignment[] =>
-  (columns ?? []).map((column, index) => [as("ResTarget", column)?.name, values[index]]);
+const pair = (columns: readonly (string | undefined)[], values: readonly (Node | undefined)[]): readonly Assignment[] =>
+  columns.map((column, index) => [column, values[index]]);
 
 /** In `SET (a, b) = (1, 2)`, each column has the whole row and its own number. */
 function listSet(targets: readonly Node[] = []): readonly Assignment[] {
@@ -53,10 +101,17 @@ function listSet(targets: readonly Node[] = []): readonly Assignment[] {
   });
 }
 
-/** Hashing a literal does not take it out of the text. */
-function findLiteral(value: Node | undefined): string | undefined {
+/** A separator, a prefix, or the name of a format. */
+const glue = /^(?:.{0,4}|[a-z_-]{1,12}[_-]|base64|escape|sha\d+)$/;
+
+/** Hashing or joining a literal does not take it out of the text. */
+function listLiterals(value: Node | undefined): readonly string[] {
   const call = as("FuncCall", value);
   const isHash = /^(?:md5|sha\d+|digest|encode|decode)$/.test(nameParts(call?.funcname).at(-1) ?? "");
   const inner = isHash ? call?.args?.[0] : as("TypeCast", value)?.arg;
-  return inner === undefined ? as("A_Const", value)?.sval?.sval : findLiteral(inner);
+  if (inner !== undefined) return listLiterals(inner);
+  return listValueNodes(value).flatMap((visit) => {
+    const text = literalOf(visit);
+    return text === undefined || isJsonKey(visit) || (visit.parent !== null && glue.test(text)) ? [] : text;
+  });
 }

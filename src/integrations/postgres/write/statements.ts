@@ -7,6 +7,7 @@ import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { QueryError } from "../query-error.ts";
 import { type RowLimits, subtractRows } from "../row-limits.ts";
 import { formatServerError } from "../server-error.ts";
+import { traceSources } from "../statements/sources.ts";
 import type { Counts } from "./count.ts";
 import { watchFilling } from "./filled.ts";
 import type { Reporter } from "./report.ts";
@@ -46,6 +47,7 @@ export async function runStatements(transaction: Transaction, script: Script): P
     const values = ownValues(parameters, sql.values);
     const findFilled = await watchFilling(transaction, statement);
     try {
+      const withSources = mayReturn ? await traceSources(transaction.session, text) : null;
       const { tag, ...rows } = await script.send(text, {
         ...room,
         statement,
@@ -57,7 +59,7 @@ export async function runStatements(transaction: Transaction, script: Script): P
       tags.push(tag);
       if (line !== null) reporter.addStatement(line, tag);
       filled.push(await findFilled(tag));
-      if (mayReturn && rows.columns.length > 0) returned.push(rows);
+      if (withSources && rows.columns.length > 0) returned.push({ ...rows, columns: withSources(rows.columns) });
       room = subtractRows(room, rows);
     } catch (error) {
       return toCause(error, line === null ? undefined : { text, line, prefix: transaction.comment });

@@ -1,0 +1,84 @@
+// Refuses SQL for what its tables' columns are: hidden from the login, not hidden yet, or the place of a secret.
+
+import type { DatabaseEntry } from "../../../core/config/databases.ts";
+import { isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
+import type { InspectionRequest, SqlInspection } from "../../../core/sql/inspection.ts";
+import { formatList } from "../../../core/text/format-list.ts";
+import { visible } from "../../../core/text/visible.ts";
+import { beginReadOnly } from "../inspect/explain.ts";
+import type { Session } from "../port.ts";
+import { refuseSecret } from "../statements/read.ts";
+import { insertsByPosition, writesSecret } from "../statements/secret-columns.ts";
+import { expandStars } from "../statements/stars.ts";
+import { readNodes } from "../statements/value-flow.ts";
+import { findLeaks } from "./leaks.ts";
+import type { ColumnLeak } from "./queries.ts";
+import { type FindTable, readTables, type Table } from "./tables.ts";
+
+const withinMs = 5_000;
+
+type Inspected = SqlInspection | Refusal;
+type Request = InspectionRequest & { readonly entry: DatabaseEntry };
+
+/** Returns `found` if there is nothing to add. Most SQL gives no reason to ask the database. */
+export async function checkColumns(session: Session, request: Request, found: Inspected): Promise<Inspected> {
+  const { entry, statements } = request;
+  const lacksRight = isRefusal(found) && /lacks a right/.test(found.message);
+  if (isRefusal(found) && !lacksRight) return found;
+  const visits = statements.flatMap(({ kind, text }) => (kind === "read" ? [] : readNodes(text)));
+  if (!lacksRight && (entry.hiddenColumns ?? []).length === 0 && !insertsByPosition(visits)) return found;
+  const names = statements.flatMap(({ reads, writes }) => [...reads, ...writes.map(({ relation }) => relation)]);
+  // An EXPLAIN that failed has left its transaction open.
+  await session.query("ROLLBACK");
+  await beginReadOnly(session, withinMs);
+  const find = await readTables(session, names);
+  const leaks = returnsRows(request) ? await findLeaks(session, entry) : [];
+  await session.query("ROLLBACK");
+  if (writesSecret(visits, (name) => find(name)?.columns.map((column) => column.name))) return refuseSecret();
+  const tables = [...new Set(names.flatMap((name) => find(name) ?? []))];
+  const reached = [...tables.map(({ fullName }) => fullName), ...(isRefusal(found) ? [] : listRead(found))];
+  return refuseLeak(request, leaks, reached) ?? offerColumns(request, { find, tables }, found);
+}
+
+const returnsRows = ({ statements }: Request): boolean =>
+  statements.some(
+    ({ kind, hasReturning, command }) => kind === "read" || hasReturning || /^(SELECT|VALUES)/.test(command),
+  );
+
+const listRead = ({ tables }: SqlInspection): readonly string[] =>
+  tables.filter(({ operation }) => operation === "select").map(({ name }) => name);
+
+/** Default privileges grant all of a new partition or view, long after `doctor` has run. */
+function refuseLeak({ entry, login }: Request, leaks: readonly ColumnLeak[], reached: readonly string[]) {
+  const leak = leaks.find(({ kind, relation }) => (kind === "column" || kind === "view") && reached.includes(relation));
+  if (leak === undefined) return null;
+  return refuse(
+    "target-refuses",
+    `The bot returns no rows of ${visible(leak.relation)}: the grants there don't keep hidden columns from its ${login} login.`,
+    `Admin: run countersign init --add database-grants --name ${entry.name}`,
+  );
+}
+
+function offerColumns(
+  { text, login, statements }: Request,
+  { find, tables }: { readonly find: FindTable; readonly tables: readonly Table[] },
+  found: Inspected,
+): Inspected {
+  const partial = tables.filter(({ columns }) => new Set(columns.map(({ canRead }) => canRead)).size > 1);
+  if (partial.length === 0) return found;
+  const hidden = partial.flatMap(({ fullName, columns }) =>
+    columns.flatMap(({ quoted, canRead }) => (canRead ? [] : `${fullName}.${quoted}`)),
+  );
+  const mayNot = `may not read ${visible(formatList(hidden, 10))}`;
+  const hint = visible(partial.slice(0, 3).map(formatPermitted).join(" "));
+  // DDL may change the columns or their grants first.
+  const statement = statements.some(({ kind }) => kind === "ddl") ? text : expandStars(text, find);
+  if (statement === text) return isRefusal(found) ? refuse(found.code, `${found.message} It ${mayNot}.`, hint) : found;
+  const refusal = refuse("target-refuses", `The bot's ${login} login ${mayNot}, so the database refuses “*”.`, hint);
+  return withFixes([{ statement, script: null, query: null, values: null }], refusal);
+}
+
+function formatPermitted({ fullName, columns }: Table): string {
+  const permitted = columns.filter(({ canRead }) => canRead).map(({ quoted }) => quoted);
+  return `Of ${fullName} it may read ${formatList(permitted, 40)}.`;
+}

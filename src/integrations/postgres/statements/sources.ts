@@ -1,0 +1,136 @@
+// Marks the columns of a result that are made from a secret's column, so that redaction knows them under any name.
+// It goes by the names in the text, so it prevents accidents only. docs/security/hidden-columns.md has the protection.
+
+import type { Node, ResTarget } from "libpg-query";
+import type { SqlRows } from "../../../core/sql/output.ts";
+import { isNameColumn, isSensitiveColumn, isValueColumn, namesSecret } from "../../../core/sql/secret-columns.ts";
+import type { Session } from "../port.ts";
+import { loadParser } from "./library.ts";
+import { as, nameParts, ofType, type Visit } from "./tree.ts";
+import { isJsonKey, listComparisons, listOutputs, listValueNodes, literalOf, readNodes } from "./value-flow.ts";
+
+type Columns = SqlRows["columns"];
+/** For a name in the statement, the sensitive columns that it stands for. */
+type Sources = Map<string, readonly string[]>;
+
+/** Call it before the statement, since a result of too many bytes closes the connection. */
+export async function traceSources(
+  session: Pick<Session, "query">,
+  text: string,
+): Promise<(columns: Columns) => Columns> {
+  await loadParser();
+  const visits = readNodes(text);
+  const [root] = visits;
+  const lists = root === undefined ? [] : listArms(root, visits).map(listOutputs);
+  if (lists.flat().length === 0) return (columns) => columns;
+  const sources = await findWholeRows(session, visits);
+  addSettings(sources, visits);
+  addAliases(sources, visits);
+  return (columns) =>
+    columns.map((column, at) => {
+      const found = lists.flatMap((list) => {
+        const target = targetAt(list, at, columns.length);
+        return target === undefined ? (sources.get(column.name) ?? []) : findSources(target.val, sources);
+      });
+      return found.length === 0 ? column : { ...column, sources: [...new Set(found)] };
+    });
+}
+
+/** The parts of a UNION, or else the statement itself. */
+function listArms(query: Visit, visits: readonly Visit[]): readonly Visit[] {
+  const arms = visits.filter(({ parent, field }) => parent === query && (field === "larg" || field === "rarg"));
+  return arms.length === 0 ? [query] : arms.flatMap((arm) => listArms(arm, visits));
+}
+
+const isStar = ({ val }: ResTarget): boolean =>
+  as("A_Star", (as("ColumnRef", val)?.fields ?? as("A_Indirection", val)?.indirection)?.at(-1)) !== undefined;
+
+/** Undefined from the first `*` to the last. */
+function targetAt(list: readonly ResTarget[], at: number, count: number): ResTarget | undefined {
+  if (!list.slice(0, at + 1).some(isStar)) return list[at];
+  return list.slice(at - count).some(isStar) ? undefined : list.at(at - count);
+}
+
+function findSources(value: Node | undefined, sources: Sources): readonly string[] {
+  return listValueNodes(value).flatMap((visit) => {
+    const name = nameOf(visit);
+    const own = isSensitiveColumn(name) ? [name] : [];
+    return [...own, ...(sources.get(name) ?? []), ...(losesNames(visit) ? (sources.get(`${name}.*`) ?? []) : [])];
+  });
+}
+
+function nameOf(visit: Visit): string {
+  if (visit.type === "ColumnRef") return nameParts(visit.node.fields).at(-1) ?? "";
+  if (visit.type === "A_Indirection") return nameParts(visit.node.indirection).at(-1) ?? "";
+  return (isJsonKey(visit) && literalOf(visit)) || "";
+}
+
+/** For a whole row. As JSON or as `t.*` it keeps its columns' names, by which redaction goes. */
+function losesNames({ type, parent }: Visit): boolean {
+  if (type !== "ColumnRef" || parent?.type === "A_Indirection") return false;
+  if (parent?.type === "FuncCall") return !nameParts(parent.node.funcname).join().includes("json");
+  return parent?.type !== "ResTarget" || !isStar(parent.node);
+}
+
+/** Of any schema, and without booleans and times. It holds under any `search_path`. */
+const columnsQuery = `SELECT DISTINCT relname, attname FROM pg_catalog.pg_class c
+JOIN pg_catalog.pg_attribute ON attrelid OPERATOR(pg_catalog.=) c.oid
+WHERE pg_catalog.jsonb_exists($1, relname::pg_catalog.text) AND atttypid OPERATOR(pg_catalog.<>) ALL ('{16,1082,1114,1184}')`;
+
+/** The row of a subquery or WITH query may have the columns of any table. */
+async function findWholeRows(session: Pick<Session, "query">, visits: readonly Visit[]): Promise<Sources> {
+  const tables = ofType(visits, "RangeVar").map(({ node }) => [node.alias?.aliasname ?? node.relname, node.relname]);
+  const subqueries = ofType(visits, "RangeSubselect").map(({ node }) => [node.alias?.aliasname]);
+  const names = new Set(visits.filter(losesNames).map(nameOf));
+  const used = [...tables, ...subqueries].filter(([alias = ""]) => names.has(alias));
+  const sources: Sources = new Map();
+  if (used.length === 0) return sources;
+  const { rows } = await session.query(columnsQuery, { values: [JSON.stringify(tables.map(([, name]) => name))] });
+  for (const [alias, table] of used) {
+    const own = rows.filter(([name]) => name === table);
+    const columns = (own.length > 0 ? own : rows).map(([, column]) => column ?? "");
+    add(sources, `${alias}.*`, columns.filter(isSensitiveColumn));
+  }
+  return sources;
+}
+
+/** As in `SELECT value FROM settings WHERE name = 'smtp_password'`. */
+function addSettings(sources: Sources, visits: readonly Visit[]): void {
+  const secrets = listComparisons(visits).flatMap(([column, text]) =>
+    isNameColumn(column) && namesSecret(text) ? text : [],
+  );
+  for (const column of visits.map(nameOf).filter(isValueColumn)) add(sources, column, secrets);
+}
+
+/** An alias may be made from another, so this repeats until nothing is added. */
+function addAliases(sources: Sources, visits: readonly Visit[]): void {
+  const aliases = visits.flatMap((query) =>
+    listOutputs(query).flatMap((target, at) =>
+      isStar(target)
+        ? []
+        : { name: listGivenNames(query)[at] ?? target.name ?? defaultName(target.val), value: target.val },
+    ),
+  );
+  for (let added = true; added; )
+    added = aliases.map(({ name, value }) => add(sources, name, findSources(value, sources))).includes(true);
+}
+
+function listGivenNames({ parent }: Visit): readonly string[] {
+  if (parent?.type === "CommonTableExpr") return nameParts(parent.node.aliascolnames);
+  return parent?.type === "RangeSubselect" ? nameParts(parent.node.alias?.colnames) : [];
+}
+
+function defaultName(value: Node | undefined): string {
+  const cast = as("TypeCast", value);
+  if (cast !== undefined) return defaultName(cast.arg);
+  const name = nameParts(as("FuncCall", value)?.funcname ?? as("ColumnRef", value)?.fields).at(-1);
+  return name ?? (as("CoalesceExpr", value) === undefined ? "?column?" : "coalesce");
+}
+
+/** Returns whether any was new. */
+function add(sources: Sources, name: string, more: readonly string[]): boolean {
+  const before = sources.get(name) ?? [];
+  const after = [...new Set([...before, ...more])];
+  sources.set(name, after);
+  return after.length > before.length;
+}
