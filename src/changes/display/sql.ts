@@ -5,6 +5,7 @@ import type { Piece } from "../../core/messages/message.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { findSql, type SqlInput, type SqlTable } from "../../core/records/sql.ts";
 import { formatValues } from "../../core/sql/bound-values.ts";
+import { workTexts } from "../../core/sql/preview.ts";
 import { formatList } from "../../core/text/format-list.ts";
 import { counted } from "../../core/text/plural.ts";
 import { visible } from "../../core/text/visible.ts";
@@ -56,11 +57,21 @@ function factLines(sql: SqlInput, max: number): readonly string[] {
     `Kind: ${formatKind(sql)}`,
     ...(sql.batches === undefined ? boundLines(sql) : batchLines(sql)),
     ...tableLines(sql.tables, max),
+    ...firstLines(previewLines(sql), max),
     ...firstLines(effects, max),
     ...firstLines(lockLines, max),
     ...(sql.callsDefiner ? ["It may call a SECURITY DEFINER function, so halts and freezes hold for it."] : []),
     ...sessionLines(sql),
     `Time limit: ${formatDuration(timeoutMs)}${lockWait}`,
+  ];
+}
+
+function previewLines({ preview = {} }: SqlInput): readonly string[] {
+  const { typeChanges = [], cascade = [], work = [], isCascadeUnsure } = preview;
+  return [
+    ...typeChanges.map(({ change, loss }) => `Changes ${change}${loss === null ? "" : `, which ${loss}`}`),
+    ...cascade.map((object) => `CASCADE ${isCascadeUnsure ? "may drop" : "drops"} ${object}`),
+    ...work.map(({ table, kind }) => `${workTexts[kind]} all of ${table}`),
   ];
 }
 

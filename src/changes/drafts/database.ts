@@ -39,6 +39,14 @@ const longRiskTexts = {
   batches: "Each batch commits by itself. A stop leaves it partly done.",
 } as const;
 
+const maxLossyTypes = 4;
+
+function sayLossyTypes({ preview }: SqlInput): readonly string[] {
+  const all = preview?.typeChanges?.flatMap(({ change, loss }) => (loss ? `Changing ${change} ${loss}.` : [])) ?? [];
+  const more = all.length > maxLossyTypes ? ` The diff has ${all.length - maxLossyTypes} more.` : "";
+  return all.length === 0 ? [] : [all.slice(0, maxLossyTypes).join(" ") + more];
+}
+
 /** The risks for the draft of `sql`. */
 export function sqlRisks(input: SqlInput): readonly RiskFact[] {
   const { kind, otherKinds = [], tables, hiddenCode = [], lostData = [], name } = input;
@@ -53,6 +61,7 @@ export function sqlRisks(input: SqlInput): readonly RiskFact[] {
   const isUnbounded = kind !== "read" && countedRows(input) === null;
   return [
     ...riskOfAny("data-loss", "It deletes all data of", [...emptied, ...lostData]),
+    ...sayLossyTypes(input).map((says) => risk("data-loss", says)),
     ...(long === null ? [] : [risk(long, longRiskTexts[long])]),
     ...riskOfAny("no-where", "No WHERE narrows it, so it can change every row of", withoutWhere),
     ...([kind, ...otherKinds].includes("ddl") ? [risk("ddl", "It can change the schema, and can lock tables.")] : []),

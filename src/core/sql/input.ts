@@ -3,6 +3,7 @@
 import type { RequestId } from "../ids.ts";
 import type { BatchPlan } from "./batch-plan.ts";
 import type { SqlMaintenance } from "./maintenance.ts";
+import type { SqlPreview } from "./preview.ts";
 import type { SqlSession } from "./session.ts";
 
 /** `write` changes rows, TRUNCATE included. `ddl` is all else that changes the database. */
@@ -70,6 +71,7 @@ export type SqlInput = SqlSession & {
   readonly uncounted?: readonly string[];
   /** As in `SqlStatement`. */
   readonly lostData?: readonly string[];
+  readonly preview?: SqlPreview;
   /** Each as "orders: blocks all writes". */
   readonly locks?: readonly string[];
   /** As in `SqlInspection`. Without `definitions`, the database was not asked. */

@@ -1,6 +1,7 @@
 // What a database says about SQL before anybody has approved it.
 
 import type { SqlTable } from "./input.ts";
+import type { FoundPreview } from "./preview.ts";
 import type { SqlSession, SqlSettings } from "./session.ts";
 import type { SqlStatement } from "./statements.ts";
 
@@ -8,6 +9,8 @@ export interface InspectionRequest {
   /** The one that would run it, since rights and `search_path` are the login's. */
   readonly login: "read" | "write";
   readonly text: string;
+  /** As in `SqlInput`. */
+  readonly format?: 2 | undefined;
   /** As far as it is known without the database. Absent: the login's own. */
   readonly session?: SqlSession | undefined;
   readonly statements: readonly SqlStatement[];
@@ -31,6 +34,8 @@ export interface FoundSession {
 export interface SqlInspection {
   /** If the request had a session. */
   readonly session?: FoundSession;
+  /** For DDL and its like. Its sizes change by themselves. */
+  readonly found?: FoundPreview;
   /** Also those behind views and cascades. A partition is listed only if it is foreign. */
   readonly tables: readonly SqlTable[];
   /** A line for each cascade, trigger, rule, written view and table with row security. */

@@ -46,7 +46,9 @@ export function planChanges(before: Plan, after: Plan): readonly string[] {
 /** Describes how two changes of the same object or setting differ. */
 function changeDifferences(before: PlannedChange, after: PlannedChange): readonly string[] {
   if (isPodCommand(before) && isPodCommand(after)) return podDifferences(before, after);
-  const [had = [], has = []] = [before, after].map((change) => findSql([change])?.effects);
+  const [had = [], has = []] = [before, after]
+    .map((change) => findSql([change]))
+    .map((sql) => [...(sql?.effects ?? []), ...(sql?.preview?.cascade ?? [])]);
   const added = has.filter((line) => !had.includes(line));
   if (added.length > 0) return added.map((line) => `reaches more: ${line}`);
   const [was, is] = [changeView(before), changeView(after)];

@@ -25,6 +25,7 @@ const shop = await createDatabase(
   `CREATE TABLE orders (id int PRIMARY KEY, status text); CREATE TABLE items (id int);
   INSERT INTO orders SELECT g, 'new' FROM generate_series(1, 500) g; ANALYZE orders`,
 );
+await sql(shop.adminUrl, "GRANT shop_app TO shop_write");
 const approvals = { count: 1, from: "payments-leads" };
 const rules = [
   { name: "all", when: { actions: ["read", "own"] }, allow: true },
@@ -68,7 +69,7 @@ test("the card of a write has the whole text, its bound, estimate, locks and bac
 test("a read has no estimate, and what is not counted is named", async () => {
   assert.doesNotMatch(messageText(await ask("-- SELECT * FROM orders WHERE status = 'new'")), /Estimate|backup/);
   assert.match(messageText(await ask("--max-rows 0 -- TRUNCATE items")), /Not counted: TRUNCATE/);
-  assert.match(messageText(await ask("-- ALTER TABLE items ADD a int")), /Bound: none.*blocks all reads and writes/s);
+  assert.match(messageText(await ask("-- ALTER TABLE items ADD a int")), /blocks all reads and writes.*Bound: none/s);
 });
 
 test("mistakes and limits are named before any card", async () => {
@@ -112,6 +113,28 @@ test("Guarantee (approvals): A cascade that is added after the card voids its ap
   await approve(testEnv, ben, card);
   assert.match(messageText(await nextCard(testEnv, card)), /a delete from public.orders deletes from public.items/);
   assert.equal((await sql(shop.appUrl, "SELECT FROM orders WHERE id = 1")).length, 1);
+});
+
+test("the card starts with the lost data, the rewrite and the table that stops", async () => {
+  await sql(shop.appUrl, "CREATE TABLE accounts AS SELECT 100.55::numeric(9, 2) AS balance");
+  const card = await ask("-- ALTER TABLE accounts ALTER balance TYPE integer");
+  assert.match(
+    messageText(card),
+    /data-loss.* from numeric\(9,2\) to integer rounds values.*rewrites all of public.accounts \(\d+ \w+\).*blocks all reads and writes on public.accounts.*TYPE integer/s,
+  );
+  await sql(shop.appUrl, "INSERT INTO accounts SELECT generate_series(1, 2000)");
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done/);
+});
+
+test("Guarantee (approvals): An object that CASCADE would drop and that is added after the card voids its approvals", async () => {
+  await sql(shop.appUrl, "CREATE TABLE par (id int PRIMARY KEY); CREATE TABLE kid (a int REFERENCES par, b int)");
+  const card = await ask("-- ALTER TABLE par DROP CONSTRAINT par_pkey CASCADE");
+  assert.match(messageText(card), /CASCADE also drops foreign key kid_a_fkey on public.kid\./);
+  await sql(shop.appUrl, "ALTER TABLE kid ADD FOREIGN KEY (b) REFERENCES par");
+  await approve(testEnv, ben, card);
+  assert.match(messageText(await nextCard(testEnv, card)), /kid_b_fkey/);
+  assert.equal((await sql(shop.appUrl, "SELECT FROM pg_constraint WHERE conname = 'par_pkey'")).length, 1);
 });
 
 test("nothing runs if the catalog can't be read at the start", async () => {

@@ -11,10 +11,11 @@ import { counted } from "../../../core/text/plural.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { ObservedSql } from "./observe.ts";
+import { withPreview, withSurprises } from "./surprises.ts";
 
 export function draftSql(facts: ObservedSql, { requestId }: CommandContext): Draft {
   const { entry, inspection, backup } = facts;
-  const input = inspection === null ? facts.input : withCatalog(facts.input, inspection);
+  const input = inspection === null ? facts.input : withCatalog(withPreview(facts.input, inspection.found), inspection);
   const because =
     input.kind === "read" ? "not needed. A read is rolled back." : "not possible. The bot keeps no copy of the data.";
   const asWrite = input.kind === "read" ? offerWrite(input) : null;
@@ -23,7 +24,7 @@ export function draftSql(facts: ObservedSql, { requestId }: CommandContext): Dra
     changes: [sqlChange(entry, input, requestId ?? "")],
     goals: [{ kind: "effect", change: 0 }],
     undo: { kind: "none", because },
-    risks: sqlRisks(input),
+    risks: withSurprises(sqlRisks(input), inspection?.found),
     highlights: [...estimateLines(facts), ...[asWrite, backup].filter((line) => line !== null)],
     // Its own time limit must come first, so that its result is saved before the request ends.
     verifyWithinMs: input.timeoutMs + entry.connectTimeoutMs + minuteMs,

@@ -54,7 +54,15 @@ export async function observeSql(
   const login = input.kind === "read" ? "read" : "write";
   const session = isOlder ? undefined : input;
   const [inspection, backup] = await Promise.all([
-    database.inspect({ login, text, statements, session, ...(values && { values }), ...(requestId && { requestId }) }),
+    database.inspect({
+      login,
+      text,
+      statements,
+      session,
+      format: input.format,
+      ...(values && { values }),
+      ...(requestId && { requestId }),
+    }),
     login === "read" ? null : describeLastBackup(ports, entry, context.requestedAt),
   ]);
   if (isRefusal(inspection)) return inspection;

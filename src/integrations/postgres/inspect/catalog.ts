@@ -22,6 +22,8 @@ export interface Relation {
   readonly keys: readonly ForeignKey[];
   readonly rules: readonly { readonly name: string; readonly event: string; readonly definition: string }[];
   readonly parts: readonly Part[];
+  /** Of a view: the columns of other relations that its own may stand for. */
+  readonly origins?: readonly { readonly column: string; readonly table: string; readonly origin: string }[];
 }
 
 export interface Trigger {
@@ -46,6 +48,8 @@ export interface ForeignKey {
   /** `c` cascade, `n` set null, `d` set default. */
   readonly onDelete: string;
   readonly onUpdate: string;
+  /** NOT ENFORCED, since PostgreSQL 18. */
+  readonly isUnenforced?: boolean;
   readonly columns: readonly string[];
   readonly referenced: readonly string[];
 }

@@ -25,7 +25,7 @@ export async function beginReadOnly({ query }: Session, timeoutMs: number): Prom
   await query(`SELECT ${calls.join(", ")}`);
 }
 
-const planningMs = 2_000;
+export const planningMs = 2_000;
 
 /** Returns the rows that they change together. Null if one gave no estimate, and then the rest is not asked. */
 export async function estimateRows(
@@ -52,10 +52,19 @@ async function explain(session: Session, request: InspectionRequest, statement: 
     const plan = tryJson(rows[0]?.[0] ?? "");
     return plan === undefined ? null : changedRows(mapAt(plan, 0, "Plan"));
   } catch (error) {
-    if (!(error instanceof QueryError)) throw error;
-    const position = Number(error.serverMessage()?.position) - prefix.length;
-    return refuseMistake(request, statement, { sqlState: error.sqlState ?? "", position });
+    return toMistake(error, request, { statement, prefix });
   }
+}
+
+/** Throws anything but a `QueryError` again. */
+export function toMistake(
+  error: unknown,
+  request: InspectionRequest,
+  { statement, prefix }: { readonly statement: SqlStatement; readonly prefix: string },
+): Refusal | null {
+  if (!(error instanceof QueryError)) throw error;
+  const position = Number(error.serverMessage()?.position) - prefix.length;
+  return refuseMistake(request, statement, { sqlState: error.sqlState ?? "", position });
 }
 
 /** A WITH query that writes has a ModifyTable of its own. */

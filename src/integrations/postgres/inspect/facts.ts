@@ -21,7 +21,7 @@ export interface CatalogFacts extends Omit<SqlInspection, "estimate"> {
 /** `path` is the login's `search_path`. */
 export async function readFacts(
   session: Session,
-  { statements, login }: InspectionRequest,
+  { statements, login, format }: InspectionRequest,
   path: readonly string[],
 ): Promise<CatalogFacts> {
   const uses = listTableUses(statements);
@@ -31,6 +31,7 @@ export async function readFacts(
   const { tables, causes, steps } = await followUses(
     session,
     uses.flatMap((use) => toNamedUse(use, find)),
+    format,
   );
   const code = await readCode(session, { statements, steps, find });
   const hidden = code.filter(({ found, place, when }) => when !== "plan" && isHidden(found, { place, login }));

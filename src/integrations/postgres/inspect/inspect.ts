@@ -11,7 +11,9 @@ import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { inspectInSession } from "../session/find.ts";
 import { beginReadOnly, estimateRows } from "./explain.ts";
-import { type CatalogFacts, readFacts } from "./facts.ts";
+import { readFacts } from "./facts.ts";
+import { findMistake } from "./prepare.ts";
+import { previewScript } from "./preview/index.ts";
 
 const withinMs = 15_000;
 const catalogMs = 10_000;
@@ -42,8 +44,8 @@ const refuseStandby = (name: string): Refusal =>
   );
 
 async function inspectIn(session: Session, request: InspectionRequest): Promise<SqlInspection | Refusal> {
-  const { canPlan, missing, ...facts } = await readCatalog(session, request);
-  const known = beforeSchemaChange(request.statements);
+  const { canPlan, missing, found, ...facts } = await readCatalog(session, request);
+  const known = beforeSchemaChange(request.statements, facts.hiddenCode);
   const planned = canPlan ? known.filter(({ canExplain }) => canExplain) : [];
   const rows = await estimateRows(session, request, planned);
   if (isRefusal(rows)) return rows;
@@ -54,21 +56,32 @@ async function inspectIn(session: Session, request: InspectionRequest): Promise<
       `There is no table ${formatSqlName(absent.relation)}, which the statement at line ${absent.statement.line} names.`,
       "Check its spelling, and write its schema.",
     );
+  const unplanned = canPlan || request.format !== 2 ? [] : known.filter(({ canExplain }) => canExplain);
+  const mistake = await findMistake(session, request, unplanned);
+  if (mistake !== null) return mistake;
+  if (isRefusal(found)) return found;
   const isWhole = request.statements.every((one) => one.writes.length === 0 || planned.includes(one));
-  return { ...facts, estimate: isWhole && request.login === "write" ? rows : null };
+  return { ...facts, ...(found && { found }), estimate: isWhole && request.login === "write" ? rows : null };
 }
 
 /** After these, a statement may use a table or column that does not exist yet. */
-function beforeSchemaChange(statements: readonly SqlStatement[]): readonly SqlStatement[] {
+function beforeSchemaChange(
+  statements: readonly SqlStatement[],
+  hiddenCode: readonly string[],
+): readonly SqlStatement[] {
   const first = statements.findIndex(({ kind, hasHiddenCode }) => kind === "ddl" || hasHiddenCode);
-  return first === -1 ? statements : statements.slice(0, first);
+  if (first === -1) return statements;
+  // Beside DDL, a function or trigger may change the schema too.
+  return statements.slice(0, hiddenCode.length > 0 ? Math.min(first, 1) : first);
 }
 
-async function readCatalog(session: Session, request: InspectionRequest): Promise<CatalogFacts> {
+async function readCatalog(session: Session, request: InspectionRequest) {
   await beginReadOnly(session, catalogMs);
   const { rows } = await session.query("SELECT pg_catalog.array_to_json(pg_catalog.current_schemas(true))");
   await session.query("SET LOCAL search_path = pg_catalog");
-  const facts = await readFacts(session, request, listAt(tryJson(rows[0]?.[0] ?? "")).map(String));
+  const path = listAt(tryJson(rows[0]?.[0] ?? "")).map(String);
+  const facts = await readFacts(session, request, path);
+  const found = request.format === 2 ? await previewScript(session, request, { path, facts }) : null;
   await session.query("ROLLBACK");
-  return facts;
+  return { ...facts, found };
 }

@@ -41,6 +41,7 @@ WHERE tgrelid = c.oid AND tgenabled <> 'D' AND (NOT tgisinternal OR tgfoid >= ${
 /** The foreign keys that point to it, without the copies on partitions of the table that has them. */
 const keys = `
 SELECT conrelid AS "table", confdeltype AS "onDelete", confupdtype AS "onUpdate",
+  to_jsonb(k) @> '{"conenforced": false}' AS "isUnenforced",
   ${columnNames("conrelid", "conkey")} AS columns, ${columnNames("confrelid", "confkey")} AS referenced
 FROM pg_constraint k WHERE confrelid = c.oid AND contype = 'f'
   AND NOT EXISTS (SELECT FROM pg_constraint p WHERE p.oid = k.conparentid AND p.confrelid = c.oid)`;
@@ -68,6 +69,15 @@ FROM (
     WHERE ev_class = c.oid AND ev_type = '1' AND c.relkind = 'v' AND c.oid >= ${firstUserOid}
 ) parts`;
 
+/** Only the stored tree of a view says which column of a table each of its own stands for. Subqueries add further ones. */
+const origins = String.raw`
+SELECT own.attname AS "column", base.attrelid AS "table", base.attname AS origin FROM pg_rewrite,
+  regexp_matches(ev_action::text,
+    ':resno (\d+) :resname (?:[^ \\]|\\.)+ :ressortgroupref \d+ :resorigtbl (\d+) :resorigcol (\d+)', 'g') found,
+  pg_attribute own, pg_attribute base
+WHERE ev_class = c.oid AND ev_type = '1' AND c.relkind = 'v' AND c.oid >= ${firstUserOid}
+  AND (own.attrelid, own.attnum, base.attrelid, base.attnum) = (c.oid, found[1]::int, found[2]::oid, found[3]::int)`;
+
 /** One `Relation` for each id in `$1`. */
 export const relationsQuery = `
 SELECT c.oid AS id, format('%I.%I', nspname, relname) AS name, relkind AS kind, reltype AS "rowType",
@@ -76,7 +86,8 @@ SELECT c.oid AS id, format('%I.%I', nspname, relname) AS name, relkind AS kind, 
   ARRAY(SELECT attname FROM pg_attribute WHERE attrelid = c.oid AND attgenerated <> '') AS generated,
   ARRAY(SELECT attname FROM pg_partitioned_table, unnest(partattrs::int2[]) AS keys (number)
     LEFT JOIN pg_attribute ON attrelid = c.oid AND attnum = number WHERE partrelid = c.oid) AS "partitionKey",
-  ${list(triggers)} AS triggers, ${list(keys)} AS keys, ${list(rules)} AS rules, ${list(parts)} AS parts
+  ${list(triggers)} AS triggers, ${list(keys)} AS keys, ${list(rules)} AS rules, ${list(parts)} AS parts,
+  ${list(origins)} AS origins
 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = ANY ($1::oid[])`;
 
 /**

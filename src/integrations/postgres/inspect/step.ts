@@ -60,7 +60,7 @@ export function takeStep(use: Use, relation: Relation): Step {
   return {
     next: [
       ...childUses(use, relation, name),
-      ...queries.flatMap((part) => queryUses(use, part, name)),
+      ...queries.flatMap((part) => queryUses(use, part, relation)),
       ...relation.keys.flatMap((key) => cascadeUses(changed, key, name)),
     ],
     effects: [
@@ -115,11 +115,24 @@ function childUses({ operation, columns, hasCascade }: Use, relation: Relation, 
 }
 
 /** The catalog does not say which of a view's tables takes a write, so each counts. */
-function queryUses({ id: own, operation }: Use, { kind, relations }: Part, name: string): readonly Use[] {
+function queryUses({ id: own, operation, columns }: Use, { kind, relations }: Part, view: Relation): readonly Use[] {
   const others = relations.filter((id) => id !== own);
   if (kind === "policy" || operation === "select")
     return others.map((id) => ({ id, operation: "select", columns: null }));
-  return others.map((id) => ({ id, operation, columns: null, cause: `View ${name} can pass the ${operation} to` }));
+  const cause = `View ${view.name} can pass the ${operation} to`;
+  return others.map((id) => ({
+    id,
+    operation,
+    columns: operation === "update" ? columnsBehind(view, id, columns) : null,
+    cause,
+  }));
+}
+
+/** A trigger or rule on the view can set any. */
+function columnsBehind({ origins = [], triggers, rules }: Relation, id: string, set: Use["columns"]): Use["columns"] {
+  const behind = origins.filter(({ table, column }) => table === id && set?.includes(column));
+  const isKnown = behind.length > 0 && set?.every((name) => behind.some(({ column }) => column === name));
+  return isKnown && triggers.length + rules.length === 0 ? behind.map(({ origin }) => origin) : null;
 }
 
 function cascadeUses({ operation, columns, hasCascade }: Use, key: ForeignKey, name: string): readonly Use[] {
@@ -128,7 +141,7 @@ function cascadeUses({ operation, columns, hasCascade }: Use, key: ForeignKey, n
     return [{ id, operation, columns: null, hasCascade, cause: `Cascade: emptying ${name} empties` }];
   const isKeyChanged = operation === "update" && overlaps(columns, key.referenced);
   const action = operation === "delete" ? key.onDelete : isKeyChanged ? key.onUpdate : "";
-  if (!["c", "n", "d"].includes(action)) return [];
+  if (key.isUnenforced || !["c", "n", "d"].includes(action)) return [];
   const start = `Cascade: ${operation === "delete" ? "a delete from" : "a changed key in"} ${name}`;
   return action === "c" && operation === "delete"
     ? [{ id, operation, columns: null, cause: `${start} deletes from` }]

@@ -18,7 +18,8 @@ export interface Write extends WriteJob {
 export async function findNewReach(transaction: Transaction, write: Write): Promise<RollbackCause | null> {
   const { connector, requestId, signal, statements, sql } = write;
   const { schemas } = transaction;
-  const read = (from: Transaction) => readFacts(from.session, { login: "write", text: sql.text, statements }, schemas);
+  const read = (from: Transaction) =>
+    readFacts(from.session, { login: "write", text: sql.text, format: sql.format, statements }, schemas);
   if (transaction.isReadCommitted) return compare(sql, await read(transaction));
   // A stricter isolation shows the catalog as it was at the start, while the server fires the triggers of now.
   const options = { login: "write", withinMs: ownStatementMs, requestId, signal } as const;
