@@ -23,10 +23,13 @@ export function sqlDisplay(change: EffectChange): Omit<ChangeDisplay, "json"> | 
   const sql = findSql([change]);
   // An ended request may have had its input erased.
   if (sql?.text === undefined) return null;
-  const facts = (max: number) =>
-    [`Database: ${sql.database} (${change.database?.environment})`, ...factLines(sql, max)].map(visible);
+  const facts = (max: number, shown: SqlInput = sql) =>
+    [`Database: ${sql.database} (${change.database?.environment})`, ...factLines(shown, max)].map(visible);
   const whole = [...facts(Infinity).map((line) => `-- ${line}`), sql.text].join("\n");
-  const parts: readonly Piece[] = [textPart(sql.text), { kind: "text", text: [facts(maxOnCard).join("\n")] }];
+  const parts: readonly Piece[] = [
+    textPart(sql.text),
+    { kind: "text", text: [facts(maxOnCard, withoutSurprises(sql)).join("\n")] },
+  ];
   const all: readonly Piece[] = [
     { kind: "code", text: sql.text, isVerbatim: true },
     { kind: "text", text: [facts(Infinity).join("\n")] },
@@ -38,6 +41,13 @@ export function sqlDisplay(change: EffectChange): Omit<ChangeDisplay, "json"> | 
     diff: () => `${whole}\n`,
     text: () => whole,
   };
+}
+
+/** The risks above the SQL name them, and a phone has no room to say them twice. */
+function withoutSurprises(sql: SqlInput): SqlInput {
+  if (sql.kind !== "ddl" || sql.preview === undefined) return sql;
+  const typeChanges = sql.preview.typeChanges?.filter(({ loss }) => loss === null) ?? [];
+  return { ...sql, preview: { typeChanges }, locks: sql.locks?.filter((lock) => lock.endsWith("same rows")) ?? [] };
 }
 
 function textPart(text: string): Piece {
@@ -56,7 +66,7 @@ function factLines(sql: SqlInput, max: number): readonly string[] {
     ...formatValues(sql),
     `Kind: ${formatKind(sql)}`,
     ...(sql.batches === undefined ? boundLines(sql) : batchLines(sql)),
-    ...tableLines(sql.tables, max),
+    ...tableLines(sql, max),
     ...firstLines(previewLines(sql), max),
     ...firstLines(effects, max),
     ...firstLines(lockLines, max),
@@ -108,14 +118,21 @@ const headings: readonly (readonly [string, readonly SqlTable["operation"][]])[]
   ["Deletes from", ["delete"]],
   ["Empties", ["truncate"]],
   ["Creates", ["create"]],
-  ["Alters or removes", ["alter"]],
+  ["Alters", ["alter"]],
   ["Drops", ["drop"]],
   ["Reads", ["select"]],
 ];
 
-function tableLines(tables: readonly SqlTable[], max: number): readonly string[] {
+/** For rules, `alter` is all DDL that neither creates nor drops a table. */
+function alterHeading(commands: readonly string[]): string {
+  if (commands.some((command) => /^(ANALYZE|VACUUM|REINDEX|CLUSTER|REFRESH)/.test(command))) return "Works on";
+  return commands.some((command) => command.startsWith("DROP")) ? "Alters or removes" : "Alters";
+}
+
+function tableLines({ tables, uncounted = [] }: SqlInput, max: number): readonly string[] {
   return headings.flatMap(([heading, operations]) => {
     const names = new Set(tables.filter(({ operation }) => operations.includes(operation)).map(({ name }) => name));
-    return names.size === 0 ? [] : [`${heading}: ${formatList([...names], max)}`];
+    const shown = operations.includes("alter") ? alterHeading(uncounted) : heading;
+    return names.size === 0 ? [] : [`${shown}: ${formatList([...names], max)}`];
   });
 }

@@ -37,7 +37,6 @@ function sayCascade({ preview: { cascade = [], isCascadeUnsure } }: FoundPreview
   ];
 }
 
-
 function sayWork({ preview: { work = [] }, sizes }: FoundPreview): readonly string[] {
   const withSize = ({ table }: { readonly table: string }) =>
     `${table} (${sizes.find((one) => one.table === table)?.size ?? "size unknown"})`;

@@ -8,7 +8,17 @@ import { type Altered, addColumn, changeType } from "./columns.ts";
 import { checkColumnIsFree } from "./dependents.ts";
 import { previewDropPart } from "./drop.ts";
 import { forgetNewTables } from "./follow.ts";
-import { addLock, type Failure, findColumn, findTable, isCreated, lookUp, listKeys, objectKey, type Script } from "./script.ts";
+import {
+  addLock,
+  type Failure,
+  findColumn,
+  findTable,
+  isCreated,
+  listKeys,
+  lookUp,
+  objectKey,
+  type Script,
+} from "./script.ts";
 import type { Table } from "./tables.ts";
 
 const keepsDependents = /^AT_((Add|Drop)(Column|Constraint)|(Set|Drop)NotNull|ValidateConstraint|ChangeOwner)$/;
@@ -25,8 +35,11 @@ export async function previewAlterTable(
   { relation, cmds = [] }: AlterTableStmt,
 ): Promise<Failure | null> {
   const commands = cmds.flatMap((node) => as("AlterTableCmd", node) ?? []);
-  if (commands.some(({ subtype }) => subtype === "AT_DropColumn" || (relation?.inh && reachesHeirs.test(subtype ?? ""))))
-    for (const heir of (await findTable(script, relationName(relation)))?.heirs ?? []) addLock(script, heir, "ACCESS EXCLUSIVE");
+  if (
+    commands.some(({ subtype }) => subtype === "AT_DropColumn" || (relation?.inh && reachesHeirs.test(subtype ?? "")))
+  )
+    for (const heir of (await findTable(script, relationName(relation)))?.heirs ?? [])
+      addLock(script, heir, "ACCESS EXCLUSIVE");
   for (const command of commands.toSorted((a, b) => Number(runsFirst(b)) - Number(runsFirst(a)))) {
     const failure = await (isDrop(command) ? previewDropPart : previewCommand)(script, relation, command);
     if (failure !== null && !script.unsure.has("names")) return failure;

@@ -38,13 +38,15 @@ export async function follow(script: Script, { statement, root, visits }: Parsed
   const created = await findCreated(script, root);
   const mayExist = "replace" in root.node || "if_not_exists" in root.node;
   if (created !== null && !(mayExist && (await lookUp(script, created))))
-    script.tables.set(nameKey(created.schema, created.name), mayExist && script.unsure.has("columns") ? "unknown" : "new");
+    script.tables.set(
+      nameKey(created.schema, created.name),
+      mayExist && script.unsure.has("columns") ? "unknown" : "new",
+    );
   if (root.type === "RenameStmt") await rename(script, root.node);
   if (root.type === "AlterEnumStmt") await noteEnumValue(script, root.node);
   if (root.type === "CreateEnumStmt") script.types.set(nameParts(root.node.typeName).at(-1) ?? "", "enum");
   if (root.type === "CreateDomainStmt") script.types.set(nameParts(root.node.domainname).at(-1) ?? "", "other");
 }
-
 
 function noteUnsure(script: Script, { type, node }: Visit): void {
   if (type === "RenameStmt" && /^OBJECT_(SCHEMA|ROLE)$/.test(node.renameType ?? "")) forgetAll(script);
