@@ -1,6 +1,7 @@
 // Stages pile-ups, sequences near their end and invalid indexes on a real PostgreSQL.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { problemsParts } from "../../../src/commands/databases/db/render-state.ts";
 import { createDatabase, openClient, startDatabaseServer } from "../../postgres/databases.ts";
 import { sql } from "../../postgres/fresh.ts";
 import type { Teardown } from "../../support/test-env.ts";
@@ -51,6 +52,8 @@ test("a pile-up is grouped by its queries, without their values", async (t) => {
     found.problems[0].culprits?.map(({ role }) => role[0]),
     ["6", "2", "2"],
   );
+  const parts = problemsParts(found.problems, { database: "shop", workloads: new Map(), queries: new Map() });
+  assert.match(JSON.stringify(parts), /Cancel query \d+ and 5 more","value":"db cancel shop [^"]+ --max-sessions 6"/);
   assert.doesNotMatch(JSON.stringify(found), /MARKED/);
   assert.deepEqual((await examine(shop, { pileUpMs: 1e9 })).titles, []);
 });
