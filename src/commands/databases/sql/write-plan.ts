@@ -2,11 +2,17 @@
 
 import type { Database } from "../../../core/ports/databases.ts";
 import type { Refusal } from "../../../core/refusal.ts";
-import type { ObservedSql } from "./observe.ts";
+import type { SqlInput } from "../../../core/sql/input.ts";
+import type { SqlStatement } from "../../../core/sql/statements.ts";
 
-export async function withWritePlan(database: Database, facts: ObservedSql): Promise<ObservedSql | Refusal> {
-  const { input, inspection, statements } = facts;
+interface Facts {
+  readonly input: SqlInput;
+  readonly statements: readonly SqlStatement[];
+}
+
+export async function withWritePlan<T extends Facts>(database: Database, facts: T): Promise<T | Refusal> {
+  const { input, statements } = facts;
   const explainsWrite = input.kind === "read" && statements.some(({ explainedWrite }) => explainedWrite !== undefined);
-  if (!explainsWrite || input.format === undefined || inspection === null) return facts;
+  if (!explainsWrite || input.format === undefined) return facts;
   return (await database.checkWritePlan(input)) ?? { ...facts, input: { ...input, explainsWrite } };
 }

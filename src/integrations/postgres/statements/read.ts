@@ -3,7 +3,6 @@
 import type { RawStmt } from "libpg-query";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
-import { readDescribeCommands } from "../psql/commands.ts";
 import { readControl } from "./control.ts";
 import { describeStatement } from "./describe.ts";
 import { frameStatements, type ScriptPart } from "./frame.ts";
@@ -11,6 +10,7 @@ import { indexAt, loadParser, parse, type Token } from "./library.ts";
 import { checkStatementCount, checkTextLength, checkTreeSize, tooDeep } from "./limits.ts";
 import { hasPassword, hasPasswordInBody } from "./passwords.ts";
 import { lineAt } from "./place.ts";
+import { readDescribeCommands } from "./psql/commands.ts";
 import { scanWithoutPsqlCommands } from "./psql-commands.ts";
 import { type Refused, reasons } from "./reasons.ts";
 import { findRefused } from "./refused.ts";

@@ -1,8 +1,8 @@
 // Turns psql's commands that describe a database into queries of its catalog. These are then reads like any other.
 
-import { getOwn } from "../../../core/get-own.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import type { SqlParser, SqlStatement } from "../../../core/sql/statements.ts";
+import { getOwn } from "../../../../core/get-own.ts";
+import { isRefusal, type Refusal, refuse } from "../../../../core/refusal.ts";
+import type { SqlParser, SqlStatement } from "../../../../core/sql/statements.ts";
 import { listRelations, listsInSchemas, otherLists } from "./lists.ts";
 import { readPattern, type Wanted } from "./pattern.ts";
 import { describeRelation } from "./relation.ts";
