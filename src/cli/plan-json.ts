@@ -6,6 +6,7 @@ import { changeDisplay } from "../changes/display/index.ts";
 import type { JsonObject } from "../core/json/json.ts";
 import type { Decision } from "../core/policy/policy.ts";
 import { type Plan, planRemarks } from "../core/records/plan.ts";
+import { findSql } from "../core/records/sql.ts";
 import type { PlanResult } from "./plan-make.ts";
 
 export function asPlanJson({ plan, decision, caveats }: PlanResult): JsonObject {
@@ -36,5 +37,6 @@ function decisionJson(decision: Decision): JsonObject {
 
 export function undoText(plan: Plan): string {
   if (plan.undoIfWorse !== undefined) return `by itself, if it gets worse: ${plan.undoIfWorse.title}`;
-  return plan.undo.kind === "command" ? plan.undo.says : `none: ${plan.undo.because}`;
+  if (plan.undo.kind === "command") return plan.undo.says;
+  return findSql(plan.changes)?.savesRows === undefined ? `none: ${plan.undo.because}` : plan.undo.because;
 }

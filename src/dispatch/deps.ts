@@ -128,8 +128,8 @@ export interface Messages {
   troubleNotice(deps: Deps, request: Request): OutboxMessage;
   /** Queues the last edit of the answer that announced the request. */
   closeAnnouncement(tx: Tx, request: Request): Promise<void>;
-  /** Queues the card with its possible approvers or its progress, in a transaction of its own. */
   formatRequestAgainHint(verbs: Deps["verbs"], request: Request): string;
+  /** Queues the card with its possible approvers or its progress, in a transaction of its own. */
   refreshCard(deps: Deps, request: Request, progress: Progress | null): Promise<void>;
 }
 

@@ -55,7 +55,7 @@ test("Guarantee (approvals): A value of a named query is bound, and never enters
       "UPDATE orders SET status = 'held' WHERE id = $1;\nINSERT INTO notes (note) VALUES ($2);",
       ["id", "why"],
       ["17", why],
-      { maxRows: 2, timeoutMs: 10_000 },
+      { maxRows: 2, timeoutMs: 10_000, write: true, json: false },
     ],
   );
   assert.deepEqual(ownValues([2], ["17", why, "x"]), [undefined, why]);
@@ -101,7 +101,7 @@ test("doctor names each entry whose SQL could not run", async () => {
     [{ sql: "SELECT 1 FORM t" }, /Syntax error/],
     [{ sql: "SET ROLE admin" }, /is refused/],
     [{ sql: "DELETE FROM t" }, /kind read, but its SQL has the kind write/],
-    [{ sql: "SELECT 1; SELECT 2" }, /one statement/],
+    [{ sql: "SELECT 1; SELECT 2" }, /parser accepts/],
     [{ sql: "SELECT {a} WHERE b LIKE '{a}%'", parameters: a }, /\{a\} is inside quotes/],
     [{ sql: "SELECT {a}, $1", parameters: a }, /It has \$1/],
     [{ sql: "ALTER TABLE t ALTER b SET DEFAULT {a}", kind: "ddl", parameters: a }, /binds no value in ALTER/],

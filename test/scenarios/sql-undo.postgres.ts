@@ -62,7 +62,7 @@ async function finish(card) {
 const run = async (command: string, user = ana) => finish(await requestChange(testEnv, user, command));
 let deletion = "";
 
-test("Guarantee (SQL): an undo is a new request, decided as the write that it is", async () => {
+test("Guarantee (databases): An undo is a new request, decided as the write that it is", async () => {
   const before = await dumpRows(shop, "orders", "items");
   const { id, card, asked, ended } = await run("sql shop --max-rows 5 -- DELETE FROM orders WHERE id = 1");
   deletion = id;
@@ -100,7 +100,7 @@ test("an undo's errors and notices reach nobody, and it has the settings of its 
   assert.doesNotMatch(directTexts(ana), /heron|osprey/);
 });
 
-test("Guarantee (SQL): saved rows are shown only as a read of their requester, without what the reading login may not see", async () => {
+test("Guarantee (databases): Saved rows are shown only as a read of their requester, without what the reading login may not see", async () => {
   assert.match(await say(`sql shop --saved-rows ${deletion}`, chloe), /Only the requester of/);
   const { ended } = await run(`sql shop --saved-rows ${deletion}`);
   assert.match(ended, /is done.*Hidden by .*public.orders.iban and public.orders.born/s);
@@ -140,7 +140,7 @@ test("a freeze holds an undo", async () => {
   assert.match(await say(`undo ${id}`), /frozen/);
 });
 
-test("Guarantee (SQL): no saved value reaches a card, a plan, the audit log, the log or the disk in the clear", async () => {
+test("Guarantee (databases): No saved value reaches a card, a plan, the audit log, the log or the disk in the clear", async () => {
   await testEnv.stopBot();
   const channels = ["#general", "#platform-approvals", "#countersign-audit"].map((name) => slack.messages(name));
   const attached = channels.flat().flatMap(({ files }) => files.map((file) => String(slack.file(file).content)));

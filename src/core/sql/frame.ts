@@ -1,8 +1,9 @@
 // What a script says around its statements: BEGIN, SET and its end. The bot sends none of it, but does what it asks.
 
-import type { SqlSession } from "./session.ts";
+export type SqlIsolation = "READ COMMITTED" | "REPEATABLE READ" | "SERIALIZABLE";
 
-export interface SqlFrame extends Pick<SqlSession, "isolation"> {
+export interface SqlFrame {
+  readonly isolation?: SqlIsolation;
   readonly hasBegin: boolean;
   readonly endsInRollback: boolean;
   readonly sets: readonly SqlSet[];

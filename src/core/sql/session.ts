@@ -1,5 +1,6 @@
 // The part of a plan that says in which session its SQL runs: the time zone, the role and the settings.
 
+import type { SqlIsolation } from "./frame.ts";
 import type { SqlStatement } from "./statements.ts";
 
 /** By name, in lower case. */
@@ -14,7 +15,7 @@ export type SqlSession = {
   readonly settings?: SqlSettings;
   /** The database's values where the login has others, such as the order of day and month. */
   readonly defaults?: SqlSettings;
-  readonly isolation?: "READ COMMITTED" | "REPEATABLE READ" | "SERIALIZABLE";
+  readonly isolation?: SqlIsolation;
   /** The script's own limit for each statement. */
   readonly statementTimeoutMs?: number;
 };

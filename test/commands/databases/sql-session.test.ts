@@ -14,7 +14,11 @@ const found = { defaults: {}, role: "bot", schemas: ["pg_catalog", "public"], us
 
 function observe(text, keys = { owner: "app", settings: ["App.Tenant"] }, context = {}) {
   const inspect = async ({ session }) => ({
-    ...{ tables: [], effects: [], hiddenCode: [], definitions: "", estimate: 1 },
+    tables: [],
+    effects: [],
+    hiddenCode: [],
+    definitions: "",
+    estimate: 1,
     ...(session && { session: { ...found, timeZone: session.timeZone ?? "Etc/UTC" } }),
   });
   const database = { entry: { ...shop, ...keys }, readStatements: sqlParser.readStatements, inspect };

@@ -23,7 +23,7 @@ export async function describeStandby(session: Session): Promise<string> {
 }
 
 /** The age alone proves no lag: the primary may have had nothing to commit. */
-export function formatLag([isPaused, isStreaming, hasBacklog, seconds = null]: readonly (string | null)[]): string {
+function formatLag([isPaused, isStreaming, hasBacklog, seconds = null]: readonly (string | null)[]): string {
   const ageMs = Number(seconds) * 1_000;
   const age = seconds === null ? "" : ` Its newest commit is ${formatDuration(ageMs)} old.`;
   if (isPaused === "t") return `Warning: it ran on a standby whose replay is paused.${age}`;

@@ -59,7 +59,7 @@ test("the forecast says why a write will have no undo", async () => {
     assert.match((await stage.forecast(text)).why ?? "possible", why, text);
 });
 
-test("Guarantee (SQL): a write that was promised an undo commits only once all of its rows are saved", async () => {
+test("Guarantee (databases): A write that was promised an undo commits only once all of its rows are saved", async () => {
   const before = await dumpRows(shop, "orders", "moved", "log");
   for (const [text, why, job] of [
     ["UPDATE orders SET n = quiet()", /changed rows that the bot can't find/, {}],
@@ -71,7 +71,7 @@ test("Guarantee (SQL): a write that was promised an undo commits only once all o
   assert.equal(await dumpRows(shop, "orders", "moved", "log"), before);
 });
 
-test("Guarantee (SQL): an undo rolls back if one of its rows has changed since, or if it would change another", async () => {
+test("Guarantee (databases): An undo rolls back if one of its rows has changed since, or if it would change another", async () => {
   for (const [text, since, why] of [
     ["UPDATE orders SET n = 0", "UPDATE orders SET note = 'b' WHERE id = 2", /1 row of public.orders changed again/],
     ["DELETE FROM orders WHERE id > 3", "INSERT INTO orders VALUES (5)", /changed again/],

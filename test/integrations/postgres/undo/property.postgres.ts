@@ -89,7 +89,7 @@ const statement = fc
     ),
   );
 
-test("Guarantee (SQL): a write and its undo leave the tables as they were", async () => {
+test("Guarantee (databases): A write and its undo leave the tables as they were", async () => {
   const original = await dump();
   let undone = 0;
   const property = fc.asyncProperty(fc.array(statement, { minLength: 1, maxLength: 5 }), async (script) => {
