@@ -11,7 +11,7 @@ if (folders.length === 0 || folders.some((files) => files.length === 0)) {
   process.exit(2);
 }
 
-const counts: Record<Verdict, number> = { same: 0, "both-fail": 0, refused: 0, failed: 0, differs: 0 };
+const counts: Record<Verdict, number> = { same: 0, varies: 0, "both-fail": 0, refused: 0, failed: 0, differs: 0 };
 
 async function playFile(twins, file: string): Promise<void> {
   const text = readFileSync(file, "utf8");

@@ -17,11 +17,10 @@ await twins.setUp(`
   CREATE MATERIALIZED VIEW days AS SELECT day, count(*) FROM events GROUP BY day;`);
 
 test("a read finds the rows that psql finds", async () => {
-  const { bot, psql } = await twins.play(
+  const { verdict, psql } = await twins.play(
     "SELECT min(id) || '..' || max(id) AS ids FROM events WHERE at >= '2026-03-02' AND at < '2026-03-03'",
   );
-  assert.equal(psql, "ids\n29..52\n");
-  assert.match(bot, /29\.\.52/);
+  assert.deepEqual([verdict, psql], ["same", "29..52\n"]);
 });
 
 const scripts = [
@@ -72,4 +71,10 @@ test("what fails in psql fails in the bot, and leaves nothing", async () => {
 test("the comparison notices one value that differs", async () => {
   const { verdict, differences } = await twins.play("UPDATE events SET note = session_user WHERE id = 3");
   assert.deepEqual([verdict, differences.length], ["differs", 2]);
+});
+
+test("the comparison notices a read's row that differs", async () => {
+  const { verdict, differences } = await twins.play("SELECT session_user, NULL, 'a,b'");
+  assert.equal(verdict, "differs");
+  assert.deepEqual(differences, ['bot: shop_read,<null>,"a,b"', 'psql: shop_app,<null>,"a,b"']);
 });

@@ -2,26 +2,27 @@
 import { execFile } from "node:child_process";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { eventually } from "../faults/history/fleet.ts";
 import { createDatabase, startDatabaseServer, type TestDatabase } from "../postgres/databases.ts";
 import { sql } from "../postgres/fresh.ts";
-import { approve, cardOf, sendCommand } from "../support/chat.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { withMaintenance } from "../support/sql-maintenance.ts";
-import { currentText, hasEnded } from "../support/sql-writes.ts";
-import { ana, ben, startTestEnv, type Teardown } from "../support/test-env.ts";
+import { startTestEnv, type Teardown } from "../support/test-env.ts";
+import { request } from "./request.ts";
 
 /** `differs` is a fault: the bot said that it was done, or changed something, and psql's result is another. */
-export type Verdict = "same" | "both-fail" | "refused" | "failed" | "differs";
+export type Verdict = "same" | "varies" | "both-fail" | "refused" | "failed" | "differs";
 
 export interface Played {
   readonly verdict: Verdict;
   /** The bot's last card or its refusal, and psql's output. */
   readonly bot: string;
   readonly psql: string;
-  /** The lines that only one side's dump has. */
+  /** The lines that only one side's dump or rows have. */
   readonly differences: readonly string[];
 }
+
+const nullMark = "<null>";
+const psqlFlags = ["-Xqt", "--csv", "-P", `null=${nullMark}`, "-v", "ON_ERROR_STOP=1"];
 
 /** Each has a server of its own, so that its roles have the same names. */
 async function createTwin(t: Teardown): Promise<TestDatabase> {
@@ -39,7 +40,7 @@ function runProgram({ server }: TestDatabase, name: string, args: readonly strin
 
 /** As the application's owner, whose password the bot replaces. */
 function psql(database: TestDatabase, text: string) {
-  return runProgram(database, "psql", ["-Xq", "--csv", "-v", "ON_ERROR_STOP=1", database.appUrl], text).then(
+  return runProgram(database, "psql", [...psqlFlags, database.appUrl], text).then(
     ({ stdout, stderr }) => ({ isDone: true, stdout, stderr }),
     ({ stdout, stderr }) => ({ isDone: false, stdout, stderr }),
   );
@@ -58,25 +59,25 @@ function compare(bot: readonly string[], other: readonly string[]): readonly str
   return [...counts].flatMap(([line, count]) => (count === 0 ? [] : `${count > 0 ? "bot" : "psql"}: ${line}`));
 }
 
+function csvField(value: string | null): string {
+  if (value === null) return nullMark;
+  return /[",\r\n]/.test(value) ? `"${value.replaceAll('"', '""')}"` : value;
+}
+
+function compareRows(jsonLines: string, csv: string): readonly string[] {
+  const rows = jsonLines.split("\n").filter((line) => line !== "");
+  const ours = rows.map((row) => `${Object.values<string | null>(JSON.parse(row)).map(csvField).join(",")}\n`).join("");
+  if (ours === csv) return [];
+  const differences = compare(ours.split("\n"), csv.split("\n"));
+  return differences.length > 0 ? differences : ["the same rows in another order"];
+}
+
 export async function startTwins(t: Teardown) {
   const [ours, theirs] = await Promise.all([createTwin(t), createTwin(t)]);
   const config = withMaintenance(ours);
   const testEnv = await startTestEnv(t, { config, slack: { limits: "off" } });
   await testEnv.startBot({ pace: noRateLimit });
   let known: readonly string[] = [];
-
-  async function request(text: string, flags: string) {
-    const answer = await sendCommand(testEnv, ana, `sql shop ${flags} -- ${text}`);
-    if (flags === "" && answer.includes("needs --max-rows")) return request(text, "--max-rows 10000");
-    const id = /r-[0-9a-z]{7}/.exec(answer)?.[0];
-    if (id === undefined) return { end: /^\W*dry run/im.test(answer) ? "done" : "refused", text: answer };
-    const card = await cardOf(testEnv, id);
-    await approve(testEnv, ben, card);
-    await eventually("its end", () => hasEnded(currentText(testEnv, card)));
-    const last = currentText(testEnv, card);
-    const output = await sendCommand(testEnv, ana, `output ${id}`);
-    return { end: /^.*is done/.test(last) ? "done" : "failed", text: `${last}\n${output}` };
-  }
 
   /** Only the new ones, so that one difference does not count for all later scripts. */
   async function findDifferences(): Promise<readonly string[]> {
@@ -92,8 +93,8 @@ export async function startTwins(t: Teardown) {
         if (!isDone) throw new Error(stderr);
       await findDifferences();
     },
-    async play(text: string, flags = ""): Promise<Played> {
-      const bot = await request(text, flags);
+    async play(text: string, flags = "--json"): Promise<Played> {
+      const bot = await request(testEnv, text, flags);
       const untouched = bot.end === "done" ? [] : await findDifferences();
       const other = await psql(theirs, text);
       // Later migrations build on this one.
@@ -101,7 +102,12 @@ export async function startTwins(t: Teardown) {
       const after = await findDifferences();
       const differences = bot.end === "done" ? after : untouched;
       const verdict = differences.length > 0 ? "differs" : judge(bot.end, other.isDone);
-      return { verdict, bot: bot.text, psql: other.stdout + other.stderr, differences };
+      const played = { verdict, bot: bot.text, psql: other.stdout + other.stderr, differences };
+      if (verdict !== "same" || bot.rows === undefined) return played;
+      const rows = compareRows(bot.rows, other.stdout);
+      if (rows.length === 0) return played;
+      const isDeterministic = (await psql(ours, text)).stdout === other.stdout;
+      return { ...played, verdict: isDeterministic ? "differs" : "varies", differences: rows };
     },
   };
 }
