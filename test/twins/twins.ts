@@ -2,6 +2,7 @@
 import { execFile } from "node:child_process";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { parse, stringify } from "yaml";
 import { createDatabase, startDatabaseServer, type TestDatabase } from "../postgres/databases.ts";
 import { sql } from "../postgres/fresh.ts";
 import { noRateLimit } from "../support/runbooks.ts";
@@ -29,6 +30,14 @@ async function createTwin(t: Teardown): Promise<TestDatabase> {
   const database = await createDatabase(await startDatabaseServer(t, ["timezone=America/New_York"]), "shop");
   await sql(database.adminUrl, "GRANT shop_app TO shop_write; CREATE ROLE web");
   return { ...database, entry: { ...database.entry, owner: "shop_app", settings: ["app.tenant"] } };
+}
+
+function withAllSql(database: TestDatabase): (text: string) => string {
+  return (text) => {
+    const config = parse(withMaintenance(database)(text));
+    config.policy.rules.push({ name: "backfills", when: { sql: "write", risks: "batches" }, allow: true });
+    return stringify(config);
+  };
 }
 
 function runProgram({ server }: TestDatabase, name: string, args: readonly string[], input = "") {
@@ -74,7 +83,7 @@ function compareRows(jsonLines: string, csv: string): readonly string[] {
 
 export async function startTwins(t: Teardown) {
   const [ours, theirs] = await Promise.all([createTwin(t), createTwin(t)]);
-  const config = withMaintenance(ours);
+  const config = withAllSql(ours);
   const testEnv = await startTestEnv(t, { config, slack: { limits: "off" } });
   await testEnv.startBot({ pace: noRateLimit });
   let known: readonly string[] = [];
