@@ -21,6 +21,9 @@ export const workTexts: Readonly<Record<TableWork, string>> = {
   "may-scan": "It may scan",
 };
 
+/** What the text alone can say. */
+export const anyCascadedColumn = "any column that CASCADE reaches";
+
 export interface FoundPreview {
   readonly preview: SqlPreview;
   /** As in `SqlStatement`, for what the text does not name. */

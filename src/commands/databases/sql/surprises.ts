@@ -2,7 +2,7 @@
 
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { SqlInput } from "../../../core/sql/input.ts";
-import { type FoundPreview, workTexts } from "../../../core/sql/preview.ts";
+import { anyCascadedColumn, type FoundPreview, workTexts } from "../../../core/sql/preview.ts";
 import { formatList } from "../../../core/text/format-list.ts";
 
 /** Of each list. The attached diff has all. */
@@ -11,7 +11,8 @@ const maxNamed = 5;
 export function withPreview(input: SqlInput, found: FoundPreview | undefined): SqlInput {
   if (found === undefined) return input;
   const named = found.lostData.length === 0 ? [] : [formatList(found.lostData, maxNamed)];
-  const lostData = [...(input.lostData ?? []), ...named];
+  const areAllNamed = named.length > 0 && !found.preview.isCascadeUnsure;
+  const lostData = [...(input.lostData ?? []).filter((one) => !areAllNamed || one !== anyCascadedColumn), ...named];
   const locks = found.locks.map(({ table, effect }) => `${table}: ${effect}`);
   return { ...input, preview: found.preview, locks, ...(lostData.length > 0 && { lostData }) };
 }

@@ -1,6 +1,7 @@
 // Finds the data that DDL deletes without dropping a table by its name.
 
 import type { DropStmt, Node } from "libpg-query";
+import { anyCascadedColumn } from "../../../core/sql/preview.ts";
 import { formatSqlName } from "../../../core/sql/table-uses.ts";
 import { nameParts, relationName, type Visit } from "./tree.ts";
 
@@ -19,7 +20,7 @@ function droppedWith({ removeType = "OBJECT_TABLE", objects = [], behavior }: Dr
   const hasCascade = behavior === "DROP_CASCADE";
   if (removeType === "OBJECT_EXTENSION") return names("extension", objects);
   if (removeType === "OBJECT_SCHEMA") return hasCascade ? names("schema", objects) : [];
-  return hasCascade && usedByColumns.test(removeType) ? ["any column that CASCADE reaches"] : [];
+  return hasCascade && usedByColumns.test(removeType) ? [anyCascadedColumn] : [];
 }
 
 const names = (kind: string, objects: readonly Node[]): readonly string[] =>

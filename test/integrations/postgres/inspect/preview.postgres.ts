@@ -121,6 +121,11 @@ for (const change of typeChanges)
     assert.equal(said?.loss === null, rows?.[0].value === (await admin.query(read)).rows[0].value);
   });
 
+test("REINDEX of an index names the table that stops, unless it is concurrent", async () => {
+  assert.equal((await preview("REINDEX INDEX par_name")).locks?.[0]?.table, "public.par");
+  assert.equal((await preview("REINDEX INDEX CONCURRENTLY par_name")).locks, undefined);
+});
+
 test("in UTC, a time gets its zone without a rewrite", async () => {
   const text = "ALTER TABLE t ALTER at TYPE timestamptz";
   assert.equal((await preview(text, { session: { timeZone: "UTC" } })).work, undefined);

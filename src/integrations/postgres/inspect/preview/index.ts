@@ -26,8 +26,7 @@ export async function previewScript(
   const isPlain = statements.every(({ canExplain, uncountable }) => canExplain && uncountable === null);
   // EXPLAIN finds all their mistakes.
   if (isPlain && facts.canPlan) return null;
-  // Maintenance has a check of its own.
-  if (statements.length === 1 && statements[0]?.maintenance !== undefined) return null;
+  if (statements.length === 1 && statements.every(hasOwnPreview)) return null;
   const script = await startScript(session, path, request.session?.owner);
   const hasEventTrigger = facts.hiddenCode.some((code) => code.includes(" in event trigger "));
   let hasCode = facts.hiddenCode.length > 0;
@@ -46,6 +45,11 @@ export async function previewScript(
     if (operation === "truncate") addLock(script, name, "ACCESS EXCLUSIVE");
   return isPlain || request.login === "read" ? null : summarize(script);
 }
+
+/** Maintenance has, but only the catalog knows which table a plain REINDEX INDEX stops. */
+const hasOwnPreview = ({ maintenance, command, locks }: SqlStatement): boolean =>
+  maintenance !== undefined &&
+  !(command === "REINDEX" && locks.some(({ relation, mode }) => relation !== null && mode === "ACCESS EXCLUSIVE"));
 
 async function startScript(session: Session, path: readonly string[], owner: string | undefined): Promise<Script> {
   return {

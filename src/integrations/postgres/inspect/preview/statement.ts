@@ -66,7 +66,7 @@ function addUnnamed(script: Script, { statement, root }: Parsed): void {
   const isDrop = root.type === "DropStmt" || (root.type === "AlterTableStmt" && root.node.objtype !== "OBJECT_TYPE");
   const isFollowed = isDrop || root.type === "TruncateStmt" || root.type === "ReindexStmt";
   if (mode === undefined || (isFollowed && !script.unsure.has(statement.hasCascade ? "dependents" : "names"))) return;
-  addLock(script, "any further table that it reaches", mode);
+  addLock(script, "whatever else it reaches", mode);
   script.found.isCascadeUnsure ||= statement.hasCascade;
 }
 
