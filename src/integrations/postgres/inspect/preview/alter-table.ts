@@ -1,8 +1,8 @@
 // Says what ALTER TABLE drops, rewrites, scans and locks.
 
-import type { AlterTableCmd, AlterTableStmt, RangeVar } from "libpg-query";
 import type { TableWork } from "../../../../core/sql/preview.ts";
 import { formatSqlName } from "../../../../core/sql/table-uses.ts";
+import type { AlterTableCmd, AlterTableStmt, RangeVar } from "../../statements/nodes.ts";
 import { as, relationName } from "../../statements/tree.ts";
 import { type Altered, addColumn, changeType } from "./columns.ts";
 import { checkColumnIsFree } from "./dependents.ts";

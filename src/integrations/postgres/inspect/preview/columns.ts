@@ -1,8 +1,8 @@
 // Says what a new column, or a column's new type, does to the rows of its table.
 
-import type { AlterTableCmd, ColumnDef, Node, TypeName } from "libpg-query";
 import type { TableWork } from "../../../../core/sql/preview.ts";
 import { functionNames } from "../../statements/names.ts";
+import type { AlterTableCmd, ColumnDef, Node, TypeName } from "../../statements/nodes.ts";
 import { as, listNodes, nameParts } from "../../statements/tree.ts";
 import { select } from "../catalog.ts";
 import { addLock, findColumn, findType, listKeys, type Script } from "./script.ts";

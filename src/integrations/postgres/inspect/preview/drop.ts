@@ -1,6 +1,6 @@
 // Finds in the catalog the objects that a statement drops.
 
-import type { AlterTableCmd, DropStmt, Node, RangeVar } from "libpg-query";
+import type { AlterTableCmd, DropStmt, Node, RangeVar } from "../../statements/nodes.ts";
 import { as, nameParts, relationName, toName } from "../../statements/tree.ts";
 import { select } from "../catalog.ts";
 import { dropObjects } from "./dependents.ts";

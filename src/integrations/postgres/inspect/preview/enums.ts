@@ -1,6 +1,6 @@
 // Finds the use of an enum's new value in the transaction that adds it, which the server refuses.
 
-import type { AlterEnumStmt, InsertStmt, Node } from "libpg-query";
+import type { AlterEnumStmt, InsertStmt, Node } from "../../statements/nodes.ts";
 import { as, nameParts, ofType, relationName, type Visit } from "../../statements/tree.ts";
 import { select } from "../catalog.ts";
 import type { Parsed } from "./missing.ts";

@@ -1,7 +1,7 @@
 // Notes what a statement changes for those after it. A kind that is not listed here may change anything.
 
-import type { RangeVar, RenameStmt } from "libpg-query";
 import type { SqlName } from "../../../../core/sql/statements.ts";
+import type { RangeVar, RenameStmt } from "../../statements/nodes.ts";
 import { as, nameParts, relationName, type Visit } from "../../statements/tree.ts";
 import { noteEnumValue } from "./enums.ts";
 import { createdRelation, type Parsed } from "./missing.ts";

@@ -1,8 +1,8 @@
 // Finds tables and columns that a statement needs, and that neither the catalog nor the script has.
 
-import type { RangeVar } from "libpg-query";
 import type { SqlName, SqlStatement } from "../../../../core/sql/statements.ts";
 import { formatSqlName } from "../../../../core/sql/table-uses.ts";
+import type { RangeVar } from "../../statements/nodes.ts";
 import { as, nameParts, ofType, relationName, toName, type Visit } from "../../statements/tree.ts";
 import { type Failure, findColumn, findTable, lookUp, type Script } from "./script.ts";
 

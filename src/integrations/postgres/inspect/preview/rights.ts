@@ -1,6 +1,6 @@
 // Finds the ownership or right that a statement needs, and that its role lacks.
 
-import type { Node } from "libpg-query";
+import type { Node } from "../../statements/nodes.ts";
 import { as, nameParts, ofType, relationName } from "../../statements/tree.ts";
 import { select } from "../catalog.ts";
 import { isRelationType } from "./drop.ts";

@@ -1,12 +1,12 @@
 // Follows the schema through a script: the catalog, and what the statements so far have changed in it.
 
-import type { TypeName } from "libpg-query";
 import type { SqlPreview, TableWork } from "../../../../core/sql/preview.ts";
 import type { SqlLock, SqlLockMode, SqlName } from "../../../../core/sql/statements.ts";
 import type { Session } from "../../port.ts";
 import { QueryError } from "../../query-error.ts";
 import { setLocal } from "../../session/set-local.ts";
 import { lock } from "../../statements/locks.ts";
+import type { TypeName } from "../../statements/nodes.ts";
 import { as, nameParts } from "../../statements/tree.ts";
 import { select } from "../catalog.ts";
 import { type Column, readTables, type Table, typeJson } from "./tables.ts";

@@ -1,0 +1,14 @@
+// The types of parse trees that the preview of DDL reads. Only this folder calls the parser's library.
+
+export type {
+  AlterEnumStmt,
+  AlterTableCmd,
+  AlterTableStmt,
+  ColumnDef,
+  DropStmt,
+  InsertStmt,
+  Node,
+  RangeVar,
+  RenameStmt,
+  TypeName,
+} from "libpg-query";
