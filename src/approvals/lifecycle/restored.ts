@@ -4,6 +4,7 @@ import type { Nonce } from "../../core/ids.ts";
 import { isPodCommand, mayStillRun } from "../../core/records/pod-command.ts";
 import { activeVotes, isUnmerged, type Request, voidBreakGlassUse } from "../../core/records/request.ts";
 import { findSql, isSqlRead } from "../../core/records/sql.ts";
+import { formatReadEffects } from "../../core/sql/read-effects.ts";
 import { counted } from "../../core/text/plural.ts";
 import { formatRemainingNeed } from "../quorum/format-need.ts";
 import { auditEffect } from "./audit-events.ts";
@@ -73,7 +74,10 @@ export function endAfterRestore(request: Request, now: number): Applied {
 
 function describeEnd(request: Request): { readonly state: Request["state"]; readonly message: string } {
   if (isSqlRead(request.plan.changes))
-    return { state: "failed", message: `The read does not run, because ${why}. Nothing was changed.` };
+    return {
+      state: "failed",
+      message: `The read does not run, because ${why}. ${formatReadEffects(findSql(request.plan.changes))}`,
+    };
   if (request.execution !== null && request.plan.changes.some(isPodCommand))
     return { state: "unknown", message: `It is no longer watched, because ${why}. ${mayStillRun}` };
   if (request.state === "verifying" && !isUnmerged(request))

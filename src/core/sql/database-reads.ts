@@ -16,7 +16,7 @@ export interface ReadOrder {
   /** They are sent one by one in place of `text`, and share its limits. */
   readonly statements?: readonly Pick<SqlStatement, "text" | "line" | "parameters">[] | undefined;
   /** What the plan says that it reaches. */
-  readonly reach?: Pick<SqlInput, "tables" | "effects" | "hiddenCode" | "name" | "explainsWrite">;
+  readonly reach?: SqlInput;
   /** For `$1`, `$2` and so on. They never become part of the text. */
   readonly values: readonly (string | null)[];
   readonly session?: SqlSession;

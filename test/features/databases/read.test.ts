@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { refuse } from "../../../src/core/refusal.ts";
 import { shutdownReason } from "../../../src/dispatch/execute/verify.ts";
+import { interrupted, readOutcome } from "../../../src/features/databases/read/result.ts";
 import { runApprovedRead } from "../../../src/features/databases/read/run.ts";
 import { HandClock } from "../../support/hand-clock.ts";
 
@@ -54,5 +55,16 @@ test("a cancel stops a running read at once, and a shutdown gives it five more s
     assert.equal(isStopped, stopsAtOnce);
     clock.advance(1);
     assert.match((await outcome).message, /^The read was interrupted/);
+  }
+});
+
+test("a failed read of a SECURITY DEFINER function does not say that nothing was changed", () => {
+  for (const [callsDefiner, expected] of [
+    [true, /outside the transaction stays/],
+    [undefined, /Nothing was changed/],
+  ]) {
+    const reach = { ...input, format: 2, callsDefiner };
+    assert.match(readOutcome({ kind: "lost", sqlState: null, durationMs: 1 }, { reach }).message, expected);
+    assert.match(interrupted(reach).message, expected);
   }
 });

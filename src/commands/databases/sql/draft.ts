@@ -16,19 +16,24 @@ import { withPreview, withSurprises } from "./surprises.ts";
 export function draftSql(facts: ObservedSql, { requestId }: CommandContext): Draft {
   const { entry, inspection, backup } = facts;
   const input = inspection === null ? facts.input : withCatalog(withPreview(facts.input, inspection.found), inspection);
-  const because =
-    input.kind === "read" ? "not needed. A read is rolled back." : "not possible. The bot keeps no copy of the data.";
   const asWrite = input.kind === "read" ? offerWrite(input) : null;
   return draft({
     title: `Run ${formatSqlInTitle(facts)} in database ${entry.name}`,
     changes: [sqlChange(entry, input, requestId ?? "")],
     goals: [{ kind: "effect", change: 0 }],
-    undo: { kind: "none", because },
+    undo: { kind: "none", because: formatNoUndo(input) },
     risks: withSurprises(sqlRisks(input), inspection?.found),
     highlights: [...estimateLines(facts), ...[asWrite, backup].filter((line) => line !== null)],
     // Its own time limit must come first, so that its result is saved before the request ends.
     verifyWithinMs: input.timeoutMs + entry.connectTimeoutMs + minuteMs,
   });
+}
+
+function formatNoUndo({ kind, callsDefiner }: SqlInput): string {
+  if (kind !== "read") return "not possible. The bot keeps no copy of the data.";
+  return callsDefiner
+    ? "not possible for what its functions do outside the transaction."
+    : "not needed. A read is rolled back.";
 }
 
 /** A risk names each of these, and must fit the card. `definitions` covers the rest. */

@@ -27,7 +27,7 @@ export function readEffect(deps: Deps, id: RequestId, change: EffectChange): Eff
       const mayRun = deps.clock.now() < (permits.get(id) ?? 0);
       permits.delete(id);
       const { runApprovedRead, readEarlierOutcome } = await import("./run.ts");
-      return mayRun ? runApprovedRead(deps, { id, change, signal }) : readEarlierOutcome(deps, id);
+      return mayRun ? runApprovedRead(deps, { id, change, signal }) : readEarlierOutcome(deps, id, change);
     },
   };
 }

@@ -1,10 +1,12 @@
 // Words the end of a read. The channel sees the outcome, so that holds no value and no words of the server.
 
+import type { SqlInput } from "../../../core/records/sql.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import type { ReadEnd, ReadFailure, ReadOrder } from "../../../core/sql/database-reads.ts";
 import { formatWarnings } from "../../../core/sql/notices.ts";
 import { offerWrite } from "../../../core/sql/offer-write.ts";
 import type { SavedTable, SqlRows } from "../../../core/sql/output.ts";
+import { formatReadEffects } from "../../../core/sql/read-effects.ts";
 import { formatSqlState } from "../../../core/sql/states.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { valueText } from "../../../core/text/value-text.ts";
@@ -13,12 +15,10 @@ import type { SqlOutput } from "../../../dispatch/output/sql/save.ts";
 
 type Outcome = { readonly kind: "reached" | "failed"; readonly message: string };
 
-const unchanged = "Nothing was changed.";
-
-export const interrupted: Outcome = {
+export const interrupted = (input: Partial<SqlInput>): Outcome => ({
   kind: "failed",
-  message: `The read was interrupted before it had a result, and is not repeated. ${unchanged} Request it again.`,
-};
+  message: `The read was interrupted before it had a result, and is not repeated. ${formatReadEffects(input)} Request it again.`,
+});
 
 export const notRun = ({ message, hint }: Refusal): Outcome => ({
   kind: "failed",
@@ -31,7 +31,10 @@ export function readOutcome(end: ReadEnd, order: ReadOrder, tables: readonly Sav
     const why = describeFailure(end.kind, order, `${formatSqlState(end.sqlState)} after ${duration}`);
     const which = end.statement !== undefined && `That was statement ${end.statement}.`;
     const triedToWrite = end.kind === "left-read-only" || end.sqlState === "25006" || end.sqlState === "42501";
-    return { kind: "failed", message: join([why, which, unchanged, triedToWrite && offerWrite(order.reach ?? {})]) };
+    return {
+      kind: "failed",
+      message: join([why, which, formatReadEffects(order.reach), triedToWrite && offerWrite(order.reach ?? {})]),
+    };
   }
   const counts = listResults(end).map(({ rows }) => rows.length);
   const total = counted(

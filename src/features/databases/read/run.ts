@@ -30,9 +30,9 @@ interface ApprovedRead {
 }
 
 /** For a process that took the request over. */
-export async function readEarlierOutcome(deps: Deps, id: RequestId): Promise<GoalOutcome> {
+export async function readEarlierOutcome(deps: Deps, id: RequestId, change: EffectChange): Promise<GoalOutcome> {
   const saved = await readSavedResult(deps, id);
-  if (saved === null) return interrupted;
+  if (saved === null) return interrupted(change.input);
   return { kind: saved.kind === "reached" ? "reached" : "failed", message: textAt(saved, "message") };
 }
 
@@ -65,8 +65,8 @@ export async function runApprovedRead(deps: Deps, { id, change, signal }: Approv
     return isRefusal(shown) ? notRun(shown) : store(deps, { id, signal }, shown);
   }
   const end = await database.read(order).finally(() => over.abort("over"));
-  if (isRefusal(end)) return order.signal.aborted ? interrupted : notRun(end);
-  return end.kind === "aborted" ? interrupted : save(deps, { id, signal, order, input }, end);
+  if (isRefusal(end)) return order.signal.aborted ? interrupted(input) : notRun(end);
+  return end.kind === "aborted" ? interrupted(input) : save(deps, { id, signal, order, input }, end);
 }
 
 /** Most reads end within the grace, and the next process then finds their result. */
