@@ -39,6 +39,7 @@ test("quotes, reasons, commands for a pod and the bot's own commands stay as the
     "helm rollback a because of # 12; it costs $US > 5",
     "helm upgrade a --set b=c;d,e=#fff,f=g>h",
     "kubectl exec a -- echo $HOME && ls",
+    "kubectl cp a:/b.tar b-$(date +%F).tar",
     "watch flux --for 1h",
     "note kubectl get $POD # failed",
   ])

@@ -33,6 +33,12 @@ const lines = {
   "kubectl drain b --pod-selector a=b": "drain b --left-out=--pod-selector --dry-run",
   "kubectl create -f b.yaml -n a": "apply -n a",
   "flux delete hr b -s": "delete helmreleases.helm.toolkit.fluxcd.io/b",
+  "argocd app sync b --prune=false --force=false": "sync application/b",
+  "argocd app sync b --prune=false --prune": "sync application/b --left-out=--prune --dry-run",
+  "helm rollback b 1 --wait=false --force=false": "helm rollback b 1",
+  "helm rollback b 0": "helm rollback b",
+  "kubectl rollout undo deploy/b --to-revision=0": "rollback deploy/b",
+  "helm version": "helm list",
   "logs b --tial 5": undefined,
   "roll b back": undefined,
 };

@@ -68,12 +68,12 @@ function translateFlag(match: Match, flag: Flag): string | LeftOut {
   const [name, value] = flag;
   const rules = { ...match.tool.flags, ...match.translation.flags };
   const rule = Object.hasOwn(rules, name) ? rules[name] : undefined;
-  const kind = typeof rule === "object" && rule.kind === "harmless" ? "harmless" : "flag";
+  const kind = typeof rule === "object" && rule.kind !== "implied" ? "harmless" : "flag";
   const { flags } = match.line;
   const isRead = !isSameWith(match, { flags: flags.filter((other) => other !== flag) });
   const ours = spellFlag(match.action, flag, rule);
   if (ours !== null) return isRead && match.command.split(/[ =]/).includes(ours.split(" ")[0] ?? "") ? "" : ours;
-  if (typeof rule === "object" && rule.kind === "implied" && isOn(value)) return "";
+  if (typeof rule === "object" && rule.kind !== "harmless" && isOn(value)) return "";
   if (!isRead) return { kind, text: asTyped(flag) };
   const isSame = (other: string) => isSameWith(match, { flags: flags.with(flags.indexOf(flag), [name, other]) });
   const unused = isOn(value) ? [] : findUnusedItems(value ?? "", isSame);

@@ -1,6 +1,6 @@
 // Translates the command lines of argocd.
 
-import { flagValue, harmless, implied, type Line, type Tool, type Translation } from "./line.ts";
+import { alwaysOff, flagValue, harmless, implied, type Line, type Tool, type Translation } from "./line.ts";
 
 /** Argo CD writes `NAME` or `NAMESPACE/NAME`. With its kind, the name can't mean a namespace or an app of Flux. */
 const application = (name: string): string => name.replace(/[^/]*$/, "application/$&");
@@ -55,7 +55,7 @@ const reads: readonly Translation[] = [
 ];
 
 const changes: readonly Translation[] = [
-  { typed: "app sync", command: ofApp("sync {}"), flags: { revision: "--to {}" } },
+  { typed: "app sync", command: ofApp("sync {}"), flags: { ...alwaysOff("prune force replace"), revision: "--to {}" } },
   {
     typed: "app actions run",
     command: (line) => {

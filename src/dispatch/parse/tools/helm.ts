@@ -1,6 +1,6 @@
 // Translates the command lines of helm.
 
-import { flagValue, harmless, implied, type Line, type Tool } from "./line.ts";
+import { alwaysOff, flagValue, harmless, implied, type Line, type Tool, waiting } from "./line.ts";
 
 const isLocal = (chart: string): boolean => /^[./~]|\.tgz$|^charts?\/|^[^:]*\/.*\/|\/$/.test(chart);
 
@@ -11,6 +11,10 @@ const upgrade =
   (flags: string) =>
   ({ words: [release = "", chart = ""] }: Line) =>
     isLocal(chart) ? null : `helm upgrade ${release} ${flags}`;
+
+/** Revision 0 stands for the previous one, as no revision does. */
+const rollback = ({ words }: Line): string =>
+  `helm rollback ${words.length === 2 && words[1] === "0" ? words[0] : words.join(" ")}`;
 
 const statuses = ["deployed", "failed", "pending", "superseded", "uninstalled", "uninstalling"];
 
@@ -24,7 +28,9 @@ export const helm: Tool = {
   valueFlags: `n namespace kube-context kubeconfig o output max m revision set set-string set-file set-json version f values
     timeout filter history-max l selector description repo post-renderer`,
   flags: {
-    ...implied("wait reuse-values"),
+    ...implied("reuse-values"),
+    ...waiting("wait"),
+    ...alwaysOff("force recreate-pods reset-values"),
     ...harmless("o output wait-for-jobs timeout debug logs"),
     "kube-context": "--cluster {}",
     A: "--all-namespaces",
@@ -60,10 +66,10 @@ export const helm: Tool = {
       instead: "The bot can't show a release's notes, because charts print passwords there.",
     },
     { typed: "diff revision", command: "helm diff {*}" },
-    { typed: "diff rollback", command: "helm rollback {*} --dry-run" },
+    { typed: "diff rollback", command: (line) => `${rollback(line)} --dry-run` },
     { typed: "diff upgrade", command: upgrade("--dry-run"), harmlessWords: [1], note: keepsChart },
     { typed: "status|test|values", command: "helm {0} {1}" },
-    { typed: "rollback", command: "helm rollback {*}" },
+    { typed: "rollback", command: rollback },
     {
       typed: "upgrade",
       command: upgrade(""),
@@ -83,7 +89,7 @@ export const helm: Tool = {
       instead: "The bot can't install or uninstall a release.",
     },
     {
-      typed: "repo|search|show|inspect|pull|registry|plugin",
+      typed: "repo|search|show|inspect|pull|registry|plugin|version|env",
       command: "helm list",
       instead: "The bot can't do that. It needs no access to a cluster, so run it on your own machine.",
     },

@@ -6,7 +6,7 @@ import { logTranslations } from "./kubectl-logs.ts";
 import { patchTranslations } from "./kubectl-patch.ts";
 import { readTranslations } from "./kubectl-reads.ts";
 import { singleTarget } from "./kubectl-target.ts";
-import { flagValue, harmless, implied, type Line, type Tool, type Translation } from "./line.ts";
+import { alwaysOff, flagValue, harmless, implied, type Line, quoted, type Tool, type Translation } from "./line.ts";
 
 function canI(line: Line): string {
   const [verb = "", what = ""] = line.words;
@@ -18,6 +18,9 @@ function canI(line: Line): string {
 /** With a kind and no name, kubectl takes all workloads of the namespace or the selector. */
 const listOfKind = ({ words: [kind = "", name] }: Line): string | null =>
   name === undefined && !kind.includes("/") && isBuiltInKind(kind) ? `get ${kind}` : null;
+
+/** Revision 0 stands for the previous one, as no revision does. */
+const toRevision = (value: string): string => (value === "0" ? "" : `--to ${quoted(value) || '""'}`);
 
 const rollouts: readonly Translation[] = [
   { typed: "list", command: "rollouts" },
@@ -40,7 +43,7 @@ export const kubectl: Tool = {
     l: "--selector {}",
     c: "--container {}",
     context: "--cluster {}",
-    "to-revision": "--to {}",
+    "to-revision": toRevision,
     "dry-run": "--dry-run",
   },
   translations: [
@@ -90,7 +93,7 @@ export const kubectl: Tool = {
       flags: {
         ...harmless("skip-wait-for-delete-timeout chunk-size"),
         "delete-local-data": "--delete-emptydir-data",
-        "disable-eviction": (value) => (value === "false" ? "" : null),
+        ...alwaysOff("disable-eviction"),
       },
     },
     ...["cordon", "uncordon"].map((verb) => ({ typed: verb, command: singleTarget(verb) })),

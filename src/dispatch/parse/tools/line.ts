@@ -22,7 +22,10 @@ export interface Line {
  * The words to type here, in which `{}` is the flag's value. A function returns them for a value: "" if the command
  * does that anyway, and null if it can't.
  */
-export type FlagRule = string | ((value: string) => string | null) | { readonly kind: "implied" | "harmless" };
+export type FlagRule =
+  | string
+  | ((value: string) => string | null)
+  | { readonly kind: "implied" | "harmless" | "waiting" };
 
 type FlagRules = Readonly<Record<string, FlagRule>>;
 
@@ -66,6 +69,12 @@ export const implied = (names: string): FlagRules => withRule(names, { kind: "im
 
 /** Flags without which a change is the same, such as those for waiting. They are still named as left out. */
 export const harmless = (names: string): FlagRules => withRule(names, { kind: "harmless" });
+
+/** Switches for waiting, where the bot always waits: implied if on, and harmless if off. */
+export const waiting = (names: string): FlagRules => withRule(names, { kind: "waiting" });
+
+/** Switches for what the command never does. With a value other than `false`, they are left out. */
+export const alwaysOff = (names: string): FlagRules => withRule(names, (value) => (value === "false" ? "" : null));
 
 /** Spells a word so that the parser reads it as one. */
 export function quoted(word: string): string {

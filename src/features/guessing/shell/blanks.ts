@@ -20,7 +20,7 @@ const forOwnShell =
   /^(?:kubectl|kc?|oc)(?: (?:-n|--namespace|--context)[ =][\w.-]+)* (?:(?:port-forward|cp|attach) [^;&\n]*|exec (?:-n [\w-]+ )?-it [^;&\n]* -- (?:\/bin\/)?(?:ba)?sh)$/;
 
 export function checkNoBlanks(text: string): Refusal | null {
-  if (forOwnShell.test(text) && !/\s(?:-n|--namespace|--context)[ =]"?\$|\$\(/.test(text)) return null;
+  if (forOwnShell.test(text) && !/\s(?:-n|--namespace|--context)[ =]"?\$|\$\((?!date )/.test(text)) return null;
   const head = beforeDashes(text);
   const found = findAll(replaceExpanded, head, `${innerCommand}|${variable}|${placeholder}`);
   const forPod = text.slice(head.length).replaceAll(/"[^"]*"/g, "");
