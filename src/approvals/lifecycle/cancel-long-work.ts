@@ -5,6 +5,7 @@ import { formatAgentSuffix } from "../../core/records/agent-names.ts";
 import type { Request } from "../../core/records/request.ts";
 import { findSql } from "../../core/records/sql.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { auditEffect } from "./audit-events.ts";
 import type { Applied, EventOfKind } from "./events.ts";
 import { requestDetailsHint } from "./messages.ts";
 
@@ -12,12 +13,21 @@ export function cancelLongWork(
   request: Request,
   { by, reason }: Omit<EventOfKind<"cancel">, "kind">,
 ): Applied | Refusal {
+  const stop = `It was cancelled by ${by.name}${formatAgentSuffix(by)}${reason === null ? "" : ` (${reason})`}.`;
+  return stopLongWork(request, stop, { by, details: { reason } });
+}
+
+export function stopLongWork(
+  request: Request,
+  stop: string,
+  audit: Parameters<typeof auditEffect>[2],
+): Applied | Refusal {
   const { id, state, execution } = request;
   if (state !== "executing" || execution === null || execution.stop !== undefined)
     return refuse("already-so", `${id} is already ending.`, requestDetailsHint(request));
-  const stop = `It was cancelled by ${by.name}${formatAgentSuffix(by)}${reason === null ? "" : ` (${reason})`}.`;
   const says = findSql(request.plan.changes)?.batches
     ? "being stopped. Committed batches stay, and its card will say how many."
     : "being stopped. Its card will say what was done.";
-  return { request: { ...request, execution: { ...execution, stop }, says }, effects: [{ kind: "card" }] };
+  const next = { ...request, execution: { ...execution, stop }, says };
+  return { request: next, effects: [auditEffect("execution.stopping", next, audit), { kind: "card" }] };
 }

@@ -10,7 +10,7 @@ import { findLongWork } from "../../core/sql/long-work.ts";
 import { findSqlWrite } from "../../core/sql/write.ts";
 import { mayDeny } from "../quorum/counting-votes.ts";
 import { auditEffect } from "./audit-events.ts";
-import { cancelLongWork } from "./cancel-long-work.ts";
+import { cancelLongWork, stopLongWork } from "./cancel-long-work.ts";
 import { cancelWrite } from "./cancel-write.ts";
 import type { Applied, EventOfKind, LifecycleContext } from "./events.ts";
 import { requestDetailsHint } from "./messages.ts";
@@ -94,12 +94,14 @@ export function cancel(
   };
 }
 
-/** Cancels a step on behalf of its runbook run. A write in progress finishes first. */
+/** Cancels a step on behalf of its runbook run. A write in progress finishes first, unless it may take hours. */
 export function onCalledOff(
   request: Request,
   { message }: EventOfKind<"called-off">,
   { now }: LifecycleContext,
 ): Applied | Refusal {
+  if (request.state === "executing" && findLongWork(findSqlWrite(request.plan.changes) ?? {}) !== null)
+    return stopLongWork(request, message, { details: { reason: message } });
   if (request.state === "executing")
     return refuse("execution-started", `${request.id} is already running.`, requestDetailsHint(request));
   if (runsCommand(request)) return leaveRunning(request, "Its run no longer waits for its result.", { now });

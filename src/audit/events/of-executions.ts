@@ -4,6 +4,7 @@ import {
   count,
   type EventKind,
   oneOf,
+  personRequestEvent,
   refusal,
   requestEvent,
   sampleDigest,
@@ -147,6 +148,12 @@ export const executionEvents = {
       outcome: "failed",
       details: { goal: "rollout", object: target, says: "The rollout made no progress for ten minutes." },
     }),
+  },
+  "execution.stopping": {
+    details: { reason: textOrNull("Why, in the person's words or the run's.") },
+    required: [],
+    success: personRequestEvent({ code: "execution.stopping", details: { reason: "the load is too high" } }),
+    failure: "request.refused",
   },
   "execution.ended": {
     details: {

@@ -92,6 +92,10 @@ export const executionSentences = {
     },
     not: "its result is not as planned",
   },
+  "execution.stopping": {
+    did: (record, names) => say`${names.actor(record)} asked to stop it${quoted(record.details.reason)}`,
+    not: "it could not be stopped",
+  },
   "execution.ended": { did: endedClause, not: endedClause },
   "execution.recovered": {
     did: ({ details }) => [`after an interruption the bot checked its state: ${textAt(details, "evidence")}`],

@@ -1,6 +1,7 @@
 // Says in which session SQL runs: its time zone, its role and its settings.
 
 import type { SqlInput } from "../../core/sql/input.ts";
+import { refreshCommand } from "../../core/sql/session.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 
 export function sessionLines(sql: SqlInput): readonly string[] {
@@ -20,11 +21,14 @@ export function sessionLines(sql: SqlInput): readonly string[] {
 /** A script can set a limit in milliseconds. */
 export const formatLimit = (ms: number): string => (ms % 1_000 === 0 ? formatDuration(ms) : `${ms}ms`);
 
-function roleLines({ owner, creator, otherKinds = [] }: SqlInput): readonly string[] {
-  const others = otherKinds.length > 0 ? " Other statements, DO and CALL run as the bot's login." : "";
+function roleLines({ kind, owner, creator, otherKinds = [], uncounted = [] }: SqlInput): readonly string[] {
+  const withRefresh = kind === "ddl" ? "DDL and REFRESH run" : "REFRESH runs";
+  const runs = uncounted.includes(refreshCommand) ? withRefresh : "DDL runs";
+  const others =
+    kind !== "ddl" || otherKinds.length > 0 ? " Other statements, DO and CALL run as the bot's login." : "";
   const created = owner === undefined ? "New objects" : "Objects that DO or CALL creates";
   return [
-    ...(owner === undefined ? [] : [`DDL runs as ${owner}.${others}`]),
+    ...(owner === undefined ? [] : [`${runs} as ${owner}.${others}`]),
     ...(creator === undefined ? [] : [`${created} belong to the bot's role ${creator}, unless the SQL names another.`]),
   ];
 }

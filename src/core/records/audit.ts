@@ -81,6 +81,7 @@ export const auditCodes = {
   "pull-request.closing": "The request has ended, and the bot is about to close its pull request or delete its branch.",
   "pull-request.closed": "The pull request is not open, and its branch is deleted.",
   "execution.verified": "The result was read back.",
+  "execution.stopping": "A person or a run asked to stop maintenance or batches of SQL. What is done stays.",
   "execution.ended": "The request's execution ended, with its outcome.",
   "execution.recovered": "An interrupted execution was looked up after a restart.",
   "output.saved": "The output of a request was saved for its requester: its size and digest, not its text.",

@@ -25,7 +25,12 @@ export function sessionSettings({ timeZone, defaults, settings }: SqlSession): S
   return { ...defaults, ...(timeZone !== undefined && { timezone: timeZone }), ...settings };
 }
 
-/** DO and a write to a catalog count as DDL for rules, but get no more rights than a write. */
+export const refreshCommand = "REFRESH MATERIALIZED VIEW";
+
+/**
+ * DO and a write to a catalog count as DDL for rules, but get no more rights than a write.
+ * A refresh counts as a write, but the server runs its query as the view's owner, whoever sends it.
+ */
 export function runsAsOwner({ kind, command, writes }: Pick<SqlStatement, "kind" | "command" | "writes">): boolean {
-  return kind === "ddl" && command !== "DO" && writes.length === 0;
+  return command === refreshCommand || (kind === "ddl" && command !== "DO" && writes.length === 0);
 }

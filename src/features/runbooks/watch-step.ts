@@ -6,7 +6,7 @@ import { effectChanges, objectChanges } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isOver } from "../../core/records/request.ts";
-import { isSqlRead } from "../../core/records/sql.ts";
+import { findSql, isSqlRead } from "../../core/records/sql.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { isCommandOrSql } from "../../core/sql/command-or-sql.ts";
 import { formatDuration } from "../../core/time/duration.ts";
@@ -30,8 +30,10 @@ export async function watchRequest(context: StepContext, request: Request): Prom
   const { run, step, now } = context;
   const { id } = request;
   if (isOver(request)) return finishStepRequest(context, request);
-  // A write in progress ends by itself, and nothing more is sent for a step that was stopped or given up.
   const isWriting = request.state === "executing";
+  if (isWriting && isStepStopped(context) && isMaintenance(request) && request.execution?.stop === undefined)
+    return cancelStepRequest(context, id, "The run was stopped.");
+  // Any other write in progress ends by itself, and nothing more is sent for a step that was stopped or given up.
   if (isWriting && (isStepStopped(context) || now >= (run.turn.givenUpAt ?? Infinity)))
     return { kind: "wait", until: now + 1_000 };
   // An undo must not run at the same time as the Job or the command that it undoes.
@@ -48,6 +50,9 @@ export async function watchRequest(context: StepContext, request: Request): Prom
   return cancelStepRequest(context, id, `It did not end within ${formatDuration(step.timeoutMs)}.`);
 }
 
+/** It may take hours, and a failure rolls nothing back. */
+const isMaintenance = ({ plan }: Request): boolean => findSql(plan.changes)?.maintenance !== undefined;
+
 const runsByItself = ({ plan }: Request): boolean =>
   plan.goals.some(({ kind }) => kind === "complete") || plan.changes.some(isPodCommand);
 
@@ -60,7 +65,7 @@ async function cancelStepRequest({ handling }: StepContext, id: RequestId, messa
 async function finishStepRequest(context: StepContext, request: Request): Promise<StepMove> {
   const { id, plan, state, execution } = request;
   const writes = (execution?.steps ?? []).filter(
-    (write) => !["refused", "not-started", "proposed"].includes(write.state),
+    (write) => isMaintenance(request) || !["refused", "not-started", "proposed"].includes(write.state),
   );
   if (writes.length === 0 && isWorthAnotherTry(context, request))
     return { kind: "wait", until: context.now, turn: { request: undefined } };

@@ -1,5 +1,6 @@
 // Formats the server's own words about a statement, with the place that they point to. They may quote values.
 
+import type { HiddenColumn } from "../../core/sql/hidden-columns.ts";
 import { hideErrorValues } from "./columns/error-values.ts";
 import type { QueryError } from "./query-error.ts";
 import { placeAt } from "./statements/place.ts";
@@ -8,10 +9,15 @@ import { placeAt } from "./statements/place.ts";
  * For the requester alone. `prefixLength` counts the characters that were sent before `text`, such as a comment.
  * Returns undefined if the server said nothing.
  */
-export function formatServerError(error: QueryError, text: string, prefixLength = 0): string | undefined {
+export function formatServerError(
+  error: QueryError,
+  text: string,
+  prefixLength = 0,
+  hidden: readonly HiddenColumn[] = [],
+): string | undefined {
   const original = error.serverMessage();
   if (original === null) return undefined;
-  const said = hideErrorValues(original, error.sqlState ?? "", text);
+  const said = hideErrorValues(original, error.sqlState ?? "", text, hidden);
   // The server counts code points, from 1.
   const before = Number(said.position) - 1 - prefixLength;
   const place = before >= 0 ? placeAt(text, [...text].slice(0, before).join("").length) : undefined;

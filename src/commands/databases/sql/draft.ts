@@ -11,6 +11,7 @@ import { counted } from "../../../core/text/plural.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { ObservedSql } from "./observe.ts";
+import { formatOwnerRights } from "./session/owner-rights.ts";
 import { withPreview, withSurprises } from "./surprises.ts";
 
 export function draftSql(facts: ObservedSql, { requestId }: CommandContext): Draft {
@@ -23,7 +24,10 @@ export function draftSql(facts: ObservedSql, { requestId }: CommandContext): Dra
     goals: [{ kind: "effect", change: 0 }],
     undo: { kind: "none", because: formatNoUndo(input) },
     risks: withSurprises(sqlRisks(input), inspection?.found),
-    highlights: [...estimateLines(facts), ...[asWrite, backup].filter((line) => line !== null)],
+    highlights: [
+      ...estimateLines(facts),
+      ...[asWrite, formatOwnerRights(entry, input), backup].filter((line) => line !== null),
+    ],
     // Its own time limit must come first, so that its result is saved before the request ends.
     verifyWithinMs: input.timeoutMs + entry.connectTimeoutMs + minuteMs,
   });

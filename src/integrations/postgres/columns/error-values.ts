@@ -1,14 +1,22 @@
 // Hides the stored values that a server's error quotes apart from their columns' names, where redaction would miss them.
 
+import type { HiddenColumn } from "../../../core/sql/hidden-columns.ts";
 import { isSensitiveColumn } from "../../../core/sql/secret-columns.ts";
 import type { ServerMessage } from "../query-error.ts";
 
 /** Their detail has the whole row: NOT NULL, CHECK and a view's CHECK OPTION. Its words depend on the server's language. */
 const statesWithRow = ["23502", "23514", "44000"];
 
-const namesSensitive = (text: string): boolean => text.split(/\W+/).some(isSensitiveColumn);
-
-export function hideErrorValues(said: ServerMessage, sqlState: string, statement: string): ServerMessage {
+/** The server hides a column only from a role that can't read it, and DDL runs as its owner. */
+export function hideErrorValues(
+  said: ServerMessage,
+  sqlState: string,
+  statement: string,
+  hidden: readonly HiddenColumn[],
+): ServerMessage {
+  const namesSensitive = (text: string): boolean =>
+    text.split(/\W+/).some(isSensitiveColumn) ||
+    hidden.some(({ column }) => text.toLowerCase().includes(column.toLowerCase().replaceAll('"', '""')));
   const { message, detail = "", position } = said;
   // A data error without a position is about a stored value, as when a cast fails.
   if (sqlState.startsWith("22") && position === undefined && namesSensitive(statement))

@@ -2,6 +2,7 @@
 
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { MaintenanceEnd, MaintenanceJob } from "../../../core/sql/database-maintenance.ts";
+import { type HiddenColumn, listHiddenColumns } from "../../../core/sql/hidden-columns.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { collectNotices } from "../notices.ts";
 import type { Connector, Session } from "../port.ts";
@@ -19,16 +20,20 @@ export function runMaintenance(connector: Connector, job: MaintenanceJob & Work)
     if (prepared.way !== "alone")
       return refuse("plan-drifted", `The address of ${job.database} leads to a pooler now.`, "Request it again.");
     if (!prepared.isPooled) await applySettings(session, job);
-    return (await job.beforeSend(prepared.start)) ?? send(session, job);
+    return (await job.beforeSend(prepared.start)) ?? send(session, job, listHiddenColumns(connector.entry));
   });
 }
 
-async function send(session: Session, { requestId, statement, sql }: Work): Promise<MaintenanceEnd> {
+async function send(
+  session: Session,
+  { requestId, statement, sql }: Work,
+  hidden: readonly HiddenColumn[],
+): Promise<MaintenanceEnd> {
   const { onNotice, read } = collectNotices();
   const prefix = requestComment(requestId);
   const cause = await session.query(prefix + statement.text, { withinMs: sql.timeoutMs, onNotice }).then(
     () => null,
-    (error: unknown) => toCause(error, { ...statement, prefix }),
+    (error: unknown) => toCause(error, { ...statement, prefix, hidden }),
   );
   return { cause, notices: read() };
 }

@@ -4,10 +4,12 @@ import { listAt } from "../../../core/json/json.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { type DatabaseUndo, listNotRestored } from "../../../core/sql/saved-rows.ts";
+import { type SqlSession, sessionSettings } from "../../../core/sql/session.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { beginReadOnly } from "../inspect/explain.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
+import { setLocal } from "../session/set-local.ts";
 import { findAltered } from "./catalog.ts";
 import { planSaving } from "./plan.ts";
 import { listReadable } from "./readable.ts";
@@ -18,7 +20,7 @@ const withinMs = 10_000;
 export function createUndo(connector: Connector): DatabaseUndo {
   return {
     forecast: (sql, statements) =>
-      inCatalog(connector, "write", async (session, path) => {
+      inCatalog(connector, { login: "write", planned: sql }, async (session, path) => {
         const plan = await planSaving(session, { sql, statements }, path);
         if (plan.kind === "none") return plan;
         return { kind: plan.kind, notRestored: listNotRestored([...plan.tables.values()].map(({ shape }) => shape)) };
@@ -28,24 +30,26 @@ export function createUndo(connector: Connector): DatabaseUndo {
       return { text, values: bound.map(() => "[]") };
     },
     checkShapes: (shapes) =>
-      inCatalog(connector, "write", async (session) => {
+      inCatalog(connector, { login: "write" }, async (session) => {
         const altered = await findAltered(session, shapes);
         return altered === null
           ? null
           : refuse("no-history", visible(altered), "Restore the rows with SQL of your own.");
       }),
-    listReadable: (shapes) => inCatalog(connector, "read", (session) => listReadable(session, shapes, connector.entry)),
+    listReadable: (shapes) =>
+      inCatalog(connector, { login: "read" }, (session) => listReadable(session, shapes, connector.entry)),
   };
 }
 
 async function inCatalog<T>(
   connector: Connector,
-  login: "read" | "write",
+  { login, planned = {} }: { readonly login: "read" | "write"; readonly planned?: SqlSession },
   work: (session: Session, path: readonly string[]) => Promise<T>,
 ): Promise<T | Refusal> {
   try {
     return await connector.withSession({ login, withinMs }, async (session) => {
       await beginReadOnly(session, withinMs);
+      await setLocal(session, sessionSettings(planned));
       const { rows } = await session.query("SELECT pg_catalog.array_to_json(pg_catalog.current_schemas(true))");
       await session.query("SET LOCAL search_path = pg_catalog");
       const result = await work(session, listAt(tryJson(rows[0]?.[0] ?? "")).map(String));

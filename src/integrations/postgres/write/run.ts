@@ -2,6 +2,7 @@
 
 import { isRefusal } from "../../../core/refusal.ts";
 import type { RollbackCause, WriteEnd, WriteJob } from "../../../core/sql/database-writes.ts";
+import { listHiddenColumns } from "../../../core/sql/hidden-columns.ts";
 import type { SqlRows } from "../../../core/sql/output.ts";
 import { warnOfHiddenRows } from "../hidden-rows.ts";
 import type { Connector, Session } from "../port.ts";
@@ -46,10 +47,10 @@ interface SteppedWrite extends Write {
 }
 
 export async function runInSession(session: Session, write: SteppedWrite): Promise<WriteEnd> {
-  const { name, limits } = write.connector.entry;
+  const { name, limits, owner } = write.connector.entry;
   if (session.isStandby) return { kind: "not-started", message: `The address of ${name} leads to a standby.` };
   const lockTimeoutMs = write.sql.lockTimeoutMs ?? limits.write.lockTimeoutMs;
-  const transaction = new Transaction(session, { ...write, lockTimeoutMs });
+  const transaction = new Transaction(session, { ...write, lockTimeoutMs, hasOwner: owner !== undefined });
   const reporter = startReport(write.sql.text);
   const prepared = await prepare(transaction, write, reporter).catch((error: unknown) => toCause(error));
   const end = prepared.kind === "ready" ? await commit(transaction, prepared.returned, reporter) : rolledBack(prepared);
@@ -86,6 +87,7 @@ async function prepare(
     reporter,
     send: hooks.send,
     limits: write.connector.entry.limits.read,
+    hidden: listHiddenColumns(write.connector.entry),
   });
   if (ran.kind !== "ran") return ran;
 

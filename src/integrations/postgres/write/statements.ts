@@ -2,6 +2,7 @@
 
 import { ownValues } from "../../../core/sql/bound-values.ts";
 import type { RollbackCause, WriteJob } from "../../../core/sql/database-writes.ts";
+import type { HiddenColumn } from "../../../core/sql/hidden-columns.ts";
 import type { SqlRows } from "../../../core/sql/output.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { QueryError } from "../query-error.ts";
@@ -17,6 +18,7 @@ export interface Script extends Pick<WriteJob, "sql" | "clock"> {
   readonly statements: readonly SqlStatement[];
   /** For returned rows, where the plan has none. */
   readonly limits: RowLimits;
+  readonly hidden: readonly HiddenColumn[];
   readonly reporter: Reporter;
   readonly send: Transaction["queryAsLogin"];
 }
@@ -32,7 +34,7 @@ export interface Ran {
 const fireDeferred = { text: "SET CONSTRAINTS ALL IMMEDIATE", line: null, parameters: [] };
 
 export async function runStatements(transaction: Transaction, script: Script): Promise<Ran | RollbackCause> {
-  const { sql, clock, statements, limits, reporter } = script;
+  const { sql, clock, statements, limits, hidden, reporter } = script;
   const endsAt = clock.now() + sql.timeoutMs;
   const mayReturn = sql.otherKinds?.includes("read") === true;
   const maxRows = mayReturn ? (sql.maxReturnedRows ?? sql.maxRows ?? limits.maxRows) : 0;
@@ -62,7 +64,7 @@ export async function runStatements(transaction: Transaction, script: Script): P
       if (withSources && rows.columns.length > 0) returned.push({ ...rows, columns: withSources(rows.columns) });
       room = subtractRows(room, rows);
     } catch (error) {
-      return toCause(error, line === null ? undefined : { text, line, prefix: transaction.comment });
+      return toCause(error, line === null ? undefined : { text, line, prefix: transaction.comment, hidden });
     }
   }
   return { kind: "ran", tags, returned, filled };
@@ -70,6 +72,7 @@ export async function runStatements(transaction: Transaction, script: Script): P
 
 interface Sent extends Pick<SqlStatement, "text" | "line"> {
   readonly prefix: string;
+  readonly hidden: readonly HiddenColumn[];
 }
 
 /** Throws anything but a `QueryError` again. `sent` is absent for the bot's own statements. */
@@ -77,6 +80,6 @@ export function toCause(error: unknown, sent?: Sent): RollbackCause {
   if (!(error instanceof QueryError)) throw error;
   if (error.kind === "too-large") return { kind: "refused", message: "It changed too many tables to count them." };
   if (error.kind !== "server") return { kind: error.kind === "aborted" ? "stopped" : error.kind };
-  const serverText = formatServerError(error, sent?.text ?? "", sent?.prefix.length ?? Infinity) ?? "";
+  const serverText = formatServerError(error, sent?.text ?? "", sent?.prefix.length ?? Infinity, sent?.hidden) ?? "";
   return { kind: "error", sqlState: error.sqlState, line: sent?.line ?? null, serverText };
 }

@@ -38,6 +38,8 @@ interface TransactionSettings {
   readonly idleLimitMs: number;
   /** The plan, whose time zone, settings and owner hold for what was approved. */
   readonly sql?: SqlSession;
+  /** The database has an owner, whose role code can take even if no statement of the plan runs as it. */
+  readonly hasOwner?: boolean;
 }
 
 interface ApprovedOptions extends QueryOptions {
@@ -130,7 +132,7 @@ export class Transaction {
   }
 
   async #queryApproved(text: string, { statement, settings, ...options }: ApprovedOptions): Promise<QueryResult> {
-    const { sql = {} } = this.#settings;
+    const { sql = {}, hasOwner } = this.#settings;
     const { owner, statementTimeoutMs = Infinity } = sql;
     await this.#setAll(this.#loginPlanning, options.withinMs);
     await setLocal(this.session, {
@@ -141,7 +143,7 @@ export class Transaction {
     });
     const result = await this.query(text, options);
     // After an error, the rollback ends the role.
-    if (owner !== undefined) await setLocal(this.session, { role: null });
+    if (hasOwner || owner !== undefined) await setLocal(this.session, { role: null });
     return result;
   }
 

@@ -25,8 +25,12 @@ const lacks = (right: string, object: string, role = "the bot's login"): Failure
   isAboutRights: true,
 });
 
-const notOwner = (script: Script, { name, owner }: { readonly name: string; readonly owner: string }): Failure => ({
-  why: `${name} belongs to ${owner}, and DDL runs as ${script.owner ?? "the bot's login"}`,
+const notOwner = (
+  script: Script,
+  { name, owner }: { readonly name: string; readonly owner: string },
+  what = "DDL",
+): Failure => ({
+  why: `${name} belongs to ${owner}, and ${what} runs as ${script.owner ?? "the bot's login"}`,
   hint: `Admin: grant ${owner} to the writing login, and name it as “owner” in the database's entry.`,
   isAboutRights: true,
 });
@@ -79,18 +83,14 @@ async function checkTables(script: Script, { statement, root }: Parsed): Promise
   const needed = [
     ...statement.writes.filter(({ operation }) => operation !== "merge"),
     ...("withClause" in root.node ? [] : read).map((relation) => ({ relation, operation: "select" })),
-    ...statement.defines.map((relation) => ({ relation, operation: "maintain" })),
   ];
   for (const { relation, operation } of needed) {
     const table = await findTable(script, relation);
-    if (table === null || table.rights.includes(operation)) continue;
-    if (operation !== "maintain") return lacks(operation, table.name);
-    const hint = `Admin: let the writing login inherit the rights of ${table.owner}.`;
-    return {
-      why: `${table.name} belongs to ${table.owner}, and a refresh runs as the bot's login`,
-      hint,
-      isAboutRights: true,
-    };
+    if (table !== null && !table.rights.includes(operation)) return lacks(operation, table.name);
+  }
+  for (const relation of statement.defines) {
+    const view = await findTable(script, relation);
+    if (view !== null && !view.mayRefresh) return notOwner(script, view, "a refresh");
   }
   return null;
 }

@@ -26,6 +26,7 @@ export interface Table {
   /** By the role that runs DDL. */
   readonly isOwned: boolean;
   readonly isSchemaOwned: boolean;
+  readonly mayRefresh: boolean;
   /** Those that the login has on the table, or on any column. */
   readonly rights: readonly string[];
   readonly indexOf: string | null;
@@ -76,8 +77,8 @@ SELECT c.oid AS id, nspname AS schema, format('%I.%I', nspname, relname) AS name
   relpersistence = 'p' AS "isLogged", relowner::regrole::text AS owner,
   pg_has_role(ddl.role, relowner, 'USAGE') AS "isOwned", pg_has_role(ddl.role, nspowner, 'USAGE') AS "isSchemaOwned",
   ARRAY(SELECT r FROM unnest('{select,insert,update}'::text[]) r WHERE has_any_column_privilege(c.oid, r)
-    UNION SELECT r FROM unnest('{delete,truncate${version >= 170_000 ? ",maintain" : ""}}'::text[]) r WHERE has_table_privilege(c.oid, r)
-    UNION SELECT 'maintain' WHERE pg_has_role(relowner, 'USAGE')) AS rights,
+    UNION SELECT r FROM unnest('{delete,truncate}'::text[]) r WHERE has_table_privilege(c.oid, r)) AS rights,
+  ${version >= 170_000 ? "has_table_privilege(ddl.role, c.oid, 'MAINTAIN')" : "pg_has_role(ddl.role, relowner, 'USAGE')"} AS "mayRefresh",
   (SELECT indrelid::regclass::text FROM pg_index WHERE indexrelid = c.oid) AS "indexOf",
   (SELECT nullif(partdefid, 0)::regclass::text FROM pg_partitioned_table WHERE partrelid = c.oid) AS "defaultPartition",
   ARRAY(SELECT id::regclass::text FROM (${family("c.oid")}) f WHERE relkind = 'r' AND id <> c.oid) AS heirs,
