@@ -1,4 +1,4 @@
-// Tests the redaction of log lines whose values are lists, as those of forms and headers are.
+// Tests the redaction of secrets in lists: the values of a logged form or header, and a command's words.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { redact } from "../../src/core/secrets/secrets.ts";
@@ -15,4 +15,10 @@ test("a list of strings under a secret's name is hidden, and the line stays JSON
 test("a list of names stays", () => {
   const line = JSON.stringify({ keys: ["name", "size"], secrets: ["db-login", "tls"] });
   assert.equal(redact(line), line);
+});
+
+test("a key among the words of vault's unseal is hidden, and a sentence about it stays", () => {
+  const key = Buffer.alloc(33, "a key share").toString("base64");
+  assert.ok(!redact(`vault operator unseal ${key}`).includes(key));
+  assert.equal(redact("vault unseal failed twice"), "vault unseal failed twice");
 });

@@ -57,7 +57,8 @@ test("Guarantee (packages): Installation runs no package's install script", () =
 
 test("Guarantee (packages): Every dependency is pinned to one exact version", () => {
   for (const kind of ["dependencies", "devDependencies", "optionalDependencies"]) {
-    for (const [name, range] of Object.entries(manifest[kind] ?? {})) assert.match(range, /^\d+\.\d+\.\d+$/, name);
+    for (const [name, range] of Object.entries(manifest[kind] ?? {}))
+      assert.match(range, /^\d+\.\d+\.\d+(-[\w.-]+)?$/, name);
   }
 });
 

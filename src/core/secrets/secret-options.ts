@@ -17,18 +17,19 @@ const programs: readonly Program[] = [
   { name: /^curl$/, options: ["-u", "--user"], prefixes: ["--user="] },
   { name: /^sqlcmd$/, options: ["-P"], prefixes: [] },
   { name: /^ldap[a-z]+$/, options: ["-w"], prefixes: [] },
+  { name: /^(?:vault|bao)$/, options: ["unseal"], prefixes: [] },
   { name: /^identified$/i, options: ["by", "BY"], prefixes: [] },
 ];
 
-const hint = /mysql|mariadb|sshpass|login |mongo|-cli|curl|sqlcmd|ldap|identified|IDENTIFIED/;
+const hint = /mysql|mariadb|sshpass|login |mongo|-cli|curl|sqlcmd|ldap|unseal|identified|IDENTIFIED/;
 
 /** Takes the words of a command one by one. Returns the offset at which the word's password starts, or -1. */
 export function optionReader(): (word: string) => number {
   let program: Program | undefined;
   let previous = "";
   return (word) => {
-    // SQL's `identified by` is English too, so there the value must be quoted.
-    const isValue = previous.startsWith("-") ? !word.startsWith("-") : word.startsWith("'");
+    // SQL's `identified by` is English too, so there the value must be quoted, or look like a key.
+    const isValue = previous.startsWith("-") ? !word.startsWith("-") : /^'|^"?[\w+/]{40}/.test(word);
     const isNext = isValue && program?.options.includes(previous) === true;
     const offset = isNext ? 0 : (program?.prefixes.find((prefix) => word.startsWith(prefix))?.length ?? -1);
     previous = word;

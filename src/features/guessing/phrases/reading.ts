@@ -213,7 +213,10 @@ function formatCommand(
     return `can-i ${verb.replaceAll(" ", "-")} ${nameParam(match.intent)?.[1].target ? target : ""}`.trim();
   }
   const isEverywhere =
-    "allNamespaces" in action.params && named.namespace === null && !/-n\b|--namespace|-A\b/.test(phrase.flags);
+    action.kind === "read" &&
+    "allNamespaces" in action.params &&
+    named.namespace === null &&
+    !/-n\b|--namespace|-A\b/.test(phrase.flags);
   const isClusterWide =
     isBuiltInKind(typed.kind ?? typed.what ?? "") && /^(?:nodes?|namespaces?|ns)$/.test(typed.kind ?? typed.what ?? "");
   const all = {

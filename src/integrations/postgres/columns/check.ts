@@ -9,10 +9,10 @@ import { beginReadOnly } from "../inspect/explain.ts";
 import type { Session } from "../port.ts";
 import { refuseSecret } from "../statements/read.ts";
 import { insertsByPosition, writesSecret } from "../statements/secret-columns.ts";
-import { expandStars } from "../statements/stars.ts";
 import { readNodes } from "../statements/value-flow.ts";
 import { findLeaks } from "./leaks.ts";
 import type { ColumnLeak } from "./queries.ts";
+import { expandStars } from "./stars.ts";
 import { type FindTable, readTables, type Table } from "./tables.ts";
 
 const withinMs = 5_000;

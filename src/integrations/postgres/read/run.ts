@@ -4,11 +4,11 @@
 
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { ReadEnd, ReadFailure, ReadOrder } from "../../../core/sql/database-reads.ts";
+import { traceSources } from "../columns/sources.ts";
 import { warnOfHiddenRows } from "../hidden-rows.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { formatServerError } from "../server-error.ts";
-import { traceSources } from "../statements/sources.ts";
 import { beginRead, isStillReadOnly, readTimeZone } from "./begin.ts";
 import { describeStandby } from "./standby.ts";
 import { type StatementOrder, sendEach } from "./statements.ts";

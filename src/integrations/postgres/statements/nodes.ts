@@ -10,5 +10,6 @@ export type {
   Node,
   RangeVar,
   RenameStmt,
+  ResTarget,
   TypeName,
 } from "libpg-query";

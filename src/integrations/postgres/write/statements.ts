@@ -5,10 +5,10 @@ import type { RollbackCause, WriteJob } from "../../../core/sql/database-writes.
 import type { HiddenColumn } from "../../../core/sql/hidden-columns.ts";
 import type { SqlRows } from "../../../core/sql/output.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
+import { traceSources } from "../columns/sources.ts";
 import { QueryError } from "../query-error.ts";
 import { type RowLimits, subtractRows } from "../row-limits.ts";
 import { formatServerError } from "../server-error.ts";
-import { traceSources } from "../statements/sources.ts";
 import type { Counts } from "./count.ts";
 import { watchFilling } from "./filled.ts";
 import type { Reporter } from "./report.ts";

@@ -16,7 +16,7 @@ async function signInTo(t, { conforms = "on", isStore = "f" }) {
 }
 
 test("a database is refused if it has the tables of a bot's store, or does not say", async (t) => {
-  assert.deepEqual(await signInTo(t, {}), { version: 150_004, isStandby: false });
+  assert.deepEqual(await signInTo(t, {}), { version: 150_004, isStandby: false, announcedPid: undefined });
   await assert.rejects(signInTo(t, { isStore: "t" }), { reason: "own-store" });
   await assert.rejects(signInTo(t, { isStore: "" }), { reason: "closed" });
 });

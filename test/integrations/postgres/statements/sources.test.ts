@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { chooseRedactors } from "../../../../src/dispatch/output/sql/redactors.ts";
-import { traceSources } from "../../../../src/integrations/postgres/statements/sources.ts";
+import { traceSources } from "../../../../src/integrations/postgres/columns/sources.ts";
 
 /** Returns the names of the columns whose value is hidden. */
 async function hidden(text: string, names: string, values: readonly string[] = []): Promise<string> {

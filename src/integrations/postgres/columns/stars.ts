@@ -1,10 +1,10 @@
 // Rewrites `*` as the columns that the login may read.
 
-import type { Node, RangeVar } from "libpg-query";
-import type { FindTable } from "../columns/tables.ts";
-import { indexAt, scan } from "./library.ts";
-import { as, nameParts, ofType, relationName, type Visit } from "./tree.ts";
-import { listOutputs, readNodes } from "./value-flow.ts";
+import { indexAt, scan } from "../statements/library.ts";
+import type { Node, RangeVar } from "../statements/nodes.ts";
+import { as, nameParts, ofType, relationName, type Visit } from "../statements/tree.ts";
+import { listOutputs, readNodes } from "../statements/value-flow.ts";
+import type { FindTable } from "./tables.ts";
 
 /** Returns the text itself unless a statement surely returns a column that the login can't read. */
 export function expandStars(text: string, find: FindTable): string {

@@ -1,13 +1,20 @@
 // Marks the columns of a result that are made from a secret's column, so that redaction knows them under any name.
 // It goes by the names in the text, so it prevents accidents only. docs/security/hidden-columns.md has the protection.
 
-import type { Node, ResTarget } from "libpg-query";
 import type { SqlRows } from "../../../core/sql/output.ts";
 import { isNameColumn, isSensitiveColumn, isValueColumn, namesSecret } from "../../../core/sql/secret-columns.ts";
 import type { Session } from "../port.ts";
-import { loadParser } from "./library.ts";
-import { as, nameParts, ofType, type Visit } from "./tree.ts";
-import { isJsonKey, listComparisons, listOutputs, listValueNodes, literalOf, readNodes } from "./value-flow.ts";
+import { loadParser } from "../statements/library.ts";
+import type { Node, ResTarget } from "../statements/nodes.ts";
+import { as, nameParts, ofType, type Visit } from "../statements/tree.ts";
+import {
+  isJsonKey,
+  listComparisons,
+  listOutputs,
+  listValueNodes,
+  literalOf,
+  readNodes,
+} from "../statements/value-flow.ts";
 
 type Columns = SqlRows["columns"];
 /** For a name in the statement, the sensitive columns that it stands for. */
