@@ -1,4 +1,4 @@
-// The types of parse trees that the preview of DDL reads. Only this folder calls the parser's library.
+// The types of parse trees that other folders read. Only this folder calls the parser's library.
 
 export type {
   AlterEnumStmt,
