@@ -10,7 +10,7 @@ import { sql } from "../postgres/fresh.ts";
 import { approve, idOf, messageText, requestChange, sendCommand } from "../support/chat.ts";
 import { noRateLimit, waitForRunText } from "../support/runbooks.ts";
 import { currentText, hasEnded, isWaitingForLock, readValue, untilTrue } from "../support/sql-writes.ts";
-import { ana, ben, startTestEnv } from "../support/test-env.ts";
+import { ana, ben, startTestEnv, withStore } from "../support/test-env.ts";
 
 const shop = await createDatabase(
   await startDatabaseServer({ after }, ["timezone=Asia/Kolkata"]),
@@ -130,4 +130,17 @@ test("stopping a run stops its maintenance", async (t) => {
   assert.match(ended, /Not undone: “tidy”/);
   assert.equal(await readValue(shop, `SELECT ${isWaitingForLock}`), "false");
   assert.deepEqual(testEnv.faults, []);
+});
+
+test("a halt at a takeover stops batches and an index, and their cards say what is left", async (t) => {
+  const holder = await openClient(t, shop.appUrl);
+  await holder.query("BEGIN; SELECT FROM people WHERE id = 15 FOR UPDATE; INSERT INTO events VALUES (2)");
+  const batches = await start("sql shop --batch 10 --max-rows 30 -- UPDATE people SET n = n + 2");
+  const index = await start("sql shop -- CREATE INDEX CONCURRENTLY by_time ON events (at)");
+  await untilTrue(shop, "(SELECT count(*) = 2 FROM pg_stat_activity WHERE wait_event_type = 'Lock')");
+  await testEnv.stopBot();
+  await withStore(testEnv.directory, (store) => store.transact((tx) => tx.settings.set("halted", { by: "ben" })));
+  await testEnv.startBot({ pace: noRateLimit });
+  assert.match(await batches.end(), /Partly done\. Committed 1 batch.*halted/s);
+  assert.match(await index.end(), /halted.*Left invalid: public\.by_time/s);
 });
