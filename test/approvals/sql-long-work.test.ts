@@ -5,6 +5,7 @@ import { checkBreakGlassScope } from "../../src/approvals/policy/break-glass.ts"
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { sqlChange, sqlRisks } from "../../src/changes/drafts/database.ts";
 import { canIDatabaseArgs } from "../../src/commands/access/can-i-database.ts";
+import { sqlDetails } from "../../src/core/records/sql.ts";
 import { planSchema } from "../../src/dispatch/known-version.ts";
 import { planScope } from "../../src/dispatch/plan/question.ts";
 import { loadErrors, loadRules, outcome } from "./yaml-policy.ts";
@@ -71,4 +72,10 @@ test("their plans have a higher schema than a replica of 0.2.0 runs or recovers"
   for (const plan of plans) assert.ok(planSchema({ name: "sql", schema: 1 }, plan) > 1);
   const schemaOf = (input) => planSchema({ name: "sql" }, { changes: [{ ...plans[0].changes[0], input }] });
   assert.deepEqual([{ kind: "write" }, { kind: "write", format: 2 }].map(schemaOf), [1, 2]);
+});
+
+test("the audit log gets the zone and the owner, which give the text its meaning", () => {
+  const input = { text: "VACUUM", kind: "ddl", maxRows: null, timeZone: "Asia/Tokyo", owner: "app" };
+  const details = sqlDetails([{ ...plans[0].changes[0], input }]);
+  assert.deepEqual(details, { statement: "VACUUM", sqlKind: "ddl", timeZone: "Asia/Tokyo", ddlRole: "app" });
 });

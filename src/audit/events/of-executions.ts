@@ -79,6 +79,8 @@ export const executionEvents = {
       statement: text("For SQL: its whole text, exactly as it is sent."),
       sqlKind: oneOf(sqlKinds, "For SQL: the strongest kind of statement in it."),
       maxRows: count("For SQL: its bound on rows, if it has one."),
+      timeZone: text("For SQL: the zone in which its times were read."),
+      ddlRole: text("For SQL: the owner as which its DDL ran."),
       batchRows: count("For SQL in batches: the rows of one range. Each batch adds its range to the WHERE."),
       batchKey: texts("For SQL in batches: the columns of the key."),
       transaction: {

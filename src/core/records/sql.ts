@@ -50,8 +50,14 @@ export function checkNoRollback(changes: readonly Change[]): Refusal | null {
 export function sqlDetails(changes: readonly Change[]): JsonObject {
   const sql = findSql(changes);
   if (sql === null) return {};
-  const { text: statement, kind: sqlKind, maxRows, name: query, values = [], batches } = sql;
-  if (batches !== undefined)
-    return { statement, sqlKind, maxRows, batchRows: batches.size, batchKey: batches.plan?.key ?? [] };
-  return { statement, sqlKind, ...(maxRows !== null && { maxRows }), ...(query && { query, values }) };
+  const { text: statement, kind: sqlKind, maxRows, name: query, values = [], batches, timeZone, owner } = sql;
+  return {
+    statement,
+    sqlKind,
+    ...(maxRows !== null && { maxRows }),
+    ...(timeZone && { timeZone }),
+    ...(owner && { ddlRole: owner }),
+    ...(query && { query, values }),
+    ...(batches && { batchRows: batches.size, batchKey: batches.plan?.key ?? [] }),
+  };
 }
