@@ -71,6 +71,25 @@ test("a write in the owner's schema has an undo", async () => {
   assert.match((await run(`undo ${id}`)).ended, /is done/);
 });
 
+test("a plain copy of a hidden column is refused, and so is a new column's backfill without its grant", async () => {
+  const ask = (text: string) => sendCommand(testEnv, ana, `sql shop --dry-run --max-rows 30 -- ${text}`);
+  for (const query of [
+    "SELECT * FROM people",
+    "TABLE people",
+    "SELECT p FROM people p",
+    "SELECT lower(illness) FROM people",
+  ])
+    assert.match(await ask(`CREATE TABLE old AS ${query}`), /may copy public.people.illness/);
+  assert.match(await ask("CREATE TABLE old AS SELECT n, count(*) FROM people GROUP BY n"), /Dry run/);
+  const script = (grant: string) =>
+    `ALTER TABLE people ADD tier int; ${grant} UPDATE people SET tier = 1 WHERE tier IS NULL`;
+  const [grant] = /GRANT SELECT.*;/.exec(await ask(script("")));
+  assert.match((await run(`sql shop --max-rows 30 -- ${script(grant)}`)).ended, /is done/);
+  await sql(shop.adminUrl, "CREATE VIEW ill AS TABLE people");
+  assert.match(await ask("SELECT id FROM ill"), /nothing of public.ill.*only the other columns/s);
+  await sql(shop.adminUrl, "DROP VIEW ill");
+});
+
 test("an undo keeps its write's zone after the database's has changed", async () => {
   const { id } = await run("sql shop --rows 1 -- DELETE FROM events WHERE id = 1");
   await sql(shop.adminUrl, "ALTER DATABASE shop SET timezone = 'America/Lima'");

@@ -47,6 +47,16 @@ function sayLossyTypes({ preview }: SqlInput): readonly string[] {
   return all.length === 0 ? [] : [all.slice(0, maxLossyTypes).join(" ") + more];
 }
 
+const formatDdlRisk = ({ maintenance }: SqlInput): string =>
+  maintenance?.task === "vacuum" || maintenance?.task === "analyze"
+    ? "It leaves the schema as it is, but DDL on its tables waits for it."
+    : "It can change the schema, and can lock tables.";
+
+const formatFreeRisk = ({ savedRows }: SqlInput): string =>
+  savedRows === undefined
+    ? "This SQL is not a named query. Read all of it."
+    : `This is not a named query. To know its rows, read the SQL of ${savedRows.request}.`;
+
 /** The risks for the draft of `sql`. */
 export function sqlRisks(input: SqlInput): readonly RiskFact[] {
   const { kind, otherKinds = [], tables, hiddenCode = [], lostData = [], name } = input;
@@ -64,10 +74,10 @@ export function sqlRisks(input: SqlInput): readonly RiskFact[] {
     ...sayLossyTypes(input).map((says) => risk("data-loss", says)),
     ...(long === null ? [] : [risk(long, longRiskTexts[long])]),
     ...riskOfAny("no-where", "No WHERE narrows it, so it can change every row of", withoutWhere),
-    ...([kind, ...otherKinds].includes("ddl") ? [risk("ddl", "It can change the schema, and can lock tables.")] : []),
+    ...([kind, ...otherKinds].includes("ddl") ? [risk("ddl", formatDdlRisk(input))] : []),
     ...riskOfAny("hidden-code", "It runs code whose effect the bot can't see", hiddenCode),
     ...riskOfAny("foreign-table", "It uses tables of another server", foreign),
     ...(isUnbounded ? [risk("unbounded", "No bound on rows holds for all that it changes.")] : []),
-    ...(name === undefined ? [risk("free-sql", "This SQL is not a named query. Read all of it.")] : []),
+    ...(name === undefined ? [risk("free-sql", formatFreeRisk(input))] : []),
   ];
 }

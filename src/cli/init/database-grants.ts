@@ -30,6 +30,11 @@ export async function askGrants(questions: Questions, kinds: readonly LoginKind[
   return { ...(hiddenColumns.length > 0 && { hiddenColumns }), ...(owner !== "none" && { owner }) };
 }
 
+export function noteDdlRule(draft: Draft, { owner }: Grants): void {
+  if (owner !== undefined)
+    draft.manualSteps.push("DDL needs a rule with “sql: ddl”, which init does not add: docs/policy/sql.md");
+}
+
 /** Returns a function that prints the SQL, also for what the entry had before. */
 export async function addDatabaseGrants(
   questions: Questions,
@@ -56,6 +61,7 @@ export async function addDatabaseGrants(
   if (sections.length === 0)
     throw new UsageError(`Database ${name} needs no further grants. Give --hidden-columns or --ddl-owner.`);
   draft.addsDatabase = true;
+  noteDdlRule(draft, added);
   draft.manualSteps.push(`Run the SQL above in the database ${name}, as its admin. Then run doctor --unapproved.`);
   return () => questions.print(["\nBEGIN;", ...sections, "COMMIT;"].join("\n\n"));
 }

@@ -52,7 +52,7 @@ function grants({ kind, user }: NewLogin, { schemas, owner }: LoginScope): reado
   if (kind === "monitor")
     return [`GRANT pg_monitor, pg_signal_backend TO ${user};`, ...grantAll("SELECT", "SEQUENCES")];
   const usage = `GRANT USAGE ON ${where} TO ${user};`;
-  if (kind === "read") return [usage, ...grantAll("SELECT", "TABLES")];
+  if (kind === "read") return [usage, ...grantAll("SELECT", "TABLES"), ...grantAll("SELECT", "SEQUENCES")];
   return [usage, ...grantAll("SELECT, INSERT, UPDATE, DELETE", "TABLES"), ...grantAll("USAGE", "SEQUENCES")];
 }
 

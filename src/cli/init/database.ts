@@ -6,7 +6,7 @@ import { isLoopback, type LoginKind, parseDatabaseUrl } from "../../core/config/
 import { type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { UsageError } from "../args.ts";
 import { checkLine } from "./answers.ts";
-import { askGrants } from "./database-grants.ts";
+import { askGrants, noteDdlRule } from "./database-grants.ts";
 import { addDatabaseRules } from "./database-rules.ts";
 import { type LoginScope, loginsSql, type NewLogin } from "./database-sql.ts";
 import { addSecret, type Draft } from "./draft.ts";
@@ -46,6 +46,7 @@ export async function addDatabase(questions: Questions, draft: Draft, env: NodeJ
     `Run the SQL above in the database ${database}, as its admin. ${check === null ? "Then run doctor --unapproved in the bot's pod." : `Then check the logins:\n  ${check}`}`,
   );
   addDatabaseRules(draft, { ...entry, logins: kinds });
+  noteDdlRule(draft, grants);
   return () =>
     questions.print(`\n${loginsSql(logins, { ...scope, owner: scope.owner || (grants.owner ?? "") }, grants)}`);
 }

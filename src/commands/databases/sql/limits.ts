@@ -34,6 +34,13 @@ export function chooseLimits(entry: DatabaseEntry, kinds: readonly SqlKind[], wa
       "A write needs --max-rows: the most rows that it may change, in all tables together.",
       "With more, it is rolled back.",
     );
+  // A lower bound would only stop it partly done.
+  if (wanted.batch !== undefined && (maxRows ?? 0) > own.maxRows)
+    return refuse(
+      "bad-argument",
+      `${what} may change at most ${own.maxRows} rows, not ${maxRows}.`,
+      "Narrow its WHERE. Admin: for larger backfills, set the database's limits.long.maxRows.",
+    );
   if (maxRows !== null && maxRows > own.maxRows)
     return refuseWith(
       { maxRows: String(own.maxRows), ...(wanted.rows !== undefined && { rows: null }) },

@@ -11,6 +11,7 @@ import { refuseSecret } from "../statements/read.ts";
 import { insertsByPosition, writesSecret } from "../statements/secret-columns.ts";
 import { readNodes } from "../statements/value-flow.ts";
 import { findLeaks } from "./leaks.ts";
+import { checkMigration } from "./migrations.ts";
 import type { ColumnLeak } from "./queries.ts";
 import { expandStars } from "./stars.ts";
 import { type FindTable, readTables, type Table } from "./tables.ts";
@@ -28,16 +29,18 @@ export async function checkColumns(session: Session, request: Request, found: In
   const visits = statements.flatMap(({ kind, text }) => (kind === "read" ? [] : readNodes(text)));
   if (!lacksRight && (entry.hiddenColumns ?? []).length === 0 && !insertsByPosition(visits)) return found;
   const names = statements.flatMap(({ reads, writes }) => [...reads, ...writes.map(({ relation }) => relation)]);
-  // An EXPLAIN that failed has left its transaction open.
-  await session.query("ROLLBACK");
   await beginReadOnly(session, withinMs);
-  const find = await readTables(session, names);
+  const find = await readTables(session, [...names, ...statements.flatMap(({ defines }) => defines)]);
   const leaks = returnsRows(request) ? await findLeaks(session, entry) : [];
   await session.query("ROLLBACK");
   if (writesSecret(visits, (name) => find(name)?.columns.map((column) => column.name))) return refuseSecret();
   const tables = [...new Set(names.flatMap((name) => find(name) ?? []))];
   const reached = [...tables.map(({ fullName }) => fullName), ...(isRefusal(found) ? [] : listRead(found))];
-  return refuseLeak(request, leaks, reached) ?? offerColumns(request, { find, tables }, found);
+  return (
+    refuseLeak(request, leaks, reached) ??
+    checkMigration(entry, statements, find) ??
+    offerColumns(request, { find, tables }, found)
+  );
 }
 
 const returnsRows = ({ statements }: Request): boolean =>
@@ -60,12 +63,12 @@ function refuseLeak({ entry, login }: Request, leaks: readonly ColumnLeak[], rea
 }
 
 function offerColumns(
-  { text, login, statements }: Request,
+  { entry, text, login, statements }: Request,
   { find, tables }: { readonly find: FindTable; readonly tables: readonly Table[] },
   found: Inspected,
 ): Inspected {
   const partial = tables.filter(({ columns }) => new Set(columns.map(({ canRead }) => canRead)).size > 1);
-  if (partial.length === 0) return found;
+  if (partial.length === 0) return isRefusal(found) && entry.hiddenColumns ? nameUnreadable(found, tables) : found;
   const hidden = partial.flatMap(({ fullName, columns }) =>
     columns.flatMap(({ quoted, canRead }) => (canRead ? [] : `${fullName}.${quoted}`)),
   );
@@ -76,6 +79,14 @@ function offerColumns(
   if (statement === text) return isRefusal(found) ? refuse(found.code, `${found.message} It ${mayNot}.`, hint) : found;
   const refusal = refuse("target-refuses", `The bot's ${login} login ${mayNot}, so the database refuses “*”.`, hint);
   return withFixes([{ statement, script: null, query: null, values: null }], refusal);
+}
+
+/** `init` revokes a view over a hidden column, and to grant it again would show that column. */
+function nameUnreadable(refusal: Refusal, tables: readonly Table[]): Refusal {
+  const names = tables.flatMap(({ fullName, columns }) => (columns.some(({ canRead }) => canRead) ? [] : fullName));
+  if (names.length === 0) return refusal;
+  const message = `${refusal.message} It may read nothing of ${visible(formatList(names, 10))}.`;
+  return refuse(refusal.code, message, "Admin: of a view over hidden columns, grant only the other columns.");
 }
 
 function formatPermitted({ fullName, columns }: Table): string {

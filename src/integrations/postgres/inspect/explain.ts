@@ -52,8 +52,14 @@ async function explain(session: Session, request: InspectionRequest, statement: 
     const plan = tryJson(rows[0]?.[0] ?? "");
     return plan === undefined ? null : changedRows(mapAt(plan, 0, "Plan"));
   } catch (error) {
+    await endFailed(session, error);
     return toMistake(error, request, { statement, prefix });
   }
+}
+
+/** Any other error has ended the session. */
+export async function endFailed(session: Session, error: unknown): Promise<void> {
+  if (error instanceof QueryError && error.kind === "server") await session.query("ROLLBACK").catch(() => undefined);
 }
 
 /** Throws anything but a `QueryError` again. */

@@ -5,7 +5,7 @@ import type { Refusal } from "../../../core/refusal.ts";
 import type { InspectionRequest } from "../../../core/sql/inspection.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import type { Session } from "../port.ts";
-import { beginReadOnly, planningMs, toMistake } from "./explain.ts";
+import { beginReadOnly, endFailed, planningMs, toMistake } from "./explain.ts";
 
 /** PREPARE reads literals, and one of an array or a row runs the checks of its domains. */
 const domainCodeQuery = `
@@ -27,6 +27,7 @@ export async function findMistake(
     try {
       await session.query(prefix + statement.text);
     } catch (error) {
+      await endFailed(session, error);
       return toMistake(error, request, { statement, prefix });
     }
     await session.query(`DEALLOCATE ${name}`);
