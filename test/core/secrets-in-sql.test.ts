@@ -31,7 +31,14 @@ test("the keywords of SQL are readable only without quotes, and only in prose", 
 test("in a statement, an expression without a literal is no secret", () => {
   const { read } = verbatim({ usage: "STATEMENT", summary: "" });
   const calls = ["gen_random_uuid()", "encode(gen_random_bytes(32), 'hex')", "md5(random()::text)", "app.new_key(id)"];
-  for (const value of [...calls, "DEFAULT", "old_api_key", "(SELECT k FROM u)"])
+  for (const value of [
+    ...calls,
+    "DEFAULT",
+    "old_api_key",
+    "(SELECT k FROM u)",
+    "CAST(usage::json->>'promptTokens' AS INTEGER)",
+    "data->>'apiKey'",
+  ])
     for (const text of [
       `UPDATE t SET api_key = ${value} WHERE id = 1`,
       `UPDATE t\nSET\n  api_key = ${value};\nTABLE t`,

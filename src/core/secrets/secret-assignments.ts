@@ -210,9 +210,15 @@ const sqlStart =
 const expressionStart =
   /^(?:\(*[a-z_][\w.]*\(|\(select\b|(?:default|case|[a-z_.]*[_.](?:key|token|hash|id))(?:[\s),;:]|$))/i;
 
+/** It is read as a call. A value that ends with its word has no closing quote. */
+const jsonKey = / ?->>? ?\\?'[A-Za-z_]{1,40}(?:\\?'|$)/g;
+
 /** In a statement: a call, a subquery or another column, without a literal that could be the secret. */
 function isSqlExpression(text: string, { start, end }: Extent): boolean {
-  const written = text.slice(start, end).replace(/, ?'(?:hex|base64|-|)'/g, "");
+  const written = text
+    .slice(start, end)
+    .replace(/, ?'(?:hex|base64|-|)'/g, "")
+    .replace(jsonKey, "()");
   if (!/^[\w\s().,:;|]{0,299}[\w),;]$/.test(written) || /\d{4}/.test(written)) return false;
   return expressionStart.test(written) && sqlStart.test(text.slice(Math.max(0, start - 600), start));
 }

@@ -36,7 +36,7 @@ export const reasons = {
     instead: "Send the query itself, or pick the rows with WHERE and LIMIT.",
   },
   temporary: {
-    why: "belongs to the session, and outlives the transaction",
+    why: "belongs to the session, and can outlive the transaction",
     instead: "Use a WITH query, or an ordinary table that you drop afterwards.",
   },
   sessionLock: {
@@ -59,7 +59,7 @@ export const reasons = {
   },
   files: { why: "reaches files or programs on the database's server", instead: elsewhere },
   signal: {
-    why: "stops a session by its pid, which may be another session's after the approval",
+    why: "stops sessions that may be other ones after the approval",
     instead: "Use the buttons of `/ops db` or `/ops db slow DATABASE`. They hit only the session that was approved.",
   },
   server: { why: "acts on the server at once, and no rollback undoes it", instead: elsewhere },

@@ -7,6 +7,7 @@ import { placeAt } from "./place.ts";
 const hints = {
   psqlCommand:
     "Commands with a backslash belong to psql, not to the server. The bot takes \\d NAME, \\dt, \\di, \\dv, \\df, \\dn and \\du, without other SQL.",
+  watch: "The bot repeats no statement. For a backfill, leave out \\watch and the LIMIT, and add --batch ROWS.",
   psqlVariable: "Variables with a colon belong to psql, not to the server. Write the value itself.",
   backtick: "Backticks are MySQL's. Write a name without them, or in double quotes.",
   escapedQuote: "A backslash does not escape a quote in PostgreSQL. Write the quote twice, as in 'it''s'.",
@@ -56,7 +57,7 @@ function habitHint(statement: readonly Token[], next: Token | undefined): string
   const known = statement.map(tokenHint).find((hint) => hint !== null);
   if (known !== undefined) return known;
   if (statement.some(({ text }) => text.startsWith("'") && text.endsWith("\\'"))) return hints.escapedQuote;
-  if (last?.word === "\\") return hints.psqlCommand;
+  if (last?.word === "\\") return next?.text === "watch" ? hints.watch : hints.psqlCommand;
   if (last?.word === ":" && next?.start === last.end) return hints.psqlVariable;
   if (["UPDATE", "DELETE"].includes(first?.word ?? "") && ["LIMIT", "ORDER"].includes(last?.word ?? ""))
     return hints.limit;

@@ -102,7 +102,8 @@ async function prepare(
   const unfinished = await hooks.finish(changed);
   if (unfinished !== null) return unfinished;
 
-  const caveats = await warnOfHiddenRows(transaction.session, write.connector.entry.name, sql);
+  const onlyDefines = write.statements.every(({ command }) => command === "CREATE VIEW");
+  const caveats = onlyDefines ? [] : await warnOfHiddenRows(transaction.session, write.connector.entry.name, sql);
   if (runsCode(write)) await transaction.resetSession();
   await transaction.query(commitToDisk);
   const [id, awaitsStandby] = (await transaction.query(commitQuery)).rows[0] ?? [];

@@ -45,7 +45,7 @@ test("the strongest lock that the server takes on each named relation is the one
 test("what is refused because it can't run in a transaction, the server refuses there too", (t) =>
   withSchema(t, (client) =>
     assertRows(
-      ["REINDEX SCHEMA public", "ALTER TABLE p DETACH PARTITION p1 CONCURRENTLY", "CLUSTER"].map(
+      ["CREATE DATABASE other", "ALTER TABLE p DETACH PARTITION p1 CONCURRENTLY", "CLUSTER"].map(
         (text) => [text, "25001"] as const,
       ),
       async (text) => {

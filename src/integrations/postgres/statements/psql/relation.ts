@@ -8,10 +8,19 @@ const columnDefault = `CASE WHEN attidentity = 'a' THEN 'generated always as ide
   WHEN attgenerated <> '' THEN 'generated always as (' || pg_catalog.pg_get_expr(adbin, adrelid, true) || ')'
   ELSE pg_catalog.pg_get_expr(adbin, adrelid, true) END`;
 
+const verboseColumns = `pg_catalog.col_description(c.oid, attnum) AS "Description",
+  CASE attstorage WHEN 'p' THEN 'plain' WHEN 'm' THEN 'main' WHEN 'e' THEN 'external' ELSE 'extended' END AS "Storage",
+  CASE attcompression WHEN 'p' THEN 'pglz' WHEN 'l' THEN 'lz4' END AS "Compression", nullif(attstattarget, -1) AS "Stats target"`;
+
 const constraint = "conname, ' ', pg_catalog.pg_get_constraintdef(oid, true)";
 
 /** Each has a label, the pieces of its text, and where they come from. `c` is the relation. */
 const parts: readonly (readonly [string, string, string])[] = [
+  [
+    "collation",
+    "attname, ': ', attcollation::pg_catalog.regcollation",
+    "FROM pg_catalog.pg_attribute JOIN pg_catalog.pg_type t ON t.oid = atttypid WHERE attrelid = c.oid AND attcollation <> typcollation",
+  ],
   [
     "index",
     "pg_catalog.pg_get_indexdef(indexrelid, 0, true), CASE WHEN NOT indisvalid THEN ' INVALID' END",
@@ -70,7 +79,7 @@ export function describeRelation(wanted: Wanted): readonly string[] {
   return [
     `SELECT ${name}attname AS "Column", pg_catalog.format_type(atttypid, atttypmod) AS "Type",
       CASE WHEN attnotnull THEN 'not null' ELSE 'nullable' END AS "Nullable", ${columnDefault} AS "Default"
-      ${ifVerbose(wanted, 'pg_catalog.col_description(c.oid, attnum) AS "Description"')}
+      ${ifVerbose(wanted, verboseColumns)}
     FROM ${relations} JOIN pg_catalog.pg_attribute ON attrelid = c.oid
       LEFT JOIN pg_catalog.pg_attrdef ON adrelid = attrelid AND adnum = attnum
     WHERE attnum > 0 AND NOT attisdropped AND ${isRelation(wanted)} ORDER BY nspname, relname, attnum`,
