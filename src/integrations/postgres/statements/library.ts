@@ -1,8 +1,31 @@
 // Calls libpg-query, and turns its errors into values. Await `loadParser` before the other functions.
 
+import { setFlagsFromString } from "node:v8";
 import { hasSqlDetails, loadModule, parseSync, type RawStmt, type ScanToken, scanSync } from "libpg-query";
 
-export const loadParser = (): Promise<void> => loadModule();
+let firstLoad: Promise<void> | undefined;
+
+export async function loadParser(): Promise<void> {
+  firstLoad ??= loadUnoptimized();
+  await firstLoad;
+  // After a crash, the library makes a new instance of the same code.
+  await loadModule();
+}
+
+const optimizerFlags = ["wasm-tier-up", "wasm-dynamic-tiering", "wasm-lazy-compilation"];
+
+/** V8 would take over 500 MB to optimize the grammar, which is one huge function. Other WebAssembly is still optimized. */
+async function loadUnoptimized(): Promise<void> {
+  for (const flag of optimizerFlags) setFlagsFromString(`--no-${flag}`);
+  // Node does not wait for V8's own threads, so a short-lived process would exit meanwhile.
+  const keepAlive = setInterval(() => undefined, 1_000);
+  try {
+    await loadModule();
+  } finally {
+    clearInterval(keepAlive);
+    for (const flag of optimizerFlags) setFlagsFromString(`--${flag}`);
+  }
+}
 
 export interface ParseError {
   readonly message: string;
