@@ -2,7 +2,11 @@
 // Add a feature's main story while the run stays within 25 minutes on two cores.
 
 export const shortRun: Readonly<Record<string, readonly string[]>> = {
-  postgres: ["test/released/moved.postgres.ts", "test/scenarios/replicas.postgres.ts"],
+  postgres: [
+    "test/released/moved.postgres.ts",
+    "test/scenarios/replicas.postgres.ts",
+    "test/twins/sql-twins.postgres.ts",
+  ],
   browser: ["test/browser/first-hour.browser.ts"],
   faults: [
     "test/faults/f1-kills.faults.ts",

@@ -80,6 +80,7 @@ test("Guarantee (databases): An undo is a new request, decided as the write that
 });
 
 test("the card says why there will be no undo", async () => {
+  await sql(shop.adminUrl, `GRANT TRUNCATE ON log TO ${shop.users.write}`);
   for (const [words, why] of [
     ["--max-rows 1 -- DELETE FROM log WHERE n = 1", /not possible. public.log has no key/],
     ["--max-rows 1 --no-undo -- DELETE FROM orders WHERE id = 2", /not possible. The requester chose --no-undo/],
