@@ -3,16 +3,12 @@
 import { setFlagsFromString } from "node:v8";
 import { hasSqlDetails, loadModule, parseSync, type RawStmt, type ScanToken, scanSync } from "libpg-query";
 
-let firstLoad: Promise<void> | undefined;
-
-export async function loadParser(): Promise<void> {
-  firstLoad ??= loadUnoptimized();
-  await firstLoad;
-  // After a crash, the library makes a new instance of the same code.
-  await loadModule();
-}
-
 const optimizerFlags = ["wasm-tier-up", "wasm-dynamic-tiering", "wasm-lazy-compilation"];
+
+/** The library starts to compile when it is imported, so this can't wait for the first call. That call reports a failure. */
+const firstLoad = loadUnoptimized().catch(() => undefined);
+
+export const loadParser = (): Promise<void> => firstLoad.then(() => loadModule());
 
 /** V8 would take over 500 MB to optimize the grammar, which is one huge function. Other WebAssembly is still optimized. */
 async function loadUnoptimized(): Promise<void> {
