@@ -115,7 +115,7 @@ for (const [text, ...commands] of [
 
 test("Guarantee (slack): A refusal never suggests a command that does more, or acts sooner, than the typed one", async () => {
   for (const [text, ...commands] of [
-    ["restart cart --at 18:00", "restart cart --dry-run"],
+    ["restart cart --at 18:00", "restart cart --left-out=--at --dry-run"],
     ["restart cart --dry-run=none", "restart cart --dry-run"],
     ["restart cart --dry-run now", "restart cart --dry-run because now", "help restart"],
     ["revoke r-4k7m2qx --dry-run", "help revoke"],
