@@ -58,6 +58,7 @@ export async function bundle(entries: readonly Entry[], outdir: string): Promise
     outdir,
     // What only some words of the command line need stays in files of its own, read when it is used.
     splitting: true,
+    // src/cli/load-chunks.ts knows them by this name.
     chunkNames: "src/chunk-[hash]",
     format: "esm",
     // Libraries in CommonJS ask for Node's own modules by this name.

@@ -7,6 +7,7 @@ import { findOwnPod } from "./accept/own-pod.ts";
 import { isUsageError } from "./args.ts";
 import { type CliCommand, findCommand, helpText } from "./commands.ts";
 import { envFileBeside, loadEnvFile } from "./env-file.ts";
+import { loadChunks } from "./load-chunks.ts";
 import { flushLog, openLog } from "./log.ts";
 import { formatProblem } from "./output.ts";
 import { killIfWriteHangs } from "./standard-error.ts";
@@ -38,7 +39,8 @@ export async function run(argv: readonly string[], env: NodeJS.ProcessEnv): Prom
       const { configFile } = await import("./settings.ts");
       readSecrets(command, envFileBeside(configFile(findConfigFlag(rest), env)), env);
     }
-    return await (await command.load())(rest, env);
+    const runCommand = await loadChunks(command.load);
+    return await runCommand(rest, env);
   } catch (error) {
     return reportError(command, error);
   } finally {
