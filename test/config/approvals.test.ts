@@ -1,10 +1,13 @@
 // Tests how approval requirements are parsed, and that impossible ones are refused at their line.
+
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
+import { feasibilityProblems } from "../../src/approvals/lint/need.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
 import type { Requirement } from "../../src/core/policy/policy.ts";
+import { threadCpuMs } from "../support/cpu-time.ts";
 
 function load(approvals: string): Requirement | string {
   const text = [
@@ -122,4 +125,13 @@ describe("refused at its line, with the reason", () => {
     ["no hours", "{ count: 1, hours: [] }", /list is empty/],
   ];
   for (const [what, approvals, says] of cases) test(what, () => assert.match(String(load(approvals)), says));
+});
+
+test("checking that everybody could get approvals takes time in step with the group's size", () => {
+  const costOf = (length: number) => {
+    const groups = [{ name: "all", members: Array.from({ length }, (_, at) => `U${at}`), slackUserGroup: null }];
+    const need = { kind: "votes", count: 2, groups: ["all"] };
+    return threadCpuMs(() => assert.deepEqual(feasibilityProblems(need, [], { groups, requesters: [] }), []));
+  };
+  assert.ok(costOf(2_000) < 40 * Math.max(costOf(200), 4));
 });

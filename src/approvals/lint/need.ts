@@ -115,7 +115,10 @@ export function feasibilityProblems(
     return [{ path, message: `Nobody could ever give these approvals: ${formatGroupSizes(needGroups(need), groups)}` }];
   const mayRequest = ({ groups: own }: Voter): boolean =>
     requesters.length === 0 || requesters.some((group) => own.includes(group));
-  const blocked = people.find(
+  // People in the same groups get the same answer. Trying each of them would take quadratic time.
+  const alike = Map.groupBy(people, (person) => JSON.stringify(person.groups));
+  const samples = [...alike.values()].flatMap((same) => same.slice(0, 1));
+  const blocked = samples.find(
     (person) =>
       mayRequest(person) &&
       !couldEverMeet(
