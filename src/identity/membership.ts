@@ -49,8 +49,10 @@ export function membership(
 export function unknownGroups(facts: MembershipFacts): readonly GroupName[] {
   const { groups, link } = facts;
   if (link !== null && !isStale(facts)) return [];
+  const ofProvider = groupsOfProvider(groups);
+  if (ofProvider.length === 0) return [];
   const known = new Set(membership(facts).flatMap(({ group, is }) => (is === "lapsed" ? [] : [group])));
-  return groupsOfProvider(groups).filter((name) => !known.has(name));
+  return ofProvider.filter((name) => !known.has(name));
 }
 
 /** The groups that a sign-in can put somebody in. */

@@ -56,7 +56,7 @@ function withLink(
   };
   const memberships = membership(facts);
   const groupsWith = (...strengths: readonly MembershipStrength[]) =>
-    memberships.flatMap(({ group, is }) => (strengths.includes(is) ? [group] : []));
+    memberships.filter(({ is }) => strengths.includes(is)).map(({ group }) => group);
   const human = humanIdOf(person.account, link);
   const others = linkCache.linkedIds(person.account).filter((id) => id !== human);
   const [weak, lapsed, unknown] = [groupsWith("weak"), groupsWith("lapsed"), unknownGroups(facts)];

@@ -31,7 +31,8 @@ function findRetagged({ changes }: Plan): Retagged | null {
 
 /** Leaves out the registry of an image that stays in its repository. */
 export function withShortImages(plan: Plan, text: string): string {
-  const image = findRetagged(plan);
+  // Comparing the sides is costly, and most texts name no image with a registry.
+  const image = /\/[^/:@\s]+[:@]/.test(text) ? findRetagged(plan) : null;
   if (image === null) return text;
   return [image.before, image.after].reduce((short, name) => short.split(image.prefix + name).join(name), text);
 }
