@@ -38,6 +38,7 @@ const columns = Object.entries(valuesByType).map(([type, values], at) => ({
   type,
   literals: [...values.map((value) => `'${value.replaceAll("'", "''")}'`), "NULL"],
 }));
+const foreignKeyViolation = "23503";
 const odd = '"Odd.Table"';
 const keyOf = (n: number) => `'k,"${n % 2}', '2026-03-0${1 + (n >> 1)}'::date`;
 const insertOdd = (n: number, pick: number) =>
@@ -94,6 +95,11 @@ test("Guarantee (databases): A write and its undo leave the tables as they were"
   let undone = 0;
   const property = fc.asyncProperty(fc.array(statement, { minLength: 1, maxLength: 5 }), async (script) => {
     const { kind, cause, saved } = await stage.write(script.join(";\n"));
+    if (kind === "rolled-back" && cause.sqlState === foreignKeyViolation) {
+      // PostgreSQL itself rejects a cascade that sets two keys to NULL in a row that the transaction has changed.
+      await assert.rejects(sql(shop.adminUrl, `BEGIN; ${script.join(";")}; ROLLBACK`), { code: foreignKeyViolation });
+      return assert.equal(await dump(), original);
+    }
     assert.equal(kind, "committed", JSON.stringify(cause));
     assert.equal((await dump()) === original, saved.length === 0);
     if (saved.length === 0) return;
