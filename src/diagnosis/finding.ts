@@ -42,6 +42,8 @@ export interface Finding {
   readonly since: number | null;
   /** One sentence for a phone, without a full stop. */
   readonly message: string;
+  /** What is wrong, if `message` first says what happens to the pods. Findings of one fault share it. */
+  readonly fault?: string | undefined;
   readonly evidence: readonly Evidence[];
   /** Of a container that crashes. */
   readonly exitCode?: number | undefined;
@@ -57,6 +59,11 @@ export interface Finding {
   /** It says what fails, and not why. */
   readonly isSymptom?: boolean;
 }
+
+export const faultFields = (effect: string, fault: string): Pick<Finding, "message" | "fault"> => ({
+  message: `${effect}: ${fault}`,
+  fault,
+});
 
 /** A release that brought the failure is a cause too. */
 export const symptomNotes = ({ isSymptom, evidence }: Finding): readonly string[] =>

@@ -181,6 +181,8 @@ export interface DiagnosedProblem {
   readonly symptoms: readonly (readonly string[])[];
   readonly harms: readonly WorkloadHarm[];
   readonly says: string;
+  /** `says` without what happens to the pods. */
+  readonly fault: string;
   /** When it began, in ms, or null if that is unknown. */
   readonly since: number | null;
   /** How long it must last to be worth a message: a hint or routine work often ends by itself. */

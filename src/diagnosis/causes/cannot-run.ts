@@ -9,6 +9,7 @@ import type { Cause } from "../cause.ts";
 import { explainCommand } from "../explain/command.ts";
 import { type Explanation, fixSteps } from "../explain/explanation.ts";
 import { explainMountError } from "../explain/files.ts";
+import { faultFields } from "../finding.ts";
 import { findExitReason, lastLogLine } from "../log-reason.ts";
 import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, problemSince, workloadFindingFields } from "../pod-groups.ts";
@@ -116,7 +117,7 @@ const defineCause = (cause: Omit<Cause, "find">, trouble: Trouble, symptomMatche
       const verb = trouble === "other" ? "run" : "start";
       return {
         ...workloadFindingFields(group),
-        message: `${containerText(container)} of ${formatPodCount(snapshot, group)} can't ${verb}: ${what}`,
+        ...faultFields(`${containerText(container)} of ${formatPodCount(snapshot, group)} can't ${verb}`, what),
         isSymptom: group.sign.isSymptom === true,
         evidence: [
           { message: reported, weight: trouble === "other" ? 75 : 90 },

@@ -3,7 +3,7 @@ import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { containersOf, isActivePod, isFailing } from "../../kubernetes/health/containers.ts";
 import type { Cause } from "../cause.ts";
-import type { NextStep } from "../finding.ts";
+import { faultFields, type NextStep } from "../finding.ts";
 import { findExitReason } from "../log-reason.ts";
 import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, problemSince, workloadFindingFields } from "../pod-groups.ts";
@@ -60,7 +60,10 @@ export const lacksRights: Cause = {
       const where = namespace === "" ? "in the whole cluster" : `in ${namespace}`;
       return {
         ...workloadFindingFields(group),
-        message: `${formatPodCount(snapshot, group)} can't run: the service account ${account.split(":")[1]} may not ${verb} ${resource} ${where}`,
+        ...faultFields(
+          `${formatPodCount(snapshot, group)} can't run`,
+          `the service account ${account.split(":")[1]} may not ${verb} ${resource} ${where}`,
+        ),
         evidence: [
           { message: "The API server refuses it in the last lines of the log.", weight: 85 },
           ...(release?.evidence ?? []),

@@ -6,6 +6,7 @@ import { containersOf, containerText, isActivePod } from "../../kubernetes/healt
 import { podStartTime } from "../../kubernetes/health/starting.ts";
 import { parseBytes } from "../../kubernetes/quantity.ts";
 import type { Cause } from "../cause.ts";
+import { faultFields } from "../finding.ts";
 import { formatPodCount, groupPodsBySymptom, workloadFindingFields } from "../pod-groups.ts";
 import { findBlamedRelease, rollbackSteps } from "../release.ts";
 import { resourceStep } from "../resource-steps.ts";
@@ -38,7 +39,10 @@ export const memoryUnit: Cause = {
       const byHand = `Set resources.limits.memory of ${containerText(container)} to ${slip.meant ?? "an amount in Mi"}.`;
       return {
         ...workloadFindingFields(group),
-        message: `${formatPodCount(snapshot, group)} can't start: the memory limit ${limit} of ${containerText(container)} is under one megabyte`,
+        ...faultFields(
+          `${formatPodCount(snapshot, group)} can't start`,
+          `the memory limit ${limit} of ${containerText(container)} is under one megabyte`,
+        ),
         evidence: [{ message: slip.message, weight: 95 }, ...(release?.evidence ?? [])],
         next: [
           ...rollbackSteps(release, workload),

@@ -6,7 +6,7 @@ import { listContainers } from "../../core/kube/containers.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { containersOf, isActivePod } from "../../kubernetes/health/containers.ts";
 import type { Cause } from "../cause.ts";
-import type { NextStep } from "../finding.ts";
+import { faultFields, type NextStep } from "../finding.ts";
 import { nameOf } from "../object-names.ts";
 import {
   formatPodCount,
@@ -141,10 +141,10 @@ const settingsCause = (
       return {
         ...workloadFindingFields(group),
         object,
-        message:
-          lacking.entry === ""
-            ? `${formatPodCount(snapshot, group)} can't start: the ${title} does not exist`
-            : `${formatPodCount(snapshot, group)} can't start: the ${title} has no entry ${lacking.entry}`,
+        ...faultFields(
+          `${formatPodCount(snapshot, group)} can't start`,
+          `the ${title} ${lacking.entry === "" ? "does not exist" : `has no entry ${lacking.entry}`}`,
+        ),
         evidence: [
           { message: said, weight: 75 },
           ...(existing === undefined && !snapshot.isAbsent(object)

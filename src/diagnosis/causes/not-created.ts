@@ -9,7 +9,7 @@ import { firstSeen } from "../../kubernetes/health/events.ts";
 import { pullUnderWay } from "../../kubernetes/health/starting.ts";
 import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import type { NextStep } from "../finding.ts";
+import { faultFields, type NextStep } from "../finding.ts";
 import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, type PodGroup, workloadFindingFields } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
@@ -94,7 +94,7 @@ const defineCause = (
       return found?.key === key ? found : null;
     }).map((group) => ({
       ...workloadFindingFields(group),
-      message: `${formatPodCount(snapshot, group)} can't start: ${details.describe(group.sign)}`,
+      ...faultFields(`${formatPodCount(snapshot, group)} can't start`, details.describe(group.sign)),
       evidence: [{ message: group.sign.reported, weight: 85 }, ...oneNodeEvidence(snapshot, group)],
       next: next(snapshot, group),
     })),

@@ -6,6 +6,7 @@ import { findCondition } from "../../kubernetes/find-condition.ts";
 import { isActivePod } from "../../kubernetes/health/containers.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
+import { faultFields } from "../finding.ts";
 import { formatPodCount, groupPodsBySymptom, workloadFindingFields } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { schedulingGraceMs } from "../unscheduled.ts";
@@ -27,7 +28,7 @@ const gated: Cause = {
       const gates = group.sign.gates.join(", ");
       return {
         ...workloadFindingFields(group),
-        message: `${formatPodCount(snapshot, group)} can't get a node: the scheduling gate ${gates} is closed`,
+        ...faultFields(`${formatPodCount(snapshot, group)} can't get a node`, `the scheduling gate ${gates} is closed`),
         evidence: [{ message: `${group.sign.said || "SchedulingGated"}.`, weight: 85 }],
         next: [{ kind: "edit", message: `See why the controller that set ${gates} does not remove it.` }],
       };
@@ -50,7 +51,7 @@ const noScheduler: Cause = {
       const { name } = group.sign;
       return {
         ...workloadFindingFields(group),
-        message: `${formatPodCount(snapshot, group)} can't get a node: the scheduler ${name} does not answer`,
+        ...faultFields(`${formatPodCount(snapshot, group)} can't get a node`, `the scheduler ${name} does not answer`),
         evidence: [{ message: "The status has no word of a scheduler.", weight: 80 }],
         next: [
           {

@@ -15,6 +15,7 @@ import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { announcesServer } from "../explain/listening.ts";
 import { reportProbe } from "../explain/probe.ts";
+import { faultFields } from "../finding.ts";
 import { lastLogLine, quoteLog } from "../log-reason.ts";
 import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, lacksReadyPods, workloadFindingFields } from "../pod-groups.ts";
@@ -68,7 +69,7 @@ const hookHangs: Cause = {
       const age = formatMinutesToDays(snapshot.at - group.sign.since);
       return {
         ...workloadFindingFields(group),
-        message: `${formatPodCount(snapshot, group)} can't start: ${group.sign.what}`,
+        ...faultFields(`${formatPodCount(snapshot, group)} can't start`, group.sign.what),
         evidence: [
           { message: `The container started ${age} ago, and the kubelet still waits.`, weight: 80 },
           ...(release?.evidence ?? []),
@@ -103,7 +104,7 @@ const initHangs: Cause = {
       const advice = "If it is meant to keep running, make it a sidecar with restartPolicy: Always.";
       return {
         ...workloadFindingFields(group),
-        message: `${formatPodCount(snapshot, group)} can't start: ${containerText(container)} does not end`,
+        ...faultFields(`${formatPodCount(snapshot, group)} can't start`, `${containerText(container)} does not end`),
         isSymptom: lastLine === "",
         evidence: [
           {
@@ -143,6 +144,7 @@ const startupFails: Cause = {
       return {
         ...workloadFindingFields(group),
         message: `the startup probe of ${formatPodCount(snapshot, group)} fails in ${containerText(container)}${probe.reason}`,
+        fault: probe.fault,
         isSymptom: probe.isSymptom,
         evidence: [
           { message: said ?? "It runs, and has not started.", weight: 75 },
@@ -198,7 +200,7 @@ const notCreated: Cause = {
       const { what, pod, node, key } = group.sign;
       return {
         ...workloadFindingFields(group),
-        message: `${formatPodCount(snapshot, group)} can't start: ${what}`,
+        ...faultFields(`${formatPodCount(snapshot, group)} can't start`, what),
         isSymptom: key === "waits",
         evidence: [
           { message: `${nameOf(pod).name} waits on node ${node}.`, weight: key === "waits" ? 60 : 70 },

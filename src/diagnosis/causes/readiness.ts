@@ -67,6 +67,7 @@ const probeFails: Cause = {
       return {
         ...workloadFindingFields(group),
         message: `the readiness probe of ${formatPodCount(snapshot, group)} fails${containerSuffix}${probe.reason}`,
+        fault: probe.fault,
         isSymptom: probe.isSymptom,
         evidence: [
           said === undefined

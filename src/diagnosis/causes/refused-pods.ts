@@ -3,7 +3,7 @@
 import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { findUncreated, type UncreatedPods } from "../creation.ts";
-import type { NextStep } from "../finding.ts";
+import { faultFields, type NextStep } from "../finding.ts";
 import { nameOf, type ObjectName } from "../object-names.ts";
 import { pickTemplateFields, rollbackSteps, type TemplateFieldPicker } from "../release.ts";
 import { withinLimitRangeStep } from "../resource-steps.ts";
@@ -124,7 +124,7 @@ const defineCause = ({ pattern, describe, object, next, dependsOn, ...docs }: Re
           object: objectToFix === undefined ? on : { ...on, ...objectToFix },
           since: uncreated.since,
           harmed: [on],
-          message: `New pods can't be created: ${describe(match)}`,
+          ...faultFields("New pods can't be created", describe(match)),
           evidence: [{ message: uncreated.reported, weight: 90 }, ...(release?.evidence ?? [])],
           next: [...rollbackSteps(release, uncreated.workload), ...next(match, uncreated, snapshot)],
         },
@@ -152,7 +152,10 @@ const otherRefusal: Cause = {
         object: nameOf(uncreated.workload),
         since: uncreated.since,
         harmed: [nameOf(uncreated.workload)],
-        message: `New pods can't be created: ${firstLine(uncreated.reported.replace(/^pods "[^"]*" is forbidden: /, ""))}`,
+        ...faultFields(
+          "New pods can't be created",
+          firstLine(uncreated.reported.replace(/^pods "[^"]*" is forbidden: /, "")),
+        ),
         evidence: [{ message: uncreated.reported, weight: 80, isInSummary: true }, ...(release?.evidence ?? [])],
         next: [
           ...rollbackSteps(release, uncreated.workload),

@@ -5,6 +5,7 @@ import { counted } from "../../core/text/plural.ts";
 import { readCondition } from "../../kubernetes/health/conditions.ts";
 import { workloadState } from "../../kubernetes/health/workload-status.ts";
 import type { Cause } from "../cause.ts";
+import { faultFields } from "../finding.ts";
 import { nameOf } from "../object-names.ts";
 import { replicaSetRelease, revisionNumber, rollbackSteps } from "../release.ts";
 import { nodeRequirementsText } from "../scheduling-details.ts";
@@ -123,7 +124,10 @@ const updateHeld: Cause = {
         object,
         since: null,
         harmed: [object],
-        message: `${updated} of ${desired} pods of ${object.name} run the last change: ${isOnDelete ? "its update strategy is OnDelete" : `its partition is ${partition}`}`,
+        ...faultFields(
+          `${updated} of ${desired} pods of ${object.name} run the last change`,
+          isOnDelete ? "its update strategy is OnDelete" : `its partition is ${partition}`,
+        ),
         evidence: [{ message: "Kubernetes does not update the others.", weight: 50 }],
         next: [{ kind: "edit", message: isOnDelete ? "Delete the old pods one by one." : "Lower the partition to 0." }],
       },

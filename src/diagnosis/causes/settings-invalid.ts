@@ -6,6 +6,7 @@ import { findTrouble } from "../../kubernetes/health/container-trouble.ts";
 import { type Container, containersOf, isActivePod } from "../../kubernetes/health/containers.ts";
 import type { Cause } from "../cause.ts";
 import { mountOf, namedPaths } from "../explain/mounts.ts";
+import { faultFields } from "../finding.ts";
 import { dnsFailurePattern } from "../log-lines.ts";
 import { findExitReason, quoteLog } from "../log-reason.ts";
 import type { ObjectName } from "../object-names.ts";
@@ -37,7 +38,10 @@ export const settingsInvalid: Cause = {
           ...workloadFindingFields(group),
           object,
           // The path is cut from the reason, because the message already names the file.
-          message: `${formatPodCount(snapshot, group)} can't read ${file} of the ${title}: ${why.replace(/^\/\S+:\s+/, "")}`,
+          ...faultFields(
+            `${formatPodCount(snapshot, group)} can't read ${file} of the ${title}`,
+            why.replace(/^\/\S+:\s+/, ""),
+          ),
           evidence: [
             { ...quoteLog(why), weight: 75, isInSummary: true },
             ...(settings === undefined ? [] : recentChangeEvidence(settings, group.since)),

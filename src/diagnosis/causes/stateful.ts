@@ -8,6 +8,7 @@ import { isStarting } from "../../kubernetes/health/starting.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
+import { faultFields } from "../finding.ts";
 import { failedLookupLines } from "../log-lines.ts";
 import { nameOf } from "../object-names.ts";
 import { isReady, pickTemplateFields } from "../release.ts";
@@ -125,7 +126,7 @@ const missingService: Cause = {
           object: service,
           since: null,
           harmed: broken.map(nameOf),
-          message: `Its pods can't find each other: the service ${name} does not exist`,
+          ...faultFields("Its pods can't find each other", `the service ${name} does not exist`),
           evidence: [
             { message: `The StatefulSet names the service ${name}, and there is none.`, weight: 45 },
             ...(failedLookup === undefined

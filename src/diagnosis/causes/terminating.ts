@@ -42,9 +42,11 @@ export const terminating: Cause = {
       const kubeletProblem = killFailure === undefined ? delay : `the kubelet of ${node} fails to stop it`;
       // A Deployment starts the replacement at once. A StatefulSet starts it only when the pod is gone.
       const blocksReplacement = textAt(group.workload, "kind") === "StatefulSet";
+      const fault = hasFinalizers ? `held by the finalizer ${finalizers.join(", ")}` : kubeletProblem;
       return {
         ...workloadFindingFields(group),
-        message: `${group.pods.length === 1 ? name : `${group.pods.length} pods`} can't end: ${hasFinalizers ? `held by the finalizer ${finalizers.join(", ")}` : kubeletProblem}`,
+        message: `${group.pods.length === 1 ? name : `${group.pods.length} pods`} can't end: ${fault}`,
+        ...(group.pods.length > 1 && { fault }),
         evidence: [
           { message: "The grace period is over, and the pod is still there.", weight: hasFinalizers ? 70 : 55 },
           ...(killFailure === undefined ? [] : [{ message: textAt(killFailure, "message"), weight: 25 }]),

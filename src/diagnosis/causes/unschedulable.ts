@@ -7,7 +7,7 @@ import { autoscalerEvent, eventReporter, ordersNode } from "../../kubernetes/hea
 import { workloadState } from "../../kubernetes/health/workload-status.ts";
 import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import type { Evidence, NextStep } from "../finding.ts";
+import { type Evidence, faultFields, type NextStep } from "../finding.ts";
 import { isUnhealthyNodeTaint, selectsNode, taintText, untoleratedTaints } from "../node-rules.ts";
 import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, type PodGroup, workloadFindingFields } from "../pod-groups.ts";
@@ -112,7 +112,10 @@ function buildFinding(snapshot: Snapshot, barrier: SchedulingBarrier, group: Pod
   return {
     ...workloadFindingFields(group),
     ...(release === null && ["room", "cordon"].includes(obstacle) && { origin: `nodes ${group.sign.key.trim()}` }),
-    message: `${formatPodCount(snapshot, group)} can't get a node: ${reason}${detail === "" ? "" : ` (${redactAndShorten(detail, 240)})`}`,
+    ...faultFields(
+      `${formatPodCount(snapshot, group)} can't get a node`,
+      `${reason}${detail === "" ? "" : ` (${redactAndShorten(detail, 240)})`}`,
+    ),
     evidence: [
       { message: reported, weight: barrier.weight },
       ...autoscaler.evidence,

@@ -7,7 +7,7 @@ import { hasReadyEndpoint, serviceEndpoints, servicePods } from "../backends.ts"
 import type { Cause } from "../cause.ts";
 import { findUncreated } from "../creation.ts";
 import { isValidObjectName } from "../custom/references.ts";
-import type { Evidence, NextStep } from "../finding.ts";
+import { type Evidence, faultFields, type NextStep } from "../finding.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import { isReady } from "../release.ts";
 import { type Snapshot, selects } from "../snapshot.ts";
@@ -53,7 +53,7 @@ const webhookFails: Cause = {
           object: service ?? nameOf(first.workload),
           since: earliest(group.map(({ since }) => since)),
           harmed: group.map(({ workload }) => nameOf(workload)),
-          message: `New pods can't be created: the webhook ${name} must allow them, and ${reason}`,
+          ...faultFields("New pods can't be created", `the webhook ${name} must allow them, and ${reason}`),
           evidence: [
             { message: first.reported, weight: 90 },
             ...(service === null ? [] : backendEvidence(snapshot, service)),

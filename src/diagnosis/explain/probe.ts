@@ -10,6 +10,7 @@ import { explainRefusal } from "./listening.ts";
 interface ProbeReport {
   /** Continues “the probe fails”. */
   readonly reason: string;
+  readonly fault: string | undefined;
   readonly evidence: readonly Evidence[];
   readonly next: readonly NextStep[];
   readonly isSymptom: boolean;
@@ -28,6 +29,7 @@ export function reportProbe(raw: ContainerError, kind: string): ProbeReport {
   const seconds = numberAt(container.spec, 1, `${kind}Probe`, "timeoutSeconds");
   return {
     reason: `${status === undefined ? "" : ` with status ${status}`}${what && `: ${what}`}`,
+    fault: what || undefined,
     evidence: [
       ...(logged === "" ? [] : [{ ...quoteLog(logged), weight: 0 }]),
       ...(timedOut.test(error) ? [{ message: `The probe's timeoutSeconds is ${seconds}.`, weight: 0 }] : []),

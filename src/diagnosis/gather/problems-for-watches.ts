@@ -31,6 +31,7 @@ export function problemsForWatches({ causes }: Diagnosis, cluster: string): read
         inService,
       })),
       says: cause.message,
+      fault: cause.fault ?? cause.message,
       since: cause.since,
       waitMs: minDurationMs(cause),
       workloads: cause.workloads.map(withCluster),

@@ -66,7 +66,7 @@ export function renderProblem(
 
 /** Findings of the same fault differ only in the pod count that they begin with, so they share one sentence. */
 function problemSentences(problems: readonly DiagnosedProblem[]): readonly string[] {
-  const byFault = Map.groupBy(problems, ({ says }) => says.replace(/^[^:]*\bpods? [^:]*: /, ""));
+  const byFault = Map.groupBy(problems, ({ fault }) => fault);
   return [...byFault].slice(0, maxSentences).map(([fault, [first, second]]) => {
     const message = second === undefined ? (first?.says ?? fault) : fault;
     return capitalize(message);
