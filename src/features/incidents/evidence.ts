@@ -25,6 +25,7 @@ import type { CommandDeps } from "../../dispatch/handling.ts";
 import { pagesAbout } from "../../kubernetes/live/related-pages.ts";
 import { signalsAbout } from "../../kubernetes/live/signals.ts";
 import { reportChannelProblem } from "./channel.ts";
+import { mayNameAlertObject } from "./model/alert-home.ts";
 import type { RatedAlert } from "./model/alerts.ts";
 import { alertBookmarks, alertMessage, withWorstAlert, worstAlert } from "./model/alerts.ts";
 import { diagnosedTargets, incidentObject, isCauseOfOtherObject } from "./model/diagnosed-targets.ts";
@@ -163,7 +164,7 @@ export const postAlert: TaskHandler = async (commandDeps, incident) => {
   const reader = await findReader(deps, incident);
   const systems = isRefusal(reader) ? noSystems : readableSystems(deps, reader, { name: "diagnose", kind: "read" });
   const found =
-    incident.alerts.firing > 0 || service === null
+    incident.alerts.firing > 0 || service === null || (service.name === null && !mayNameAlertObject(incident))
       ? null
       : await findWorstAlert(deps, systems, { ...service, title: incident.title });
   const alert = found?.alert ?? (incident.alerts.all > 0 ? incident.alert : null);
@@ -190,8 +191,6 @@ async function findWorstAlert(
   systems: Systems,
   { cluster, namespace, name, title }: Service & Pick<Incident, "title">,
 ): Promise<RatedAlert | null> {
-  // “Declare an incident” under an alert gives it the title `NAME: OBJECT`.
-  if (name === null && !title.includes(": ")) return null;
   const config = deps.inForce().incidents;
   const target: Target = namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };
   const { signals } = await signalsAbout({ systems, clock: deps.clock }, target, { cluster, zone: config.timeZone });

@@ -1,5 +1,6 @@
 // Decides which incident takes an alert. It is stricter than the match that people are offered, because nobody confirms it.
 
+import { alertTitle } from "../../../core/alerts/fired-alert.ts";
 import { formatAlertObject } from "../../../core/alerts/subject.ts";
 import type { FiredAlert } from "../../../core/records/alert.ts";
 import type { Incident, IncidentsConfig } from "../../../core/records/incident.ts";
@@ -38,7 +39,7 @@ export function takesAlert(incident: IncidentForAlert, alert: FiredAlert): boole
   if (a.name !== null) return a.name === b.name && hasSameSubject(incident, subject);
   if (matchesOldGrouping(incident, alert)) return true;
   const isSameTitle = incident.title === oneLine(subject.title, maxIncidentTitleLength);
-  return b.name === null && a.namespace === b.namespace && (isSameTitle || matchesTitle(incident.title, alert));
+  return b.name === null && a.namespace === b.namespace && (isSameTitle || sharesNameOrObject(incident, alert));
 }
 
 /** Older versions grouped by the alert's name and the `namespace` label if they knew no workload. */
@@ -48,7 +49,26 @@ function matchesOldGrouping({ alert: first, title, service }: IncidentForAlert, 
 }
 
 /** Ten nodes that fail alike are one incident, and so are the alerts of one node. Two probed addresses stay separate. */
-function matchesTitle(title: string, { name, object }: FiredAlert): boolean {
+function sharesNameOrObject(incident: IncidentForAlert, alert: FiredAlert): boolean {
+  const first = findTitleAlert(incident);
+  if (first === null) return matchesTypedTitle(incident.title, alert);
+  const { name, object } = alert;
+  if (object && first.object && formatAlertObject(object) === formatAlertObject(first.object)) return true;
+  return object?.kind !== "Address" && name === first.name;
+}
+
+/** Returns the alert without a workload that the incident is named after. null if a person chose another title. */
+function findTitleAlert({ alert, title }: IncidentForAlert): FiredAlert | null {
+  return alert?.workload === null && title === oneLine(alertTitle(alert), maxIncidentTitleLength) ? alert : null;
+}
+
+/** People name an alert as `NAME` or `NAME: OBJECT`. “Declare an incident” under an alert types that for them. */
+function matchesTypedTitle(title: string, { name, object }: FiredAlert): boolean {
   if (object && title.endsWith(`: ${formatAlertObject(object)}`)) return true;
   return object?.kind !== "Address" && (title === name || title.startsWith(`${name}: `));
+}
+
+export function mayNameAlertObject(incident: IncidentForAlert): boolean {
+  const first = findTitleAlert(incident);
+  return first === null ? incident.title.includes(": ") : Boolean(first.object);
 }
