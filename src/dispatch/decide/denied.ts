@@ -3,6 +3,7 @@
 import type { Decision } from "../../core/policy/policy.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { expiredGroupsHint, signInAgainHint } from "../../core/sign-in-again.ts";
+import { signInAdvice, signInFirst } from "../../core/text/sign-in-advice.ts";
 import { findCommands } from "../../core/verbs/command-text.ts";
 
 export interface DenialContext {
@@ -41,9 +42,8 @@ function denialRefusal(decision: Denial, context: DenialContext): Refusal {
   if (decision.code === "groups-too-old")
     return refuse(decision.code, message, `${signInAgainHint}. Rule: ${decision.rule}.`);
   if (decision.code === "not-linked")
-    return refuse(decision.code, message, `Type \`/ops login\`, then try again. Rule: ${decision.rule}.`);
-  if (decision.code === "no-rule" && context.isUnlinked === true)
-    return refuse("not-linked", message, "You are not signed in. Type `/ops login`, then try again.");
+    return refuse(decision.code, message, `${signInAdvice.thenRetry} Rule: ${decision.rule}.`);
+  if (decision.code === "no-rule" && context.isUnlinked === true) return refuse("not-linked", message, signInFirst);
   if (decision.code === "gate-closed")
     return refuse(decision.code, message, `Rule: ${decision.rule}. To see the gates: \`/ops quality\``);
   const rules = decision.rule === "" ? "An admin can change the rules" : `Rule: ${decision.rule}`;

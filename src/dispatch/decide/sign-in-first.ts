@@ -1,10 +1,8 @@
 // Rewrites a refusal to start with the sign-in hint if a missing sign-in may be its cause.
 import type { Reply } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { signInFirst, withoutSignInAdvice } from "../../core/text/sign-in-advice.ts";
 import type { Deps } from "../deps.ts";
-
-const signInHintPattern =
-  / ?(?:You are not signed in\.|Type `\/ops login`, then try again\.|To sign in(?::|, type) `\/ops login`)/g;
 
 /** Takes the reply to a command of `userId`, and returns it unchanged unless a missing sign-in may be the cause. */
 export async function withSignInHint(
@@ -16,11 +14,10 @@ export async function withSignInHint(
   const person = await deps.people.person(userId);
   if (isRefusal(person) || person.subject !== null || person.link !== undefined) return reply;
   const { code, message, hint, cause, choices = [{ label: "Sign in", command: "login" }] } = reply.refusal;
-  const text = "You are not signed in. Type `/ops login`, then try again.";
   // A person's own rights come with the sign-in, so the hint to ask for rights is left out.
-  const why = (code === "cluster-forbids" ? message : `${message} ${hint}`).replaceAll(signInHintPattern, "").trim();
+  const why = withoutSignInAdvice(code === "cluster-forbids" ? message : `${message} ${hint}`);
   if (why === "" || cause === "not-signed-in") return { ...reply, refusal: { ...reply.refusal, choices } };
-  return { kind: "refusal", refusal: refuse("not-linked", text, why, choices) };
+  return { kind: "refusal", refusal: refuse("not-linked", signInFirst, why, choices) };
 }
 
 /** An impersonating cluster shows little to people who are not signed in. `byOthers` means that somebody else must act. */

@@ -5,6 +5,7 @@ import type { Person, SlackAccount } from "../../core/person.ts";
 import type { EndedLink, Identity } from "../../core/ports/identity.ts";
 import type { IdentityProvider } from "../../core/ports/identity-provider.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { signInAdvice } from "../../core/text/sign-in-advice.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { endLink } from "../../identity/linking.ts";
 import { describeMembership, formatExpiredGroups } from "../../identity/membership.ts";
@@ -116,6 +117,6 @@ function refuseSignInOff(): Refusal {
 
 function notLinked(userId: string | null): Refusal {
   return userId === null
-    ? refuse("not-linked", "You are not signed in.", "To sign in: `/ops login`")
+    ? refuse("not-linked", signInAdvice.notSignedIn, signInAdvice.command)
     : refuse("not-linked", `The Slack account ${userId} is not signed in.`, "Check the name, as @name.");
 }

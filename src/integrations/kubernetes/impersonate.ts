@@ -9,6 +9,7 @@ import type { Caller } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse, withCause } from "../../core/refusal.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { noSignInHint } from "../../core/text/no-sign-in.ts";
+import { signInAdvice } from "../../core/text/sign-in-advice.ts";
 
 /** A person's identity in a cluster. */
 export interface Impersonation {
@@ -72,7 +73,7 @@ function unlinkedIdentity(
   const refusal = refuse(
     "not-linked",
     `${person.name} is not signed in, so the bot can't act as them on ${cluster}.`,
-    lacksSignIn === true ? noSignInHint : "To sign in, type `/ops login`",
+    lacksSignIn === true ? noSignInHint : signInAdvice.typeCommand,
   );
   return withCause("not-signed-in", refusal);
 }
