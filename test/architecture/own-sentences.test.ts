@@ -18,7 +18,8 @@ const oldRecords = "src/core/records/old-sentences.ts";
 /** Here a plain `message` is mostly another program's. */
 const readsOtherPrograms = /^src\/(?:diagnosis|integrations|jobs|kubernetes|store)\//;
 
-const ownSentence = /(?:\b(?:says|hint|title|summary|because|brief|note)|\b(?:refusal|found|read|parsed)\.message)$/;
+const ownSentence =
+  /(?:\b(?:says|hint|title|summary|because|brief|note|gap)|\b(?:refusal|found|read|parsed)\.message)$/;
 const byMethod = /\.(?:includes|startsWith|endsWith|indexOf|match|matchAll)\(\s*(?<pattern>"[^"]*"|`[^`]*`|\/.*\/)/g;
 const byRegExp = /\/[a-z]*\.(?:test|exec)\(\s*(?<subject>[\w.?]+)/g;
 

@@ -1,8 +1,8 @@
 // Renders what an answer could not read.
 
+import type { Gaps } from "../../core/gaps.ts";
 import { foldParts } from "../../core/messages/folded.ts";
 import type { Part, Piece } from "../../core/messages/message.ts";
-import { notInAllNamespaces } from "../../kubernetes/live/list.ts";
 
 const maxShown = 5;
 
@@ -10,10 +10,10 @@ const maxShown = 5;
  * For an answer whose heading says that it is incomplete. The namespaces that a person may not read are the same in
  * every answer, so they are folded away. A cluster that did not answer is not.
  */
-export function gapParts(gaps: readonly string[]): readonly Piece[] {
+export function gapParts({ gaps, usualGaps = [] }: Gaps, max = gaps.length): readonly Piece[] {
   const line = (gap: string): Piece => ({ kind: "small", text: [`Not read: ${gap}`] });
-  const { usual = [], others = [] } = Object.groupBy(gaps, (gap) =>
-    gap.endsWith(notInAllNamespaces) ? "usual" : "others",
+  const { usual = [], others = [] } = Object.groupBy(gaps.slice(0, max), (gap) =>
+    usualGaps.includes(gap) ? "usual" : "others",
   );
   return [...others.map(line), ...foldParts("Only the namespaces that you may read", usual.map(line))];
 }

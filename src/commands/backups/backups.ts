@@ -1,5 +1,6 @@
 // `backups`: shows the last good backup of each system, and compares its age with the RPO.
 
+import { joinDistinctGaps } from "../../core/gaps.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -39,7 +40,7 @@ export const backups = defineRead({
         ({ sources }) =>
           target.kind !== "object" || sources.some(({ ref }) => fullName(ref) === fullName(target.object)),
       );
-    return { systems, gaps: [...new Set(found.flatMap((result) => result.gaps))], now: clock.now() };
+    return { systems, ...joinDistinctGaps(found), now: clock.now() };
   },
   answer: ({ now, ...found }) => render(found, now),
 });

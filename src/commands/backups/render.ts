@@ -43,7 +43,8 @@ const icons: Readonly<Record<BackupState, Icon>> = {
   "within RPO": "ok",
 };
 
-export function render({ systems, gaps }: FoundBackups, now: number): Message {
+export function render(found: FoundBackups, now: number): Message {
+  const { systems, gaps } = found;
   const statuses = systems
     .map((system) => backupStatus(system, now))
     .sort(
@@ -52,7 +53,7 @@ export function render({ systems, gaps }: FoundBackups, now: number): Message {
   const summary = renderSummary(statuses, gaps);
   const isHealthy = gaps.length === 0 && statuses[0]?.state === "within RPO";
   const parts: Part[] = [{ kind: "heading", icon: isHealthy ? "ok" : "warn", text: summary }];
-  parts.push(...gapParts(gaps.slice(0, maxGaps)));
+  parts.push(...gapParts(found, maxGaps));
   const toSee = "To see them, name a namespace: `/ops backups NAMESPACE`";
   if (gaps.length > maxGaps)
     parts.push({ kind: "small", text: [`and ${gaps.length - maxGaps} more that were not read. ${toSee}`] });

@@ -1,5 +1,6 @@
 // `rollouts`: shows the step, weight and analyses of each Argo Rollout.
 
+import { joinGaps } from "../../core/gaps.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { scope, targetCluster } from "../../core/verbs/params.ts";
@@ -35,7 +36,7 @@ export const rollouts = defineRead({
     const found = await Promise.all(
       (onlyCluster === null ? clusters.all().map(({ name }) => name) : [onlyCluster]).map(read),
     );
-    return { items: found.flatMap(({ items }) => items), gaps: found.flatMap(({ gaps }) => gaps) };
+    return { items: found.flatMap(({ items }) => items), ...joinGaps(found) };
   },
   answer: (found: RolloutListing, _args, context) => render(found, context),
 });

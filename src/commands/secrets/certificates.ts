@@ -56,7 +56,7 @@ export const certificates = defineRead({
     return message(title, [
       { kind: "heading", icon: problemCount + found.gaps.length > 0 ? "warn" : "ok", text: title },
       { kind: "list", rows, others: all.length - rows.length, toSee: "To see them, name a namespace." },
-      ...gapParts(found.gaps),
+      ...gapParts(found),
     ]);
   },
 });

@@ -50,7 +50,7 @@ export const secrets = defineRead({
     const [secretInfo] = found.items;
     if (users === undefined || secretInfo === undefined)
       return renderList(found, now, rowLimit({ isFiltered }, maxRows));
-    if (!verify) return renderSecret(secretInfo, users, { gaps: found.gaps, now });
+    if (!verify) return renderSecret(secretInfo, users, { unread: found, now });
     const text = `Verified: no pod keeps an old value of ${secretInfo.name}.`;
     return checkRotated(secretInfo, users) ?? message(text, [{ kind: "text", icon: "ok", text: [text] }]);
   },
@@ -67,7 +67,7 @@ function renderList(found: Survey<SecretInfo>, now: number, limit: number): Mess
   return message(title, [
     { kind: "heading", icon: failingCount + found.gaps.length > 0 ? "warn" : "ok", text: title },
     { kind: "list", rows, others: all.length - rows.length, toSee: "To see them, name a namespace or a Secret." },
-    ...gapParts(found.gaps),
+    ...gapParts(found),
   ]);
 }
 

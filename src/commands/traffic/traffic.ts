@@ -2,6 +2,7 @@
 
 import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import { gapParts } from "../../changes/render/gaps.ts";
+import { joinDistinctGaps, joinGaps } from "../../core/gaps.ts";
 import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { bold, message, type Piece } from "../../core/messages/message.ts";
@@ -34,8 +35,8 @@ export const traffic = defineRead({
   },
   answer(found) {
     const routes = found.flatMap((result) => result.routes);
-    const gaps = [...new Set(found.flatMap((result) => result.gaps))];
-    const title = `Traffic${gaps.length === 0 ? "" : " (incomplete)"}: ${counted(routes.length, "route")}`;
+    const unread = joinDistinctGaps(found);
+    const title = `Traffic${unread.gaps.length === 0 ? "" : " (incomplete)"}: ${counted(routes.length, "route")}`;
     const rows: readonly (readonly Piece[])[] = [
       ...routes.map(routeParts),
       ...found.flatMap(({ tls }) => tls).map((message) => [{ kind: "text", icon: "lock", text: [message] }] as const),
@@ -46,7 +47,7 @@ export const traffic = defineRead({
       rows.length === 0
         ? { kind: "text", text: ["The bot found no HTTPRoute and no VirtualService."] }
         : { kind: "list", rows: rows.slice(0, maxRows), others, toSee: "Name a namespace or a route to see them." },
-      ...gapParts(gaps),
+      ...gapParts(unread),
     ]);
   },
 });
@@ -73,7 +74,7 @@ async function readTraffic(cluster: Cluster, target: Target) {
   const tls = hasIstio
     ? [...places].map((place) => clusterPrefix + formatMutualTls(place, policies, destinations))
     : [];
-  return { routes, tls, gaps: [...lists, destinations].flatMap(({ gaps }) => gaps) };
+  return { routes, tls, ...joinGaps([...lists, destinations]) };
 }
 
 function routeParts({ object, ref }: Live): readonly Piece[] {

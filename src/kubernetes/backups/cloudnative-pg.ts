@@ -1,4 +1,6 @@
 // Reads the backups of each CloudNativePG Cluster, and builds the content of a new Backup.
+
+import { joinGaps } from "../../core/gaps.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, labelsOf } from "../../core/kube/kube.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
@@ -42,7 +44,7 @@ export async function postgresSystems(list: Lister): Promise<FoundBackups> {
       ...(failsToArchive(first) ? { trouble: "WAL archiving is failing." } : {}),
     };
   });
-  return { systems, gaps: [...clusters.gaps, ...schedules.gaps, ...backups.gaps] };
+  return { systems, ...joinGaps([clusters, schedules, backups]) };
 }
 
 const databaseName = ({ ref, object }: Live): string => textAt(object, "spec", "cluster", "name") || ref.name;

@@ -1,4 +1,6 @@
 // Reads the backups made by CronJobs and plain Jobs that carry the backup label.
+
+import { joinGaps } from "../../core/gaps.ts";
 import { at, listAt, textAt } from "../../core/json/json.ts";
 import { findCondition } from "../find-condition.ts";
 import { isFullyListed, type Lister } from "../live/list.ts";
@@ -48,7 +50,7 @@ export async function jobSystems(list: Lister): Promise<FoundBackups> {
       ),
       ...[...plain].filter(([key]) => !scheduled.has(key)).map(([, jobs]) => toSystem(findNewest(jobs), jobs)),
     ],
-    gaps: [...crons.gaps, ...labelled.gaps, ...nearby.gaps],
+    ...joinGaps([crons, labelled, nearby]),
   };
 }
 

@@ -1,4 +1,6 @@
 // Types and helpers for a backed-up system, independent of the backup tool.
+
+import type { Gaps } from "../../core/gaps.ts";
 import { type Json, textAt } from "../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../core/kube/kube.ts";
 import { completionStatus } from "../completion.ts";
@@ -39,10 +41,8 @@ export interface BackupSystem {
   readonly trouble?: string;
 }
 
-export interface FoundBackups {
+export interface FoundBackups extends Gaps {
   readonly systems: readonly BackupSystem[];
-  /** What could not be read, and why. */
-  readonly gaps: readonly string[];
 }
 
 export const systemLabel = ({ object }: Live): string => textAt(object, "metadata", "labels", backupLabel);

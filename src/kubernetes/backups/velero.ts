@@ -1,4 +1,6 @@
 // Reads the backups of each Velero Schedule, and builds the content of a new Backup.
+
+import { joinGaps } from "../../core/gaps.ts";
 import { at, isJsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { labelsOf } from "../../core/kube/kube.ts";
 import { isFullyListed, type Lister } from "../live/list.ts";
@@ -37,7 +39,7 @@ export async function veleroSystems(list: Lister): Promise<FoundBackups> {
   }));
   const keys = new Set(schedules.items.map((item) => objectKey(item)));
   const others = [...series].filter(([key]) => !keys.has(key)).map(([, taken]) => toSystem(findNewest(taken), taken));
-  return { systems: [...scheduled, ...others], gaps: [...schedules.gaps, ...backups.gaps] };
+  return { systems: [...scheduled, ...others], ...joinGaps([schedules, backups]) };
 }
 
 const seriesKey = (item: Live): string => textAt(item.object, "metadata", "labels", scheduleLabel) || systemLabel(item);

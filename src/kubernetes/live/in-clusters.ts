@@ -2,6 +2,7 @@
 
 import { yieldToEventLoop } from "../../core/async/event-loop.ts";
 import { trackWait } from "../../core/async/waiting.ts";
+import type { Gaps } from "../../core/gaps.ts";
 import { listAt, mapAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
@@ -102,7 +103,7 @@ export async function listReadable(
   here: ListingContext,
   resource: string,
   only: ListFilter = {},
-): Promise<{ items: Live[]; gaps: string[]; whole?: Listed["whole"] }> {
+): Promise<Gaps & { items: Live[]; whole?: Listed["whole"] }> {
   const { checks } = here.ports;
   const [kind = "", group] = resource.split(".");
   // A rule that denies Rollouts leaves no gap in a cluster that has none.
@@ -111,11 +112,12 @@ export async function listReadable(
   if (denied !== null) return { items: [], gaps: [`${kind}: ${denied}`] };
   const list = await createLister(here.cluster, here.namespace, { maxPages, keep: kind === "pods" ? slimPod : slim });
   if (isRefusal(list)) return { items: [], gaps: [list.message] };
-  const { items, gaps, whole } = await list(group === undefined ? `${kind}.` : resource, only);
+  const { items, gaps, usualGaps = [], whole } = await list(group === undefined ? `${kind}.` : resource, only);
   const denials = await mapWithYield(items, ({ ref }) => checks.denies("describe", [{ kind: "object", object: ref }]));
   return {
     items: items.filter((_, index) => denials[index] === null),
     gaps: [...gaps, ...[...new Set(denials)].flatMap((why) => (why === null ? [] : [`${kind}: ${why}`]))],
+    usualGaps,
     ...(denials.every((why) => why === null) && { whole }),
   };
 }

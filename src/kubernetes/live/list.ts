@@ -1,15 +1,15 @@
 // Lists all objects of a kind that the person may list, and reports what could not be read.
 
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
+import { type Gaps, joinGaps } from "../../core/gaps.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Cluster, ListQuery } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Live } from "./live.ts";
 
-export interface Listed {
+export interface Listed extends Gaps {
   readonly items: readonly Live[];
-  readonly gaps: readonly string[];
   /** The namespaces that were read completely. A null entry means all namespaces. */
   readonly whole: readonly (string | null)[];
 }
@@ -62,7 +62,7 @@ async function listEach(
   const lists = await mapConcurrently(namespaces, maxCalls, (namespace) => listPages(cluster, { ...query, namespace }));
   return {
     items: lists.flatMap(({ items }) => items),
-    gaps: lists.flatMap(({ gaps }) => gaps),
+    ...joinGaps(lists),
     whole: lists.flatMap(({ whole }) => whole),
   };
 }
@@ -101,10 +101,9 @@ async function listPages(cluster: Cluster, query: Query): Promise<Listed> {
   if (isRefusal(names)) return emptyResult;
   const partial = await listEach(cluster, query, names.slice(0, maxNamespaces));
   if (partial.whole.length === 0) return emptyResult;
-  return { ...partial, gaps: [`${listing} outside ${partial.whole.join(", ")}: ${notInAllNamespaces}`] };
+  const gaps = [`${listing} outside ${partial.whole.join(", ")}: you may not list them in all namespaces.`];
+  return { ...partial, gaps, usualGaps: gaps };
 }
-
-export const notInAllNamespaces = "you may not list them in all namespaces.";
 
 function describeListing({ info }: Cluster, { kind, namespace }: ListQuery): string {
   return `${kind.resource}${kind.group && `.${kind.group}`}${namespace === null ? "" : ` in ${namespace}`} on ${info.name}`;

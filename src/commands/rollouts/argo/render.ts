@@ -1,6 +1,7 @@
 // Renders the answer of `rollouts`, starting with the Rollouts that need attention.
 
 import { gapParts } from "../../../changes/render/gaps.ts";
+import type { Gaps } from "../../../core/gaps.ts";
 import { mapAt } from "../../../core/json/json.ts";
 import { type KubeObject, typedName } from "../../../core/kube/kube.ts";
 import { type Button, bold, type Message, message, type Part, type Piece } from "../../../core/messages/message.ts";
@@ -15,9 +16,8 @@ import {
 } from "../../../kubernetes/argo-rollout.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 
-export interface RolloutListing {
+export interface RolloutListing extends Gaps {
   readonly items: readonly Live[];
-  readonly gaps: readonly string[];
 }
 
 const icons = {
@@ -38,15 +38,18 @@ export function withoutLargeFields(object: KubeObject): KubeObject {
   return { ...object, metadata, spec };
 }
 
-export function render({ items, gaps }: RolloutListing, context: Pick<CommandContext, "isFiltered"> = {}): Message {
+export function render(
+  { items, ...unread }: RolloutListing,
+  context: Pick<CommandContext, "isFiltered"> = {},
+): Message {
   const all = items
     .map((live) => ({ live, state: rolloutState(live.object) }))
     .sort((a, b) => stateOrder.indexOf(stateLabel(a.state)) - stateOrder.indexOf(stateLabel(b.state)));
   const counts = [...Map.groupBy(all, ({ state }) => stateLabel(state))].map(
     ([word, members]) => `${members.length} ${word}`,
   );
-  const summary = `Rollouts${gaps.length === 0 ? "" : " (incomplete)"}: ${counts.join(", ") || "none found"}`;
-  const parts: Part[] = [{ kind: "heading", text: summary }, ...gapParts(gaps)];
+  const summary = `Rollouts${unread.gaps.length === 0 ? "" : " (incomplete)"}: ${counts.join(", ") || "none found"}`;
+  const parts: Part[] = [{ kind: "heading", text: summary }, ...gapParts(unread)];
   const [first] = all;
   if (first === undefined)
     return message(summary, [

@@ -1,5 +1,6 @@
 // Reads a cluster's certificates, from cert-manager and plain TLS Secrets, and finds the problem of each.
 
+import { joinGaps } from "../../../core/gaps.ts";
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import { counted } from "../../../core/text/plural.ts";
@@ -48,7 +49,7 @@ export async function readCertificates(listing: ListingContext): Promise<Survey<
   const managedSecrets = new Set(managed.map(({ secret }) => secret));
   return {
     items: [...managed, ...plain.filter(({ secret }) => !managedSecrets.has(secret))],
-    gaps: [...certificates.gaps, ...secrets.gaps],
+    ...joinGaps([certificates, secrets]),
   };
 }
 

@@ -1,5 +1,6 @@
 // Finds the pods that use one Secret, and renders its source and which pods may still have its old value.
 import { gapParts } from "../../../changes/render/gaps.ts";
+import { type Gaps, joinGaps } from "../../../core/gaps.ts";
 import { textAt } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import { code, type Message, message, type Piece, time } from "../../../core/messages/message.ts";
@@ -26,7 +27,7 @@ export function readUsers(
   { ref, name, written }: SecretInfo,
 ): Promise<Survey<SecretUser>> {
   return surveyClusters(ports, { kind: "object", object: ref }, async (listing) => {
-    const { items, gaps } = await listReadable(listing, "pods", {
+    const { items, ...unread } = await listReadable(listing, "pods", {
       keep: (pod) => ({
         use: secretUse(pod, name, written),
         owner: textAt(pod, "metadata", "ownerReferences", 0, "kind"),
@@ -36,7 +37,7 @@ export function readUsers(
       const use = (["new", "old", "stopping"] as const).find((candidate) => candidate === object.use);
       return use === undefined ? [] : [{ pod, use, owner: textAt(object, "owner") }];
     });
-    return { items: users, gaps };
+    return { ...unread, items: users };
   });
 }
 
@@ -72,7 +73,7 @@ export function checkRotated({ ref, external }: SecretInfo, users: Survey<Secret
 export function renderSecret(
   secret: SecretInfo,
   users: Survey<SecretUser>,
-  { gaps, now }: { readonly gaps: readonly string[]; readonly now: number },
+  { unread, now }: { readonly unread: Gaps; readonly now: number },
 ): Message {
   const { ref, written, external } = secret;
   const title = `${formatTitle(ref)}: ${isFailing(secret) ? "not synced from its store" : formatUsers(users)}`;
@@ -97,7 +98,7 @@ export function renderSecret(
       ],
     },
     { kind: "list", rows, others: old.length - rows.length, toSee: "Restart these first, then ask again." },
-    ...gapParts([...gaps, ...users.gaps]),
+    ...gapParts(joinGaps([unread, users])),
     { kind: "small", text: ["Programs that read the Secret through the API, or have a copy of it, are not counted."] },
   ]);
 }

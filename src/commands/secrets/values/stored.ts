@@ -1,4 +1,6 @@
 // Lists a cluster's Secrets without their values, each with the ExternalSecret that fills it.
+
+import { joinGaps } from "../../../core/gaps.ts";
 import { numberAt, textAt } from "../../../core/json/json.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import { formatKubectlAge } from "../../../core/time/format-age.ts";
@@ -55,7 +57,7 @@ export async function readSecretInfos(listing: ListingContext, onlyName: string 
     if (existing === undefined ? onlyName !== null : isFailing(existing)) continue;
     all.set(key, { ref: external.ref, name, created: null, written: null, ...existing, external });
   }
-  return { items: [...all.values()], gaps: [...secrets.gaps, ...externals.gaps] };
+  return { items: [...all.values()], ...joinGaps([secrets, externals]) };
 }
 
 export const isFailing = ({ external }: SecretInfo): boolean => external !== null && !isSynced(external.object);

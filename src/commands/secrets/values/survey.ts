@@ -1,4 +1,6 @@
 // Runs a read of Secrets or certificates in each cluster of a target, and reports what could not be read.
+
+import { type Gaps, joinDistinctGaps } from "../../../core/gaps.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { type Target, targetCluster } from "../../../core/verbs/params.ts";
@@ -6,9 +8,8 @@ import { scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
 import type { ListingContext } from "../../../kubernetes/live/in-clusters.ts";
 import { requireCluster } from "../../../kubernetes/live/live.ts";
 
-export interface Survey<T> {
+export interface Survey<T> extends Gaps {
   readonly items: readonly T[];
-  readonly gaps: readonly string[];
 }
 
 /** If the target is an object, its whole namespace is read. */
@@ -28,7 +29,7 @@ export async function surveyClusters<T>(
       return read({ ports, cluster, namespace, scope: scopeIn(cluster, namespace) });
     }),
   );
-  return { items: all.flatMap(({ items }) => items), gaps: [...new Set(all.flatMap(({ gaps }) => gaps))] };
+  return { items: all.flatMap(({ items }) => items), ...joinDistinctGaps(all) };
 }
 
 export function formatSurveyTitle(title: string, { items, gaps }: Survey<unknown>, problemCount: number): string {

@@ -1,6 +1,7 @@
 // Finds the datasets in a scope that the person may read, each with its validations and quality gate.
 
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
+import { type Gaps, joinGaps } from "../../../core/gaps.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { qualityLabel } from "../../../core/records/quality.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
@@ -17,11 +18,9 @@ export interface DatasetStatus {
   readonly gate: Gate;
 }
 
-export interface FoundDatasets {
+export interface FoundDatasets extends Gaps {
   /** The worst first. */
   readonly statuses: readonly DatasetStatus[];
-  /** What could not be read, and why. */
-  readonly gaps: readonly string[];
 }
 
 type ReadContext = Pick<Ports, "clusters" | "datasets" | "clock">;
@@ -62,7 +61,7 @@ export async function findDatasets(ports: ReadContext, target: Target): Promise<
   );
   const limitGaps =
     all.length > maxDatasets ? [`${all.length - maxDatasets} datasets after the first ${maxDatasets}.`] : [];
-  return { statuses: statuses.toSorted(worstFirst), gaps: [...lists.flatMap(({ gaps }) => gaps), ...limitGaps] };
+  return { statuses: statuses.toSorted(worstFirst), ...joinGaps([...lists, { gaps: limitGaps }]) };
 }
 
 const worstFirst = (a: DatasetStatus, b: DatasetStatus): number =>

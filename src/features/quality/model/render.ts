@@ -42,7 +42,7 @@ export function render(view: QualityView): Message {
   const list: Part[] = rows.length === 0 ? [] : [{ kind: "list", rows, toSee }];
   const parts: Part[] = [
     { kind: "heading", icon: isAllPassed ? "ok" : "warn", text: summary },
-    ...gapParts(gaps.slice(0, maxGaps)),
+    ...gapParts(view, maxGaps),
     ...(isOne
       ? [...list, ...renderHistory(statuses[0]?.ended ?? [], now)]
       : [...list, ...foldParts("All datasets", renderTable(statuses, now), closed.length > 0)]),
