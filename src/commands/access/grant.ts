@@ -31,7 +31,7 @@ import { readRunFlag, type StreamLine, spellRunFlag } from "../../features/acces
 import { requireCluster } from "../../kubernetes/live/live.ts";
 import { createGrants } from "../cluster/rights/access.ts";
 
-const forParam = { usage: "DURATION", summary: "how long: 30m, 2h" };
+const forParam = { usage: "DURATION", summary: "how long: 30m, 2h", formSummary: "" };
 const fromParam = { usage: "TIME", summary: "start later: 18:00, 2026-12-23T18:00, “18:00 Europe/Berlin”" };
 const asParam = { usage: "CREDENTIAL", summary: "binding (the person's own credentials) or token" };
 const runParam = { usage: "LINE", summary: "the kubectl line that you need it for; you get it back, ready to run" };

@@ -27,6 +27,7 @@ import { workloads } from "./workloads/workloads.ts";
 const revision = {
   usage: "REVISION",
   summary: "which revision; the previous one if left out",
+  formSummary: "the previous one if left out",
   min: 1,
   max: 999_999_999,
 };

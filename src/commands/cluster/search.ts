@@ -36,7 +36,11 @@ export const search = defineRead({
   summary: "Search pods' logs, in the namespace or workload that the last word names (in quotes it is text)",
   examples: ["search timeout checkout", "search checkout --level error", 'search "connection to checkout" -n shop'],
   params: {
-    text: optionalAsTyped({ usage: "TEXT", summary: "words as they stand in the line; in quotes, all of it is text" }),
+    text: optionalAsTyped({
+      usage: "TEXT",
+      summary: "words as they stand in the line; in quotes, all of it is text",
+      formSummary: "words as they stand in the line",
+    }),
     target: scope({
       summary: "the last word, where it names a namespace or a workload",
       kinds: [

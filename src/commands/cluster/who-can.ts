@@ -37,7 +37,12 @@ export const whoCan = defineRead({
   summary: "List who may do something in a cluster, by its RBAC",
   examples: ["who-can delete pods -n shop", "who-can create pods/exec -n shop", "who-can patch nodes"],
   params: {
-    verb: word({ usage: "VERB", summary: "as in RBAC: get, list, create, patch, delete, …", hasExample: true }),
+    verb: word({
+      usage: "VERB",
+      summary: "as in RBAC: get, list, create, patch, delete, …",
+      formSummary: "as in RBAC: get, list, create, patch, delete",
+      hasExample: true,
+    }),
     kind: parsedWord(kindParam, parseResource),
     cluster: flag({ usage: "CLUSTER", summary: "which cluster" }),
     namespace: flag({ usage: "NAMESPACE", summary: "which namespace; all if left out" }),

@@ -37,7 +37,10 @@ export const suspend = defineChange({
     target: suspendableParam,
     for: withKeyword(
       "for",
-      parsedFlag({ usage: "DURATION", summary: "how long; 1h if left out" }, readSuspensionLength),
+      parsedFlag(
+        { usage: "DURATION", summary: "how long; 1h if left out", formSummary: "1h if left out" },
+        readSuspensionLength,
+      ),
     ),
   },
   needs: ["clusters", "pastChanges"],

@@ -15,7 +15,7 @@ import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { podSpecPath } from "../../core/records/edit.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
-import { formatRollbackTitle, onlyTemplateNote } from "../../core/records/restored.ts";
+import { formatRollbackTitle, onlyTemplateNotes } from "../../core/records/restored.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { parsedFlag, target, wholeNumber } from "../../core/verbs/params.ts";
@@ -40,6 +40,7 @@ import { checkRolledOut } from "./argo/use-rollout.ts";
 const revision = {
   usage: "REVISION",
   summary: "which revision; the previous one if left out",
+  formSummary: "the previous one if left out",
   min: 1,
   max: 999_999_999,
 };
@@ -126,7 +127,7 @@ export const undo = defineChange({
         isStable
           ? "This is the stable revision, so no step is repeated."
           : `It may go through all steps again. To skip them afterwards: \`/ops promote ${name} --full\``,
-        onlyTemplateNote,
+        onlyTemplateNotes.undo,
         ...facts.notes,
       ],
       alsoDecidedAs: equivalentVerb("rollback", holder, to === undefined ? {} : { to: String(to) }),

@@ -19,7 +19,7 @@ export const schedule = defineChange({
     'schedule "restart cart" tomorrow at 22:00',
   ],
   params: {
-    command: word({ usage: "COMMAND", summary: "what it does, in quotes" }),
+    command: word({ usage: "COMMAND", summary: "what it does, in quotes", formSummary: "what it does" }),
     when: rest(whenParam),
     ...repeatFlags,
   },

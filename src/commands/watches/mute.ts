@@ -58,7 +58,10 @@ export const mute = defineOwn({
     id,
     for: withKeyword(
       "for",
-      optionalParsedWord({ usage: "DURATION", summary: "how long; a day by default" }, readMuteDuration),
+      optionalParsedWord(
+        { usage: "DURATION", summary: "how long; a day by default", formSummary: "a day by default" },
+        readMuteDuration,
+      ),
     ),
   },
   needs: ["mutes", "watches"],

@@ -25,8 +25,11 @@ export interface Restoration {
   readonly ranBefore?: Readonly<Record<string, readonly string[]>>;
 }
 
-/** This note is true only of a plan that changes one object. */
-export const onlyTemplateNote = "Only the pod template goes back.";
+/** These notes are true only of a plan that changes one object. */
+export const onlyTemplateNotes = {
+  undo: "Only the pod template goes back.",
+  rollback: "Only the pod template goes back. Replicas, ConfigMaps, Secrets and autoscalers stay as they are.",
+};
 
 export interface RollbackTitle {
   readonly subject: string;

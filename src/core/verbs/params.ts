@@ -13,6 +13,8 @@ export interface Param<T> {
   /** In capitals as in kubectl's help, e.g. `TARGET`, `N`, `DURATION`. */
   readonly usage: string;
   readonly summary: string;
+  /** Replaces the summary in a form, where advice on typing does not apply. "" shows none. */
+  readonly formSummary?: string;
   /** The summary shows a value, so a form adds none. */
   readonly hasExample?: boolean;
   /** Parses the typed text, which is `undefined` if an optional parameter was left out. */
@@ -103,7 +105,7 @@ export type Params = Readonly<Record<string, Param<unknown>>>;
 
 export type ArgsOf<P extends Params> = { readonly [K in keyof P]: P[K] extends Param<infer T> ? T : never };
 
-interface ParamHelp extends Pick<Param<unknown>, "hasExample"> {
+interface ParamHelp extends Pick<Param<unknown>, "formSummary" | "hasExample"> {
   readonly usage: string;
   readonly summary: string;
 }

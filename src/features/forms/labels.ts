@@ -67,8 +67,6 @@ export function fieldLabel({ name }: AnyAction, { key, param }: Question): strin
 
 const formatKey = (key: string): string => capitalizeLabel(flagName(key).replaceAll("-", " "));
 
-const typingAdvice = /[,;] in quotes.*|, …$|^which revision; |^how long(: 30m, 2h$|; )/;
-
 /** Returns "" if the summary would only repeat the label, or explain how to type a value that the form lets people pick. */
 export function fieldHint(action: AnyAction, question: Question): string {
   const { key, param, picker, isRequired } = question;
@@ -76,7 +74,7 @@ export function fieldHint(action: AnyAction, question: Question): string {
   if ((picker.kind === "name" && isRequired) || param.target?.endsText !== undefined) return "";
   const repeatsLabel =
     param.summary.replace(/^(the|an?) /, "").toLowerCase() === fieldLabel(action, question).toLowerCase();
-  const summary = repeatsLabel || param.summary === "why" ? "" : param.summary.replace(typingAdvice, "");
+  const summary = repeatsLabel || param.summary === "why" ? "" : (param.formSummary ?? param.summary);
   const needsSample = picker.kind === "text" && isRequired && param.usage !== "N" && !param.hasExample;
   const sample = needsSample && key !== "reason" ? exampleValue(action, key) : undefined;
   return [summary && `${capitalizeLabel(summary)}.`, sample && `For example: ${sample}`].filter(Boolean).join(" ");

@@ -21,7 +21,11 @@ export const dashboards = system.read({
   summary: "Links to dashboards, filled in for the workload or namespace that the last word names",
   examples: ["dashboards checkout", "dashboards shop", 'dashboards "search latency"'],
   params: {
-    text: optionalAsTyped({ usage: "TEXT", summary: "words in the dashboard's title; in quotes, all of it is text" }),
+    text: optionalAsTyped({
+      usage: "TEXT",
+      summary: "words in the dashboard's title; in quotes, all of it is text",
+      formSummary: "words in the dashboard's title",
+    }),
     target: scope({
       summary: "the last word, where it names a workload, a pod or a namespace",
       isTypedOnly: true,

@@ -17,8 +17,8 @@ const paging = { limit: 500, maxPages: 10, keep: (object: KubeObject) => object 
 export const objectNamespace = (object: KubeObject | null): string => textAt(object, "metadata", "namespace");
 
 /** The API server's text only repeats who may not list what. */
-const withoutServerText = ({ message }: Refusal): string =>
-  message.replace(/^(Forbidden by cluster [^:]+): .* cannot list resource .*/s, "$1.");
+const withoutServerText = ({ message, missingRight }: Refusal, { cluster }: ObjectRef): string =>
+  missingRight?.group === undefined ? message : `Forbidden by cluster ${cluster}.`;
 
 export class Reader {
   readonly #cluster: Cluster;
@@ -103,7 +103,8 @@ export class Reader {
     const query = { ...paging, namespace, ...(labelSelector === "" ? {} : { labelSelector }) };
     const listed = kind === undefined ? null : await readPages(this.#cluster, { ...query, kind });
     if (listed === null) this.noteUnread(`The cluster does not serve ${resource}.`);
-    else if (isRefusal(listed)) this.noteUnread(`The ${kind?.resource} in ${namespace}: ${withoutServerText(listed)}`);
+    else if (isRefusal(listed))
+      this.noteUnread(`The ${kind?.resource} in ${namespace}: ${withoutServerText(listed, this.from)}`);
     else if (listed.gaps.length > 0) this.noteUnread(`The ${listed.gaps.join(" ")}`);
     else return listed.items.map(({ object }) => object);
     return null;

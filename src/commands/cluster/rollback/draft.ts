@@ -6,7 +6,7 @@ import { at, type Json, mapAt } from "../../../core/json/json.ts";
 import { fieldManager, fullName, type KubeObject, pathOf } from "../../../core/kube/kube.ts";
 import type { ObjectChange } from "../../../core/records/object-change.ts";
 import type { Draft } from "../../../core/records/plan.ts";
-import { formatRollbackTitle, onlyTemplateNote } from "../../../core/records/restored.ts";
+import { formatRollbackTitle, onlyTemplateNotes } from "../../../core/records/restored.ts";
 import type { Revision } from "../../../kubernetes/history.ts";
 import type { Workload } from "../../../kubernetes/live/neighbours.ts";
 import type { WorkloadWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
@@ -44,12 +44,7 @@ export function draftRollback(facts: Facts, chosen: TimedRevision, to: number | 
     ...(isFailing && { replacesFailing: true }),
     ...timedFacts(revisions, chosen, to),
     ...(to === undefined && lastHealthyField(facts, chosen)),
-    notes: [
-      ...verification.notes,
-      ...imageNotes(facts, chosen),
-      `${onlyTemplateNote} Replicas, ConfigMaps, Secrets and autoscalers stay as they are.`,
-      ...common.notes,
-    ],
+    notes: [...verification.notes, ...imageNotes(facts, chosen), onlyTemplateNotes.rollback, ...common.notes],
   });
 }
 

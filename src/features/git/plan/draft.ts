@@ -8,7 +8,7 @@ import type { DryRunDraft } from "../../../core/ports/owner.ts";
 import { type Delivery, ownerRisks } from "../../../core/records/git.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import type { Draft, Goal } from "../../../core/records/plan.ts";
-import { onlyTemplateNote } from "../../../core/records/restored.ts";
+import { onlyTemplateNotes } from "../../../core/records/restored.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { PlannedCommit } from "./commit.ts";
@@ -67,7 +67,9 @@ function scopeToTarget(
   const name = objects[0]?.object.name;
   const isPartial = undo.kind === "command" && waiting.objects.length > 0;
   return {
-    notes: notes.filter((note) => !note.startsWith(onlyTemplateNote)).map((note) => `About ${name}: ${note}`),
+    notes: notes
+      .filter((note) => !Object.values(onlyTemplateNotes).includes(note))
+      .map((note) => `About ${name}: ${note}`),
     undo: isPartial ? { ...undo, says: `${undo.says}, for ${name} only. What waited in the branch stays` } : undo,
   };
 }

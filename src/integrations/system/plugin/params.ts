@@ -21,7 +21,14 @@ function toParam(name: string, param: api.Param, call: PluginCall): Param<unknow
   const choices = param.type === "string" ? param.choices?.join("|") : undefined;
   // An agent's tool gets the bounds in its schema.
   const bounds = param.type === "integer" ? boundsOf(param) : {};
-  const help = { usage: param.placeholder ?? choices ?? name.toUpperCase(), summary: param.summary, ...bounds };
+  // A plugin has one summary for help and the form, where a value needs no quotes.
+  const formSummary = param.summary.replace(/[,;] in quotes.*/, "");
+  const help = {
+    usage: param.placeholder ?? choices ?? name.toUpperCase(),
+    summary: param.summary,
+    formSummary,
+    ...bounds,
+  };
   const read: (text: string) => unknown =
     param.type === "integer"
       ? wholeNumber({ ...help, ...boundsOf(param) })
