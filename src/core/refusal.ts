@@ -17,7 +17,12 @@ export interface Refusal {
   readonly cause?: RefusalCause;
   /** The same command may work later. */
   readonly isRetryable?: boolean | undefined;
-  /** What may have been meant by the value that `message` quotes. */
+  /**
+   * The typed argument, or the part of it, that is refused. It only picks what to correct in a command or a form.
+   * It may be secret, so it is never shown, logged or stored.
+   */
+  readonly wrongValue?: string | undefined;
+  /** What may have been meant by `wrongValue`. */
   readonly guesses?: readonly string[];
   /** Stands for that value in a corrected command, if it is only a part of an argument. The default is NAME. */
   readonly placeholder?: string | undefined;
@@ -140,6 +145,15 @@ export function refuse(code: RefusalCode, message: string, hint: string, choices
   const refusal: Refusal = { kind: "refusal", code, message, hint, ...(choices === undefined ? {} : { choices }) };
   if (refusalChannel.hasSubscribers) refusalChannel.publish(refusal);
   return refusal;
+}
+
+export function withWrongValue(wrongValue: string | undefined, refusal: Refusal): Refusal {
+  return { ...refusal, wrongValue };
+}
+
+/** Refuses a typed value as a `bad-argument`. A parameter's `read` needs this only to name a part of its text. */
+export function refuseValue(value: string | undefined, message: string, hint: string): Refusal {
+  return withWrongValue(value, refuse("bad-argument", message, hint));
 }
 
 /** Attaches fixes to a refusal. Dispatch ends the hint with the corrected command, once for each fix. */

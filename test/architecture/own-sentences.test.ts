@@ -36,7 +36,7 @@ function findMatchedWords(file: string, text: string): readonly string[] {
   ];
   return uses.flatMap(([subject = "", pattern = ""]) => {
     const isOwn = ownSentence.test(subject) || (subject.endsWith("message") && !readsOtherPrograms.test(file));
-    const words = /[a-z']{3,}(?: [a-z']+)*/i.exec(pattern.replaceAll(/\$\{[^}]*\}|\\./g, "|"));
+    const words = /[a-z']{3,}(?: [a-z']+)*|“/i.exec(pattern.replaceAll(/\$\{[^}]*\}|\\./g, "|"));
     return isOwn && words !== null ? [words[0]] : [];
   });
 }
@@ -45,6 +45,7 @@ test("the search finds the usual forms, and leaves other programs' messages alon
   const find = (line: string) => findMatchedWords("src/integrations/any.ts", line);
   assert.deepEqual(find('return request.says.includes("Warning: ");'), ["Warning"]);
   assert.deepEqual(find("return /lacks a right/.test(found.message);"), ["lacks a right"]);
+  assert.deepEqual(find("const value = /“([^”]+)”/u.exec(refusal.message)?.[1];"), ["“"]);
   assert.deepEqual(find('return error.message.startsWith("READONLY");'), []);
 });
 

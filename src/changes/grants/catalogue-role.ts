@@ -18,6 +18,7 @@ export function findAccessRole(catalogue: AccessConfig, name: string): RoleConfi
         `There is no role “${name}”: no roles are configured.`,
         "The bot's admin adds one with `countersign init --add access`, or under access.roles in the configuration.",
       ),
+      wrongValue: name,
       byOthers: true,
     };
   const suggestions = nearest(name, names);
@@ -27,6 +28,7 @@ export function findAccessRole(catalogue: AccessConfig, name: string): RoleConfi
       `There is no role “${name}”.`,
       suggestions.length > 0 ? `Did you mean ${suggestions.join(" or ")}?` : `Roles are ${names.join(", ")}.`,
     ),
+    wrongValue: name,
     guesses: suggestions,
   };
 }

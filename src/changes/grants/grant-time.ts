@@ -1,7 +1,7 @@
 // Validates the duration, credential and start time of a grant.
 import type { Credential, RoleConfig } from "../../core/records/access.ts";
 import { minGrantMs, minTokenMs } from "../../core/records/access.ts";
-import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue, withFixes } from "../../core/refusal.ts";
 import { dayMs, formatDuration } from "../../core/time/duration.ts";
 import { readMoment } from "../../core/time/moment.ts";
 import { plainTime } from "../../core/time/plain-time.ts";
@@ -64,14 +64,14 @@ export function parseGrantStart(
   const moment = readMoment(text, clock);
   if (isRefusal(moment)) return moment;
   if (moment <= clock.now)
-    return refuse(
-      "bad-argument",
+    return refuseValue(
+      text,
       `“${text}” is in the past (${plainTime(moment)}).`,
       "Give a later time, or leave --from out to start at once.",
     );
   if (moment - clock.now <= maxStartAheadMs) return moment;
-  return refuse(
-    "bad-argument",
+  return refuseValue(
+    text,
     `“${text}” is ${plainTime(moment)}, more than 14 days ahead.`,
     "Give an earlier time, or send the request later.",
   );

@@ -3,7 +3,7 @@
 import { longSqlKinds, longSqlRisks } from "../../core/policy/risk.ts";
 import type { SimulatedCommand } from "../../core/ports/requests.ts";
 import { isDatabaseVerb, sqlKinds, sqlVerb } from "../../core/records/sql.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import { type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import { flag } from "../../core/verbs/params.ts";
 
 export const canIDatabaseParams = {
@@ -35,7 +35,11 @@ export function canIDatabaseArgs(
   const risk = longSqlRisks.find((one) => one === sql?.toLowerCase());
   const kind = risk ? longSqlKinds[risk] : sqlKinds.find((one) => one === (sql?.toLowerCase() ?? "read"));
   if (kind === undefined)
-    return bad(`--sql takes read, write, ddl, concurrently, vacuum, vacuum-full or batches, not “${sql}”.`);
-  if (!/^\d{1,9}$/.test(maxRows ?? "1")) return bad(`--max-rows takes a number, not “${maxRows}”.`);
+    return withWrongValue(
+      sql,
+      bad(`--sql takes read, write, ddl, concurrently, vacuum, vacuum-full or batches, not “${sql}”.`),
+    );
+  if (!/^\d{1,9}$/.test(maxRows ?? "1"))
+    return withWrongValue(maxRows, bad(`--max-rows takes a number, not “${maxRows}”.`));
   return { args, sql: { kind, rows: Number(maxRows ?? 1), ...(risk && { risk }) } };
 }

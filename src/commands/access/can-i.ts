@@ -231,6 +231,7 @@ function findVerb({ verbs }: Catalogue, input: string): VerbEntry | Refusal {
   const hint = suggestion === undefined ? example : `Did you mean ${suggestion}?`;
   return {
     ...refuse("no-such-verb", `Unknown command “${input}”.`, hint),
+    wrongValue: input,
     guesses: suggestion === undefined ? [] : [suggestion],
   };
 }

@@ -4,7 +4,7 @@
 import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { canaryTerms, missingDataTimeoutMs } from "../../core/records/canary.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import { hourMs, minuteMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { flag, parsedFlag, target, wholeNumber, word } from "../../core/verbs/params.ts";
@@ -151,9 +151,12 @@ function findBackend(live: Live, input: string): (Backend & { readonly percent: 
     .toSorted((a, b) => b.percent - a.percent);
   const [backend] = matches;
   if (backend === undefined)
-    return refuseRoute(`has no rule with “${input}” and a second backend. Add the new version with weight 0 first.`);
+    return withWrongValue(
+      input,
+      refuseRoute(`has no rule with “${input}” and a second backend. Add the new version with weight 0 first.`),
+    );
   if (matches.some(({ id }) => id !== backend.id))
-    return refuseRoute(`has several subsets “${input}”. Name one, such as ${backend.id}.`);
+    return withWrongValue(input, refuseRoute(`has several subsets “${input}”. Name one, such as ${backend.id}.`));
   const shiftedRules = rules.filter((backends) => splitsWith(backends, backend.id));
   if (shiftedRules.some((backends) => backends.length > 2 || backends.every(({ id }) => id === backend.id)))
     return refuseRoute(`must have exactly one other backend in each rule with ${backend.id}.`);

@@ -7,7 +7,7 @@ import { containerEntries } from "../../core/kube/containers.ts";
 import { exactName, fullName, type KubeObject } from "../../core/kube/kube.ts";
 import type { PastChange } from "../../core/ports/past-changes.ts";
 import { type Edit, itemName, podSpecPath } from "../../core/records/edit.ts";
-import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue, withFixes } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { rest, target } from "../../core/verbs/params.ts";
@@ -165,16 +165,16 @@ function parseImages(text: string, { containers, name: workload }: WorkloadConta
       const container = containers.find((entry) => entry.name === pair || entry.name === name) ?? containers[0];
       const repository = container?.image.replace(/@.*$/, "").replace(/:[^/]*$/, "") ?? "IMAGE";
       const example = /[/:]/.test(pair) && equals === -1 ? pair : `${repository}:TAG`;
-      return refuse(
-        "bad-argument",
+      return refuseValue(
+        pair,
         `set image needs CONTAINER=IMAGE, not “${pair}”.`,
         `Type \`/ops set image ${workload} ${container?.name ?? "CONTAINER"}=${example}\``,
       );
     }
     if (image.length > 512 || !imagePattern.test(image))
       return {
-        ...refuse(
-          "bad-argument",
+        ...refuseValue(
+          image,
           `“${image}” is not a valid image name.`,
           "Write it as registry/name:tag, or registry/name@sha256:DIGEST with all 64 digits.",
         ),
@@ -185,8 +185,8 @@ function parseImages(text: string, { containers, name: workload }: WorkloadConta
     const selected = name === "*" ? containers : containers.filter((container) => container.name === name);
     if (selected.length === 0) {
       return {
-        ...refuse(
-          "bad-argument",
+        ...refuseValue(
+          name,
           `${workload} has no container “${name}”.`,
           `Its containers: ${containers.map((container) => container.name).join(", ")}`,
         ),

@@ -4,7 +4,7 @@ import { trackWait } from "../../core/async/waiting.ts";
 import { formatServer, mixedWarning, narrowToCluster } from "../../core/config/cluster-scope.ts";
 import { withGapsFirst, withPeriod } from "../../core/messages/partial-period.ts";
 import type { Systems, TraceServer } from "../../core/ports/systems.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { dayMs, hourMs } from "../../core/time/duration.ts";
 import { readPeriod } from "../../core/time/period.ts";
@@ -112,14 +112,17 @@ async function findService(
   const similar = nearest(input, services);
   const commands = similar.map((name) => `traces ${/\s/.test(name) ? `"${name}"` : name}`);
   const examples = services.slice(0, 5).join(", ");
-  return refuse(
-    "no-such-target",
-    `${title} knows no service “${input}”.`,
-    similar.length > 0
-      ? `Type ${orCommands(commands)}.`
-      : examples === ""
-        ? "It has no traces of any service in that time. Look further back with --since."
-        : `It knows for example: ${examples}. For a service that has been down, look further back with --since.`,
+  return withWrongValue(
+    input,
+    refuse(
+      "no-such-target",
+      `${title} knows no service “${input}”.`,
+      similar.length > 0
+        ? `Type ${orCommands(commands)}.`
+        : examples === ""
+          ? "It has no traces of any service in that time. Look further back with --since."
+          : `It knows for example: ${examples}. For a service that has been down, look further back with --since.`,
+    ),
   );
 }
 

@@ -6,7 +6,7 @@ import { digestOf } from "../../core/json/digest.ts";
 import type { Json, JsonObject } from "../../core/json/json.ts";
 import type { CalendarWindow } from "../../core/ports/freezes.ts";
 import { formatFrozenScope, type StoredFreeze } from "../../core/records/freezes.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import { plainTime } from "../../core/time/plain-time.ts";
 import { momentText } from "../../core/time/zone.ts";
 import { defineChange } from "../../core/verbs/action.ts";
@@ -71,10 +71,13 @@ export const freeze = defineChange({
     const name = args.name ?? generateFreezeName(frozen, commandContext.requestedAt);
     const existing = set.find((entry) => entry.name === name);
     if (existing !== undefined && existing.until > commandContext.requestedAt)
-      return refuse(
-        "already-so",
-        `There is already a freeze “${name}”: ${existing.workload ? "one workload" : formatFrozenScope(existing)}, set by ${existing.by.name}.`,
-        `Choose another --name, or end it: \`/ops unfreeze ${name}\``,
+      return withWrongValue(
+        name,
+        refuse(
+          "already-so",
+          `There is already a freeze “${name}”: ${existing.workload ? "one workload" : formatFrozenScope(existing)}, set by ${existing.by.name}.`,
+          `Choose another --name, or end it: \`/ops unfreeze ${name}\``,
+        ),
       );
     const before = existing === undefined ? null : (existing as unknown as Json);
     return draft({

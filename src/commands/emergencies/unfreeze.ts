@@ -9,7 +9,7 @@ import {
   type StoredFreeze,
 } from "../../core/records/freezes.ts";
 import { type Invocation, settingChanges } from "../../core/records/plan.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
@@ -85,10 +85,13 @@ export const unfreeze = defineChange({
 
 function refuseUnknownFreeze(name: string, facts: Pick<Facts, "known" | "configured">): Refusal {
   if (facts.configured)
-    return refuse(
-      "no-such-freeze",
-      `“${name}” is a freeze from the policy, so no command can end it.`,
-      "Wait for its end (`/ops freezes`), or change the policy.",
+    return withWrongValue(
+      name,
+      refuse(
+        "no-such-freeze",
+        `“${name}” is a freeze from the policy, so no command can end it.`,
+        "Wait for its end (`/ops freezes`), or change the policy.",
+      ),
     );
   const suggestions = nearest(name, facts.known);
   const hint =
@@ -97,6 +100,7 @@ function refuseUnknownFreeze(name: string, facts: Pick<Facts, "known" | "configu
       : "List them: `/ops freezes`";
   return {
     ...refuse("no-such-freeze", `There is no freeze “${name}”. Maybe it has ended.`, hint),
+    wrongValue: name,
     cause: "no-such-name",
   };
 }

@@ -7,7 +7,7 @@ import { fullName } from "../../core/kube/kube.ts";
 import { baselineViolations, hostPaths } from "../../core/kube/pod-security/baseline.ts";
 import { hostNamespaceFields } from "../../core/kube/pod-security/pod-spec.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
-import { type Refusal, refuse, withFixes } from "../../core/refusal.ts";
+import { type Refusal, refuse, refuseValue, withFixes } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 
@@ -23,7 +23,7 @@ export function chooseContainer(
   if (container === undefined) {
     const names = all.map((item) => textAt(item, "name"));
     const hint = `Its containers: ${names.join(", ")}.`;
-    const refusal = refuse("bad-argument", `${fullName(ref)} has no container “${typed}”.`, hint);
+    const refusal = refuseValue(typed, `${fullName(ref)} has no container “${typed}”.`, hint);
     const fixes = nearest(typed ?? "", names, 1).map((name) => ({ container: name }));
     return fixes.length === 0 ? refusal : withFixes(fixes, refusal);
   }

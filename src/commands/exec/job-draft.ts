@@ -8,7 +8,7 @@ import { at, type Kube, type KubeValue, listAt, mapAt, textAt } from "../../core
 import { fullName, labelsOf } from "../../core/kube/kube.ts";
 import { type Draft, type EffectChange, objectChanges } from "../../core/records/plan.ts";
 import { execEffect, type PodCommandInput, type PodFacts } from "../../core/records/pod-command.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import { type Refusal, refuseValue } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
@@ -33,7 +33,7 @@ export function draftJobCommand(
   const container = wanted.container ?? defaultContainerName(template);
   const names = listAt(template, "spec", "containers").map((item) => textAt(item, "name"));
   if (!names.includes(container))
-    return refuse("bad-argument", `${on} has no container “${container}”.`, `Its containers: ${names.join(", ")}.`);
+    return refuseValue(container, `${on} has no container “${container}”.`, `Its containers: ${names.join(", ")}.`);
   const origin = { ...workload, makes: jobKind };
   const held = workload.ref.kind.kind === "CronJob" ? checkNotHeld(origin, context) : null;
   if (held !== null) return held;

@@ -3,7 +3,7 @@
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import { fillCommand, formatWorkloadPattern, isForWorkload, type NamedCommand } from "../../core/named/command.ts";
 import { formatNamedUsage, readNamedValues } from "../../core/named/values.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue } from "../../core/refusal.ts";
 import type { OwnForm } from "../../core/verbs/action.ts";
 import type { KeyValue } from "../../core/verbs/key-values.ts";
 import { checkCommandWords } from "../../core/verbs/verbatim.ts";
@@ -36,8 +36,7 @@ export function chooseEntry(
   }
   if (name === undefined) return refuse("missing-argument", "COMMAND is missing.", formatChoices(all, target));
   const entry = findEntry(all, name);
-  if (entry === undefined)
-    return refuse("bad-argument", `There is no named command “${name}”.`, formatChoices(all, target));
+  if (entry === undefined) return refuseValue(name, `There is no named command “${name}”.`, formatChoices(all, target));
   const other = isPod(target) ? null : checkWorkload(all, entry, target);
   if (other !== null) return other;
   const flag = fixedByEntry.find((key) => args[key] !== undefined && args[key] !== false);

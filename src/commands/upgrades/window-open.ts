@@ -4,7 +4,7 @@ import { draft } from "../../changes/drafts/change.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import type { People } from "../../core/ports/people.ts";
 import { formatWindowScope } from "../../core/records/freezes.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import { readMoment } from "../../core/time/moment.ts";
 import { plainTime } from "../../core/time/plain-time.ts";
@@ -44,7 +44,8 @@ export const openWindow = defineChange({
     const lengthMs = args.for ?? 7_200_000;
     if (lengthMs < 300_000 || lengthMs > 3 * dayMs) return badArgument("A window lasts from 5m to 3d.");
     const until = from + lengthMs;
-    if (Number.isNaN(until)) return badArgument(`“${args.from}” is not a whole date and time.`);
+    if (Number.isNaN(until))
+      return withWrongValue(args.from, badArgument(`“${args.from}” is not a whole date and time.`));
     if (until <= clock.now()) return badArgument(`The window's end, ${plainTime(until)}, has passed.`);
     const scope = await readScope(clusters, catalogue, { places: [args.scope], kinds: [], verbs: [] });
     if (isRefusal(scope))
@@ -62,7 +63,7 @@ export const openWindow = defineChange({
   },
   decide: ({ scope: { environments, clusters, namespaces }, set, from, until, channelId }, args, commandContext) => {
     if (environments.length + clusters.length + namespaces.length === 0 || args.scope.includes("*"))
-      return badArgument(`A window needs a named place, not “${args.scope}”.`);
+      return withWrongValue(args.scope, badArgument(`A window needs a named place, not “${args.scope}”.`));
     const overlapping = set.find((freeze) => freeze.window !== undefined && freeze.from < until && from < freeze.until);
     if (overlapping !== undefined)
       return refuse(
@@ -119,7 +120,7 @@ async function resolveChannel(people: People, typed: string | undefined): Promis
   if (typed === undefined) return "";
   const id =
     (await people.channelId?.(typed.replace(/^#(?=[CG][A-Z0-9]+$)/, ""))) ??
-    badArgument(`The bot can't look up the channel “${typed}”.`);
+    withWrongValue(typed, badArgument(`The bot can't look up the channel “${typed}”.`));
   const channel = isRefusal(id) ? id : await people.channel(id);
   return isRefusal(channel) ? channel : id;
 }

@@ -5,7 +5,7 @@ import { resourceName } from "../../core/kube/kube.ts";
 import { parseLabelSelector } from "../../core/kube/label-selector.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { readTopics, type WatchScope, watchableKinds } from "../../core/records/watch.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import { dayMs, hourMs, minuteMs } from "../../core/time/duration.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { parsedFlag, parsedListFlag, scope, type Target, withKeyword } from "../../core/verbs/params.ts";
@@ -119,7 +119,10 @@ async function resolveScopes(
       const hasTarget = candidates.some((entry) => (typeof entry === "string" ? entry : entry.name) === targetName);
       if (!hasTarget && clusterArg?.toLowerCase() === "all") continue;
       if (!hasTarget)
-        return refuse("no-such-target", `The cluster ${name} has no “${targetName}”.`, "Leave that cluster out.");
+        return withWrongValue(
+          targetName,
+          refuse("no-such-target", `The cluster ${name} has no “${targetName}”.`, "Leave that cluster out."),
+        );
     }
     const workload = object && { workload: { kind: object.kind.kind, name: object.name } };
     scopes.push({ cluster: name, namespace, ...workload, ...(selector && { selector }) });

@@ -1,7 +1,7 @@
 // Validates and parses a typed Kubernetes label selector.
 // Source: apimachinery pkg/labels/selector.go.
 import type { JsonObject } from "../json/json.ts";
-import { isRefusal, type Refusal, refuse } from "../refusal.ts";
+import { isRefusal, type Refusal, refuseValue } from "../refusal.ts";
 
 const name = "[A-Za-z0-9](?:[\\w.-]{0,61}[A-Za-z0-9])?";
 const key = `(?:[a-z0-9][a-z0-9.-]{0,252}/)?${name}`;
@@ -17,8 +17,8 @@ export function readSelector(text: string): string | Refusal {
   const wrong = splitRequirements(text).find((part) => !requirement.test(stripOperatorSpaces(part)));
   if (wrong === undefined) return text;
   const where = wrong === text ? "" : wrong.trim() === "" ? ": it has a comma too many" : `: see “${wrong.trim()}”`;
-  return refuse(
-    "bad-argument",
+  return refuseValue(
+    text,
     `“${text}” is not a label selector${where}.`,
     'Write it like app=checkout,tier!=cache or "tier in (web,api)".',
   );
@@ -29,11 +29,7 @@ export function parseLabelSelector(text: string): JsonObject | Refusal {
   const valid = readSelector(text);
   if (isRefusal(valid)) return valid;
   if (text.trim() === "" || /[<>]/.test(text))
-    return refuse(
-      "bad-argument",
-      `“${text}” can't be used as a selector here.`,
-      "Write it like team=shop,tier!=cache.",
-    );
+    return refuseValue(text, `“${text}” can't be used as a selector here.`, "Write it like team=shop,tier!=cache.");
   const matchLabels = new Map<string, string>();
   const matchExpressions: JsonObject[] = [];
   for (const part of new Set(splitRequirements(text).map(stripOperatorSpaces).toSorted())) {

@@ -1,6 +1,6 @@
 // Defines a named query of the configuration. Its placeholders become `$1`, `$2` and so on, never their values.
 
-import { type Refusal, refuse } from "../refusal.ts";
+import { type Refusal, refuse, refuseValue } from "../refusal.ts";
 import type { SqlKind } from "../sql/input.ts";
 import { formatList } from "../text/format-list.ts";
 import { nearest } from "../text/nearest.ts";
@@ -34,7 +34,7 @@ export function findQuery(all: readonly NamedQuery[], typed: string, database?: 
   const entry = all.find(({ name }) => name === typed.toLowerCase());
   if (entry !== undefined && (database === undefined || entry.databases.includes(database))) return entry;
   const choices = database === undefined ? "All named queries: `/ops help sql`" : formatQueries(all, database, typed);
-  if (entry === undefined) return refuse("bad-argument", `There is no named query “${typed}”.`, choices);
+  if (entry === undefined) return refuseValue(typed, `There is no named query “${typed}”.`, choices);
   const hint = `It is for ${formatList(entry.databases, maxListed)}.\n${choices}`;
   return refuse("bad-argument", `${entry.name} is not for database ${database}.`, hint);
 }

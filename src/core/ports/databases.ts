@@ -90,6 +90,7 @@ export function findDatabase(systems: DatabaseSystems, name: string): Database |
   const hint = near === undefined ? `The databases are ${formatList(names, 20)}.` : `Did you mean ${near}?`;
   return {
     ...refuse("no-such-system", `There is no database “${name}”.`, hint),
+    wrongValue: name,
     guesses: near === undefined ? [] : [near],
   };
 }

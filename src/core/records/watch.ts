@@ -4,7 +4,7 @@ import type { Digest } from "../json/digest.ts";
 import type { Json, JsonObject } from "../json/json.ts";
 import type { Message } from "../messages/message.ts";
 import type { PersonRef } from "../person.ts";
-import { type Refusal, refuse } from "../refusal.ts";
+import { type Refusal, refuseValue } from "../refusal.ts";
 import type { NamedObject } from "./diagnosed-cause.ts";
 import { readOldProblemSubject } from "./old-sentences.ts";
 
@@ -80,7 +80,7 @@ export function readTopics(text: string): readonly WatchTopic[] | Refusal {
   const unknown = words.length === 0 ? text : words.find((word) => !watchTopics.some((topic) => means(word, topic)));
   if (unknown === undefined) return watchTopics.filter((topic) => words.some((word) => means(word, topic)));
   return {
-    ...refuse("bad-argument", `There is no topic “${unknown}”.`, `The topics are ${watchTopics.join(", ")}.`),
+    ...refuseValue(unknown, `There is no topic “${unknown}”.`, `The topics are ${watchTopics.join(", ")}.`),
     placeholder: "TOPIC",
   };
 }

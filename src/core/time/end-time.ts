@@ -1,6 +1,6 @@
 // Finds the moment to come at which something ends: `tomorrow 9am`, `Friday`, `jan 4`, `the end of the week`.
 
-import { isRefusal, type Refusal, refuse } from "../refusal.ts";
+import { isRefusal, type Refusal, refuseValue } from "../refusal.ts";
 import { type NamedTime, parseNamedTime } from "./named-time.ts";
 import { findCycle, latestOccurrence, nextOccurrences } from "./occurrences.ts";
 
@@ -16,13 +16,13 @@ export function parseEndTime(text: string): NamedTime | Refusal | null {
   const spelled = text.replace(/^(?:eod|(?:the )?end of (?:the )?day)$/i, "end of today");
   const time = parseNamedTime(spelled);
   if (time === null && parseNamedTime(text.replace(/^((?:(?:the )?end of )?)next /i, "$1")) !== null)
-    return refuse("bad-argument", `“${text}” is ambiguous: it can be the coming one or the one after.`, askForDate);
+    return refuseValue(text, `“${text}” is ambiguous: it can be the coming one or the one after.`, askForDate);
   if (time === null || isRefusal(time) || time.hours === null) return time;
   const { days, hours, edge } = time;
   if (hours.from !== hours.until && edge === null)
-    return refuse("bad-argument", `“${text}” has no exact time of day.`, "Add one, like 9am or 18:00.");
+    return refuseValue(text, `“${text}” has no exact time of day.`, "Add one, like 9am or 18:00.");
   if (days !== null && hours.until === 0 && /midnight/i.test(text))
-    return refuse("bad-argument", `“${text}” is ambiguous: it can be the start or the end of that day.`, askForDate);
+    return refuseValue(text, `“${text}” is ambiguous: it can be the start or the end of that day.`, askForDate);
   return time;
 }
 
@@ -31,17 +31,17 @@ export function readEndTime(text: string, { now, zone }: Here): number | Refusal
   const time = parseEndTime(text);
   if (time === null || isRefusal(time)) return time;
   const reference = { ms: now, zone };
-  const past = refuse("bad-argument", `“${text}” is in the past.`, "Give a later time.");
+  const past = refuseValue(text, `“${text}” is in the past.`, "Give a later time.");
   if (time.days !== null && "isLast" in time.days && time.days.isLast) return past;
   const occurrences = nextOccurrences(time, reference);
   const spans = occurrences.flatMap((span) => (isRefusal(span) ? [] : [span]));
   const next = spans.find(({ fromMs }) => fromMs > now);
   const coming = occurrences[findComingDate(time, reference)];
-  if (coming === undefined) return refuse("bad-argument", `“${text}” does not exist.`, "Check the date.");
+  if (coming === undefined) return refuseValue(text, `“${text}” does not exist.`, "Check the date.");
   if (isRefusal(coming)) return coming;
   if (next === undefined) return occurrences.find(isRefusal) ?? past;
   if (spans.some(({ fromMs, untilMs }) => fromMs <= now && now < untilMs))
-    return refuse("bad-argument", `“${text}” is ambiguous: it has begun, and it comes again.`, askForDate);
+    return refuseValue(text, `“${text}” is ambiguous: it has begun, and it comes again.`, askForDate);
   // On 30 December, “20 December” is a slip, and does not mean next year.
   const latest = findCycle(time) === "year" ? latestOccurrence(time, reference) : null;
   return latest !== null && !isRefusal(latest) && now - latest.fromMs < next.fromMs - now ? past : next.fromMs;

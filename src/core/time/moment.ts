@@ -1,6 +1,6 @@
 // Parses a time that a person typed, with an offset or in a time zone, into a timestamp or a refusal.
 
-import { type Refusal, refuse } from "../refusal.ts";
+import { type Refusal, refuseValue } from "../refusal.ts";
 import { dayMs } from "./duration.ts";
 import { exactMomentAt, isZone, momentText } from "./zone.ts";
 
@@ -23,8 +23,7 @@ export function readMoment(text: string, here: { readonly now: number; readonly 
     return isDay(`${year}-${month}-${day}`) && !Number.isNaN(moment) ? moment : noSuchMoment(text);
   }
   const zone = typedZone ?? here.zone;
-  if (!isZone(zone))
-    return refuse("bad-argument", `Unknown time zone “${zone}”.`, "Write it like Europe/Berlin or UTC.");
+  if (!isZone(zone)) return refuseValue(zone, `Unknown time zone “${zone}”.`, "Write it like Europe/Berlin or UTC.");
   if (year !== undefined) return timestampAt(zone, `${year}-${month}-${day}`, clock) ?? noSuchMoment(text);
   const today = momentText(here.now, zone).slice(0, 10);
   const first = timestampAt(zone, today, clock);
@@ -34,15 +33,15 @@ export function readMoment(text: string, here: { readonly now: number; readonly 
 }
 
 function refuseMoment(text: string): Refusal {
-  return refuse(
-    "bad-argument",
+  return refuseValue(
+    text,
     `“${text}” is not a time.`,
     "Write it like 18:00, 2026-12-23T18:00 or “18:00 Europe/Berlin”.",
   );
 }
 
 function noSuchMoment(text: string): Refusal {
-  return refuse("bad-argument", `“${text}” does not exist.`, "Check the date, and whether the clocks change then.");
+  return refuseValue(text, `“${text}” does not exist.`, "Check the date, and whether the clocks change then.");
 }
 
 function isDay(day: string): boolean {

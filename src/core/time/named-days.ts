@@ -1,6 +1,6 @@
 // Parses the name of a day or of several days: `2026-12-21`, `21 dec`, `monday`, `last week`, `november`, `q3`.
 
-import { type Refusal, refuse } from "../refusal.ts";
+import { type Refusal, refuse, refuseValue } from "../refusal.ts";
 import { weekdayNames } from "./weekdays.ts";
 
 type CalendarUnit = "day" | "week" | "month" | "quarter" | "year";
@@ -107,13 +107,13 @@ function parseNumericDate(text: string): DateParts | Refusal | null {
     [];
   if (a === undefined || b === undefined) return null;
   if (typedYear?.length === 2)
-    return refuse("bad-argument", `“${text}” is ambiguous: its year has only two digits.`, "Write it like 2026-12-21.");
+    return refuseValue(text, `“${text}” is ambiguous: its year has only two digits.`, "Write it like 2026-12-21.");
   const [first, second, year] = [Number(a), Number(b), typedYear === undefined ? null : Number(typedYear)];
   if (first === second || Math.max(first, second) > 12 || Math.min(first, second) === 0)
     return { year, month: Math.min(first, second), day: Math.max(first, second) };
   const spell = (day: number, month: number): string => `${day} ${monthNames[month - 1]} ${year ?? ""}`.trim();
-  return refuse(
-    "bad-argument",
+  return refuseValue(
+    text,
     `“${text}” is ambiguous: it can be ${spell(first, second)} or ${spell(second, first)}.`,
     "Write the month's name, or the year first, like 2026-12-21.",
   );

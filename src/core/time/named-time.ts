@@ -1,7 +1,7 @@
 // Parses a date or a time that begins or ends a period: `9am`, `yesterday 17:00`, `last night`, `2026-12-21T14:00Z`.
 // It needs no clock. `occurrences.ts` finds out when that was.
 
-import { isRefusal, type Refusal, refuse } from "../refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue } from "../refusal.ts";
 import { dayMs, hourMs, minuteMs } from "./duration.ts";
 import { type NamedDays, parseNamedDays } from "./named-days.ts";
 import { isZone } from "./zone.ts";
@@ -101,7 +101,7 @@ function readClock(text: string, part: Hours | undefined): number | Refusal {
   const hours = half === undefined ? Number(hour) : (Number(hour) % 12) + (half === "p" ? 12 : 0);
   const ms = hours * hourMs + Number(minute) * minuteMs + Math.floor(Number(second) * 1_000);
   if (ms > dayMs || Number(minute) > 59 || Number(second) >= 60 || (half !== undefined && Number(hour) > 12))
-    return refuse("bad-argument", `There is no time of day “${text}”.`, "Write it like 14:30 or 2:30pm.");
+    return refuseValue(text, `There is no time of day “${text}”.`, "Write it like 14:30 or 2:30pm.");
   const readings = [ms, ms + dayMs, ...(half === undefined ? [ms + dayMs / 2] : [])];
   return readings.find((at) => part !== undefined && at >= part.from && at <= part.until) ?? ms;
 }
@@ -118,5 +118,5 @@ function readZone(text: string): string | null | Refusal {
       `The time zone ${zone.toUpperCase()} is an abbreviation, and those are ambiguous.`,
       hint,
     );
-  return isZone(zone) ? zone : refuse("bad-argument", `Unknown time zone “${text}”.`, hint);
+  return isZone(zone) ? zone : refuseValue(text, `Unknown time zone “${text}”.`, hint);
 }

@@ -1,7 +1,7 @@
 // Finds when a named time was. “Monday” and “21 December” come again and again, so another time decides which is meant.
 // Days are counted in wall time, which has no daylight saving. Only the result becomes a timestamp.
 
-import { type Refusal, refuse } from "../refusal.ts";
+import { type Refusal, refuseValue } from "../refusal.ts";
 import { dayMs, minuteMs } from "./duration.ts";
 import type { NamedDays } from "./named-days.ts";
 import type { NamedTime } from "./named-time.ts";
@@ -47,7 +47,7 @@ export function latestOccurrence(time: NamedTime, { ms, zone }: Reference): Time
     if (findCycle(time) === null || (isLast ? days.until <= wall : start < wall + minuteMs))
       return toTimeSpan(time, days, zone);
   }
-  return refuse("bad-argument", `“${time.text}” does not exist.`, "Check the date.");
+  return refuseValue(time.text, `“${time.text}” does not exist.`, "Check the date.");
 }
 
 /** The occurrence in the reference's own cycle, and that in the next one. */
@@ -101,13 +101,13 @@ function toTimeSpan(time: NamedTime, days: WallSpan, defaultZone: string): TimeS
   const weekday = isoWeekday(days.from);
   if (time.days?.kind === "date" && (time.days.weekday ?? weekday) !== weekday) {
     const message = `“${text}” does not exist: ${new Date(days.from).toISOString().slice(0, 10)} is a ${weekdayNames[weekday - 1]}.`;
-    return refuse("bad-argument", message, "Check the date.");
+    return refuseValue(text, message, "Check the date.");
   }
   const [from, until] = hours === null ? [days.from, days.until] : [days.from + hours.from, days.from + hours.until];
   const fromMs = firstMomentAt(from, zone);
   if (from === until && wallTimeAt(fromMs, zone) !== Math.floor(from / minuteMs) * minuteMs)
-    return refuse(
-      "bad-argument",
+    return refuseValue(
+      text,
       `“${text}” does not exist in ${zone}: the clocks skip it.`,
       "Give the hour before or after.",
     );

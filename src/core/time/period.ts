@@ -1,6 +1,6 @@
 // Turns `--since` and `--until` into the period that a read covers.
 
-import { isRefusal, type Refusal, refuse } from "../refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue } from "../refusal.ts";
 import { dayMs, formatDuration, hourMs } from "./duration.ts";
 import { monthNames } from "./named-days.ts";
 import type { NamedTime } from "./named-time.ts";
@@ -107,8 +107,8 @@ function findFollowing(time: NamedTime, start: TimeSpan, { now, zone }: Here): E
 }
 
 const refuseFuture = ({ text }: NamedTime, { now, zone }: Here): Refusal =>
-  refuse(
-    "bad-argument",
+  refuseValue(
+    text,
     `“${text}” is in the future: it is now ${formatMoment(now, zone)} in ${zone}.`,
     "Give an earlier time.",
   );

@@ -2,18 +2,26 @@
 
 import { getOwn } from "../get-own.ts";
 import type { Refusal } from "../refusal.ts";
-import { isRefusal, refuse } from "../refusal.ts";
+import { isRefusal, refuseValue, withWrongValue } from "../refusal.ts";
 import { parseDuration } from "../time/duration.ts";
-import type { ArgsOf, Params } from "./params.ts";
+import type { ArgsOf, Param, Params } from "./params.ts";
 
 /** Parses `90s`, `15m`, `1h30m` or `3d` into milliseconds. Other spellings are refused, because they could be ambiguous. */
 export function readDuration(text: string): number | Refusal {
   return (
     parseDuration(text) ?? {
-      ...refuse("bad-argument", `“${text}” is not a duration.`, "Write it like 90s, 15m, 2h or 3d."),
+      ...refuseValue(text, `“${text}” is not a duration.`, "Write it like 90s, 15m, 2h or 3d."),
       placeholder: "DURATION",
     }
   );
+}
+
+/** A refused word or flag is wrong as a whole, unless its refusal names a part. Pairs and free text may hold a secret. */
+export function readArg(param: Param<unknown>, text: string | undefined): unknown {
+  const value = param.read(text);
+  if (!isRefusal(value) || value.code !== "bad-argument") return value;
+  const isOneValue = (param.place === "word" || param.place === "flag") && !param.isKeyValues;
+  return isOneValue ? withWrongValue(value.wrongValue ?? text, value) : value;
 }
 
 /** Reads every parameter of a verb; the first refusal wins. Targets are handed in, resolved. */
@@ -24,7 +32,7 @@ export function readArgs<P extends Params>(
 ): ArgsOf<P> | Refusal {
   const args: Record<string, unknown> = Object.create(null) as Record<string, unknown>;
   for (const [name, param] of Object.entries(params)) {
-    const value = param.place === "target" ? targets[name] : param.read(getOwn(typed, name));
+    const value = param.place === "target" ? targets[name] : readArg(param, getOwn(typed, name));
     if (isRefusal(value)) return value;
     args[name] = value;
   }

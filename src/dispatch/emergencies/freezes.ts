@@ -9,7 +9,7 @@ import type { CalendarWindow, Freezes, ReadFreezes } from "../../core/ports/free
 import type { Job, Store } from "../../core/ports/store.ts";
 import { parseKnownClusters } from "../../core/records/stored-clusters.ts";
 import { readStoredFreezes } from "../../core/records/stored-freezes.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue } from "../../core/refusal.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
 import { freezesAtTarget } from "../decide/freezes-at-target.ts";
@@ -50,8 +50,8 @@ function windowOfCalendar(calendars: readonly Calendar[], name: string, now: num
   const found = calendars.find((calendar) => calendar.name === name);
   const names = calendars.map((calendar) => calendar.name);
   if (found === undefined)
-    return refuse(
-      "bad-argument",
+    return refuseValue(
+      name,
       `Nothing was frozen: there is no calendar named “${name}”.`,
       names.length > 0
         ? `Calendars: ${names.join(", ")}.`

@@ -2,7 +2,7 @@
 // It uses the bot's own rights, because the requester has none there yet.
 
 import type { Clusters } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { isBuiltInKind, meansNamespace } from "./kind-names.ts";
@@ -63,12 +63,15 @@ function parseScope(clusters: Clusters, query: TargetQuery, text: string): Typed
 }
 
 function refuseObject(query: TargetQuery, namespace: string | null): Refusal {
-  return refuse(
-    "wrong-kind",
-    `“${query.text}” is one object, and ${query.verb} works on a whole namespace or cluster.`,
-    namespace === null
-      ? `Name a namespace or cluster. Examples: \`/ops help ${query.verb}\``
-      : `For its namespace: \`/ops ${query.commandWith(`${namespace}/`)}\``,
+  return withWrongValue(
+    query.text,
+    refuse(
+      "wrong-kind",
+      `“${query.text}” is one object, and ${query.verb} works on a whole namespace or cluster.`,
+      namespace === null
+        ? `Name a namespace or cluster. Examples: \`/ops help ${query.verb}\``
+        : `For its namespace: \`/ops ${query.commandWith(`${namespace}/`)}\``,
+    ),
   );
 }
 
@@ -121,6 +124,7 @@ async function noSuchNamespace(
         : "Check the spelling with its owner. Only names that you may see are suggested.",
       choices(query, near),
     ),
+    wrongValue: namespace,
     guesses: near,
     placeholder: "NAMESPACE",
   };

@@ -3,7 +3,7 @@
 import { fullName, type ObjectRef, typedName } from "../../core/kube/kube.ts";
 import { distinctBy } from "../../core/lists.ts";
 import type { ClusterInfo, Clusters } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { rolloutResource, takesRollouts } from "../../kubernetes/argo-rollout.ts";
@@ -27,6 +27,7 @@ export function noSuchCluster(name: string, all: readonly ClusterInfo[]): Refusa
       `There is no cluster “${name}”.`,
       near === undefined ? list : `Did you mean ${near}? ${list}`,
     ),
+    wrongValue: name,
     guesses: near === undefined ? [] : [near],
     placeholder: "CLUSTER",
   };
@@ -46,11 +47,14 @@ export function noSuchNamespace(
   const isScope = query.spec.scope === "object-or-scope";
   const rest = isScope ? "" : (query.text ?? "").replace(/^[^:/]+:/, "").replace(`${name}/`, "");
   const commands = scopes.map((scope) => query.commandWith(`${scope}${rest}`));
-  return refuse(
-    "no-such-namespace",
-    `There is no namespace “${name}” in ${clusters.join(", ")}.`,
-    scopes.length > 0 ? `Did you mean ${orCommands(commands)}?` : "List them: `/ops get namespaces`",
-    isScope ? scopes.map((scope) => ({ label: scope, command: query.commandWith(scope) })) : [],
+  return withWrongValue(
+    name,
+    refuse(
+      "no-such-namespace",
+      `There is no namespace “${name}” in ${clusters.join(", ")}.`,
+      scopes.length > 0 ? `Did you mean ${orCommands(commands)}?` : "List them: `/ops get namespaces`",
+      isScope ? scopes.map((scope) => ({ label: scope, command: query.commandWith(scope) })) : [],
+    ),
   );
 }
 
@@ -107,13 +111,16 @@ export async function notFound(
   const [onlyKind, ...otherKinds] = query.spec.kinds.map(withoutGroup);
   const kind = parts.kind ?? (otherKinds.length === 0 ? onlyKind?.replace(/s$/, "") : undefined);
   const message = `There is no ${known ? "namespace or workload" : (kind ?? "workload")} named “${parts.name}” in ${where.join(", ")}.`;
-  return refuse(
-    "no-such-target",
-    message,
-    names.length > 0
-      ? `Did you mean ${orCommands(choices(query, names.slice(0, 2)).map(({ command }) => command))}?`
-      : nextStepHint(query, parts, kind),
-    choices(query, names),
+  return withWrongValue(
+    parts.name ?? undefined,
+    refuse(
+      "no-such-target",
+      message,
+      names.length > 0
+        ? `Did you mean ${orCommands(choices(query, names.slice(0, 2)).map(({ command }) => command))}?`
+        : nextStepHint(query, parts, kind),
+      choices(query, names),
+    ),
   );
 }
 

@@ -1,7 +1,7 @@
 // Parses and formats a target of the form `[cluster:][namespace/][kind/]name`.
 import { exactName } from "../../core/kube/kube.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import { refuse } from "../../core/refusal.ts";
+import { refuseValue } from "../../core/refusal.ts";
 import type { Target } from "../../core/verbs/params.ts";
 
 export interface TargetParts {
@@ -43,8 +43,8 @@ export function readTarget(typed: string, isKind: (word: string) => boolean): Ta
     case 3:
       return { cluster, namespace: first, kind: second, name: third };
     default:
-      return refuse(
-        "bad-argument",
+      return refuseValue(
+        text,
         `“${text}” has too many parts for a target.`,
         "Write it as CLUSTER:NAMESPACE/KIND/NAME. Only NAME is always needed.",
       );
@@ -52,8 +52,8 @@ export function readTarget(typed: string, isKind: (word: string) => boolean): Ta
 }
 
 function badName(text: string, part: string): Refusal {
-  return refuse(
-    "bad-argument",
+  return refuseValue(
+    visible(text),
     part === text
       ? `“${visible(text)}” is not a valid name in Kubernetes.`
       : `“${visible(text)}” has a part that is not a valid name: “${visible(part)}”.`,

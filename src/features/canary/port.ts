@@ -22,6 +22,7 @@ export function canariesPort(deps: Deps, person: Person): Canaries {
             `${cluster} has no Prometheus${instance === undefined ? "" : ` “${instance}”`}, so the bot can't check a canary.`,
             "The bot's admin can add one to the configuration.",
           ),
+          wrongValue: instance,
           byOthers: true,
         };
       const mixed = checkOneCluster(server.title, narrowToCluster(server.clusterScope, cluster));

@@ -125,7 +125,7 @@ const nameRefusalCodes: readonly RefusalCode[] = [
 function findField(
   { action }: Parsed,
   { submitted, values }: { readonly submitted: FormValues; readonly values: FormValues },
-  { code, message, instead = [] }: Refusal,
+  { code, wrongValue, instead = [] }: Refusal,
 ): string | undefined {
   const shown = allQuestions(action).filter(({ key }) => Object.hasOwn(submitted, key));
   const isAboutReason = code === "reason-required" || code === "reason-pattern";
@@ -138,7 +138,7 @@ function findField(
     shown.find(
       ({ picker }) => nameRefusalCodes.includes(code) && (picker.kind === "name" || picker.kind === "place"),
     ) ??
-    shown.find(({ key }) => key !== "reason" && message.includes(`“${values[key]}”`)) ??
+    shown.find(({ key }) => key !== "reason" && key in values && values[key] === wrongValue) ??
     shown.find(({ key, picker }) => code === "already-so" && key in values && picker.kind === "revision") ??
     shown.find(({ key }) => showsPresentValue(action, key) && key in values) ??
     shown.find(({ picker }) => picker.kind !== "person");

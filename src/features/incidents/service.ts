@@ -2,7 +2,7 @@
 
 import type { Service } from "../../core/records/incident-status.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import { isRefusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import {
   channelDefaults,
@@ -62,11 +62,12 @@ export async function namedService(
   const cluster = parts.cluster ?? place.cluster;
   if (cluster !== null && (isUnknown || parts.namespace !== null || commandContext.isPressed === true))
     return { cluster, namespace: parts.namespace ?? place.namespace, name: parts.name };
-  return refuse(
+  const refusal = refuse(
     found?.code ?? "cluster-unreachable",
     found?.message ?? `No cluster said what “${text}” is.`,
     "Write it as CLUSTER:NAMESPACE/NAME.",
   );
+  return withWrongValue(found === null ? text : found.wrongValue, refusal);
 }
 
 type DefaultPlace = Pick<DefaultScope, "cluster" | "namespace">;

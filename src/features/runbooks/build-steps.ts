@@ -43,14 +43,14 @@ export function buildSteps(context: FillContext): readonly Step[] | Refusal {
 }
 
 export function stepRefusal(step: Pick<Step, "name" | "role">, given: Refusal): Refusal {
-  const { code, cause, message, hint } = given;
+  const { code, cause, message, hint, wrongValue } = given;
   // A missing parameter opens the form. An argument that a step lacks is for its author to fix.
   const refusal = refuse(
     code === "missing-argument" ? "bad-argument" : code,
     `Step “${stepTitle(step)}”: ${message}`,
     hint,
   );
-  return { ...refusal, ...adviceFactsOf(given), isOfStep: true, ...(cause && { cause }) };
+  return { ...refusal, ...adviceFactsOf(given), isOfStep: true, wrongValue, ...(cause && { cause }) };
 }
 
 interface StepFillContext extends FillContext {

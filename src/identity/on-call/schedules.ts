@@ -102,6 +102,7 @@ function noSuchSchedule(name: string, names: readonly string[]): Refusal {
       : `Schedules are ${names.join(", ")}.`;
   return {
     ...refuse("no-such-schedule", `There is no on-call schedule “${name}”.`, hint, choices),
+    wrongValue: name,
     cause: "no-such-name",
   };
 }

@@ -1,7 +1,7 @@
 // Parses and formats references to DataOS resources, given by -t, -w and -n or by an identifier.
 // Source: dataos.info, resources/manifest_attributes.
 
-import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue, withFixes } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { orThrow } from "../system/plugin/call.ts";
 
@@ -70,7 +70,7 @@ function readRef(input: DataosRefInput, { verb, only, isNameOptional }: DataosRe
     const hint = `Use -t with one of ${(near.length > 0 ? near : types).join(", ")}.`;
     // Another type means another resource, so a guess is offered only for a misspelt type.
     const [guess = "TYPE"] = types.includes(type) ? [] : nearest(type, only ?? types);
-    return withFixes([{ type: guess }], { ...refuse("bad-argument", message, hint), placeholder: "TYPE" });
+    return withFixes([{ type: guess }], { ...refuseValue(type, message, hint), placeholder: "TYPE" });
   }
   if (name === "" && isNameOptional !== true)
     return refuse(
@@ -80,7 +80,7 @@ function readRef(input: DataosRefInput, { verb, only, isNameOptional }: DataosRe
     );
   const invalidName = [name, workspace ?? ""].find((text) => text !== "" && !isName(text));
   if (invalidName !== undefined)
-    return refuse("bad-argument", `“${invalidName}” is not a name in DataOS.`, `A name has ${nameRule}.`);
+    return refuseValue(invalidName, `“${invalidName}” is not a name in DataOS.`, `A name has ${nameRule}.`);
   return { type, name, workspace: hasWorkspace(type) ? workspace || "public" : "" };
 }
 
@@ -91,15 +91,14 @@ function expandIdentifier({ identifier, id, ...input }: DataosRefInput): DataosR
   const [first, version, third, workspace] = text.split(text.includes("|") ? "|" : ":").map((part) => part.trim());
   const [name, type] = identifier === undefined ? [third, first] : [first, third];
   const forms = 'Write -i "NAME | VERSION | TYPE | WORKSPACE" or --id TYPE:VERSION:NAME:WORKSPACE.';
-  if (!name || !type || !/^v\d/.test(version ?? ""))
-    return refuse("bad-argument", `“${text}” is not an identifier.`, forms);
+  if (!name || !type || !/^v\d/.test(version ?? "")) return refuseValue(text, `“${text}” is not an identifier.`, forms);
   const parsed = { name, type, workspace: workspace || input.workspace };
   const conflictingKey = (["name", "type", "workspace"] as const).find(
     (key) => (input[key] ?? parsed[key]) !== parsed[key],
   );
   if (conflictingKey === undefined && (identifier === undefined || id === undefined)) return parsed;
-  return refuse(
-    "bad-argument",
+  return refuseValue(
+    text,
     `“${text}” and --${conflictingKey ?? "id"} name different resources.`,
     "Keep one of the two.",
   );

@@ -1,7 +1,7 @@
 // GitHub API client for one of the configured repositories.
 import { type Json, listAt } from "../../core/json/json.ts";
 import type { Gate } from "../../core/ports/pipelines.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import type { JsonAnswer, JsonApi, JsonRequest } from "../https/json.ts";
 import type { Credential } from "../system/github-app.ts";
 import type { Settings } from "./settings.ts";
@@ -38,7 +38,11 @@ export function chooseRepository(github: GitHub, requested: string | undefined):
     (repository) => requested === undefined || isSameName(repository, requested),
   );
   const hint = `Add --repo with one of ${repositories.join(", ")}.`;
-  if (name === undefined) return refuse("no-such-target", `The repository “${requested}” is not configured.`, hint);
+  if (name === undefined)
+    return withWrongValue(
+      requested,
+      refuse("no-such-target", `The repository “${requested}” is not configured.`, hint),
+    );
   return other === undefined
     ? repositoryClient(github, name)
     : refuse("ambiguous-target", "Several repositories are configured.", hint);

@@ -33,6 +33,7 @@ export const deploy = system.change({
           `The bot does not protect the environment “${args.environment}”.`,
           "The bot's admin can add it to “protects” of github-actions.",
         ),
+        wrongValue: args.environment,
         byOthers: true,
       };
     const found = await findRun(github, args);

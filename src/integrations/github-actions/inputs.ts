@@ -2,7 +2,7 @@
 // Source: GitHub's workflow syntax, on.workflow_dispatch.
 import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { FormField } from "../../core/ports/surface.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import { type Refusal, refuse, refuseValue } from "../../core/refusal.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { safeLine } from "./params.ts";
 
@@ -83,12 +83,12 @@ export function parseGivenValues(
   const given = new Map<string, string>();
   for (const pair of pairs) {
     const [, key, value = ""] = /^([\w-]+)=(.*)$/s.exec(pair) ?? [];
-    if (key === undefined) return refuse("bad-argument", `“${pair}” is not written as key=value.`, hint);
+    if (key === undefined) return refuseValue(pair, `“${pair}” is not written as key=value.`, hint);
     if (given.has(key)) return refuse("bad-argument", `The input ${key} is given twice.`, hint);
     if (!inputs.some(({ name }) => name === key))
       return {
-        ...refuse(
-          "bad-argument",
+        ...refuseValue(
+          key,
           `The workflow has no input “${key}”. It has ${inputs.map(({ name }) => name).join(", ") || "none"}.`,
           hint,
         ),
@@ -111,13 +111,13 @@ export function resolveValues(
     if (value === "" && isRequired) return refuse("missing-argument", `The input ${name} is missing.`, hint);
     if (value === "") continue;
     if (choices !== null && !choices.includes(value))
-      return refuse(
-        "bad-argument",
+      return refuseValue(
+        value,
         `The input ${name} must be one of ${choices.map(safeLine).join(", ")}, not “${value}”.`,
         hint,
       );
     if (type === "number" && !/^-?(0|[1-9]\d*)(\.\d+)?$/.test(value))
-      return refuse("bad-argument", `The input ${name} must be a number, not “${value}”.`, hint);
+      return refuseValue(value, `The input ${name} must be a number, not “${value}”.`, hint);
     values.push([name, value]);
   }
   return values;

@@ -1,6 +1,6 @@
 // Reads runs, jobs and refs from the GitHub API.
 import { type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import { chooseRepository, type GitHub, type Repository } from "./client.ts";
 import { safeLine } from "./params.ts";
 
@@ -116,7 +116,7 @@ export async function resolveCommit(repo: Repository, ref: string): Promise<stri
   let read = await repo.read(`/git/ref/${kind}/${name.map(encodeURIComponent).join("/")}`, what);
   if (!isRefusal(read) && textAt(read, "object", "type") === "tag")
     read = await repo.read(`/git/tags/${textAt(read, "object", "sha")}`, what);
-  if (isRefusal(read)) return read;
+  if (isRefusal(read)) return read.code === "no-such-target" ? withWrongValue(name.join("/"), read) : read;
   if (textAt(read, "object", "type") === "commit") return textAt(read, "object", "sha");
   return refuse("bad-argument", `“${ref}” does not point to a commit.`, "Name a branch with --ref.");
 }

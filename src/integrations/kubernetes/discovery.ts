@@ -53,6 +53,7 @@ export class Discovery {
     const hint = near.length === 0 ? "Use a kind from kubectl api-resources." : `Did you mean ${near.join(", ")}?`;
     return {
       ...refuse("no-such-kind", `Cluster ${this.#api.cluster} has no kind “${word}”.`, hint),
+      wrongValue: word,
       guesses: near,
       placeholder: "KIND",
     };

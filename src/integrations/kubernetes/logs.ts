@@ -6,7 +6,7 @@ import { holdsCommandOutput } from "../../core/kube/command-pods.ts";
 import { containerStatuses, listContainers } from "../../core/kube/containers.ts";
 import { withoutRows } from "../../core/messages/without-rows.ts";
 import type { LogQuery, LogText } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import { cleanLog, splitStamps } from "../../core/text/stamped-log.ts";
 import type { Api } from "./api.ts";
 import { LastLines } from "./last-lines.ts";
@@ -198,5 +198,8 @@ async function chooseContainer(api: Api, podPath: string, query: LogQuery): Prom
     );
   if (name !== undefined && names.includes(name)) return name;
   const message = `Pod ${query.pod} has no container “${name ?? ""}”.`;
-  return refuse("no-such-target", message, `Its containers are ${names.join(", ")}.`);
+  return withWrongValue(
+    name ?? undefined,
+    refuse("no-such-target", message, `Its containers are ${names.join(", ")}.`),
+  );
 }

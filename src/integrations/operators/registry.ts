@@ -2,7 +2,7 @@
 // Both are in one entry, so that one compare-and-set guards both.
 import { digestOf } from "../../core/json/digest.ts";
 import { isJsonObject, type JsonObject } from "../../core/json/json.ts";
-import { isRefusal, type Refusal, refuse, withCause } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withCause, withWrongValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { type Place, parseMessage, protocol } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
@@ -100,7 +100,10 @@ export function requireOperator(registry: Registry, name: string): RegisteredOpe
     registry.operators.map((operator) => operator.name),
   );
   const hint = near === undefined ? "List: `/ops operator get`" : `Did you mean \`/ops operator get ${near}\`?`;
-  return findOperator(registry, name) ?? refuse("no-such-target", `No operator “${name}” is registered.`, hint);
+  return (
+    findOperator(registry, name) ??
+    withWrongValue(name, refuse("no-such-target", `No operator “${name}” is registered.`, hint))
+  );
 }
 
 export const listDependents = ({ claims }: Registry, operator: string): readonly (readonly [string, Claim])[] =>

@@ -1,7 +1,7 @@
 // Finds operators' resources: all in a workspace, or one by name.
 
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Place, Row, State } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
@@ -50,6 +50,7 @@ export function requireServer(registry: Registry, name: string, typeName: string
     return refuse("ambiguous-target", `The operator ${name} has several types: ${names}.`, "Name one with --type.");
   return {
     ...refuse("no-such-kind", `The operator ${name} has no type “${typeName}”.`, `Its types: ${names}.`),
+    wrongValue: typeName,
     placeholder: "TYPE",
   };
 }
@@ -82,12 +83,15 @@ async function findUnclaimed(connected: Connected, { operators }: Registry, plac
   const found = listed.find((entry) => namesIn(entry).includes(place.name));
   if (found !== undefined) return found.server;
   const [name] = nearest(place.name, listed.flatMap(namesIn));
-  return refuse(
-    "no-such-target",
-    `There is no resource “${place.name}” in the workspace ${place.workspace}.`,
-    name === undefined
-      ? `List: \`/ops resource get -w ${place.workspace}\``
-      : `Did you mean \`/ops ${resourceCommand("get", { ...place, name })}\`?`,
+  return withWrongValue(
+    place.name,
+    refuse(
+      "no-such-target",
+      `There is no resource “${place.name}” in the workspace ${place.workspace}.`,
+      name === undefined
+        ? `List: \`/ops resource get -w ${place.workspace}\``
+        : `Did you mean \`/ops ${resourceCommand("get", { ...place, name })}\`?`,
+    ),
   );
 }
 

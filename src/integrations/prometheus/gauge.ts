@@ -1,7 +1,7 @@
 // Reads a query's current values, and a workload's request and error figures, from Prometheus.
 import { checkOneCluster } from "../../core/config/cluster-scope.ts";
 import type { Gauge } from "../../core/ports/gauge.ts";
-import { isRefusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, refuseValue } from "../../core/refusal.ts";
 import { hourMs } from "../../core/time/duration.ts";
 import { portForQuery } from "./in-view.ts";
 import { readNeighbours } from "./neighbours.ts";
@@ -20,8 +20,8 @@ export function gauge(port: Prometheus): Gauge {
       const result = await portForQuery(port, query).at(query, atMs);
       if (isRefusal(result)) return result;
       if (result.series.some(({ samples }) => samples.length > 1))
-        return refuse(
-          "bad-argument",
+        return refuseValue(
+          query,
           `“${query}” gives several values for one series.`,
           "Put its range in a function such as max_over_time(…).",
         );

@@ -1,6 +1,6 @@
 // Builds the named queries (errors, latency, cpu...) that people run on a workload or namespace without PromQL.
 
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue, withWrongValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Unit } from "../../core/text/value-text.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
@@ -93,7 +93,10 @@ export async function namedQuery(
 
 function configuredQuery(query: string, name: string, place: Place): NamedQuery | Refusal {
   if (place.workload === null && needsWorkload(query))
-    return refuse("missing-argument", `“${name}” is about one workload, not a namespace.`, "Name the workload.");
+    return withWrongValue(
+      name,
+      refuse("missing-argument", `“${name}” is about one workload, not a namespace.`, "Name the workload."),
+    );
   const needs = "The query is the configuration's own.";
   return { query: fillTemplate(query, place), description: name, unit: unitOfQuery(query), limit: null, needs };
 }
@@ -111,8 +114,8 @@ function unknownQueryRefusal({ queries }: Prometheus, name: string, place: Place
   const all = [...builtIn, ...Object.keys(queries)];
   const near = nearest(name, all);
   const suggestions = near.map((similar) => `metrics ${similar} ${placeText(place)}`);
-  return refuse(
-    "bad-argument",
+  return refuseValue(
+    name,
     `There is no query called “${name}”.`,
     suggestions.length > 0 ? `Did you mean ${orCommands(suggestions)}?` : `There are ${all.join(", ")}.`,
   );

@@ -210,6 +210,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
               .map((entry) => entry.name)
               .join(", ")}.`,
           ),
+          wrongValue: name,
           cause: "no-such-name",
         };
       try {

@@ -3,7 +3,7 @@
 import { type ClusterView, narrowToCluster } from "../../core/config/cluster-scope.ts";
 import { pluginSystemName } from "../../core/config/plugins.ts";
 import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
-import { type Refusal, refuse, withFixes } from "../../core/refusal.ts";
+import { type Refusal, refuse, withFixes, withWrongValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { SystemPlace } from "../../core/verbs/context.ts";
 import { flag, type Param, type Target, targetCluster } from "../../core/verbs/params.ts";
@@ -60,7 +60,10 @@ export function chooseInstance(
   const known = system.startsWith(pluginSystemName("")) ? all[0]?.clusterScope?.known : undefined;
   // A misspelt cluster would choose the server that names none.
   if (cluster !== undefined && known?.includes(cluster) === false)
-    return refuse("no-such-cluster", `There is no cluster “${cluster}”.`, `Clusters are ${known.join(", ")}.`);
+    return withWrongValue(
+      cluster,
+      refuse("no-such-cluster", `There is no cluster “${cluster}”.`, `Clusters are ${known.join(", ")}.`),
+    );
   const names = all.map(({ name }) => name);
   if (instance !== undefined)
     return all.find(({ name }) => name === instance) ?? unknownInstance(title, instance, names);
@@ -98,6 +101,6 @@ function unknownInstance(title: string, typedName: string, names: readonly strin
   const hint = `Add --instance ${(near.length > 0 ? near : names).join(" or ")}.`;
   return withFixes(
     (near.length > 0 ? near : names).map((instance) => ({ instance })),
-    refuse("no-such-system", `There is no ${title} “${typedName}”.`, hint),
+    withWrongValue(typedName, refuse("no-such-system", `There is no ${title} “${typedName}”.`, hint)),
   );
 }

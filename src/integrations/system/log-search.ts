@@ -1,6 +1,6 @@
 // The log search that all log systems share: discovers fields, and checks results for namespace and cluster.
 import type { LogLine, LogSearch, LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuseValue } from "../../core/refusal.ts";
 import { checkedCounts, checkedLines, checkedPatterns, linesThatFit } from "./log-checks.ts";
 import type { ConfiguredFields, Fields } from "./log-fields.ts";
 import type { Origin } from "./log-origin.ts";
@@ -97,8 +97,8 @@ export const isNamespaceName = (name: string): boolean => /^[a-z0-9]([a-z0-9-]{0
 /** In most log systems an empty name means every line that has none. */
 function checkQuery({ namespace, pods }: LogSearchQuery): Refusal | null {
   if ((namespace === null || isNamespaceName(namespace)) && pods !== "") return null;
-  return refuse(
-    "bad-argument",
+  return refuseValue(
+    namespace ?? undefined,
     `“${namespace}” is not the name of a namespace.`,
     "Name the namespace or the workload.",
   );

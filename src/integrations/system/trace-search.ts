@@ -4,7 +4,7 @@
 import { distinctBy } from "../../core/lists.ts";
 import type { LogSearchResult } from "../../core/ports/log-search.ts";
 import type { FoundTrace, FoundTraces, TraceSearch, TraceSearchQuery } from "../../core/ports/trace-search.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuseValue } from "../../core/refusal.ts";
 import { groupIntoTraces, isSpanInScope, namespaceKey, type StoredSpan, type Trace } from "./trace-spans.ts";
 
 export interface TraceSystemQuery extends TraceSearchQuery {
@@ -77,7 +77,7 @@ export function createTraceSearch(system: TraceSystem): Traces {
     async find(given, max) {
       const { service, operation, namespace } = given;
       if (namespace !== null && !/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(namespace))
-        return refuse("bad-argument", `“${namespace}” is not the name of a namespace.`, "Write it as -n NAMESPACE.");
+        return refuseValue(namespace, `“${namespace}” is not the name of a namespace.`, "Write it as -n NAMESPACE.");
       const toSystemName = (name: string): string => system.named?.(name) ?? name;
       const sought = {
         ...given,

@@ -36,6 +36,7 @@ export async function checkNamespace(cluster: Cluster, namespace: string): Promi
         ? `Did you mean ${near.map((name) => `-n ${name}`).join(" or ")}?`
         : `List them: \`/ops get namespaces --cluster ${cluster.info.name}\``,
     ),
+    wrongValue: namespace,
     guesses: near,
   };
 }

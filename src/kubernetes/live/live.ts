@@ -18,6 +18,7 @@ export function requireCluster(clusters: Clusters, name: string): Cluster | Refu
   const names = clusters.all().map((info) => info.name);
   return {
     ...refuse("no-such-cluster", `There is no cluster “${name}”.`, `Clusters are ${names.join(", ")}.`),
+    wrongValue: name,
     placeholder: "CLUSTER",
   };
 }

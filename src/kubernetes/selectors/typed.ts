@@ -3,7 +3,7 @@
 import { at, type Json, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { readSelector } from "../../core/kube/label-selector.ts";
 import type { Selectors } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import { maskFields } from "../../core/secrets/secret-fields.ts";
 import { type ArgsOf, parsedListFlag } from "../../core/verbs/params.ts";
 import { createRedactor, hiddenMark } from "../print/redact.ts";
@@ -37,10 +37,13 @@ function readFieldSelector(typed: string): string | Refusal {
   const text = typed.replaceAll(/=(["'])([^"']*)\1/g, "=$2").replaceAll("\\!", "!");
   if (text.split(",").every((part) => /^[\w.-]{1,200}(?:!=|==?)[^=\\]*$/.test(part)))
     return checkNotHidden(fieldComparisons(text)) ?? text;
-  return refuse(
-    "bad-value",
-    `“${typed}” is not a field selector.`,
-    "Write it like status.phase!=Running,spec.nodeName=node-1.",
+  return withWrongValue(
+    typed,
+    refuse(
+      "bad-value",
+      `“${typed}” is not a field selector.`,
+      "Write it like status.phase!=Running,spec.nodeName=node-1.",
+    ),
   );
 }
 

@@ -34,12 +34,11 @@ export function withValues(parsed: Parsed, values: Values): readonly Parsed[] {
   return [result];
 }
 
-/** Each refusal names its value in quotes. That value is replaced by each of its guesses, or else by a word in capitals. */
+/** Replaces the wrong value by each of its guesses, or else by a word in capitals. */
 export function withValueFixed(parsed: Parsed, refusal: Refusal): readonly Parsed[] {
-  const { message, guesses = [], placeholder = "NAME", isOfStep } = refusal;
-  const value = /“([^”]+)”/u.exec(message)?.[1];
+  const { wrongValue: value = "", guesses = [], placeholder = "NAME", isOfStep } = refusal;
   // A step's text comes from the runbook, so the person can't retype it.
-  if (value === undefined || isOfStep) return [];
+  if (value === "" || isOfStep) return [];
   const { action, typed, cluster, namespace } = parsed;
   const places = Object.entries({ cluster, namespace, ...typed }).flatMap(([key, text]) =>
     // No guess changes what runs.

@@ -4,7 +4,7 @@ import { textAt } from "../../core/json/json.ts";
 import { exactName, type Kind, type ObjectRef } from "../../core/kube/kube.ts";
 import { distinctBy } from "../../core/lists.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue } from "../../core/refusal.ts";
 import { commandText } from "../../dispatch/resolve/command-text.ts";
 import { type Invoked, readInvocation } from "../../dispatch/resolve/invoke-again.ts";
 import { isBuiltInKind } from "../../dispatch/resolve/kind-names.ts";
@@ -78,7 +78,7 @@ async function findNamed(search: Search): Promise<Found> {
       commandWith,
     });
     if (isRefusal(found)) return found;
-    if (found.kind !== "object") return refuse("bad-argument", `“${text}” is no object.`, "Write it as KIND/NAME.");
+    if (found.kind !== "object") return refuseValue(text, `“${text}” is no object.`, "Write it as KIND/NAME.");
     objects.push(found.object);
   }
   return objects;

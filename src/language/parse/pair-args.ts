@@ -1,6 +1,6 @@
 // Takes the KEY=VALUE words out of a command before its flags are read, so that no value becomes a flag or a target.
 
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue } from "../../core/refusal.ts";
 import { checkNoSecretValues } from "../../core/secrets/secret-values.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import {
@@ -109,8 +109,8 @@ function checkKeywords({ params }: AnyAction, typed: Parsed["typed"], { pairs, o
     const text = typed[key] ?? "";
     if (!others.some((word) => word.toLowerCase() === after) || !/^[a-z]+$/.test(text) || !isRefusal(read(text)))
       continue;
-    return refuse(
-      "bad-argument",
+    return refuseValue(
+      after,
       `The word after “${after}” is not a valid ${params[key]?.usage}.`,
       `If these words belong to the value, use quotes: ${pairs.at(-1)?.key}='two words'. A reason goes after because.`,
     );

@@ -33,7 +33,11 @@ export function narrowToEnvironment(search: Search, parsed: Parsed, key: string)
     const message = `No cluster has the environment “${environment}”.`;
     const near = nearest(environment, names);
     const instead = (near.length > 0 ? near : names).map((name) => ({ [param]: name }));
-    return { ...refuse("not-promotable", message, `Environments: ${names.join(", ")}`), instead };
+    return {
+      ...refuse("not-promotable", message, `Environments: ${names.join(", ")}`),
+      wrongValue: environment,
+      instead,
+    };
   }
   if (parsed.cluster !== null || /^[^/]*:/.test(parsed.typed[key] ?? "")) return search;
   const cluster = infos.find(({ name }) => name === context.cluster)?.name ?? null;

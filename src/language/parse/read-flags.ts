@@ -1,6 +1,6 @@
 // Separates a command's flags from its other words, and refuses unknown or malformed flags.
 
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import { type Refusal, refuse, refuseValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { noUndoOfVerb } from "../../core/verbs/undo-if-worse.ts";
@@ -119,8 +119,8 @@ function checkValue(action: AnyAction, spec: Spec, value: string | undefined): R
     return refuse("missing-argument", `--${spec.name} needs a value.`, `Write it as --${spec.name} ${usage}.`);
   }
   if (!spec.takesValue && value !== undefined)
-    return refuse(
-      "bad-argument",
+    return refuseValue(
+      value,
       `--${spec.name} takes no value, but “${value}” was given.`,
       isOff(spec.name, value) ? "Leave it out." : `Write only --${spec.name}.`,
     );

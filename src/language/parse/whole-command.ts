@@ -1,9 +1,10 @@
 // Builds the hint for a missing or wrong argument: the whole command as typed, completed from an example.
 
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { findCommands, shownExample } from "../../core/verbs/command-text.ts";
 import type { Param } from "../../core/verbs/params.ts";
+import { readArg } from "../../core/verbs/read-args.ts";
 import { commandText } from "../../dispatch/resolve/command-text.ts";
 import { isBuiltInKind } from "../../dispatch/resolve/kind-names.ts";
 import type { Parsed } from "../../dispatch/resolve/parsed.ts";
@@ -22,7 +23,7 @@ export function withTargetHint(incomplete: Incomplete, key: string, refusal: Ref
   if (text === undefined && refusal.code === "missing-argument") {
     // In `drill start checkout`, the target took the place of the word that is really missing.
     const [first = "", param] = Object.entries(action.params)[0] ?? [];
-    const word = param?.place === "word" && typed[first] !== undefined ? param.read(typed[first]) : null;
+    const word = param?.place === "word" && typed[first] !== undefined ? readArg(param, typed[first]) : null;
     if (isRefusal(word)) return word;
     const message = `${action.name} needs a target (${action.params[key]?.summary ?? ""}).`;
     return refuse("missing-argument", message, exampleText(incomplete));
@@ -67,7 +68,7 @@ export function withWholeCommand(incomplete: Incomplete, refusal: Refusal): Refu
   );
   const [command = ""] = findCommands(whole);
   if (whole !== `\`/ops ${command}\`` || isRefusal(parse(command, new Map([[action.name, action]])))) return refusal;
-  return refuse(refusal.code, refusal.message, `${hint} Type ${whole}`.trim());
+  return withWrongValue(refusal.wrongValue, refuse(refusal.code, refusal.message, `${hint} Type ${whole}`.trim()));
 }
 
 function wholeCommand(incomplete: Incomplete, overrides: Readonly<Record<string, string>> = {}): string {

@@ -6,7 +6,7 @@ import { fullName } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { Edit } from "../../../core/records/edit.ts";
 import type { Draft } from "../../../core/records/plan.ts";
-import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { visible } from "../../../core/text/visible.ts";
@@ -18,8 +18,8 @@ import { plainKey } from "./in-files.ts";
 /** Source: k8s.io/apimachinery pkg/util/validation (IsConfigMapKey). */
 export function checkKey(key: string): Refusal | null {
   if (/^(?!\.$|\.\.)[\w.-]{1,253}$/.test(key)) return null;
-  return refuse(
-    "bad-argument",
+  return refuseValue(
+    oneLine(key, 80),
     `“${oneLine(key, 80)}” can't be a key of a ConfigMap.`,
     "A key has up to 253 letters, digits, dashes, underscores and dots, and does not begin with two dots.",
   );

@@ -3,7 +3,7 @@
 import { type Json, type JsonObject, textAt } from "../../../core/json/json.ts";
 import { containerEntries } from "../../../core/kube/containers.ts";
 import { type FieldPath, podSpecPath } from "../../../core/records/edit.ts";
-import { type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
+import { type Refusal, refuseValue, withFixes } from "../../../core/refusal.ts";
 import { matchesWildcard } from "../../../core/text/glob.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import { parsedListFlag } from "../../../core/verbs/params.ts";
@@ -53,7 +53,7 @@ export function chooseContainers(
   }));
   const hint = `Its containers: ${names.join(", ") || "none"}.`;
   const refusal = {
-    ...refuse("bad-argument", `${workload} has no container “${unknown}”.`, hint),
+    ...refuseValue(unknown, `${workload} has no container “${unknown}”.`, hint),
     placeholder: "CONTAINER",
   };
   return fixes.length === 0 ? refusal : withFixes(fixes, refusal);

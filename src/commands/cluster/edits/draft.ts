@@ -7,7 +7,7 @@ import { fullName } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import { type Edit, type FieldPath, invertEdits, startsWith } from "../../../core/records/edit.ts";
 import type { Draft, Invocation } from "../../../core/records/plan.ts";
-import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { isApplied, valueAt } from "../../../kubernetes/edits.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
@@ -93,7 +93,7 @@ function checkParents(object: JsonObject, paths: readonly FieldPath[], subject: 
       if (names.includes(step.name)) continue;
       const list = String(path[index - 1]);
       const missing = list === "containers" ? `container “${step.name}”` : `“${step.name}” in ${list}`;
-      return refuse("bad-argument", `${subject} has no ${missing}.`, `Its ${list}: ${names.join(", ") || "none"}`);
+      return refuseValue(step.name, `${subject} has no ${missing}.`, `Its ${list}: ${names.join(", ") || "none"}`);
     }
   return null;
 }

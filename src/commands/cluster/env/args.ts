@@ -3,7 +3,7 @@
 import type { Json } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { Assignment } from "../../../core/policy/edited.ts";
-import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
 import { checkNoSecretValues } from "../../../core/secrets/secret-values.ts";
 import type { AttachedValue } from "../../../core/verbs/action.ts";
 import { type KeyValue, optionalKeyValues, withPrefix } from "../../../core/verbs/key-values.ts";
@@ -62,8 +62,8 @@ export function checkArgs({ target, variables, from, keys, prefix }: EnvArgs): R
     );
   const wrong = variables?.find(({ key, value }) => value !== null && !variableNamePattern.test(key));
   if (wrong !== undefined)
-    return refuse(
-      "bad-argument",
+    return refuseValue(
+      wrong.key,
       `“${wrong.key}” is not a valid name for a variable.`,
       "A name has letters, digits, _, - and dots, and does not begin with a digit.",
     );

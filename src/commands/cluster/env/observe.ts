@@ -5,7 +5,7 @@ import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import type { PastChanges } from "../../../core/ports/past-changes.ts";
 import { objectChanges } from "../../../core/records/plan.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
 import { isNamedSecret } from "../../../core/secrets/hidden-value.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
@@ -111,7 +111,7 @@ async function findKeys(
   const [near] = nearest(unknown, keys, 1);
   const hint = near === undefined ? `Its first keys: ${keys.slice(0, 20).join(", ")}.` : `Did you mean ${near}?`;
   return {
-    ...refuse("bad-argument", `${name} has no key “${unknown}”.`, hint),
+    ...refuseValue(unknown, `${name} has no key “${unknown}”.`, hint),
     guesses: near === undefined ? [] : [near],
     placeholder: "KEY",
   };

@@ -3,7 +3,7 @@
 import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Ports } from "../../../core/ports/index.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
 import { parsedFlag, parsedListFlag } from "../../../core/verbs/params.ts";
 import { requireCluster } from "../../../kubernetes/live/live.ts";
 
@@ -48,7 +48,7 @@ export const keysFlag = parsedListFlag(
     const wrong = keys.find((key) => !/^[\w.-]{1,253}$/.test(key));
     if (wrong === undefined) return keys;
     return {
-      ...refuse("bad-argument", `“${wrong}” is not a key.`, "A key has letters, digits, _, - and dots."),
+      ...refuseValue(wrong, `“${wrong}” is not a key.`, "A key has letters, digits, _, - and dots."),
       placeholder: "KEY",
     };
   },

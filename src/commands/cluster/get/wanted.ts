@@ -2,7 +2,7 @@
 
 import type { Kind } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
 import { withKindChoices } from "../../../kubernetes/kind-choices.ts";
 import { type GetArgs, isTable, printsLabels } from "./params.ts";
 
@@ -66,8 +66,8 @@ function pairUp(args: GetArgs): readonly Typed[] | Refusal {
       }))
     : kinds.flatMap((word) => (names ?? [undefined]).map((name) => ({ word, name })));
   if (pairs.every(({ name }) => name === undefined || !/^\.{0,2}$|[/%=\\]/.test(name))) return pairs;
-  return refuse(
-    "bad-argument",
+  return refuseValue(
+    [args.kind, args.name].join(" ").trim(),
     `get can't read “${[args.kind, args.name].join(" ").trim()}” as kinds and names.`,
     "Write `/ops get pods cart-0,cart-1 -n shop` or `/ops get deploy/checkout,svc/payments -n shop`",
   );

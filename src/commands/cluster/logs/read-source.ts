@@ -4,7 +4,7 @@ import { RE2JS } from "re2js";
 import { mapInSlices, yieldToEventLoop } from "../../../core/async/event-loop.ts";
 import { textAt } from "../../../core/json/json.ts";
 import type { Cluster, LogText } from "../../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuseValue } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { cleanLog, type StampedLog } from "../../../core/text/stamped-log.ts";
 import { withoutColours } from "../../../core/text/without-colours.ts";
@@ -50,8 +50,8 @@ export function compileGrep(pattern: string): Matcher | Refusal {
     const compiled = RE2JS.compile(pattern);
     return (line) => compiled.matcher(line).find();
   } catch (error) {
-    return refuse(
-      "bad-argument",
+    return refuseValue(
+      pattern,
       `--grep “${pattern}” is not a valid pattern: ${error instanceof Error ? error.message : "unknown"}.`,
       "Plain words always work. Put a backslash before . ( [ * + ?",
     );

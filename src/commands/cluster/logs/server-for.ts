@@ -1,6 +1,6 @@
 // Chooses which configured server, such as a log or trace system, a command should ask.
 import type { SystemInstance } from "../../../core/ports/systems.ts";
-import { type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
+import { type Refusal, refuse, withFixes, withWrongValue } from "../../../core/refusal.ts";
 
 export interface ServerQuery {
   readonly cluster: string | null;
@@ -45,5 +45,5 @@ export function chooseServer<Server extends SystemInstance & { readonly system: 
     return withFixes(fixes, refuse("ambiguous-target", `${matching.length} ${title}s could be meant.`, choices));
   const message =
     named === undefined ? `No ${title} is configured for ${cluster}.` : `No ${title} is called “${named}”.`;
-  return withFixes(fixes, refuse("no-such-system", message, choices));
+  return withFixes(fixes, withWrongValue(named, refuse("no-such-system", message, choices)));
 }

@@ -4,7 +4,7 @@ import { mapInSlices } from "../../../core/async/event-loop.ts";
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { Kind, KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue, withFixes } from "../../../core/refusal.ts";
 import { counted } from "../../../core/text/plural.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { podWorkloadKey } from "../../../kubernetes/pod-workload.ts";
@@ -132,7 +132,7 @@ function refuseNoContainer(pod: KubeObject, args: LogArgs, count: number): Refus
   const { name, container } = toSource(pod, args.container ?? defaultContainer(pod));
   const names = containerNames(pod);
   if (!names.includes(container))
-    return refuse("bad-argument", `${name} has no container “${container}”.`, `Its containers: ${names.join(", ")}`);
+    return refuseValue(container, `${name} has no container “${container}”.`, `Its containers: ${names.join(", ")}`);
   const message = `Container ${container} of ${name} has not restarted, so it has no earlier log.${count > 1 ? " No other of these pods has one." : ""}`;
   return withFixes(
     [{ previous: null }],

@@ -45,7 +45,8 @@ export function readAmounts(bound: Bound, text: string): readonly Amount[] | Ref
   const slips: readonly Omit<Slip, "meant">[] = [...comma, ...pairs.flatMap(({ slips }) => slips)];
   const [slip] = slips;
   if (slip === undefined) return checkOnce(bound, amounts) ?? amounts;
-  const refusal = { ...refuse("bad-argument", slip.message, slip.hint ?? ""), placeholder: slip.placeholder };
+  const { message, hint = "", wrongValue, placeholder } = slip;
+  const refusal = { ...refuse("bad-argument", message, hint), wrongValue, placeholder };
   const isFixed = pairs.every((pair) => pair.slips.every(({ meant }) => meant !== null));
   return isFixed ? withFixes([{ [bound]: formatAmounts(amounts) }], refusal) : refusal;
 }

@@ -6,6 +6,7 @@ import { parseQuantity } from "../../../kubernetes/quantity.ts";
 
 export interface Slip {
   readonly message: string;
+  readonly wrongValue?: string;
   readonly hint?: string;
   readonly meant: string | null;
   readonly placeholder?: string;
@@ -30,6 +31,7 @@ export function findNameSlip(name: string): Slip | null {
   return {
     message: `A container has no resource “${name}”.`,
     hint: "It has cpu, memory, ephemeral-storage, hugepages-SIZE, and devices such as nvidia.com/gpu.",
+    wrongValue: name,
     placeholder: "RESOURCE",
     meant: meant ?? null,
   };
@@ -59,6 +61,7 @@ export function findAmountSlip(resource: string, text: string): Slip | null {
   return {
     message: `“${text}” is not an amount of ${resource}.`,
     hint: `Write it like ${like}. 0 removes it.`,
+    wrongValue: text,
     placeholder: "AMOUNT",
     meant: null,
   };

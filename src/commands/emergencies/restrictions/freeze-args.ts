@@ -1,6 +1,6 @@
 // Normalises the arguments of `freeze`, such as “production for 2h” or “--until 18:00”.
 
-import { isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue, withFixes } from "../../../core/refusal.ts";
 import { dayMs, hourMs, parseDuration } from "../../../core/time/duration.ts";
 import { readEndTime } from "../../../core/time/end-time.ts";
 import { parseNamedDays } from "../../../core/time/named-days.ts";
@@ -144,8 +144,8 @@ function nextOccurrence(minute: number, now: number, zone: string): number | nul
 }
 
 function refuseMoment(text: string): Refusal {
-  return refuse(
-    "bad-argument",
+  return refuseValue(
+    text,
     `“${text}” is not a valid time.`,
     "Write it like 18:00 or 2026-11-24T08:00 (your time zone), or 2026-11-24T08:00Z. “tomorrow 9am” works too.",
   );

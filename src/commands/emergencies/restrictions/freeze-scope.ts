@@ -3,7 +3,7 @@
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { Catalogue } from "../../../core/ports/requests.ts";
 import type { FreezeScope } from "../../../core/records/freezes.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue, withWrongValue } from "../../../core/refusal.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 
 export interface FreezeScopeArgs {
@@ -49,8 +49,8 @@ async function readPlace(clusters: Clusters, word: string, others: readonly stri
     .filter((part, index) => part !== "" || index === 0);
   if (more.length > 0)
     return {
-      ...refuse(
-        "bad-argument",
+      ...refuseValue(
+        word,
         `A freeze takes an environment, a cluster, a namespace or a workload, not “${word}”.`,
         `Did you mean ${environmentOrCluster}/${namespace}?`,
       ),
@@ -88,7 +88,7 @@ async function refuseUnknownPlace(
       : nearest(environmentOrCluster, names);
   const hint =
     suggestions.length > 0 ? `Did you mean ${suggestions.join(" or ")}?` : `Choose ${names.join(", ")} or everything.`;
-  return { ...refuse("no-such-cluster", message, hint), guesses: suggestions };
+  return { ...refuse("no-such-cluster", message, hint), wrongValue: environmentOrCluster, guesses: suggestions };
 }
 
 /** Returns the environments whose clusters have a namespace of that name. */
@@ -125,6 +125,7 @@ async function checkNamespaceExists(clusters: Clusters, place: Place): Promise<R
       `Nothing was frozen: ${place.environment ?? place.cluster} has no namespace “${namespace}”.`,
       suggestions.length > 0 ? `Did you mean ${suggestions.join(" or ")}?` : "List them: `/ops get namespaces`",
     ),
+    wrongValue: namespace,
     guesses: suggestions,
   };
 }
@@ -170,6 +171,7 @@ function readVerbs(catalogue: Catalogue, names: readonly string[]): readonly str
         suggestions.length > 0 ? `Did you mean ${suggestions.join(" or ")}?` : `Choose from ${changeVerbs.join(", ")}.`;
       return {
         ...refuse("no-such-verb", `Nothing was frozen: “${word}” is not a command that changes something.`, hint),
+        wrongValue: word,
         guesses: suggestions,
         placeholder: "COMMAND",
       };
@@ -190,10 +192,9 @@ async function readKinds(clusters: Clusters, names: readonly string[]): Promise<
 }
 
 async function resolveKind(clusters: Clusters, word: string): Promise<string | Refusal> {
-  let refusal = refuse(
-    "no-such-kind",
-    `No cluster has a kind “${word}”.`,
-    "Write it as for kubectl, for example deployment.",
+  let refusal = withWrongValue(
+    word,
+    refuse("no-such-kind", `No cluster has a kind “${word}”.`, "Write it as for kubectl, for example deployment."),
   );
   for (const { name } of clusters.all()) {
     const kind = await clusters.get(name)?.kindOf(word);

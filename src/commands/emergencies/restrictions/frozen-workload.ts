@@ -6,7 +6,7 @@ import type { Ports } from "../../../core/ports/index.ts";
 import { formatFrozenWorkload, type StoredFreeze } from "../../../core/records/freezes.ts";
 import { settingChanges } from "../../../core/records/plan.ts";
 import { readStoredFreezes } from "../../../core/records/stored-freezes.ts";
-import { isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withFixes, withWrongValue } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { requireCluster } from "../../../kubernetes/live/live.ts";
 import { environmentsWithNamespace, type FreezeScopeArgs, readScope } from "./freeze-scope.ts";
@@ -68,13 +68,19 @@ async function findWorkload(
   if (failed !== undefined) return failed;
   const [only] = found.values();
   if (only === undefined)
-    return refuse("no-such-target", `Nothing was frozen: there is no workload “${word}”.`, "What runs: `/ops status`");
+    return withWrongValue(
+      word,
+      refuse("no-such-target", `Nothing was frozen: there is no workload “${word}”.`, "What runs: `/ops status`"),
+    );
   if (others.length > 0)
     return refuse("bad-argument", "A freeze of a workload takes no other name.", "Set one freeze for each.");
   if (found.size === 1) return only;
   return withFixes(
     [...found.keys()].map((scope) => ({ scope })),
-    refuse("ambiguous-target", `Nothing was frozen: ${found.size} workloads are named “${word}”.`, ""),
+    withWrongValue(
+      word,
+      refuse("ambiguous-target", `Nothing was frozen: ${found.size} workloads are named “${word}”.`, ""),
+    ),
   );
 }
 
@@ -112,7 +118,10 @@ export async function findWorkloadFreeze(
   const listed = found.map(({ name, scope, by }) => `${name} (on ${scope.clusters[0]}, by ${by.name})`);
   return withFixes(
     found.map(({ name }) => ({ name })),
-    refuse("ambiguous-target", `“${word}” has ${found.length} freezes: ${listed.join(", ")}.`, ""),
+    withWrongValue(
+      word,
+      refuse("ambiguous-target", `“${word}” has ${found.length} freezes: ${listed.join(", ")}.`, ""),
+    ),
   );
 }
 

@@ -5,7 +5,7 @@ import { draft } from "../../../changes/drafts/change.ts";
 import { listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { exactName, fullName } from "../../../core/kube/kube.ts";
 import type { Draft, Invocation, Undo } from "../../../core/records/plan.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
 import { formatDuration, hourMs } from "../../../core/time/duration.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { appTitle, isSyncing, safeLine, shortRevision, syncsByItself } from "../../../kubernetes/gitops/app.ts";
@@ -163,7 +163,7 @@ function chosenRevision({ object, ref }: App, input: string): readonly string[] 
       sources.length === 1
         ? "one revision"
         : `${sources.length} revisions, one for each source, with commas between them`;
-    return refuse("bad-argument", `${appTitle(object)} takes ${needs}. “${input}” is not that.`, hint);
+    return refuseValue(input, `${appTitle(object)} takes ${needs}. “${input}” is not that.`, hint);
   }
   const knownRevisions = [...syncedRevisions(object), comparedRevision(object)].map((joined) => joined.split(","));
   const chosen = parts.map((part, index) => {
@@ -176,7 +176,7 @@ function chosenRevision({ object, ref }: App, input: string): readonly string[] 
     const expectedForm = isChart
       ? "an exact chart version"
       : `a full commit hash or a commit in the history of ${ref.name}`;
-    return refuse("bad-argument", `“${part}” is not ${expectedForm}.`, hint);
+    return refuseValue(part, `“${part}” is not ${expectedForm}.`, hint);
   });
   return chosen.find(isRefusal) ?? chosen.filter((entry) => typeof entry === "string");
 }

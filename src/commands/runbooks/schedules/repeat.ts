@@ -7,7 +7,7 @@ import type { Calendar } from "../../../core/policy/policy.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import type { Repeat } from "../../../core/records/planned-runbook.ts";
 import type { Schedule } from "../../../core/records/run.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue, withWrongValue } from "../../../core/refusal.ts";
 import { dayMs } from "../../../core/time/duration.ts";
 import { firstMomentAt, momentText, toZonedTime } from "../../../core/time/zone.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
@@ -37,18 +37,22 @@ export async function dryRunSchedule(
     const suggestion = isRefusal(readTiming(corrected, zoneAndTime))
       ? `${formatScheduleCommand({ ...args, when: "WHEN" })}, with WHEN such as weekdays at 01:30 until 06:00.`
       : formatScheduleCommand({ ...args, when: corrected });
-    return refuse(timing.code, timing.message, `${timing.hint} Type ${suggestion}`);
+    return withWrongValue(args.when, refuse(timing.code, timing.message, `${timing.hint} Type ${suggestion}`));
   }
   const longestCommand = formatScheduleCommand({ ...args, ends: `${maxDays}d` });
   const endsAt =
     args.ends === undefined ? (before?.endsAt ?? now + defaultDays * dayMs) : readEnd(args.ends, timing.zone, now);
-  if (isRefusal(endsAt)) return refuse(endsAt.code, endsAt.message, `${endsAt.hint} Type ${longestCommand}`);
+  if (isRefusal(endsAt))
+    return withWrongValue(
+      endsAt.wrongValue,
+      refuse(endsAt.code, endsAt.message, `${endsAt.hint} Type ${longestCommand}`),
+    );
   const except = args.except ?? before?.except ?? null;
   const names = runbookService.calendars().map(({ name }) => name);
   if (except !== null && !names.includes(except))
     return {
-      ...refuse(
-        "bad-argument",
+      ...refuseValue(
+        except,
         `The policy has no calendar “${except}”.`,
         names.length > 0 ? `It has ${names.join(", ")}.` : "The bot's admin can add one under policy.calendars.",
       ),
@@ -56,8 +60,8 @@ export async function dryRunSchedule(
     };
   const times = nextFiveTimes({ timing, endsAt, except }, runbookService.calendars(), now);
   if (times.length === 0)
-    return refuse(
-      "bad-argument",
+    return refuseValue(
+      timing.words,
       `“${timing.words}” does not come before the schedule ends, ${momentText(endsAt, timing.zone)}.`,
       `Choose another time, or a later end: ${longestCommand}`,
     );
@@ -72,11 +76,7 @@ function readEnd(text: string, zone: string, now: number): number | Refusal {
   const isDay = !Number.isNaN(day) && new Date(day).toISOString().startsWith(text);
   const ms = isDay ? firstMomentAt(day + dayMs, zone) - now : readDuration(text.toLowerCase());
   if (isRefusal(ms))
-    return refuse(
-      "bad-argument",
-      `--ends must be a day or a duration, not “${text}”.`,
-      "Write it like 2027-01-31 or 60d.",
-    );
+    return refuseValue(text, `--ends must be a day or a duration, not “${text}”.`, "Write it like 2027-01-31 or 60d.");
   if (ms <= maxDays * dayMs) return now + ms;
   return refuse(
     "too-long",

@@ -4,7 +4,7 @@ import type { ClusterNames } from "../../../core/kube/access.ts";
 import { type Person, type PersonRef, toPersonRef } from "../../../core/person.ts";
 import type { People } from "../../../core/ports/people.ts";
 import type { Beneficiary, Credential, Grant, RoleConfig } from "../../../core/records/access.ts";
-import { isRefusal, type Refusal, refuse, withCause } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue, withCause } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { boundUser } from "./grant-overlap.ts";
 import type { Grants } from "./port.ts";
@@ -14,8 +14,8 @@ export function readPerson(text: string): string | Refusal {
   if (/^(me|myself)$/i.test(text)) return "me";
   const id = /^@?([UW][A-Z0-9]{2,})$/.exec(text)?.[1];
   if (id !== undefined) return id;
-  return refuse(
-    "bad-argument",
+  return refuseValue(
+    text,
     `“${text}” is not a Slack mention.`,
     "Type @ and pick the person from Slack's list, or write me for yourself.",
   );

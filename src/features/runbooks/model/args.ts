@@ -2,7 +2,7 @@
 
 import { parseRequestId } from "../../../core/ids.ts";
 import type { Refusal } from "../../../core/refusal.ts";
-import { isRefusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, refuse, refuseValue } from "../../../core/refusal.ts";
 import type { Runbook } from "../../../core/runbooks/runbook.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import type { SettleContext } from "../../../core/verbs/action.ts";
@@ -61,7 +61,7 @@ export function parsePairs(text: string, { name }: Runbook): ReadonlyMap<string,
   const hint = `Its parameters: \`/ops runbooks ${name}\``;
   for (const pair of text === "" ? [] : text.split(/ (?=[\w-]{1,64}=)/)) {
     const [, key, value = ""] = /^([\w-]+)=(.*)$/s.exec(pair) ?? [];
-    if (key === undefined) return refuse("bad-argument", `“${pair}” is not written as key=value.`, hint);
+    if (key === undefined) return refuseValue(pair, `“${pair}” is not written as key=value.`, hint);
     if (pairs.has(key)) return refuse("bad-argument", `The parameter ${key} is given twice.`, hint);
     pairs.set(key, value);
   }

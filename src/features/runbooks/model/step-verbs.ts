@@ -5,7 +5,7 @@ import type { JsonObject } from "../../../core/json/json.ts";
 import { textAt } from "../../../core/json/json.ts";
 import type { Call, Kind } from "../../../core/kube/kube.ts";
 import { collectionPath, fieldManager, fullName, kindTitle } from "../../../core/kube/kube.ts";
-import { isRefusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, refuse, refuseValue } from "../../../core/refusal.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import { defineChange } from "../../../core/verbs/action.ts";
@@ -42,8 +42,8 @@ export const createStep = defineChange({
     if (kind.kind === "Secret" && kind.group === "")
       return refuse("wrong-kind", `A runbook can't create the Secret ${name}.`, "Let a Job make it.");
     if (namespace !== null && !/^[a-z0-9][a-z0-9-]*$/.test(namespace))
-      return refuse(
-        "bad-argument",
+      return refuseValue(
+        namespace,
         `${kind.kind} ${name} needs a namespace, and “${namespace}” is none.`,
         "The runbook must name one.",
       );

@@ -1,6 +1,6 @@
 // Validates the values given for a runbook's parameters, and fills in the defaults.
 
-import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
 import { canonicalValue, checkParameterValue } from "../../../core/runbooks/parameter.ts";
 import type { Parameter, Runbook } from "../../../core/runbooks/runbook.ts";
 import { nearest } from "../../../core/text/nearest.ts";
@@ -25,8 +25,8 @@ export function readValues(
     if (text === undefined) continue;
     const problem = checkParameterValue(parameter, text);
     if (problem !== null)
-      return refuse(
-        "bad-argument",
+      return refuseValue(
+        displayValue(text),
         `${parameter.name} can't be “${displayValue(text)}”. It ${problem}.`,
         exampleHint(runbook, given),
       );
@@ -43,9 +43,13 @@ function refuseUnknownKey(runbook: DeclaredParameters, given: GivenValues, key: 
   const message = `Runbook ${runbook.name} has no parameter “${displayValue(key)}”.`;
   const [similarName] = nearest(key, names, 1);
   if (similarName === undefined)
-    return refuse("bad-argument", message, `It takes ${names.join(", ") || "none"}. ${exampleHint(runbook, given)}`);
+    return refuseValue(
+      displayValue(key),
+      message,
+      `It takes ${names.join(", ") || "none"}. ${exampleHint(runbook, given)}`,
+    );
   const corrected = new Map([[similarName, given.get(key) ?? ""], ...given]);
-  return refuse("bad-argument", message, `Did you mean ${similarName}? ${exampleHint(runbook, corrected)}`);
+  return refuseValue(displayValue(key), message, `Did you mean ${similarName}? ${exampleHint(runbook, corrected)}`);
 }
 
 /** Suggests the whole command, with the valid values kept and an example for each wrong or missing one. */

@@ -3,7 +3,7 @@
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
 import type { FormField } from "../../../core/ports/surface.ts";
-import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { textField } from "../params.ts";
@@ -76,7 +76,7 @@ export function parsePairs(text: string, hint: string): ReadonlyMap<string, stri
         `Word ${pairs.size + 1} of the values is not written as key=value.`,
         `Put a value with spaces in quotes. ${hint}`,
       );
-    if (pairs.has(key)) return refuse("bad-argument", `The field “${key}” is given twice.`, hint);
+    if (pairs.has(key)) return refuseValue(key, `The field “${key}” is given twice.`, hint);
     pairs.set(key, quoted ?? plain);
   }
   return pairs;
@@ -99,8 +99,8 @@ export function buildSpec(
       const keys = fields.map((field) => field.key);
       const [near] = nearest(key, keys);
       return {
-        ...refuse(
-          "bad-argument",
+        ...refuseValue(
+          key,
           `The spec has no field “${key}”.`,
           near === undefined ? `Its fields: ${keys.slice(0, 30).join(", ")}.` : `Did you mean ${near}?`,
         ),

@@ -38,9 +38,14 @@ const refusalShape = is.object({
 export function readRefusal(returned: unknown): Refusal | null {
   if (is.fieldOf(returned, "kind") !== "refusal") return null;
   const { code = "bad-argument", message, hint = "" } = refusalShape(returned, "refusal");
-  return message.trim() === ""
-    ? is.mustBe("refusal.message", "a sentence")
-    : { ...refuse(code, message, hint), ...(code === "target-unreachable" && { isRetryable: true }) };
+  if (message.trim() === "") return is.mustBe("refusal.message", "a sentence");
+  // The plugin API has no field for the value, so a plugin names it in quotes.
+  const wrongValue = /“([^”]+)”/u.exec(message)?.[1];
+  return {
+    ...refuse(code, message, hint),
+    ...(wrongValue && { wrongValue }),
+    ...(code === "target-unreachable" && { isRetryable: true }),
+  };
 }
 
 /** Reading can run the plugin's getters, so call this inside `callPlugin`. */
