@@ -2,7 +2,7 @@
 
 import type { FollowUp } from "../../../../core/records/follow-up.ts";
 import type { IncidentsConfig } from "../../../../core/records/incident.ts";
-import { type Refusal, refuse } from "../../../../core/refusal.ts";
+import { type Refusal, refuseValue } from "../../../../core/refusal.ts";
 import { dayMs, minuteMs } from "../../../../core/time/duration.ts";
 import { firstMomentAt, momentText } from "../../../../core/time/zone.ts";
 import type { IncidentActionContext } from "../step.ts";
@@ -24,8 +24,8 @@ export function readDue(
   const day = parseDay(typed.toLowerCase(), today, toUtcDay(from, config));
   if (day >= today && day <= today + 366 * dayMs) return firstMomentAt(day + dayMs - 60_000, config.timeZone);
   const problem = Number.isNaN(day) ? "not a date" : day < today ? "in the past" : "more than a year from now";
-  return refuse(
-    "bad-argument",
+  return refuseValue(
+    typed,
     `“${typed}” is ${problem}.`,
     `Write it like tomorrow, friday, 3d, 2w or ${dueText(now + 7 * dayMs, config)}.`,
   );
