@@ -30,7 +30,7 @@ test("verify says how many entries are intact, and exits 0", async (t) => {
   const { flags } = files(t);
   assert.deepEqual(await auditCommand(["verify", ...flags], nothing), {
     output:
-      "12 entries are intact, and 2 signed checkpoints cover them. The last is newer than every checkpoint: only the hash chain covers it.\n",
+      "12 entries are intact, and 2 signed checkpoints cover 11 of them. The last is newer than every checkpoint: only the hash chain covers it.\n",
     exitCode: 0,
   });
 });

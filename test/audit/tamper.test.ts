@@ -105,7 +105,7 @@ test("a log without a checkpoint is not called whole; one that outgrew its check
   );
   const some = await verifyLog({ lines, checkpoints: anchors.slice(0, 2), verifier: signer });
   assert.equal(some.ok, true);
-  assert.match(some.message, /16 entries are intact, and 2 signed checkpoints cover them. The last 5 are newer/);
+  assert.match(some.message, /16 entries are intact, and 2 signed checkpoints cover 11 of them. The last 5 are newer/);
 });
 
 test("law: a record's hash covers all that it says, and the same event gives the same record", () => {

@@ -93,7 +93,7 @@ test("while the bot runs, verify reads the log through it", async (t) => {
   const { file } = await withBot(t);
   assert.deepEqual(await runCli(["audit", "verify", "--config", file]), {
     code: 0,
-    out: "10 entries are intact, and 1 signed checkpoint covers them. The last 3 are newer than every checkpoint: only the hash chain covers them.\n",
+    out: "10 entries are intact, and 1 signed checkpoint covers 7 of them. The last 3 are newer than every checkpoint: only the hash chain covers them.\n",
     err: "",
   });
 });
@@ -181,7 +181,7 @@ test("a snapshot of a running bot's directory is verified where it lies, and not
   writeFileSync(file, configText({ dataDirectory: copy, checkpoints: outside }));
   const ran = await runCli(["audit", "verify", "--config", file]);
   assert.equal(ran.code, 0, ran.err);
-  assert.match(ran.out, /^10 entries are intact, and 1 signed checkpoint covers them/);
+  assert.match(ran.out, /^10 entries are intact, and 1 signed checkpoint covers 7 of them/);
   assert.deepEqual(readdirSync(copy), before);
   chmodSync(copy, 0o700);
 });

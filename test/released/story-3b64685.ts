@@ -27,7 +27,7 @@ export function story3b64685(opened: () => SavedDemo): void {
     const demo = opened();
     assert.match(
       await sendCommand(demo, ana, "audit verify"),
-      /10[5-9] entries are intact, and 6 signed checkpoints cover them/,
+      /10[5-9] entries are intact, and 6 signed checkpoints cover/,
     );
   });
 

@@ -10,7 +10,7 @@ const waits = (id: string, title: RegExp): Answer => [
 ];
 
 const answers: Readonly<Record<string, readonly Answer[]>> = {
-  "the audit log": [[ana, "audit verify", /2(5[5-9]|6\d) entries are intact, and [67] signed checkpoints cover them/]],
+  "the audit log": [[ana, "audit verify", /2(5[5-9]|6\d) entries are intact, and [67] signed checkpoints cover/]],
   "the resolved incident": [
     [ana, "incident show inc-1", /P2 search is slow \(resolved\)/, /Lead: ana/],
     [ana, "incident timeline inc-1", /ana: the index was rebuilt at 02:40/],
