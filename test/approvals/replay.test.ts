@@ -1,6 +1,7 @@
 // Tests replaying the audit log under another policy: which decisions differ, and which are weaker.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { asFreeze } from "../../src/approvals/freezes/manual-freezes.ts";
 import { describeDemands } from "../../src/approvals/quorum/demands.ts";
 import { recordedQuestion } from "../../src/approvals/simulate/recorded-question.ts";
 import { PolicyReplayer } from "../../src/approvals/simulate/replay.ts";
@@ -101,4 +102,16 @@ test("the new policy's own lists say who is in its groups; who came in by Slack'
   assert.equal(under([group("listed", ["U2"], null)], "listed"), "refused");
   assert.equal(under([group("slack", [], "@slack")], "slack"), "allowed");
   assert.equal(under([group("listed", ["U2"], null)], "slack"), "refused");
+});
+
+test("a freeze from chat is no difference, and one that the policy no longer has is weaker", () => {
+  const scope = { environments: [], clusters: [], namespaces: [], kinds: [], verbs: [] };
+  const by = { userId: "U1", name: "ana" };
+  const { reason } = asFreeze({ name: "fz-4k7m", scope, from: 0, until: 1, reason: "we migrate", by });
+  const weakerAfter = (says: string) => {
+    const frozen = record("request.refused", { ...refused("frozen").details, says });
+    return replay(makePolicy([asks(1)]), [frozen]).differing.map(({ isWeaker }) => isWeaker);
+  };
+  assert.deepEqual(weakerAfter(`Restart is blocked by a freeze: ${reason}`), []);
+  assert.deepEqual(weakerAfter("Restart is blocked by a freeze: the weekend"), [true]);
 });

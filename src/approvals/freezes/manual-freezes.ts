@@ -29,6 +29,9 @@ export function asFreeze({ name, scope, from, until, reason, by, window }: Store
   };
 }
 
+/** Whether a recorded refusal quotes the reason that `asFreeze` gives. The record has no other sign of it. */
+export const quotesManualFreeze = (says: string): boolean => / \(frozen by .+, until [\d-]+ [\d:]+ UTC\)/.test(says);
+
 /** The first freeze that blocks this question now. A dry run is treated as a real change. */
 export function findBlockingFreeze(policy: Policy, question: Question): Freeze | null {
   // Scheduled steps are checked against the freezes in force when they run.

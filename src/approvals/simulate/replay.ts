@@ -7,6 +7,7 @@ import type { Decision, Policy, PolicyRequester, Question } from "../../core/pol
 import type { AuditRecord } from "../../core/records/audit.ts";
 import { noIncidents } from "../../core/records/incident-powers.ts";
 import { readOldApprovalCount } from "../../core/records/old-sentences.ts";
+import { quotesManualFreeze } from "../freezes/manual-freezes.ts";
 import { decisionHeadline } from "../policy/explain.ts";
 import { decidePolicy } from "../policy/policy.ts";
 import { describeDemands } from "../quorum/demands.ts";
@@ -92,6 +93,8 @@ function recordedOutcome({ code, details }: AuditRecord): Outcome | null {
     const approvalCount = numberAt(details, readOldApprovalCount(needs), "approvalCount");
     return { kind: "approvals", approvalCount, description: `needs ${needs}`, demands };
   }
+  // A freeze that a person set is in no policy file, and holds under every one.
+  if (details.refusal === "frozen" && quotesManualFreeze(textAt(details, "says"))) return null;
   const isPolicyRefusal = [
     "denied-by-policy",
     "no-rule",
