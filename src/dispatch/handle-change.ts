@@ -146,7 +146,7 @@ export async function handleChange(
     deliveryKey: input.origin.deliveryKey,
     proposal: input.proposal,
     isTyped: true,
-    findCause: () => findCause(commandDeps, resolved),
+    findCause: () => findCause(commandDeps, resolved, plan),
   });
   if (isRefusal(request)) return recordedRefusal(commandDeps, parsed, sender, request);
   if ("waiting" in request)

@@ -224,6 +224,9 @@ test("a request that is typed in an incident carries its severity and the findin
     );
     assert.doesNotMatch(text, /no reason given/);
   }
+  await testEnv.slack.as(ana).command(room, "/ops", "rollback");
+  const offered = await testEnv.card(({ text }) => /^Roll back checkout.*waits/.test(text));
+  assert.doesNotMatch(await said(testEnv, offered, /Diagnosis \(/), /as background/);
 });
 
 test("Guarantee (incidents): An approver's copy of a card says nothing of an incident that has become private", async (t) => {

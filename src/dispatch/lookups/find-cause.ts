@@ -5,6 +5,7 @@
 import { exactName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { DiagnosedCause } from "../../core/records/diagnosed-cause.ts";
 import { serviceText } from "../../core/records/incident-status.ts";
+import type { Plan } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
 import { checkEverAllowed } from "../decide/ever-allowed.ts";
@@ -17,7 +18,11 @@ import type { DiagnoseAs } from "./finding-for-voter.ts";
  * Outside an incident, it finds only a cause for which this exact command was offered. A typed command has no finding
  * there, and costs nothing.
  */
-export async function findCause(commandDeps: CommandDeps, command: ResolvedCommand): Promise<DiagnosedFinding | null> {
+export async function findCause(
+  commandDeps: CommandDeps,
+  command: ResolvedCommand,
+  plan: Plan,
+): Promise<DiagnosedFinding | null> {
   const { input, invoked, commandContext } = command;
   const { incident, isPressed = false } = commandContext;
   // A button may have opened a form for what its command lacked.
@@ -25,7 +30,7 @@ export async function findCause(commandDeps: CommandDeps, command: ResolvedComma
   const [object] = Object.values(invoked.targets).flatMap((item) => (item.kind === "object" ? [item.object] : []));
   const key = object === undefined ? "" : objectKey(object);
   const offersIt = ({ cause }: DiagnosedFinding): boolean =>
-    cause.offers.some((offer) => isOffered(commandDeps, command, { offer, key }));
+    cause.offers.some((offer) => isOffered(commandDeps, command, { offer, key, plan }));
   const recalled = recallDiagnoses(commandDeps.deps, [input.text, key]);
   const service = incident?.service ?? null;
   const subject = service?.name == null ? null : serviceText(service);
@@ -46,7 +51,7 @@ export async function findCause(commandDeps: CommandDeps, command: ResolvedComma
 function isOffered(
   { deps }: CommandDeps,
   { input, parsed }: ResolvedCommand,
-  { offer, key }: { readonly offer: DiagnosedCause["offers"][number]; readonly key: string },
+  { offer, key, plan }: { readonly offer: DiagnosedCause["offers"][number]; readonly key: string; readonly plan: Plan },
 ): boolean {
   if (offer.command === input.text) return true;
   const offered = deps.language.parse(escapedText(offer.command), deps.verbs);
@@ -54,6 +59,8 @@ function isOffered(
   if (key === "" ? offered.cluster !== parsed.cluster : keyOfObject(offer.on) !== key) return false;
   return Object.entries(parsed.action.params).every(([name, { target, optional }]) => {
     const value = offered.typed[name];
+    // A rollback without `--to` is the offered one if it goes to the same revision.
+    if (name === "to" && plan.rollbackTitle !== undefined && value === String(plan.rollbackTitle.to)) return true;
     const isOpen = value === undefined && (!optional || parsed.action.present?.params.includes(name) === true);
     return (target !== undefined && key !== "") || value === parsed.typed[name] || isOpen;
   });
