@@ -154,6 +154,11 @@ test("unfreezing needs a second person, is asked for once, and wrong words chang
   );
   assert.match(await sendCommand(testEnv, eve, `unfreeze ${name} because me too`), /already asked for this/);
   assert.match(await sendCommand(testEnv, ana, "restart shop/one"), /frozen by eve/, "still frozen while it waits");
+  await testEnv.press(ben, card, "open-approve");
+  await testEnv.slack.waitForModal(ben);
+  const form = JSON.stringify(testEnv.slack.openModalOf(ben)?.view.blocks);
+  assert.match(form, /Freeze fz-\w+ ends early.*until: [\d-]+ [\d:]+ UTC/);
+  assert.doesNotMatch(form, /Setting freezes|: \d{13}/);
   await approve(testEnv, finn, card);
   await waitForCardText(testEnv, card, /is done and verified/);
   requestIn(await sendCommand(testEnv, ana, "restart shop/one"));

@@ -5,6 +5,7 @@ import { type Piece, time } from "../../core/messages/message.ts";
 import { isHalt } from "../../core/records/halt.ts";
 import type { SettingChange } from "../../core/records/plan.ts";
 import { visible } from "../../core/text/visible.ts";
+import { plainTime } from "../../core/time/plain-time.ts";
 import { withoutRunbookSecrets } from "../../kubernetes/redact-diff.ts";
 import { exactDiff } from "../../kubernetes/text-diff.ts";
 import type { ChangeDisplay } from "../change-view.ts";
@@ -47,6 +48,7 @@ function withoutFrozenWorkload(change: SettingChange): SettingChange {
 function renderParts(change: SettingChange): readonly Piece[] {
   if (isHalt(change.setting))
     return [{ kind: "text", text: [`Setting ${change.setting}: ${change.after === null ? "off" : "on"}`] }];
+  if (change.setting === "freezes") return [freezePart(change)];
   if (change.item !== undefined) return [itemPart(change)];
   const lines = settingDiff(change)
     .split("\n")
@@ -64,11 +66,24 @@ function itemPart({ setting, item, after }: SettingChange): Piece {
   return { kind: "text", text: until === 0 ? [message] : [message, " until ", time(until)] };
 }
 
+function freezePart({ item, before, after }: SettingChange): Piece {
+  const freeze = after ?? before;
+  const subject = `${at(freeze, "window") === undefined ? "Freeze" : "Upgrade window"} ${item}`;
+  const end = after === null ? "ends early. It was set to last until" : "lasts until";
+  return { kind: "text", text: [`${subject} ${end} `, time(numberAt(freeze, 0, "until")), "."] };
+}
+
 const settingLinesShown = 40;
 
 /** As YAML, line by line; "" when nothing changes. */
 function settingDiff({ setting, before, after }: SettingChange): string {
-  return exactDiff(setting, settingText(before), settingText(after));
+  const shown = setting === "freezes" ? freezeText : settingText;
+  return exactDiff(setting, shown(before), shown(after));
+}
+
+function freezeText(freeze: Json): JsonObject | null {
+  if (!isJsonObject(freeze)) return settingText(freeze);
+  return { ...freeze, from: plainTime(numberAt(freeze, 0, "from")), until: plainTime(numberAt(freeze, 0, "until")) };
 }
 
 function settingText(value: Json): JsonObject | null {
