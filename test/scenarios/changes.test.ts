@@ -163,14 +163,21 @@ test("a halt stops what is approved from starting; unhalt itself runs while halt
   const card = await cardOf(testEnv, requestIn(asked));
   await approve(testEnv, ben, card);
   assert.match(await waitForCardText(testEnv, card, /is approved but on hold/), why);
+  const waiting = await cardOf(testEnv, requestIn(await sendCommand(testEnv, ana, "scale payments 7")));
+  assert.match(await waitForCardText(testEnv, waiting, /waits/), why);
   // Not Ben, whose vote may be answered only now.
   assert.match(await sendCommand(testEnv, finn, `request ${idOf(card)}`), /is approved but on hold/);
   assert.match(await sendCommand(testEnv, finn, "approvals"), why);
   const unhalt = await cardOf(testEnv, requestIn(await sendCommand(testEnv, ana, "unhalt because it is mended")));
   assert.equal(writes().length, before, "nothing starts while halted");
+  assert.doesNotMatch(await waitForCardText(testEnv, unhalt, /waits/), why);
   await approve(testEnv, ben, unhalt);
   await waitForCardText(testEnv, unhalt, /is done and verified/);
   await waitForCardText(testEnv, card, /is done and verified/);
+  const shown = () =>
+    JSON.stringify(testEnv.slack.messages(waiting.channel).find(({ ts }) => ts === waiting.ts)?.blocks);
+  await testEnv.slack.waitUntil(() => (/are halted/.test(shown()) ? undefined : true), "the halt off the card", 60_000);
+  await sendCommand(testEnv, ana, `cancel ${idOf(waiting)}`);
   assert.equal(writes().length, before + 1);
 });
 

@@ -70,6 +70,8 @@ export interface CardFacts {
   /** The undo as a command to type, when there is one. */
   readonly undoCommand: string | null;
   readonly isMatched: IsMatched;
+  /** The halt that would hold the request once it is approved. */
+  readonly halted?: string | null;
 }
 
 export function requestCard(facts: CardFacts): Message {
@@ -125,12 +127,15 @@ function openParts(facts: CardFacts): readonly Part[] {
     ...foldedRiskParts(plan, folded),
     ...voteParts(request),
     ...stepParts(request),
-    ...(isWaiting ? [state] : []),
+    ...(isWaiting ? [...haltParts(facts), state] : []),
     ...lookingParts(request),
     ...incidentParts(request),
     ...demandParts(request),
   ];
 }
+
+const haltParts = ({ halted = null }: CardFacts): readonly Part[] =>
+  halted === null ? [] : [{ kind: "text", icon: "stop", text: commands(halted) }];
 
 /** Nothing is left to decide, so only `/ops request` shows the remaining risks. For access, only its end is shown. */
 function finishedParts(facts: CardFacts): readonly Part[] {

@@ -10,6 +10,7 @@ import type { Progress } from "../../core/ports/clusters.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
 import type { OfferedUndo } from "../../core/records/plan.ts";
 import { isApprovedWithRun, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
+import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import type { Deps } from "../deps.ts";
 import { approvalRequestMessage, unansweredMessage } from "../render/approval-request.ts";
@@ -65,13 +66,14 @@ export function buildCard(
   stored: Request,
   { halted, progress = null, missing }: CardState,
 ): OutboxMessage {
-  const request = asHalted(stored, formatHalt(halted));
+  const haltText = halted === null || runsDuringHalt(stored) ? null : formatHalt(halted);
+  const request = asHalted(stored, haltText);
   const isWaiting = request.state === "pending" || request.state === "planned";
   const needed = missing ?? (isWaiting ? request.says : undefined);
   const approvalStatus = needed === undefined ? null : { missing: needed, eligible: [], because: "" };
   const facts = { request, approvalStatus, progress, undoCommand: undoCommand(deps, request) };
   const isMatched: IsMatched = (risk) => matchedRiskFilter(deps.policy(), request)(risk);
-  return card(request, requestCard({ ...facts, isMatched }));
+  return card(request, requestCard({ ...facts, isMatched, halted: haltText }));
 }
 
 /**
