@@ -111,7 +111,8 @@ test("checkout fails: Ana declares it, Ben leads, two approve the rollback, and 
 
   await t.test("Chloe takes over and sends the drafted update", async () => {
     await slack.as(ben).say(room, `!incident role lead <@${chloe}>`);
-    await waitForPost(testEnv, room, /gave the role lead to Chloe[\s\S]*Still to check/i);
+    const given = await waitForPost(testEnv, room, /gave the role lead to Chloe[\s\S]*Still to check/i);
+    assert.match(JSON.stringify(given.blocks), new RegExp(`gave the role lead.* to .*${chloe}`));
     await until(testEnv, () => slack.channel(room).members.includes(chloe));
     await pressLabel(testEnv, chloe, summary, "Mark as mitigated");
     await pressLabel(testEnv, chloe, await waitForPost(testEnv, room, /marked it as mitigated/), "Write an update");

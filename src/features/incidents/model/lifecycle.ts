@@ -129,11 +129,17 @@ function assignRoleStep(
       `To hand it over: \`/ops incident role ${incident.id} ${role} @PERSON\``,
     );
   const isSelfAssigned = by.userId === to.userId;
-  const text = `${by.name} ${isSelfAssigned ? "took" : "gave"} the role ${role}${before === undefined || before.userId === by.userId ? "" : ` from ${before.name}`}${isSelfAssigned ? "" : ` to ${to.name}`}.`;
+  const words = <Name>(name: (who: typeof to) => Name) => [
+    `${by.name} ${isSelfAssigned ? "took" : "gave"} the role ${role}`,
+    ...(before === undefined || before.userId === by.userId ? [] : [" from ", name(before)]),
+    ...(isSelfAssigned ? [] : [" to ", name(to)]),
+    ".",
+  ];
+  const text = words(({ name }) => name).join("");
   const acknowledgedAt = incident.acknowledgedAt ?? (role === "lead" ? now : null);
   const next = withPeople({ ...incident, roles: { ...incident.roles, [role]: to }, acknowledgedAt }, [to.userId]);
-  const notified = [to, ...(before === undefined ? [] : [before])].filter(({ userId }) => userId !== by.userId);
-  const announcement = notice("info", [...notified.flatMap(({ userId }) => [person(userId), " "]), text]);
+  const mentions = words(({ userId }) => person(userId));
+  const announcement = notice("info", mentions);
   const handOver = before === undefined ? [] : handOverParts(next);
   return {
     incident: next,
