@@ -60,7 +60,7 @@ async function approveRollback({ slack, be, open, press, read }: Reader, screens
   await read(slack.message("Done and verified"));
 }
 
-const recoveryIn = (slack: Reader["slack"]): Locator => slack.message(/Errors are back at 0\.\d+ % since/);
+const recoveryIn = (slack: Reader["slack"]): Locator => slack.message(/Errors are down to 0\.\d+ % since/);
 
 async function seeRecovery({ slack, be, open, read }: Reader, screenshot: Screenshot): Promise<void> {
   await be("Ana");

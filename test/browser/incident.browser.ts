@@ -43,7 +43,7 @@ test("from the alert to the report, with nothing typed but the first question", 
   await look("its plot", "inc-1-plot-1.png");
   // On a slow machine the recovery is announced, with its plot, before Ana resolves the incident.
   const announced = await ana
-    .message("Errors are back at", "since", "At the peak")
+    .message("Errors are down to", "since", "At the peak")
     .filter({ hasNotText: "Lead:" })
     .count();
   const plots = await ana.page.getByTestId("messages").locator(".file-image").count();

@@ -105,19 +105,19 @@ test("errors that end without the bot", async (t) => {
     shares.push([clock.now(), null]);
     await laterPost(room, /There are no present figures\. At the peak, 31 %/);
     for (const _ of [1, 2, 3]) await nextLook();
-    assert.deepEqual(posts(room, /back at|again|recovered/), []);
+    assert.deepEqual(posts(room, /down to|again|recovered/), []);
   });
 
   await t.test("Guarantee (incidents): A recovery is announced once, and only a person changes the state", async () => {
     shares.push([clock.now(), 0.002]);
-    const said = await laterPost(room, /Errors are back at 0\.2 %.*At the peak, 31 %.*Mark as mitigated/);
+    const said = await laterPost(room, /Errors are down to 0\.2 %.*At the peak, 31 %.*Mark as mitigated/);
     await until(testEnv, () => slack.messages(room).some(({ ts, files }) => ts >= said.ts && files.length > 0));
     await testEnv.stopBot();
     await testEnv.start();
     for (const _ of [1, 2, 3]) await nextLook();
     assert.equal(posts(room, /^Errors are back/).length, 1);
-    await waitForPost(testEnv, room, /\(looks recovered\).*Impact:\W+Errors are back at 0\.2 %/);
-    assert.match(await draftOf(id), /It looks recovered.*Errors are back at 0\.2 %\. At the peak, 31 %/);
+    await waitForPost(testEnv, room, /\(looks recovered\).*Impact:\W+Errors are down to 0\.2 %/);
+    assert.match(await draftOf(id), /It looks recovered.*Errors are down to 0\.2 %\. At the peak, 31 %/);
     await slack.as(ana).closeModal();
     assert.deepEqual(posts(room, /\(mitigated\)/), []);
     await pressLabel(testEnv, ana, said, "Mark as mitigated");
@@ -129,7 +129,7 @@ test("errors that end without the bot", async (t) => {
     await laterPost(room, /The trouble is back\. 50 % of requests fail.*Reopen/);
     assert.match(await sendCommand(testEnv, ana, `incident show ${id}`), /\(mitigated\)/);
     shares.push([clock.now(), 0.003]);
-    await laterPost(room, /Errors are back at 0\.3 %.*At the peak, 50 %.*Resolve/);
+    await laterPost(room, /Errors are down to 0\.3 %.*At the peak, 50 %.*Resolve/);
   });
 
   await t.test("the end reaches those who got an update, and nothing is read afterwards", async () => {

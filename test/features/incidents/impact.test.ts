@@ -82,7 +82,7 @@ test("response times count if the diagnosis plotted them", () => {
     incident,
     kind: "latency",
   });
-  assert.match(impactText(measured), /^Response times are back at 120 ms\. At the peak, .* took over 2 s$/);
+  assert.match(impactText(measured), /^Response times are down to 120 ms\. At the peak, .* took over 2 s$/);
 });
 
 test("an alert's query recovers at its threshold, from below too, and not by a series that vanishes", () => {

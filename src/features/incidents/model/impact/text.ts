@@ -20,12 +20,12 @@ const wordings: Readonly<
 > = {
   errors: {
     now: (value) => `${value} of requests fail`,
-    back: (value) => `Errors are back at ${value}`,
+    back: (value) => `Errors are down to ${value}`,
     past: (value) => `At the peak, ${value} of requests failed`,
   },
   latency: {
     now: (value) => `One of 20 requests takes over ${value}`,
-    back: (value) => `Response times are back at ${value}`,
+    back: (value) => `Response times are down to ${value}`,
     past: (value) => `At the peak, one of 20 requests took over ${value}`,
   },
   alert: {
