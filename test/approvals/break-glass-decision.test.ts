@@ -1,6 +1,7 @@
 // Tests what the policy answers when it is asked about break-glass for a waiting verb.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { explain } from "../../src/approvals/policy/explain.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import type { Question, Rule } from "../../src/core/policy/policy.ts";
@@ -60,4 +61,11 @@ test("a section that gives no access still allows other changes", () => {
 test("a rule that denies the verb gives the reason, even where the section would refuse too", () => {
   const never = makeRule("never", { verbs: ["breakglass"] }, { kind: "deny", reason: "Not this week." });
   for (const waiting of ["rollback", "policy apply"]) assert.equal(answer({ waiting }, never), "Not this week.");
+});
+
+test("the explanation says once that the person is not signed in", () => {
+  const policy = makePolicy([makeRule("all", {}, { kind: "allow" })]);
+  const question = makeQuestion({ verb: "breakglass", who: { userId: "U1", groups, assurance: "directory" } });
+  const lines = explain(decidePolicy({ ...policy, breakGlass: { ...breakGlass, assurance: "linked" } }, question));
+  assert.equal(lines.join("\n").match(/not signed in/g)?.length, 1);
 });

@@ -33,7 +33,7 @@ export function withBreakGlass(rule: BreakGlass | undefined, question: Question,
     code: code === "groups-too-old" ? code : "breakglass-forbidden",
     rule: name,
     reason: `${message} ${hint}`,
-    because: [...because, { rule: name, message: `refused: ${message}`, holds: true, of: [] }],
+    because: [...because, { rule: name, message: "refuses it", holds: true, of: [] }],
     policy,
   };
 }
