@@ -39,7 +39,7 @@ import { takeRotatedSecrets } from "./init/rotate.ts";
 import type { InitContext } from "./init/run.ts";
 import { addSignIn } from "./init/sign-in.ts";
 import { appLink, askChannels, askPeople, openWorkspace, prepareChannels, type Workspace } from "./init/slack.ts";
-import { firstCommand, formatCliCommand, type InitResult, rbacSteps, startSteps } from "./init/steps.ts";
+import { firstCommand, formatCliCommand, type InitResult, rbacSteps, startSteps, upToDateText } from "./init/steps.ts";
 import { runbookFilesBeside } from "./runbook-directory.ts";
 import { configFile, readConfig } from "./settings.ts";
 
@@ -102,7 +102,7 @@ export async function runInit(argv: readonly string[], env: NodeJS.ProcessEnv, b
     const hasSteps =
       draft.manualSteps.length > 0 || draft.isRotation || (draft.values !== null && build.release !== null);
     if (changed.length === 0 && !hasSteps) {
-      questions.print("All files are up to date.");
+      questions.print(upToDateText({ draft, config, changed, build }));
       return 0;
     }
     if (changed.length > 0) questions.say(`Wrote ${changed.join(", ")}.`);

@@ -47,7 +47,10 @@ test("a self-built image has the commit in its tag, and a newer program builds a
     /^docker build --platform linux\/amd64 .*COMMIT=a{40} -t (\S+:0\.2\.0-a{12}) \. && docker push \1$/,
   );
   assert.equal(yaml("values.yaml").image.tag, "0.2.0-aaaaaaaaaaaa");
-  assert.match(await initOf(built("0.2.0", "a"), ["--add", "rbac"]), /All files are up to date/);
+  assert.match(
+    await initOf(built("0.2.0", "a"), ["--add", "rbac"]),
+    /All files are up to date.*helm .* upgrade .*--set-file config=.*policy apply/s,
+  );
   const upgrade = commandsIn(await initOf(built("0.10.0", "b"), ["--add", "rbac"]));
   assert.match(upgrade.join("\n"), /^docker build .*:0\.10\.0-b{12}\nhelm .* upgrade .*rbac\.objects=\S+$/);
   await assert.rejects(initOf(built("0.2.0", "a"), ["--add", "rbac"]), /has an image of version 0\.10\.0/);

@@ -58,6 +58,14 @@ export function firstCommand(result: InitResult): string {
   return `${subject} needs approval. In Slack, type: ${config.command} policy apply because …`;
 }
 
+/** The files say nothing about what the cluster has: the admin may have edited the configuration by hand. */
+export function upToDateText(result: InitResult): string {
+  const text = "All files are up to date.";
+  if (result.draft.values === null) return text;
+  const helm = helmCommand(result, !result.draft.addsSignIn);
+  return [text, formatStep("If the bot does not have them yet, update it:", [helm]), firstCommand(result)].join("\n");
+}
+
 /** Without `hasRbac`, an upgrade keeps the release's current RBAC. */
 function helmCommand({ draft, build }: InitResult, hasRbac: boolean): string {
   const rbac = clusterRbacFile(draft, homeCluster(draft));
