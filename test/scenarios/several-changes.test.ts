@@ -27,7 +27,7 @@ const atOnce = {
 };
 
 /** `web` mounts the ConfigMap `settings`, and calls `postgres` by the Service `db`. */
-async function arrive(t) {
+async function arrive(t, { clockBehindMs = 0 } = {}) {
   const env = await startIncidentTestEnv(t, {
     config: (text) => `${withIncidents({}, [atOnce])(text)}afterChange: { window: 1m }\n`,
   });
@@ -50,6 +50,7 @@ async function arrive(t) {
   const volumes = [{ name: "settings", configMap: { name: "settings" } }];
   objects.edit(shop("web"), { spec: { template: { spec: { containers: [{ ...container, ...uses }], volumes } } } });
   while (podsOf(env, "web").some((pod) => pod.spec.containers[0].env === undefined)) await pause();
+  env.clock.jump(-clockBehindMs);
   await env.start();
   const change = async (user, command) => {
     const id = requestIn(await sendCommand(env, user, command));
@@ -95,6 +96,20 @@ describe("several changes", { concurrency: 3 }, () => {
       assert.deepEqual(writtenTo(env, "web"), ["v2"]);
       assert.deepEqual(env.faults, []);
     });
+
+  test("after a restart, the bot's own write is no further change, though the cluster's clock is ahead", async (t) => {
+    const { env, change, release } = await arrive(t, { clockBehindMs: 4_000 });
+    await release();
+    const second = await change(eve, "set config shop/settings MODE=broken --restart needed");
+    await env.stopBot();
+    env.clock.jump(4_000);
+    env.cluster.objects.backdate({ ...shop("settings"), kind: "ConfigMap" }, Date.now() - dayMs);
+    crashOnePod(env, "web");
+    await env.start();
+    const told = lineOf(await waitForPost(env, "#general", /Trouble after.*Possible causes/));
+    assert.doesNotMatch(told, /not shown here|was changed/);
+    assert.match(told, new RegExp(`Undo ${second}`));
+  });
 
   test("an apply of several objects offers the undo of the one that reaches the workload", async (t) => {
     const { env, release } = await arrive(t);

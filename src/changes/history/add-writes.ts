@@ -57,7 +57,9 @@ function withoutOwnWrites(writes: readonly Write[]): readonly Write[] {
   return writes.filter((write) => !own.has(write));
 }
 
-function mayBePartOf({ at, manager, object }: Write, write: Write): boolean {
+function mayBePartOf({ at, manager, object, markedBy }: Write, write: Write): boolean {
+  // Times can't always tell: a watch may report late, and after a restart the time is by the cluster's clock.
+  if (markedBy !== undefined && markedBy === write.request?.id) return true;
   if (manager === undefined || at < write.at - roundingMs || at > (write.endedAt ?? at) + roundingMs) return false;
   if (write.request?.names?.includes(object.name) === false) return false;
   if (manager === fieldManager || manager === null || (manager === applyManager && write.request?.isApply)) return true;

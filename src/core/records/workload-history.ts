@@ -49,6 +49,8 @@ export interface Write {
   readonly request?: WriteRequest;
   /** The field manager of a write from outside, or null. Absent if only a difference showed the write. */
   readonly manager?: string | null;
+  /** The request that the object named after a write by the bot's own field manager. */
+  readonly markedBy?: string;
 }
 
 export interface WriteRequest {

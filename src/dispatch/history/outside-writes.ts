@@ -3,7 +3,7 @@
 import { isSameObject } from "../../changes/history/fields.ts";
 import { isReadAtStart } from "../../changes/history/request-write.ts";
 import { textAt } from "../../core/json/json.ts";
-import type { KubeObject } from "../../core/kube/kube.ts";
+import { fieldManager, type KubeObject } from "../../core/kube/kube.ts";
 import type { ChangedObject, RecentChange } from "../../core/ports/recent-changes.ts";
 import type { Write } from "../../core/records/workload-history.ts";
 import { isAutoscalerManager } from "../../kubernetes/autoscaled.ts";
@@ -51,6 +51,8 @@ export function watchedWrites(
         details.find((detail) => isSameObject(detail, change) && Math.abs(detail.at - one.at) <= sameEventMs)?.by ??
         null,
       fields: change.what === "scaled" ? ["spec.replicas"] : exactFields(one),
+      // An `apply` shares its manager with people, whose manifests may carry a copied mark.
+      ...(change.by === fieldManager && change.request !== null && { markedBy: change.request }),
     }));
   });
 }
