@@ -56,6 +56,8 @@ export interface Finding {
   readonly database?: string;
   /** Routine work, such as the replacement of a node, looks the same for some minutes. */
   readonly mayBeRoutine?: true;
+  /** It is about pods, but their node may be at fault. */
+  readonly involvesNode?: boolean;
   /** It says what fails, and not why. */
   readonly isSymptom?: boolean;
 }

@@ -57,12 +57,13 @@ export const diagnose = defineRead({
     const options = { cluster, isWhole: why, withWeights: isForProgram };
     const rendered =
       alert === undefined ? render(diagnosis, options) : renderForAlert(diagnosis, { name: alert, signals }, options);
-    const cause = diagnosis.causes[0]?.message ?? null;
+    const [first] = diagnosis.causes;
     const namespaces = [...new Set(diagnosis.causes.flatMap(({ object, on }) => [object.namespace, on.namespace]))];
     const causes = causesForRequests(diagnosis, cluster);
     const gist = {
-      cause,
-      isOnlyAlert: diagnosis.causes[0]?.cause === "alert-fires",
+      cause: first?.message ?? null,
+      isOnlyAlert: first?.cause === "alert-fires",
+      involvesNode: first?.object.kind === "Node" || first?.involvesNode === true,
       causes,
       problems: problemsForWatches(diagnosis, cluster),
       since: diagnosis.since,

@@ -154,6 +154,8 @@ export interface Message {
     readonly cause: string | null;
     /** That cause is only that an alert fires. */
     readonly isOnlyAlert?: boolean;
+    /** That cause is a fault of a node, or may be one. */
+    readonly involvesNode?: boolean;
     readonly since: number | null;
     readonly symptoms: readonly string[];
     readonly releases?: Picture["moments"];

@@ -75,10 +75,12 @@ const isRefused = ({ reason, reported }: PodFailure): boolean =>
 type FailureCause = Pick<Cause, "slug" | "means" | "fix"> & {
   readonly matches: (failure: PodFailure) => boolean;
   readonly describe: (failure: PodFailure, node: string) => string;
+  /** The pod has exceeded a limit of its own, so its node is not at fault. */
+  readonly isOwnLimit?: true;
   readonly next?: (group: PodGroup<PodFailure>, snapshot: Snapshot) => readonly NextStep[];
 };
 
-const defineCause = ({ matches, describe, next, ...docs }: FailureCause): Cause => ({
+const defineCause = ({ matches, describe, isOwnLimit, next, ...docs }: FailureCause): Cause => ({
   ...docs,
   layer: "pod",
   shownBy: "The reason and the message in the status of failed pods.",
@@ -94,6 +96,7 @@ const defineCause = ({ matches, describe, next, ...docs }: FailureCause): Cause 
         return {
           ...workloadFindingFields(group),
           ...(isShutdown(sign) && { mayBeRoutine: true }),
+          involvesNode: !isOwnLimit,
           message: `${pods.length === 1 ? "a pod was" : `${pods.length} pods were`} ${describe(sign, node)}`,
           evidence: [{ message: sign.reported, weight: 85 }],
           next: next?.(group, snapshot) ?? [{ kind: "run", label: "Events", verb: "events", on: nameOf(workload) }],
@@ -116,6 +119,7 @@ export const failedPodCauses: readonly Cause[] = [
     means: "The kubelet ended pods because they wrote more to the node's disk than their limit allows.",
     fix: "Raise resources.limits.ephemeral-storage or the emptyDir's sizeLimit, or write less.",
     matches: isOverDiskLimit,
+    isOwnLimit: true,
     describe: () => "evicted for exceeding the disk limit",
     next: ({ workload, pods, sign }, snapshot) => [
       diskLimitStep({ snapshot, workload, byHand: diskFix }, pods[0], sign.reported),
@@ -141,6 +145,7 @@ export const failedPodCauses: readonly Cause[] = [
     means: "Pods ran longer than their activeDeadlineSeconds, and the kubelet ended them.",
     fix: "Raise activeDeadlineSeconds, or see why the work takes longer.",
     matches: ({ reason }) => reason === "DeadlineExceeded",
+    isOwnLimit: true,
     describe: () => "ended after activeDeadlineSeconds",
     next: () => [{ kind: "edit", message: "Raise activeDeadlineSeconds, or see why the work takes longer." }],
   }),

@@ -96,6 +96,7 @@ const defineCause = (
       ...workloadFindingFields(group),
       ...faultFields(`${formatPodCount(snapshot, group)} can't start`, details.describe(group.sign)),
       evidence: [{ message: group.sign.reported, weight: 85 }, ...oneNodeEvidence(snapshot, group)],
+      involvesNode: !isKilledAtStart(group.sign.reported),
       next: next(snapshot, group),
     })),
 });

@@ -202,6 +202,7 @@ const notCreated: Cause = {
         ...workloadFindingFields(group),
         ...faultFields(`${formatPodCount(snapshot, group)} can't start`, what),
         isSymptom: key === "waits",
+        involvesNode: key === "silent",
         evidence: [
           { message: `${nameOf(pod).name} waits on node ${node}.`, weight: key === "waits" ? 60 : 70 },
           ...oneNodeEvidence(snapshot, group),

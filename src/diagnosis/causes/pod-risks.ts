@@ -83,6 +83,7 @@ const resizeWaits: Cause = {
     }).map((group) => ({
       ...workloadFindingFields(group),
       message: `node ${group.sign.node} does not apply the resize of ${formatPodCount(snapshot, group)}${group.sign.why}`,
+      involvesNode: true,
       evidence: [{ message: "The pod still runs with its old resources.", weight: 60 }],
       next: [{ kind: "edit", message: "Make room on the node, or replace the pod by one with the new resources." }],
     })),

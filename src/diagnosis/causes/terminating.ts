@@ -36,8 +36,9 @@ export const terminating: Cause = {
       const hasFinalizers = finalizers.length > 0;
       const killFailure = snapshot.events(nameOf(pod)).find(({ reason }) => reason === "FailedKillPod");
       const isNodeReady = isTrue(snapshot.get({ kind: "Node", namespace: "", name: node }), "Ready");
+      const hook = isNodeReady ? findRunningHook(snapshot, pod) : null;
       const delay = isNodeReady
-        ? (findRunningHook(snapshot, pod)?.what ?? `the kubelet of ${node} has not stopped it`)
+        ? (hook?.what ?? `the kubelet of ${node} has not stopped it`)
         : `no word from ${node || "the kubelet"}`;
       const kubeletProblem = killFailure === undefined ? delay : `the kubelet of ${node} fails to stop it`;
       // A Deployment starts the replacement at once. A StatefulSet starts it only when the pod is gone.
@@ -47,6 +48,7 @@ export const terminating: Cause = {
         ...workloadFindingFields(group),
         message: `${group.pods.length === 1 ? name : `${group.pods.length} pods`} can't end: ${fault}`,
         ...(group.pods.length > 1 && { fault }),
+        involvesNode: !hasFinalizers && (killFailure !== undefined || !hook),
         evidence: [
           { message: "The grace period is over, and the pod is still there.", weight: hasFinalizers ? 70 : 55 },
           ...(killFailure === undefined ? [] : [{ message: textAt(killFailure, "message"), weight: 25 }]),

@@ -56,7 +56,7 @@ export const postDiagnosis: TaskHandler = async (commandDeps, incident) => {
     const question = `Which service is it? Name it, and commands here need no target: \`/ops incident service ${current.id} NAME\``;
     const serviceQuestion = targets === null ? [notice("info", sentence(question))] : [];
     if (read === null) return undiagnosedStep(current);
-    if (!isRefusal(read) && isCauseOfOtherObject(current, read.gist?.cause ?? null))
+    if (!isRefusal(read) && isCauseOfOtherObject(current, read))
       return otherCauseStep(current, candidateTargets[0] ?? "");
     if (!isRefusal(read)) return diagnosedStep(current, read, { isOwn: targets !== null, more: serviceQuestion, zone });
     const noDiagnosis = refusalNotice("There is no diagnosis.", read);

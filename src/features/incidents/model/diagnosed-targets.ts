@@ -6,7 +6,7 @@ import type { AlertObject } from "../../../core/records/alert.ts";
 import type { Incident } from "../../../core/records/incident.ts";
 import { serviceText } from "../../../core/records/incident-status.ts";
 import { incidentSubject } from "./alerts.ts";
-import { candidateNames } from "./open.ts";
+import type { Message } from "../../../core/messages/message.ts";
 
 /** Whether the incident's service is still the one that its alert names. It is not once somebody has set another. */
 export const hasAlertService = ({ alert, service }: Incident): boolean =>
@@ -16,14 +16,9 @@ export function incidentObject(incident: Incident): AlertObject | null {
   return hasAlertService(incident) ? (incident.alert?.object ?? null) : null;
 }
 
-/** A node's diagnosis also includes the faults of its pods. A fault of the node itself contains the node's name. */
-export function isCauseOfOtherObject(incident: Incident, cause: string | null): boolean {
-  const object = incidentObject(incident);
-  return (
-    cause !== null &&
-    object?.kind === "Node" &&
-    !candidateNames(cause).some((word) => word.split(":")[0] === object.name)
-  );
+/** A node's diagnosis also includes the faults of its pods. */
+export function isCauseOfOtherObject(incident: Incident, { gist }: Message): boolean {
+  return incidentObject(incident)?.kind === "Node" && gist !== undefined && gist.cause !== null && !gist.involvesNode;
 }
 
 /** The targets of `diagnose`, in the order to try them. null if the incident is about a whole namespace or cluster. */
