@@ -82,6 +82,7 @@ export type RefusalCause =
   | "groups-expired"
   | "kustomize-failed"
   | "login-lacks-right"
+  | "manual-freeze"
   | "no-answer"
   | "no-answer-from-token-endpoint"
   | "no-credential"

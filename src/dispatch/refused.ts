@@ -45,6 +45,7 @@ export async function recordedRefusal(
     refusal: reason.code,
     says: reason.message,
     userId: refused.userId,
+    ...(reason.cause === "manual-freeze" && { isManualFreeze: true }),
     ...questionDetails,
     ...privacy,
   };

@@ -108,10 +108,11 @@ test("a freeze from chat is no difference, and one that the policy no longer has
   const scope = { environments: [], clusters: [], namespaces: [], kinds: [], verbs: [] };
   const by = { userId: "U1", name: "ana" };
   const { reason } = asFreeze({ name: "fz-4k7m", scope, from: 0, until: 1, reason: "we migrate", by });
-  const weakerAfter = (says: string) => {
-    const frozen = record("request.refused", { ...refused("frozen").details, says });
+  const weakerAfter = (says: string, more = {}) => {
+    const frozen = record("request.refused", { ...refused("frozen").details, says, ...more });
     return replay(makePolicy([asks(1)]), [frozen]).differing.map(({ isWeaker }) => isWeaker);
   };
   assert.deepEqual(weakerAfter(`Restart is blocked by a freeze: ${reason}`), []);
+  assert.deepEqual(weakerAfter("Any words", { isManualFreeze: true }), []);
   assert.deepEqual(weakerAfter("Restart is blocked by a freeze: the weekend"), [true]);
 });

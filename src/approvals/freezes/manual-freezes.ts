@@ -23,14 +23,12 @@ export function asFreeze({ name, scope, from, until, reason, by, window }: Store
   return {
     name,
     match,
+    isManual: true,
     window: { kind: "between", from, until },
     ...(window && { except: window.scope }),
     reason: `${window === undefined ? "" : `upgrade window for ${formatWindowScope(window.scope)}: `}${reason} (frozen by ${by.name}, until ${end})`,
   };
 }
-
-/** Whether a recorded refusal quotes the reason that `asFreeze` gives. The record has no other sign of it. */
-export const quotesManualFreeze = (says: string): boolean => / \(frozen by .+, until [\d-]+ [\d:]+ UTC\)/.test(says);
 
 /** The first freeze that blocks this question now. A dry run is treated as a real change. */
 export function findBlockingFreeze(policy: Policy, question: Question): Freeze | null {

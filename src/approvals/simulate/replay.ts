@@ -6,8 +6,7 @@ import { withParentGroups } from "../../core/policy/groups.ts";
 import type { Decision, Policy, PolicyRequester, Question } from "../../core/policy/policy.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 import { noIncidents } from "../../core/records/incident-powers.ts";
-import { readOldApprovalCount } from "../../core/records/old-sentences.ts";
-import { quotesManualFreeze } from "../freezes/manual-freezes.ts";
+import { readOldApprovalCount, readOldIsManualFreeze } from "../../core/records/old-sentences.ts";
 import { decisionHeadline } from "../policy/explain.ts";
 import { decidePolicy } from "../policy/policy.ts";
 import { describeDemands } from "../quorum/demands.ts";
@@ -94,7 +93,7 @@ function recordedOutcome({ code, details }: AuditRecord): Outcome | null {
     return { kind: "approvals", approvalCount, description: `needs ${needs}`, demands };
   }
   // A freeze that a person set is in no policy file, and holds under every one.
-  if (details.refusal === "frozen" && quotesManualFreeze(textAt(details, "says"))) return null;
+  if (details.refusal === "frozen" && (details.isManualFreeze ?? readOldIsManualFreeze(textAt(details, "says")))) return null;
   const isPolicyRefusal = [
     "denied-by-policy",
     "no-rule",

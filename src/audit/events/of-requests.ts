@@ -33,7 +33,7 @@ const sample = {
 
 export const requestEvents = {
   "request.refused": {
-    details: { command, refusal, says, question, ...privacy },
+    details: { command, refusal, says, question, isManualFreeze: booleanDetail("A freeze from chat refused it."), ...privacy },
     required: ["refusal", "says"],
     success: "request.created",
     failure: personEvent({

@@ -145,6 +145,7 @@ export type Decision =
       readonly reason: string;
       /** The requester's groups have expired, and with fresh ones the decision may be another. */
       readonly needsFreshGroups?: true;
+      readonly isManualFreeze?: true;
       readonly because: readonly Because[];
       readonly policy: Digest;
     }
@@ -227,6 +228,8 @@ export interface Limits {
 
 export interface Freeze {
   readonly name: string;
+  /** A person set it from chat, so it is in no policy file. */
+  readonly isManual?: true;
   /** Exceptions to this freeze. Other freezes still apply to them. */
   readonly except?: WindowScope;
   /** For a freeze of one workload: leaves out the places that are surely not its own. Absent: all places count. */

@@ -67,3 +67,5 @@ export const readOldApprovalCount = (needs: string): number =>
   [...needs.matchAll(/\b(\d+) of /g)].reduce((sum, [, count]) => sum + Number(count), 0);
 
 export const readOldIsReadBack = (says: string): boolean => !says.endsWith("What it changed was not read back.");
+
+export const readOldIsManualFreeze = (says: string): boolean => / \(frozen by .+, until [\d-]+ [\d:]+ UTC\)/.test(says);
