@@ -3,7 +3,7 @@
 import { canonicalJson } from "../../../core/json/digest.ts";
 import { type Json, type JsonObject, numberAt } from "../../../core/json/json.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
-import type { Command, CommandContext, Plan, Refusal } from "../../../plugin/index.ts";
+import type { Command, CommandContext, Plan, Refusal, Risk } from "../../../plugin/index.ts";
 import { cronZone, formatNextTimes, scalingCrons, workflowSchedule } from "../cron.ts";
 import { removedValue, runsAtOnce } from "../effects.ts";
 import { formatRefPhrase, type Ref, refArgs, refFlags, refText } from "../ref.ts";
@@ -41,9 +41,6 @@ export function applyDraft(facts: Facts, context: Pick<CommandContext, "isPrevie
   const schedule = workflowSchedule(resource);
   const undoHint = live === null ? `Delete it: \`/ops dataos delete ${refFlags(ref)}\`` : "Apply the earlier manifest.";
   const paths = fields.map(({ path }) => path);
-  const setsSecrets = fields.some(({ is }) => is === newSecret);
-  const from = clusterSize(live);
-  const to = Math.min(clusterSize(resource), ...(touches(paths, scalingField) ? cronSizes(resource) : []));
   return {
     title: `${live === null ? "Create" : "Change"} the DataOS ${formatRefPhrase(ref)}`,
     target: refText(ref),
@@ -66,14 +63,22 @@ export function applyDraft(facts: Facts, context: Pick<CommandContext, "isPrevie
     undo: { impossible: startsRun ? "The bot can't take back what the jobs write." : undoHint },
     verifyWithinMs: startsRun ? facts.longestRunMs : activeWithinMs,
     alsoRequires: equivalentCommands(facts, paths),
-    risks: [
-      ...(setsSecrets ? [risk("secret-change", "medium", "It sets secret values, which approvers can't see.")] : []),
-      ...(typesThatRunCode.includes(ref.type)
-        ? [risk("runs-code", "medium", `DataOS runs the code of this ${ref.type}.`)]
-        : []),
-      ...sizeRisks(ref.name, from, to),
-    ],
+    risks: applyRisks(facts, fields),
   };
+}
+
+function applyRisks({ ref, live, resource }: Facts, fields: ReturnType<typeof differences>): readonly Risk[] {
+  const paths = fields.map(({ path }) => path);
+  const setsSecrets = fields.some(({ is }) => is === newSecret);
+  const from = clusterSize(live);
+  const to = Math.min(clusterSize(resource), ...(touches(paths, scalingField) ? cronSizes(resource) : []));
+  return [
+    ...(setsSecrets ? [risk("secret-change", "medium", "It sets secret values, which approvers can't see.")] : []),
+    ...(typesThatRunCode.includes(ref.type)
+      ? [risk("runs-code", "medium", `DataOS runs the code of this ${ref.type}.`)]
+      : []),
+    ...sizeRisks(ref.name, from, to),
+  ];
 }
 
 const typesThatRunCode = ["workflow", "service", "worker", "operator", "stack", "bundle"];
