@@ -71,6 +71,7 @@ test("a required setting is in the printed entry, and try says how to give it", 
   const run = (command: string) => shell(`"${process.execPath}" src/cli.ts plugin ${command} "${own}"`);
   const { stdout } = await run("build");
   assert.deepEqual(parse(stdout).plugins[0].servers[0].settings, { zone: null });
+  assert.deepEqual(parse(stdout).plugins[0].serverSettings, [{ name: "zone", type: "string", required: true }]);
   assert.match(stdout, /zone: # required string: the zone/);
   await assert.rejects(run("try"), /“zone”.*name it with --server FILE/s);
 });

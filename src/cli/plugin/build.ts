@@ -26,7 +26,7 @@ export const build: CliRun = async (argv) => {
   const folder = onlyFolder(positionals);
   const built = await buildPlugin(folder, values.out ?? join(folder, "dist"));
   process.stderr.write(`Wrote ${built.entry.file}\nIt belongs in plugins/ beside the configuration, which needs:\n\n`);
-  process.stdout.write(formatEntry(built.entry) + formatSettings(built.system) + formatRules(built));
+  process.stdout.write(formatEntry(built) + formatSettings(built.system) + formatRules(built));
   return 0;
 };
 
@@ -48,20 +48,29 @@ export async function buildPlugin(folder: string, directory: string): Promise<Bu
 const inline = (value: unknown): string =>
   stringify(value, { collectionStyle: "flow", lineWidth: 0, version: "1.1" }).trim();
 
-function formatEntry({ name, file, sha256, verbs }: PluginEntry): string {
+function formatEntry({ entry, system }: BuiltPlugin): string {
+  const { name, file, sha256, verbs } = entry;
   return `plugins:
   - name: ${inline(name)}
     file: plugins/${basename(file)}
     sha256: "${sha256}"
     verbs:
 ${verbs.map((verb) => `      - ${inline(verb)}`).join("\n")}
+    serverSettings: ${inline(declareSettings(system))}
     servers: # put in your own
       - url: https://${name}.example.com
         tokenEnv: ${name.toUpperCase().replaceAll("-", "_")}_TOKEN
 `;
 }
 
-/** Only the plugin's code knows them, so the admin would otherwise learn of a required one after the approval. */
+function declareSettings({ settings }: AnySystem): readonly object[] {
+  return Object.entries(settings?.properties ?? {}).map(([name, { type }]) => ({
+    name,
+    type,
+    ...(settings?.required?.includes(name) && { required: true }),
+  }));
+}
+
 function formatSettings({ settings }: AnySystem): string {
   const required = settings?.required ?? [];
   const lines = Object.entries(settings?.properties ?? {}).map(([name, setting]) => {

@@ -1,7 +1,7 @@
 // The `plugins` section of the configuration: each plugin's file, its hash, its verbs and its servers.
 
 import * as s from "../../core/config/settings.ts";
-import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
+import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { intents } from "../../core/verbs/verb-traits.ts";
 import { buildSection } from "./section.ts";
 
@@ -26,22 +26,39 @@ const verb = s.object(
 );
 
 const ownSettings = s.object("The plugin's own keys.", [], {
-  settings: s.kind<Json>({ type: "object" })("The plugin's own settings. They are checked when it is loaded."),
+  settings: s.kind<Json>({ type: "object" })(
+    "The plugin's own settings. They are checked against `serverSettings`, and when it is loaded.",
+  ),
+});
+
+const declaredSetting = s.object("One setting.", ["name", "type"], {
+  name: matching("^[a-z][A-Za-z0-9]{0,30}$", "zone")("Its key under a server's `settings`."),
+  type: s.choice(["string", "integer", "boolean"])("The type of its value."),
+  required: s.flag("Whether each server must set it."),
 });
 
 const servers = buildSection({ name: "plugin", title: "the plugin", settings: ownSettings }).setting;
 
-const plugin = s.object("One plugin.", ["name", "file", "sha256", "verbs", "servers"], {
-  name: matching("^[a-z][a-z0-9-]{0,30}$", "rabbitmq")("Its name, as in its code."),
-  file: s.file("Its bundled file, absolute or relative to this file. At most 5 MiB."),
-  sha256: matching("^[0-9a-f]{64}$", "0123456789abcdef".repeat(4))("The SHA-256 of that file, in lower case."),
-  verbs: s.list("Its verbs. A plugin whose code defines others is not used.", verb, {
-    minItems: 1,
-    maxItems: 100,
-    check: (written) => repeatedNames(written, "verbs"),
-  }),
-  servers: { ...servers, minItems: 1 },
-});
+const plugin = s.object(
+  "One plugin.",
+  ["name", "file", "sha256", "verbs", "servers"],
+  {
+    name: matching("^[a-z][a-z0-9-]{0,30}$", "rabbitmq")("Its name, as in its code."),
+    file: s.file("Its bundled file, absolute or relative to this file. At most 5 MiB."),
+    sha256: matching("^[0-9a-f]{64}$", "0123456789abcdef".repeat(4))("The SHA-256 of that file, in lower case."),
+    verbs: s.list("Its verbs. A plugin whose code defines others is not used.", verb, {
+      minItems: 1,
+      maxItems: 100,
+      check: (written) => repeatedNames(written, "verbs"),
+    }),
+    serverSettings: s.list(
+      "The settings that its code defines, so that wrong ones show before the approval.",
+      declaredSetting,
+    ),
+    servers: { ...servers, minItems: 1 },
+  },
+  { check: serverProblems },
+);
 
 export const pluginsSection: s.Section = {
   name: "plugins",
@@ -56,6 +73,35 @@ function intentProblems(written: Json): readonly s.Problem[] {
   if (textAt(written, "kind") === "read")
     return hasIntent ? [{ path: ["intent"], message: "A read has no intent. Leave it out." }] : [];
   return hasIntent ? [] : [{ path: [], message: "A change needs an “intent”, such as delete or other." }];
+}
+
+function serverProblems(entry: Json): readonly s.Problem[] {
+  if (at(entry, "serverSettings") === undefined) return [];
+  return listAt(entry, "servers").flatMap((server, index) =>
+    settingProblems(listAt(entry, "serverSettings"), server).map((problem) => ({
+      ...problem,
+      path: ["servers", index, ...problem.path],
+    })),
+  );
+}
+
+/** They quote no value, since Slack may show them. */
+function settingProblems(declared: readonly Json[], server: Json): readonly s.Problem[] {
+  const written = mapAt(server, "settings");
+  const types = new Map(declared.map((setting) => [textAt(setting, "name"), textAt(setting, "type")]));
+  const known = [...types.keys()].join(", ") || "none";
+  const wrong = Object.entries(written).flatMap(([name, value]) => {
+    const path = ["settings", name];
+    const type = types.get(name);
+    if (type === undefined) return [{ path, message: `The plugin has no setting “${name}”. It has ${known}.` }];
+    const actual = Number.isInteger(value) ? "integer" : typeof value;
+    return actual === type ? [] : [{ path, message: `The setting “${name}” needs a value of type ${type}.` }];
+  });
+  const missing = declared
+    .filter((setting) => at(setting, "required") === true)
+    .map((setting) => textAt(setting, "name"))
+    .filter((name) => !Object.hasOwn(written, name));
+  return [...wrong, ...missing.map((name) => ({ path: [], message: `The plugin needs “${name}” under “settings”.` }))];
 }
 
 function repeatedNames(written: Json, what: string): readonly s.Problem[] {

@@ -85,6 +85,22 @@ test("each reason for not loading is named, but what a plugin threw is not shown
     assert.equal(await load(t, lampsPlugin(prelude)), "its code failed, or is no valid plugin");
 });
 
+test("wrong settings are errors of the configuration, without the plugin's code", () => {
+  const serverSettings = [
+    { name: "zone", type: "string", required: true },
+    { name: "watts", type: "integer" },
+  ];
+  const entry = { ...lampsPlugin().entry, serverSettings };
+  const read = (settings?: object) => () =>
+    configWith({ plugins: [{ ...entry, servers: [{ ...entry.servers[0], settings }] }] });
+  assert.doesNotThrow(read({ zone: "home" }));
+  assert.doesNotThrow(read({ zone: "home", watts: 40 }));
+  assert.throws(read(), /needs “zone” under “settings”/);
+  assert.throws(read({ zone: null }), /“zone”/);
+  assert.throws(read({ zone: "home", wats: 40 }), /no setting “wats”\. It has zone, watts\./);
+  assert.throws(read({ zone: "home", watts: 0.5 }), /“watts” needs a value of type integer/);
+});
+
 test("a plugin that never finishes loading is given up", async () => {
   const waiting = Promise.withResolvers<void>();
   const { source, state } = lampsPlugin("state.onApply(); await new Promise(() => {});");
