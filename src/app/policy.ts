@@ -80,7 +80,7 @@ export async function openPolicy(settings: AcceptedPolicySettings): Promise<Acce
         since: accepted.at,
         ...(lacksNewlyCovered(accepted.source) && { earlier: accepted.source }),
       }),
-      declaredVerbs: () => readDeclaredVerbs(settings),
+      declaredVerbs: cacheDeclaredVerbs(settings),
       isSame: (source, text) =>
         areSameParts(fullAcceptedSource({ ...accepted, source }, settings.config.file), text.source),
       effects: async ({ source }) => {
@@ -125,6 +125,21 @@ export async function openPolicy(settings: AcceptedPolicySettings): Promise<Acce
   };
   await policy.checkFile();
   return policy;
+}
+
+const declaredVerbsMaxAgeMs = 10_000;
+
+/** Each phrase and each typo asks for them, and only a hint depends on them. */
+function cacheDeclaredVerbs(settings: AcceptedPolicySettings): () => readonly string[] {
+  let verbs: readonly string[] = [];
+  let readAt = -Infinity;
+  return () => {
+    const now = settings.now();
+    if (Math.abs(now - readAt) < declaredVerbsMaxAgeMs) return verbs;
+    readAt = now;
+    verbs = readDeclaredVerbs(settings);
+    return verbs;
+  };
 }
 
 function readDeclaredVerbs({ reread }: AcceptedPolicySettings): readonly string[] {

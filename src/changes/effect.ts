@@ -49,7 +49,8 @@ export function effectView(change: EffectChange): EffectView {
     },
     // Changes to the same thing in a system run one at a time.
     lock: `system ${system}/${on}${turn === undefined ? "" : ` ${turn}`}`,
-    reached: `${name} matches what was approved`,
+    reached:
+      change.plugin === undefined ? `${name} matches what was approved` : `The change to ${visible(on)} is in place`,
     lines: () => effectLines(change, briefValue),
     // The lines truncate long values, so the call is compared too.
     call: () => ({ content: { input, before }, summary: name }),

@@ -78,6 +78,7 @@ export type RefusalCause =
   /** A caller may ask again for fewer items. */
   | "answer-too-large"
   | "credential-in-value"
+  | "misspelt-plugin-verb"
   | "empty-argument"
   | "groups-expired"
   | "kustomize-failed"

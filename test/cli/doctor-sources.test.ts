@@ -43,7 +43,7 @@ const labelled = ["victorialogs", "loki", "elasticsearch", "jaeger", "zipkin", "
 
 for (const name of [...labelled, "prometheus", "alertmanager"])
   test(`${name}: doctor says what it found, and names url where the path is wrong`, async (t) => {
-    assert.match(await says(t, name), /^ok .*takes the credential\. Its? \w+/);
+    assert.match(await says(t, name), /^ok .*It answers\. Its? \w+/);
     assert.match(await says(t, name, { path: "/graph" }), /^fail .*Check url/);
   });
 

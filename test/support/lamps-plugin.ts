@@ -5,6 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseDocument } from "yaml";
 import type { PluginEntry } from "../../src/core/config/plugins.ts";
+import type { Automation } from "../../src/core/verbs/verb-traits.ts";
 
 export interface LampsPlugin {
   readonly entry: PluginEntry;
@@ -13,7 +14,7 @@ export interface LampsPlugin {
 }
 
 /** Each call gives other code. `prelude` runs when it is loaded. */
-export function lampsPlugin(prelude = ""): LampsPlugin {
+export function lampsPlugin(prelude = "", usableBy: readonly Automation[] = ["runbooks"]): LampsPlugin {
   const id = randomUUID();
   const state = { isLoaded: false, lit: [] };
   Reflect.set(globalThis, Symbol.for(id), state);
@@ -23,9 +24,10 @@ ${prelude}
 export default { apiVersion: 1, name: "lamps", title: "Lamps", verbs: {
   status: { summary: "Count the lit lamps", examples: ["lamps status"],
     run: async () => ({ title: state.lit.length + " lamps are lit", blocks: [] }) },
-  light: { summary: "Light a lamp", examples: ["lamps light hall"], intent: "restart", usableBy: ["runbooks"],
+  light: { summary: "Light a lamp", examples: ["lamps light hall"], intent: "restart", usableBy: ${JSON.stringify(usableBy)},
     params: { lamp: { type: "string", summary: "its name", positional: true, required: true } },
-    plan: async ({ args }) => ({ title: "Light " + args.lamp, target: args.lamp, input: { lit: true } }),
+    plan: async ({ args }) => ({ title: "Light " + args.lamp, target: args.lamp, input: { lit: true },
+      undo: { impossible: "It burns out by itself." } }),
     check: async ({ target }) => (state.lit.includes(target) ? "done" : "pending"),
     apply: async ({ target }) => { state.lit.push(target); state.onApply?.(); } },
 } };`;
@@ -35,7 +37,7 @@ export default { apiVersion: 1, name: "lamps", title: "Lamps", verbs: {
     sha256: createHash("sha256").update(source).digest("hex"),
     verbs: [
       { name: "status", kind: "read" },
-      { name: "light", kind: "change", intent: "restart", args: ["lamp"], usableBy: ["runbooks"] },
+      { name: "light", kind: "change", intent: "restart", args: ["lamp"], usableBy },
     ],
     servers: [{ url: "https://lamps.invalid" }],
   };

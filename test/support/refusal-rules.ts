@@ -54,7 +54,7 @@ function tooLong(text: string): readonly string[] {
 }
 
 /** Verbs that tests make up, also as plugins. */
-const madeUp = /^(?:argo|flux|query|lamps\/light) /u;
+const madeUp = /^(?:(?:argo|flux|query) |lamps\/(?:light|status)\b)/u;
 
 /** As dispatch would, before it looks at any cluster: a word in capitals stands for whatever is right there. */
 function refusalReason(command: string): string | null {

@@ -61,7 +61,7 @@ export interface BotEnv {
       BotOptions,
       "clock" | "over" | "clusterNamesOf" | "accessTargets" | "openProviders" | "wrapDirectory" | "postsWelcome"
     > &
-      Partial<Pick<BotOptions, "config" | "secrets" | "log" | "pace" | "joins" | "minUptimeMs">>,
+      Partial<Pick<BotOptions, "config" | "reread" | "secrets" | "log" | "pace" | "joins" | "minUptimeMs">>,
   ): Promise<Bot>;
   stopBot(): Promise<void>;
   /**

@@ -217,7 +217,14 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
         ...sharedFieldsFor(rule, ...replacersOf(rule)),
       };
   if (freeze !== undefined)
-    return { kind: "deny", code: "frozen", rule: freeze.name, reason: freeze.reason, ...(freeze.isManual && { isManualFreeze: true }), ...sharedFieldsFor(freeze) };
+    return {
+      kind: "deny",
+      code: "frozen",
+      rule: freeze.name,
+      reason: freeze.reason,
+      ...(freeze.isManual && { isManualFreeze: true }),
+      ...sharedFieldsFor(freeze),
+    };
   const deciding = matchedRules.filter(({ rule }) => inForce.some((rules) => rules.has(rule))).map(({ rule }) => rule);
   const requirement = combinedRequirement(deciding);
   if (requirement === null && origin === undefined && alwaysNeedApproval.has(question.verb))

@@ -93,7 +93,8 @@ function recordedOutcome({ code, details }: AuditRecord): Outcome | null {
     return { kind: "approvals", approvalCount, description: `needs ${needs}`, demands };
   }
   // A freeze that a person set is in no policy file, and holds under every one.
-  if (details.refusal === "frozen" && (details.isManualFreeze ?? readOldIsManualFreeze(textAt(details, "says")))) return null;
+  if (details.refusal === "frozen" && (details.isManualFreeze ?? readOldIsManualFreeze(textAt(details, "says"))))
+    return null;
   const isPolicyRefusal = [
     "denied-by-policy",
     "no-rule",

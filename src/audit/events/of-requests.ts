@@ -33,7 +33,14 @@ const sample = {
 
 export const requestEvents = {
   "request.refused": {
-    details: { command, refusal, says, question, isManualFreeze: booleanDetail("A freeze from chat refused it."), ...privacy },
+    details: {
+      command,
+      refusal,
+      says,
+      question,
+      isManualFreeze: booleanDetail("A freeze from chat refused it."),
+      ...privacy,
+    },
     required: ["refusal", "says"],
     success: "request.created",
     failure: personEvent({

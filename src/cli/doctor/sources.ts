@@ -27,8 +27,6 @@ export async function checkSource(system: ListedSystem, opened: OpenedInstance, 
 }
 
 const failedFinding = ({ called }: OpenedInstance, { message, hint }: Refusal): Finding => fail(called, message, hint);
-const okFinding = ({ called }: OpenedInstance, found: string): Finding =>
-  ok(called, `It answers and takes the credential. ${found}`);
 const distinctNonEmpty = (values: readonly string[]): readonly string[] =>
   [...new Set(values)].filter((value) => value !== "");
 
@@ -81,7 +79,7 @@ async function checkLogs(opened: OpenedInstance, logs: Logs, range: Range): Prom
     return !isRefusal(result) && result.found.length > 0;
   });
   const namespaces = counted(distinctNonEmpty(lines.map(({ namespace }) => namespace)).length, "namespace");
-  return checkLabelValues(opened, values) ?? okFinding(opened, `Its newest lines are of ${namespaces}.`);
+  return checkLabelValues(opened, values) ?? ok(called, `Its newest lines are of ${namespaces}.`);
 }
 
 /** Some services run outside Kubernetes, so several are sampled. */
@@ -112,7 +110,7 @@ async function checkTraces(opened: OpenedInstance, traces: Traces, range: Range)
     const found = await Promise.all(queries.map((query) => traces.find(query, 1)));
     return found.some((result) => !isRefusal(result) && result.failed.length + result.slow.length > 0);
   });
-  return checkLabelValues(opened, values) ?? okFinding(opened, `It has traces of ${counted(all.length, "service")}.`);
+  return checkLabelValues(opened, values) ?? ok(called, `It has traces of ${counted(all.length, "service")}.`);
 }
 
 const requiredMetrics = [
@@ -159,14 +157,14 @@ async function checkMetrics(opened: OpenedInstance, prometheus: Prometheus, nowM
         `Keep both labels in the job that scrapes ${from}.`,
       );
   }
-  return okFinding(opened, "It has the metrics of pods.");
+  return ok(called, "It has the metrics of pods.");
 }
 
 async function checkAlerts(opened: OpenedInstance, alertmanager: Alertmanager): Promise<Finding> {
   const { called, clusterScope: scope } = opened;
   const alerts = await alertmanager.alerts([]);
   if (isRefusal(alerts)) return failedFinding(opened, alerts);
-  if (alerts.length === 0) return okFinding(opened, "It has no alert now, so their labels are not checked.");
+  if (alerts.length === 0) return ok(called, "It has no alert now, so their labels are not checked.");
   const valuesOf = (label: string) => distinctNonEmpty(alerts.map(({ labels }) => labels[label] ?? ""));
   const label = scope.label ?? defaultLabel;
   const values = valuesOf(label);
@@ -191,5 +189,5 @@ async function checkAlerts(opened: OpenedInstance, alertmanager: Alertmanager): 
       `Its alerts have their namespace in the label ${namespaceLabel}, and the bot reads the label namespace.`,
       `Copy ${namespaceLabel} to namespace in Prometheus's alert_relabel_configs.`,
     );
-  return okFinding(opened, `It has ${counted(alerts.length, "alert")}.`);
+  return ok(called, `It has ${counted(alerts.length, "alert")}.`);
 }

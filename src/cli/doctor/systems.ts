@@ -1,5 +1,6 @@
 // Checks that every outside system is reachable, accepts its credential and has what the configuration names.
 
+import { isPluginSystem } from "../../core/config/plugins.ts";
 import type { Rule } from "../../core/policy/policy.ts";
 import { formatAllowingConditions, namesSystemVerbs } from "../../core/policy/rule-verbs.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -87,17 +88,27 @@ export async function checkInstance(
       await opened.close?.();
       return [fail(topic, opened.withheld, "Give it a credential of its own.")];
     }
-    if (!opened.isExamined) return [ok(topic, "It is configured, and not checked: it has no checkPath.")];
+    const lack = isPluginSystem(system.name) ? "its plugin has no health function" : "it has no checkPath";
+    if (!opened.isExamined) return [ok(topic, `It is configured, and not checked: ${lack}.`)];
     const refusal = await opened.examine().finally(opened.close);
     if (refusal !== null) return [fail(topic, refusal.message, formatFix(refusal, configured))];
     const problem = (await checkOnCallMapping(opened)) ?? (await checkClusterLabel(system, opened));
     const source = await checkSource(system, opened, systemClock.now());
     const found = [source, problem].flatMap((finding) => (finding === null || finding.level === "ok" ? [] : [finding]));
-    return found.length > 0 ? found : [source ?? ok(topic, "It answers and takes the credential.")];
+    if (found.length > 0) return found;
+    const answers = hasCredential(configured) ? "It answers and takes the credential." : "It answers.";
+    return [ok(topic, source === null ? answers : `${answers} ${source.saw}`)];
   } catch (error) {
     const fix = "Set what it names and see that its files can be read; the bot does not start without them.";
     return [fail(topic, errorMessage(error), fix)];
   }
+}
+
+/** `auth.headers` holds no secrets. */
+function hasCredential({ tokenEnv, auth }: ConfiguredServer<unknown>): boolean {
+  return (
+    tokenEnv !== null || Object.entries(auth ?? {}).some(([key, value]) => key !== "headers" && value !== undefined)
+  );
 }
 
 /** The proxy matters only if the server did not answer. */

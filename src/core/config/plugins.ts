@@ -45,6 +45,7 @@ export const shortHash = ({ sha256 }: Pick<PluginEntry, "sha256">): string => sh
 
 export const pluginVerbName = (plugin: string, verb: string): string => `${plugin}/${verb}`;
 export const pluginSystemName = (plugin: string): string => `plugin-${plugin}`;
+export const isPluginSystem = (system: string): boolean => system.startsWith(pluginSystemName(""));
 
 /** Returns null for a built-in verb. */
 export const pluginOfVerb = (verb: string): string | null =>

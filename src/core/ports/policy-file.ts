@@ -33,7 +33,7 @@ export interface PolicyFile {
    * lines, if the file is unreadable or invalid. A file is never used in part.
    */
   offered(): Promise<PolicyText | Refusal>;
-  /** The plugins' verbs that the file declares. Empty if it can't be read. */
+  /** The plugins' verbs that the file declared at most ten seconds ago. Empty if it can't be read. */
   declaredVerbs?(): readonly string[];
   /** Whether a source that an earlier version planned means the same as this policy. */
   isSame(source: JsonObject, policy: PolicyText): boolean;

@@ -18,6 +18,8 @@ export interface SystemPlace {
   readonly kind: "system";
   readonly system: string;
   readonly cluster: string | null;
+  /** The chosen server, which rules then see as `args.instance`. */
+  readonly instance?: string;
   /** Limits the read to the system's data about this target, which the cluster's rules let people see. */
   readonly of?: Target;
   /** The database that is read. Rules then see it, and not `cluster`. */

@@ -24,7 +24,10 @@ export interface DenialContext {
 export type Denial = Extract<Decision, { kind: "deny" }>;
 
 export function refuseDenied(decision: Denial, context: DenialContext): Refusal {
-  const refusal: Refusal = { ...denialRefusal(decision, context), ...(decision.isManualFreeze && { cause: "manual-freeze" }) };
+  const refusal: Refusal = {
+    ...denialRefusal(decision, context),
+    ...(decision.isManualFreeze && { cause: "manual-freeze" }),
+  };
   const hasHint = decision.code === "groups-too-old" || findCommands(decision.reason).includes("login");
   return decision.needsFreshGroups === true && !hasHint
     ? { ...refusal, saysToSignInAgain: true, hint: `${expiredGroupsHint} ${refusal.hint}` }

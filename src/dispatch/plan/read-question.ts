@@ -32,9 +32,11 @@ export function questionOfRead(
           namespace === undefined ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace },
         );
   const base = baseQuestion(invoked, context);
+  const instance = declared?.find((target) => target.kind === "system")?.instance;
+  const args = instance === undefined ? base.args : { ...base.args, instance };
   return toQuestion({
     ...base,
-    args: withPeriodStart(invoked, base.args, context),
+    args: withPeriodStart(invoked, args, context),
     beneficiary: null,
     places,
     risks: [],

@@ -1,6 +1,7 @@
 // Builds the form of any verb from its parameters, filled in with what is known.
 
 import { withTimeout } from "../../core/async/timeout.ts";
+import { pluginOfVerb } from "../../core/config/plugins.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { CommandInput, FieldOption, Form, FormField, FormValues } from "../../core/ports/surface.ts";
@@ -43,7 +44,7 @@ export async function buildForm(commandDeps: CommandDeps, context: FormContext, 
     questions.some(({ picker }) => picker.kind === "revision" && picker.of === name);
   const form: Form = {
     verb: action.name,
-    title: action.name === "cancel" ? "Cancel a request" : capitalizeLabel(verbWord(action.name)),
+    title: formTitle(action.name),
     intro: `${action.summary}.${kept && ` With: ${kept}`}`,
     submit: submitLabel(parsed),
     text,
@@ -170,4 +171,10 @@ async function buildField(commandDeps: CommandDeps, context: FieldContext, quest
 function withOptions(field: FormField, options: readonly FieldOption[]): FormField {
   const isListed = options.some(({ value }) => field.initial === "" || value === field.initial);
   return isListed ? { ...field, kind: "choice", options } : field;
+}
+
+/** A plugin's name may be an abbreviation, so it stays as people type it. */
+function formTitle(verb: string): string {
+  if (pluginOfVerb(verb) !== null) return verb.replace("/", " ");
+  return verb === "cancel" ? "Cancel a request" : capitalizeLabel(verbWord(verb));
 }

@@ -1,7 +1,7 @@
 // Chooses the server of an outside system for a command: the named one, the cluster's, or the only one.
 
 import { type ClusterView, narrowToCluster } from "../../core/config/cluster-scope.ts";
-import { pluginSystemName } from "../../core/config/plugins.ts";
+import { isPluginSystem } from "../../core/config/plugins.ts";
 import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
 import { type Refusal, refuse, withFixes, withWrongValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
@@ -57,7 +57,7 @@ export function chooseInstance(
       ),
       byOthers: true,
     };
-  const known = system.startsWith(pluginSystemName("")) ? all[0]?.clusterScope?.known : undefined;
+  const known = isPluginSystem(system) ? all[0]?.clusterScope?.known : undefined;
   // A misspelt cluster would choose the server that names none.
   if (cluster !== undefined && known?.includes(cluster) === false)
     return withWrongValue(
@@ -91,9 +91,11 @@ export function chooseInstance(
 }
 
 /** The scopes that the policy is asked about: the system in each of its clusters, or in an unknown one. */
-export function placesOfInstance(system: string, { clusters }: SystemInstance): readonly SystemPlace[] {
+export function placesOfInstance(system: string, { name, clusters }: SystemInstance): readonly SystemPlace[] {
   const scopes = clusters.length === 0 ? [null] : clusters;
-  return scopes.map((cluster) => ({ kind: "system", system, cluster }));
+  // For a built-in system, an existing rule that allows one `args.instance` would then allow more.
+  const chosen = isPluginSystem(system) ? { instance: name } : {};
+  return scopes.map((cluster) => ({ kind: "system", system, cluster, ...chosen }));
 }
 
 function unknownInstance(title: string, typedName: string, names: readonly string[]): Refusal {

@@ -21,9 +21,7 @@ import { mayHaveVerbatimText, offerOtherTarget } from "./verbatim.ts";
 export async function reread(commandDeps: CommandDeps, failed: FailedCommand): Promise<Reply | null> {
   const { input, parsed, code } = failed;
   if (!mayGuess(input) || input.isReread === true || input.document !== null) return null;
-  // Only a plugin knows its names. `rabbitmq/purge events` is not about a workload in the namespace rabbitmq.
-  const isPluginVerb = !isRefusal(parsed) && pluginOfVerb(parsed.action.name) !== null;
-  if (isPluginVerb && (code === "bad-argument" || code === "no-such-target")) return null;
+  if (isMeantForPlugin(failed)) return null;
   if (mayHaveVerbatimText(input.text, commandDeps.deps.verbs)) return offerOtherTarget(commandDeps, failed);
   // `set env checkout` asks for the form with the present values, and not to see them.
   if (code === "missing-argument" && !isRefusal(parsed) && parsed.action.present && parsed.typed.target) return null;
@@ -101,6 +99,13 @@ export async function reread(commandDeps: CommandDeps, failed: FailedCommand): P
     if (reply !== null) return reply;
   }
   return replyWithoutEmphasis({ ...failed, code, verbs: commandDeps.deps.verbs });
+}
+
+/** Only a plugin knows its names. `rabbitmq/purge events` is not about a workload in the namespace rabbitmq. */
+function isMeantForPlugin({ parsed, code }: FailedCommand): boolean {
+  if (isRefusal(parsed))
+    return parsed.cause === "misspelt-plugin-verb" || pluginOfVerb(parsed.wrongFlag?.verb ?? "") !== null;
+  return pluginOfVerb(parsed.action.name) !== null && (code === "bad-argument" || code === "no-such-target");
 }
 
 export const wordingCodes =

@@ -1,5 +1,6 @@
 // Separates a command's flags from its other words, and refuses unknown or malformed flags.
 
+import { pluginOfVerb } from "../../core/config/plugins.ts";
 import { type Refusal, refuse, refuseValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -153,12 +154,16 @@ function flagSpec(action: AnyAction, match: RegExpExecArray): Spec | null {
       return { key, name, takesValue: true };
     if (param.place === "switch") return { key, name, takesValue: false };
   }
-  if (name === "cluster" || name === "namespace") return { key: null, name, takesValue: true };
+  if (placeFlags(action).includes(name)) return { key: null, name, takesValue: true };
   if (name === "keep-reason" && action.kind !== "read") return { key: null, name, takesValue: false };
   if (name === "left-out" && action.kind === "change") return { key: null, name, takesValue: true };
   const common = commonFlags[action.kind].find((flag) => flag.name === name);
   return common === undefined ? null : { key: null, name, takesValue: common.usage !== "" };
 }
+
+/** A plugin is never told a namespace, so `-n` would only seem to narrow its verb. */
+const placeFlags = ({ name }: AnyAction): readonly string[] =>
+  pluginOfVerb(name) === null ? ["cluster", "namespace"] : ["cluster"];
 
 function unknownFlag(action: AnyAction, word: string): Refusal {
   const typed = /^--?([A-Za-z-]+)/.exec(word)?.[1] ?? "";
@@ -172,8 +177,7 @@ function unknownFlag(action: AnyAction, word: string): Refusal {
   const all = new Set([
     ...own,
     ...commonFlags[action.kind].map((flag) => `--${flag.name}`),
-    "--cluster",
-    "--namespace",
+    ...placeFlags(action).map((flag) => `--${flag}`),
   ]);
   const [near] = nearest(word.split("=")[0] ?? "", [...all], 1);
   const hasValues = Object.values(action.params).some(({ isKeyValues }) => isKeyValues);

@@ -3,7 +3,7 @@
 
 import { pluginOfVerb, pluginVerbName } from "../../core/config/plugins.ts";
 import { type Refusal, refuse, withCause } from "../../core/refusal.ts";
-import { isOneEditApart } from "../../core/text/nearest.ts";
+import { isOneEditApart, nearest } from "../../core/text/nearest.ts";
 import { shownVerbWords, verbWord } from "../../core/verbs/verb-aliases.ts";
 import type { Verbs } from "../../dispatch/resolve/parsed.ts";
 import { translate } from "./tools/translate.ts";
@@ -13,9 +13,30 @@ type AsTyped = (verb: string) => string | null;
 
 export function unknownVerb(words: readonly string[], verbs: Verbs, asTyped: AsTyped): Refusal {
   const first = (words[0] ?? "").toLowerCase();
+  const ofPlugin = checkPluginVerb(words, verbs);
+  if (ofPlugin !== null) return ofPlugin;
   const hint = hintFor(words, verbs, asTyped);
   const refusal = refuse("no-such-verb", `Unknown command “${first}”.`, hint ?? "List of commands: `/ops help`");
   return hint === null ? withCause("no-similar-verb", refusal) : refusal;
+}
+
+/** Returns null unless the line begins with a plugin's name. Another tool's line keeps its translation. */
+function checkPluginVerb(words: readonly string[], verbs: Verbs): Refusal | null {
+  const [plugin = "", word = ""] = words.join(" ").toLowerCase().split(/[ /]/, 2);
+  const names = [...verbs.keys()].filter((name) => pluginOfVerb(name) === plugin);
+  if (names.length === 0 || translate(words, verbs) !== null) return null;
+  const typed = pluginVerbName(plugin, word);
+  if (verbs.has(typed))
+    return refuse("no-such-verb", `Write “${plugin} ${word}” as ${typed}.`, `Usage: \`/ops help ${typed}\``);
+  const list = `Its commands: \`/ops help ${plugin}\``;
+  if (word === "") return refuse("no-such-verb", `The plugin ${plugin} needs a command after its name.`, list);
+  const known = names.map((name) => name.slice(plugin.length + 1));
+  // “rabbitmq is down” is a phrase, even if the plugin has the verb `isolate`.
+  const [near] = word.length > 2 ? nearest(word, known, 1) : [];
+  const message = `The plugin ${plugin} has no command “${word}”.`;
+  if (near === undefined) return refuse("no-such-verb", message, list);
+  const hint = `Did you mean ${pluginVerbName(plugin, near)}? ${list}`;
+  return withCause("misspelt-plugin-verb", refuse("no-such-verb", message, hint));
 }
 
 function hintFor(words: readonly string[], verbs: Verbs, asTyped: AsTyped): string | null {
@@ -24,10 +45,6 @@ function hintFor(words: readonly string[], verbs: Verbs, asTyped: AsTyped): stri
   if (translated !== null && !translated.command.includes("`"))
     return `${translated.note} Type \`/ops ${translated.command}\``.trim();
   const all = shownVerbWords(verbs.keys());
-  const ofPlugin = pluginVerbName(first, (words[1] ?? "").toLowerCase());
-  if (verbs.has(ofPlugin)) return `Write it as ${ofPlugin}. Usage: \`/ops help ${ofPlugin}\``;
-  const plugin = pluginOfVerb(first) ?? first;
-  if (all.some((word) => pluginOfVerb(word) === plugin)) return `Commands of that plugin: \`/ops help ${plugin}\``;
   if (all.some((word) => word.startsWith(`${first} `))) return `Commands that begin with it: \`/ops help ${first}\``;
   const synonym = [...verbs.values()].find(({ phrases = [] }) =>
     phrases.some(({ synonyms }) => synonyms?.split(" ").includes(first)),

@@ -2,11 +2,11 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { isClusterObject } from "../../../core/alerts/subject.ts";
+import type { Message } from "../../../core/messages/message.ts";
 import type { AlertObject } from "../../../core/records/alert.ts";
 import type { Incident } from "../../../core/records/incident.ts";
 import { serviceText } from "../../../core/records/incident-status.ts";
 import { incidentSubject } from "./alerts.ts";
-import type { Message } from "../../../core/messages/message.ts";
 
 /** Whether the incident's service is still the one that its alert names. It is not once somebody has set another. */
 export const hasAlertService = ({ alert, service }: Incident): boolean =>

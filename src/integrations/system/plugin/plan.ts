@@ -52,8 +52,11 @@ function requiredCommand(host: Host): is.Shape<Invocation> {
 
 function undo(host: Host): is.Shape<Undo> {
   return (value, path) => {
-    if (is.fieldOf(value, "impossible") !== undefined)
-      return { kind: "none", because: is.object({ impossible: sentence })(value, path).impossible };
+    if (is.fieldOf(value, "impossible") !== undefined) {
+      const { impossible } = is.object({ impossible: sentence })(value, path);
+      // After “Undo:”, a bare reason would read like a way to undo. A built-in system words the whole line.
+      return { kind: "none", because: host.builtIn === undefined ? `Not possible. ${impossible}` : impossible };
+    }
     const { title, ...rest } = is.jsonObject(value, path);
     return { kind: "command", invocation: command(host)(rest, path), says: sentence(title, `${path}.title`) };
   };
