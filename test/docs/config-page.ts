@@ -7,21 +7,44 @@ import { oldName, type Schema, type Section } from "../../src/core/config/settin
 import { isJsonObject } from "../../src/core/json/json.ts";
 import { anchorOf } from "./headings.ts";
 
-/** For each row, the title of the section that has it first. */
-type Described = Map<string, string>;
+/** What the page has said so far. */
+interface Described {
+  /** The rows of each section's table, by its title. */
+  readonly rows: Map<string, readonly string[]>;
+  /** The title of the section for each set of keys. */
+  readonly shapes: Map<string, string>;
+}
+
+/** A map with keys, and its place in the file. */
+interface Part {
+  readonly title: string;
+  readonly path: string;
+  readonly schema: Schema;
+}
+
+interface Key {
+  readonly name: string;
+  readonly row: string;
+  /** The section that describes what is inside it, unless an earlier one does. */
+  readonly part?: Part;
+  /** Its section says all that its row would. */
+  readonly isOnlyLinked?: boolean;
+}
+
+const nothingDescribed = (): Described => ({ rows: new Map(), shapes: new Map() });
 
 /** The whole of docs/reference/config.md. */
 export function configReference(sections: readonly Section[] = []): string {
-  const described: Described = new Map();
+  const described = nothingDescribed();
   const lines = [
     "# Configuration",
     "",
     "Generated from `src/config/sections/`. `countersign.example.yaml` is a whole configuration with comments.",
     "Where a list of names is asked for, one name alone will do. Durations are written as `90s`, `15m`, `1h30m` or `3d`.",
     "",
-    ...section("The file", "", configSchemaWith(sections), described),
-    ...section("`auth`", "auth", auth, described),
-    ...section("A needed approval", "all[], any[]", configSchema.$defs?.need ?? {}, described),
+    ...section({ title: "The file", path: "", schema: configSchemaWith(sections) }, described),
+    ...section({ title: "`auth`", path: "auth", schema: auth }, described),
+    ...section({ title: "A needed approval", path: "all[], any[]", schema: configSchema.$defs?.need ?? {} }, described),
   ];
   return `${lines.join("\n").trimEnd()}\n`;
 }
@@ -34,69 +57,85 @@ export function casesReference(): string {
     "Generated from `src/cli/policy-tests/schema.ts`. What a policy must say, for `countersign policy test`;",
     "[the example](../../countersign.example.test.yaml) is such a file, and [policy language](../policy/policy.md#before-it-rules) shows the way.",
     "",
-    ...section("The file", "", casesSchema, new Map()),
+    ...section({ title: "The file", path: "", schema: casesSchema }, nothingDescribed()),
   ];
   return `${lines.join("\n").trimEnd()}\n`;
 }
 
-function section(title: string, path: string, schema: Schema, described: Described): readonly string[] {
-  const properties = Object.entries(schema.properties ?? {});
+const link = (text: string, title: string): string => `[${text}](#${anchorOf(title)})`;
+
+function section(part: Part, described: Described): readonly string[] {
+  const { title, schema } = part;
+  const keys = Object.keys(schema.properties ?? {}).map((key) => describeKey(key, part, described));
+  const { own, pointers } = splitKnown(
+    keys.filter((key) => !key.isOnlyLinked),
+    described,
+  );
+  const rows = own.map((key) => key.row);
+  described.rows.set(title, rows);
+  const links = keys.flatMap((key) => (key.isOnlyLinked && key.part ? [link(key.name, key.part.title)] : []));
   return [
     `## ${title}`,
     "",
     ...(schema.description === undefined ? [] : [schema.description, ""]),
-    ...describeKeys(title, schema, described),
-    ...properties.flatMap(([key, value]) => inner(path === "" ? key : `${path}.${key}`, value, described)),
-  ];
-}
-
-/** Optional keys that an earlier section has described in the same words get a link to it. */
-function describeKeys(
-  title: string,
-  { properties = {}, required = [] }: Schema,
-  described: Described,
-): readonly string[] {
-  const keys = Object.entries(properties).map(([key, value]) => ({
-    key,
-    text: row(key, value, required.includes(key)),
-  }));
-  const byPlace = Map.groupBy(keys, ({ key, text }) => (required.includes(key) ? undefined : described.get(text)));
-  const linked = [...byPlace].filter(([place, some]) => place !== undefined && some.length > 1);
-  const rows = keys.filter((one) => !linked.some(([, some]) => some.includes(one))).map(({ text }) => text);
-  for (const text of rows) described.set(text, described.get(text) ?? title);
-  return [
     ...(rows.length === 0 ? [] : ["| key | | value | default | meaning |", "|---|---|---|---|---|", ...rows, ""]),
-    ...linked.flatMap(([place, some]) => [
-      `As in [${place}](#${anchorOf(place)}): ${some.map(({ key }) => `\`${key}\``).join(", ")}.`,
-      "",
-    ]),
+    ...pointers,
+    ...(links.length === 0 ? [] : [`Described below: ${links.join(", ")}.`, ""]),
+    ...keys.flatMap((key) => (key.part === undefined ? [] : section(key.part, described))),
   ];
 }
 
-function inner(path: string, schema: Schema, described: Described): readonly string[] {
-  // These have the keys of a step, which stand above them.
-  if (path === "runbooks[].finally" || path === "runbooks[].steps[].undo") return [];
-  // Every outside system has the same keys here, which stand once at the end.
-  if (schema === auth) return [];
-  const { additionalProperties: each } = schema;
-  if (typeof each === "object" && each.properties !== undefined) return inner(`${path}.NAME`, each, described);
-  if (schema.properties !== undefined) return section(`\`${path}\``, path, schema, described);
-  if (schema.items?.properties !== undefined) return section(`\`${path}[]\``, `${path}[]`, schema.items, described);
-  return [];
+function describeKey(key: string, parent: Part, { shapes }: Described): Key {
+  const schema = parent.schema.properties?.[key] ?? {};
+  const isRequired = parent.schema.required?.includes(key) === true;
+  const name = `\`${key}\`${isRequired ? " (required)" : ""}`;
+  const value = valueWords(schema);
+  const part = partOf(parent.path === "" ? key : `${parent.path}.${key}`, schema);
+  if (part === null) return { name, row: row(key, schema, { isRequired, value }) };
+  const shape = JSON.stringify([part.schema.properties, part.schema.required]);
+  const first = shapes.get(shape) ?? part.title;
+  shapes.set(shape, first);
+  const linked = { name, row: row(key, schema, { isRequired, value: link(value, first) }) };
+  if (first !== part.title) return linked;
+  // The first table is the overview of the file, and keeps its rows.
+  const isOnlyLinked = parent.path !== "" && part.schema === schema && value === "map" && !(oldName in schema);
+  return { ...linked, part, isOnlyLinked };
 }
 
-function row(key: string, schema: Schema, isRequired: boolean): string {
+/** Keys that an earlier table has in the same words get a link to it, in place of their rows. */
+function splitKnown(
+  keys: readonly Key[],
+  described: Described,
+): { readonly own: readonly Key[]; readonly pointers: readonly string[] } {
+  const [best] = [...described.rows]
+    .map(([title, rows]) => ({ title, known: keys.filter((key) => rows.includes(key.row)) }))
+    .toSorted((a, b) => b.known.length - a.known.length);
+  if (best === undefined || best.known.length < 2) return { own: keys, pointers: [] };
+  const { own, pointers } = splitKnown(
+    keys.filter((key) => !best.known.includes(key)),
+    described,
+  );
+  const pointer = `As in ${link(best.title, best.title)}: ${best.known.map(({ name }) => name).join(", ")}.`;
+  return { own, pointers: [pointer, "", ...pointers] };
+}
+
+function partOf(path: string, schema: Schema): Part | null {
+  // These have the keys of a step, which stand above them.
+  if (path === "runbooks[].finally" || path === "runbooks[].steps[].undo") return null;
+  // Every outside system has the same keys here, which stand once at the end.
+  if (schema === auth) return null;
+  const { additionalProperties: each, properties = {}, items } = schema;
+  if (typeof each === "object" && each.properties !== undefined) return partOf(`${path}.NAME`, each);
+  if (Object.keys(properties).length > 0) return { title: `\`${path}\``, path, schema };
+  return items?.properties === undefined ? null : partOf(`${path}[]`, items);
+}
+
+function row(key: string, schema: Schema, shown: { readonly isRequired: boolean; readonly value: string }): string {
   const { default: usual, description = "", [oldName]: old } = schema;
   const word = (value: unknown) => String((isJsonObject(value) ? value.name : value) ?? "");
   const standard = Array.isArray(usual) ? usual.map(word).join(", ") : isJsonObject(usual) ? "" : word(usual);
   const meaning = old === undefined ? description : `${description} Old name: \`${old}\`.`;
-  const cells = [
-    `\`${key}\``,
-    isRequired ? "required" : "",
-    valueWords(schema),
-    standard && `\`${standard}\``,
-    meaning,
-  ];
+  const cells = [`\`${key}\``, shown.isRequired ? "required" : "", shown.value, standard && `\`${standard}\``, meaning];
   return `| ${cells.map((cell) => cell.replaceAll("|", "\\|")).join(" | ")} |`;
 }
 

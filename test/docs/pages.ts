@@ -9,7 +9,7 @@ import type { VerbEntry } from "../../src/core/ports/requests.ts";
 import { refusalCodes } from "../../src/core/refusal-codes.ts";
 import { isReplaced, verbWord } from "../../src/core/verbs/verb-aliases.ts";
 import { sections } from "../../src/integrations/index.ts";
-import { toVerbEntry } from "../../src/language/parse/usage.ts";
+import { commonFlags as flagsOfKind, toVerbEntry } from "../../src/language/parse/usage.ts";
 import { causesPage } from "./causes-page.ts";
 import { casesReference, configReference } from "./config-page.ts";
 import { decisionsPage } from "./decisions-page.ts";
@@ -48,8 +48,9 @@ const kindTitles = {
 } as const satisfies Record<VerbEntry["kind"], string>;
 
 const kindWords = {
-  read: "Answered to whoever asks, or to the channel with `--share`.",
-  change: "Planned, decided by the policy, approved where it requires that, carried out, and read back.",
+  read: "Answered to whoever asks. Every read takes:",
+  change:
+    "Planned, decided by the policy, approved where it requires that, carried out, and read back. Every change takes:",
   own: "About requests that are already there. Recorded, and done at once.",
 } as const satisfies Record<VerbEntry["kind"], string>;
 
@@ -75,6 +76,7 @@ function commandsPage(): string {
     "",
     kindWords[kind],
     "",
+    ...listOf(flagsOfKind[kind].map(flagLine)),
     ...entries.filter((entry) => entry.kind === kind).flatMap((entry) => verbLines(entry, common)),
   ];
   return page([
@@ -94,43 +96,56 @@ function commandsPage(): string {
     "",
     "## Common flags",
     "",
+    "A command takes those that it lists. For an outside system, `--cluster` chooses the server of that cluster.",
+    "",
     ...common,
     "",
     ...(["read", "change", "own"] as const).flatMap(section),
   ]);
 }
 
-const flagLine = ({ name, usage, summary }: VerbEntry["flags"][number]): string =>
-  `- \`--${name}${usage === "" ? "" : ` ${usage}`}\`: ${summary}`;
+type Flag = VerbEntry["flags"][number];
 
+const flagLine = ({ name, usage, summary }: Flag): string =>
+  `- \`--${name}${usage === "" ? "" : ` ${usage}`}\`: ${withoutSystem(summary)}`;
+
+/** Every outside system has the same two flags, with its own name in their summaries. */
+const withoutSystem = (summary: string): string =>
+  summary
+    .replace(/^ask the .+ of this cluster$/, "which cluster")
+    .replace(/^ask the .+ of this name/, "ask the server of this name");
+
+const listOf = (items: readonly string[]): readonly string[] => (items.length === 0 ? [] : [...items, ""]);
+
+/** Its flags, without those that every verb of its kind has. */
+const flagsOf = ({ flags, kind }: VerbEntry): readonly Flag[] =>
+  flags.filter((flag) => !flagsOfKind[kind].map(flagLine).includes(flagLine(flag)));
+
+/** The commonest meaning of each flag, if five verbs share it. */
 function commonFlags(entries: readonly VerbEntry[]): readonly string[] {
-  const uses = Map.groupBy(
-    entries.flatMap(({ flags }) => flags),
-    flagLine,
+  const byName = Map.groupBy(entries.flatMap(flagsOf), ({ name }) => name);
+  const commonest = [...byName.values()].flatMap((flags) =>
+    [...Map.groupBy(flags, flagLine)].toSorted(([, a], [, b]) => b.length - a.length).slice(0, 1),
   );
-  return [...uses].flatMap(([line, all]) => (all.length >= 20 ? [line] : []));
+  return commonest.flatMap(([line, uses]) => (uses.length >= 5 ? [line] : []));
 }
 
 function verbLines(entry: VerbEntry, common: readonly string[]): readonly string[] {
-  const { own = [], shared = [] } = Object.groupBy(entry.flags, (flag) =>
+  const { own = [], shared = [] } = Object.groupBy(flagsOf(entry), (flag) =>
     common.includes(flagLine(flag)) ? "shared" : "own",
   );
   const links = shared.map(({ name }) => `[\`--${name}\`](#common-flags)`);
-  const flags = [...own.map(flagLine), ...(links.length > 0 ? [`- ${links.join(", ")}`] : [])];
+  const usage = entry.usage.replaceAll(/ \[--\w[^\]]*\]/g, "");
+  const examples = entry.examples.filter((example) => example !== usage).map((example) => `\`${example}\``);
   return [
     `### ${entry.word}`,
     "",
     `${entry.summary}.${entry.word === entry.name ? "" : ` Policy rules and the audit log call it \`${entry.name}\`.`}`,
     "",
-    "```",
-    entry.usage,
-    "```",
-    "",
-    ...flags,
-    ...(flags.length > 0 ? [""] : []),
+    ...(usage === entry.word ? [] : ["```", usage, "```", ""]),
+    ...listOf([...own.map(flagLine), ...(links.length > 0 ? [`- ${links.join(", ")}`] : [])]),
     ...traitLines(entry.name),
-    `For example: ${entry.examples.map((example) => `\`${example}\``).join(", ")}.`,
-    "",
+    ...(examples.length === 0 ? [] : [`For example: ${examples.join(", ")}.`, ""]),
   ];
 }
 

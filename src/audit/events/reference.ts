@@ -8,6 +8,8 @@ import { renderClause, sentence } from "../sentences/sentence.ts";
 import { type DetailSchema, type EventKind, sampleTime, says } from "./event-kind.ts";
 import { eventKinds, notRecorded } from "./index.ts";
 
+const usualFailure: AuditCode = "request.refused";
+
 export function auditEventsPage(): string {
   const codes = Object.keys(auditCodes) as AuditCode[];
   return `# Audit events
@@ -17,13 +19,12 @@ Generated from \`src/audit/events/\`; held to it by a test.
 Each record is one line of canonical JSON (RFC 8785). \`outcome\` is \`ok\`, \`refused\` (it was stopped) or \`failed\` (it was
 tried and went wrong); in the last two, \`details\` holds \`says\`. That is one sentence on why. Members that are not named here may be added.
 
-This is a whole record, indented. The examples further down show the line in the audit channel, and the record's \`details\`.
+This is a whole record, indented. Each event below has an example of its \`details\`, and the audit channel's line for a failure.
+Where an event names no failure, see \`${usualFailure}\`.
 
 ${formatRecord(eventKinds["vote.cast"].success)}
 
-| code | what it records |
-|---|---|
-${codes.map((code) => `| [${code}](#${code.replaceAll(".", "")}) | ${auditCodes[code]} |`).join("\n")}
+${codes.map((code) => `[${code}](#${code.replaceAll(".", "")})`).join(", ")}
 
 ## What is not recorded
 
@@ -48,8 +49,7 @@ ${Object.entries(kind.details)
   .map(([name, schema]) => renderRow(name, { schema, always: kind.required.includes(name) }))
   .join("\n")}
 
-${formatExample("When it went well", kind.success)}
-${formatExample("When it did not", kind.failure)}`;
+${formatSuccess(kind)}${formatFailure(kind)}`;
 }
 
 function renderRow(name: string, input: { readonly schema: DetailSchema; readonly always: boolean }): string {
@@ -68,10 +68,25 @@ function formatRecord(example: AuditEvent | AuditCode): string {
   return `\`\`\`json\n${JSON.stringify(JSON.parse(line), null, 2)}\n\`\`\``;
 }
 
-function formatExample(title: string, example: AuditEvent | AuditCode): string {
-  if (typeof example === "string") return `${title}: see \`${example}\`.\n`;
+function formatDetails(example: AuditEvent): string {
   const { record } = hashRecord(example, emptyChain, sampleTime);
+  return `\`\`\`json\n${JSON.stringify(record.details)}\n\`\`\`\n`;
+}
+
+function formatSuccess({ success }: EventKind): string {
+  return typeof success === "string" ? `On success: see \`${success}\`.\n` : formatDetails(success);
+}
+
+/** A failure's details are shown only if they have a member that the example of success lacks. */
+function formatFailure({ success, failure }: EventKind): string {
+  if (failure === usualFailure) return "";
+  if (typeof failure === "string") return `\nOn failure: see \`${failure}\`.\n`;
+  const { record } = hashRecord(failure, emptyChain, sampleTime);
   const names = new Names();
   names.learn([record]);
-  return `${title}: “${plainText(sentence(renderClause(record, names)))}”\n\n\`\`\`json\n${JSON.stringify(record.details)}\n\`\`\`\n`;
+  const shown = typeof success === "string" ? [] : ["says", ...Object.keys(success.details)];
+  const details = Object.keys(failure.details).every((name) => shown.includes(name))
+    ? ""
+    : `\n${formatDetails(failure)}`;
+  return `\nOn failure: “${plainText(sentence(renderClause(record, names)))}”\n${details}`;
 }
