@@ -110,7 +110,7 @@ function splitKnown(
   const [best] = [...described.rows]
     .map(([title, rows]) => ({ title, known: keys.filter((key) => rows.includes(key.row)) }))
     .toSorted((a, b) => b.known.length - a.known.length);
-  if (best === undefined || best.known.length < 2) return { own: keys, pointers: [] };
+  if (best === undefined || best.known.length < 3) return { own: keys, pointers: [] };
   const { own, pointers } = splitKnown(
     keys.filter((key) => !best.known.includes(key)),
     described,

@@ -98,8 +98,7 @@ function commandsPage(): string {
     "",
     "A command takes those that it lists. For an outside system, `--cluster` chooses the server of that cluster.",
     "",
-    ...common,
-    "",
+    ...commonLines(entries, common),
     ...(["read", "change", "own"] as const).flatMap(section),
   ]);
 }
@@ -128,6 +127,17 @@ function commonFlags(entries: readonly VerbEntry[]): readonly string[] {
     [...Map.groupBy(flags, flagLine)].toSorted(([, a], [, b]) => b.length - a.length).slice(0, 1),
   );
   return commonest.flatMap(([line, uses]) => (uses.length >= 5 ? [line] : []));
+}
+
+/** In the order in which verbs have them. Those of a single group stand under its name. */
+function commonLines(entries: readonly VerbEntry[], common: readonly string[]): readonly string[] {
+  const uses = entries.flatMap((entry) => flagsOf(entry).map((flag) => ({ line: flagLine(flag), group: entry.group })));
+  const lines = new Set(uses.map(({ line }) => line).filter((line) => common.includes(line)));
+  const byGroup = Map.groupBy(lines, (line) => {
+    const [group = "", ...others] = new Set(uses.filter((use) => use.line === line).map((use) => use.group));
+    return others.length === 0 ? group : "";
+  });
+  return [...byGroup].flatMap(([group, some]) => [...(group === "" ? [] : [`For ${group}:`, ""]), ...listOf(some)]);
 }
 
 function verbLines(entry: VerbEntry, common: readonly string[]): readonly string[] {
