@@ -10,6 +10,7 @@ import type { Origin } from "../../src/core/ports/surface.ts";
 import { refuse } from "../../src/core/refusal.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
 import { messages } from "../../src/dispatch/messages.ts";
+import { language } from "../../src/language/index.ts";
 import { makePerson } from "../approvals/make.ts";
 import { clustersOf } from "../dispatch/clusters.ts";
 import { silent } from "../store/samples.ts";
@@ -56,6 +57,7 @@ test("while the log is sealed break-glass is refused with that reason", async ()
   };
   const deps = {
     verbs,
+    language,
     clusters: clustersOf({ cluster: "a", namespaces: [], objects: [], isDefault: true }),
     people: { person: async () => person, channel: async () => ({ name: "ops", isDirect: false }) },
     clock: { now: () => 0, wait: async () => {} },
