@@ -16,7 +16,6 @@ import { withDelegations } from "../dispatch/decide/with-delegations.ts";
 import { freezesInStore } from "../dispatch/emergencies/freezes.ts";
 import { messages } from "../dispatch/messages.ts";
 import { followRenames, previewClusterChanges } from "../dispatch/renames/follow.ts";
-import { refreshCardsAfterHalt } from "../dispatch/request/refresh-card.ts";
 import {
   temporaryDelegations,
   temporaryEffects,
@@ -133,7 +132,6 @@ export async function openDispatch(
         if (setting === "policy" && policy.restartRefusal() === null) await followRenames(dispatch.handling.deps);
         if (setting === "policy") await wakeArmedUndos(dispatch.handling.deps);
         if (isHalt(setting)) await operations.checkAgain();
-        if (isHalt(setting)) await refreshCardsAfterHalt(dispatch.handling.deps, setting);
       },
       audit: auditView({ store: record.store, checkpointStore: record.checkpointStore, verifier: record.signer }),
       checkChangesAllowed,

@@ -190,7 +190,7 @@ test("an approver who leaves between approval and start is asked in vain; the ne
   await done("Halt");
   await testEnv.vote(ben, card, "approve");
   await testEnv.vote(finn, card, "approve");
-  await until(testEnv, card, "All changes are halted");
+  await until(testEnv, card, /on hold.*All changes are halted/s);
   testEnv.slack.setUsergroup(leads, { users: [chloe] });
   await testEnv.slack.as(ana).command("#payments", "/ops", "unhalt because it is over");
   await advanceTime({ testEnv, clock }, 6 * minute);

@@ -92,7 +92,7 @@ test("an approval taken back below the threshold stops what has not started", as
   const card = await ask(testEnv, "restart shop/held", "held");
   await testEnv.vote(ben, card, "approve");
   await testEnv.vote(finn, card, "approve");
-  await until(testEnv, card, "All changes are halted");
+  await until(testEnv, card, /on hold.*All changes are halted/s);
   await testEnv.idle();
   clock.jump(rateLimitRefillMs);
   await testEnv.press(finn, card, "withdraw-vote");

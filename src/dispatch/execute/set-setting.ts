@@ -13,6 +13,7 @@ import { plainEvent, requestEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
 import type { ChangeStep, EarlyOutcome, ExecutionDeps } from "../handling.ts";
 import { recordAudit } from "../record-audit.ts";
+import { scheduleCardsAfterHalt } from "../request/recount.ts";
 import { acceptCluster } from "./accept-cluster.ts";
 import { findEntry, withEntry } from "./setting-entry.ts";
 import { lostOrHalted } from "./step.ts";
@@ -80,6 +81,7 @@ async function writeSetting(deps: Deps, tx: Tx, request: Request, change: Settin
       );
   }
   for (const feature of deps.features) await feature.onSetting?.(deps, tx, request, { setting, before, after });
+  if (isHalt(setting) && after === null) await scheduleCardsAfterHalt(tx, deps.clock.now());
   if (setting === "freezes" && after !== null)
     await tx.jobs.put(freezeJob(request.id, { name: textAt(after, "name"), until: numberAt(after, 0, "until") }));
   return null;

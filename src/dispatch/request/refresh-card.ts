@@ -1,7 +1,6 @@
 // Updates a card with its possible approvers or its progress, outside the transaction that stores the request.
 
 import type { Progress } from "../../core/ports/clusters.ts";
-import type { HaltSetting } from "../../core/records/halt.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isApprovedWithRun } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
@@ -16,13 +15,6 @@ export type RefreshCardDeps = Pick<Deps, "store" | "people" | "policy" | "onCall
 /** Until the request starts, this also updates its approvers' direct messages. Each has a transaction of its own. */
 export async function refreshCard(deps: RefreshCardDeps, request: Request, progress: Progress | null): Promise<void> {
   await Promise.all([putCard(deps, request, progress), refreshesDigests(request) && updateDigestsNow(deps, request)]);
-}
-
-/** Takes a lifted halt off the cards that wait for votes. A new halt edits none, so that its own messages are not delayed. */
-export async function refreshCardsAfterHalt(deps: RefreshCardDeps, setting: HaltSetting): Promise<void> {
-  if ((await deps.store.settings.get(setting)) !== null) return;
-  for (const request of await deps.store.requests.list({ states: ["planned", "pending"], limit: 1_000 }))
-    if (setting === "halted" || request.requester.agent !== undefined) await putCard(deps, request, null);
 }
 
 async function putCard(deps: RefreshCardDeps, request: Request, progress: Progress | null): Promise<void> {
