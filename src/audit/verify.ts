@@ -144,7 +144,8 @@ export class LogWalker {
     const pruned = this.#coverage.pruned;
     const tail = size - this.#coveredCount;
     const { length } = this.#anchors;
-    const part = this.#coveredCount === 0 ? "none of them" : `${this.#coveredCount} of them`;
+    const part =
+      this.#coveredCount === 0 ? "none of them" : `${this.#coveredCount} of ${pruned === 0 ? "them" : `all ${size}`}`;
     const coveredText = `${counted(length, "signed checkpoint covers", "signed checkpoints cover")} ${tail === 0 ? "them" : part}`;
     const message =
       pruned === 0 ? `${size} entries are intact, and ${coveredText}.` : this.#formatPruned(size, pruned, coveredText);

@@ -115,7 +115,7 @@ test("errors that end without the bot", async (t) => {
     await testEnv.stopBot();
     await testEnv.start();
     for (const _ of [1, 2, 3]) await nextLook();
-    assert.equal(posts(room, /^Errors are back/).length, 1);
+    assert.equal(posts(room, /^Errors are down to/).length, 1);
     await waitForPost(testEnv, room, /\(looks recovered\).*Impact:\W+Errors are down to 0\.2 %/);
     assert.match(await draftOf(id), /It looks recovered.*Errors are down to 0\.2 %\. At the peak, 31 %/);
     await slack.as(ana).closeModal();

@@ -69,8 +69,11 @@ function itemPart({ setting, item, after }: SettingChange): Piece {
 function freezePart({ item, before, after }: SettingChange): Piece {
   const freeze = after ?? before;
   const subject = `${at(freeze, "window") === undefined ? "Freeze" : "Upgrade window"} ${item}`;
-  const end = after === null ? "ends early. It was set to last until" : "lasts until";
-  return { kind: "text", text: [`${subject} ${end} `, time(numberAt(freeze, 0, "until")), "."] };
+  const words =
+    after === null
+      ? [`${subject} ends early. It was set to last`]
+      : [`${subject} lasts from `, time(numberAt(freeze, 0, "from"))];
+  return { kind: "text", text: [...words, " until ", time(numberAt(freeze, 0, "until")), "."] };
 }
 
 const settingLinesShown = 40;

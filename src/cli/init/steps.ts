@@ -62,8 +62,9 @@ export function firstCommand(result: InitResult): string {
 export function upToDateText(result: InitResult): string {
   const text = "All files are up to date.";
   if (result.draft.values === null) return text;
-  const helm = helmCommand(result, !result.draft.addsSignIn);
-  return [text, formatStep("If the bot does not have them yet, update it:", [helm]), firstCommand(result)].join("\n");
+  const update = formatStep("If the bot does not have them yet, update it:", [helmCommand(result, true)]);
+  const order = result.config.identity === null ? [] : ["If sign-in still waits for its approval, get that first."];
+  return [text, ...order, update, firstCommand(result)].join("\n");
 }
 
 /** Without `hasRbac`, an upgrade keeps the release's current RBAC. */
