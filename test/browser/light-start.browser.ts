@@ -21,7 +21,12 @@ const probe = `
   import { getHeapStatistics } from "node:v8";
   import { Worker } from "node:worker_threads";
   let bytes = 0;
+  let lookups = 0;
   registerHooks({
+    resolve(specifier, context, next) {
+      if (specifier.startsWith("./chunk-")) lookups += 1;
+      return next(specifier, context);
+    },
     load(url, context, next) {
       if (url.startsWith("file:")) bytes += statSync(new URL(url)).size;
       return next(url, context);
@@ -34,7 +39,7 @@ const probe = `
       const late = Object.keys(createRequire("/").cache).map((file) => file.replace(/^.*[/]|[.]cjs$/g, ""));
       const { pid, execArgv, moduleLoadList } = process;
       const own = moduleLoadList.filter((name) => name.includes("undici"));
-      console.log(JSON.stringify({ pid, execArgv, late, own, bytes, thread, main: getHeapStatistics().heap_size_limit }));
+      console.log(JSON.stringify({ pid, execArgv, late, own, bytes, lookups, thread, main: getHeapStatistics().heap_size_limit }));
     });
   });`;
 
@@ -53,7 +58,7 @@ test("start sizes its heap in the same process, leaves threads their limits, and
   });
   const closed = once(child, "close");
   const [printed] = await Promise.race([once(child.stdout, "data"), closed.then(() => assert.fail(log))]);
-  const { pid, execArgv, late, own, bytes, thread, main } = JSON.parse(String(printed));
+  const { pid, execArgv, late, own, bytes, lookups, thread, main } = JSON.parse(String(printed));
   assert.equal(pid, child.pid);
   const semiMb = Number(/^--max-semi-space-size=(\d+)$/.exec(execArgv[0])?.[1]);
   assert.equal(main / 2 ** 20, 300 + 3 * semiMb);
@@ -63,6 +68,7 @@ test("start sizes its heap in the same process, leaves threads their limits, and
   assert.deepEqual([...unneeded, ...own], []);
   t.diagnostic(`The start read ${bytes} bytes of code.`);
   assert.ok(bytes > maxBytes / 2 && bytes <= maxBytes, `The start read ${bytes} bytes of code. Load more of it late.`);
+  assert.ok(lookups < 1_000, `Node looked for a chunk ${lookups} times.`);
   child.kill("SIGTERM");
   assert.deepEqual(await closed, [0, null]);
 });

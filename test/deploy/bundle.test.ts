@@ -28,6 +28,7 @@ const triedElsewhere = [
   "demo/database/library.ts",
   "demo/slack/page.ts",
   "src/cli.ts",
+  "src/cli/load-chunks.ts",
   "src/cli/node-24.ts",
   "src/cli/plugin/files.ts",
   "src/plugin-kit/register.ts",

@@ -1,6 +1,9 @@
 // Tests that the seven pending requests of 868c6e6 run with the one vote that each lacks, without being replanned.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { logins, portVariable } from "../../demo/database/section.ts";
+import { sql } from "../postgres/fresh.ts";
 import { sendCommand } from "../support/chat.ts";
 import { writesFor } from "../support/scenario-steps.ts";
 import { ana } from "../support/test-env.ts";
@@ -31,6 +34,8 @@ export const finishesEdits: Story = (opened) => {
   });
 
   test("the SQL keeps its vote, and commits its one row", async () => {
+    // On a busy machine, PGlite's start takes longer than the bot waits for the catalog.
+    await sql(`postgres://${logins.read}@127.0.0.1:${opened().options.secrets.named(portVariable)}/orders`, "SELECT 1");
     await finish(opened(), "r-m6qh4m3", { end: /is done/ });
     assert.match(await sendCommand(opened(), ana, "request r-m6qh4m3"), /Committed.*changed 1 row in public\.orders/);
   });
