@@ -157,7 +157,7 @@ test("unfreezing needs a second person, is asked for once, and wrong words chang
   await testEnv.press(ben, card, "open-approve");
   await testEnv.slack.waitForModal(ben);
   const form = JSON.stringify(testEnv.slack.openModalOf(ben)?.view.blocks);
-  assert.match(form, /Freeze fz-\w+ ends early.*until: \W*[\d-]+ [\d:]+ UTC/);
+  assert.match(form, /Freeze fz-\w+ ends early.*until: \W*[\d-]+T[\d:.]+Z/);
   assert.doesNotMatch(form, /Setting freezes|: \d{13}/);
   await approve(testEnv, finn, card);
   await waitForCardText(testEnv, card, /is done and verified/);

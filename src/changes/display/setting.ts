@@ -5,7 +5,6 @@ import { type Piece, time } from "../../core/messages/message.ts";
 import { isHalt } from "../../core/records/halt.ts";
 import type { SettingChange } from "../../core/records/plan.ts";
 import { visible } from "../../core/text/visible.ts";
-import { plainTime } from "../../core/time/plain-time.ts";
 import { withoutRunbookSecrets } from "../../kubernetes/redact-diff.ts";
 import { exactDiff } from "../../kubernetes/text-diff.ts";
 import type { ChangeDisplay } from "../change-view.ts";
@@ -86,7 +85,9 @@ function settingDiff({ setting, before, after }: SettingChange): string {
 
 function freezeText(freeze: Json): JsonObject | null {
   if (!isJsonObject(freeze)) return settingText(freeze);
-  return { ...freeze, from: plainTime(numberAt(freeze, 0, "from")), until: plainTime(numberAt(freeze, 0, "until")) };
+  // Not rounded: two plans that differ must have different forms.
+  const exactTime = (key: string): string => new Date(numberAt(freeze, 0, key)).toISOString();
+  return { ...freeze, from: exactTime("from"), until: exactTime("until") };
 }
 
 function settingText(value: Json): JsonObject | null {
