@@ -36,7 +36,7 @@ export async function run(argv: readonly string[], env: NodeJS.ProcessEnv): Prom
   try {
     setOwnPod(findOwnPod(env, process.argv[1]));
     if (command.readsEnvFile === true) {
-      const { configFile } = await import("./settings.ts");
+      const { configFile } = await loadChunks(() => import("./settings.ts"));
       readSecrets(command, envFileBeside(configFile(findConfigFlag(rest), env)), env);
     }
     const runCommand = await loadChunks(command.load);
