@@ -13,7 +13,7 @@ import { plainEvent, requestEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
 import type { ChangeStep, EarlyOutcome, ExecutionDeps } from "../handling.ts";
 import { recordAudit } from "../record-audit.ts";
-import { scheduleCardsAfterHalt } from "../request/recount.ts";
+import { scheduleCardsAfterHalt } from "../request/recount-jobs.ts";
 import { acceptCluster } from "./accept-cluster.ts";
 import { findEntry, withEntry } from "./setting-entry.ts";
 import { lostOrHalted } from "./step.ts";

@@ -13,7 +13,7 @@ import { sentence } from "../../core/verbs/command-text.ts";
 import { decideLink, type LinkInput } from "../../identity/linking.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
-import { scheduleRecounts } from "../request/recount.ts";
+import { scheduleRecounts } from "../request/recount-jobs.ts";
 import type { SignInDeps } from "./deps.ts";
 import { directChannelId, notifyDirectly } from "./notify.ts";
 import type { Purpose } from "./purposes.ts";

@@ -8,7 +8,7 @@ import { isStale } from "../../identity/membership.ts";
 import { hasChanged, isRenewalDue, type RenewalSettings, renewedLink, withoutRenewal } from "../../identity/renewal.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
-import { scheduleRecounts } from "../request/recount.ts";
+import { scheduleRecounts } from "../request/recount-jobs.ts";
 import type { LinkDeps } from "./deps.ts";
 
 export type TokenDeps = Pick<LinkDeps, "store" | "clock" | "log" | "linkCache" | "channels" | "nudge">;
