@@ -9,8 +9,12 @@ import { releases } from "../released/releases.ts";
 import { type Balancer, startBalancer } from "../support/balancer.ts";
 import { approve, messageText, oneApproval, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { eventually } from "../support/hand-clock.ts";
+import { installedPackage } from "../support/installed.ts";
 import { longPause } from "../support/pause.ts";
 import { ana, ben, chloe, dev, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
+
+// Loading from the sources can hold a replica for so long that PostgreSQL ends its open transaction.
+const { cli } = await installedPackage();
 
 const workloads = ["cart", "search", "recommendations"] as const;
 
@@ -45,7 +49,7 @@ async function arrive(t: TestContext, podReadyMs: number): Promise<Scene> {
     testEnv,
     url,
     balancer,
-    async start(name, program) {
+    async start(name, program = cli) {
       const bot = await startProcess(testEnv, url, name, program);
       t.after(async () => {
         bot.kill("SIGKILL");
