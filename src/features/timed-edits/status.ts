@@ -1,6 +1,7 @@
 // Adds to the answer of `status` the timed edits that reach its object or its namespace.
 
 import { expiringEditParts } from "../../changes/render/timed-edit.ts";
+import { batchByTurn } from "../../core/async/batch.ts";
 import { withTimeout } from "../../core/async/timeout.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Message } from "../../core/messages/message.ts";
@@ -11,6 +12,11 @@ import type { ResolvedCommand } from "../../dispatch/handling.ts";
 
 const storeTimeoutMs = 1_000;
 
+/** `status` must answer while the store is away. */
+const readEdits = batchByTurn(({ clock, store }: Deps) =>
+  withTimeout(clock, storeTimeoutMs, store.timedEdits.all(), () => []).catch(() => []),
+);
+
 export async function withTimedEdits(deps: Deps, read: ResolvedCommand, answer: Message): Promise<Message> {
   const { target } = read.invoked.targets;
   if (target?.kind !== "object" && target?.kind !== "namespace") return answer;
@@ -18,9 +24,7 @@ export async function withTimedEdits(deps: Deps, read: ResolvedCommand, answer: 
     target.kind === "object"
       ? fullName(object) === fullName(target.object)
       : object.cluster === target.cluster && object.namespace === target.namespace;
-  // `status` must answer while the store is away.
-  const all = await withTimeout(deps.clock, storeTimeoutMs, deps.store.timedEdits.all(), () => []).catch(() => []);
-  const found = all.filter(
+  const found = (await readEdits(deps)).filter(
     ({ scope, object }) => scope.objects.some(isMeant) && mayReadObject(deps, read.person, "status", object),
   );
   if (found.length === 0) return answer;

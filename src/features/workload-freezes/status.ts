@@ -1,5 +1,6 @@
 // Adds to the answer of `status` who has frozen its workload, why and until when.
 
+import { batchByTurn } from "../../core/async/batch.ts";
 import { withTimeout } from "../../core/async/timeout.ts";
 import { resourceName } from "../../core/kube/kube.ts";
 import { bold, code, type Message, type Part, personName, time } from "../../core/messages/message.ts";
@@ -11,11 +12,15 @@ import type { ResolvedCommand } from "../../dispatch/handling.ts";
 
 const storeTimeoutMs = 1_000;
 
+/** `status` must answer while the store is away. */
+const readFreezes = batchByTurn(({ clock, freezesNow }: Deps) =>
+  withTimeout(clock, storeTimeoutMs, freezesNow(), () => null).catch(() => null),
+);
+
 export async function withWorkloadFreezes(deps: Deps, read: ResolvedCommand, answer: Message): Promise<Message> {
   const { target } = read.invoked.targets;
   if (target?.kind !== "object" && target?.kind !== "namespace") return answer;
-  // `status` must answer while the store is away.
-  const snapshot = await withTimeout(deps.clock, storeTimeoutMs, deps.freezesNow(), () => null).catch(() => null);
+  const snapshot = await readFreezes(deps);
   const now = deps.clock.now();
   const lines: Part[] = [];
   for (const freeze of snapshot?.freezes ?? [])
