@@ -116,3 +116,7 @@ test("Guarantee (phrases): no change is offered or suggested for a negation, a q
     wrong.push(...suggestedChanges(await outcomeOf(testEnv, phrase)).map((change) => `${phrase} → ${change}`));
   assert.deepEqual(wrong, []);
 });
+
+test("two revisions are compared", async () => {
+  assert.match(await offered("compare checkout 40 with 41"), /^history \S*checkout/);
+});

@@ -9,6 +9,7 @@ const lines = {
   "kubectl -n a --context eu rollout undo deploy b --to-revision=3": "rollback deploy/b -n a --cluster eu --to 3",
   "k logs -f -l app=b --tail=5": "logs --selector app=b --tail 5",
   "kubectl get deploy b -oyaml": "get deploy b --output yaml",
+  "kubectl get po a b -o 'jsonpath={.c[?(@.d==\"e\")]}'": `get po a,b --output 'jsonpath={.c[?(@.d=="e")]}'`,
   "kubectl get all -n a": "get all -n a",
   "kubectl scale sts b --replicas 2 --dry-run=client": "scale sts/b 2 --dry-run",
   "kubectl create job once --from cronjob/b": "run cronjob/b",

@@ -69,9 +69,12 @@ export function formatRequestAgainHint(
   return command.length > 2_000 ? "Request it again as before." : `To request it again: \`/ops ${command}\``;
 }
 
+/** The tokenizer refuses such a word, as `[?(@.name=="proxy")]`, unless all of it is in quotes. */
+export const hasUnclosedQuote = (word: string): boolean => /[=,](["'])(?!.*\1(?:,|$))/.test(word);
+
 function quoted(value: string): string {
   const quote = /"[ ,]/.test(value) ? "'" : '"';
-  return value === "" || value.includes(" ") || /^["']|`/.test(value) ? quote + value + quote : value;
+  return value === "" || /^["']|[ `]/.test(value) || hasUnclosedQuote(value) ? quote + value + quote : value;
 }
 
 /** The target that may end this text, or null. */

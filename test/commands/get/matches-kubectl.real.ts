@@ -6,7 +6,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { parse } from "yaml";
-import { escapedText } from "../../../src/core/verbs/command-text.ts";
 import { startTestCluster } from "../../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../../cluster/test-cluster.ts";
 import { sendCommand } from "../../support/chat.ts";
@@ -63,7 +62,7 @@ const sharedFiles = () => bot.slack.directMessages(ana).flatMap(({ files }) => f
 /** The answer's file, or else its code. Without either, all of its text. */
 async function fromBot(line: string): Promise<string> {
   const earlier = sharedFiles().length;
-  const text = await sendCommand(bot, ana, escapedText(`kubectl ${line}`));
+  const text = await sendCommand(bot, ana, `kubectl ${line}`);
   if (/The file \S+ has all of it/.test(text)) {
     const file = await bot.slack.waitUntil(() => sharedFiles()[earlier], "the file");
     return String(bot.slack.file(file)?.content);

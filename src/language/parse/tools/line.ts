@@ -1,4 +1,5 @@
 // Splits the command line of another tool into its words and flags, and defines how such lines are translated.
+import { hasUnclosedQuote } from "../../../dispatch/resolve/command-text.ts";
 // A translation never lists what it drops: `account.ts` finds that, and the answer names it.
 
 /** The name without dashes, and the value, or null for a switch. */
@@ -78,7 +79,7 @@ export const alwaysOff = (names: string): FlagRules => withRule(names, (value) =
 
 /** Spells a word so that the parser reads it as one. */
 export function quoted(word: string): string {
-  if (!word.includes(" ")) return word;
+  if (!word.includes(" ") && !hasUnclosedQuote(word)) return word;
   return word.includes('"') ? `'${word}'` : `"${word}"`;
 }
 
