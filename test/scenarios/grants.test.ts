@@ -282,7 +282,7 @@ test("an end that the cluster does not let happen is not said, and happens when 
   testEnv.cluster.clearFaults();
   await advanceTime(here, 10_000);
   await isGone(here, id);
-  await waitForDirectMessage(here, dev, /you ended it/);
+  await waitForDirectMessage(here, dev, /it was given back/);
   assert.equal(await devMay(here), false);
 });
 

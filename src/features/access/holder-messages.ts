@@ -70,7 +70,7 @@ export function endedText(grant: Grant): string {
   const texts = {
     expired: "it expired",
     revoked: `revoked${by}${why}`,
-    done: "you ended it",
+    done: "it was given back",
     removed: "somebody removed it in the cluster",
     "not-confirmed": "the cluster did not confirm it, so it was taken back",
     "not-begun": "it never started",
