@@ -21,7 +21,7 @@ export interface BenchArgs {
 
 export const usage = `npm run bench                every benchmark
 --only NAME        only this one; may be repeated
---keep             saves the figures of --only
+--keep             saves the figures of --only or --quick
 --quick            fewer rounds
 --guards           only counts and memory, as in CI
 --soak [MINUTES]   memory over time, with --speed N for its clock
@@ -53,7 +53,7 @@ export function parseBenchArgs(args: readonly string[]): BenchArgs {
     const chosen = named.filter(({ guards }) => guards !== undefined);
     return { chosen, pace: { quick: values.quick, guards: true }, keptIn: null };
   }
-  const isKept = values.only === undefined || values.keep;
+  const isKept = (values.only === undefined && !values.quick) || values.keep;
   return { chosen: named, pace: { quick: values.quick }, keptIn: isKept ? "results.json" : null };
 }
 

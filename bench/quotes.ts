@@ -7,6 +7,7 @@ export const quotingPages = ["README.md", "docs/operate/sizing.md", "bench/figur
 
 const quote = /[\d.,]+<!-- ([\w-]+(?:\.[\w-]+)+) -->/g;
 const machinesTable = /(?<=<!-- machines -->\n).*?(?=<!-- \/machines -->)/s;
+const missedTable = /(?<=<!-- missed -->\n).*?(?=<!-- \/missed -->)/s;
 
 export function readResults(): Results {
   const all = ["results.json", "soak.json"].map(
@@ -28,11 +29,23 @@ export function withFigures(text: string, { runs, figures }: Results): string {
     ...Object.entries(runs).map(([name, { machine }]) => [`${name}.cores`, machine.cores] as const),
     ...figures.map(({ name, value }) => [name, value] as const),
   ]);
-  return text.replace(machinesTable, formatMachines(runs)).replace(quote, (_quote, name: string) => {
+  const withTables = text.replace(machinesTable, formatMachines(runs)).replace(missedTable, formatMissed(figures));
+  return withTables.replace(quote, (_quote, name: string) => {
     const value = values.get(name);
     if (value === undefined) throw new Error(`${name} is quoted, but is not in bench/results.json or bench/soak.json`);
-    return `${value.toLocaleString("en-US", { maximumSignificantDigits: 3 })}<!-- ${name} -->`;
+    return `${formatNumber(value)}<!-- ${name} -->`;
   });
+}
+
+const formatNumber = (value: number): string => value.toLocaleString("en-US", { maximumSignificantDigits: 3 });
+
+function formatMissed(figures: Results["figures"]): string {
+  const rows = figures.flatMap(({ name, value, unit, bound, met }) =>
+    met || bound === undefined
+      ? []
+      : `| \`${name}\` | ${formatNumber(value)} | ${bound.kind.replace("-", " ")} ${formatNumber(bound.value)} | ${unit} |`,
+  );
+  return ["", "| figure | measured | aim | unit |", "|---|--:|---|---|", ...rows, "", ""].join("\n");
 }
 
 /** Benchmarks that were measured together share a row. */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { errorMessage } from "../src/core/text/error-message.ts";
 import { notesOf } from "./release/changelog.ts";
 import { checkCheckout, checkNotReleased, checkPrograms } from "./release/checks.ts";
-import { checkFigures, readRuns } from "./release/figures.ts";
+import { checkBounds, checkFigures, readSaved } from "./release/figures.ts";
 import { writeChecksums, writePackageAndChart } from "./release/files.ts";
 import { createGitHubRelease } from "./release/github.ts";
 import { pushImage, tagImage, writeImageSboms } from "./release/image.ts";
@@ -16,8 +16,13 @@ import { type Target, targetOf } from "./release/target.ts";
 /** All that can be done without a version tag in the registry comes first, so that a run that fails there can be repeated. */
 async function release(target: Target): Promise<void> {
   const notes = notesOf(readFileSync(join(repository, "CHANGELOG.md"), "utf8"), target.version);
+  const saved = readSaved();
   const refusal =
-    checkCheckout(target) ?? checkFigures(target.tag, readRuns()) ?? checkPrograms(target) ?? checkNotReleased(target);
+    checkCheckout(target) ??
+    checkFigures(target.tag, saved.runs) ??
+    checkBounds(saved) ??
+    checkPrograms(target) ??
+    checkNotReleased(target);
   if (refusal !== null) throw new Error(refusal);
   const out = join(repository, "release", target.tag);
   rmSync(out, { recursive: true, force: true });

@@ -1,15 +1,29 @@
-// Refuses a release whose saved benchmark figures were not measured since the last release.
+// Refuses a release whose saved benchmark figures are from before the last release or from a quick run, or miss a bound.
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { attempt, repository } from "./program.ts";
 
 /** By benchmark. */
-type Runs = Readonly<Record<string, { readonly commit: string | null }>>;
+type Runs = Readonly<Record<string, { readonly commit: string | null; readonly quick: boolean }>>;
+
+interface Saved {
+  readonly runs: Runs;
+  readonly figures: readonly { readonly name: string; readonly met: boolean; readonly decides?: boolean }[];
+}
 
 /** Imports nothing of bench/, since a build would then check its types and those of test/. */
-export function readRuns(): Runs {
-  const runsIn = (file: string): Runs => JSON.parse(readFileSync(join(repository, "bench", file), "utf8")).runs;
-  return { ...runsIn("results.json"), ...runsIn("soak.json") };
+export function readSaved(): Saved {
+  const read = (file: string): Saved => JSON.parse(readFileSync(join(repository, "bench", file), "utf8"));
+  const [results, soak] = [read("results.json"), read("soak.json")];
+  return { runs: { ...results.runs, ...soak.runs }, figures: [...results.figures, ...soak.figures] };
+}
+
+/** Returns the reason, or null. */
+export function checkBounds({ runs, figures }: Saved): string | null {
+  const quick = Object.keys(runs).filter((name) => runs[name]?.quick);
+  if (quick.length > 0) return `These benchmarks were saved with --quick. Run them without it: ${quick.join(", ")}.`;
+  const missed = figures.filter(({ decides, met }) => decides && !met).map(({ name }) => name);
+  return missed.length === 0 ? null : `These saved figures miss their bounds: ${missed.join(", ")}.`;
 }
 
 /** Returns the reason, or null. Throws if Git fails. */

@@ -101,4 +101,5 @@ test("the source has each limit that the soak lowers", () => {
 test("a short soak and a profiled run save no results", () => {
   const keptIn = (...args: string[]) => parseBenchArgs(args).keptIn;
   assert.deepEqual([keptIn("--soak"), keptIn("--soak", "15"), keptIn("--profile", "out")], ["soak.json", null, null]);
+  assert.deepEqual([keptIn(), keptIn("--quick")], ["results.json", null]);
 });

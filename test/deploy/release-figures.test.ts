@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { readResults } from "../../bench/quotes.ts";
-import { checkFigures, readRuns } from "../../deploy/release/figures.ts";
+import { checkBounds, checkFigures, readSaved } from "../../deploy/release/figures.ts";
 
 function createHistory(t: TestContext) {
   const root = mkdtempSync(join(tmpdir(), "countersign-figures-"));
@@ -49,5 +49,15 @@ test("a release without a tag counts too, and missing history is no way around t
 });
 
 test("a release checks every run that the pages quote", () => {
-  assert.deepEqual(readRuns(), readResults().runs);
+  assert.deepEqual(readSaved(), readResults());
+});
+
+test("a release refuses a quick run and a missed bound, but not a missed aim", () => {
+  const saved = { runs: { logs: { quick: false } }, figures: [{ name: "logs.time", met: false }] };
+  assert.equal(checkBounds(saved), null);
+  assert.match(checkBounds({ ...saved, runs: { logs: { quick: true } } }), /--quick.*: logs\./);
+  assert.match(
+    checkBounds({ ...saved, figures: [{ name: "logs.memory", met: false, decides: true }] }),
+    /logs\.memory/,
+  );
 });
