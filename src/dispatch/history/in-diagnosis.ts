@@ -13,6 +13,7 @@ import type { Target } from "../../core/verbs/params.ts";
 import { listSuspects, maySee } from "../after-change/suspects.ts";
 import type { Deps } from "../deps.ts";
 import { anonymous, suspectButtons, suspectParts } from "../render/suspects.ts";
+import { readHarms } from "./harms.ts";
 import { readHistory } from "./read.ts";
 import { locate, workloadKinds } from "./related.ts";
 
@@ -73,7 +74,7 @@ async function describeBlame(
   { object, since, release }: Failing,
 ): Promise<readonly Part[]> {
   // No check may have been running when a harm ended, so a much later failure is another one.
-  const harm = (await deps.store.workloads.get(fullName(object)))?.harms.findLast(
+  const harm = (await readHarms(deps, fullName(object))).findLast(
     ({ seenAt }) => (since ?? deps.clock.now()) < seenAt + hourMs,
   );
   if (harm === undefined) return [];

@@ -11,6 +11,7 @@ import type { History, WorkloadRecord, Write } from "../../core/records/workload
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { findUnreported, type Look, withLostFields } from "./compare.ts";
+import { invalidateHarms } from "./harms.ts";
 import { listRequests, listStarted, withRequests } from "./read.ts";
 import { type OutsideQuery, readOutside } from "./read-outside.ts";
 import { locate, unique } from "./related.ts";
@@ -49,6 +50,7 @@ export async function updateHistory(deps: Deps, seen: Observation): Promise<Upda
     await tx.workloads.put(toRecord(next));
     return next;
   });
+  invalidateHarms(deps.store, history.id);
   return { history, isIncomplete };
 }
 
