@@ -34,7 +34,7 @@ test("a figure stands once, apart from the README's headlines", () => {
 test("the README's figures, and the result columns of bench/figures.md, have no number that was typed in", () => {
   const headlines = /^\*\*Figures\*\*.*?\n\n/ms.exec(read("README.md"))?.[0];
   assert.ok(headlines !== undefined);
-  const [tables = ""] = read("bench/figures.md").split("<!-- machines -->");
+  const [tables = ""] = read("bench/figures.md").split("<!-- missed -->");
   const ofReadme = read("README.md").split(headlines)[1];
   const cells = [...`${tables}\n\n${ofReadme}`.matchAll(/^(?<!\n\n)\|[^|]*\|(.*)$/gm)].map(([, rest = ""]) => rest);
   assert.ok(cells.length > 50);
