@@ -54,7 +54,10 @@ test("Guarantee (crashes): A command in a Job or an ephemeral container runs onc
   assert.match(messageText(beside.card), /tools\/busybox:1.37.*through the processes.*can't be removed/s);
   for (const { pod, container } of [job, beside])
     assert.match(await sendCommand(testEnv, ben, `logs shop/pod/${pod} -c ${container}`), /only its requester/);
-  for (const read of ["logs checkout", "diagnose checkout", "status checkout"])
+  const logs = await sendCommand(testEnv, ben, "logs checkout");
+  assert.ok(logs.includes(`Not read: ${beside.pod}/${beside.container}.`), logs);
+  assert.doesNotMatch(logs, /for her eyes|checkout-exec-/);
+  for (const read of ["diagnose checkout", "status checkout"])
     assert.doesNotMatch(await sendCommand(testEnv, ben, read), /for her eyes|checkout-exec-|only its requester/);
   await testEnv.stopBot();
   job.finish();
