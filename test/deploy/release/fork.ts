@@ -57,6 +57,11 @@ export async function startFork(t: Teardown, tag: string) {
       );
     });
   copyWorkingTree(checkout);
+  // Between releases, the saved figures need not be fit for one.
+  for (const name of ["results", "soak"]) {
+    const saved = { runs: { [name]: { commit: null, quick: false } }, figures: [] };
+    writeFileSync(join(checkout, "bench", `${name}.json`), JSON.stringify(saved));
+  }
   const git = (...args: readonly string[]) => String(execFileSync("git", args, { cwd: checkout, env })).trim();
   writeFileSync(join(home, ".gitconfig"), "[user]\nname = test\nemail = test@example.com\n[gc]\nauto = 0\n");
   git("init", "--quiet", "--initial-branch=main");
