@@ -44,15 +44,11 @@ test("a workload's name leads to its ConfigMap, with the rest of the command", a
 });
 
 test("the button for a missing key asks for its value", async () => {
-  const message = "couldn't find key URL in ConfigMap shop/formed-settings";
-  const waiting = { name: "app", ready: false, state: { waiting: { reason: "CreateContainerConfigError", message } } };
   const pod = user("lacking", byEnv("formed-settings", "URL"), { kind: "Pod" });
   const where = { kind: "Pod", namespace: "shop", name: "lacking" };
   cluster.objects.put(pod);
-  // The sample cluster starts a pod whatever keys it lacks.
-  await waitFor("its start", () => at(cluster.objects.get(where), "status", "containerStatuses", 0, "ready"));
-  const conditions = [{ type: "Ready", status: "False", lastTransitionTime: "2026-01-01T00:00:00Z" }];
-  cluster.objects.editStatus(where, { phase: "Pending", conditions, containerStatuses: [waiting] });
+  const waitsFor = () => at(cluster.objects.get(where), "status", "containerStatuses", 0, "state", "waiting", "reason");
+  await waitFor("its error", () => waitsFor() === "CreateContainerConfigError");
   await sendCommand(testEnv, ana, "diagnose shop/pod/lacking");
   const answer = lastAnswer();
   const button =

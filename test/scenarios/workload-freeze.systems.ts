@@ -18,7 +18,7 @@ import { sharedWholeDemo } from "../support/whole-demo.ts";
  */
 const verbsByVerdict = {
   held: `
-    abort, apply, autoscale, canary, delete, drain, drill start, exec, expand, helm rollback, pause, promote,
+    abort, apply, autoscale, canary, delete, drain, drill start, exec, expand, helm rollback, patch, pause, promote,
     refresh, resize, restart, resume, rollback, rotate, run runbook, scale, schedule, set config, set env,
     set image, set resources, suspend, switch, sync, undo`,
   unknown: `
