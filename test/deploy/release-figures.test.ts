@@ -5,6 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { benchmarks, soak } from "../../bench/benchmark.ts";
 import { readResults } from "../../bench/quotes.ts";
 import { checkBounds, checkFigures, readSaved } from "../../deploy/release/figures.ts";
 
@@ -50,6 +51,10 @@ test("a release without a tag counts too, and missing history is no way around t
 
 test("a release checks every run that the pages quote", () => {
   assert.deepEqual(readSaved(), readResults());
+});
+
+test("every benchmark has a saved run for a release to check", () => {
+  assert.deepEqual(Object.keys(readSaved().runs).sort(), [...benchmarks, soak].map(({ name }) => name).sort());
 });
 
 test("a release refuses a quick run and a missed bound, but not a missed aim", () => {
