@@ -128,6 +128,16 @@ describe("what Slack alone says does not suffice for the top tiers", () => {
     assert.equal(once.says, "1 approval from platform");
   });
 
+  test("of three people in one group, only the one who is linked and verified can approve", () => {
+    const people = [
+      { ...eligibilityOf(ann), person: toPersonRef(ann), assurance: "linked", weakGroups: ann.groups },
+      { ...eligibilityOf(ann), person: toPersonRef(stranger), assurance: "directory" },
+      { ...eligibilityOf(ann), person: toPersonRef(cleo), assurance: "linked" },
+    ];
+    for (const candidates of [people, people.toReversed()])
+      assert.deepEqual(findEligibleApprovers(pending(linked), candidates).eligible, [toPersonRef(cleo)]);
+  });
+
   test("who would have to sign in first is counted apart", () => {
     const people = [
       { ...eligibilityOf(ann), person: toPersonRef(ann) },

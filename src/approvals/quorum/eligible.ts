@@ -1,9 +1,10 @@
 // Works out who can approve a request now, and describes how many they are.
 // People who only need to sign in again count too, because at night all sign-ins may be old.
 
+import { getOrCompute, memoizeWeak } from "../../core/async/memoize.ts";
 import type { GroupName, HumanId } from "../../core/ids.ts";
 import type { PersonRef } from "../../core/person.ts";
-import type { Need } from "../../core/policy/policy.ts";
+import type { Need, Requirement } from "../../core/policy/policy.ts";
 import type { Request } from "../../core/records/request.ts";
 import { counted } from "../../core/text/plural.ts";
 import type { Eligibility } from "../lifecycle/events.ts";
@@ -53,11 +54,8 @@ export function findEligibleApprovers(request: Request, candidates: readonly Can
       ![person.human, ...alsoKnownAs].some((id) => voted.has(id)) &&
       !isOwnRequest(request, person.human, alsoKnownAs),
   );
-  const withRequirement = { ...request, requirement };
-  const withSlots = others.map((candidate) => ({
-    candidate,
-    places: potentialSlots(withRequirement, candidate.person.human, candidate),
-  }));
+  const slotsOf = cachedSlots({ ...request, requirement });
+  const withSlots = others.map((candidate) => ({ candidate, places: slotsOf(candidate) }));
   const helps = cachedCanHelp(open, voters);
   const helpers = withSlots.filter(({ places }) => helps(places));
   const modes = listVoteModes(requirement);
@@ -104,15 +102,20 @@ const nothingMore: EligibleApprovers = {
   lapsed: [],
 };
 
-/** Caches the answer for each set of groups: there are many people and few groups. */
-function cachedCanHelp(need: Need, voters: readonly Voter[]): (places: Slots) => boolean {
-  const cache = new Map<string, boolean>();
-  return (places) => {
-    const key = JSON.stringify(places);
-    const answer = cache.get(key) ?? canHelp(need, voters, places);
-    cache.set(key, answer);
-    return answer;
+/** People with the same rights get the same object: there are many people and few groups. */
+function cachedSlots(request: Request & { readonly requirement: Requirement }): (candidate: Candidate) => Slots {
+  const cache = new Map<string, Slots>();
+  return (candidate) => {
+    const { person, groups, weakGroups, assurance, delegated } = candidate;
+    // Whether a delegation counts depends on who holds it.
+    if (delegated !== undefined) return potentialSlots(request, person.human, candidate);
+    const rights = { groups, weakGroups, assurance };
+    return getOrCompute(cache, JSON.stringify(rights), () => potentialSlots(request, person.human, rights));
   };
+}
+
+function cachedCanHelp(need: Need, voters: readonly Voter[]): (places: Slots) => boolean {
+  return memoizeWeak((places: Slots) => canHelp(need, voters, places));
 }
 
 type Slots = Pick<Voter, "groups" | "delegated">;

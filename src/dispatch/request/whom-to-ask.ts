@@ -19,7 +19,8 @@ export async function findPeopleToAsk(
 ): Promise<ReturnType<typeof approversToNotify>> {
   const requirement = request.requirement ?? { ping: "none" };
   const { eligible, lapsed } = findEligibleApprovers(request, candidates);
-  const able = [...eligible, ...lapsed].map((person) => ({ person, groups: requiredGroups(candidates, person) }));
+  const byHuman = Map.groupBy(candidates, ({ person }) => person.human);
+  const able = [...eligible, ...lapsed].map((person) => ({ person, groups: groupsOf(byHuman.get(person.human)) }));
   const shifts = await onCallByGroup(deps, request);
   const skipsOnCall = requirement.ping !== "none" && (await hasDeactivatedShift(deps, shifts));
   return approversToNotify(ring, {
@@ -41,10 +42,8 @@ async function hasDeactivatedShift({ people }: Deps, shifts: OnCallByGroup): Pro
   return false;
 }
 
-function requiredGroups(candidates: readonly Candidate[], person: PersonRef): readonly GroupName[] {
-  return candidates
-    .filter((candidate) => candidate.person.human === person.human)
-    .flatMap(({ groups, lapsedGroups = [] }) => [...groups, ...lapsedGroups]);
+function groupsOf(accounts: readonly Candidate[] = []): readonly GroupName[] {
+  return accounts.flatMap(({ groups, lapsedGroups = [] }) => [...groups, ...lapsedGroups]);
 }
 
 /** These people may be unable to approve, but can find somebody. A group that can't be looked up is left out. */

@@ -1,10 +1,11 @@
 // Looks up people, groups and channels in Slack's directory.
 // Accounts are cached for a minute, and groups for the configured age.
 
+import { memoizeWeak } from "../../core/async/memoize.ts";
 import { withTimeout } from "../../core/async/timeout.ts";
 import type { GroupName } from "../../core/ids.ts";
-import type { Json } from "../../core/json/json.ts";
-import { at, listAt, textAt } from "../../core/json/json.ts";
+import type { Json, JsonObject } from "../../core/json/json.ts";
+import { at, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { humanIdOf, type Person, type PersonRef, toPersonRef } from "../../core/person.ts";
 import { withNestedGroups } from "../../core/policy/groups.ts";
 import type { GroupConfig } from "../../core/policy/policy.ts";
@@ -141,7 +142,8 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     return slackUserGroup === null ? [] : groups.members(slackUserGroup);
   }
 
-  function toPerson(user: Json, memberOf: readonly GroupName[]): Person | Refusal {
+  /** Each answer of Slack is read once, since every card lists the approvers again. */
+  const readAccount = memoizeWeak((user: JsonObject): Person | Refusal => {
     const userId = textAt(user, "id");
     const why = checkMembership(user, home);
     if (why !== null) return notAMember(userId, why);
@@ -154,23 +156,37 @@ export function makeDirectory(settings: DirectorySettings): Directory {
       assurance: "directory",
       name: displayName(user),
       zone,
-      groups: memberOf,
+      groups: [],
     };
+  });
+
+  function toPerson(user: Json, memberOf: readonly GroupName[]): Person | Refusal {
+    const found = readAccount(mapAt(user));
+    return isRefusal(found) ? found : { ...found, groups: memberOf };
+  }
+
+  /** Returns a lookup in the groups that are cached now, or null if one is missing or expired. */
+  function peekGroups(): GroupsOf | null {
+    const cached: { readonly group: GroupConfig; readonly listed: readonly string[] }[] = [];
+    for (const group of settings.groups()) {
+      if (wasRecentlyMissing(group)) continue;
+      const listed = group.slackUserGroup === null ? group.members : groups.peek(group.slackUserGroup);
+      if (listed === null) return null;
+      cached.push({ group, listed });
+    }
+    return (userId) =>
+      cached
+        .filter(({ group, listed }) => toSet(listed).has(userId) || toSet(group.members).has(userId))
+        .map(({ group }) => group.name);
   }
 
   /** Uses the cache only. Returns null if anything is missing or expired. */
-  function known(userId: string): Person | Refusal | null {
+  function peekPerson(userId: string, groupsOf: GroupsOf | null): Person | Refusal | null {
     const user = users.peek(userId);
-    if (user === null) return null;
-    const memberOf: GroupName[] = [];
-    for (const group of settings.groups()) {
-      if (wasRecentlyMissing(group)) continue;
-      const listed = group.slackUserGroup === null ? [] : groups.peek(group.slackUserGroup);
-      if (listed === null) return null;
-      if (group.members.includes(userId) || listed.includes(userId)) memberOf.push(group.name);
-    }
-    return toPerson(user, memberOf);
+    return user === null || groupsOf === null ? null : toPerson(user, groupsOf(userId));
   }
+
+  const known = (userId: string): Person | Refusal | null => peekPerson(userId, peekGroups());
 
   async function person(userId: string): Promise<Person | Refusal> {
     return known(userId) ?? lookUp(userId, userMaxAgeMs);
@@ -192,8 +208,10 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     }
   }
 
-  const several: Directory["several"] = (userIds) =>
-    Promise.all(userIds.map((userId) => known(userId) ?? lookUp(userId, Math.max(userMaxAgeMs, groupMaxAgeMs()))));
+  const several: Directory["several"] = (userIds) => {
+    const [groupsOf, maxAgeMs] = [peekGroups(), Math.max(userMaxAgeMs, groupMaxAgeMs())];
+    return Promise.all(userIds.map((userId) => peekPerson(userId, groupsOf) ?? lookUp(userId, maxAgeMs)));
+  };
 
   return {
     person,
@@ -294,3 +312,7 @@ function isMissing(error: unknown): boolean {
   const failure = toFailure(error);
   return failure.kind === "refused" && !isTokenFailure(failure.code);
 }
+
+type GroupsOf = (userId: string) => readonly GroupName[];
+
+const toSet = memoizeWeak((userIds: readonly string[]) => new Set(userIds));
