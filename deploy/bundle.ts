@@ -15,6 +15,7 @@ import {
   lateLoader,
   memoryLimiterOnly,
 } from "./late-libraries.ts";
+import { withoutSlackDebug } from "./slack-debug.ts";
 
 const repository = fileURLToPath(new URL("..", import.meta.url));
 
@@ -72,6 +73,7 @@ export async function bundle(entries: readonly Entry[], outdir: string): Promise
       lateLibraries(repository, late),
       httpByRequire,
       memoryLimiterOnly,
+      withoutSlackDebug,
     ],
   });
   const { sections = [], libraries = [] } = Object.groupBy(late, ([, module]) =>
