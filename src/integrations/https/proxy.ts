@@ -86,10 +86,15 @@ export function openDispatcher({ connect = {}, proxy, tunnelTo, ...options }: Di
 
 let shared: Dispatcher | undefined;
 
+/** Follows the proxy variables, and keeps its connections for the whole process. */
+export function sharedDispatcher(): Dispatcher {
+  shared ??= openDispatcher({ allowH2: false });
+  return shared;
+}
+
 /** `fetch` that follows the proxy variables. Node's own ignores them, and takes no dispatcher of this undici. */
 export const proxiedFetch = ((url, init) => {
-  shared ??= openDispatcher({ allowH2: false });
-  return fetch(url, { ...init, dispatcher: shared });
+  return fetch(url, { ...init, dispatcher: sharedDispatcher() });
 }) satisfies typeof fetch as unknown as typeof globalThis.fetch;
 
 /** The `ProxyError` that `fetch` or an SDK wrapped in an error of its own, or null. */

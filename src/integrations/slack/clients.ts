@@ -1,11 +1,13 @@
 // Creates three Slack Web API clients: for urgent replies, for the outbox and for lookups.
 // They are separate because one 429 pauses a whole client. Listings have a longer time limit in all of them.
+
 import { WebClient, type WebClientOptions } from "@slack/web-api";
 import type { Json, JsonObject } from "../../core/json/json.ts";
 import { isJsonObject } from "../../core/json/json.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { proxiedFetch } from "../https/proxy.ts";
 import { isTokenFailure, SlowListing, toFailure } from "./failure.ts";
+import { httpPost } from "./http-post.ts";
 import { slackLogger } from "./logger.ts";
 import type { Method } from "./scopes.ts";
 
@@ -59,7 +61,8 @@ export function makeClients(settings: ClientSettings, wrap: (api: Api) => Api = 
 }
 
 function makeApi(settings: ClientSettings, timing: Pick<WebClientOptions, "timeout" | "retryConfig">): Api {
-  const client = new WebClient(settings.botToken, { ...webOptions(settings), ...timing });
+  const client = new WebClient(settings.botToken, { ...webOptions(settings), ...timing, fetch: httpPost });
+  // A listing can have megabytes, and `fetch` asks for it compressed.
   const listingClient = new WebClient(settings.botToken, {
     ...webOptions(settings),
     timeout: listingMs,

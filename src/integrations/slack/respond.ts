@@ -4,8 +4,9 @@
 import { at, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
 import type { Log } from "../../core/ports/log.ts";
-import { findProxyError, proxiedFetch } from "../https/proxy.ts";
+import { findProxyError } from "../https/proxy.ts";
 import { isUnclear } from "./failure.ts";
+import { httpPost } from "./http-post.ts";
 
 const respondMs = 4_000;
 /** This code is a refusal whatever the status. It may come as plain text, which is how incoming webhooks answer. */
@@ -23,11 +24,9 @@ export interface UrlResponse {
 /** Source: docs.slack.dev/interactivity/handling-user-interaction */
 export async function respondTo(url: string, body: Readonly<Record<string, unknown>>, log: Log): Promise<UrlResponse> {
   try {
-    const response = await proxiedFetch(url, {
-      method: "POST",
+    const response = await httpPost(url, {
       headers: { "content-type": "application/json; charset=utf-8" },
       body: JSON.stringify(body),
-      redirect: "error",
       signal: AbortSignal.timeout(respondMs),
     });
     const code = errorCode(await response.text());
