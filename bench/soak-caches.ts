@@ -18,6 +18,7 @@ export const soakCaches: readonly SoakCache[] = [
   // Two sets share this code: the deliveries, and the signatures.
   { name: "deliveries", file: "src/integrations/slack/seen.ts", check: "expiries.size <= maxKeys", limit: 5_000 },
   { name: "rows", file: "src/store/row-cache.ts", check: "this.#chars > maxChars", limit: 30_000 },
+  { name: "requests", file: "src/store/request-body.ts", check: "lruCache(maxCachedRequests)", limit: 10 },
   { name: "audit-block", file: "src/audit/block-tree.ts", check: "this.#lastBlock.size < blockRecords", limit: 16 },
   { name: "audit-blocks", file: "src/audit/block-tree.ts", check: "lruCache(maxOpenBlocks)", limit: 4 },
   {

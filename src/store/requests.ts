@@ -14,6 +14,7 @@ import { type Database, paddedList, toStatement } from "./dialect.ts";
 import { decryptRequest, type Encryptor, encryptRequest } from "./encryption.ts";
 import type { ReadByKey } from "./gather-reads.ts";
 import { prunedRequestReads } from "./pruned-requests.ts";
+import { parseRequestBody, requestBody } from "./request-body.ts";
 import {
   insertRequestRow,
   type NextRequestRow,
@@ -21,7 +22,6 @@ import {
   selectRequestRows,
   updateRequestRow,
 } from "./request-rows.ts";
-import { fromStoredPlan, type StoredPlan, toStoredPlan } from "./stored-plan.ts";
 import type { RequestRow } from "./tables.ts";
 
 /** Each caller decodes its own row, so that a damaged request fails no other. */
@@ -44,7 +44,7 @@ export function requestSearches(database: Database, key: Uint8Array): Omit<Reque
     ...prunedRequestReads(database),
     async list(filter) {
       const rows = await newestMatching(database, filter)
-        .select(["body", "secret"])
+        .select(["id", "body", "secret"])
         .orderBy("created_at", "desc")
         .orderBy("id", "desc")
         .limit(filter.limit)
@@ -58,7 +58,7 @@ export function requestSearches(database: Database, key: Uint8Array): Omit<Reque
       return Number(row.count);
     },
     async unplaced({ after, limit }) {
-      const rows = await withoutPostedCard(database, after).select(["body", "secret"]).limit(limit).execute();
+      const rows = await withoutPostedCard(database, after).select(["id", "body", "secret"]).limit(limit).execute();
       return rows.map((row) => toRequest(row, key));
     },
   };
@@ -92,7 +92,7 @@ function withoutPostedCard(database: Database, after: Pick<Request, "createdAt" 
 
 export async function readRequestIn(transaction: Transaction, id: string, key: Uint8Array): Promise<Request | null> {
   const row = await readRequestRow(transaction, id);
-  return row === null ? null : toRequest(row, key);
+  return row === null ? null : toRequest({ id, body: row.body, secret: row.secret }, key);
 }
 
 export async function insertRequest(transaction: Transaction, request: Request, sealer: Encryptor): Promise<void> {
@@ -156,16 +156,13 @@ function toRow(request: Request, sealer: Encryptor): NextRequestRow {
     asked_ts: request.askedIn.ts,
     revision: request.revision,
     created_at: request.createdAt,
-    body: JSON.stringify({ ...body, plan: toStoredPlan(body.plan) }),
+    body: requestBody(body),
     ...(secret === "as-stored" ? {} : { secret: secret?.sealed ?? null }),
   };
 }
 
-type StoredRequest = Omit<Request, "plan"> & { readonly plan: StoredPlan };
-
-function toRequest(row: Pick<RequestRow, "body" | "secret">, key: Uint8Array): Request {
-  const stored = JSON.parse(row.body) as StoredRequest;
-  return decryptRequest({ ...stored, plan: fromStoredPlan(stored.plan) }, row.secret, key);
+function toRequest(row: Pick<RequestRow, "id" | "body" | "secret">, key: Uint8Array): Request {
+  return decryptRequest(parseRequestBody(row), row.secret, key);
 }
 
 /**

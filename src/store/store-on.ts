@@ -5,10 +5,6 @@ import type { Clock } from "../core/ports/clock.ts";
 import type { Job, Store, Tx } from "../core/ports/store.ts";
 import type { OutboxMessage } from "../core/records/outbox.ts";
 import type { Request } from "../core/records/request.ts";
-import type { TemporaryChange } from "../core/records/temporary-change.ts";
-import type { TimedEdit } from "../core/records/timed-edit.ts";
-import type { Notice, Watch, WatchState } from "../core/records/watch.ts";
-import type { WorkloadRecord } from "../core/records/workload-history.ts";
 import { append, auditReads, type HashRecord, prune } from "./audit.ts";
 import type { Transaction, Writes } from "./backend.ts";
 import { readChanges } from "./changes.ts";
@@ -233,27 +229,13 @@ function createTx(transaction: Transaction, { clock, seal }: StoreOptions, conte
       put: (conversation) => putConversation(transaction, conversation),
     },
     runs: runOperations(transaction),
-    get temporaryChanges() {
-      return rowOperations<TemporaryChange>(transaction, "timed_changes");
-    },
-    get timedEdits() {
-      return rowOperations<TimedEdit>(transaction, "timed_edits");
-    },
-    get workloads() {
-      return rowOperations<WorkloadRecord>(transaction, "workloads");
-    },
-    get watches() {
-      return rowOperations<Watch>(transaction, "watches");
-    },
-    get watchNotices() {
-      return rowOperations<Notice>(transaction, "watch_notices");
-    },
-    get watchStates() {
-      return rowOperations<WatchState>(transaction, "watch_states");
-    },
-    get incidents() {
-      return incidentOperations(transaction);
-    },
+    temporaryChanges: rowOperations(transaction, "timed_changes"),
+    timedEdits: rowOperations(transaction, "timed_edits"),
+    workloads: rowOperations(transaction, "workloads"),
+    watches: rowOperations(transaction, "watches"),
+    watchNotices: rowOperations(transaction, "watch_notices"),
+    watchStates: rowOperations(transaction, "watch_states"),
+    incidents: incidentOperations(transaction),
     schedules: scheduleOperations(transaction),
     reviews: {
       get: (id) => reviewReads(transaction.database).get(id),

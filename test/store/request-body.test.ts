@@ -1,0 +1,47 @@
+// Tests that the cache of parsed requests gives only what the database has.
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
+import { test } from "node:test";
+import { sampleRequest, temporaryDirectory, temporaryStore } from "./samples.ts";
+
+async function stored(t, request) {
+  const directory = temporaryDirectory(t);
+  const store = await temporaryStore(t, { directory });
+  await store.transact((tx) => tx.requests.insert(request));
+  return { directory, store, read: () => store.requests.get(request.id) };
+}
+
+test("readers share a parsed request, and none can change it for the others", async (t) => {
+  const { store, read } = await stored(t, sampleRequest());
+  const request = await read();
+  assert.equal(await store.transact((tx) => tx.requests.get(request.id)), request);
+  assert.equal((await store.requests.list({ limit: 1 }))[0], request);
+  assert.throws(() => request.votes.push({}), /not extensible/);
+  assert.throws(() => Object.assign(request.plan.changes[0].object, { name: "other" }), /read only/);
+});
+
+test("a row that changed is parsed again, even with the same revision", async (t) => {
+  const { directory, read } = await stored(t, sampleRequest({ reason: "first" }));
+  await read();
+  const other = new DatabaseSync(join(directory, "store.db"));
+  other.exec(`UPDATE requests SET body = replace(body, '"first"', '"other"')`);
+  other.close();
+  assert.equal((await read()).reason, "other");
+});
+
+test("what a rolled back transaction read of its own write is not read again", async (t) => {
+  const request = sampleRequest({ reason: "first" });
+  const { store, read } = await stored(t, request);
+  const failed = store.transact(async (tx) => {
+    await tx.requests.replace({ ...request, reason: "other", revision: request.revision + 1 }, request.revision);
+    throw new Error(`read ${(await tx.requests.get(request.id)).reason}`);
+  });
+  await assert.rejects(failed, /read other/);
+  assert.equal((await read()).reason, "first");
+});
+
+test("a large request is not kept in memory", async (t) => {
+  const { read } = await stored(t, sampleRequest({ reason: "x".repeat(20_000) }));
+  assert.notEqual(await read(), await read());
+});
