@@ -1,7 +1,7 @@
 // Combines Slack's directory with sign-in links to get a person's identity, assurance level and groups.
 
 import type { GroupName } from "../core/ids.ts";
-import { humanIdOf, type Person, toPersonRef } from "../core/person.ts";
+import { humanIdOf, type Person } from "../core/person.ts";
 import { withNestedGroups } from "../core/policy/groups.ts";
 import type { GroupConfig } from "../core/policy/policy.ts";
 import type { Clock } from "../core/ports/clock.ts";
@@ -12,6 +12,7 @@ import {
   groupsOfProvider,
   isStale,
   linkAssurance,
+  type MembershipFacts,
   type MembershipStrength,
   membership,
   unknownGroups,
@@ -34,38 +35,35 @@ export interface LinkContext {
   readonly stepUpFreshForMs: number;
 }
 
-/** Adds the link's data to a person from the directory. Names and addresses stay unchanged, and are only for display. */
-function withLink(
-  person: Person,
-  linkContext: Omit<LinkContext, "clock" | "groups">,
-  now: {
-    readonly ms: number;
-    readonly groups: readonly GroupConfig[];
-  },
-): Person {
-  const { linkCache, groupMaxAgeMs, renewGroupsForMs, stepUpFreshForMs } = linkContext;
-  const link = linkCache.forAccount(person.account)?.link ?? null;
-  const facts = {
-    groups: now.groups,
-    userId: person.account.userId,
-    direct: person.groups,
-    link,
-    now: now.ms,
-    groupMaxAgeMs,
-    renewGroupsForMs,
+function membershipFacts({ account, groups }: Person, linkContext: LinkContext): MembershipFacts {
+  return {
+    groups: linkContext.groups(),
+    userId: account.userId,
+    direct: groups,
+    link: linkContext.linkCache.forAccount(account)?.link ?? null,
+    now: linkContext.clock.now(),
+    groupMaxAgeMs: linkContext.groupMaxAgeMs,
+    renewGroupsForMs: linkContext.renewGroupsForMs,
   };
+}
+
+/** Adds the link's data to a person from the directory. Names and addresses stay unchanged, and are only for display. */
+function withLink(person: Person, linkContext: LinkContext): Person {
+  const { linkCache, stepUpFreshForMs } = linkContext;
+  const facts = membershipFacts(person, linkContext);
+  const { link } = facts;
   const memberships = membership(facts);
   const groupsWith = (...strengths: readonly MembershipStrength[]) =>
     memberships.filter(({ is }) => strengths.includes(is)).map(({ group }) => group);
   const human = humanIdOf(person.account, link);
   const others = linkCache.linkedIds(person.account).filter((id) => id !== human);
   const [weak, lapsed, unknown] = [groupsWith("weak"), groupsWith("lapsed"), unknownGroups(facts)];
-  const unconfirmed = isStale(facts) ? groupsOfProvider(now.groups).filter((group) => weak.includes(group)) : [];
+  const unconfirmed = isStale(facts) ? groupsOfProvider(facts.groups).filter((group) => weak.includes(group)) : [];
   return {
     ...person,
     human,
     subject: link === null ? null : { issuer: link.issuer, subject: link.subject },
-    assurance: linkAssurance(link, now.ms, stepUpFreshForMs),
+    assurance: linkAssurance(link, facts.now, stepUpFreshForMs),
     groups: groupsWith("sure", "weak"),
     ...(weak.length === 0 ? {} : { weakGroups: weak }),
     ...(lapsed.length === 0 ? {} : { lapsedGroups: lapsed }),
@@ -77,19 +75,29 @@ function withLink(
   };
 }
 
+/** Null if the person is not in the group. Every card lists whole groups, so this computes only what a list needs. */
+function toMember(person: Person, group: GroupName, linkContext: LinkContext): Member | null {
+  const facts = membershipFacts(person, linkContext);
+  const strength = membership(facts).find((found) => found.group === group)?.is;
+  if (strength === undefined) return null;
+  const human = humanIdOf(person.account, facts.link);
+  const others = linkContext.linkCache.linkedIds(person.account).filter((id) => id !== human);
+  const ref = { human, userId: facts.userId, name: person.name };
+  const member = others.length === 0 ? ref : { ...ref, alsoKnownAs: others };
+  return strength === "lapsed" ? { ...member, isLapsed: true } : member;
+}
+
 /** A person whom the directory refuses stays refused, so a link gives nothing to a deactivated account. */
 export function linkedPeople<D extends CachingPeople>(directory: D, linkContext: LinkContext): D {
   const addLink = (person: Person | Refusal): Person | Refusal =>
-    isRefusal(person)
-      ? person
-      : withLink(person, linkContext, { ms: linkContext.clock.now(), groups: linkContext.groups() });
+    isRefusal(person) ? person : withLink(person, linkContext);
   const person: People["person"] = async (userId) => addLink(await directory.person(userId));
-  const several = async (userIds: readonly string[]): Promise<readonly (Person | Refusal)[]> =>
-    (await (directory.several?.(userIds) ?? Promise.all(userIds.map(directory.person)))).map(addLink);
+  const lookUp = (userIds: readonly string[]): Promise<readonly (Person | Refusal)[]> =>
+    directory.several?.(userIds) ?? Promise.all(userIds.map(directory.person));
   return {
     ...directory,
     person,
-    several,
+    several: async (userIds) => (await lookUp(userIds)).map(addLink),
     known: (userId) => {
       const cached = directory.known(userId);
       return cached === null ? null : addLink(cached);
@@ -97,16 +105,12 @@ export function linkedPeople<D extends CachingPeople>(directory: D, linkContext:
     members: async (group) => {
       const userIds = await groupMemberIds(directory, linkContext, group);
       if (isRefusal(userIds)) return userIds;
-      const found = await several([...userIds]);
+      const found = await lookUp([...userIds]);
       const unknown = found.find((entry) => isRefusal(entry) && entry.code === "identity-unknown");
       if (unknown !== undefined && isRefusal(unknown)) return unknown;
-      return found.flatMap((entry): Member[] => {
-        if (isRefusal(entry)) return [];
-        const { alsoKnownAs } = entry;
-        const member = { ...toPersonRef(entry), ...(alsoKnownAs === undefined ? {} : { alsoKnownAs }) };
-        if (entry.groups.includes(group)) return [member];
-        return entry.lapsedGroups?.includes(group) === true ? [{ ...member, isLapsed: true }] : [];
-      });
+      return found
+        .map((entry) => (isRefusal(entry) ? null : toMember(entry, group, linkContext)))
+        .filter((member) => member !== null);
     },
   };
 }

@@ -1,6 +1,6 @@
 // Chooses the few approvers who get a direct message at once: enough for the quorum, and some in reserve.
 // Nobody feels responsible for a message to a whole group, and exactly a quorum is too few if one person is in a meeting.
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { PersonRef } from "../../core/person.ts";
 import type { Request } from "../../core/records/request.ts";
 import { dayMs } from "../../core/time/duration.ts";
@@ -81,7 +81,7 @@ function sortByPriority(
     .map((person) => ({
       person,
       rank: rankOf(person.person.userId),
-      turn: createHash("sha256").update(`${day} ${person.person.userId}`).digest().readUInt32BE(),
+      turn: hash("sha256", `${day} ${person.person.userId}`, "buffer").readUInt32BE(),
     }))
     .sort((a, b) => a.rank - b.rank || a.turn - b.turn)
     .map(({ person }) => person);

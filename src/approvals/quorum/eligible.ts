@@ -42,7 +42,7 @@ export interface EligibleApprovers {
  * separately.
  */
 export function findEligibleApprovers(request: Request, candidates: readonly Candidate[]): EligibleApprovers {
-  const eligibilities = new Map(candidates.map(({ person, ...rest }) => [person.human, rest]));
+  const eligibilities = new Map(candidates.map((candidate) => [candidate.person.human, candidate]));
   const { requirement } = request;
   if (requirement === null || solveQuorum(request, eligibilities).met) return nothingMore;
   const voters = approvingVoters(request, eligibilities);

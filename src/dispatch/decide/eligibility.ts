@@ -31,7 +31,7 @@ export async function candidatesFor(people: People, requirement: Requirement): P
   }
   const { assurance = "none", stepUp } = requirement;
   if (assurance === "none" && stepUp === undefined)
-    return [...found.values()].map((item) => ({ ...item, ...noAssurance, active: true }));
+    return [...found.values()].map((item) => ({ active: true, ...noAssurance, ...item }));
   return Promise.all([...found.values()].map((item) => withAssurance(people, item)));
 }
 

@@ -87,7 +87,7 @@ export function makeOwnPosts(maxPosts: number, clock: Pick<Clock, "now">): OwnPo
 function digestsOf(blocks: readonly KnownBlock[]): readonly string[] {
   // Slack may show the older form of the blocks.
   const forms = [...new Set([blocks, olderBlocks(blocks, "message")])];
-  return forms.map((form) => digestOf(comparableText({ blocks: JSON.parse(JSON.stringify(form)) as Json })));
+  return forms.map((form) => digestOf(comparableText({ blocks: form as unknown as Json })));
 }
 
 /** Only a digest is kept, because a card has some kilobytes and thousands are remembered. */

@@ -15,7 +15,7 @@ export function checkBlocks(blocks: readonly KnownBlock[], where: Destination): 
   const size = blocksSize(blocks);
   if (where === "message" && size > limits.blocksChars)
     problems.push(`${size} bytes of blocks, at most ${limits.blocksChars}`);
-  const json = JSON.parse(JSON.stringify(blocks)) as readonly Json[];
+  const json = blocks as unknown as readonly Json[];
   const actionIds = new Set<string>();
   for (const [index, block] of json.entries()) {
     for (const part of [block, ...listAt(block, "child_blocks")])
@@ -27,7 +27,7 @@ export function checkBlocks(blocks: readonly KnownBlock[], where: Destination): 
 
 export function checkView(view: ModalView | HomeView): readonly string[] {
   const problems = [...checkBlocks(view.blocks as readonly KnownBlock[], "view")];
-  const json = JSON.parse(JSON.stringify(view)) as Json;
+  const json = view as unknown as Json;
   if (view.type === "modal") {
     problems.push(
       ...checkText(json, "title", limits.viewTitle),
