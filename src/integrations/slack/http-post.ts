@@ -6,7 +6,7 @@ import { sharedDispatcher } from "../https/proxy.ts";
 
 /**
  * Follows the proxy variables, and never repeats a call. Rejects on a redirect, and with the signal's reason as soon as
- * it aborts. Resolves when the whole body is read.
+ * it aborts.
  */
 export const httpPost: FetchFunction = async (url, init = {}) => {
   // undici notices the signal only once it is connected. It then sends nothing.
@@ -20,17 +20,21 @@ export const httpPost: FetchFunction = async (url, init = {}) => {
   }
 };
 
-const send: FetchFunction = async (url, { headers, body = "", signal = null } = {}) => {
+const send: FetchFunction = async (url, { headers = {}, body = "", signal = null } = {}) => {
   if (typeof body !== "string") throw new TypeError("only text can be posted");
+  // As in `fetch`: a token from a Secret often ends with a line break.
+  const trimmed = Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, value.trim()]));
   const response = await request(url, {
     method: "POST",
-    headers: { "accept-encoding": "identity", ...headers },
+    headers: { "accept-encoding": "identity", ...trimmed },
     body,
     signal,
     dispatcher: sharedDispatcher(),
   });
   const { statusCode: status, statusText } = response;
-  const bytes = await response.body.arrayBuffer();
+  // Reading frees the connection. A failure is left to the body's reader, or the SDK would repeat an accepted call.
+  const bytes = response.body.arrayBuffer();
+  bytes.catch(() => undefined);
   if (status >= 300 && status < 400) throw new TypeError("unexpected redirect");
   const header = (name: string): string | null => response.headers[name.toLowerCase()]?.toString() ?? null;
   return {
@@ -39,9 +43,9 @@ const send: FetchFunction = async (url, { headers, body = "", signal = null } = 
     statusText,
     url: String(url),
     headers: { get: header, entries: () => Object.keys(response.headers).map((name) => [name, header(name) ?? ""]) },
-    arrayBuffer: async () => bytes,
-    text: async () => utf8.decode(bytes),
-    json: async () => JSON.parse(utf8.decode(bytes)),
+    arrayBuffer: () => bytes,
+    text: async () => utf8.decode(await bytes),
+    json: async () => JSON.parse(utf8.decode(await bytes)),
   };
 };
 

@@ -17,7 +17,7 @@ for (const [name, client] of Object.entries({ httpPost, fetch: proxiedFetch })) 
       response.writeHead(429, { "Retry-After": "7", "X-Got": `${request.method} ${request.headers.authorization}` });
       response.end(await text(request));
     });
-    const response = await post(await listening(t, server), { headers: { Authorization: "Bearer x" } });
+    const response = await post(await listening(t, server), { headers: { Authorization: "Bearer x\r\n" } });
     assert.deepEqual([response.ok, response.status, response.statusText], [false, 429, "Too Many Requests"]);
     assert.deepEqual([response.headers.get("Retry-After"), response.headers.get("missing")], ["7", null]);
     assert.equal(Object.fromEntries(response.headers.entries())["x-got"], "POST Bearer x");
@@ -27,14 +27,21 @@ for (const [name, client] of Object.entries({ httpPost, fetch: proxiedFetch })) 
   for (const [what, answer] of Object.entries({
     "a redirect": (response) => response.writeHead(307, { location: "/elsewhere" }).end(),
     "a lost connection": (response) => response.destroy(),
-    "half a body": (response) => response.writeHead(200, { "content-length": 9 }).write("{", () => response.destroy()),
   }))
     test(`${name} fails on ${what}, and does not post again`, async (t) => {
       const handler = t.mock.fn((_, response) => answer(response));
       const url = await listening(t, createServer(handler));
-      await assert.rejects(async () => (await post(url)).text());
+      await assert.rejects(post(url));
       assert.equal(handler.mock.callCount(), 1);
     });
+
+  test(`${name} gives the status before the body, whose loss fails only its reader`, async (t) => {
+    const server = createServer((_, response) => response.write("{"));
+    const response = await post(await listening(t, server), { signal: AbortSignal.timeout(30_000) });
+    server.closeAllConnections();
+    assert.equal(response.status, 200);
+    await assert.rejects(response.text());
+  });
 
   test(`${name} times out on a body that never ends`, async (t) => {
     const server = createServer((_, response) => response.write("{"));
