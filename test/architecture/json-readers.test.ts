@@ -18,8 +18,6 @@ const allowed: Readonly<Record<string, Readonly<Record<string, number>>>> = {
     "src/features/approval-service/model/verb.ts": 1,
     "src/config/sections/named/version.ts": 1,
     "src/config/sections/runbooks/runbooks.ts": 1,
-    "src/integrations/slack/own-posts.ts": 1,
-    "src/integrations/slack/render/check.ts": 2,
     "src/kubernetes/drifted.ts": 1,
     "src/features/agents/mcp/page-cache.ts": 1,
     "src/features/agents/mcp/tools.ts": 1,

@@ -1,7 +1,9 @@
 // Posts text to Slack and reads a short response, without the web streams that `fetch` creates for every call.
+
 import { addAbortListener } from "node:events";
 import type { FetchFunction } from "@slack/web-api";
 import { request } from "undici";
+import { tryJson } from "../../core/json/read-json.ts";
 import { sharedDispatcher } from "../https/proxy.ts";
 
 /**
@@ -45,7 +47,7 @@ const send: FetchFunction = async (url, { headers = {}, body = "", signal = null
     headers: { get: header, entries: () => Object.keys(response.headers).map((name) => [name, header(name) ?? ""]) },
     arrayBuffer: () => bytes,
     text: async () => utf8.decode(await bytes),
-    json: async () => JSON.parse(utf8.decode(await bytes)),
+    json: async () => tryJson(utf8.decode(await bytes)),
   };
 };
 
