@@ -41,7 +41,11 @@ function overlay(people: readonly (Person | readonly [string, Refusal])[], links
   const linkCache = makeLinkCache(links, issuer);
   const clock = { now: () => now, wait: async () => undefined };
   const ages = { groupMaxAgeMs: 12 * hour, stepUpFreshForMs: 900_000 };
-  return { book: linkCache, people: linkedPeople(directory, { linkCache, groups: () => groups, clock, ...ages }) };
+  return {
+    directory,
+    book: linkCache,
+    people: linkedPeople(directory, { linkCache, groups: () => groups, clock, ...ages }),
+  };
 }
 
 async function person(people: People, userId: string): Promise<Person> {
@@ -79,6 +83,15 @@ test("members of a group are also those whose provider says so, through groups w
   };
   assert.deepEqual(await ids("dba"), [`oidc:${issuer}#ana`]);
   assert.deepEqual(await ids("data"), [`oidc:${issuer}#ana`, "slack:T1/U5"]);
+});
+
+test("a member has the person's ids, and one who left since the group was listed is none", async () => {
+  const accounts = [makePerson("U1", ["data"]), makePerson("U2")];
+  const { directory, people } = overlay(accounts, [accountLink("U1", "ana")]);
+  directory.members = async () => accounts.map(toPersonRef);
+  assert.deepEqual(await people.members(asGroupName("data")), [
+    { ...toPersonRef(await person(people, "U1")), alsoKnownAs: ["slack:T1/U1"] },
+  ]);
 });
 
 test("a sign-in that is too old gives nobody a group, and what it said is kept apart", async () => {
