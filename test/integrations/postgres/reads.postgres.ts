@@ -173,6 +173,9 @@ test("a read does not wait long for a lock", async (t) => {
 });
 
 test("on a standby: a conflict with recovery is named", async () => {
+  // The lock of the test before would cancel the read too early, if the standby had yet to replay it.
+  await sql(shop.appUrl, "CREATE TABLE replayed ()");
+  await until(async () => (await sql(standby.adminUrl, "SELECT FROM pg_class WHERE relname = 'replayed'")).length > 0);
   await sql(standby.adminUrl, "ALTER SYSTEM SET max_standby_streaming_delay = 0");
   await sql(standby.adminUrl, "SELECT pg_reload_conf()");
   const reading = read(standby, "SELECT pg_sleep(600) FROM orders");
