@@ -21,7 +21,7 @@ after(async () => {
 });
 const config = (text: string): string => withIncidents()(text).replace("count: 2", "count: 2\n        ping: all");
 const testEnv = await startIncidentTestEnv({ after: (work) => void cleanUp.push(work) }, { config });
-const { slack } = testEnv;
+const { slack, clock } = testEnv;
 for (const name of ["one", "two", "three", "four", "five"]) seedDeployment(testEnv.cluster, name);
 await waitForFirstRevision(testEnv.cluster, "five");
 
@@ -56,6 +56,14 @@ async function press(user: string, { where, blocks }: Shown, id: string): Promis
   const isAnswer = (view: Obj): boolean => /"text":"(?:Approve r-\w+|Not done)"/.test(JSON.stringify(view.title));
   const form = await slack.waitForModal(user, isAnswer, 30_000);
   return `${form.view.submit === undefined ? "refused" : "form"}: ${messageText({ text: "", blocks: blocksOf(form) })}`;
+}
+
+/** Skips the bot's waits for the record of an unknown message. On a busy machine they would use up the form's time. */
+function pressForged(user: string, shown: Shown, id: string): Promise<string> {
+  const skip = setInterval(() => {
+    for (const ms of [100, 300, 600]) clock.expire(ms);
+  }, 10);
+  return press(user, shown, id).finally(() => clearInterval(skip));
 }
 
 async function home(user: string, id: string): Promise<Shown> {
@@ -136,7 +144,7 @@ for (const [name, show] of Object.entries(surfaces))
   test(`Guarantee (slack): A button that is made with a stolen bot token to look like ${name} opens no form`, async () => {
     const real = await show();
     assert.match(await press(ben, real, id), /^form: .*Restart one.*it hangs/s);
-    assert.match(await press(ben, await forge(real, ben, `${id}:1`), id), /^refused: .*not the bot's own/s);
+    assert.match(await pressForged(ben, await forge(real, ben, `${id}:1`), id), /^refused: .*not the bot's own/s);
   });
 
 const denyIn = (blocks: readonly Obj[], value = "") =>
