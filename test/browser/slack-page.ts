@@ -111,7 +111,14 @@ export class SlackPage {
       result = await act();
     } catch (error) {
       const file = await this.picture(`failed-${slug}`).catch(() => "(no picture could be taken)");
-      throw new Error(`The story failed at “${name}”. What was on the screen: ${file}`, { cause: error });
+      // A second try deletes the picture, so the error has the text too.
+      const text = await this.page
+        .locator("body")
+        .innerText()
+        .catch(() => "");
+      throw new Error(`The story failed at “${name}”. What was on the screen: ${file}\n${text.slice(-2_000)}`, {
+        cause: error,
+      });
     }
     await this.picture(slug);
     return result;
