@@ -13,6 +13,15 @@ const defaultHeapMb = 1_536;
 /** The memory for Node itself, the young generation and the threads. */
 const nonHeapMb = 128;
 
+/**
+ * After glibc has freed one large block, it lets each thread keep twice that size of free memory, such as the 15 MB
+ * with which V8 optimizes the HTTP parser. Fixed thresholds turn that off. glibc reads them only when a process starts.
+ */
+export const mallocDefaults: NodeJS.ProcessEnv = {
+  MALLOC_MMAP_THRESHOLD_: String(mebibyte),
+  MALLOC_TRIM_THRESHOLD_: String(mebibyte),
+};
+
 /** A `check` may run in the container of a bot, and must rather run out of heap than get both killed. */
 export type HeapUser = "bot" | "check";
 
@@ -58,7 +67,8 @@ export function restartWithHeapFlags(env: NodeJS.ProcessEnv, user: HeapUser): vo
   const flags = missingHeapFlags(env, user);
   if (flags.length === 0 || process.platform === "win32" || process.channel !== undefined) return;
   if (/\/(dev|proc\/self)\/fd\//.test([...process.argv, ...Object.values(env)].join(" "))) return;
-  process.execve?.(process.execPath, [process.execPath, ...flags, ...process.execArgv, ...process.argv.slice(1)], env);
+  const argv = [process.execPath, ...flags, ...process.execArgv, ...process.argv.slice(1)];
+  process.execve?.(process.execPath, argv, { ...mallocDefaults, ...env });
 }
 
 /**

@@ -1,6 +1,7 @@
 // On an older Node, reruns the command with the Node 24 that npm installed, or says how to get one.
 import { type ChildProcess, spawn } from "node:child_process";
 import { createRequire } from "node:module";
+import { mallocDefaults } from "./heap.ts";
 
 const minNodeVersion = 24;
 /** No platform's packaged Node is older. */
@@ -35,7 +36,7 @@ export async function runWithPackagedNode(argv: readonly string[]): Promise<numb
   if (node === null) return printNodeError("npm did not install it");
   const child = spawn(node, [...process.execArgv, ...argv], {
     stdio: ["inherit", "inherit", "inherit", "ipc"],
-    env: { ...process.env, [parentNodeVariable]: process.versions.node },
+    env: { ...mallocDefaults, ...process.env, [parentNodeVariable]: process.versions.node },
   });
   // Signals are forwarded as messages. A real one that also went to the whole group could hit the child after it
   // stopped listening.

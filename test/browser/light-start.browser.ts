@@ -39,7 +39,7 @@ const probe = `
       const late = Object.keys(createRequire("/").cache).map((file) => file.replace(/^.*[/]|[.]cjs$/g, ""));
       const { pid, execArgv, moduleLoadList } = process;
       const own = moduleLoadList.filter((name) => name.includes("undici"));
-      console.log(JSON.stringify({ pid, execArgv, late, own, bytes, lookups, thread, main: getHeapStatistics().heap_size_limit }));
+      console.log(JSON.stringify({ env: process.env, pid, execArgv, late, own, bytes, lookups, thread, main: getHeapStatistics().heap_size_limit }));
     });
   });`;
 
@@ -48,7 +48,7 @@ test("start sizes its heap in the same process, leaves threads their limits, and
   const secrets = { SLACK_BOT_TOKEN: slack.botToken, SLACK_APP_TOKEN: slack.appToken, SLACK_API_URL: slack.apiUrl };
   const preload = ["--import", `data:text/javascript,${encodeURIComponent(probe)}`];
   const child = spawn(process.execPath, [...preload, cli, "start", "--config", configFile], {
-    env: { ...secrets, NODE_OPTIONS: "--max-old-space-size=300" },
+    env: { ...secrets, NODE_OPTIONS: "--max-old-space-size=300", MALLOC_MMAP_THRESHOLD_: "500000" },
   });
   t.after(() => void child.kill("SIGKILL"));
   let log = "";
@@ -58,8 +58,9 @@ test("start sizes its heap in the same process, leaves threads their limits, and
   });
   const closed = once(child, "close");
   const [printed] = await Promise.race([once(child.stdout, "data"), closed.then(() => assert.fail(log))]);
-  const { pid, execArgv, late, own, bytes, lookups, thread, main } = JSON.parse(String(printed));
+  const { env, pid, execArgv, late, own, bytes, lookups, thread, main } = JSON.parse(String(printed));
   assert.equal(pid, child.pid);
+  assert.deepEqual([env.MALLOC_TRIM_THRESHOLD_, env.MALLOC_MMAP_THRESHOLD_], ["1048576", "500000"]);
   const semiMb = Number(/^--max-semi-space-size=(\d+)$/.exec(execArgv[0])?.[1]);
   assert.equal(main / 2 ** 20, 300 + 3 * semiMb);
   assert.ok(thread / 2 ** 20 < 100, `a thread may take ${thread} bytes`);
