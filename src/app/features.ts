@@ -17,6 +17,7 @@ import { helmFeature } from "../features/helm/index.ts";
 import { incidentsFeature } from "../features/incidents/index.ts";
 import { promotionFeature } from "../features/promotion/index.ts";
 import { qualityFeature } from "../features/quality/index.ts";
+import { rollbackRoutesFeature } from "../features/rollback-routes/index.ts";
 import { runbooksFeature } from "../features/runbooks/index.ts";
 import { shortCommandsFeature } from "../features/short-commands/index.ts";
 import { timedEditsFeature } from "../features/timed-edits/index.ts";
@@ -51,4 +52,5 @@ export const features: readonly Feature[] = [
   databasesFeature,
   shortCommandsFeature,
   workloadFreezesFeature,
+  rollbackRoutesFeature,
 ];

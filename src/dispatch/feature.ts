@@ -29,14 +29,19 @@ import type { AnyAction } from "../core/verbs/action.ts";
 import type { Deps } from "./deps.ts";
 import type {
   CommandDeps,
+  DeniedChange,
   ExecutionContext,
   OpensForm,
+  PlanContext,
+  Planner,
   PlanStep,
   PortsFor,
   ResolvedCommand,
   StepOutcome,
   TypedLine,
+  TypedPlan,
 } from "./handling.ts";
+import type { Invoked } from "./resolve/invoke-again.ts";
 
 type Done = Promise<void>;
 
@@ -123,6 +128,13 @@ export interface Feature {
   readonly expand?: (deps: Deps, line: TypedLine) => Promise<Reply> | null;
   /** If absent, a missing argument is refused. */
   readonly forms?: FormHooks;
+  /**
+   * Can plan a typed change in another way, also as another command. Returns null to leave it to its verb.
+   * The kernel asks the policy about whatever is returned.
+   */
+  readonly route?: (planner: Planner, invoked: Invoked, context: PlanContext) => Promise<TypedPlan> | null;
+  /** Can add to the hint of a change that the policy has denied. The kernel keeps the code and the message. */
+  readonly afterDenial?: (planner: Planner, denial: Refusal, change: DeniedChange) => Refusal | Promise<Refusal>;
   /** Can replace the answer of a read. */
   readonly afterRead?: (deps: Deps, read: ResolvedCommand, answer: Message | Refusal) => Promise<Message | Refusal>;
   /** Can replace the refusal of a person's line with another one, for example to fill in what it offers. */

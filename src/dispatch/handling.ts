@@ -149,6 +149,24 @@ export interface ResolvedCommand {
   readonly opensForm?: OpensForm | undefined;
 }
 
+export type Planner = Pick<ExecutionDeps, "deps" | "portsFor">;
+
+export interface PlanContext {
+  readonly commandContext: CommandContext;
+  readonly digestKey: string;
+}
+
+/** A plan with the command that it belongs to, which may have another verb than the typed one. */
+export interface TypedPlan {
+  readonly invoked: Invoked;
+  readonly plan: Plan | Refusal;
+}
+
+export interface DeniedChange extends PlanContext, Pick<Parsed, "dryRun" | "reason"> {
+  readonly invoked: Invoked;
+  readonly plan: Plan;
+}
+
 /** Whether the person gets a form in place of this refusal. Nothing is refused then, so nothing is recorded. */
 export type OpensForm = (refusal: Refusal) => boolean;
 

@@ -11,7 +11,7 @@ import { refuse } from "../core/refusal.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { Deps } from "./deps.ts";
 import type { Feature, FeatureGoals, GoalWatcher, InTransition } from "./feature.ts";
-import type { ExecutionContext, PlanStep, StepOutcome } from "./handling.ts";
+import type { DeniedChange, ExecutionContext, Planner, PlanStep, StepOutcome } from "./handling.ts";
 
 type WithFeatures = Pick<Deps, "features">;
 
@@ -26,6 +26,15 @@ export async function withFacts(deps: Deps, question: Question): Promise<Questio
   let result = question;
   for (const { facts } of deps.features) if (facts !== undefined) result = await facts(deps, result);
   return result;
+}
+
+/** The code and the message go into the audit log, so they stay those of the policy. */
+export async function withDenialAdvice(planner: Planner, denial: Refusal, change: DeniedChange): Promise<Refusal> {
+  let advised = denial;
+  for (const { afterDenial } of planner.deps.features) {
+    if (afterDenial !== undefined) advised = await afterDenial(planner, advised, change);
+  }
+  return { ...advised, code: denial.code, message: denial.message };
 }
 
 /** Returns the first feature's refusal, or null. */

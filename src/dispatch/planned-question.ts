@@ -13,11 +13,11 @@ import { checkEverAllowed } from "./decide/ever-allowed.ts";
 import type { Deps } from "./deps.ts";
 import type { ExecutionDeps } from "./handling.ts";
 import { buildQuestion } from "./plan/question.ts";
+import { planTyped } from "./plan-typed.ts";
 import type { Invoked } from "./resolve/invoke-again.ts";
 import { meansNamespace } from "./resolve/kind-names.ts";
 import type { Parsed } from "./resolve/parsed.ts";
 import type { DefaultScope } from "./resolve/target-query.ts";
-import { planTyped } from "./rollback-via-owner.ts";
 
 /** Returns null if the verb and target alone make no plan, such as `scale` without a number. */
 export async function plannedQuestion(

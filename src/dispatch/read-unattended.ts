@@ -6,9 +6,9 @@ import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { escapedText } from "../core/verbs/command-text.ts";
 import type { CommandContext } from "../core/verbs/context.ts";
 import { checkEverAllowed } from "./decide/ever-allowed.ts";
-import { settleArguments } from "./handle.ts";
 import { answerAs, readAs } from "./handle-read.ts";
 import type { CommandDeps } from "./handling.ts";
+import { settleArguments } from "./resolve/settle.ts";
 
 export interface UnattendedRead {
   readonly person: Person;

@@ -6,7 +6,7 @@ import type { Rule } from "../../src/core/policy/policy.ts";
 import type { Reply } from "../../src/core/ports/surface.ts";
 import { undoIfWorseParam } from "../../src/core/verbs/undo-if-worse.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
-import { handleChange } from "../../src/dispatch/handle-change.ts";
+import { handleChange } from "../../src/dispatch/handle.ts";
 import type { CommandDeps, ResolvedCommand } from "../../src/dispatch/handling.ts";
 import { commandToRequest } from "../../src/dispatch/offer-request.ts";
 import { dryRunMessage } from "../../src/dispatch/render/plan.ts";
@@ -55,11 +55,11 @@ function replyTo({ action = newVerb(), rules = [needsVotes], person = asker, ...
     parsed: { action, typed: {}, reason: null, dryRun: typed.dryRun === true },
     invoked: { action, args: {}, targets: {}, invocation: { verb: "scale", args: {} } },
     commandContext: { person, channelId: "C1", requestedAt: start, incident: typed.incident },
+    undoDemandedBy: typed.demandedBy,
   } as unknown as ResolvedCommand;
   return handleChange(
     { deps, portsFor: () => ({ clusters, withAffected: async (plan) => plan }) } as unknown as CommandDeps,
     command,
-    typed.demandedBy,
   );
 }
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { draft } from "../../src/changes/drafts/change.ts";
 import type { Reply } from "../../src/core/ports/surface.ts";
-import { handleChange } from "../../src/dispatch/handle-change.ts";
+import { handleChange } from "../../src/dispatch/handle.ts";
 import { handle } from "../../src/language/handle-line.ts";
 import { makeRule } from "../approvals/make.ts";
 import { refusedAs } from "../commands/make.ts";

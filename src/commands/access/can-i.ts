@@ -36,6 +36,7 @@ const commonKind = "deployments";
 
 export const canI = defineRead({
   name: "can-i",
+  asksAboutVerb: true,
   usableBy: ["runbooks", "schedules"],
   shows: [],
   summary: "Check whether you may do something, and who must approve it",

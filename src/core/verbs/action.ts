@@ -69,6 +69,8 @@ export interface ReadAction<P extends Params, N extends PortName, F> extends Act
   readonly revisions?: (facts: F, now: number) => readonly FieldOption[];
   /** Pure. For a history: the versions in each revision, newest first. */
   readonly revisionVersions?: (facts: F) => readonly RevisionVersions[];
+  /** Its argument `verb` names another verb, so its target is looked for as that verb would. */
+  readonly asksAboutVerb?: true;
   /** See `ChangeAction.settle`. */
   readonly settle?: (typed: TypedArgs, context: SettleContext) => TypedArgs | Refusal;
 }
@@ -197,6 +199,7 @@ export interface AnyAction extends VerbTraits {
   readonly edits?: FieldPath;
   readonly present?: PresentValues;
   readonly typedOnly?: true;
+  readonly asksAboutVerb?: true;
   readonly documentForm?: Omit<OwnForm, "text">;
   sets?(args: unknown): readonly Assignment[] | null;
   readonly attachment?: AttachedValue;

@@ -1,6 +1,7 @@
 // What features may use to resolve a command's arguments, and write them as text.
 
 export { findVerb } from "../hooks.ts";
+export { offeredCommand } from "../offer-request.ts";
 export { findAccessScope } from "../resolve/access-place.ts";
 export {
   commandText,
@@ -11,7 +12,7 @@ export {
   verbatimParam,
 } from "../resolve/command-text.ts";
 export { channelDefaults, findDefaultScope } from "../resolve/default-scope.ts";
-export { type Invoked, invokeAgain, readInvocation } from "../resolve/invoke-again.ts";
+export { type Invoked, invokeAgain, readInvocation, withArgument } from "../resolve/invoke-again.ts";
 export { isBuiltInKind } from "../resolve/kind-names.ts";
 export type { Parsed, Verbs } from "../resolve/parsed.ts";
 export { resolveTarget } from "../resolve/resolve.ts";

@@ -14,4 +14,5 @@ export { asNewlyKnown } from "../plan/rollout-goals.ts";
 export { throughRollouts } from "../plan/through-rollouts.ts";
 export { findTokenObject } from "../plan/token-right.ts";
 export { withoutSecrets } from "../plan/without-secrets.ts";
+export { planVerb } from "../plan-typed.ts";
 export { changesCluster } from "../renames/records.ts";

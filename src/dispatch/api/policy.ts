@@ -6,6 +6,7 @@ export { decideNow, withStoredFreezes } from "../decide/decide-now.ts";
 export { type Denial, refuseDenied } from "../decide/denied.ts";
 export { checkEverAllowed } from "../decide/ever-allowed.ts";
 export { withPolicyCause } from "../decide/missing-setup.ts";
+export { assessPlan, isHarder, type RunRequirements } from "../decide/prospect.ts";
 export { checkSamePolicy } from "../decide/same-policy.ts";
 export { originOfRequest, withIncidents } from "../decide/with-incidents.ts";
 export { freezesOrRefusal, goesThroughFreezes } from "../emergencies/read-freezes.ts";

@@ -1,11 +1,12 @@
 // What features may use to create and find requests, store their steps and update their cards.
 
 export { cardKey } from "../request/card-key.ts";
-export { createRequest, type NewRequest } from "../request/create.ts";
+export { createRequest } from "../request/create.ts";
 export { createDerivedRequest } from "../request/create-derived.ts";
 export { findDeploymentRequest } from "../request/deployments.ts";
 export { storeWithCard } from "../request/direct-cards.ts";
 export { buildCard } from "../request/messages.ts";
+export type { NewRequest } from "../request/new-request.ts";
 export { findByIdempotencyKey } from "../request/proposals.ts";
 export { isErased } from "../request/repeated-command.ts";
 export { storeStep, writeEffects } from "../request/store-step.ts";

@@ -80,7 +80,14 @@ async function requestNextStage(commandDeps: CommandDeps, first: Request): Promi
   if (isRefusal(plan)) return plan;
   const deliveryKey = `follow-up:${first.id}`;
   const next = await createDerivedRequest(deps, first, { invoked, plan, commandContext, digestKey, deliveryKey });
-  if (isRefusal(next)) return next;
-  if (!("kind" in next)) return next.id;
-  return next.kind === "seen" ? next.waiting : next.first.id;
+  switch (next.kind) {
+    case "created":
+      return next.request.id;
+    case "asked-before":
+      return next.first.id;
+    case "seen":
+      return next.waiting;
+    case "refusal":
+      return next;
+  }
 }

@@ -8,7 +8,8 @@ import { refuseDenied } from "../decide/denied.ts";
 import { originOfRequest, withIncidents } from "../decide/with-incidents.ts";
 import type { Deps } from "../deps.ts";
 import { buildQuestion } from "../plan/question.ts";
-import { createRequest, type NewRequest } from "./create.ts";
+import { createRequest } from "./create.ts";
+import type { Creation, NewRequest } from "./new-request.ts";
 
 interface DerivedRequest
   extends Pick<NewRequest, "invoked" | "plan" | "commandContext" | "digestKey" | "deliveryKey" | "admits" | "undoes"> {
@@ -17,11 +18,7 @@ interface DerivedRequest
 }
 
 /** The new request has the reason, authors, thread and incident of the original. */
-export async function createDerivedRequest(
-  deps: Deps,
-  original: Request,
-  input: DerivedRequest,
-): ReturnType<typeof createRequest> {
+export async function createDerivedRequest(deps: Deps, original: Request, input: DerivedRequest): Promise<Creation> {
   const { reason, authors, askedIn, incident } = original;
   const decided = await decideDerivedRequest(deps, original, input);
   return isRefusal(decided)

@@ -41,6 +41,13 @@ export async function invokeAgain(
   return readInvocation(action, invocation.args, targets);
 }
 
+/** The command as if it had been typed with this argument. `true` stands for a flag without a value. */
+export function withArgument(invoked: Invoked, name: string, value: string | number | true): Invoked {
+  const typed = value === true ? "" : String(value);
+  const invocation = { ...invoked.invocation, args: { ...invoked.invocation.args, [name]: typed } };
+  return { ...invoked, args: { ...(invoked.args as object), [name]: value }, invocation };
+}
+
 export function readInvocation(
   action: AnyAction,
   typed: Readonly<Record<string, string>>,

@@ -69,7 +69,7 @@ export async function propose(
     askedIn: { channelId, ts: null },
     deliveryKey: `${statementVerb}:${requestId}`,
   });
-  if (!("kind" in created)) return created;
+  if (created.kind === "created") return created.request;
   return {
     refusal: isRefusal(created) ? created : refuse("busy", "It is being asked already.", "Send it again."),
     person,

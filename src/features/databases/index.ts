@@ -3,6 +3,7 @@
 import { findSql } from "../../core/records/sql.ts";
 import { findSqlWrite } from "../../core/sql/write.ts";
 import type { Feature } from "../../dispatch/feature.ts";
+import { withSqlHint } from "./denied-sql.ts";
 import { readEffect } from "./read/effect.ts";
 import { savedRowHooks } from "./undo/hooks.ts";
 import { committedWrite } from "./write/effect.ts";
@@ -10,6 +11,7 @@ import { committedWrite } from "./write/effect.ts";
 export const databasesFeature: Feature = {
   name: "databases",
   ...savedRowHooks,
+  afterDenial: (_, denial, { plan }) => withSqlHint(denial, plan),
   effect(deps, id, change) {
     const sql = findSql([change]);
     if (sql === null) return null;

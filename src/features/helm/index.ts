@@ -5,9 +5,11 @@ import type { Feature } from "../../dispatch/feature.ts";
 import { claimedHelmRelease } from "../../kubernetes/gitops/claimed-owners.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { applyReleaseChange } from "./apply-release.ts";
+import { withPatchOffer } from "./offer-patch.ts";
 
 export const helmFeature: Feature = {
   name: "helm",
+  afterDenial: withPatchOffer,
   async applyChange(execution, request, { change, ...step }) {
     if (change.kind !== "release") return null;
     return applyReleaseChange(execution, request, { ...step, change });

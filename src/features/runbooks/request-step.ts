@@ -249,6 +249,7 @@ async function openStepRequest(
     },
   });
   if (isRefusal(created)) return handleStepRefusal(context, created);
-  if ("kind" in created) return { kind: "again" };
-  return { kind: "requested", request: created, run: { ...runWaitingFor(created), revision: run.revision + 1 } };
+  if (created.kind !== "created") return { kind: "again" };
+  const { request } = created;
+  return { kind: "requested", request, run: { ...runWaitingFor(request), revision: run.revision + 1 } };
 }

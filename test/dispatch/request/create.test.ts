@@ -6,7 +6,8 @@ import type { OutboxMessage } from "../../../src/core/records/outbox.ts";
 import type { Plan } from "../../../src/core/records/plan.ts";
 import { refuse } from "../../../src/core/refusal.ts";
 import type { Deps } from "../../../src/dispatch/deps.ts";
-import { createRequest, type NewRequest } from "../../../src/dispatch/request/create.ts";
+import { createRequest } from "../../../src/dispatch/request/create.ts";
+import type { NewRequest } from "../../../src/dispatch/request/new-request.ts";
 import { allow, asker, ben, both } from "../../approvals/fixtures.ts";
 import {
   codeOf,
@@ -51,8 +52,8 @@ function asking(plan: Plan, more: object = {}, person = asker): NewRequest {
 async function outcomeOf(asked: NewRequest, given = deps): Promise<string> {
   const made = await createRequest(given, asked);
   const isStored = (await store.requests.get(asked.commandContext.requestId ?? assert.fail())) !== null;
-  assert.equal(isStored, !("kind" in made));
-  if (!("kind" in made)) return "stored";
+  assert.equal(isStored, made.kind === "created");
+  if (made.kind === "created") return "stored";
   return made.kind === "asked-before" ? made.kind : codeOf(made);
 }
 

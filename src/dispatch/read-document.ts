@@ -1,0 +1,39 @@
+// Puts the manifest or the text that came with a command among its arguments, or asks for it in a form.
+
+import type { Reply } from "../core/ports/surface.ts";
+import { credentialRefusal } from "../core/secrets/credentials.ts";
+import { checkNoAttachment, readAttachedValue } from "./attached-value.ts";
+import { reportCredential } from "./credentials.ts";
+import type { CommandDeps, ResolvedCommand } from "./handling.ts";
+import { manifestForm } from "./input-forms.ts";
+import type { Parsed } from "./resolve/parsed.ts";
+
+type WithDocument = { readonly kind: "parsed"; readonly parsed: Parsed } | Exclude<Reply, { kind: "nothing" }>;
+
+export async function readDocument(
+  commandDeps: CommandDeps,
+  parsed: Parsed,
+  source: Pick<ResolvedCommand, "input" | "context" | "person">,
+): Promise<WithDocument> {
+  const { deps } = commandDeps;
+  const { attachment, documentForm, params, name: verb } = parsed.action;
+  const { document, text, origin } = source.input;
+  if (attachment !== undefined) return readAttachedValue(commandDeps, { parsed, attachment }, source);
+
+  const key = Object.keys(params).find((name) => params[name]?.place === "document");
+  if (key === undefined) {
+    const unused = document === null ? null : checkNoAttachment(parsed.action);
+    return unused === null ? { kind: "parsed", parsed } : { kind: "refusal", refusal: unused };
+  }
+
+  if (document === null) {
+    if (documentForm !== undefined) return { kind: "form", form: { ...documentForm, verb, text } };
+    return { kind: "form", form: manifestForm(deps, parsed, source.context, text) };
+  }
+
+  const found = await commandDeps.credentialsIn(document.text);
+  const leak = credentialRefusal(documentForm === undefined ? "manifest" : key, found);
+  if (leak !== null) return reportCredential(deps, origin, { command: verb, refusal: leak, by: source.person });
+
+  return { kind: "parsed", parsed: { ...parsed, typed: { ...parsed.typed, [key]: document.text } } };
+}

@@ -1,0 +1,34 @@
+// The stage "create": stores a permitted change as a request, unless the same change is requested already.
+
+import type { CommandDeps } from "../handling.ts";
+import { findCause } from "../lookups/find-cause.ts";
+import { createRequest } from "../request/create.ts";
+import type { Creation } from "../request/new-request.ts";
+import type { Permitted } from "./decide.ts";
+import type { Planned } from "./plan.ts";
+
+export function createTypedRequest(
+  commandDeps: CommandDeps,
+  planned: Planned,
+  permitted: Permitted,
+): Promise<Creation> {
+  const { command, invoked, plan, commandContext, digestKey } = planned;
+  const { question, decision, authors } = permitted;
+  const { origin, proposal } = command.input;
+
+  return createRequest(commandDeps.deps, {
+    invoked,
+    plan,
+    question,
+    decision,
+    commandContext,
+    reason: command.parsed.reason,
+    authors,
+    askedIn: { channelId: origin.channelId, ts: origin.threadTs },
+    digestKey,
+    deliveryKey: origin.deliveryKey,
+    proposal,
+    isTyped: true,
+    findCause: () => findCause(commandDeps, command, plan),
+  });
+}
