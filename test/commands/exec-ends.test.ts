@@ -7,12 +7,12 @@ import { choosePod } from "../../src/commands/exec/choose-pod.ts";
 import { commandLabel } from "../../src/core/kube/command-pods.ts";
 import { message } from "../../src/core/messages/message.ts";
 import { outputMessage } from "../../src/core/messages/output.ts";
+import { messageWithPrefix } from "../../src/core/messages/with-prefix.ts";
 import { jobIsBeingDeleted } from "../../src/core/records/pod-command.ts";
 import { judgeContainer } from "../../src/features/exec/container-state.ts";
 import { endCommand } from "../../src/features/exec/end-command.ts";
 import { describeGaps } from "../../src/features/exec/follow-container.ts";
 import { watchRequest } from "../../src/features/runbooks/watch-step.ts";
-import { messageWithPrefix } from "../../src/integrations/slack/command-prefix.ts";
 import { sanitizeMessage } from "../../src/integrations/slack/sanitize.ts";
 import { verifying } from "../approvals/fixtures.ts";
 

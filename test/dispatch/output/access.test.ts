@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { outputMessage } from "../../../src/core/messages/output.ts";
+import { messageWithPrefix } from "../../../src/core/messages/with-prefix.ts";
 import type { Person, PersonRef } from "../../../src/core/person.ts";
 import type { OutboxRow } from "../../../src/core/records/outbox.ts";
 import type { SavedOutput } from "../../../src/core/records/output.ts";
@@ -10,7 +11,6 @@ import type { CommandContext } from "../../../src/core/verbs/context.ts";
 import type { Deps } from "../../../src/dispatch/deps.ts";
 import { isOwner, showOutput } from "../../../src/dispatch/output/access.ts";
 import { deliveryMessage } from "../../../src/dispatch/output/deliver.ts";
-import { messageWithPrefix } from "../../../src/integrations/slack/command-prefix.ts";
 
 const owner = { human: "oidc:idp#ana", userId: "UANA", name: "ana" } as PersonRef;
 const person = (more: object = {}) => ({ human: owner.human, account: { userId: "UANA" }, ...more }) as Person;

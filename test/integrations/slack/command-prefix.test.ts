@@ -2,10 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { code, message } from "../../../src/core/messages/message.ts";
+import { refusalMessage } from "../../../src/core/messages/refusal-message.ts";
+import { messageWithPrefix } from "../../../src/core/messages/with-prefix.ts";
 import { refuse } from "../../../src/core/refusal.ts";
 import { findCommands, sentence } from "../../../src/core/verbs/command-text.ts";
-import { commandPrefix, messageWithPrefix, withCommandPrefix } from "../../../src/integrations/slack/command-prefix.ts";
-import { refusalMessage } from "../../../src/integrations/slack/render/refusal.ts";
+import { commandPrefix, withCommandPrefix } from "../../../src/integrations/slack/command-prefix.ts";
 import { fakeSurface } from "../../support/slack-harness.ts";
 
 const refusal = refuse("no-such-target", "“/ops x” is not found.", "List them: `/ops get pods -n shop`");

@@ -1,6 +1,7 @@
 // Posts to Slack without the outbox, for the one notice that can't use the store: that the store is down.
 import type { Message } from "../../../core/messages/message.ts";
-import { commandPrefix, messageWithPrefix } from "../command-prefix.ts";
+import { messageWithPrefix } from "../../../core/messages/with-prefix.ts";
+import { commandPrefix } from "../command-prefix.ts";
 import type { SlackSession } from "../connect.ts";
 import { messageArguments } from "../post.ts";
 import { fit, messageBudget } from "../render/fit.ts";

@@ -2,8 +2,9 @@
 
 import { textAt } from "../../../core/json/json.ts";
 import type { Message } from "../../../core/messages/message.ts";
+import { messageWithPrefix } from "../../../core/messages/with-prefix.ts";
 import type { OutboxListener, SentMessage } from "../../../core/records/outbox.ts";
-import { commandPrefix, messageWithPrefix } from "../command-prefix.ts";
+import { commandPrefix } from "../command-prefix.ts";
 import type { SlackSession } from "../connect.ts";
 import { toFailure } from "../failure.ts";
 import { withNames } from "../names.ts";

@@ -1,6 +1,7 @@
 // Delivers a reply to the requester: by response_url, as an ephemeral message, in the channel, or as a modal.
 import type { ModalView } from "@slack/types";
 import type { Message } from "../../../core/messages/message.ts";
+import { refusalMessage } from "../../../core/messages/refusal-message.ts";
 import type { Origin, Reply } from "../../../core/ports/surface.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { failureText, toFailure } from "../failure.ts";
@@ -9,7 +10,6 @@ import { checkView } from "../render/check.ts";
 import type { Fitted } from "../render/fit.ts";
 import { formView } from "../render/form-view.ts";
 import { formMemo } from "../render/memo.ts";
-import { refusalMessage } from "../render/refusal.ts";
 import { answerView } from "../render/views.ts";
 import type { SlackContext } from "./context.ts";
 import type { Trigger } from "./incoming.ts";

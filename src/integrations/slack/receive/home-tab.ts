@@ -1,12 +1,12 @@
 // Publishes a person's App Home tab whenever they open it or press something on it.
 
 import { withTimeout } from "../../../core/async/timeout.ts";
+import { refusalMessage } from "../../../core/messages/refusal-message.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { failureText, toFailure } from "../failure.ts";
 import { retryOptions } from "../post.ts";
 import { checkView } from "../render/check.ts";
 import { readVoteMemo } from "../render/memo.ts";
-import { refusalMessage } from "../render/refusal.ts";
 import { callbacks, homeView } from "../render/views.ts";
 import { retrySlackCall } from "../retry.ts";
 import type { SlackContext } from "./context.ts";

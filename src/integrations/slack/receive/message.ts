@@ -1,4 +1,6 @@
 // Handles commands in Slack messages and message shortcuts, with manifests from code blocks, snippets and files.
+
+import { withReplyTimeout } from "../../../core/async/reply-timeout.ts";
 import { withTimeout } from "../../../core/async/timeout.ts";
 import type { RequestId } from "../../../core/ids.ts";
 import type { CommandInput, Document, Origin, Reply } from "../../../core/ports/surface.ts";
@@ -11,7 +13,7 @@ import type { SlackContext } from "./context.ts";
 import { parseDeliveryKey } from "./decode.ts";
 import { isCommandText } from "./decode-message.ts";
 import type { FileRef, Incoming } from "./incoming.ts";
-import { askWithTimeout, withReplyTimeout } from "./reply-timeout.ts";
+import { askWithTimeout } from "./reply-timeout.ts";
 
 type Message = Extract<Incoming, { kind: "message" }>;
 

@@ -1,6 +1,7 @@
 // Handles submitted Slack forms: shows the answer in the form within three seconds, or "In progress" until then.
 
 import type { ModalView } from "@slack/types";
+import { withReplyTimeout } from "../../../core/async/reply-timeout.ts";
 import { withTimeout } from "../../../core/async/timeout.ts";
 import { aheadOfReads } from "../../../core/async/votes-first.ts";
 import { message } from "../../../core/messages/message.ts";
@@ -21,7 +22,7 @@ import { takesVerbatimText } from "./decode-message.ts";
 import { type FormInput, formInput, formValues, outdatedFields } from "./form-input.ts";
 import { refreshHomeAfterVote } from "./home-tab.ts";
 import type { FileRef, Incoming } from "./incoming.ts";
-import { overloadRefusal, refuseOnFault, withReplyTimeout } from "./reply-timeout.ts";
+import { overloadRefusal, refuseOnFault } from "./reply-timeout.ts";
 import { showNextPage } from "./turn-page.ts";
 import { ackMs, showProgress, tryAck } from "./update-view.ts";
 

@@ -2,6 +2,7 @@
 // Each page is rendered again from the stored request, so a changed plan is refused.
 
 import type { ModalView } from "@slack/types";
+import { type RefusalReply, withReplyTimeout } from "../../../core/async/reply-timeout.ts";
 import { withTimeout } from "../../../core/async/timeout.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
@@ -13,7 +14,7 @@ import { answer } from "./answer.ts";
 import type { Ack, SlackContext } from "./context.ts";
 import { toAccount } from "./decode.ts";
 import type { Incoming } from "./incoming.ts";
-import { type RefusalReply, refuseOnFault, withReplyTimeout } from "./reply-timeout.ts";
+import { refuseOnFault } from "./reply-timeout.ts";
 import { ackMs, replaceView, showProgress } from "./update-view.ts";
 
 export async function showNextPage(

@@ -1,12 +1,12 @@
 // Renders Slack modals (answers, refusals) and the App Home. A notice replaces content that does not fit.
 import type { HomeView, KnownBlock, ModalView } from "@slack/types";
 import type { Message } from "../../../core/messages/message.ts";
+import { refusalMessage } from "../../../core/messages/refusal-message.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { sanitizeMessage } from "../sanitize.ts";
 import { shorten } from "./controls.ts";
 import { fit, type RenderBudget } from "./fit.ts";
 import { limits } from "./limits.ts";
-import { refusalMessage } from "./refusal.ts";
 import { visibleLine } from "./visible.ts";
 
 export const callbacks = {

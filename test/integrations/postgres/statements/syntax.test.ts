@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { refusalText } from "../../../../src/cli/output.ts";
+import { refusalMessage } from "../../../../src/core/messages/refusal-message.ts";
 import { maxStatements, maxTextLength } from "../../../../src/integrations/postgres/statements/limits.ts";
-import { refusalMessage } from "../../../../src/integrations/slack/render/refusal.ts";
 import { assertRows, refusal, statement, statements } from "./read.ts";
 
 test("a syntax error is shown at its place", () =>

@@ -1,8 +1,8 @@
 // Renders a refusal as a message, with its hint and its choices.
 
-import type { Message, Part, Text } from "../../../core/messages/message.ts";
-import { code, message } from "../../../core/messages/message.ts";
-import type { Choice, Refusal } from "../../../core/refusal.ts";
+import type { Choice, Refusal } from "../refusal.ts";
+import type { Message, Part, Text } from "./message.ts";
+import { code, message } from "./message.ts";
 
 export function refusalMessage({ message: text, hint, choices = [], isOffer, excerpt }: Refusal): Message {
   const parts: Part[] = [{ kind: "text", ...(isOffer ? {} : { icon: "stop" }), text: withCode(text) }];
