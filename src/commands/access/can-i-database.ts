@@ -17,9 +17,6 @@ export const canIDatabaseParams = {
 
 type DatabaseArgs = Readonly<Record<"database" | "sql" | "maxRows" | "name", string | undefined>>;
 
-/** In `can-i sql orders`, the word after the verb is a database and no target. */
-export const isDatabaseFirst = (verb = ""): boolean => isDatabaseVerb(verb.toLowerCase().replace("-", " "));
-
 export function canIDatabaseArgs(
   verb: string,
   { database, sql, maxRows, name }: DatabaseArgs,

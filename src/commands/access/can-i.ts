@@ -9,7 +9,7 @@ import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { Decision, Question } from "../../core/policy/policy.ts";
 import { asDiff } from "../../core/policy/question.ts";
 import type { ApprovalStatus, Catalogue, PolicyView, SimulatedCommand, VerbEntry } from "../../core/ports/requests.ts";
-import { sqlVerb } from "../../core/records/sql.ts";
+import { isDatabaseFirst, sqlVerb } from "../../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { defineRead } from "../../core/verbs/action.ts";
@@ -18,7 +18,7 @@ import { flag, scope, type Target, targetCluster, withKeyword, word } from "../.
 import { resolveVerbName as withoutAlias } from "../../core/verbs/verb-aliases.ts";
 import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import { canIExtraArgs, canIExtraParams, isPersonFirst } from "../../features/access/model/can-i-args.ts";
-import { canIDatabaseArgs, canIDatabaseParams, isDatabaseFirst } from "./can-i-database.ts";
+import { canIDatabaseArgs, canIDatabaseParams } from "./can-i-database.ts";
 
 const verbParam = { usage: "VERB", summary: "the command, with - for a space: set-image", hasExample: true };
 

@@ -30,6 +30,9 @@ export const sqlTraits = {
 
 export const isDatabaseVerb = (verb: string): boolean => /^(sql|db)( |$)/.test(verb);
 
+/** In `can-i sql orders`, the word after the verb is a database and no target. */
+export const isDatabaseFirst = (verb = ""): boolean => isDatabaseVerb(verb.toLowerCase().replace("-", " "));
+
 /** An ended request may have had its input erased. It then has only `database`. */
 export function findSql(changes: readonly Change[]): (SqlInput & { readonly database: string }) | null {
   const change = changes.find((one) => one.kind === "effect" && one.effect === sqlVerb && one.database !== undefined);

@@ -1,5 +1,6 @@
 // Says which parameter of a verb holds a name, what it can name, and how the verb wants it spelled.
 
+import { isDatabaseFirst } from "../../../core/records/sql.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import type { TargetSpec } from "../../../core/verbs/params.ts";
 import { kindOfResource } from "../../../dispatch/decide/may-read.ts";
@@ -36,6 +37,7 @@ const plainNameParams: readonly (readonly [verbs: RegExp, key: string, kinds: re
 
 /** Returns null for a verb that takes no name. */
 export function findSlot(action: AnyAction, typed: Parsed["typed"] = {}): Slot | null {
+  if (action.name === "can-i" && isDatabaseFirst(typed.waiting ?? typed.verb)) return null;
   for (const [key, { target: spec }] of Object.entries(action.params))
     if (spec !== undefined) return spec.endsText === undefined ? targetSlot(action, key, spec) : null;
   const [, key, kinds] =
