@@ -9,6 +9,7 @@ import { isPlainName, type Mask } from "./secret-names.ts";
 import { maskShapes } from "./secret-shapes.ts";
 import { maskSpans, type Span } from "./secret-spans.ts";
 import { maskText } from "./secrets.ts";
+import { isAuthMode } from "./switch-words.ts";
 
 /** Decides on a secret that is hidden only if it is stored. `place` is its name, and the text before it. */
 type IsStored = (secret: string, place: string) => boolean;
@@ -40,6 +41,7 @@ const maskByOrigin = <T extends Json>(value: T, mask: Mask, isStored: IsStored):
 export function leafMask(mask: Mask, isStored: IsStored): MaskLeaf {
   const hide = (secret: string) => mask(secret, "assigned secret");
   return (whole, { name, hasSecretName }) => {
+    if (hasSecretName && isAuthMode(name, whole)) return whole;
     if (hasSecretName && !isMessage(name, whole) && (!isScript(name, whole) || isStored(whole, name)))
       return hide(whole);
     // `oauth2-proxy:v7` is a name and a tag, and no assignment.

@@ -65,7 +65,7 @@ function labelComparisons(text: string): readonly Comparison[] {
 /** Such as Spark's application id. It may be hidden for its random look, but nobody can guess it. */
 const generatedId = /^(?:[a-z]+-)*[0-9a-f]{32}$/;
 
-/** Labels such as `auth=enabled` are hidden for their key alone. */
+/** Labels such as `token=enabled` are hidden for their key alone. */
 const switchWord = /^(?:true|false|yes|no|on|off|(?:en|dis)abled|(?:in)?active|required|none)$/i;
 
 /** Whether the value would be hidden in that field of an otherwise empty object. */

@@ -153,6 +153,22 @@ test("a selector takes a generated id, unless its key is a secret's", async () =
   assert.match(await harness.read(`get pods -l token=${id}`), /hides such a value/);
 });
 
+test("a selector finds a label that says how people sign in", async () => {
+  harness.sample.objects.put({ apiVersion: "v1", kind: "Namespace", metadata: { name: "gates" } });
+  const ways = ["oauth2", "oidc", "basic", "enabled"];
+  for (const auth of [...ways, "yak-sleeps"]) {
+    const metadata = { name: `gate-${auth.slice(0, 3)}`, namespace: "gates", labels: { auth } };
+    harness.sample.objects.put({ apiVersion: "v1", kind: "ConfigMap", metadata });
+  }
+
+  for (const auth of ways) {
+    const answer = await harness.read(`get cm -n gates -l auth=${auth}`);
+    assert.deepEqual([...new Set(answer.match(/gate-\w+/g))], [`gate-${auth.slice(0, 3)}`], answer);
+  }
+  for (const selector of ["auth=yak-sleeps", "password=basic"])
+    assert.match(await harness.read(`get cm -n gates -l ${selector}`), /hides such a value/);
+});
+
 test("a release's manifest hides a random value, as get does", async () => {
   const data = { seed: "k8Tq2xVb9mWz4Lr7Hs3Nd6Yc1Pf5Gj0A" };
   const objects = [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "seeded" }, data }];
