@@ -30,6 +30,8 @@ export interface DatabaseEntry {
   readonly settings?: readonly string[];
   /** Columns that no login may read. Read it with `listHiddenColumns`. */
   readonly hiddenColumns?: readonly string[];
+  /** In these, no value is a secret for its row's key alone. Read it with `listTablesWithoutSecrets`. */
+  readonly tablesWithoutSecrets?: readonly string[];
   readonly connectTimeoutMs: number;
   /** With it, the rows before and after each write are saved. */
   readonly undo?: { readonly keepForMs: number };

@@ -12,14 +12,14 @@ const label =
 const lastLabel =
   "(?:help|prompt|message|msg|heading|subject|expired|changed|updated|sent|success|failed|empty|blank|too_[a-z]+|rules|instructions)";
 /** `forgotPassword` and `password.hint` name a text, and `error.tracker.password` does not. */
-const labelName = new RegExp(`(?:^|_)(?:${label}_(?:(?:your|new)_)?${credential}|${label}|${lastLabel})_$`);
+export const labelName = new RegExp(`(?:^|_)(?:${label}_(?:(?:your|new)_)?${credential}|${label}|${lastLabel})_$`);
 /** `login.password` may name a text or a password. */
 const screenName = new RegExp(
   `(?:^|_)(?:${label}|${lastLabel}|form|field|ui|page|log_?in|sign_?(?:in|up)|register|validation|reset|change|confirm|confirmation|repeat|enter|show|hide|new|old|current)_`,
 );
-const loginName =
+export const loginName =
   /(?:^|_)(?:db|database|datasource|jdbc|mysql|postgres|redis|ldap|bind|smtp|ssl|keystore|root|admin|default|passphrase)_/;
-const passwordWord =
+export const passwordWord =
   /pass(?:wor[dt]|ord)|(?:mot de |palavra-)passe|kennwort|wachtwoord|contraseña|senha|parol[ae]?|hasło|[hg]eslo|jelszó|salasana|lösenord|adgangskode|lozinka|slaptažodis|şifre|kata (?:sandi|laluan)|mật khẩu|парол[ьа]?|лозинка|κωδικός|パスワード|密[码碼]|비밀번호|كلمة المرور|סיסמה|पासवर्ड|รหัสผ่าน/i;
 
 /** `Forgot your password?`, in any language. Any sentence may be a passphrase, so the name must agree. */

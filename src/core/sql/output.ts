@@ -4,11 +4,15 @@ export type SqlRow = readonly (string | null)[];
 
 /** Not redacted, so they must never be stored, logged or shown. Each value is the server's own text. */
 export interface SqlRows {
-  /** `sources` are the columns such as `password` that it is made from. */
   readonly columns: readonly {
     readonly name: string;
     readonly typeOid: number;
+    /** The columns such as `password` that it is made from. */
     readonly sources?: readonly string[];
+    /** The keys such as `smtp_password` whose values it may hold, by the statement's conditions. */
+    readonly keys?: readonly string[];
+    /** It is a column of a table that the entry lists under `tablesWithoutSecrets`. */
+    readonly isWithoutSecrets?: boolean;
   }[];
   readonly rows: readonly SqlRow[];
   /** The limit for which rows are missing. */

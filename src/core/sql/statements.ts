@@ -1,5 +1,6 @@
 // The port that reads SQL text without a database, and what it finds in a statement.
 
+import type { DatabaseEntry } from "../config/databases.ts";
 import type { Refusal } from "../refusal.ts";
 import type { SqlFrame } from "./frame.ts";
 import type { SqlMaintenance } from "./maintenance.ts";
@@ -9,9 +10,16 @@ export interface SqlParser {
    * At least one statement, or the refusal of the first that the bot does not run. It knows only the text: views,
    * triggers, defaults and what a function does are in the database's catalog. It throws only if the parser can't load.
    */
-  readStatements(text: string): Promise<readonly SqlStatement[] | Refusal>;
+  readStatements(text: string, context?: SqlContext): Promise<readonly SqlStatement[] | Refusal>;
   /** Another session's query on one line, with `?` for each value, no comments, and `…` for what is left out. */
   withoutValues(queryText: string): Promise<string>;
+}
+
+/** What decides, besides the text, whether SQL writes a secret. */
+export interface SqlContext {
+  readonly entry?: Pick<DatabaseEntry, "tablesWithoutSecrets">;
+  /** For `$1`, `$2` and so on. */
+  readonly values?: readonly (string | null | undefined)[] | undefined;
 }
 
 /** As the catalog spells it: folded to lower case unless it was quoted. Without a schema, `search_path` decides. */

@@ -66,7 +66,12 @@ export interface Notice extends ServerMessage {
 }
 
 export interface QueryResult {
-  readonly columns: readonly { readonly name: string; readonly typeOid: number }[];
+  readonly columns: readonly {
+    readonly name: string;
+    readonly typeOid: number;
+    /** The table or view whose column it is, under any alias. Absent for an expression, and after a UNION. */
+    readonly tableOid?: number;
+  }[];
   /** Each value is the server's own text. A boolean is `t` or `f`. */
   readonly rows: readonly (readonly (string | null)[])[];
   /** Such as `UPDATE 3`, or `ROLLBACK` for the `COMMIT` of a failed transaction. Empty if the statement was stopped. */

@@ -4,7 +4,7 @@ import type { Config } from "../../../core/config/config.ts";
 import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import { fillWord, listPlaceholders } from "../../../core/named/command.ts";
 import { type NamedQuery, numberPlaceholders } from "../../../core/named/query.ts";
-import { isRefusal } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { SqlParser } from "../../../core/sql/statements.ts";
 import { buildInput } from "./input.ts";
 import { addedKinds } from "./result-flags.ts";
@@ -24,20 +24,37 @@ export async function findBrokenQueries(
 ): Promise<readonly BrokenQuery[]> {
   const broken: BrokenQuery[] = [];
   for (const query of namedQueries) {
-    // The configuration's own checks have compared the limits of all its databases.
-    const database = databases.find(({ name }) => query.databases.includes(name));
-    const why = database === undefined ? "It has no database." : await checkQuery(query, database, parser);
+    const own = databases.filter(({ name }) => query.databases.includes(name));
+    const why = await checkInEach(query, own, parser);
     if (why !== null) broken.push({ name: query.name, why });
   }
   return broken;
 }
 
+/** The other databases get only the check for secrets. The configuration's own checks have compared their limits. */
+async function checkInEach(
+  query: NamedQuery,
+  databases: readonly DatabaseEntry[],
+  parser: Parser,
+): Promise<string | null> {
+  const [first, ...others] = databases;
+  for (const entry of others) {
+    const statements = await parser.readStatements(numberPlaceholders(query.sql).text, { entry });
+    if (isRefusal(statements)) return describe(statements);
+  }
+  return first === undefined ? "It has no database." : checkQuery(query, first, parser);
+}
+
+/** Whoever wrote the query can also say that its table holds no secrets. */
+const describe = ({ code, message, hint }: Refusal): string =>
+  code === "contains-credential" ? `${message} ${hint}` : message;
+
 /** Returns what is wrong, or null. */
 export async function checkQuery(query: NamedQuery, database: DatabaseEntry, parser: Parser): Promise<string | null> {
   const { text, parameters } = numberPlaceholders(query.sql);
-  const statements = await parser.readStatements(text);
-  if (isRefusal(statements)) return statements.message;
-  const misplaced = await checkPlaceholders(query.sql, parser);
+  const statements = await parser.readStatements(text, { entry: database });
+  if (isRefusal(statements)) return describe(statements);
+  const misplaced = await checkPlaceholders(query.sql, database, parser);
   if (misplaced !== null) return misplaced;
   const ddl = statements.find((one) => one.kind === "ddl" && !one.canExplain && one.parameters.length > 0);
   if (ddl !== undefined) return `PostgreSQL binds no value in ${ddl.command}, at line ${ddl.line}.`;
@@ -57,9 +74,9 @@ export async function checkQuery(query: NamedQuery, database: DatabaseEntry, par
 const firstProbe = 10_000;
 
 /** Gives each placeholder a number of its own, so that one in quotes is found even if another has its name. */
-async function checkPlaceholders(sql: string, parser: Parser): Promise<string | null> {
+async function checkPlaceholders(sql: string, entry: DatabaseEntry, parser: Parser): Promise<string | null> {
   let next = firstProbe;
-  const statements = await parser.readStatements(fillWord(sql, { get: () => `$${next++}` }));
+  const statements = await parser.readStatements(fillWord(sql, { get: () => `$${next++}` }), { entry });
   if (isRefusal(statements)) return statements.message;
   const bound = statements.flatMap(({ parameters }) => parameters);
   const lost = listPlaceholders(sql).find((_, index) => !bound.includes(firstProbe + index))?.name;

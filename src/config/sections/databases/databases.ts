@@ -11,6 +11,7 @@ import {
 import * as s from "../../../core/config/settings.ts";
 import { at, type Json, mapAt, textAt } from "../../../core/json/json.ts";
 import { parseHiddenColumn } from "../../../core/sql/hidden-columns.ts";
+import { parseTableName } from "../../../core/sql/tables-without-secrets.ts";
 import { checkThat, checkThatText, listKeys, prefixProblemPaths, uniqueNames } from "../../checks.ts";
 import { name } from "../../kinds.ts";
 import { checkKnownName } from "../../suggestion.ts";
@@ -22,6 +23,7 @@ import { undo } from "./undo.ts";
 const placeSyntax = /^([\w.-]+):([a-z0-9-]+)\/([a-z0-9.-]+)$/;
 const checkPlace = checkThatText((text) => placeSyntax.test(text), "is not written as CLUSTER:NAMESPACE/NAME.");
 const checkColumn = checkThatText((text) => parseHiddenColumn(text) !== null, "is not [SCHEMA.]TABLE.COLUMN.");
+const checkTable = checkThatText((text) => parseTableName(text) !== null, "is not [SCHEMA.]TABLE.");
 const reservedNames = ["slow", "cancel", "kill", "because"];
 
 const entry = s.object(
@@ -62,6 +64,10 @@ const entry = s.object(
       examples: ["public.users.password_hash"],
       check: (written) => [written].flat().flatMap(checkColumn),
     }),
+    tablesWithoutSecrets: s.names(
+      "Tables of keys and values in which a key such as `login.password` marks no secret, each as `[SCHEMA.]TABLE`. The schema defaults to `public`.",
+      { examples: ["public.translations"], check: (written) => [written].flat().flatMap(checkTable) },
+    ),
     connectTimeout: timeLimit("The longest time to connect and sign in.", "5s"),
     logins,
     limits,

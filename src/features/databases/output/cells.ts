@@ -13,17 +13,21 @@ const plainTypes = new Set([16, 20, 21, 23, 26, 700, 701, 790, 1082, 1083, 1114,
 
 type Column = SqlRows["columns"][number];
 
+export const isPlainType = ({ typeOid }: Column): boolean => plainTypes.has(typeOid);
+
 /** Nearly all columns are clean, and one look at their values as lines is several times cheaper than one at each. */
 export function isColumnClean(
   column: Column,
   values: () => readonly unknown[],
   ownSecrets: readonly string[],
 ): boolean {
-  if (plainTypes.has(column.typeOid)) return true;
+  if (isPlainType(column)) return true;
   if (secretCertainty(column.name) !== "never") return false;
   const lines = values().join("\n");
   return escapeValue(lines, 0) === lines && hideSecrets(lines, ownSecrets) === lines;
 }
+
+export const hiddenByName = "[redacted: assigned secret]";
 
 /** A column's name marks its values as a variable's name does: `password`, `api_key`. */
 export function createRedactor({ name }: Pick<Column, "name">, ownSecrets: readonly string[]): (v: string) => string {
@@ -31,7 +35,7 @@ export function createRedactor({ name }: Pick<Column, "name">, ownSecrets: reado
   return (value) => {
     const isMarked =
       certainty !== "never" && !isHarmless(value) && !(certainty === "when-random" && isPlainName(value));
-    if (isMarked) return "[redacted: assigned secret]";
+    if (isMarked) return hiddenByName;
     // A colour inside a secret would hide it from the patterns.
     const plain = value.includes("\x1b") ? withoutColours(value) : value;
     const hidden = hideSecrets(plain, ownSecrets);

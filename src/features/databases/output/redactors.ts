@@ -9,31 +9,46 @@ import {
   isValueColumn,
   namesSecret,
 } from "../../../core/sql/secret-columns.ts";
-import { createRedactor, isColumnClean } from "./cells.ts";
+import { isSecretUnderKey } from "../../../core/sql/setting-values.ts";
+import { createRedactor, hiddenByName, isColumnClean, isPlainType } from "./cells.ts";
+
+type Redactor = (value: string, row: SqlRow) => string;
 
 /** null for a column that stays as it is. */
-export type Redactors = readonly (((value: string, row: SqlRow) => string) | null)[];
+export type Redactors = readonly (Redactor | null)[];
 
 export function chooseRedactors(
   { columns, rows }: Pick<SqlRows, "columns" | "rows">,
   ownSecrets: readonly string[],
 ): Redactors {
-  const nameColumns = columns.flatMap(({ name }, at) => (isNameColumn(name) ? at : []));
-  const findSetting = (row: SqlRow) =>
-    nameColumns.map((at) => row[at] ?? "").find((name) => secretHint.test(name) && namesSecret(name));
   return columns.map((column, at) => {
     const names = [...new Set([column.name, ...(column.sources ?? [])])];
     const byName = names
       .filter((name) => !isColumnClean({ ...column, name }, () => rows.map((row) => row[at]), ownSecrets))
       .map((name) => createRedactor({ name }, ownSecrets));
-    const hasSettings = isValueColumn(column.name) && rows.some(findSetting);
+    const listKeys = keysOf(column, columns);
+    const hasKeys = rows.some((row) => listKeys(row).length > 0);
     const hasCards = names.some(isCardColumn);
-    if (byName.length === 0 && !hasSettings && !hasCards) return null;
+    if (byName.length === 0 && !hasKeys && !hasCards) return null;
+
     return (value, row) => {
       if (hasCards && hasCardNumber(value)) return "[redacted: card number]";
-      const name = hasSettings ? findSetting(row) : undefined;
-      const all = name === undefined ? byName : [createRedactor({ name }, ownSecrets), ...byName];
-      return all.reduce((text, redact) => redact(text), value);
+      if (hasKeys && listKeys(row).some((key) => isSecretUnderKey(key, value))) return hiddenByName;
+      return byName.reduce((text, redact) => redact(text), value);
     };
   });
+}
+
+/** Gives the keys such as `smtp_password` under which the column's value stands: the row's, and the statement's. */
+function keysOf(column: SqlRows["columns"][number], columns: SqlRows["columns"]): (row: SqlRow) => readonly string[] {
+  if (column.isWithoutSecrets) return () => [];
+
+  const asked = isPlainType(column) ? [] : (column.keys ?? []);
+  if (!isValueColumn(column.name)) return () => asked;
+
+  const nameColumns = columns.flatMap(({ name }, at) => (isNameColumn(name) ? at : []));
+  return (row) => {
+    const own = nameColumns.map((at) => row[at] ?? "").filter((key) => secretHint.test(key) && namesSecret(key));
+    return [...own, ...asked];
+  };
 }

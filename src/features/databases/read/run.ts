@@ -44,7 +44,7 @@ export async function runApprovedRead(deps: Deps, { id, change, signal }: Approv
   const input = change.input as SqlInput;
   const { savedRows } = input;
   const mayBeScript = savedRows === undefined && /[;\\]/.test(input.text);
-  const statements = mayBeScript ? await database.readStatements(input.text) : undefined;
+  const statements = mayBeScript ? await database.readStatements(input.text, { entry: database.entry }) : undefined;
   if (isRefusal(statements)) return notRun(statements);
   const limits = database.entry.limits.read;
   const over = new AbortController();

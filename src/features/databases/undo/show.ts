@@ -1,11 +1,13 @@
 // Runs the approved read of a write's saved rows. It shows no more than the reading login could select.
 
+import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import type { Database } from "../../../core/ports/databases.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { ReadOrder } from "../../../core/sql/database-reads.ts";
 import type { SavedRowsRef } from "../../../core/sql/input.ts";
 import type { SqlRow, SqlRows } from "../../../core/sql/output.ts";
 import { type ChangedTable, listUpdatedColumns, pickColumns } from "../../../core/sql/saved-rows.ts";
+import { mayBeWithoutSecrets, parseTableName } from "../../../core/sql/tables-without-secrets.ts";
 import { formatList } from "../../../core/text/format-list.ts";
 import { visible } from "../../../core/text/visible.ts";
 import type { RedactedOutput } from "../../../dispatch/api/output.ts";
@@ -36,7 +38,7 @@ export async function showSavedRows(
   if (isRefusal(saved)) return saved;
   const readable = await (await database.undo()).listReadable(saved.tables);
   if (isRefusal(readable)) return readable;
-  const { tables, withheld } = toResults(saved.tables, readable, order.maxRows);
+  const { tables, withheld } = toResults(saved.tables, readable, { entry: database.entry, maxRows: order.maxRows });
   const output = await redactSqlOutput(
     { result: {}, tables, maxBytes: order.maxBytes },
     deps.ownSecretValues?.() ?? [],
@@ -49,7 +51,16 @@ export async function showSavedRows(
   );
 }
 
-function toResults(saved: readonly ChangedTable[], readable: readonly (readonly string[])[], maxRows: number) {
+interface Shown {
+  readonly entry: DatabaseEntry;
+  readonly maxRows: number;
+}
+
+function toResults(
+  saved: readonly ChangedTable[],
+  readable: readonly (readonly string[])[],
+  { entry, maxRows }: Shown,
+) {
   const tables: SqlRows[] = [];
   const withheld: string[] = [];
   let room = maxRows;
@@ -58,7 +69,7 @@ function toResults(saved: readonly ChangedTable[], readable: readonly (readonly 
     const others = table.columns.flatMap(({ name }) => (names.includes(name) ? [] : `${table.name}.${name}`));
     withheld.push(...(names.length === 0 ? [table.name] : others));
     if (names.length === 0) continue;
-    const result = toResult(table, names, room);
+    const result = toResult(table, names, { entry, maxRows: room });
     tables.push(result);
     room -= result.rows.length;
   }
@@ -66,7 +77,7 @@ function toResults(saved: readonly ChangedTable[], readable: readonly (readonly 
 }
 
 /** A page has few columns, so the key and what changed come first. */
-function toResult(table: ChangedTable, readable: readonly string[], maxRows: number): SqlRows {
+function toResult(table: ChangedTable, readable: readonly string[], { entry, maxRows }: Shown): SqlRows {
   const first = [...table.key, ...listUpdatedColumns(table).map(({ name }) => name)];
   const names = [...new Set([...first, ...readable])].filter((name) => readable.includes(name));
   const pick = pickColumns(table, names);
@@ -75,8 +86,12 @@ function toResult(table: ChangedTable, readable: readonly string[], maxRows: num
     ...labelled(after === null ? "deleted" : "before", before),
     ...labelled(before === null ? "inserted" : "after", after),
   ]);
+  // Rows are saved only of real tables, and under the name that the catalog gives them.
+  const source = parseTableName(table.name);
+  const isWithoutSecrets = source !== null && mayBeWithoutSecrets(entry, source);
   const columns = names.map((name) => ({
     name,
+    isWithoutSecrets,
     typeOid: table.columns.find((one) => one.name === name)?.typeOid ?? textOid,
   }));
   return {

@@ -12,7 +12,7 @@ const marginMs = 60_000;
 
 export async function runBatches(connector: Connector, job: BatchJob): Promise<BatchEnd> {
   const { requestId, sql, signal } = job;
-  const statements = await sqlParser.readStatements(sql.text);
+  const statements = await sqlParser.readStatements(sql.text, { entry: connector.entry });
   if (isRefusal(statements)) return refused(statements.message);
   const [statement, ...others] = statements;
   if (statement === undefined || others.length > 0) return refused("Only one statement can run in batches.");

@@ -3,18 +3,21 @@
 import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
 import type { InspectionRequest, SqlInspection } from "../../../core/sql/inspection.ts";
+import type { TableName } from "../../../core/sql/tables-without-secrets.ts";
 import { formatList } from "../../../core/text/format-list.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { beginReadOnly } from "../inspect/explain.ts";
 import type { Session } from "../port.ts";
 import { refuseSecret } from "../statements/read.ts";
-import { insertsByPosition, writesSecret } from "../statements/secret-columns.ts";
+import { findWrittenSecret, insertsByPosition, type KnownTables } from "../statements/secret-columns.ts";
+import type { Visit } from "../statements/tree.ts";
 import { readNodes } from "../statements/value-flow.ts";
 import { findLeaks } from "./leaks.ts";
 import { checkMigration } from "./migrations.ts";
 import type { ColumnLeak } from "./queries.ts";
 import { expandStars } from "./stars.ts";
 import { type FindTable, readTables, type Table } from "./tables.ts";
+import { findTablesWithoutSecrets } from "./without-secrets.ts";
 
 const withinMs = 5_000;
 
@@ -26,14 +29,24 @@ export async function checkColumns(session: Session, request: Request, found: In
   const { entry, statements } = request;
   const lacksRight = isRefusal(found) && found.cause === "login-lacks-right";
   if (isRefusal(found) && !lacksRight) return found;
-  const visits = statements.flatMap(({ kind, text }) => (kind === "read" ? [] : readNodes(text)));
-  if (!lacksRight && (entry.hiddenColumns ?? []).length === 0 && !insertsByPosition(visits)) return found;
+  const visits = statements.flatMap(({ kind, text, explainedWrite }) =>
+    kind === "read" && !explainedWrite ? [] : readNodes(text),
+  );
+  const mayWriteSecret = insertsByPosition(visits) || reliesOnListedTable(request, visits);
+  if (!lacksRight && (entry.hiddenColumns ?? []).length === 0 && !mayWriteSecret) return found;
   const names = statements.flatMap(({ reads, writes }) => [...reads, ...writes.map(({ relation }) => relation)]);
   await beginReadOnly(session, withinMs);
-  const find = await readTables(session, [...names, ...statements.flatMap(({ defines }) => defines)]);
+  const explained = statements
+    .flatMap(({ explainedWrite }) => explainedWrite?.writes ?? [])
+    .map(({ relation }) => relation);
+  const find = await readTables(session, [...names, ...explained, ...statements.flatMap(({ defines }) => defines)]);
+  const withoutSecrets = mayWriteSecret ? await findTablesWithoutSecrets(session, entry) : [];
   const leaks = returnsRows(request) ? await findLeaks(session, entry) : [];
   await session.query("ROLLBACK");
-  if (writesSecret(visits, (name) => find(name)?.columns.map((column) => column.name))) return refuseSecret();
+
+  const secret = findWrittenSecret(visits, toKnownTables(request, find, withoutSecrets), request.values);
+  if (secret !== null) return refuseSecret(secret);
+
   const tables = [...new Set(names.flatMap((name) => find(name) ?? []))];
   const reached = [...tables.map(({ fullName }) => fullName), ...(isRefusal(found) ? [] : listRead(found))];
   return (
@@ -41,6 +54,23 @@ export async function checkColumns(session: Session, request: Request, found: In
     checkMigration(entry, statements, find) ??
     offerColumns(request, { find, tables }, found)
   );
+}
+
+/** The parser has refused all other secrets that the text shows. */
+const reliesOnListedTable = ({ entry, values }: Request, visits: readonly Visit[]): boolean =>
+  entry.tablesWithoutSecrets !== undefined &&
+  findWrittenSecret(visits, { isWithoutSecrets: () => false }, values) !== null;
+
+function toKnownTables({ statements }: Request, find: FindTable, withoutSecrets: readonly TableName[]): KnownTables {
+  // DDL could give the name of a listed table to another one.
+  const keepsNames = statements.every(({ kind, hasHiddenCode }) => kind !== "ddl" && !hasHiddenCode);
+  return {
+    findColumns: (name) => find(name)?.columns.map((column) => column.name),
+    isWithoutSecrets(written) {
+      const table = find(written);
+      return keepsNames && withoutSecrets.some(({ schema, name }) => schema === table?.schema && name === table.name);
+    },
+  };
 }
 
 const returnsRows = ({ statements }: Request): boolean =>

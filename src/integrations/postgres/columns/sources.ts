@@ -2,45 +2,64 @@
 // It goes by the names in the text, so it prevents accidents only. docs/integrations/postgresql.md#columns-that-nobody-reads has the protection.
 
 import type { SqlRows } from "../../../core/sql/output.ts";
-import { isNameColumn, isSensitiveColumn, isValueColumn, namesSecret } from "../../../core/sql/secret-columns.ts";
-import type { Session } from "../port.ts";
+import { isSensitiveColumn, isValueColumn } from "../../../core/sql/secret-columns.ts";
+import type { SqlContext } from "../../../core/sql/statements.ts";
+import type { QueryResult, Session } from "../port.ts";
 import { loadParser } from "../statements/library.ts";
 import type { Node, ResTarget } from "../statements/nodes.ts";
 import { as, nameParts, ofType, type Visit } from "../statements/tree.ts";
-import {
-  isJsonKey,
-  listComparisons,
-  listOutputs,
-  listValueNodes,
-  literalOf,
-  readNodes,
-} from "../statements/value-flow.ts";
+import { isJsonKey, listOutputs, listValueNodes, literalOf, readNodes } from "../statements/value-flow.ts";
+import { listSecretKeys, showsKeys } from "./settings.ts";
+import { findTablesWithoutSecrets } from "./without-secrets.ts";
 
 type Columns = SqlRows["columns"];
-/** For a name in the statement, the sensitive columns that it stands for. */
+/** For a name in the statement, the sensitive columns or keys that it stands for. */
 type Sources = Map<string, readonly string[]>;
+
+/** What is followed through a statement: the names of columns, or the keys of settings. */
+interface Trace {
+  readonly sources: Sources;
+  /** What a column of this name is made from by itself. */
+  readonly own: (name: string) => readonly string[];
+}
 
 /** Call it before the statement, since a result of too many bytes closes the connection. */
 export async function traceSources(
   session: Pick<Session, "query">,
   text: string,
-): Promise<(columns: Columns) => Columns> {
+  { entry = {}, values }: SqlContext = {},
+): Promise<(columns: QueryResult["columns"]) => Columns> {
   await loadParser();
   const visits = readNodes(text);
   const [root] = visits;
   const lists = root === undefined ? [] : listArms(root, visits).map(listOutputs);
   if (lists.flat().length === 0) return (columns) => columns;
-  const sources = await findWholeRows(session, visits);
-  addSettings(sources, visits);
-  addAliases(sources, visits);
-  return (columns) =>
-    columns.map((column, at) => {
-      const found = lists.flatMap((list) => {
-        const target = targetAt(list, at, columns.length);
-        return target === undefined ? (sources.get(column.name) ?? []) : findSources(target.val, sources);
-      });
-      return found.length === 0 ? column : { ...column, sources: [...new Set(found)] };
+
+  const secretKeys = listSecretKeys(visits, values);
+  const ofColumns: Trace = {
+    sources: await findWholeRows(session, visits),
+    own: (name) => (isSensitiveColumn(name) ? [name] : []),
+  };
+  const ofKeys: Trace = { sources: new Map(), own: (name) => (isValueColumn(name) ? secretKeys : []) };
+  addAliases(ofColumns, visits);
+  addAliases(ofKeys, visits);
+  const withoutSecrets = await findTablesWithoutSecrets(session, entry);
+
+  return (columns) => {
+    const hasOwnKeys = showsKeys(visits, values, columns);
+    return columns.map(({ name, typeOid, tableOid }, at) => {
+      const targets = lists.map((list) => targetAt(list, at, columns.length));
+      const column = { name, typeOid, sources: follow(ofColumns, name, targets) };
+      if (withoutSecrets.some(({ oid }) => oid === tableOid)) return { ...column, isWithoutSecrets: true };
+      return hasOwnKeys ? column : { ...column, keys: follow(ofKeys, name, targets) };
     });
+  };
+}
+
+/** `targets` has the column's expression in each part of a UNION, or undefined where a `*` stands for it. */
+function follow(trace: Trace, name: string, targets: readonly (ResTarget | undefined)[]): readonly string[] {
+  const byName = [...trace.own(name), ...(trace.sources.get(name) ?? [])];
+  return [...new Set(targets.flatMap((target) => (target === undefined ? byName : findSources(target.val, trace))))];
 }
 
 /** The parts of a UNION, or else the statement itself. */
@@ -58,11 +77,10 @@ function targetAt(list: readonly ResTarget[], at: number, count: number): ResTar
   return list.slice(at - count).some(isStar) ? undefined : list.at(at - count);
 }
 
-function findSources(value: Node | undefined, sources: Sources): readonly string[] {
+function findSources(value: Node | undefined, { sources, own }: Trace): readonly string[] {
   return listValueNodes(value).flatMap((visit) => {
     const name = nameOf(visit);
-    const own = isSensitiveColumn(name) ? [name] : [];
-    return [...own, ...(sources.get(name) ?? []), ...(losesNames(visit) ? (sources.get(`${name}.*`) ?? []) : [])];
+    return [...own(name), ...(sources.get(name) ?? []), ...(losesNames(visit) ? (sources.get(`${name}.*`) ?? []) : [])];
   });
 }
 
@@ -101,16 +119,8 @@ async function findWholeRows(session: Pick<Session, "query">, visits: readonly V
   return sources;
 }
 
-/** As in `SELECT value FROM settings WHERE name = 'smtp_password'`. */
-function addSettings(sources: Sources, visits: readonly Visit[]): void {
-  const secrets = listComparisons(visits).flatMap(([column, text]) =>
-    isNameColumn(column) && namesSecret(text) ? text : [],
-  );
-  for (const column of visits.map(nameOf).filter(isValueColumn)) add(sources, column, secrets);
-}
-
 /** An alias may be made from another, so this repeats until nothing is added. */
-function addAliases(sources: Sources, visits: readonly Visit[]): void {
+function addAliases(trace: Trace, visits: readonly Visit[]): void {
   const aliases = visits.flatMap((query) =>
     listOutputs(query).flatMap((target, at) =>
       isStar(target)
@@ -119,7 +129,7 @@ function addAliases(sources: Sources, visits: readonly Visit[]): void {
     ),
   );
   for (let added = true; added; )
-    added = aliases.map(({ name, value }) => add(sources, name, findSources(value, sources))).includes(true);
+    added = aliases.map(({ name, value }) => add(trace.sources, name, findSources(value, trace))).includes(true);
 }
 
 function listGivenNames({ parent }: Visit): readonly string[] {

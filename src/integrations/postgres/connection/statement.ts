@@ -66,7 +66,9 @@ export class Statement implements pg.Submittable {
   }
 
   handleRowDescription({ fields }: { readonly fields: readonly pg.FieldDef[] }): void {
-    this.#columns = fields.map(({ name, dataTypeID }) => ({ name, typeOid: dataTypeID }));
+    this.#columns = fields.map(({ name, dataTypeID: typeOid, tableID: tableOid }) =>
+      tableOid === 0 ? { name, typeOid } : { name, typeOid, tableOid },
+    );
   }
 
   handleDataRow({ fields }: { readonly fields: readonly (string | null)[] }): void {

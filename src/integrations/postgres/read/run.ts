@@ -2,6 +2,7 @@
 // The connection is closed inside the transaction. That rolls it back, and makes PgBouncer drop its server connection,
 // so what survives a rollback, such as an advisory lock or a prepared statement, reaches no other client.
 
+import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Caveat, ReadEnd, ReadFailure, ReadOrder } from "../../../core/sql/database-reads.ts";
 import { traceSources } from "../columns/sources.ts";
@@ -27,7 +28,7 @@ export function runRead(connector: Connector, order: ReadOrder): Promise<ReadEnd
     async (session) => {
       const caveats = (await order.checkBeforeSend()) ?? (await begin(connector, session, order));
       if (isRefusal(caveats)) return caveats;
-      const end = await sendEach(session, order, send);
+      const end = await sendEach(session, order, (_, statement) => send(session, statement, connector.entry));
       return end.kind === "rows" ? { ...end, caveats } : end;
     },
   );
@@ -61,14 +62,14 @@ async function findCaveats(name: string, session: Session, { reach }: ReadOrder)
   return [...lag, ...warnings.map((message) => ({ message, isWarning: true }))];
 }
 
-async function send(session: Session, order: StatementOrder): Promise<ReadEnd> {
+async function send(session: Session, order: StatementOrder, entry: DatabaseEntry): Promise<ReadEnd> {
   const { text, values, maxRows, maxBytes, timeoutMs, requestId, onNotice } = order;
   // By default, the server's log has the statement but not the application's name.
   const comment = `/* countersign ${requestId.replace(/[^\w-]/g, "")} */ `;
   const limits = { maxRows, maxBytes, withinMs: timeoutMs + serverLeadMs, beyondLimit: "stop" } as const;
   const startedAt = performance.now();
   try {
-    const withSources = await traceSources(session, text);
+    const withSources = await traceSources(session, text, { entry, values });
     const { columns, rows, cutBy } = await session.query(`${comment}${text}`, { values, onNotice, ...limits });
     const durationMs = Math.round(performance.now() - startedAt);
     // The limit on bytes has closed the connection.

@@ -46,7 +46,7 @@ export async function checkWritePlan(
 
 /** In an open transaction of the writing login, whose settings it leaves as they are. Throws `QueryError`. */
 export async function checkMayExplain({ entry }: Connector, session: Session, text: string): Promise<Refusal | null> {
-  const statements = await readExplained(text);
+  const statements = await readExplained(text, entry);
   if (isRefusal(statements)) return statements;
   const { rows } = await session.query("SELECT pg_catalog.array_to_json(pg_catalog.current_schemas(true))");
   await session.query("SAVEPOINT catalog");
@@ -73,8 +73,8 @@ export async function checkMayExplain({ entry }: Connector, session: Session, te
   return wider === undefined ? null : refusePlan(`it may see more of ${wider[0]} than the reading login`);
 }
 
-async function readExplained(text: string): Promise<readonly SqlStatement[] | Refusal> {
-  const all = await sqlParser.readStatements(text);
+async function readExplained(text: string, entry: Connector["entry"]): Promise<readonly SqlStatement[] | Refusal> {
+  const all = await sqlParser.readStatements(text, { entry });
   if (isRefusal(all)) return all;
   const writes = all.flatMap((one) => (one.explainedWrite === undefined ? [] : [{ ...one, ...one.explainedWrite }]));
   if (writes.length === all.length) return writes;

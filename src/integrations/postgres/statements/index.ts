@@ -3,9 +3,9 @@
 import type { SqlParser } from "../../../core/sql/statements.ts";
 
 export const sqlParser: SqlParser = {
-  async readStatements(text) {
+  async readStatements(text, context) {
     const { readStatements } = await import("./read.ts");
-    return readStatements(text);
+    return readStatements(text, context);
   },
   async withoutValues(queryText) {
     const { withoutValues } = await import("./without-values.ts");

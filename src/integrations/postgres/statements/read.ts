@@ -2,7 +2,8 @@
 
 import type { RawStmt } from "libpg-query";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import type { SqlStatement } from "../../../core/sql/statements.ts";
+import type { SqlContext, SqlStatement } from "../../../core/sql/statements.ts";
+import { mayBeWithoutSecrets } from "../../../core/sql/tables-without-secrets.ts";
 import { readControl } from "./control.ts";
 import { describeStatement } from "./describe.ts";
 import { frameStatements, type ScriptPart } from "./frame.ts";
@@ -14,14 +15,21 @@ import { readDescribeCommands } from "./psql/commands.ts";
 import { scanWithoutPsqlCommands } from "./psql-commands.ts";
 import { type Refused, reasons } from "./reasons.ts";
 import { findRefused } from "./refused.ts";
-import { writesSecret } from "./secret-columns.ts";
+import { findWrittenSecret, type WrittenSecret } from "./secret-columns.ts";
 import { checkTokens, syntaxRefusal } from "./syntax.ts";
-import { listNodes } from "./tree.ts";
+import { listNodes, type Visit } from "./tree.ts";
 
 const password: Refused = ["A password", reasons.password];
-const secret: Refused = ["A value for a column such as password, api_key or card_number", reasons.secret];
+const secrets: Readonly<Record<WrittenSecret, Refused>> = {
+  column: ["A value for a column such as password, api_key or card_number", reasons.secret],
+  setting: ["This value under a key such as smtp_password", reasons.secretSetting],
+};
+const credentialReasons: readonly Refused[1][] = [reasons.password, reasons.secret, reasons.secretSetting];
 
-export async function readStatements(typed: string): Promise<readonly SqlStatement[] | Refusal> {
+export async function readStatements(
+  typed: string,
+  context: SqlContext = {},
+): Promise<readonly SqlStatement[] | Refusal> {
   const unreadable = checkTextLength(typed) ?? checkEncoding(typed);
   if (unreadable !== null) return unreadable;
   await loadParser();
@@ -35,7 +43,8 @@ export async function readStatements(typed: string): Promise<readonly SqlStateme
   const parts: ScriptPart[] = [];
   for (const raw of parsed) {
     const control = hasWork ? readControl(raw.stmt) : null;
-    const part = control === null ? readStatement(raw, text, tokens) : { ...control, ...locate(raw, text, tokens) };
+    const part =
+      control === null ? readStatement(raw, { text, tokens }, context) : { ...control, ...locate(raw, text, tokens) };
     if (isRefusal(part)) return part;
     parts.push(part);
   }
@@ -55,15 +64,28 @@ function parseText(text: string, tokens: readonly Token[]): readonly RawStmt[] |
   return isTooDeep ? tooDeep() : syntaxRefusal(text, tokens, parsed);
 }
 
-function readStatement(raw: RawStmt, text: string, tokens: readonly Token[]): SqlStatement | Refusal {
+interface Script {
+  readonly text: string;
+  readonly tokens: readonly Token[];
+}
+
+function readStatement(raw: RawStmt, { text, tokens }: Script, context: SqlContext): SqlStatement | Refusal {
   const { stmt } = raw;
   const visits = stmt === undefined ? null : listNodes(stmt);
   const root = visits?.[0];
   if (visits === null || root === undefined) return tooDeep();
   const place = locate(raw, text, tokens);
-  const refused = hasPasswordInBody(visits) ? password : writesSecret(visits) ? secret : findRefused(visits);
+  const refused = findSecret(visits, context) ?? findRefused(visits);
   if (refused !== null) return refusal(refused, lineAt(text, text.trimEnd().length) > 1 ? place.line : null);
   return { ...place, ...describeStatement(root, visits) };
+}
+
+/** Before a plan is made, `checkColumns` asks the database whether a name stands for the listed table. */
+function findSecret(visits: readonly Visit[], { entry = {}, values }: SqlContext): Refused | null {
+  if (hasPasswordInBody(visits)) return password;
+
+  const found = findWrittenSecret(visits, { isWithoutSecrets: (table) => mayBeWithoutSecrets(entry, table) }, values);
+  return found === null ? null : secrets[found];
 }
 
 function locate(raw: RawStmt, text: string, tokens: readonly Token[]): Pick<SqlStatement, "text" | "line"> {
@@ -74,10 +96,10 @@ function locate(raw: RawStmt, text: string, tokens: readonly Token[]): Pick<SqlS
   return { text: text.slice(from, indexAt(text, end)), line: lineAt(text, from) };
 }
 
-export const refuseSecret = (): Refusal => refusal(secret, null);
+export const refuseSecret = (found: WrittenSecret): Refusal => refusal(secrets[found], null);
 
 function refusal([what, reason]: Refused, line: number | null): Refusal {
-  const code = reason === reasons.password || reason === reasons.secret ? "contains-credential" : "sql-refused";
+  const code = credentialReasons.includes(reason) ? "contains-credential" : "sql-refused";
   const where = line === null ? "" : ` in the statement at line ${line}`;
   return refuse(code, `${what} is refused${where}: it ${reason.why}.`, reason.instead);
 }

@@ -78,6 +78,13 @@ export const reasons = {
     why: "would be shown to approvers, and kept in the audit log",
     instead: "Leave the column out, and let the application set it. If it is a real credential, rotate it.",
   },
+  secretSetting: {
+    why: "may be a secret, and would be shown to approvers and kept in the audit log",
+    instead:
+      "If it is a real credential, rotate it, and let the application set it. " +
+      "If the table holds no secrets, an admin can list it under “tablesWithoutSecrets” in the database's entry. " +
+      "That holds for no view, and in no script with DDL.",
+  },
   unknown: { why: "is a kind of statement that the bot does not run", instead: elsewhere },
 } as const satisfies Readonly<Record<string, Reason>>;
 

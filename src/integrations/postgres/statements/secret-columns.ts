@@ -1,6 +1,6 @@
-// Finds a literal that is written to a column such as `password`, also where the text has them apart, as in INSERT.
+// Finds a literal that is written to a column such as `password`, or under a key such as `smtp_password`.
 
-import type { Node, RangeVar } from "libpg-query";
+import type { Node } from "libpg-query";
 import { secretCertainty } from "../../../core/secrets/secret-names.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import {
@@ -10,41 +10,69 @@ import {
   isValueColumn,
   namesSecret,
 } from "../../../core/sql/secret-columns.ts";
-import type { SqlName } from "../../../core/sql/statements.ts";
+import { isSecretUnderKey } from "../../../core/sql/setting-values.ts";
+import type { SqlContext, SqlName } from "../../../core/sql/statements.ts";
 import { as, listNodes, nameParts, ofType, relationName, type Visit } from "./tree.ts";
-import { isJsonKey, listComparisons, listValueNodes, literalOf } from "./value-flow.ts";
+import { givenValueOf, isJsonKey, listComparisons, listValueNodes, literalOf } from "./value-flow.ts";
 
 type Assignment = readonly [column: string | undefined, value: Node | undefined];
 
 type FindColumns = (table: SqlName) => readonly string[] | undefined;
 
-/** `findColumns` gives a table's columns in their order, for an INSERT that lists none. */
-export function writesSecret(visits: readonly Visit[], findColumns: FindColumns = () => undefined): boolean {
-  if (listComparisons(visits).some(([column, text]) => isCardColumn(column) && hasCardNumber(text))) return true;
-  return visits.some((visit) => {
-    const rows = listWrittenRows(visit, (table) => findCreated(visits, table) ?? findColumns(table));
+export interface KnownTables {
+  /** A table's columns in their order, for an INSERT that lists none. */
+  readonly findColumns?: FindColumns;
+  readonly isWithoutSecrets: (table: SqlName) => boolean;
+}
+
+/** What marks the value as a secret: the name of its column, or the key of its row. */
+export type WrittenSecret = "column" | "setting";
+
+export function findWrittenSecret(
+  visits: readonly Visit[],
+  { findColumns, isWithoutSecrets }: KnownTables,
+  values?: SqlContext["values"],
+): WrittenSecret | null {
+  if (listComparisons(visits).some(([column, text]) => isCardColumn(column) && hasCardNumber(text))) return "column";
+
+  for (const visit of visits) {
+    const rows = listWrittenRows(visit, (table) => findCreated(visits, table) ?? findColumns?.(table));
+    if (rows.some(hasSecretColumn)) return "column";
+    if (rows.length === 0 || isWithoutSecrets(writtenTable(visit))) continue;
+
     const where = visit.type === "UpdateStmt" ? visit.node.whereClause : undefined;
-    const compared = listComparisons((where && listNodes(where)) ?? []);
-    return rows.some((row) => hasSecret(row, compared));
-  });
+    const compared = listComparisons((where && listNodes(where)) ?? [], values);
+    if (rows.some((row) => hasSecretSetting(listWritten(row, values), compared))) return "setting";
+  }
+  return null;
 }
 
 export const insertsByPosition = (visits: readonly Visit[]): boolean =>
-  visits.some((visit) => literalOf(visit) !== undefined) &&
+  visits.some((visit) => literalOf(visit) !== undefined || visit.type === "ParamRef") &&
   visits.some(
     ({ type, node }) =>
       (type === "InsertStmt" && !node.cols) || (type === "MergeWhenClause" && node.values && !node.targetList),
   );
 
-/** In a table of names and values, the row's name stands for the column's. */
-function hasSecret(row: readonly Assignment[], compared: readonly (readonly [string, string])[]): boolean {
-  const written = row.flatMap(([column = "", value]) => listLiterals(value).map((text) => [column, text] as const));
-  const settings = [...written, ...compared].flatMap(([column, text]) =>
-    isNameColumn(column) && namesSecret(text) ? text : [],
-  );
-  return written.some(([column, text]) =>
-    [column, ...(isValueColumn(column) ? settings : [])].some((name) => isSecret(name, text)),
-  );
+type ColumnValue = readonly [column: string, text: string];
+
+const listWritten = (row: readonly Assignment[], values?: SqlContext["values"]): readonly ColumnValue[] =>
+  row.flatMap(([column = "", value]) => listLiterals(value, values).map((text) => [column, text] as const));
+
+const hasSecretColumn = (row: readonly Assignment[]): boolean =>
+  listWritten(row).some(([column, text]) => isSecret(column, text));
+
+/** In a table of keys and values, the row's key says what its value is. */
+function hasSecretSetting(written: readonly ColumnValue[], compared: readonly ColumnValue[]): boolean {
+  const keys = [...written, ...compared].filter(([column, text]) => isNameColumn(column) && namesSecret(text));
+  return written.some(([column, text]) => isValueColumn(column) && keys.some(([, key]) => isSecretUnderKey(key, text)));
+}
+
+/** A clause of MERGE writes to the table of its statement. */
+function writtenTable(visit: Visit): SqlName {
+  const { type, node } = visit.type === "MergeWhenClause" ? (visit.parent ?? visit) : visit;
+  const isWrite = type === "InsertStmt" || type === "UpdateStmt" || type === "MergeStmt";
+  return relationName(isWrite ? node.relation : undefined);
 }
 
 /** A pair is a secret if redaction would hide it in `column = 'literal'`, so that all spellings get one answer. */
@@ -54,21 +82,18 @@ function isSecret(column: string, literal: string): boolean {
   return redact(text) !== text;
 }
 
-function listWrittenRows({ type, node, parent }: Visit, findColumns: FindColumns): readonly (readonly Assignment[])[] {
-  const columnsOf = (listed: readonly Node[] | undefined, table: RangeVar | undefined) =>
-    listed?.map((column) => as("ResTarget", column)?.name) ?? findColumns(relationName(table)) ?? [];
+function listWrittenRows(visit: Visit, findColumns: FindColumns): readonly (readonly Assignment[])[] {
+  const { type, node } = visit;
+  const columnsOf = (listed: readonly Node[] | undefined) =>
+    listed?.map((column) => as("ResTarget", column)?.name) ?? findColumns(writtenTable(visit)) ?? [];
   switch (type) {
     case "InsertStmt": {
-      const columns = columnsOf(node.cols, node.relation);
+      const columns = columnsOf(node.cols);
       const onConflict = listSet(node.onConflictClause?.targetList);
       return listRows(node.selectStmt).map((row) => [...pair(columns, row), ...onConflict]);
     }
-    case "MergeWhenClause": {
-      const table = parent?.type === "MergeStmt" ? parent.node.relation : undefined;
-      return [
-        node.values === undefined ? listSet(node.targetList) : pair(columnsOf(node.targetList, table), node.values),
-      ];
-    }
+    case "MergeWhenClause":
+      return [node.values === undefined ? listSet(node.targetList) : pair(columnsOf(node.targetList), node.values)];
     case "UpdateStmt":
       return [listSet(node.targetList)];
     default:
@@ -105,13 +130,13 @@ function listSet(targets: readonly Node[] = []): readonly Assignment[] {
 const glue = /^(?:.{0,4}|[a-z_-]{1,12}[_-]|base64|escape|sha\d+)$/;
 
 /** Hashing or joining a literal does not take it out of the text. */
-function listLiterals(value: Node | undefined): readonly string[] {
+function listLiterals(value: Node | undefined, values: SqlContext["values"]): readonly string[] {
   const call = as("FuncCall", value);
   const isHash = /^(?:md5|sha\d+|digest|encode|decode)$/.test(nameParts(call?.funcname).at(-1) ?? "");
   const inner = isHash ? call?.args?.[0] : as("TypeCast", value)?.arg;
-  if (inner !== undefined) return listLiterals(inner);
+  if (inner !== undefined) return listLiterals(inner, values);
   return listValueNodes(value).flatMap((visit) => {
-    const text = literalOf(visit);
+    const text = givenValueOf(visit, values);
     return text === undefined || isJsonKey(visit) || (visit.parent !== null && glue.test(text)) ? [] : text;
   });
 }

@@ -1,6 +1,7 @@
 // Finds what a statement returns, and which parts of an expression can end up in its value.
 
 import type { Node, ResTarget } from "libpg-query";
+import type { SqlContext } from "../../../core/sql/statements.ts";
 import { parse } from "./library.ts";
 import { as, listNodes, nameParts, ofType, type Visit } from "./tree.ts";
 
@@ -33,15 +34,24 @@ export function listValueNodes(value: Node | undefined): readonly Visit[] {
 export const literalOf = ({ type, node }: Visit): string | undefined =>
   type === "A_Const" ? (node.sval?.sval ?? node.fval?.fval) : undefined;
 
+/** A literal, or the value that is bound to a parameter. */
+export function givenValueOf(visit: Visit, values: SqlContext["values"] = []): string | undefined {
+  if (visit.type !== "ParamRef") return literalOf(visit);
+  return values[(visit.node.number ?? 0) - 1] ?? undefined;
+}
+
 export const isJsonKey = ({ parent, field }: Visit): boolean =>
   parent?.type === "A_Expr" && field === "rexpr" && /^[-#]>>?$/.test(nameParts(parent.node.name).join());
 
-/** Each column that is compared with a literal, as by `=`, `IN` or `LIKE`. */
-export function listComparisons(visits: readonly Visit[]): readonly (readonly [column: string, literal: string])[] {
+/** Each column that is compared with a literal or one of `values`, as by `=`, `IN` or `LIKE`. */
+export function listComparisons(
+  visits: readonly Visit[],
+  values?: SqlContext["values"],
+): readonly (readonly [column: string, literal: string])[] {
   return ofType(visits, "A_Expr").flatMap(({ node }) => {
     if (!/^(?:=|~~\*?)$/.test(nameParts(node.name).join())) return [];
     const parts = listValueNodes({ A_Expr: node });
-    const literals = parts.flatMap((part) => literalOf(part) ?? []);
+    const literals = parts.flatMap((part) => givenValueOf(part, values) ?? []);
     const columns = new Set(ofType(parts, "ColumnRef").flatMap((part) => nameParts(part.node.fields).slice(-1)));
     return [...columns].flatMap((column) => literals.map((literal) => [column, literal] as const));
   });

@@ -2,7 +2,6 @@
 
 import { isRefusal } from "../../../core/refusal.ts";
 import type { RollbackCause, WriteEnd, WriteJob } from "../../../core/sql/database-writes.ts";
-import { listHiddenColumns } from "../../../core/sql/hidden-columns.ts";
 import type { SqlRows } from "../../../core/sql/output.ts";
 import { warnOfHiddenRows } from "../hidden-rows.ts";
 import type { Connector, Session } from "../port.ts";
@@ -31,7 +30,7 @@ const commitQuery = `SELECT pg_current_xact_id(),
 
 export async function runWrite(connector: Connector, job: WriteJob): Promise<WriteEnd> {
   const { requestId, sql, signal } = job;
-  const statements = await sqlParser.readStatements(sql.text);
+  const statements = await sqlParser.readStatements(sql.text, { entry: connector.entry });
   if (isRefusal(statements)) return { kind: "not-started", message: statements.message };
   const options = { login: "write", withinMs: sql.timeoutMs + marginMs, requestId, signal } as const;
   const end = await connector.withSession(options, (session) =>
@@ -87,7 +86,7 @@ async function prepare(
     reporter,
     send: hooks.send,
     limits: write.connector.entry.limits.read,
-    hidden: listHiddenColumns(write.connector.entry),
+    entry: write.connector.entry,
   });
   if (ran.kind !== "ran") return ran;
 

@@ -1,8 +1,9 @@
 // Sends the statements of a write one by one, under one time limit, and then fires what they deferred.
 
+import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import { ownValues } from "../../../core/sql/bound-values.ts";
 import type { RollbackCause, WriteJob } from "../../../core/sql/database-writes.ts";
-import type { HiddenColumn } from "../../../core/sql/hidden-columns.ts";
+import { type HiddenColumn, listHiddenColumns } from "../../../core/sql/hidden-columns.ts";
 import type { SqlRows } from "../../../core/sql/output.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { traceSources } from "../columns/sources.ts";
@@ -18,7 +19,7 @@ export interface Script extends Pick<WriteJob, "sql" | "clock"> {
   readonly statements: readonly SqlStatement[];
   /** For returned rows, where the plan has none. */
   readonly limits: RowLimits;
-  readonly hidden: readonly HiddenColumn[];
+  readonly entry: DatabaseEntry;
   readonly reporter: Reporter;
   readonly send: Transaction["queryAsLogin"];
 }
@@ -34,7 +35,8 @@ export interface Ran {
 const fireDeferred = { text: "SET CONSTRAINTS ALL IMMEDIATE", line: null, parameters: [] };
 
 export async function runStatements(transaction: Transaction, script: Script): Promise<Ran | RollbackCause> {
-  const { sql, clock, statements, limits, hidden, reporter } = script;
+  const { sql, clock, statements, limits, entry, reporter } = script;
+  const hidden = listHiddenColumns(entry);
   const endsAt = clock.now() + sql.timeoutMs;
   const mayReturn = sql.otherKinds?.includes("read") === true;
   const maxRows = mayReturn ? (sql.maxReturnedRows ?? sql.maxRows ?? limits.maxRows) : 0;
@@ -49,7 +51,7 @@ export async function runStatements(transaction: Transaction, script: Script): P
     const values = ownValues(parameters, sql.values);
     const findFilled = await watchFilling(transaction, statement);
     try {
-      const withSources = mayReturn ? await traceSources(transaction.session, text) : null;
+      const withSources = mayReturn ? await traceSources(transaction.session, text, { entry, values }) : null;
       const { tag, ...rows } = await script.send(text, {
         ...room,
         statement,
