@@ -15,10 +15,10 @@ export interface SqlParser {
   withoutValues(queryText: string): Promise<string>;
 }
 
-/** What decides, besides the text, whether SQL writes a secret. */
+/** What decides, besides the text, whether SQL writes or returns a secret. */
 export interface SqlContext {
   readonly entry?: Pick<DatabaseEntry, "tablesWithoutSecrets">;
-  /** For `$1`, `$2` and so on. */
+  /** For `$1`, `$2` and so on. They say which keys a read asks for. A write's are not judged. */
   readonly values?: readonly (string | null | undefined)[] | undefined;
 }
 

@@ -37,7 +37,7 @@ export async function observeSql(
 ): Promise<ObservedSql | Refusal> {
   const { entry } = database;
   const { text, values } = wanted.source;
-  const statements = await database.readStatements(text, { entry, values });
+  const statements = await database.readStatements(text, { entry });
   if (isRefusal(statements)) return statements;
   const built = buildInput(entry, wanted, statements);
   if (isRefusal(built)) return built;

@@ -44,7 +44,7 @@ export async function checkColumns(session: Session, request: Request, found: In
   const leaks = returnsRows(request) ? await findLeaks(session, entry) : [];
   await session.query("ROLLBACK");
 
-  const secret = findWrittenSecret(visits, toKnownTables(request, find, withoutSecrets), request.values);
+  const secret = findWrittenSecret(visits, toKnownTables(request, find, withoutSecrets));
   if (secret !== null) return refuseSecret(secret);
 
   const tables = [...new Set(names.flatMap((name) => find(name) ?? []))];
@@ -57,9 +57,8 @@ export async function checkColumns(session: Session, request: Request, found: In
 }
 
 /** The parser has refused all other secrets that the text shows. */
-const reliesOnListedTable = ({ entry, values }: Request, visits: readonly Visit[]): boolean =>
-  entry.tablesWithoutSecrets !== undefined &&
-  findWrittenSecret(visits, { isWithoutSecrets: () => false }, values) !== null;
+const reliesOnListedTable = ({ entry }: Request, visits: readonly Visit[]): boolean =>
+  entry.tablesWithoutSecrets !== undefined && findWrittenSecret(visits, { isWithoutSecrets: () => false }) !== null;
 
 function toKnownTables({ statements }: Request, find: FindTable, withoutSecrets: readonly TableName[]): KnownTables {
   // DDL could give the name of a listed table to another one.

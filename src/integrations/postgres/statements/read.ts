@@ -81,10 +81,10 @@ function readStatement(raw: RawStmt, { text, tokens }: Script, context: SqlConte
 }
 
 /** Before a plan is made, `checkColumns` asks the database whether a name stands for the listed table. */
-function findSecret(visits: readonly Visit[], { entry = {}, values }: SqlContext): Refused | null {
+function findSecret(visits: readonly Visit[], { entry = {} }: SqlContext): Refused | null {
   if (hasPasswordInBody(visits)) return password;
 
-  const found = findWrittenSecret(visits, { isWithoutSecrets: (table) => mayBeWithoutSecrets(entry, table) }, values);
+  const found = findWrittenSecret(visits, { isWithoutSecrets: (table) => mayBeWithoutSecrets(entry, table) });
   return found === null ? null : secrets[found];
 }
 

@@ -11,9 +11,9 @@ import {
   namesSecret,
 } from "../../../core/sql/secret-columns.ts";
 import { isSecretUnderKey } from "../../../core/sql/setting-values.ts";
-import type { SqlContext, SqlName } from "../../../core/sql/statements.ts";
+import type { SqlName } from "../../../core/sql/statements.ts";
 import { as, listNodes, nameParts, ofType, relationName, type Visit } from "./tree.ts";
-import { givenValueOf, isJsonKey, listComparisons, listValueNodes, literalOf } from "./value-flow.ts";
+import { isJsonKey, listComparisons, listValueNodes, literalOf } from "./value-flow.ts";
 
 type Assignment = readonly [column: string | undefined, value: Node | undefined];
 
@@ -31,7 +31,6 @@ export type WrittenSecret = "column" | "setting";
 export function findWrittenSecret(
   visits: readonly Visit[],
   { findColumns, isWithoutSecrets }: KnownTables,
-  values?: SqlContext["values"],
 ): WrittenSecret | null {
   if (listComparisons(visits).some(([column, text]) => isCardColumn(column) && hasCardNumber(text))) return "column";
 
@@ -41,14 +40,14 @@ export function findWrittenSecret(
     if (rows.length === 0 || isWithoutSecrets(writtenTable(visit))) continue;
 
     const where = visit.type === "UpdateStmt" ? visit.node.whereClause : undefined;
-    const compared = listComparisons((where && listNodes(where)) ?? [], values);
-    if (rows.some((row) => hasSecretSetting(listWritten(row, values), compared))) return "setting";
+    const compared = listComparisons((where && listNodes(where)) ?? []);
+    if (rows.some((row) => hasSecretSetting(listWritten(row), compared))) return "setting";
   }
   return null;
 }
 
 export const insertsByPosition = (visits: readonly Visit[]): boolean =>
-  visits.some((visit) => literalOf(visit) !== undefined || visit.type === "ParamRef") &&
+  visits.some((visit) => literalOf(visit) !== undefined) &&
   visits.some(
     ({ type, node }) =>
       (type === "InsertStmt" && !node.cols) || (type === "MergeWhenClause" && node.values && !node.targetList),
@@ -56,8 +55,8 @@ export const insertsByPosition = (visits: readonly Visit[]): boolean =>
 
 type ColumnValue = readonly [column: string, text: string];
 
-const listWritten = (row: readonly Assignment[], values?: SqlContext["values"]): readonly ColumnValue[] =>
-  row.flatMap(([column = "", value]) => listLiterals(value, values).map((text) => [column, text] as const));
+const listWritten = (row: readonly Assignment[]): readonly ColumnValue[] =>
+  row.flatMap(([column = "", value]) => listLiterals(value).map((text) => [column, text] as const));
 
 const hasSecretColumn = (row: readonly Assignment[]): boolean =>
   listWritten(row).some(([column, text]) => isSecret(column, text));
@@ -130,13 +129,13 @@ function listSet(targets: readonly Node[] = []): readonly Assignment[] {
 const glue = /^(?:.{0,4}|[a-z_-]{1,12}[_-]|base64|escape|sha\d+)$/;
 
 /** Hashing or joining a literal does not take it out of the text. */
-function listLiterals(value: Node | undefined, values: SqlContext["values"]): readonly string[] {
+function listLiterals(value: Node | undefined): readonly string[] {
   const call = as("FuncCall", value);
   const isHash = /^(?:md5|sha\d+|digest|encode|decode)$/.test(nameParts(call?.funcname).at(-1) ?? "");
   const inner = isHash ? call?.args?.[0] : as("TypeCast", value)?.arg;
-  if (inner !== undefined) return listLiterals(inner, values);
+  if (inner !== undefined) return listLiterals(inner);
   return listValueNodes(value).flatMap((visit) => {
-    const text = givenValueOf(visit, values);
+    const text = literalOf(visit);
     return text === undefined || isJsonKey(visit) || (visit.parent !== null && glue.test(text)) ? [] : text;
   });
 }

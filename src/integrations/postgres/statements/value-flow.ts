@@ -35,7 +35,7 @@ export const literalOf = ({ type, node }: Visit): string | undefined =>
   type === "A_Const" ? (node.sval?.sval ?? node.fval?.fval) : undefined;
 
 /** A literal, or the value that is bound to a parameter. */
-export function givenValueOf(visit: Visit, values: SqlContext["values"] = []): string | undefined {
+function givenValueOf(visit: Visit, values: SqlContext["values"] = []): string | undefined {
   if (visit.type !== "ParamRef") return literalOf(visit);
   return values[(visit.node.number ?? 0) - 1] ?? undefined;
 }

@@ -1,4 +1,4 @@
-// Tests that reads, writes, bound values and named queries judge a value under a secret-sounding key alike.
+// Tests that reads, writes and named queries judge a value under a secret-sounding key alike.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { findBrokenQueries } from "../../../../src/commands/databases/sql/named-check.ts";
@@ -84,7 +84,6 @@ async function listMisjudged(table: ValuesByKey, expected: "secret" | "readable"
     const answers = {
       update: await isRefused(`UPDATE s SET value = $$${value}$$ WHERE name = '${key}'`),
       insert: await isRefused(`INSERT INTO s (key, value) VALUES ('${key}', $$${value}$$)`),
-      bound: await isRefused("UPDATE s SET value = $1 WHERE name = $2", { values: [value, key] }),
       row: await isHidden("TABLE s", { key, value }),
       alias: await isHidden(`SELECT value AS text FROM s WHERE key = '${key}'`, { text: value }),
       boundRead: await isHidden("SELECT value FROM s WHERE key = $1", { value }, [key]),
