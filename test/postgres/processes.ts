@@ -49,7 +49,10 @@ export async function startProcess(place: BotEnv, url: string, name: string, pro
       listening.resolve({ port: said.port, operationsPort: said.operationsPort });
     if (said.level !== 30 && said.level !== 40) faults.push(line);
   });
-  exited.then(([code]) => listening.reject(new Error(`the bot ended with ${code}: ${faults.join("\n")}`)));
+  exited.then(
+    ([code]) => listening.reject(new Error(`the bot ended with ${code}: ${faults.join("\n")}`)),
+    listening.reject,
+  );
   const ports = await listening.promise;
   return {
     ...ports,

@@ -47,7 +47,7 @@ export async function startFaultProxy(target: {
     if (refusing) return cutOff(client);
     const line = new Line(client, target.port, faults);
     lines.add(line);
-    line.ended.then(() => lines.delete(line));
+    void line.ended.then(() => lines.delete(line));
   });
   const port = await listening(server, target.listenOn ?? (await freePort()));
   const resetAll = (): void => {

@@ -47,8 +47,9 @@ export function socketReceiver(settings: SocketSettings): Receiver {
   function register(socket: SlackSocket): SlackSocket {
     open.set(socket, clock.now());
     reportSockets();
-    socket.leaving.then(() => closingSockets.add(socket));
-    socket.lost.then(() => {
+    // Neither promise rejects.
+    void socket.leaving.then(() => closingSockets.add(socket));
+    void socket.lost.then(() => {
       closingSockets.delete(socket);
       if (open.delete(socket)) reportSockets();
     });
