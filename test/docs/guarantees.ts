@@ -10,6 +10,11 @@ export function readGuarantees(): ReadonlyMap<string, string> {
 /** In one name for many cases, `…: ${name}`, the sentence ends where the case begins. */
 const testName = /["`]Guarantee \(([^)]+)\): ([^"`$]+?)(?:: \$\{[^"`]*)?["`]/g;
 
+/** How the names of the tests in this source text begin. */
+export function findGuaranteeNames(source: string): readonly string[] {
+  return [...source.matchAll(testName)].map(([, topic, sentence]) => `Guarantee (${topic}): ${sentence}`);
+}
+
 export function findGuaranteeTests(): readonly Record<"topic" | "sentence" | "file", string>[] {
   return globSync("test/**/*.ts", { exclude: ["test/docs/**", "test/released/**"] })
     .toSorted()

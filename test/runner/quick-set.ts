@@ -271,6 +271,7 @@ export const slowFiles: readonly string[] = [
   "test/released/stored-secrets.test.ts",
   "test/released/upgrade.test.ts",
   "test/released/verbs.test.ts",
+  "test/runner/guarantees.test.ts",
   "test/runner/run.test.ts",
   "test/simulation/days.test.ts",
   "test/store/faults.test.ts",

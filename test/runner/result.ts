@@ -1,6 +1,7 @@
 // The result of running test files, read from the reporter's lines.
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { checkGuarantees } from "./guarantees.ts";
 import type { ReportLine } from "./reporter.ts";
 
 export interface Result {
@@ -13,6 +14,8 @@ export interface Result {
   readonly failures: readonly string[];
   /** Failures that belong to no test file, such as a crash or a type error. They are never retried. */
   readonly problems: readonly string[];
+  /** One sentence for each failed file that leaves a guarantee in doubt. */
+  readonly reasonsAgainstRetry: readonly string[];
 }
 
 export const emptyResult: Result = {
@@ -23,6 +26,7 @@ export const emptyResult: Result = {
   skippedTests: 0,
   failures: [],
   problems: [],
+  reasonsAgainstRetry: [],
 };
 
 export const hasPassed = (result: Result): boolean => result.failedFiles.length + result.problems.length === 0;
@@ -37,6 +41,7 @@ export function mergeResults(results: readonly Result[]): Result {
     skippedTests: sum((result) => result.skippedTests),
     failures: results.flatMap((result) => result.failures),
     problems: results.flatMap((result) => result.problems),
+    reasonsAgainstRetry: results.flatMap((result) => result.reasonsAgainstRetry),
   };
 }
 
@@ -60,9 +65,10 @@ export function readResult(report: string, files: readonly string[], exitCode: n
   const known = ended.filter(({ file }) => files.includes(file));
   const count = (status: string): number =>
     lines.filter((line) => line.kind === "test" && line.status === status).length;
+  const failedFiles = known.filter(({ passed }) => !passed).map(({ file }) => file);
   const result: Result = {
     passedFiles: known.filter(({ passed }) => passed).map(({ file }) => file),
-    failedFiles: known.filter(({ passed }) => !passed).map(({ file }) => file),
+    failedFiles,
     passedTests: count("passed"),
     failedTests: count("failed"),
     skippedTests: count("skipped"),
@@ -70,6 +76,7 @@ export function readResult(report: string, files: readonly string[], exitCode: n
     problems: ended
       .filter(({ file, passed }) => !passed && !files.includes(file))
       .map(({ file }) => `"${file}" failed outside the test files.`),
+    reasonsAgainstRetry: failedFiles.flatMap((file) => checkGuarantees(file, lines) ?? []),
   };
   if (lines.at(-1)?.kind !== "end")
     return withProblem(result, `A test process ended early, with exit code ${exitCode}.`);

@@ -41,8 +41,9 @@ export async function retryFailedFiles(
 }
 
 /** The reason against a retry, or null. */
-export function checkRetry({ failedFiles, problems }: Result): string | null {
+export function checkRetry({ failedFiles, problems, reasonsAgainstRetry }: Result): string | null {
   if (problems.length > 0) return "a failure belongs to no test file";
+  if (reasonsAgainstRetry.length > 0) return reasonsAgainstRetry.join("; ");
   return failedFiles.length > maxRetriedFiles ? `more than ${maxRetriedFiles} files failed` : null;
 }
 
