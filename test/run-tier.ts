@@ -1,20 +1,17 @@
-// The program behind `npm run test:real` and the other tiers: node test/run-tier.ts TIER [FILE...]
+// The program behind `npm run test:real` and the other tiers: node test/run-tier.ts TIER [--shard I/N] [FILE...]
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, relative } from "node:path";
-import { installNewestPostgres, isAboutSql } from "./postgres/newest.ts";
+import { join } from "node:path";
+import { installNewestPostgres } from "./postgres/newest.ts";
+import { readArguments } from "./runner/arguments.ts";
 import { runChild, stopChildrenOnExit } from "./runner/children.ts";
 import { logFailures } from "./runner/failure-log.ts";
 import { formatFailures, formatTotal, print } from "./runner/format.ts";
 import { compileCache, memoryFlags } from "./runner/node-settings.ts";
 import { checkAllRan, hasPassed, mergeResults, type Result, readResult, reporterFlags } from "./runner/result.ts";
 import { childEnvironment, formatFlaky, retryFailedFiles } from "./runner/retry.ts";
-import { findTierFiles, type Tier, tierFlags, tiers } from "./runner/tiers.ts";
-
-function refuse(message: string): never {
-  process.stderr.write(`${message}\n`);
-  process.exit(2);
-}
+import { planTierRun, tierUsage } from "./runner/tier-plan.ts";
+import { type Tier, tierFlags } from "./runner/tiers.ts";
 
 /** Each call has a global set-up of its own, so a retry does not meet what the first try left on the servers. */
 async function runFiles(tier: Tier, files: readonly string[], scratch: string): Promise<Result> {
@@ -37,20 +34,7 @@ async function runTier(tier: Tier, files: readonly string[], scratch: string): P
   ]);
 }
 
-const [name = "", ...args] = process.argv.slice(2);
-const isNewest = name === "postgres" && args[0] === "--newest";
-const given = args.slice(isNewest ? 1 : 0);
-const tier = tiers[name] ?? refuse(`There is no tier "${name}". The tiers are ${Object.keys(tiers).join(", ")}.`);
-if (given.includes("--help")) {
-  print(`npm run test:${name} [-- FILE...]   every file test/**/*.${name}.ts, or only the given ones`);
-  process.exit(0);
-}
-const all = findTierFiles(name);
-const byDefault = isNewest ? all.filter(isAboutSql) : all;
-const files = given.length === 0 ? byDefault : given.map((file) => relative(".", file));
-if (files.length === 0) refuse(`There is no file test/**/*.${name}.ts.`);
-for (const file of files) if (!all.includes(file)) refuse(`${file} is not among the files test/**/*.${name}.ts.`);
-
+const { tier, files, isNewest } = readArguments(planTierRun, tierUsage(process.argv[2] ?? "TIER"));
 if (isNewest) process.env.PG_BIN = await installNewestPostgres();
 stopChildrenOnExit();
 const scratch = mkdtempSync(join(tmpdir(), "countersign-tier-"));

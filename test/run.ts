@@ -2,25 +2,20 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { getPriority } from "node:os";
 import { join, resolve } from "node:path";
-import { compilerEnv, typeCheckFlags } from "../deploy/up-to-date.ts";
+import { compilerEnv } from "../deploy/up-to-date.ts";
 import { readArguments } from "./runner/arguments.ts";
+import { type Check, planCheck } from "./runner/checks.ts";
 import { runChild, stopChildrenOnExit } from "./runner/children.ts";
 import { cpuSeconds, readCpu } from "./runner/claims.ts";
 import { formatFailures, formatGroup, formatTotal, print } from "./runner/format.ts";
 import { planRun, usage } from "./runner/plan.ts";
+import { type ProcessSettings, runGroup } from "./runner/processes.ts";
 import { emptyResult, hasPassed, mergeResults, type Result, withProblem } from "./runner/result.ts";
 import { childEnvironment, formatFlaky, retryFailedFiles } from "./runner/retry.ts";
 import { groupFiles } from "./runner/selection.ts";
-import { runShards, type ShardSettings } from "./runner/shards.ts";
 import { makeScratch } from "./support/scratch.ts";
 
-/** Programs of node_modules/.bin with their arguments. */
-const checks: Readonly<Record<string, readonly string[]>> = {
-  types: ["tsc", ...typeCheckFlags],
-  lint: ["biome", "check", "."],
-};
-
-function makeSettings(): ShardSettings {
+function makeSettings(): ProcessSettings {
   const scratch = makeScratch();
   // Also after a signal: it may be in memory.
   process.on("exit", () => rmSync(scratch, { recursive: true, force: true, maxRetries: 3 }));
@@ -34,9 +29,12 @@ function makeSettings(): ShardSettings {
   return { scratch, claims: mkdtempSync(join(scratch, "claims-")), env };
 }
 
-async function runCheck([program = "", ...args]: readonly string[], { scratch, env }: ShardSettings): Promise<Result> {
+async function runCheck({ command }: Check, { scratch, env }: ProcessSettings): Promise<Result> {
+  const [program, ...args] = command;
+  if (program === undefined) return emptyResult;
+
   const logFile = join(scratch, `${program}.log`);
-  // At a lower priority, the checks fill the time in which the shards wait.
+  // At a lower priority, the checks fill the time in which the tests wait.
   const options = { env: { ...env, ...compilerEnv }, logFile, niceness: Math.min(getPriority() + 3, 19) };
   const exitCode = await runChild(join("node_modules", ".bin", program), args, options);
   if (exitCode === 0) return emptyResult;
@@ -44,11 +42,11 @@ async function runCheck([program = "", ...args]: readonly string[], { scratch, e
 }
 
 /** Each file in a new process, with nothing beside it. */
-async function runAlone(files: readonly string[], settings: ShardSettings): Promise<Result> {
+async function runAlone(files: readonly string[], settings: ProcessSettings): Promise<Result> {
   const claims = mkdtempSync(join(settings.scratch, "claims-"));
   const results: Result[] = [];
   for (const file of files)
-    results.push(await runShards({ name: file, files: [file], shards: 1 }, { ...settings, claims }));
+    results.push(await runGroup({ name: file, files: [file], processes: 1 }, { ...settings, claims }));
   return mergeResults(results);
 }
 
@@ -67,11 +65,10 @@ function printCosts(files: readonly string[], claims: string): void {
 const plan = readArguments(planRun, usage);
 stopChildrenOnExit();
 const settings = makeSettings();
+const checks = plan.checks.map((kind) => planCheck(kind));
 const results = await Promise.all([
-  ...Object.entries(plan.hasChecks ? checks : {}).map(([name, command]) =>
-    printWhenDone(name, runCheck(command, settings)),
-  ),
-  ...groupFiles(plan.files).map((group) => printWhenDone(group.name, runShards(group, settings))),
+  ...checks.map((check) => printWhenDone(check.name, runCheck(check, settings))),
+  ...groupFiles(plan.files).map((group) => printWhenDone(group.name, runGroup(group, settings))),
 ]);
 if (plan.showsCosts) printCosts(plan.files, settings.claims);
 const first = mergeResults(results);

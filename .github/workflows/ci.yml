@@ -1,4 +1,4 @@
-# The short run of .ci/run, one job for each tier. Branch protection needs to require only "CI passed".
+# The short run of .ci/run, one job for each shard of each tier. Branch protection needs to require only "CI passed".
 name: CI
 
 on:
@@ -15,11 +15,21 @@ concurrency:
 
 jobs:
   tier:
-    name: ${{ matrix.tier }}
+    name: ${{ matrix.tier }} ${{ matrix.shard }}
     strategy:
       fail-fast: false
       matrix:
-        tier: [default, real, postgres, browser, faults]
+        include:
+          - { tier: default, shard: 1/4 }
+          - { tier: default, shard: 2/4 }
+          - { tier: default, shard: 3/4 }
+          - { tier: default, shard: 4/4 }
+          - { tier: real, shard: 1/2 }
+          - { tier: real, shard: 2/2 }
+          - { tier: postgres, shard: 1/1 }
+          - { tier: browser, shard: 1/1 }
+          - { tier: faults, shard: 1/2 }
+          - { tier: faults, shard: 2/2 }
     runs-on: ubuntu-24.04
     # Debian 12 with Go and Git. The tests know Debian's packages: Ubuntu has other versions, and Chromium only as a snap.
     container:
@@ -38,9 +48,10 @@ jobs:
       - uses: ./.github/actions/prepare
         with:
           tier: ${{ matrix.tier }}
-      - run: bash .ci/run "$TIER"
+      - run: bash .ci/run --shard "$SHARD" "$TIER"
         env:
           TIER: ${{ matrix.tier }}
+          SHARD: ${{ matrix.shard }}
 
   passed:
     name: CI passed

@@ -14,12 +14,26 @@ concurrency:
 
 jobs:
   tier:
-    name: ${{ matrix.tier }}
+    name: ${{ matrix.tier }} ${{ matrix.shard }}
     strategy:
       fail-fast: false
       matrix:
         # Without "node", which has not run on cgroup v2.
-        tier: [default, real, postgres, queues, systems, browser, faults, bench, controllers, image]
+        include:
+          - { tier: default, shard: 1/2 }
+          - { tier: default, shard: 2/2 }
+          - { tier: real, shard: 1/3 }
+          - { tier: real, shard: 2/3 }
+          - { tier: real, shard: 3/3 }
+          - { tier: postgres, shard: 1/1 }
+          - { tier: queues, shard: 1/1 }
+          - { tier: systems, shard: 1/2 }
+          - { tier: systems, shard: 2/2 }
+          - { tier: browser, shard: 1/1 }
+          - { tier: faults, shard: 1/1 }
+          - { tier: bench, shard: 1/1 }
+          - { tier: controllers, shard: 1/1 }
+          - { tier: image, shard: 1/1 }
     runs-on: ubuntu-24.04
     # As in ci.yml, which says why. Only the tier "image" may mount.
     container:
@@ -39,9 +53,10 @@ jobs:
         with:
           tier: ${{ matrix.tier }}
           all: true
-      - run: bash .ci/run --all "$TIER"
+      - run: bash .ci/run --all --shard "$SHARD" "$TIER"
         env:
           TIER: ${{ matrix.tier }}
+          SHARD: ${{ matrix.shard }}
 
   mutation:
     name: mutation

@@ -41,16 +41,9 @@ async function runCi(args: readonly string[], { failing = /^$/, isInstalled = tr
 const scriptsIn = (calls: readonly string[]) =>
   calls.flatMap((call) => /\bnpm (?:run )?(\S+)/.exec(call)?.[1] ?? []).toSorted();
 
-test("the short run has the README's command, all other default tests, and the listed files of four tiers", async () => {
+test("the short run has all default tests, and the listed files of four tiers", async () => {
   const { calls, hasPassed } = await runCi([]);
-  assert.deepEqual(scriptsIn(calls), [
-    "test",
-    "test:browser",
-    "test:faults",
-    "test:full",
-    "test:postgres",
-    "test:real",
-  ]);
+  assert.deepEqual(scriptsIn(calls), ["test:browser", "test:faults", "test:full", "test:postgres", "test:real"]);
   for (const [tier, files] of Object.entries(shortRun)) {
     assert.ok(calls.find((call) => call.includes(`test:${tier} `))?.endsWith(files.join(" ")), tier);
     for (const file of files) assert.ok(findTierFiles(tier).includes(file), `${file} is no file of ${tier}`);
@@ -72,10 +65,10 @@ test("the short run has every test of what was released", () => {
   for (const file of slow) assert.ok(Object.values(shortRun).flat().includes(file), file);
 });
 
-test("--all runs every test script once, but for the mutation run and the long simulation, and names no files", async () => {
+test("--all runs every test script once, but for npm test, the mutation run and the long simulation", async () => {
   const { calls } = await runCi(["--all"]);
   const scripts = Object.keys(JSON.parse(readFileSync("package.json", "utf8")).scripts);
-  const wanted = scripts.filter((name) => /^(test|bench)/.test(name) && !/^test:(mutation|simulation)$/.test(name));
+  const wanted = scripts.filter((name) => /^(test:|bench)/.test(name) && !/^test:(mutation|simulation)$/.test(name));
   const onNewest = calls.filter((call) => call.includes("--newest"));
   assert.deepEqual(scriptsIn(onNewest), ["test:postgres"]);
   assert.deepEqual(scriptsIn(calls.filter((call) => !onNewest.includes(call))), wanted.toSorted());
@@ -103,7 +96,7 @@ test("only the default tests run beside another tier, and at a lower priority", 
   const { calls } = await runCi(["--all"]);
   assert.deepEqual(
     calls.filter((call) => /^beside: .*npm /.test(call)),
-    ["beside: nice -n 10 npm test", "beside: nice -n 10 npm run test:full -- --skip-quick"],
+    ["beside: nice -n 10 npm run test:full --"],
   );
 });
 
@@ -121,20 +114,61 @@ test("a run of some tiers installs and builds only what those need", async () =>
   assert.throws(() => planCi(["queues"]), /The short run has no tier "queues"/);
 });
 
-test("the workflows have a job for each tier of their run", () => {
-  for (const [file, isAll] of [
-    ["ci.yml", false],
-    ["nightly.yml", true],
-  ] as const) {
-    const { jobs } = parse(readFileSync(`.github/workflows/${file}`, "utf8"));
-    const tiers = Object.values<{ strategy?: { matrix: { tier: string[] } } }>(jobs).flatMap(
-      (job) => job.strategy?.matrix.tier ?? [],
-    );
-    // The real node has not run on cgroup v2, which GitHub's runners have.
-    const wanted = tierNames(isAll).filter((name) => name !== "node");
-    assert.deepEqual(tiers.toSorted(), wanted.toSorted(), file);
-  }
+/** Each file that the run names, with its script, and each command that names none. */
+function workOf(args: readonly string[]): readonly string[] {
+  const commands = planCi(args).tiers.flatMap((tier) => tier.commands);
+  return commands.flatMap((command) => {
+    const files = command.filter((word) => word.endsWith(".ts"));
+    return files.length === 0 ? [command.join(" ")] : files.map((file) => `${command[2]} ${file}`);
+  });
+}
+
+const threeShards = ["1/3", "2/3", "3/3"];
+const workOfShards = (args: readonly string[]) => threeShards.flatMap((shard) => workOf([...args, "--shard", shard]));
+const defaultShards = threeShards.map((shard) => `npm run test:full -- --shard ${shard}`);
+
+test("the shards of the short run together run each file once", () => {
+  const files = workOf([]).filter((work) => !work.includes("test:full"));
+  assert.deepEqual(workOfShards([]).toSorted(), [...defaultShards, ...files].toSorted());
 });
+
+test("the shards of --all together run each file once, and once what takes no files", () => {
+  const files = ["postgres", "queues", "browser", "faults", "real", "systems", "node"].flatMap((name) =>
+    findTierFiles(name).map((file) => `test:${name} ${file}`),
+  );
+  const whole = workOf(["--all"]).filter((work) => /--newest|controllers|image|bench/.test(work));
+  assert.equal(whole.length, 4);
+  assert.deepEqual(workOfShards(["--all"]).toSorted(), [...defaultShards, ...files, ...whole].toSorted());
+});
+
+test("a shard prepares only for its own tiers, and one with nothing to run is refused", async () => {
+  const { calls, summary } = await runCi(["--all", "controllers", "image", "--shard", "2/2"]);
+  assert.deepEqual(calls, ["npm run test:image"]);
+  assert.match(summary, /^shard 2\/2 +10 {2}passed/m);
+  assert.throws(() => planCi(["browser", "--shard", "2/2"]), /Shard 2\/2 would run nothing/);
+  assert.throws(() => planCi(["--shard", "2"]), /--shard takes I\/N/);
+});
+
+for (const [file, flags] of [
+  ["ci.yml", []],
+  ["nightly.yml", ["--all"]],
+] as const)
+  test(`${file} has a job for each shard of each tier of its run`, () => {
+    const { strategy, steps } = parse(readFileSync(`.github/workflows/${file}`, "utf8")).jobs.tier;
+    const jobs: Record<"tier" | "shard", string>[] = strategy.matrix.include;
+    const byTier = Map.groupBy(jobs, ({ tier }) => tier);
+
+    // The real node has not run on cgroup v2, which GitHub's runners have.
+    const wanted = tierNames(flags.length > 0).filter((name) => name !== "node");
+    assert.deepEqual([...byTier.keys()].toSorted(), wanted.toSorted());
+
+    for (const [tier, own] of byTier)
+      for (const [place, { shard }] of own.entries()) {
+        assert.equal(shard, `${place + 1}/${own.length}`, tier);
+        assert.notDeepEqual(workOf([...flags, "--shard", shard, tier]), []);
+      }
+    assert.equal(steps.at(-1).run, ["bash .ci/run", ...flags, '--shard "$SHARD" "$TIER"'].join(" "));
+  });
 
 test("the nightly workflow runs the README's commands on macOS", () => {
   const { jobs } = parse(readFileSync(".github/workflows/nightly.yml", "utf8"));

@@ -1,5 +1,6 @@
 // The end of a CI run's output: what was left out, each tier with its seconds, and the files that needed a second try.
 import { basename } from "node:path";
+import { formatShard } from "../runner/shard.ts";
 import { hasPassed, type Row } from "./execute.ts";
 import type { CiPlan } from "./plan.ts";
 
@@ -11,14 +12,15 @@ export interface CiResult {
   readonly flaky: string;
 }
 
-export function formatSummary({ isAll, tiers }: CiPlan, { rows, seconds, flaky }: CiResult): string {
+export function formatSummary({ isAll, shard, tiers }: CiPlan, { rows, seconds, flaky }: CiResult): string {
   const leftOut = tiers
     .filter((tier) => tier.leftOut.length > 0)
     .map(
       ({ name, leftOut }) => `Left out of ${name}: ${leftOut.map((file) => basename(file, `.${name}.ts`)).join(" ")}`,
     );
+  const run = isAll ? "the whole run" : "the short run";
   const total: Row = {
-    name: isAll ? "the whole run" : "the short run",
+    name: shard.count === 1 ? run : `shard ${formatShard(shard)}`,
     seconds,
     result: hasPassed(rows) ? "passed" : "FAILED",
     note: isAll ? "" : ".ci/run --all runs what was left out",

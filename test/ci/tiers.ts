@@ -10,10 +10,12 @@ export interface Needs {
 
 export interface CiTier {
   readonly name: string;
-  /** The arguments of npm. In the short run the tier's files follow them. */
-  readonly commands: readonly (readonly string[])[];
-  /** What only `--all` runs after them. */
-  readonly commandsForAll?: readonly (readonly string[])[];
+  /** The arguments of npm. In the short run, and in a shard, the tier's files follow them. */
+  readonly command: readonly string[];
+  /** What only `--all` runs after it. One shard runs it whole. */
+  readonly commandForAll?: readonly string[];
+  /** How shards divide the tier, if not by naming its files: by the command's own `--shard`, or not at all. */
+  readonly split?: "flag" | "none";
   readonly needs?: Needs;
   /** What only `--all` needs besides. */
   readonly needsForAll?: Needs;
@@ -25,34 +27,35 @@ export interface CiTier {
 
 /** Those that need Go programs come last, so that a new machine builds them meanwhile. */
 export const ciTiers: readonly CiTier[] = [
-  // The README's command, and then every file that it leaves out.
+  // It has all that `npm test` has. To run that first would load and warm up the program twice.
   {
     name: "default",
-    commands: [["test"], ["run", "test:full", "--", "--skip-quick"]],
+    command: ["run", "test:full", "--"],
+    split: "flag",
     needs: { packages: ["procps"] },
     runsBeside: true,
   },
   {
     name: "postgres",
-    commands: [["run", "test:postgres", "--"]],
-    commandsForAll: [["run", "test:postgres", "--", "--newest"]],
+    command: ["run", "test:postgres", "--"],
+    commandForAll: ["run", "test:postgres", "--", "--newest"],
     needs: { packages: ["postgresql", "openssl"] },
     needsForAll: { packages: ["pgbouncer"] },
   },
   {
     name: "queues",
-    commands: [["run", "test:queues", "--"]],
+    command: ["run", "test:queues", "--"],
     needs: { packages: ["postgresql", "redis-server", "openssl"] },
   },
-  { name: "browser", commands: [["run", "test:browser", "--"]], needs: { packages: ["chromium"] }, usesPackage: true },
+  { name: "browser", command: ["run", "test:browser", "--"], needs: { packages: ["chromium"] }, usesPackage: true },
   {
     name: "faults",
-    commands: [["run", "test:faults", "--", "--minutes", "1"]],
+    command: ["run", "test:faults", "--", "--minutes", "1"],
     needs: { packages: ["postgresql", "openssl", "faketime", "redis-server"] },
   },
   {
     name: "real",
-    commands: [["run", "test:real", "--"]],
+    command: ["run", "test:real", "--"],
     needs: {
       packages: ["redis-server", "tinyproxy-bin", "openssl", "procps"],
       programs: [...clusterComponents, "helm", "argo-cd"],
@@ -74,7 +77,7 @@ export const ciTiers: readonly CiTier[] = [
   },
   {
     name: "systems",
-    commands: [["run", "test:systems", "--"]],
+    command: ["run", "test:systems", "--"],
     needs: {
       packages: [
         "prometheus",
@@ -96,7 +99,8 @@ export const ciTiers: readonly CiTier[] = [
   },
   {
     name: "controllers",
-    commands: [["run", "test:controllers"]],
+    command: ["run", "test:controllers"],
+    split: "none",
     needs: {
       packages: ["redis-server"],
       programs: [
@@ -111,14 +115,15 @@ export const ciTiers: readonly CiTier[] = [
   },
   {
     name: "node",
-    commands: [["run", "test:node"]],
+    command: ["run", "test:node"],
     needs: { packages: ["iproute2", "procps"], programs: [...clusterComponents, "kubelet", "helm"] },
     usesPackage: true,
   },
-  { name: "image", commands: [["run", "test:image"]], needs: { packages: ["tini"] } },
+  { name: "image", command: ["run", "test:image"], split: "none", needs: { packages: ["tini"] } },
   {
     name: "bench",
-    commands: [["run", "bench", "--", "--quick", "--guards"]],
+    command: ["run", "bench", "--", "--quick", "--guards"],
+    split: "none",
     needs: { packages: ["postgresql", "nats-server", "procps", "prometheus"] },
   },
 ];

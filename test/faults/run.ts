@@ -1,4 +1,4 @@
-// `npm run test:faults -- [--minutes N] [--seed N] [--part F2] [--replay FILE] [FILE...]`: runs and reports the fault tests.
+// `npm run test:faults -- [--minutes N] [--seed N] [--part F2] [--replay FILE] [--shard I/N] [FILE...]`: runs and reports the fault tests.
 import { spawn } from "node:child_process";
 import { copyFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,9 +7,11 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { bundle, workers } from "../../deploy/bundle.ts";
 import { startServer } from "../postgres/server.ts";
+import { readArguments } from "../runner/arguments.ts";
 import { logFailures } from "../runner/failure-log.ts";
 import { memoryFlags } from "../runner/node-settings.ts";
 import { readResult, reporterFlags } from "../runner/result.ts";
+import { filesOfShard, parseShard, shardUsage } from "../runner/shard.ts";
 import { givenSeed } from "./history/random.ts";
 import { reportsIn, tableOf } from "./history/report.ts";
 import { replay } from "./history/save.ts";
@@ -21,6 +23,7 @@ const { values, positionals } = parseArgs({
     seed: { type: "string" },
     part: { type: "string" },
     replay: { type: "string" },
+    shard: { type: "string" },
   },
 });
 
@@ -37,15 +40,7 @@ if (values.replay !== undefined) {
 
 /** Round after round with new seeds, as long as there is time for another like the last; the first failure ends it. */
 async function programme(minutes: number): Promise<number> {
-  const folder = fileURLToPath(new URL(".", import.meta.url));
-  const all = readdirSync(folder)
-    .filter(
-      (name) => name.endsWith(".faults.ts") && (values.part === undefined || name.startsWith(partFile(values.part))),
-    )
-    .map((name) => join(folder, name));
-  const files = positionals.length === 0 ? all : positionals.map((file) => resolve(file));
-  for (const file of files) if (!all.includes(file)) throw new Error(`${file} is no part of the fault programme`);
-  if (files.length === 0) throw new Error(`there is no part ${values.part}`);
+  const files = readArguments(chooseFiles, shardUsage);
   const reports = mkdtempSync(join(tmpdir(), "countersign-faults-"));
   const report = join(reports, "report.jsonl");
   const until = performance.now() + minutes * 60_000;
@@ -73,6 +68,20 @@ async function programme(minutes: number): Promise<number> {
   console.log(tableOf(reportsIn(report)));
   rmSync(reports, { recursive: true, force: true });
   return code;
+}
+
+/** Throws a sentence for the user. */
+function chooseFiles(): readonly string[] {
+  const folder = fileURLToPath(new URL(".", import.meta.url));
+  const all = readdirSync(folder)
+    .filter(
+      (name) => name.endsWith(".faults.ts") && (values.part === undefined || name.startsWith(partFile(values.part))),
+    )
+    .map((name) => join(folder, name));
+  const files = positionals.length === 0 ? all : positionals.map((file) => resolve(file));
+  for (const file of files) if (!all.includes(file)) throw new Error(`${file} is no part of the fault programme`);
+  if (files.length === 0) throw new Error(`there is no part ${values.part}`);
+  return filesOfShard(files, parseShard(values.shard));
 }
 
 /** The bot of the parts that kill it, built as the package is: what people wait for after a crash is what they would wait in production. */

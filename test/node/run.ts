@@ -3,13 +3,16 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { relative } from "node:path";
 import { parseArgs } from "node:util";
+import { readArguments } from "../runner/arguments.ts";
+import { filesOfShard, parseShard, shardUsage } from "../runner/shard.ts";
 import { findTierFiles } from "../runner/tiers.ts";
 import { buildProduct } from "./product.ts";
 import { installPrograms } from "./programs.ts";
 import { checkMachine, startSandbox } from "./sandbox.ts";
 
 const usage = `npm run test:node [-- FILE...]   every file test/**/*.node.ts, or only the given ones
-npm run test:node -- --serve [FILE...]   keeps a node, with what these files need, until Ctrl-C`;
+npm run test:node -- --serve [FILE...]   keeps a node, with what these files need, until Ctrl-C
+${shardUsage}`;
 
 /** These install the product. It is built before the sandbox starts, where no registry can be reached. */
 const isInstall = (file: string): boolean => file.startsWith("test/node/installed/");
@@ -21,15 +24,16 @@ function refuse(message: string): never {
   process.exit(2);
 }
 
-const options = { serve: { type: "boolean" }, help: { type: "boolean" } } as const;
+const options = { serve: { type: "boolean" }, help: { type: "boolean" }, shard: { type: "string" } } as const;
 const { values, positionals } = parseArgs({ options, allowPositionals: true });
 if (values.help) {
   console.log(usage);
   process.exit(0);
 }
 const all = findTierFiles("node");
-const files = positionals.length === 0 && !values.serve ? all : positionals.map((file) => relative(".", file));
-for (const file of files) if (!all.includes(file)) refuse(`${file} is not among the files test/**/*.node.ts.`);
+const named = positionals.length === 0 && !values.serve ? all : positionals.map((file) => relative(".", file));
+for (const file of named) if (!all.includes(file)) refuse(`${file} is not among the files test/**/*.node.ts.`);
+const files = readArguments(() => filesOfShard(named, parseShard(values.shard)), usage);
 const obstacle = checkMachine();
 if (obstacle !== null) refuse(obstacle);
 

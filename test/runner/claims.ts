@@ -1,4 +1,4 @@
-// Shares test files out among shards through a directory, and records there how much CPU time each file took.
+// Shares test files out among test processes through a directory, and records there how much CPU time each file took.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 

@@ -273,6 +273,7 @@ export const slowFiles: readonly string[] = [
   "test/released/verbs.test.ts",
   "test/runner/guarantees.test.ts",
   "test/runner/run.test.ts",
+  "test/runner/shard.test.ts",
   "test/simulation/days.test.ts",
   "test/store/faults.test.ts",
   "test/store/kill.test.ts",

@@ -60,7 +60,7 @@ export async function runSuite(file: string, query = ""): Promise<void> {
     if (query === "") await loadFile(file);
     else await import(`${pathToFileURL(file).href}${query}`);
     for (const hook of following) hook.disable();
-    // Node would write it at the end; other shards, threads and the programs that tests start need the same modules now.
+    // Node would write it at the end; other test processes, threads and the programs that tests start need the same modules now.
     flushCompileCache();
   });
   cancel();

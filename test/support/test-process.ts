@@ -1,6 +1,6 @@
 // One test process: runs the given test files one after another, each as a suite.
 // Files share a process so that the program is loaded once. This is no `--import`, which each thread of each bot would load again.
-// To run files in one process in a given order: node test/support/shard.ts FILE...
+// To run files in one process in a given order: node test/support/test-process.ts FILE...
 import "./refusal-words.ts";
 import "./property-seed.ts";
 import "./running-timeouts.ts";
@@ -10,7 +10,7 @@ import { inspect } from "node:util";
 import { claimFile, cpuSeconds, recordCpu } from "../runner/claims.ts";
 import { runSuite } from "./run-suite.ts";
 
-/** Set by the runner, which gives the same files to several shards. */
+/** Set by the runner, which gives the same files to several processes. */
 const claims = process.env.TEST_CLAIMS;
 
 // Each call to a fake system has its own handshake. The post-quantum key exchange is a third of its cost.

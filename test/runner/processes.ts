@@ -1,4 +1,4 @@
-// Runs a group of test files in a few shared processes, the shards.
+// Runs a group of test files in a few shared processes.
 import { mkdtempSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -7,29 +7,29 @@ import { memoryFlags } from "./node-settings.ts";
 import { checkAllRan, hasPassed, mergeResults, type Result, readResult, reporterFlags, withProblem } from "./result.ts";
 import type { Group } from "./selection.ts";
 
-export interface ShardSettings {
+export interface ProcessSettings {
   readonly scratch: string;
-  /** Where the shards claim files; see claims.ts. */
+  /** Where the processes claim files; see claims.ts. */
   readonly claims: string;
   readonly env: NodeJS.ProcessEnv;
 }
 
-const shardProgram = fileURLToPath(new URL("../support/shard.ts", import.meta.url));
+const testProgram = fileURLToPath(new URL("../support/test-process.ts", import.meta.url));
 
-/** A shard prints this before a failure that belongs to no test, such as an uncaught error. */
+/** A process prints this before a failure that belongs to no test, such as an uncaught error. */
 const problemMark = "✖ failing tests:";
 
-/** Each file is run by the first shard that comes to it, so that the shards end together. */
-export async function runShards({ files, shards }: Group, settings: ShardSettings): Promise<Result> {
-  const started = Array.from({ length: Math.min(shards, files.length) }, () => runShard(files, settings));
+/** Each file is run by the first process that comes to it, so that the processes end together. */
+export async function runGroup({ files, processes }: Group, settings: ProcessSettings): Promise<Result> {
+  const started = Array.from({ length: Math.min(processes, files.length) }, () => runProcess(files, settings));
   return checkAllRan(mergeResults(await Promise.all(started)), files);
 }
 
-async function runShard(files: readonly string[], { scratch, claims, env }: ShardSettings): Promise<Result> {
-  const directory = mkdtempSync(join(scratch, "shard-"));
+async function runProcess(files: readonly string[], { scratch, claims, env }: ProcessSettings): Promise<Result> {
+  const directory = mkdtempSync(join(scratch, "process-"));
   const report = join(directory, "report");
   const logFile = join(directory, "output");
-  const args = [...memoryFlags, ...reporterFlags(report), shardProgram, ...files];
+  const args = [...memoryFlags, ...reporterFlags(report), testProgram, ...files];
   const exitCode = await runChild(process.execPath, args, { env: { ...env, TEST_CLAIMS: claims }, logFile });
   const output = readFileSync(logFile, "utf8").trimEnd();
   const result = readResult(report, files, exitCode);
