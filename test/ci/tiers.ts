@@ -115,7 +115,7 @@ export const ciTiers: readonly CiTier[] = [
   },
   {
     name: "node",
-    command: ["run", "test:node"],
+    command: ["run", "test:node", "--"],
     needs: { packages: ["iproute2", "procps"], programs: [...clusterComponents, "kubelet", "helm"] },
     usesPackage: true,
   },
