@@ -43,7 +43,7 @@ const scriptsIn = (calls: readonly string[]) =>
 
 test("the short run has all default tests, and the listed files of four tiers", async () => {
   const { calls, hasPassed } = await runCi([]);
-  assert.deepEqual(scriptsIn(calls), ["test:browser", "test:faults", "test:full", "test:postgres", "test:real"]);
+  assert.deepEqual(scriptsIn(calls), ["test", "test:browser", "test:faults", "test:postgres", "test:real"]);
   for (const [tier, files] of Object.entries(shortRun)) {
     assert.ok(calls.find((call) => call.includes(`test:${tier} `))?.endsWith(files.join(" ")), tier);
     for (const file of files) assert.ok(findTierFiles(tier).includes(file), `${file} is no file of ${tier}`);
@@ -96,7 +96,7 @@ test("only the default tests run beside another tier, and at a lower priority", 
   const { calls } = await runCi(["--all"]);
   assert.deepEqual(
     calls.filter((call) => /^beside: .*npm /.test(call)),
-    ["beside: nice -n 10 npm run test:full --"],
+    ["beside: nice -n 10 npm test -- --full --costs"],
   );
 });
 
@@ -125,10 +125,10 @@ function workOf(args: readonly string[]): readonly string[] {
 
 const threeShards = ["1/3", "2/3", "3/3"];
 const workOfShards = (args: readonly string[]) => threeShards.flatMap((shard) => workOf([...args, "--shard", shard]));
-const defaultShards = threeShards.map((shard) => `npm run test:full -- --shard ${shard}`);
+const defaultShards = threeShards.map((shard) => `npm test -- --full --costs --shard ${shard}`);
 
 test("the shards of the short run together run each file once", () => {
-  const files = workOf([]).filter((work) => !work.includes("test:full"));
+  const files = workOf([]).filter((work) => !work.includes("--full"));
   assert.deepEqual(workOfShards([]).toSorted(), [...defaultShards, ...files].toSorted());
 });
 

@@ -27,10 +27,10 @@ export interface CiTier {
 
 /** Those that need Go programs come last, so that a new machine builds them meanwhile. */
 export const ciTiers: readonly CiTier[] = [
-  // It has all that `npm test` has. To run that first would load and warm up the program twice.
+  // The README's command, with the files that it leaves out. Two runs would load and warm up the program twice.
   {
     name: "default",
-    command: ["run", "test:full", "--"],
+    command: ["test", "--", "--full", "--costs"],
     split: "flag",
     needs: { packages: ["procps"] },
     runsBeside: true,
