@@ -78,6 +78,7 @@ const optionalParts = {
     "src/features/databases/output",
     "src/core/sql/states.ts",
   ],
+  "schemas of answers": ["src/integrations/system/zod.ts"],
   plugins: ["src/app/plugins"],
   diagnose: ["src/diagnosis/causes", "src/diagnosis/diagnose.ts", "src/diagnosis/gather/collect.ts"],
   patch: ["src/commands/cluster/patches/complete.ts"],

@@ -152,7 +152,12 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   ],
   "@secretlint/": ["src/integrations/secretlint", "test"],
   "@modelcontextprotocol/": ["src/features/agents/mcp", "src/cli/mcp.ts", "src/cli/agent", "demo", "bench", "test"],
-  zod: ["src/features/agents/mcp", "src/cli/agent"],
+  zod: [
+    "src/features/agents/mcp",
+    "src/cli/agent",
+    "src/integrations/system/zod.ts",
+    "src/integrations/system/answer-schema.ts",
+  ],
   "prom-client": ["src/app/metrics"],
   "@opentelemetry/": ["src/app/tracing"],
   pino: ["src/app/start-bot.ts", "src/cli.ts", "src/cli", "test"],

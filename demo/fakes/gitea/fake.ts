@@ -28,9 +28,11 @@ const reads = (git: FakeRepository): readonly Route[] => [
       ok({
         default_branch: git.defaultBranch,
         archived: git.isArchived,
+        mirror: false,
         permissions: { push: git.isWritable },
         allow_merge_commits: git.mergeMethods.includes("merge"),
         allow_rebase: git.mergeMethods.includes("rebase"),
+        allow_rebase_explicit: false,
         allow_squash_merge: git.mergeMethods.includes("squash"),
       }),
   ],
@@ -45,6 +47,7 @@ const reads = (git: FakeRepository): readonly Route[] => [
         enable_status_check: rules?.checks !== undefined,
         status_check_contexts: rules?.checks ?? [],
         user_can_push: rules === undefined || Object.keys(rules).length > 0,
+        user_can_merge: true,
       };
       return id === undefined ? undefined : ok({ name, commit: { id }, ...shown });
     },
@@ -54,7 +57,15 @@ const reads = (git: FakeRepository): readonly Route[] => [
     (name) => {
       const rules = git.protections.get(name);
       const { needsUpToDate = false, needsSignatures = false } = rules ?? {};
-      return rules && ok({ block_on_outdated_branch: needsUpToDate, require_signed_commits: needsSignatures });
+      return (
+        rules &&
+        ok({
+          block_on_outdated_branch: needsUpToDate,
+          block_on_official_review_requests: false,
+          require_signed_commits: needsSignatures,
+          protected_file_patterns: "",
+        })
+      );
     },
   ],
   ["GET /git/commits/(\\w+)", (id) => git.find(id) && ok(shownCommit(git.get(id)))],
@@ -85,8 +96,9 @@ const reads = (git: FakeRepository): readonly Route[] => [
   [
     "GET /commits/(\\w+)/status",
     (id, call) => {
-      const checks = pageOf([...(git.checks.get(id) ?? [])], call);
-      return ok({ statuses: checks.map(([context, state]) => ({ context, status: statuses[state] })) });
+      const checks = [...(git.checks.get(id) ?? [])];
+      const shown = checks.map(([context, state], index) => ({ id: index + 1, context, status: statuses[state] }));
+      return ok({ statuses: pageOf(shown, call) });
     },
   ],
 ];
@@ -147,7 +159,7 @@ const pulls = (git: FakeRepository): readonly Route[] => [
   [
     "GET /pulls/(\\d+)/reviews",
     onPull(git, ({ review }, call) => {
-      const shown = { state: review === "approved" ? "APPROVED" : "REQUEST_CHANGES", official: true };
+      const shown = { state: review === "approved" ? "APPROVED" : "REQUEST_CHANGES", official: true, dismissed: false };
       return ok(pageOf(review === null ? [] : [shown], call));
     }),
   ],

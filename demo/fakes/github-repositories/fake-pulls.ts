@@ -33,9 +33,11 @@ export const pulls = (git: FakeRepository): readonly Route[] => [
   [
     "GET /commits/(\\w+)/check-runs",
     (id, call) => {
-      // Each run is in a suite of its own, so GitHub lists them all.
+      // A later run of a check is its rerun, in the same suite. The earlier ones stay listed.
       const runs = git.runs.flatMap(({ commit, name, state }, index) =>
-        commit === id ? [{ id: index + 1, name, conclusion: conclusions[state], app: { id: 1 } }] : [],
+        commit === id
+          ? [{ id: index + 1, name, conclusion: conclusions[state], app: { id: 1 }, check_suite: { id: 1 } }]
+          : [],
       );
       return ok({ check_runs: pageOf(runs.reverse(), call) });
     },

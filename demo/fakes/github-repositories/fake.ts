@@ -31,7 +31,8 @@ const reads = (git: FakeRepository): readonly Route[] => [
         id: 1,
         default_branch: git.defaultBranch,
         archived: git.isArchived,
-        permissions: { push: git.isWritable },
+        private: false,
+        permissions: { pull: true, push: git.isWritable },
         allow_merge_commit: git.mergeMethods.includes("merge"),
         allow_rebase_merge: git.mergeMethods.includes("rebase"),
         allow_squash_merge: git.mergeMethods.includes("squash"),
@@ -55,7 +56,12 @@ const reads = (git: FakeRepository): readonly Route[] => [
       const rules = [
         {
           type: "pull_request",
-          parameters: { required_approving_review_count: needsReview ? 1 : 0, allowed_merge_methods: git.mergeMethods },
+          parameters: {
+            required_approving_review_count: needsReview ? 1 : 0,
+            require_code_owner_review: false,
+            require_last_push_approval: false,
+            allowed_merge_methods: git.mergeMethods,
+          },
         },
         {
           type: "required_status_checks",

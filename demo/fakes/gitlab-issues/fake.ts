@@ -19,6 +19,7 @@ const shown = ({ number: iid, title, body, labels, isClosed }: StoredTicket) => 
   labels,
   description: body,
   state: isClosed ? "closed" : "opened",
+  moved_to_id: null,
   web_url: `https://gitlab.example.com/acme/shop/-/issues/${iid}`,
 });
 

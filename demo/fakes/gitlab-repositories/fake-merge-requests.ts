@@ -18,6 +18,9 @@ function listed(git: FakeRepository, pull: FakePullRequest) {
     target_project_id: 1,
     created_at: new Date(pull.createdAtMs).toISOString(),
     detailed_merge_status: git.compare(pull).hasConflict ? "conflict" : lacks === null ? reviewed : lacking[lacks],
+    merge_when_pipeline_succeeds: false,
+    merge_commit_sha: null,
+    squash_commit_sha: null,
     ...(pull.mergedAs && {
       [git.get(pull.mergedAs).parents.length > 1 ? "merge_commit_sha" : "squash_commit_sha"]: pull.mergedAs,
     }),
@@ -29,7 +32,7 @@ function shown(git: FakeRepository, pull: FakePullRequest) {
   const status = states.includes("failed") ? "failed" : states.includes("pending") ? "running" : "success";
   return {
     ...listed(git, pull),
-    ...(states.length > 0 && { head_pipeline: { id: pull.number, sha: pull.head, status } }),
+    ...(states.length > 0 && { head_pipeline: { id: pull.number, sha: pull.head, ref: pull.branch, status } }),
   };
 }
 
@@ -73,6 +76,7 @@ export const mergeRequests = (git: FakeRepository): readonly Route[] => [
         id: index + 1,
         name,
         status: jobStates[state],
+        allow_failure: false,
       }));
       return ok(pageOf(jobs, call));
     },

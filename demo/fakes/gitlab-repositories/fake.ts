@@ -31,7 +31,7 @@ const reads = (git: FakeRepository): readonly Route[] => [
     () =>
       ok({
         default_branch: git.defaultBranch,
-        permissions: { project_access: { access_level: git.isWritable ? 40 : 20 } },
+        permissions: { project_access: { access_level: git.isWritable ? 40 : 20 }, group_access: null },
         archived: git.isArchived,
         merge_trains_enabled: [...git.protections.values()].some(({ hasQueue }) => hasQueue),
         merge_method: [...git.protections.values()].some(({ needsUpToDate }) => needsUpToDate)
@@ -45,20 +45,36 @@ const reads = (git: FakeRepository): readonly Route[] => [
     "GET /repository/branches/(.+)",
     (name) => {
       const rules = git.protections.get(name);
-      const rights = { protected: rules !== undefined, can_push: rules === undefined || Object.keys(rules).length > 0 };
+      const rights = {
+        protected: rules !== undefined,
+        developers_can_merge: true,
+        can_push: rules === undefined || Object.keys(rules).length > 0,
+      };
       return git.branches.has(name) ? ok({ name, commit: shown(git.get(name)), ...rights }) : undefined;
     },
   ],
   [
     "GET /protected_branches",
     (_, call) =>
-      ok(pageOf([...git.protections.keys()], call).map((name) => ({ name, code_owner_approval_required: false }))),
+      ok(
+        pageOf([...git.protections.keys()], call).map((name) => ({
+          name,
+          merge_access_levels: [],
+          code_owner_approval_required: false,
+        })),
+      ),
   ],
   [
     "GET /approval_rules",
     () => {
       const reviewed = [...git.protections].filter(([, { needsReview }]) => needsReview);
-      return ok(reviewed.map(([name]) => ({ approvals_required: 1, protected_branches: [{ name }] })));
+      return ok(
+        reviewed.map(([name]) => ({
+          approvals_required: 1,
+          rule_type: "any_approver",
+          protected_branches: [{ name }],
+        })),
+      );
     },
   ],
   [

@@ -1,6 +1,6 @@
 // Chooses how a pull request of Gitea or Forgejo is merged.
 
-import { at, type Json } from "../../core/json/json.ts";
+import type { Repository } from "./schemas.ts";
 
 /** The merge methods in order of preference. A merge commit comes first, because it keeps the approved commit itself. */
 const methods = [
@@ -11,5 +11,5 @@ const methods = [
   ["allow_fast_forward_only_merge", "fast-forward-only"],
 ] as const;
 
-export const chooseMethod = (repository: Json) =>
-  methods.find(([allowed]) => at(repository, allowed) === true)?.[1] ?? "merge";
+export const chooseMethod = (repository: Repository) =>
+  methods.find(([allowed]) => repository[allowed] === true)?.[1] ?? "merge";

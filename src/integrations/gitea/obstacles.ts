@@ -1,6 +1,5 @@
 // Lists what stands between a commit and a branch of Gitea or Forgejo.
 
-import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { CommitPreview, Obstacle } from "../../core/ports/git.ts";
 import { type Calls, encodePath, Refused } from "../system/git/calls.ts";
 import { readCodeOwners, splitEntry } from "../system/git/code-owners.ts";
@@ -19,6 +18,7 @@ import {
   waitsFor,
 } from "../system/git/obstacles.ts";
 import { matches } from "../system/git/text-rules.ts";
+import * as schemas from "./schemas.ts";
 
 const mirror = blocked("the repository is a mirror", "The admin of the bot lists the repository that it mirrors.");
 const unsigned = blocked(
@@ -28,29 +28,43 @@ const unsigned = blocked(
 
 export async function listObstacles(host: Host, name: string, preview?: CommitPreview): Promise<readonly Obstacle[]> {
   const { calls } = host;
-  const [repository, branch] = await Promise.all([calls.read(""), calls.read(`/branches/${encodePath(name)}`)]);
-  if (at(repository, "archived") === true) return [archived];
-  if (at(repository, "mirror") === true) return [mirror];
-  if (at(repository, "permissions", "push") === false) return [readOnly];
-  if (at(branch, "protected") === false) return [];
+  const [repository, branch] = await Promise.all([
+    calls.read(schemas.repository, ""),
+    calls.read(schemas.branch, `/branches/${encodePath(name)}`),
+  ]);
+  if (repository.archived) return [archived];
+  if (repository.mirror) return [mirror];
+  if (!repository.permissions.push) return [readOnly];
+  if (!branch.protected) return [];
+
   const rule = await readAdminRule(calls, branch);
-  const patterns = textAt(rule, "protected_file_patterns").split(";");
-  const waitsForOwners =
-    at(rule, "block_on_official_review_requests") === true && at(branch, "required_approvals") === 0;
-  return [
-    ...(at(rule, "require_signed_commits") === true && !(await hasSigningKey(calls)) ? [unsigned] : []),
-    ...protectedPaths(preview?.paths.filter((path) => patterns.some((one) => matchesFilePattern(one, path))) ?? []),
-    ...(calls.settings.delivery === "commit" ? [] : mergeObstacles(calls, branch)),
-    ...(calls.settings.delivery !== "commit" && waitsForOwners
-      ? await listOwnerReviews(host, repository, preview)
-      : []),
-  ];
+  const ofCommit = rule === null ? [] : await commitObstacles(calls, rule, preview);
+  if (calls.settings.delivery === "commit") return ofCommit;
+
+  const waitsForOwners = rule?.block_on_official_review_requests === true && branch.required_approvals === 0;
+  const ownerReviews = waitsForOwners ? await listOwnerReviews(host, repository.default_branch, preview) : [];
+  return [...ofCommit, ...mergeObstacles(branch), ...ownerReviews];
+}
+
+async function commitObstacles(
+  calls: Calls,
+  rule: schemas.BranchProtection,
+  preview?: CommitPreview,
+): Promise<readonly Obstacle[]> {
+  const patterns = rule.protected_file_patterns.split(";");
+  const forbidden = preview?.paths.filter((path) => patterns.some((one) => matchesFilePattern(one, path))) ?? [];
+  const lacksKey = rule.require_signed_commits && !(await hasSigningKey(calls));
+  return [...(lacksKey ? [unsigned] : []), ...protectedPaths(forbidden)];
 }
 
 /** A pattern is a regular expression for the whole path, and `!` negates it. Only an official reviewer's request blocks. */
-async function listOwnerReviews(host: Host, repository: Json, preview?: CommitPreview): Promise<readonly Obstacle[]> {
+async function listOwnerReviews(
+  host: Host,
+  defaultBranch: string,
+  preview?: CommitPreview,
+): Promise<readonly Obstacle[]> {
   const files = ["CODEOWNERS", "docs/CODEOWNERS", ".gitea/CODEOWNERS", ".forgejo/CODEOWNERS"];
-  const lines = await readCodeOwners(host, textAt(repository, "default_branch"), files);
+  const lines = await readCodeOwners(host, defaultBranch, files);
   if (lines === null) return [unclearOwners];
   for (const { pattern } of lines.map(splitEntry).filter(({ words }) => words.length > 0)) {
     if (preview === undefined) return [dependsOnFiles];
@@ -62,20 +76,20 @@ async function listOwnerReviews(host: Host, repository: Json, preview?: CommitPr
 }
 
 /** Only an admin of the repository is told the rule's name, and may read all of it. */
-export async function readAdminRule(calls: Calls, branch: Json): Promise<Json | null> {
-  const name = textAt(branch, "effective_branch_protection_name");
-  return name === "" ? null : calls.findIfAllowed(`/branch_protections/${encodeURIComponent(name)}`);
+export async function readAdminRule(calls: Calls, branch: schemas.Branch): Promise<schemas.BranchProtection | null> {
+  const name = branch.effective_branch_protection_name;
+  return name === ""
+    ? null
+    : calls.findIfAllowed(schemas.branchProtection, `/branch_protections/${encodeURIComponent(name)}`);
 }
 
-function mergeObstacles(calls: Calls, branch: Json): readonly Obstacle[] {
-  const approvals = numberAt(branch, -1, "required_approvals");
-  if (approvals < 0) throw calls.notUnderstood();
-  const names = listAt(branch, "status_check_contexts").map((context) => textAt(context));
+function mergeObstacles(branch: schemas.Branch): readonly Obstacle[] {
+  const names = branch.status_check_contexts;
   const checks = names.length === 0 ? [waitsFor("checks that pass")] : requiredChecks(names);
   return [
-    ...(at(branch, "enable_status_check") === true ? checks : []),
-    ...(approvals > 0 ? [needsReview] : []),
-    ...(at(branch, "user_can_merge") === false ? [mayNotMerge] : []),
+    ...(branch.enable_status_check ? checks : []),
+    ...(branch.required_approvals > 0 ? [needsReview] : []),
+    ...(branch.user_can_merge ? [] : [mayNotMerge]),
   ];
 }
 

@@ -1,8 +1,9 @@
 // GitHub API client for one of the configured repositories.
-import { type Json, listAt } from "../../core/json/json.ts";
+import type { Json } from "../../core/json/json.ts";
 import type { Gate } from "../../core/ports/pipelines.ts";
 import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import type { JsonAnswer, JsonApi, JsonRequest } from "../https/json.ts";
+import { parseOrRefuse, type Schema } from "../system/answer-schema.ts";
 import type { Credential } from "../system/github-app.ts";
 import type { Settings } from "./settings.ts";
 
@@ -17,14 +18,16 @@ export interface Repository {
   readonly name: string;
   readonly github: GitHub;
   /** Refuses a 404 with `no-such-target`, and names `what` in it. */
-  read(path: string, what: string, query?: Query): Promise<Json | Refusal>;
+  read<T>(schema: Schema<T>, path: string, what: string, query?: Query): Promise<T | Refusal>;
   /** Returns the list under `key`, from all pages. */
-  list(path: string, key: string, query?: Query): Promise<readonly Json[] | Refusal>;
+  list<T>(schema: Schema<readonly T[]>, path: string, key: string, query?: Query): Promise<readonly T[] | Refusal>;
   /** Never retries. */
   post(path: string, body: Json, signal?: AbortSignal): Promise<PostResult>;
 }
 
-type PostResult = { readonly kind: "done"; readonly body: Json } | Exclude<JsonAnswer, { kind: "answer" }>;
+type PostResult =
+  | { readonly kind: "done"; readonly status: number; readonly body: Json }
+  | Exclude<JsonAnswer, { kind: "answer" }>;
 
 /** GitHub lists 100 a page, and 1,000 runs for a filter. */
 const perPage = 100;
@@ -50,7 +53,7 @@ export function chooseRepository(github: GitHub, requested: string | undefined):
 
 export function repositoryClient(github: GitHub, name: string): Repository {
   const { api } = github;
-  const read: Repository["read"] = async (path, what, query = {}) => {
+  const get = async (path: string, what: string, query: Query = {}): Promise<Json | Refusal> => {
     const answer = await send(github, { method: "GET", path: `/repos/${name}${path}`, query });
     if (answer.kind === "refused") return answer.refusal;
     if (answer.status === 404)
@@ -64,13 +67,17 @@ export function repositoryClient(github: GitHub, name: string): Repository {
   return {
     name,
     github,
-    read,
-    async list(path, key, query) {
-      const all: Json[] = [];
+    async read(schema, path, what, query) {
+      const body = await get(path, what, query);
+      return isRefusal(body) ? body : parseOrRefuse(api, schema, body);
+    },
+    async list<T>(schema: Schema<readonly T[]>, path: string, key: string, query?: Query) {
+      const all: T[] = [];
       for (let page = 1; page <= maxPages && all.length === (page - 1) * perPage; page += 1) {
-        const found = await read(path, key.replace("_", " "), { ...query, per_page: `${perPage}`, page: `${page}` });
-        if (isRefusal(found)) return found;
-        all.push(...listAt(found, key));
+        const body = await get(path, key.replace("_", " "), { ...query, per_page: `${perPage}`, page: `${page}` });
+        const items = isRefusal(body) ? body : await parseOrRefuse(api, schema, body, [key]);
+        if (isRefusal(items)) return items;
+        all.push(...items);
       }
       return all;
     },
@@ -85,7 +92,7 @@ export function repositoryClient(github: GitHub, name: string): Repository {
       const why = "it answered 404";
       return answer.status === 404
         ? { kind: "refused", refusal: api.message(why), why }
-        : { kind: "done", body: answer.body };
+        : { kind: "done", status: answer.status, body: answer.body };
     },
   };
 }

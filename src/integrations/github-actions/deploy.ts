@@ -66,9 +66,9 @@ export const deploy = system.change({
       notes: [
         `${logins.join(" and ")} triggered ${safeLine(run.workflow)} on ${safeLine(run.branch)} in GitHub (${run.event}).`,
         ...unknownLogins.map((login) => `The bot does not know who ${login} is. Do not approve if that is you.`),
-        ...(isSameName(run.source, repo.name)
+        ...(run.source !== null && isSameName(run.source, repo.name)
           ? []
-          : [`The commit comes from another repository: ${run.source || "a deleted one"}.`]),
+          : [`The commit comes from another repository: ${run.source ?? "a deleted one"}.`]),
         ...since.lines,
       ],
       plan: { ...draft.plan, triggeredBy },

@@ -1,12 +1,14 @@
 // Starts a GitHub workflow for an approved request.
 // GitHub takes no commit and no idempotency key, so the bot checks before and after, and never retries.
-import { type JsonObject, numberAt, textAt } from "../../core/json/json.ts";
+import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Effect, EffectKey } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { parseAnswer } from "../system/answer-schema.ts";
 import type { Repository } from "./client.ts";
 import { shortSha, showCommand } from "./params.ts";
 import { type Run, readRun, readRuns, resolveCommit } from "./runs.ts";
+import * as schemas from "./schemas.ts";
 import { watchRun } from "./watch.ts";
 
 /** Each input has a key of its own in the change, and so a line of its own on the card. */
@@ -68,8 +70,12 @@ export function dispatchEffect(repo: Repository, input: JsonObject, key: EffectK
         deadline,
       );
       if (sent.kind !== "done") return sent;
-      const id = numberAt(sent.body, 0, "workflow_run_id");
-      if (id === 0) return { kind: "done", says: "Started." };
+      // A server without `return_run_details` answers without a body.
+      if (sent.status === 204) return { kind: "done", says: "Started." };
+
+      const started = await parseAnswer(schemas.dispatched, sent.body);
+      if (started.kind === "mismatch") return { kind: "unknown", says: `${repo.github.api.system}: ${started.why}` };
+      const id = started.value.workflow_run_id;
       return { kind: "done", says: `Started run ${id}.`, createdId: String(id) };
     },
     follow: watchRun(repo, { find, wanted: "success" }),

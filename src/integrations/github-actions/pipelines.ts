@@ -6,7 +6,8 @@ import type { Pipelines, WaitingDeployment } from "../../core/ports/pipelines.ts
 import type { CiCondition, CiResult, Commit } from "../../core/records/ci.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { chooseRepository, type GitHub, isSameName, type Repository, repositoryClient } from "./client.ts";
-import { parseRun, readRun, readRuns, resolveCommit } from "./runs.ts";
+import { readRun, readRuns, resolveCommit, toRun } from "./runs.ts";
+import * as schemas from "./schemas.ts";
 import { listWaitingDeployments, stillWaits } from "./waiting.ts";
 
 export function pipelines(github: GitHub): Pipelines {
@@ -50,9 +51,10 @@ async function listWaiting(
   repo: Repository,
   id: number | undefined,
 ): Promise<readonly (WaitingDeployment | Refusal)[]> {
-  const listed = id === undefined ? await repo.list("/actions/runs", "workflow_runs", { status: "waiting" }) : [];
+  const listed =
+    id === undefined ? await repo.list(schemas.runs, "/actions/runs", "workflow_runs", { status: "waiting" }) : [];
   if (isRefusal(listed)) return [listed];
-  const runs = id === undefined ? listed.map(parseRun).toReversed() : [await readRun(repo, id)];
+  const runs = id === undefined ? listed.map(toRun).toReversed() : [await readRun(repo, id)];
   return (
     await mapConcurrently(runs, 4, async (run) => (isRefusal(run) ? run : listWaitingDeployments({ repo, run })))
   ).flat();

@@ -1,5 +1,5 @@
 // `workflow run`: starts a workflow on the commit that approvers saw.
-import { textAt } from "../../core/json/json.ts";
+
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type ArgsOf, onOff, optionalRest, parsedFlag, parsedWord } from "../../core/verbs/params.ts";
 import { chooseRepository, type GitHub, type Repository } from "./client.ts";
@@ -7,6 +7,7 @@ import { inputPrefix } from "./dispatch.ts";
 import { type Input, inputField, markerInput, parseGivenValues, parseInputs, resolveValues } from "./inputs.ts";
 import { readRef, readWorkflow, repoParam, shortSha, workflowUsage } from "./params.ts";
 import { resolveCommit, startKey } from "./runs.ts";
+import * as schemas from "./schemas.ts";
 import { system } from "./system.ts";
 import { watchTimeoutMs } from "./watch.ts";
 
@@ -103,9 +104,8 @@ async function resolveRef(
   repo: Repository,
   requested: string | undefined,
 ): Promise<Record<"name" | "ref" | "sha", string> | Refusal> {
-  const details = requested === undefined ? await repo.read("", "default branch") : null;
-  if (isRefusal(details)) return details;
-  const name = requested ?? textAt(details, "default_branch");
+  const name = requested ?? (await readDefaultBranch(repo));
+  if (isRefusal(name)) return name;
   const lookUp = async (ref: string) => {
     const sha = await resolveCommit(repo, ref);
     return isRefusal(sha) ? sha : { name, ref, sha };
@@ -114,13 +114,20 @@ async function resolveRef(
   return isRefusal(branch) && branch.code === "no-such-target" ? lookUp(`refs/tags/${name}`) : branch;
 }
 
+async function readDefaultBranch(repo: Repository): Promise<string | Refusal> {
+  const details = await repo.read(schemas.repository, "", "default branch");
+  return isRefusal(details) ? details : details.default_branch;
+}
+
 async function readInputs(repo: Repository, workflow: string, sha: string): Promise<readonly Input[] | Refusal> {
-  const file = await repo.read(`/contents/.github/workflows/${workflow}`, `workflow ${workflow}`, { ref: sha });
+  const file = await repo.read(schemas.file, `/contents/.github/workflows/${workflow}`, `workflow ${workflow}`, {
+    ref: sha,
+  });
   if (isRefusal(file)) return file;
-  const inputs = await parseInputs(Buffer.from(textAt(file, "content"), "base64").toString("utf8"), workflow);
+  const inputs = await parseInputs(Buffer.from(file.content, "base64").toString("utf8"), workflow);
   if (isRefusal(inputs) || inputs.every(({ type }) => type !== "environment")) return inputs;
-  const environments = await repo.list("/environments", "environments");
+  const environments = await repo.list(schemas.environments, "/environments", "environments");
   if (isRefusal(environments)) return environments;
-  const choices = environments.map((environment) => textAt(environment, "name"));
+  const choices = environments.map(({ name }) => name);
   return inputs.map((input) => (input.type === "environment" ? { ...input, choices } : input));
 }

@@ -1,8 +1,9 @@
 // Reads runs, jobs and refs from the GitHub API.
-import { type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
+
 import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import { chooseRepository, type GitHub, type Repository } from "./client.ts";
 import { safeLine } from "./params.ts";
+import * as schemas from "./schemas.ts";
 
 export interface Run {
   readonly id: number;
@@ -10,11 +11,12 @@ export interface Run {
   /** The name of its file. */
   readonly workflow: string;
   readonly title: string;
+  /** Empty for a run on a commit that no branch or tag names. */
   readonly branch: string;
   readonly sha: string;
   readonly event: string;
-  /** The repository that its commit comes from, which may be a fork. */
-  readonly source: string;
+  /** The repository that its commit comes from, which may be a fork. null if that is deleted. */
+  readonly source: string | null;
   /** Its conclusion once it is over, and its status until then. */
   readonly state: string;
   readonly isOver: boolean;
@@ -27,46 +29,48 @@ export interface Run {
 
 export interface RunJob extends Pick<Run, "id" | "state" | "isOver"> {
   readonly name: string;
-  readonly failedStep: { readonly name: string; readonly endedAt: number } | null;
+  readonly failedStep: { readonly name: string; readonly endedAt: number | null } | null;
 }
 
-function parseState(value: Json): Pick<Run, "state" | "isOver"> {
-  const isOver = textAt(value, "status") === "completed";
-  return { isOver, state: textAt(value, isOver ? "conclusion" : "status").replaceAll("_", " ") };
+/** GitHub's own name for an account that is deleted. */
+const unknownActor = "ghost";
+
+function toState({ status, conclusion }: schemas.Progress): Pick<Run, "state" | "isOver"> {
+  const isOver = status === "completed";
+  const state = (isOver ? conclusion : status) ?? "unknown";
+  return { isOver, state: state.replaceAll("_", " ") };
 }
 
 export const hasFailed = ({ state }: Pick<Run, "state">): boolean =>
   ["failure", "timed out", "startup failure"].includes(state);
 
-export function parseRun(value: Json): Run {
-  const actor = textAt(value, "actor", "login");
+export function toRun(run: schemas.Run): Run {
+  const actor = run.actor?.login ?? unknownActor;
+  const path = run.path.replace(/(\.ya?ml)@.*/, "$1");
   return {
-    ...parseState(value),
-    id: numberAt(value, 0, "id"),
-    attempt: numberAt(value, 1, "run_attempt"),
-    workflow:
-      textAt(value, "path")
-        .replace(/(\.ya?ml)@.*/, "$1")
-        .split("/")
-        .at(-1) ?? "",
-    title: textAt(value, "display_title"),
-    branch: textAt(value, "head_branch"),
-    sha: textAt(value, "head_sha"),
-    event: textAt(value, "event"),
-    source: textAt(value, "head_repository", "full_name"),
+    ...toState(run),
+    id: run.id,
+    attempt: run.run_attempt,
+    workflow: path.slice(path.lastIndexOf("/") + 1),
+    title: run.display_title,
+    branch: run.head_branch ?? "",
+    sha: run.head_sha,
+    event: run.event,
+    source: run.head_repository?.full_name ?? null,
     actor,
-    triggeringActor: textAt(value, "triggering_actor", "login") || actor,
-    createdAt: Date.parse(textAt(value, "created_at")) || 0,
-    url: textAt(value, "html_url"),
+    triggeringActor: run.triggering_actor?.login ?? (run.run_attempt === 1 ? actor : unknownActor),
+    createdAt: run.created_at,
+    url: run.html_url,
   };
 }
 
 export async function readRun(repo: Repository, id: number, attempt?: number): Promise<Run | Refusal> {
   const read = await repo.read(
+    schemas.run,
     `/actions/runs/${id}${attempt === undefined ? "" : `/attempts/${attempt}`}`,
     `run ${id}`,
   );
-  return isRefusal(read) ? read : parseRun(read);
+  return isRefusal(read) ? read : toRun(read);
 }
 
 export interface FoundRun {
@@ -91,21 +95,18 @@ export async function readRuns(
   query: Readonly<Record<string, string>>,
 ): Promise<readonly Run[] | Refusal> {
   const read = await (workflow === undefined
-    ? repo.read("/actions/runs", "runs", query)
-    : repo.read(`/actions/workflows/${workflow}/runs`, `workflow ${workflow}`, query));
-  return isRefusal(read) ? read : listAt(read, "workflow_runs").map(parseRun);
+    ? repo.read(schemas.runPage, "/actions/runs", "runs", query)
+    : repo.read(schemas.runPage, `/actions/workflows/${workflow}/runs`, `workflow ${workflow}`, query));
+  return isRefusal(read) ? read : read.workflow_runs.map(toRun);
 }
 
 export async function readJobs({ repo, run }: FoundRun): Promise<readonly RunJob[] | Refusal> {
-  const jobs = await repo.list(`/actions/runs/${run.id}/attempts/${run.attempt}/jobs`, "jobs");
+  const jobs = await repo.list(schemas.jobs, `/actions/runs/${run.id}/attempts/${run.attempt}/jobs`, "jobs");
   if (isRefusal(jobs)) return jobs;
   return jobs.map((job) => {
-    const step = listAt(job, "steps").find((entry) => hasFailed(parseState(entry)));
-    const failedStep =
-      step === undefined
-        ? null
-        : { name: safeLine(textAt(step, "name")), endedAt: Date.parse(textAt(step, "completed_at")) };
-    return { ...parseState(job), id: numberAt(job, 0, "id"), name: safeLine(textAt(job, "name")), failedStep };
+    const step = job.steps?.find((entry) => hasFailed(toState(entry)));
+    const failedStep = step === undefined ? null : { name: safeLine(step.name), endedAt: step.completed_at ?? null };
+    return { ...toState(job), id: job.id, name: safeLine(job.name), failedStep };
   });
 }
 
@@ -113,11 +114,11 @@ export async function readJobs({ repo, run }: FoundRun): Promise<readonly RunJob
 export async function resolveCommit(repo: Repository, ref: string): Promise<string | Refusal> {
   const [, kind, ...name] = ref.split("/");
   const what = `branch or tag “${name.join("/")}”`;
-  let read = await repo.read(`/git/ref/${kind}/${name.map(encodeURIComponent).join("/")}`, what);
-  if (!isRefusal(read) && textAt(read, "object", "type") === "tag")
-    read = await repo.read(`/git/tags/${textAt(read, "object", "sha")}`, what);
+  let read = await repo.read(schemas.ref, `/git/ref/${kind}/${name.map(encodeURIComponent).join("/")}`, what);
+  if (!isRefusal(read) && read.object.type === "tag")
+    read = await repo.read(schemas.ref, `/git/tags/${read.object.sha}`, what);
   if (isRefusal(read)) return read.code === "no-such-target" ? withWrongValue(name.join("/"), read) : read;
-  if (textAt(read, "object", "type") === "commit") return textAt(read, "object", "sha");
+  if (read.object.type === "commit") return read.object.sha;
   return refuse("bad-argument", `“${ref}” does not point to a commit.`, "Name a branch with --ref.");
 }
 

@@ -1,6 +1,5 @@
 // Defines the GitHub Actions system: its credentials and its health check. Source: docs.github.com/rest/actions.
 
-import { at, listAt } from "../../core/json/json.ts";
 import { pipelineSystem } from "../../core/records/ci.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineSystem } from "../system/define.ts";
@@ -8,6 +7,7 @@ import { appCredential, githubHeaders, signatureCheck } from "../system/github-a
 import { type GitHub, repositoryClient } from "./client.ts";
 import { effects } from "./effects.ts";
 import { pipelines } from "./pipelines.ts";
+import * as schemas from "./schemas.ts";
 import { type Settings, settings } from "./settings.ts";
 
 export const system = defineSystem<GitHub, Settings>({
@@ -39,16 +39,17 @@ export const system = defineSystem<GitHub, Settings>({
 async function checkHealth(github: GitHub): Promise<Refusal | null> {
   for (const name of github.repositories) {
     const repo = repositoryClient(github, name);
-    const workflows = await repo.read("/actions/workflows", "workflows", { per_page: "1" });
+    const workflows = await repo.read(schemas.workflowPage, "/actions/workflows", "workflows", { per_page: "1" });
     if (isRefusal(workflows)) return workflows;
     for (const environment of github.protects?.environments ?? []) {
       const read = await repo.read(
+        schemas.protectionRules,
         `/environments/${encodeURIComponent(environment)}/deployment_protection_rules`,
         `environment ${environment}`,
       );
       if (isRefusal(read)) return read;
-      const rules = listAt(read, "custom_deployment_protection_rules").filter((rule) => at(rule, "enabled") === true);
-      if (github.app !== undefined && !rules.some((rule) => at(rule, "app", "id") === github.app?.id))
+      const rules = read.custom_deployment_protection_rules.filter(({ enabled }) => enabled);
+      if (github.app !== undefined && !rules.some((rule) => rule.app.id === github.app?.id))
         return github.api.message(
           `the App is not a protection rule of ${environment} in ${name}, so deployments there do not wait`,
         );

@@ -1,9 +1,10 @@
 // Finds the deployments of a run that wait for a protected environment, and who triggered them.
-import { type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
+
 import type { WaitingDeployment } from "../../core/ports/pipelines.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { type GitHub, isSameName, type Repository } from "./client.ts";
 import { type FoundRun, startKey } from "./runs.ts";
+import * as schemas from "./schemas.ts";
 
 export function findUserId({ people }: GitHub, login: string): string | null {
   return Object.entries(people).find(([configured]) => isSameName(configured, login))?.[1] ?? null;
@@ -11,7 +12,11 @@ export function findUserId({ people }: GitHub, login: string): string | null {
 
 export async function listWaitingDeployments({ repo, run }: FoundRun): Promise<readonly WaitingDeployment[] | Refusal> {
   const { github, name } = repo;
-  const pending = await repo.read(`/actions/runs/${run.id}/pending_deployments`, `run ${run.id}`);
+  const pending = await repo.read(
+    schemas.pendingDeployments,
+    `/actions/runs/${run.id}/pending_deployments`,
+    `run ${run.id}`,
+  );
   if (isRefusal(pending)) return pending;
   const userIds = [run.triggeringActor, run.actor].flatMap((login) => findUserId(github, login) ?? []);
   // GitHub names the person who last changed the schedule, who did not request this run.
@@ -21,7 +26,7 @@ export async function listWaitingDeployments({ repo, run }: FoundRun): Promise<r
   const workflowFilter = mayBeChained ? {} : { workflow: `${name}/${run.workflow}` };
   const waiting: WaitingDeployment[] = [];
   for (const environment of github.protects?.environments ?? []) {
-    if (!listAt(pending).some((entry) => isSameName(textAt(entry, "environment", "name"), environment))) continue;
+    if (!pending.some((entry) => isSameName(entry.environment.name, environment))) continue;
     const id = await deploymentId({ repo, run }, environment);
     if (isRefusal(id)) return id;
     waiting.push({
@@ -44,23 +49,29 @@ export async function stillWaits(found: FoundRun, key: string | undefined): Prom
 }
 
 /** Returns the statuses, newest first. */
-export async function readStatuses(repo: Repository, deployment: Json): Promise<readonly Json[] | Refusal> {
-  const read = await repo.read(`/deployments/${numberAt(deployment, 0, "id")}/statuses`, "such deployment");
-  return isRefusal(read) ? read : listAt(read);
+export function readStatuses(
+  repo: Repository,
+  deployment: number,
+): Promise<readonly schemas.DeploymentStatus[] | Refusal> {
+  return repo.read(schemas.deploymentStatuses, `/deployments/${deployment}/statuses`, "such deployment");
 }
 
 /** Returns an id that separates a run's jobs that wait for the same environment in turn, or 0 if none links to the run. */
 async function deploymentId({ repo, run }: FoundRun, environment: string): Promise<number | Refusal> {
-  const deployments = await repo.read("/deployments", "deployments", { environment, sha: run.sha, per_page: "30" });
+  const deployments = await repo.read(schemas.deployments, "/deployments", "deployments", {
+    environment,
+    sha: run.sha,
+    per_page: "30",
+  });
   if (isRefusal(deployments)) return deployments;
   // Take the oldest first, so that the id stays the same when more jobs start to wait.
-  for (const deployment of listAt(deployments).toReversed()) {
-    if (Date.parse(textAt(deployment, "created_at")) < run.createdAt) continue;
-    const statuses = await readStatuses(repo, deployment);
+  for (const deployment of deployments.toReversed()) {
+    if (deployment.created_at < run.createdAt) continue;
+    const statuses = await readStatuses(repo, deployment.id);
     if (isRefusal(statuses)) return statuses;
-    const link = textAt(statuses, 0, "log_url") || textAt(statuses, 0, "target_url");
-    if (textAt(statuses, 0, "state") === "waiting" && `${link}/`.includes(`/actions/runs/${run.id}/`))
-      return numberAt(deployment, 0, "id");
+    const [newest] = statuses;
+    const link = newest?.log_url || newest?.target_url;
+    if (newest?.state === "waiting" && link && `${link}/`.includes(`/actions/runs/${run.id}/`)) return deployment.id;
   }
   return 0;
 }

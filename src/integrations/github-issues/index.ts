@@ -1,18 +1,19 @@
 // Creates and tracks incident follow-ups as GitHub issues. Source: docs.github.com/rest/issues/issues.
 
 import type { TrackerSettings } from "../../core/config/tracker.ts";
-import { at, type Json, numberAt, textAt } from "../../core/json/json.ts";
-import type { Tracker } from "../../core/ports/tracker.ts";
+import type { Ticket, Tracker } from "../../core/ports/tracker.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
+import type { Parsed, Zod } from "../system/answer-schema.ts";
 import { defineSystem } from "../system/define.ts";
 import {
   defineTracker,
   findTicketInList,
-  mustRead,
-  numberedTicket,
+  mustParse,
+  parseCreated,
   plainTitle,
   readCreatedTicket,
+  ticketUrlPattern,
   toMarkdown,
 } from "../system/tracker.ts";
 
@@ -22,33 +23,38 @@ export const githubIssues = defineSystem<Tracker, TrackerSettings>({
   open,
 });
 
-const toTicket = (issue: Json) => numberedTicket(numberAt(issue, 0, "number"), textAt(issue, "html_url"));
+const repository = (z: Zod) => z.object({ has_issues: z.boolean() });
+const issueLink = (z: Zod) => z.object({ number: z.id(), html_url: z.string().check(z.regex(ticketUrlPattern)) });
+const issueState = (z: Zod) => z.object({ state: z.string() });
+const issueList = (z: Zod) =>
+  z.array(z.extend(issueLink(z), { body: z.nullable(z.string()), pull_request: z.optional(z.unknown()) }));
+
+const toTicket = (issue: Parsed<typeof issueLink>): Ticket => ({ id: `#${issue.number}`, url: issue.html_url });
 
 function open(api: JsonApi, { project, labels }: TrackerSettings): Tracker {
   const path = `/repos/${project}/issues`;
   return {
     searchLags: false,
     async examine() {
-      const read = await mustRead(api, `/repos/${project}`, `repository ${project}`);
+      const read = await mustParse(api, repository, `/repos/${project}`, `repository ${project}`);
       if (isRefusal(read)) return read;
-      return at(read, "has_issues") === false ? api.message(`issues are turned off in ${project}`) : null;
+      return read.has_issues ? null : api.message(`issues are turned off in ${project}`);
     },
     async create(draft) {
       const body = { title: plainTitle(draft.title), body: toMarkdown(draft), labels };
-      return readCreatedTicket(api, await api.send({ method: "POST", path, body }), toTicket);
+      const answer = await api.send({ method: "POST", path, body });
+      return readCreatedTicket(api, answer, (created) => parseCreated(issueLink, created, toTicket));
     },
     find(marker, since) {
       const query = { state: "all", sort: "created", direction: "asc", since: new Date(since).toISOString() };
       // The list has pull requests too.
-      return findTicketInList(api, { path, query }, (issue) =>
-        at(issue, "pull_request") === undefined && textAt(issue, "body").includes(`\n${marker}`)
-          ? toTicket(issue)
-          : null,
+      return findTicketInList(api, { schema: issueList, path, query }, (issue) =>
+        issue.pull_request === undefined && issue.body?.includes(`\n${marker}`) ? toTicket(issue) : null,
       );
     },
     async isClosed({ id }) {
-      const read = await mustRead(api, `${path}/${id.slice(1)}`, `issue ${id}`);
-      return isRefusal(read) ? read : textAt(read, "state") === "closed";
+      const read = await mustParse(api, issueState, `${path}/${id.slice(1)}`, `issue ${id}`);
+      return isRefusal(read) ? read : read.state === "closed";
     },
   };
 }

@@ -1,26 +1,44 @@
 // Calls GitHub's GraphQL API, which alone has the merge queue, and shows a classic rule to those who are no admins.
 
-import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { at, type JsonObject } from "../../core/json/json.ts";
 import type { HostAnswer } from "../../core/ports/git.ts";
 import { oneLine } from "../../core/text/one-line.ts";
+import { notUnderstood, type Parsed, parseAnswer, type Schema, type Zod } from "../system/answer-schema.ts";
 import { Calls, type Connection, Refused } from "../system/git/calls.ts";
 
-interface Answer {
-  readonly repository: Json | null;
+interface Answer<T> {
+  readonly repository: T | null;
   /** Why this field of the repository has no value that counts, or null. */
   failure(field: string): string | null;
 }
 
-const notUnderstood = "its answer is not understood";
+/** Which fields an error has depends on its cause. */
+const errorList = (z: Zod) =>
+  z.optional(
+    z.array(
+      z.object({
+        message: z.optional(z.string()),
+        type: z.optional(z.string()),
+        path: z.nullish(z.array(z.unknown())),
+        extensions: z.nullish(z.object({ code: z.optional(z.unknown()), fieldName: z.optional(z.unknown()) })),
+      }),
+    ),
+  );
+type GraphqlError = NonNullable<Parsed<typeof errorList>>[number];
+
+const payload = (z: Zod) => z.object({});
+
+const messageOf = ({ message }: GraphqlError, maxLength: number): string =>
+  message ? oneLine(message, maxLength) : notUnderstood;
 
 /** A field that fails is null, as one that is empty. Only the errors tell the two apart. */
-function findFailure(repository: Json | null, errors: readonly Json[], field: string): string | null {
-  const isUndefined = (error: Json) =>
-    at(error, "extensions", "code") === "undefinedField" && at(error, "extensions", "fieldName") === field;
+function findFailure(repository: unknown, errors: readonly GraphqlError[], field: string): string | null {
+  const isUndefined = ({ extensions }: GraphqlError) =>
+    extensions?.code === "undefinedField" && extensions.fieldName === field;
   if (errors.some(isUndefined)) return null;
-  const error = errors.find((one) => repository === null || (at(one, "path", 1) ?? field) === field);
-  if (error === undefined && at(repository, field) !== undefined) return null;
-  return oneLine(textAt(error, "message"), 200) || notUnderstood;
+
+  const error = errors.find(({ path }) => repository === null || (path?.[1] ?? field) === field);
+  return error === undefined ? null : messageOf(error, 200);
 }
 
 export class Graphql {
@@ -32,12 +50,12 @@ export class Graphql {
   }
 
   /** Returns the query's `repository`, or null if the server refuses the query. */
-  async find(query: string, variables: JsonObject): Promise<Json | null> {
-    return (await this.ask(query, variables)).repository;
+  async find<T>(schema: Schema<T>, query: string, variables: JsonObject): Promise<T | null> {
+    return (await this.ask(schema, query, variables)).repository;
   }
 
   /** The query gets `$owner` and `$name`. A server without GraphQL, or without one of the fields, gives no failure. */
-  async ask(query: string, variables: JsonObject): Promise<Answer> {
+  async ask<T>(schema: Schema<T>, query: string, variables: JsonObject): Promise<Answer<T>> {
     const [owner = "", name = ""] = this.#calls.name.split("/");
     const body = { query, variables: { owner, name, ...variables } };
     const answer = await this.#calls.send({ method: "POST", path: "/graphql", body, isRead: true });
@@ -45,26 +63,37 @@ export class Graphql {
     if (answer.status === 404) return { repository: null, failure: () => null };
     if (answer.kind !== "answer")
       return { repository: null, failure: () => (answer.kind === "refused" ? answer.refusal.message : notUnderstood) };
-    const errors = listAt(answer.body, "errors");
-    if (errors.some((error) => /^RATE_LIMIT/.test(textAt(error, "type"))))
+
+    const errors = (await this.#calls.parse(errorList, answer.body, ["errors"])) ?? [];
+    if (errors.some(({ type }) => type?.startsWith("RATE_LIMIT")))
       throw new Refused(this.#calls.api.unreachable("it is asked too often"));
-    const repository = at(answer.body, "data", "repository") ?? null;
+
+    // Only an error excuses an answer without data.
+    const hasFailed = errors.length > 0 && !at(answer.body, "data", "repository");
+    const repository = hasFailed ? null : await this.#calls.parse(schema, answer.body, ["data", "repository"]);
     return { repository, failure: (field) => findFailure(repository, errors, field) };
   }
 
   /** The mutation names its payload `result`. GitHub reports its errors with the status 200. */
   async mutate(query: string, input: JsonObject): Promise<HostAnswer<null>> {
-    const { api } = this.#calls;
     const body = { query, variables: { input } };
-    const answer = await this.#calls.write({ method: "POST", path: "/graphql", body, value: (all) => all });
+    const answer = await this.#calls.write({ method: "POST", path: "/graphql", body });
     if (answer.kind !== "done") return answer;
-    const error = at(answer.value, "errors", 0);
-    if (error === undefined && at(answer.value, "data", "result")) return { kind: "done", value: null };
-    const message = oneLine(textAt(error, "message"), 300) || notUnderstood;
-    // An error without a type is a time-out or a fault of the server, which may have done the work.
-    return ["UNPROCESSABLE", "FORBIDDEN", "NOT_FOUND", "RATE_LIMITED"].includes(textAt(error, "type"))
-      ? { kind: "refused", refusal: api.message(message) }
-      : { kind: "unknown", message: `${api.system}: ${message}` };
+
+    const errors = await parseAnswer(errorList, answer.value, ["errors"]);
+    if (errors.kind === "mismatch") return this.#calls.unknown(errors.why);
+    const error = errors.value?.[0];
+    if (error !== undefined) return this.#outcomeOf(error);
+
+    const result = await parseAnswer(payload, answer.value, ["data", "result"]);
+    return result.kind === "parsed" ? { kind: "done", value: null } : this.#calls.unknown(result.why);
+  }
+
+  /** An error without a type is a time-out or a fault of the server, which may have done the work. */
+  #outcomeOf(error: GraphqlError): HostAnswer<never> {
+    const message = messageOf(error, 300);
+    const isRefused = ["UNPROCESSABLE", "FORBIDDEN", "NOT_FOUND", "RATE_LIMITED"].some((type) => type === error.type);
+    return isRefused ? { kind: "refused", refusal: this.#calls.api.message(message) } : this.#calls.unknown(message);
   }
 }
 

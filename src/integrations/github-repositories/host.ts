@@ -1,14 +1,17 @@
 // Reads and commits to a repository of GitHub. Source: docs.github.com/rest/git.
 
-import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import type { Json } from "../../core/json/json.ts";
 import type { CommitInfo, HostAnswer } from "../../core/ports/git.ts";
-import { toCommitInfo, toTreeEntry, validCommitOrNull } from "../system/git/answers.ts";
+import type { Schema } from "../system/answer-schema.ts";
+import { toCommitInfo, toTreeEntry } from "../system/git/answers.ts";
 import { Calls, type Connection, encodePath, Refused } from "../system/git/calls.ts";
 import { githubWeb } from "../system/git/clone-url.ts";
 import type { CheckedCommit, Host } from "../system/git/host.ts";
+import { commit as commitSchema } from "../system/git/schemas.ts";
 import { Graphql } from "./graphql.ts";
 import { needsPullRequest } from "./protection.ts";
 import { pullRequests } from "./pull-requests.ts";
+import * as schemas from "./schemas.ts";
 
 export function githubHost(connection: Connection, authKind: "app" | "token"): Host {
   const { api, name } = connection;
@@ -24,26 +27,25 @@ export function githubHost(connection: Connection, authKind: "app" | "token"): H
     web: githubWeb(api.base.href),
     commitPath: "/commit/",
     async checkWritable() {
-      const found = await calls.read("");
-      const mayPush =
-        authKind === "app" ? await isInstalled(connection, found) : at(found, "permissions", "push") === true;
-      return mayPush && at(found, "archived") !== true ? null : api.message(`the bot can't write to ${name}`);
+      const found = await calls.read(schemas.repository, "");
+      const mayPush = authKind === "app" ? await isInstalled(connection, found) : found.permissions?.push === true;
+      return mayPush && !found.archived ? null : api.message(`the bot can't write to ${name}`);
     },
     async branchHead(branch) {
-      const found = await calls.find(`/git/ref/heads/${encodePath(branch)}`);
-      return found === null ? null : textAt(found, "object", "sha");
+      const found = await calls.find(schemas.ref, `/git/ref/heads/${encodePath(branch)}`);
+      return found === null ? null : found.object.sha;
     },
     async list(_commit, folder) {
-      const found = await calls.read(`/git/trees/${folder.id}`);
-      if (at(found, "truncated") !== false) throw new Refused(api.message(`a folder of ${name} is too large to list`));
-      return listAt(found, "tree").map((entry) => toTreeEntry(folder, entry));
+      const found = await calls.read(schemas.tree, `/git/trees/${folder.id}`);
+      if (found.truncated) throw new Refused(api.message(`a folder of ${name} is too large to list`));
+      return found.tree.map((entry) => toTreeEntry(folder, entry));
     },
     blob: (id) => calls.base64(`/git/blobs/${id}`),
     archive: (commit) => calls.download(`/zipball/${commit}`),
     async commitsBetween(from, to) {
-      const found = await calls.read(`/compare/${from}...${to}`);
-      const commits = listAt(found, "commits").map(toCommitInfo).reverse();
-      return { commits, isComplete: commits.length === numberAt(found, -1, "total_commits") };
+      const found = await calls.read(schemas.comparison, `/compare/${from}...${to}`);
+      const commits = found.commits.map(toCommitInfo).reverse();
+      return { commits, isComplete: commits.length === found.total_commits };
     },
     needsPullRequest: (branch) => needsPullRequest(calls, branch),
     async obstacles(branch, preview) {
@@ -53,7 +55,7 @@ export function githubHost(connection: Connection, authKind: "app" | "token"): H
         branch,
         preview,
         authKind,
-        isInstalled: (found: Json) => isInstalled(connection, found),
+        isInstalled: (found: schemas.Repository) => isInstalled(connection, found),
       };
       return (await import("./obstacles.ts")).listObstacles(github, write);
     },
@@ -61,49 +63,47 @@ export function githubHost(connection: Connection, authKind: "app" | "token"): H
     updateBranch: ({ head, onto, ...update }) =>
       commit(calls, { ...update, parent: onto, isNewBranch: false }, [head, onto]),
     commit: (input) => commit(calls, input),
-    deleteBranch: (branch) =>
-      calls.write({ method: "DELETE", path: `/git/refs/heads/${encodePath(branch)}`, value: () => true }),
+    deleteBranch: (branch) => calls.write({ method: "DELETE", path: `/git/refs/heads/${encodePath(branch)}` }),
   };
   return host;
 }
 
 /** An App can read any public repository, and `permissions` does not describe its token. */
-async function isInstalled(connection: Connection, repository: Json): Promise<boolean> {
-  for await (const installed of new Calls(connection, "/installation").each("/repositories", { key: "repositories" }))
-    if (at(installed, "id") === at(repository, "id")) return true;
+async function isInstalled(connection: Connection, repository: schemas.Repository): Promise<boolean> {
+  const installation = new Calls(connection, "/installation");
+  for await (const { id } of installation.each(schemas.installedRepositories, "/repositories", { key: "repositories" }))
+    if (id === repository.id) return true;
   return false;
 }
 
 /** Only the last call changes the repository. If the branch has moved, that call is not a fast-forward, and is refused. */
 async function commit(calls: Calls, input: CheckedCommit, parents = [input.parent]): Promise<HostAnswer<CommitInfo>> {
   const { branch, parent, message } = input;
-  const store = async (path: string, body: Json): Promise<Json> => {
-    const answer = await calls.write({
-      method: "POST",
-      path,
-      body,
-      value: (created) => (textAt(created, "sha") ? created : null),
-    });
-    if (answer.kind === "done") return answer.value;
-    throw new Refused(
-      answer.kind === "refused" ? answer.refusal : calls.api.unreachable("it did not store the commit"),
-    );
-  };
   const tree: Json[] = [];
   for (const { path, mode, base64 } of input.files) {
-    const blob = await store("/git/blobs", { content: base64, encoding: "base64" });
-    tree.push({ path, mode, type: "blob", sha: textAt(blob, "sha") });
+    const blob = await store(calls, schemas.storedObject, "/git/blobs", { content: base64, encoding: "base64" });
+    tree.push({ path, mode, type: "blob", sha: blob.sha });
   }
-  const baseTree = textAt(await calls.read(`/git/commits/${parent}`), "tree", "sha");
+
   // Without a base tree, the commit would delete every other file.
-  if (baseTree === "") throw calls.notUnderstood();
-  const newTree = textAt(await store("/git/trees", { base_tree: baseTree, tree }), "sha");
-  const created = toCommitInfo(await store("/git/commits", { message, tree: newTree, parents }));
-  return calls.write({
+  const base = await calls.read(schemas.treeOfCommit, `/git/commits/${parent}`);
+  const newTree = await store(calls, schemas.storedObject, "/git/trees", { base_tree: base.tree.sha, tree });
+  const created = toCommitInfo(
+    await store(calls, commitSchema, "/git/commits", { message, tree: newTree.sha, parents }),
+  );
+
+  return calls.writeAndRead(schemas.ref, {
     ...(input.isNewBranch
       ? { method: "POST", path: "/git/refs", body: { ref: `refs/heads/${branch}`, sha: created.id } }
       : { method: "PATCH", path: `/git/refs/heads/${encodePath(branch)}`, body: { sha: created.id, force: false } }),
     moved: /^422 .*(not a fast.forward|already exists|does not exist|cannot be updated)/i,
-    value: (body) => (textAt(body, "object", "sha") === created.id ? validCommitOrNull(created) : null),
+    value: ({ object }) => (object.sha === created.id ? created : null),
   });
+}
+
+/** No branch has the object yet, so whatever goes wrong here, the repository is unchanged. */
+async function store<T>(calls: Calls, schema: Schema<T>, path: string, body: Json): Promise<T> {
+  const answer = await calls.write({ method: "POST", path, body });
+  if (answer.kind === "done") return calls.parse(schema, answer.value);
+  throw new Refused(answer.kind === "refused" ? answer.refusal : calls.api.unreachable("it did not store the commit"));
 }

@@ -1,7 +1,6 @@
 // Lists what stands between a commit and a branch of GitHub. Source: docs.github.com/rest/repos/rules.
 
 import { posix } from "node:path";
-import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { CommitPreview, Obstacle } from "../../core/ports/git.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { type Connection, encodePath } from "../system/git/calls.ts";
@@ -22,13 +21,15 @@ import { checkText } from "../system/git/text-rules.ts";
 import type { Github } from "./graphql.ts";
 import { chooseMethod, harmlessRules, type Protection, readProtection } from "./protection.ts";
 import { listReviews, mayBypass } from "./reviews.ts";
+import { type Pattern, type Rule, ruleList } from "./rule-schemas.ts";
+import * as schemas from "./schemas.ts";
 
 interface Write {
   readonly host: Host;
   readonly connection: Connection;
   readonly branch: string;
   readonly authKind: "app" | "token";
-  readonly isInstalled: (repository: Json) => Promise<boolean>;
+  readonly isInstalled: (repository: schemas.Repository) => Promise<boolean>;
   readonly preview: CommitPreview | undefined;
 }
 
@@ -55,26 +56,27 @@ const coveredRules = [
 export async function listObstacles(github: Github, write: Write): Promise<readonly Obstacle[]> {
   const { calls } = github;
   const { branch, preview, authKind } = write;
-  const repository = await calls.read("");
-  if (at(repository, "archived") === true) return [archived];
+  const repository = await calls.read(schemas.repository, "");
+  if (repository.archived) return [archived];
   // For an App's token, also one that is given as `tokenEnv`, GitHub denies even the right to read.
-  const isApp = authKind === "app" || at(repository, "permissions", "pull") === false;
-  const isReadOnly =
-    authKind === "app"
-      ? at(repository, "private") !== true && !(await write.isInstalled(repository))
-      : !isApp && at(repository, "permissions", "push") === false;
-  if (isReadOnly) return [readOnly];
+  const isApp = authKind === "app" || repository.permissions?.pull === false;
+  if (await isReadOnly(write, repository)) return [readOnly];
+
   const isDirect = calls.settings.delivery === "commit";
   const pushedTo = isDirect ? branch : preview?.ownBranch;
   // Rules are listed also for a branch that does not exist yet, with those for every push.
   const [protection, pushRules] = await Promise.all([
     isDirect ? null : readProtection(github, branch),
-    pushedTo === undefined ? null : calls.findIfAllowed(`/rules/branches/${encodePath(pushedTo)}`, { per_page: "100" }),
+    pushedTo === undefined
+      ? null
+      : calls.findIfAllowed(ruleList, `/rules/branches/${encodePath(pushedTo)}`, { per_page: "100" }),
   ]);
-  const rules = [...(protection?.rules ?? []), ...listAt(pushRules)];
-  const needsSignatures = protection?.needsSignatures || rules.some((rule) => isOfType(rule, "required_signatures"));
+  const rules = [...(protection?.rules ?? []), ...(pushRules ?? [])];
+  const needsSignatures = protection?.needsSignatures || rules.some(({ type }) => type === "required_signatures");
   const ofContent = await Promise.all(rules.map((rule) => contentObstacles(rule, preview)));
-  const ofName = await Promise.all((isDirect ? [] : listAt(pushRules)).map((rule) => nameObstacles(rule, preview)));
+  const ofName = await Promise.all(
+    (isDirect || pushRules === null ? [] : pushRules).map((rule) => nameObstacles(rule, preview)),
+  );
   return [
     // GitHub signs the commits that an App makes through its API, and not those of a person's token.
     ...(needsSignatures && !isApp ? [unsigned] : []),
@@ -84,15 +86,22 @@ export async function listObstacles(github: Github, write: Write): Promise<reado
   ];
 }
 
-const isOfType = (rule: Json, type: string): boolean => at(rule, "type") === type;
+async function isReadOnly({ authKind, isInstalled }: Write, repository: schemas.Repository): Promise<boolean> {
+  if (authKind === "app") return !repository.private && !(await isInstalled(repository));
+  return repository.permissions?.pull === true && !repository.permissions.push;
+}
 
-async function mergeObstacles(write: Write, protection: Protection, repository: Json): Promise<readonly Obstacle[]> {
+async function mergeObstacles(
+  write: Write,
+  protection: Protection,
+  repository: schemas.Repository,
+): Promise<readonly Obstacle[]> {
   const { calls } = write.host;
   const { hasMergeQueue, mayHideReview, rules } = protection;
   const [missingRights, reviews, bypasses] = await Promise.all([
     listMissingRights(write.host, write.branch),
     listReviews({ ...write, paths: write.preview?.paths }, protection.reviewRules),
-    Promise.all(rules.filter((rule) => isOfType(rule, "update")).map((rule) => mayBypass(calls, rule))),
+    Promise.all(rules.filter(({ type }) => type === "update").map((rule) => mayBypass(calls, rule.ruleset_id))),
   ]);
   return [
     ...missingRights,
@@ -101,8 +110,7 @@ async function mergeObstacles(write: Write, protection: Protection, repository: 
     ...(hasMergeQueue ? [queueObstacle(calls.settings, "the branch has a merge queue")] : []),
     ...(protection.queueDoubt === null ? [] : [unknownRule(protection.queueDoubt)]),
     ...(!hasMergeQueue && chooseMethod(protection, repository) === undefined ? [noMethod] : []),
-    ...rules.flatMap((rule) => {
-      const type = textAt(rule, "type");
+    ...rules.flatMap(({ type }) => {
       if (type === "workflows") return [waitsFor("workflows that pass")];
       if (type === "update") return [bypasses.includes(false) ? mayNotMerge : unknownMergeRight];
       if (coveredRules.includes(type)) return [];
@@ -111,25 +119,31 @@ async function mergeObstacles(write: Write, protection: Protection, repository: 
   ];
 }
 
-const toTextRule = (rule: Json) => ({
-  operator: textAt(rule, "parameters", "operator"),
-  pattern: textAt(rule, "parameters", "pattern"),
-  isNegated: at(rule, "parameters", "negate") === true,
-});
+const toTextRule = ({ operator, pattern, negate }: Pattern) => ({ operator, pattern, isNegated: negate === true });
 
-async function contentObstacles(rule: Json, preview: CommitPreview | undefined): Promise<readonly Obstacle[]> {
-  if (isOfType(rule, "commit_message_pattern")) return checkText({ of: "message", ...toTextRule(rule) }, preview);
-  const listed = (key: string) => listAt(rule, "parameters", key).map((item) => textAt(item));
-  const isRestricted = (path: string) =>
-    listed("restricted_file_paths").some((pattern) => posix.matchesGlob(path, pattern)) ||
-    listed("restricted_file_extensions").some((extension) => path.endsWith(extension.replace(/^\*/, ""))) ||
-    path.length > numberAt(rule, Infinity, "parameters", "max_file_path_length");
-  return protectedPaths(preview?.paths.filter(isRestricted) ?? []);
+async function contentObstacles(rule: Rule, preview: CommitPreview | undefined): Promise<readonly Obstacle[]> {
+  if (rule.kind === "commit_message_pattern")
+    return checkText({ of: "message", ...toTextRule(rule.parameters) }, preview);
+  return protectedPaths(preview?.paths.filter((path) => isRestricted(rule, path)) ?? []);
 }
 
-async function nameObstacles(rule: Json, preview: CommitPreview | undefined): Promise<readonly Obstacle[]> {
-  if (isOfType(rule, "branch_name_pattern")) return checkText({ of: "ownBranch", ...toTextRule(rule) }, preview);
-  if (!isOfType(rule, "creation")) return [];
+function isRestricted(rule: Rule, path: string): boolean {
+  switch (rule.kind) {
+    case "file_path_restriction":
+      return rule.parameters.restricted_file_paths.some((pattern) => posix.matchesGlob(path, pattern));
+    case "file_extension_restriction":
+      return rule.parameters.restricted_file_extensions.some((ending) => path.endsWith(ending.replace(/^\*/, "")));
+    case "max_file_path_length":
+      return path.length > rule.parameters.max_file_path_length;
+    default:
+      return false;
+  }
+}
+
+async function nameObstacles(rule: Rule, preview: CommitPreview | undefined): Promise<readonly Obstacle[]> {
+  if (rule.kind === "branch_name_pattern")
+    return checkText({ of: "ownBranch", ...toTextRule(rule.parameters) }, preview);
+  if (rule.type !== "creation") return [];
   // The list does not say whether the bot is among those whom the rule lets create branches.
   const hint = "The request fails unless the bot is exempt. The admin of the bot can set `branchTemplate`.";
   return [{ kind: "unknown", message: "a rule restricts who may create the pull request's branch", hint }];

@@ -1,9 +1,10 @@
 // Reads and changes a pull request's place in GitHub's merge queue.
 
-import { at, textAt } from "../../core/json/json.ts";
 import { oneLine } from "../../core/text/one-line.ts";
+import type { Zod } from "../system/answer-schema.ts";
 import type { Block, HostedPullRequest } from "../system/git/host.ts";
 import type { Github } from "./graphql.ts";
+import * as schemas from "./schemas.ts";
 
 const placeQuery = `query Place($owner: String!, $name: String!, $number: Int!) {
   repository(owner: $owner, name: $name) {
@@ -16,6 +17,17 @@ const placeQuery = `query Place($owner: String!, $name: String!, $number: Int!) 
     }
   }
 }`;
+const placeAnswer = (z: Zod) =>
+  z.object({
+    pullRequest: z.nullable(
+      z.object({
+        state: z.string(),
+        isInMergeQueue: z.boolean(),
+        timelineItems: z.object({ nodes: z.listOrNull(z.nullable(z.object({ reason: z.nullable(z.string()) }))) }),
+      }),
+    ),
+  });
+
 const enqueueMutation = `mutation Enqueue($input: EnqueuePullRequestInput!) {
   result: enqueuePullRequest(input: $input) { mergeQueueEntry { id } }
 }`;
@@ -27,15 +39,16 @@ export type Place = Required<Pick<Block, "queue" | "statusText">>;
 
 /** Returns null if GitHub does not say. */
 export async function readPlace({ graphql }: Github, number: number): Promise<Place | null> {
-  const pull = at(await graphql.find(placeQuery, { number }), "pullRequest");
-  if (typeof at(pull, "isInMergeQueue") !== "boolean") return null;
+  const pull = (await graphql.find(placeAnswer, placeQuery, { number }))?.pullRequest;
+  if (!pull) return null;
   // If the queue has merged it since the caller's read, it was not thrown out.
-  if (at(pull, "isInMergeQueue") === true || at(pull, "state") === "MERGED") return { queue: "queued", statusText: "" };
-  const removal = at(pull, "timelineItems", "nodes", 0);
-  return { queue: removal ? "removed" : "outside", statusText: oneLine(textAt(removal, "reason"), 200) };
+  if (pull.isInMergeQueue || pull.state === "MERGED") return { queue: "queued", statusText: "" };
+  const [removal] = pull.timelineItems.nodes;
+  return { queue: removal ? "removed" : "outside", statusText: oneLine(removal?.reason ?? "", 200) };
 }
 
-const readNodeId = async ({ calls }: Github, number: number) => textAt(await calls.read(`/pulls/${number}`), "node_id");
+const readNodeId = async ({ calls }: Github, number: number) =>
+  (await calls.read(schemas.nodeId, `/pulls/${number}`)).node_id;
 
 export const addToQueue = async (github: Github, { number, head }: HostedPullRequest) =>
   github.graphql.mutate(enqueueMutation, { pullRequestId: await readNodeId(github, number), expectedHeadOid: head });

@@ -1,12 +1,13 @@
 // Adds people to the teams of a GitHub organization and removes them, for temporary access.
 // Source: docs.github.com/rest/teams/members, /rest/teams/teams, /rest/orgs/members, /rest/users/users.
-import { at, textAt } from "../../core/json/json.ts";
+
 import type { Person } from "../../core/person.ts";
 import type { Member, MembershipOutcome, OpenedTarget } from "../../core/ports/access-targets.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { idFromClaim } from "../https/claimed-id.ts";
 import { deadlineSignal } from "../https/deadline.ts";
 import type { JsonApi } from "../https/json.ts";
+import { parseOrRefuse, type Zod } from "../system/answer-schema.ts";
 import { Team } from "./team.ts";
 
 export interface GitHubSettings {
@@ -55,12 +56,16 @@ async function findAccount(api: JsonApi, settings: GitHubSettings, person: Perso
   return isRefusal(id) ? id : lookUpAccount(api, id);
 }
 
+const user = (z: Zod) => z.object({ id: z.id(), login: z.nonEmpty() });
+
 /** Looks up the current login by the account's number, because a login may change owner between two calls. */
 async function lookUpAccount(api: JsonApi, id: string, signal?: AbortSignal): Promise<Member | Refusal> {
-  const account = await api.read(`/user/${encodeURIComponent(id)}`, signal === undefined ? {} : { signal });
+  const body = await api.read(`/user/${encodeURIComponent(id)}`, signal === undefined ? {} : { signal });
+  if (isRefusal(body)) return body;
+  if (body === null) return api.message(`it has no account number ${id}`);
+
+  const account = await parseOrRefuse(api, user, body);
   if (isRefusal(account)) return account;
-  const login = textAt(account ?? undefined, "login");
-  if (account === null || login === "") return api.message(`it has no account number ${id}`);
-  if (String(at(account, "id")) !== id) return api.unreachable("it answered about another account");
-  return { id, name: login };
+  if (String(account.id) !== id) return api.unreachable("it answered about another account");
+  return { id, name: account.login };
 }

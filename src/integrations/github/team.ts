@@ -1,13 +1,17 @@
 // Reads, adds and removes the members of one GitHub team, and detects membership through child teams.
-import { textAt } from "../../core/json/json.ts";
+
 import type { Membership, MembershipOutcome } from "../../core/ports/access-targets.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { JsonApi } from "../https/json.ts";
+import type { JsonApi, JsonRequest } from "../https/json.ts";
+import { parseAnswer, parseOrRefuse, type Schema, type Zod } from "../system/answer-schema.ts";
 
 export interface TeamRef {
   readonly organization: string;
   readonly slug: string;
 }
+
+const membership = (z: Zod) => z.object({ state: z.string() });
+const teamList = (z: Zod) => z.array(z.object({ slug: z.nonEmpty() }));
 
 export class Team {
   readonly #api: JsonApi;
@@ -26,18 +30,20 @@ export class Team {
 
   /** A pending invitation is not a membership. Members of child teams are members too, which only those teams can end. */
   async observe(login: string): Promise<Membership | Refusal> {
-    const read = await this.#api.read(this.#membershipPath(login));
+    const read = await this.#read(membership, this.#membershipPath(login));
     if (isRefusal(read)) return read;
-    if (read !== null) return this.#describeMembership(login, textAt(read, "state") === "active");
+    if (read !== null) return this.#describeMembership(login, read.state === "active");
     // GitHub also answers 404 for a team that was renamed or is hidden from the credential, so check the team.
     return (await this.checkExists()) ?? { isMember: false, otherwise: "" };
   }
 
   /** Refuses users outside the organization: GitHub would send them an invitation, which nobody approved. */
   async add(login: string, signal: AbortSignal): Promise<MembershipOutcome> {
-    const orgMembership = await this.#api.read(`${this.#orgPath}/memberships/${encodeURIComponent(login)}`, { signal });
+    const orgMembership = await this.#read(membership, `${this.#orgPath}/memberships/${encodeURIComponent(login)}`, {
+      signal,
+    });
     if (isRefusal(orgMembership)) return { kind: "refused", refusal: orgMembership };
-    if (orgMembership === null || textAt(orgMembership, "state") !== "active") {
+    if (orgMembership?.state !== "active") {
       const refusal = this.#api.message(`${login} is no member of the organization ${this.#organization}`);
       return { kind: "refused", refusal };
     }
@@ -45,7 +51,10 @@ export class Team {
     const answer = await this.#api.send(request);
     if (answer.kind !== "answer") return answer;
     if (answer.status === 404) return { kind: "refused", refusal: this.#missingTeamRefusal() };
-    if (textAt(answer.body ?? undefined, "state") === "active") return { kind: "done" };
+
+    const added = await parseAnswer(membership, answer.body);
+    if (added.kind === "mismatch") return { kind: "unknown", says: `${this.#api.system}: ${added.why}` };
+    if (added.value.state === "active") return { kind: "done" };
     return { kind: "unknown", says: "GitHub answered that the membership is not active yet" };
   }
 
@@ -63,17 +72,25 @@ export class Team {
 
   async #describeMembership(login: string, isMember: boolean): Promise<Membership | Refusal> {
     if (!isMember) return { isMember, otherwise: "" };
-    const children = await this.#api.read(`${this.#path}/teams`, { query: { per_page: "100" } });
+    const children = await this.#read(teamList, `${this.#path}/teams`, { query: { per_page: "100" } });
     if (isRefusal(children)) return children;
-    for (const child of Array.isArray(children) ? children : []) {
-      const slug = textAt(child, "slug");
+    for (const { slug } of children ?? []) {
       const path = `${this.#orgPath}/teams/${encodeURIComponent(slug)}/memberships/${encodeURIComponent(login)}`;
-      const childMembership = slug === "" ? null : await this.#api.read(path);
+      const childMembership = await this.#read(membership, path);
       if (isRefusal(childMembership)) return childMembership;
-      if (childMembership !== null && textAt(childMembership, "state") === "active")
-        return { isMember, otherwise: `by its child team ${slug}.` };
+      if (childMembership?.state === "active") return { isMember, otherwise: `by its child team ${slug}.` };
     }
     return { isMember, otherwise: "" };
+  }
+
+  /** Returns null for a 404. */
+  async #read<T>(
+    schema: Schema<T>,
+    path: string,
+    request?: Pick<JsonRequest, "query" | "signal">,
+  ): Promise<T | null | Refusal> {
+    const body = await this.#api.read(path, request);
+    return body === null || isRefusal(body) ? body : parseOrRefuse(this.#api, schema, body);
   }
 
   #missingTeamRefusal(): Refusal {

@@ -1,10 +1,10 @@
 // Finds what keeps an open merge request of GitLab from being merged.
 
-import { at, type Json, numberAt, textAt } from "../../core/json/json.ts";
 import { queueNotAllowed, unblocked, undecidedBlock } from "../system/git/answers.ts";
 import type { Calls } from "../system/git/calls.ts";
 import { blockOfChecks, type CheckResult } from "../system/git/checks.ts";
 import type { Block } from "../system/git/host.ts";
+import * as schemas from "./schemas.ts";
 
 /** Maps `detailed_merge_status` to a blocker. Any other status, such as `not_approved`, counts as waiting for a review. */
 const statuses: ReadonlyMap<string, Block> = new Map([
@@ -24,9 +24,9 @@ const rebaseNotAllowed: Block = {
   statusText: "it is behind its base branch, and the bot lets GitLab rebase it only with `rebase: true`",
 };
 
-export async function findBlocker(calls: Calls, request: Json): Promise<Block> {
-  const project = await calls.read("");
-  if (at(project, "merge_trains_enabled") !== true) {
+export async function findBlocker(calls: Calls, request: schemas.MergeRequest): Promise<Block> {
+  const project = await calls.read(schemas.project, "");
+  if (project.merge_trains_enabled !== true) {
     const block = await findOutsideTrain(calls, request, project);
     return block.blockedBy === "behind" && calls.settings.rebase !== true ? rebaseNotAllowed : block;
   }
@@ -37,35 +37,42 @@ export async function findBlocker(calls: Calls, request: Json): Promise<Block> {
   return { ...(block.blockedBy === "behind" ? unblocked : block), queue };
 }
 
-const isOfTrain = (request: Json): boolean =>
-  /^refs\/merge-requests\/\d+\/train$/.test(textAt(request, "head_pipeline", "ref"));
+const isOfTrain = ({ head_pipeline: pipeline }: schemas.MergeRequest): boolean =>
+  pipeline ? /^refs\/merge-requests\/\d+\/train$/.test(pipeline.ref) : false;
 
 /** GitLab may accept a merge request for the train, and add it only later. */
-async function readPlace(calls: Calls, request: Json): Promise<NonNullable<Block["queue"]>> {
-  if (at(request, "merge_when_pipeline_succeeds") === true) return "queued";
-  if ((await calls.find(`/merge_trains/merge_requests/${numberAt(request, 0, "iid")}`)) !== null) return "queued";
+async function readPlace(calls: Calls, request: schemas.MergeRequest): Promise<NonNullable<Block["queue"]>> {
+  if (request.merge_when_pipeline_succeeds === true) return "queued";
+  if ((await calls.find(schemas.anything, `/merge_trains/merge_requests/${request.iid}`)) !== null) return "queued";
   return isOfTrain(request) ? "removed" : "outside";
 }
 
-async function findOutsideTrain(calls: Calls, request: Json, project: Json): Promise<Block> {
-  const status = textAt(request, "detailed_merge_status");
-  const byStatus = statuses.get(status) ?? {
-    blockedBy: "review",
-    statusText: `its status is “${status.replaceAll("_", " ")}”`,
-  };
+async function findOutsideTrain(calls: Calls, request: schemas.MergeRequest, project: schemas.Project): Promise<Block> {
+  const byStatus = blockOfStatus(request.detailed_merge_status);
   if (byStatus.blockedBy === "conflict") return byStatus;
   return (await findPipelineBlocker(calls, request, project)) ?? byStatus;
 }
 
+function blockOfStatus(status: string | undefined): Block {
+  if (status === undefined) return { blockedBy: "review", statusText: "GitLab does not report detailed_merge_status" };
+  return statuses.get(status) ?? { blockedBy: "review", statusText: `its status is “${status.replaceAll("_", " ")}”` };
+}
+
 /** `head_pipeline` is the newest one. That of a train is cancelled when the bot takes the merge request out. */
-async function findPipelineBlocker(calls: Calls, request: Json, project: Json): Promise<Block | null> {
-  const pipeline = at(request, "head_pipeline");
-  const [id, result] = [numberAt(pipeline, 0, "id"), textAt(pipeline, "status")];
-  if (["", "success", "skipped"].includes(result) || (isOfTrain(request) && result !== "failed")) return null;
-  const isRequired = at(project, "only_allow_merge_if_pipeline_succeeds") === true;
-  const path = `/repository/commits/${textAt(pipeline, "sha")}/statuses`;
+async function findPipelineBlocker(
+  calls: Calls,
+  request: schemas.MergeRequest,
+  project: schemas.Project,
+): Promise<Block | null> {
+  if (!request.head_pipeline) return null;
+  const { id, sha, status: result } = request.head_pipeline;
+  if (["success", "skipped"].includes(result) || (isOfTrain(request) && result !== "failed")) return null;
+  const isRequired = project.only_allow_merge_if_pipeline_succeeds === true;
+  const path = `/repository/commits/${sha}/statuses`;
   const mayIgnore = !isRequired && (result === "failed" || calls.settings.ignoreChecks !== undefined);
-  const jobs = mayIgnore ? (await calls.all(path, { query: { pipeline_id: String(id) } })).map(toCheckResult) : [];
+  const jobs = mayIgnore
+    ? (await calls.all(schemas.statuses, path, { query: { pipeline_id: String(id) } })).map(toCheckResult)
+    : [];
   const whole = { name: `pipeline ${id}`, id, state: toState(result) };
   // A pipeline can also fail or wait without a job that does, as for an error in its file.
   const isByJobs = jobs.some(({ state }) => state === whole.state);
@@ -77,8 +84,7 @@ const toState = (result: string): CheckResult["state"] =>
   ["failed", "canceled", "skipped"].includes(result) ? "failed" : "pending";
 
 /** A job that was skipped, because an ignored one failed before it, has not passed. */
-function toCheckResult(job: Json): CheckResult {
-  const result = textAt(job, "status");
-  const isPassed = result === "success" || at(job, "allow_failure") === true;
-  return { name: textAt(job, "name"), id: numberAt(job, 0, "id"), state: isPassed ? "passed" : toState(result) };
+function toCheckResult({ name, id, status, allow_failure }: schemas.Status): CheckResult {
+  const isPassed = status === "success" || allow_failure === true;
+  return { name, id, state: isPassed ? "passed" : toState(status) };
 }

@@ -1,11 +1,11 @@
 // Finds whether GitLab will ask for an approval of a commit. Source: docs.gitlab.com/user/project/codeowners/reference.
 
-import { at, type Json } from "../../core/json/json.ts";
 import type { Obstacle } from "../../core/ports/git.ts";
 import { hasClass, matchesPath, readCodeOwners, splitEntry } from "../system/git/code-owners.ts";
 import type { Host } from "../system/git/host.ts";
 import { dependsOnFiles, mayNeedReview, needsReview, surestReview, unclearOwners } from "../system/git/obstacles.ts";
 import type { BranchRules } from "./protection.ts";
+import type { ApprovalRule } from "./schemas.ts";
 
 /** GitLab waives a rule that nobody can meet, and its REST API does not say which owners are valid. */
 const needsOwner: Obstacle = {
@@ -25,10 +25,9 @@ export async function listReviews(
   return surestReview([...(lines === null ? [unclearOwners] : listOwnerReviews(lines, paths)), ...byRules]);
 }
 
-function toReview(rule: Json): Obstacle {
-  if (at(rule, "rule_type") === "report_approver") return mayNeedReview("a rule depends on the pipeline's reports");
-  const approvers = at(rule, "eligible_approvers");
-  const hasNobody = at(rule, "rule_type") === "regular" && Array.isArray(approvers) && approvers.length === 0;
+function toReview(rule: ApprovalRule): Obstacle {
+  if (rule.rule_type === "report_approver") return mayNeedReview("a rule depends on the pipeline's reports");
+  const hasNobody = rule.rule_type === "regular" && rule.eligible_approvers?.length === 0;
   return hasNobody ? mayNeedReview("its approval rule shows nobody who may approve") : needsReview;
 }
 

@@ -3,10 +3,11 @@
 import { createHmac, createPrivateKey, type KeyObject, sign, timingSafeEqual } from "node:crypto";
 import { findAuthorizations } from "../../core/config/auth.ts";
 import * as s from "../../core/config/settings.ts";
-import { at, type Json, textAt } from "../../core/json/json.ts";
+import { at, type Json } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import type { JsonApi } from "../https/json.ts";
+import { parseOrRefuse, type Zod } from "./answer-schema.ts";
 
 export const githubHeaders = {
   accept: "application/vnd.github+json",
@@ -91,6 +92,9 @@ function signJwt({ id }: App, key: KeyObject, nowMs: number): string {
   return `${signed}.${sign("sha256", Buffer.from(signed), key).toString("base64url")}`;
 }
 
+/** The token goes into a header. */
+const accessToken = (z: Zod) => z.object({ token: z.string().check(z.regex(/^[!-~]+$/)) });
+
 async function installationApi(asApp: JsonApi, { installation, permissions }: App): Promise<JsonApi | Refusal> {
   const answer = await asApp.send({
     method: "POST",
@@ -104,8 +108,10 @@ async function installationApi(asApp: JsonApi, { installation, permissions }: Ap
   }
   if (answer.kind === "refused") return answer.refusal;
   if (answer.status === 404) return asApp.message(`the App has no installation ${installation}`);
-  const token = answer.kind === "answer" ? textAt(answer.body, "token") : "";
-  return /^[!-~]+$/.test(token) ? asApp.withToken(token) : asApp.notUnderstood();
+  if (answer.kind === "unknown") return asApp.notUnderstood();
+
+  const issued = await parseOrRefuse(asApp, accessToken, answer.body);
+  return isRefusal(issued) ? issued : asApp.withToken(issued.token);
 }
 
 /** Throws for a secret that can be guessed. */

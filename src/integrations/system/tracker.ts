@@ -7,6 +7,7 @@ import type { Ticket, TicketDraft, Tracker } from "../../core/ports/tracker.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import type { JsonAnswer, JsonApi } from "../https/json.ts";
+import { parseAnswer, parseOrRefuse, type Schema } from "./answer-schema.ts";
 import type { ConfiguredServer } from "./define.ts";
 
 export function defineTracker(name: string, title: string, kinds: readonly TrackerSettings["kind"][]) {
@@ -33,14 +34,14 @@ export function toMarkdown({ lines, marker }: TicketDraft): string {
   return ["```text", ...lines.map((line) => `    ${oneLine(line, 2_000)}`), "```", "", marker].join("\n");
 }
 
-export function readCreatedTicket(
+export async function readCreatedTicket(
   api: JsonApi,
   answer: JsonAnswer,
-  read: (body: Json) => Ticket | null,
-): Ticket | Refusal | "unknown" {
+  read: (body: Json) => Ticket | null | Promise<Ticket | null>,
+): Promise<Ticket | Refusal | "unknown"> {
   if (answer.kind === "unknown") return "unknown";
   if (answer.kind === "refused") return answer.refusal;
-  return answer.status === 404 ? api.hasNo("such project") : (read(answer.body) ?? "unknown");
+  return answer.status === 404 ? api.hasNo("such project") : ((await read(answer.body)) ?? "unknown");
 }
 
 export async function mustRead(
@@ -52,23 +53,49 @@ export async function mustRead(
   return (await api.read(path, { query })) ?? api.hasNo(subject);
 }
 
-export function numberedTicket(number: number, url: string): Ticket | null {
-  return number > 0 && /^https?:\/\/[^\s<>|]+$/.test(url) ? { id: `#${number}`, url } : null;
+export async function mustParse<T>(
+  api: JsonApi,
+  schema: Schema<T>,
+  path: string,
+  subject: string,
+): Promise<T | Refusal> {
+  const body = await mustRead(api, path, subject);
+  return isRefusal(body) ? body : parseOrRefuse(api, schema, body);
+}
+
+/** The address goes into a link. */
+export const ticketUrlPattern = /^https?:\/\/[^\s<>|]+$/;
+
+/** Returns null for an answer that does not fit. The ticket may exist all the same. */
+export async function parseCreated<T>(
+  schema: Schema<T>,
+  body: Json,
+  toTicket: (issue: T) => Ticket,
+): Promise<Ticket | null> {
+  const created = await parseAnswer(schema, body);
+  return created.kind === "parsed" ? toTicket(created.value) : null;
 }
 
 const perPage = 50;
 const maxPages = 20;
 
+interface IssueList<T> {
+  readonly schema: Schema<readonly T[]>;
+  readonly path: string;
+  readonly query: Readonly<Record<string, string>>;
+}
+
 /** Reads the list itself, because labels may be dropped and search lags. `read` answers null for other issues. */
-export async function findTicketInList(
+export async function findTicketInList<T>(
   api: JsonApi,
-  { path, query }: { readonly path: string; readonly query: Readonly<Record<string, string>> },
-  read: (issue: Json) => Ticket | null,
+  { schema, path, query }: IssueList<T>,
+  read: (issue: T) => Ticket | null,
 ): Promise<Ticket | Refusal | null> {
   for (let page = 1; page <= maxPages; page += 1) {
-    const issues = await mustRead(api, path, "such project", { ...query, per_page: `${perPage}`, page: `${page}` });
+    const body = await mustRead(api, path, "such project", { ...query, per_page: `${perPage}`, page: `${page}` });
+    const issues = isRefusal(body) ? body : await parseOrRefuse(api, schema, body);
     if (isRefusal(issues)) return issues;
-    if (!Array.isArray(issues)) return api.notUnderstood();
+
     const found = issues.map(read).find((ticket) => ticket !== null) ?? null;
     if (found !== null || issues.length < perPage) return found;
   }

@@ -45,6 +45,13 @@ export async function fakeBed(t: Teardown, system: AnySystem, fake: FakeGitHost)
   };
 }
 
+/** The parameters of a rule of GitHub that asks for a pull request, and for no review. */
+export const noReview = {
+  required_approving_review_count: 0,
+  require_code_owner_review: false,
+  require_last_push_approval: false,
+};
+
 export type Patches = Readonly<Record<string, object>>;
 
 /** A fake whose answers to reads, by the end of their paths, are replaced by a list or get further fields, or fail. */

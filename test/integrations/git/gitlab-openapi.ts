@@ -15,6 +15,8 @@ const description = parse(readFileSync(file, "utf8"), { uniqueKeys: false }) as 
 const known = [
   // A field without a declared type is described as a string.
   /(_project_id|merge_trains_enabled|access_level) is no string/,
+  // Version 2 of OpenAPI can't describe null.
+  /(_commit_sha|group_access) is null/,
   // Only the actions `chmod` and `move` need these.
   /actions\.(execute_filemode|previous_path) is missing/,
   /^POST .*\/commits: status 201 is unknown/,

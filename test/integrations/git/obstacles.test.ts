@@ -5,7 +5,7 @@ import { Graphql } from "../../../src/integrations/github-repositories/graphql.t
 import { JsonApi } from "../../../src/integrations/https/json.ts";
 import { given, propose } from "../../contracts/git-hosts.ts";
 import { startTlsApi } from "../../support/tls-api.ts";
-import { type Patches, patched } from "./fakes.ts";
+import { noReview, type Patches, patched } from "./fakes.ts";
 
 const preview = {
   ownBranch: "countersign/r-1",
@@ -20,9 +20,16 @@ const named = (operator: string, pattern: string, negate = false) =>
   ruled("branch_name_pattern", { operator, pattern, negate }, preview.ownBranch);
 const worded = (pattern: string) => ruled("commit_message_pattern", { operator: "regex", pattern });
 const permitted = (permissions: object) => ({ "acme/deploy": { permissions } });
+const inRole = (access_level: number) => permitted({ project_access: { access_level }, group_access: null });
 const asAdmin = (rule: object) => ({
   "/branches/main": { protected: true, effective_branch_protection_name: "main" },
-  "/branch_protections/main": rule,
+  "/branch_protections/main": {
+    protected_file_patterns: "",
+    require_signed_commits: false,
+    block_on_official_review_requests: false,
+    block_on_outdated_branch: false,
+    ...rule,
+  },
 });
 const classic = { "deploy/branches/main": { protected: true, protection: { enabled: true } } };
 
@@ -32,16 +39,27 @@ const bypassing = (mode: string) => ({
   "/rules/branches/main": [{ type: "pull_request", ruleset_id: 7 }],
   "/rulesets/7": { current_user_can_bypass: mode },
 });
-const reviewed = (parameters: object) => ruled("pull_request", { required_approving_review_count: 0, ...parameters });
+const reviewed = (parameters: object) => ruled("pull_request", { ...noReview, ...parameters });
 const byTeam = (minimum_approvals: number, ...file_patterns: string[]) =>
   reviewed({ required_reviewers: [{ minimum_approvals, file_patterns }] });
 const mergedBy = (access_level: number, ...merge_access_levels: object[]) => ({
-  ...permitted({ project_access: { access_level } }),
+  ...inRole(access_level),
   "/branches/main": { protected: true, can_push: false, developers_can_merge: false },
   "/protected_branches": [{ name: "m*", merge_access_levels }],
   "/user": { id: 5 },
 });
-const approvedBy = (rule: object) => ({ "/approval_rules": [{ approvals_required: 1, ...rule }] });
+const approvedBy = (rule: object) => ({
+  "/approval_rules": [{ approvals_required: 1, rule_type: "any_approver", ...rule }],
+});
+const pushRule = (rule: object) => ({
+  "/push_rule": {
+    commit_message_regex: null,
+    commit_message_negative_regex: null,
+    branch_name_regex: null,
+    file_name_regex: null,
+    ...rule,
+  },
+});
 
 const cases: Record<string, readonly (readonly [Patches, RegExp])[]> = {
   github: [
@@ -57,10 +75,7 @@ const cases: Record<string, readonly (readonly [Patches, RegExp])[]> = {
     [{ ...ruled("required_signatures"), ...permitted({ pull: false, push: false }) }, /^$/],
     [ruled("required_signatures"), /^blocked: .*signed.*`app`/],
     [ruled("update"), /^person: the bot may not merge/],
-    [
-      ruled("pull_request", { required_approving_review_count: 0, allowed_merge_methods: ["none"] }),
-      /^blocked: no merge method/,
-    ],
+    [ruled("pull_request", { ...noReview, allowed_merge_methods: ["none"] }), /^blocked: no merge method/],
     [named("starts_with", "feature/"), /^blocked: a branch's name must start with “feature\/”.*`branchTemplate`/],
     [named("contains", "sign", true), /^blocked: a branch's name must not contain/],
     [named("ends_with", "r-1"), /^$/],
@@ -79,22 +94,19 @@ const cases: Record<string, readonly (readonly [Patches, RegExp])[]> = {
     [mergedBy(30, { access_level: 40, user_id: 5 }), /^$/],
     [mergedBy(0, { access_level: 40 }), /can't tell whether it may merge/],
     [{ ...mergedBy(0, { access_level: 40 }), "/members/all/5": { access_level: 40 } }, /^$/],
-    [mergedBy(30, { group_id: 9 }), /can't tell whether it may merge/],
-    [{ ...mergedBy(30, { group_id: 9 }), "/groups/9/members/5": {} }, /^$/],
+    [mergedBy(30, { access_level: null, group_id: 9 }), /can't tell whether it may merge/],
+    [{ ...mergedBy(30, { access_level: null, group_id: 9 }), "/groups/9/members/5": {} }, /^$/],
     [approvedBy({ rule_type: "report_approver" }), /may need a review/],
     [approvedBy({ rule_type: "regular", eligible_approvers: [] }), /may need a review/],
     [approvedBy({ applies_to_all_protected_branches: true }), /^$/],
-    [permitted({ project_access: { access_level: 20 } }), /^blocked: .*may not write/],
-    [permitted({ project_access: null }), /^$/],
+    [inRole(20), /^blocked: .*may not write/],
+    [permitted({ project_access: null, group_access: null }), /^$/],
     [{ "/personal_access_tokens/self": { scopes: ["read_api"] } }, /^blocked: .*scope `api`/],
-    [
-      { "/push_rule": { commit_message_regex: "^Reason: ", branch_name_regex: "", reject_unsigned_commits: true } },
-      /^$/,
-    ],
-    [{ "/push_rule": { commit_message_negative_regex: "SHOP" } }, /^blocked: a commit's message must not match/],
-    [{ "/push_rule": { branch_name_regex: "^feature/" } }, /^blocked: a branch's name/],
-    [{ "/push_rule": { file_name_regex: "\\.yaml$" } }, /^blocked: a rule forbids/],
-    [{ "/push_rule": { reject_non_dco_commits: true } }, /^blocked: .*Signed-off-by/],
+    [pushRule({ commit_message_regex: "^Reason: ", branch_name_regex: "", reject_unsigned_commits: true }), /^$/],
+    [pushRule({ commit_message_negative_regex: "SHOP" }), /^blocked: a commit's message must not match/],
+    [pushRule({ branch_name_regex: "^feature/" }), /^blocked: a branch's name/],
+    [pushRule({ file_name_regex: "\\.yaml$" }), /^blocked: a rule forbids/],
+    [pushRule({ reject_non_dco_commits: true }), /^blocked: .*Signed-off-by/],
     [{ "acme/deploy": { merge_method: "ff" } }, /^wait: .*`rebase: true`/],
   ],
   gitea: [
@@ -139,7 +151,7 @@ const codeOwners = {
     none: ["/Shop/ @a\napps/* @a\nshop/ @a\nShop/values.yaml @a", "* @a\n/apps/Shop  # @b", "# * @a"],
   },
   gitlab: {
-    rule: { "/protected_branches": [{ name: "main", code_owner_approval_required: true }] },
+    rule: { "/protected_branches": [{ name: "main", merge_access_levels: [], code_owner_approval_required: true }] },
     must: ["Shop/values.yaml @a", "[Apps][2] @a\n/apps/", "* @a\n[Other]\n!*.yaml"],
     may: ["/apps/[A-Z]hop/ @a"],
     none: ["/apps @a\n/apps/* @a", "^[Apps]\n* @a", "!*.yaml\n* @a"],
@@ -174,7 +186,13 @@ test("github: the review and the merge queue of a classic rule are known", async
   );
 });
 
-const run = (id: number, conclusion: string, app = 1) => ({ id, name: "ci", conclusion, app: { id: app } });
+const run = (id: number, conclusion: string, app = 1) => ({
+  id,
+  name: "ci",
+  conclusion,
+  app: { id: app },
+  check_suite: null,
+});
 const runs = (...listed: object[]) => ({ "/check-runs": { check_runs: listed } });
 const suite = (status: string, app = 1) => ({ "/check-suites": { check_suites: [{ status, app: { id: app } }] } });
 const statuses = [
@@ -240,8 +258,8 @@ test("gitlab: no rebase without its setting, and no job passes by being skipped 
   git.setCheck(head, "lint", "failed");
   replace(patches, {
     "/statuses": [
-      { name: "lint", status: "failed" },
-      { name: "test", status: "skipped" },
+      { id: 1, name: "lint", status: "failed", allow_failure: false },
+      { id: 2, name: "test", status: "skipped", allow_failure: false },
     ],
   });
   assert.match(given(await port.pullRequest(number)).statusText, /^test\./);
@@ -255,5 +273,8 @@ test("github: Enterprise Server is asked at /api/graphql", async (t) => {
   const base = `${server.url}/api/v3`;
   const api = new JsonApi({ system: "GitHub", base, ca: server.ca, headers: {}, privateAddresses: true });
   const graphql = new Graphql({ api, name: "acme/deploy", credential: { client: async () => api } } as never);
-  assert.deepEqual([await graphql.find("query", {}), server.calls.map(({ path }) => path)], [null, ["/api/graphql"]]);
+  assert.deepEqual(
+    [await graphql.find((z) => z.unknown(), "query", {}), server.calls.map(({ path }) => path)],
+    [null, ["/api/graphql"]],
+  );
 });

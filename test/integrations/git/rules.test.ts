@@ -7,17 +7,17 @@ import { githubRepositories } from "../../../src/integrations/github-repositorie
 import { JsonApi } from "../../../src/integrations/https/json.ts";
 import { changeOf, deadlineMs, given, propose } from "../../contracts/git-hosts.ts";
 import { startTlsApi } from "../../support/tls-api.ts";
-import { patched } from "./fakes.ts";
+import { noReview, patched } from "./fakes.ts";
 
 const ruled = (type: string) => ({ "/rules/branches/main": [{ type }], "deploy/branches/main": { protected: true } });
 const classic = { protected: true, protection: { enabled: true, required_status_checks: { contexts: ["ci"] } } };
 const pattern = { enable_status_check: true, status_check_contexts: ["ci / *"] };
-const status = (context: string) => ({ statuses: [{ context, status: "success" }] });
+const status = (context: string) => ({ statuses: [{ id: 1, context, status: "success" }] });
 
 for (const [host, what, patches, expected] of [
   ["github", "a merge queue", ruled("merge_queue"), "rule"],
   ["github", "a classic rule's check", { "deploy/branches/main": classic }, "checks"],
-  ["github", "a failed status", { "/status": { statuses: [{ context: "ci", state: "error" }] } }, "failed"],
+  ["github", "a failed status", { "/status": { statuses: [{ id: 1, context: "ci", state: "error" }] } }, "failed"],
   ["github", "an undecided state", { "/pulls/1": { mergeable_state: "unknown" } }, "checks"],
   ["github", "a branch that is behind", { "/pulls/1": { mergeable_state: "behind" } }, "behind"],
   ["gitlab", "a merge train", { "acme/deploy": { merge_trains_enabled: true } }, "rule"],
@@ -32,7 +32,7 @@ for (const [host, what, patches, expected] of [
   });
 
 const pushable = { "/branches/main": { protected: true, can_push: true } };
-const owners = [{ name: "ma*", code_owner_approval_required: true }];
+const owners = [{ name: "ma*", merge_access_levels: [], code_owner_approval_required: true }];
 
 for (const [host, what, patches, expected] of [
   ["github", "a rule against force pushes", ruled("non_fast_forward"), "done"],
@@ -73,10 +73,10 @@ test("a GitHub App asks for no more rights than it needs, and must be installed 
 
 const reviewed = (parameters: object) => ({
   ...ruled(""),
-  "/rules/branches/main": [{ type: "pull_request", parameters: { required_approving_review_count: 0, ...parameters } }],
+  "/rules/branches/main": [{ type: "pull_request", parameters: { ...noReview, ...parameters } }],
 });
 const guarded = (more: object) => ({ "/branches/main": { protected: true, can_push: false, ...more } });
-const asDeveloper = { "acme/deploy": { permissions: { project_access: { access_level: 30 } } } };
+const asDeveloper = { "acme/deploy": { permissions: { project_access: { access_level: 30 }, group_access: null } } };
 
 for (const [host, what, patches, expected] of [
   ["github", "a pull request without reviews", reviewed({}), null],
@@ -84,13 +84,23 @@ for (const [host, what, patches, expected] of [
   ["github", "a required review", reviewed({ required_approving_review_count: 1 }), /requires a review/],
   ["github", "no file of code owners", reviewed({ require_code_owner_review: true }), null],
   ["github", "a review of the last push", reviewed({ require_last_push_approval: true }), /requires a review/],
-  ["github", "a team's review", reviewed({ required_reviewers: [{}] }), /may need a review/],
+  [
+    "github",
+    "a team's review",
+    reviewed({ required_reviewers: [{ minimum_approvals: 1, file_patterns: [] }] }),
+    /may need a review/,
+  ],
   ["github", "a merge queue", ruled("merge_queue"), /merge queue/],
   ["github", "an unknown rule", ruled("new_rule"), /can't tell what the branch's rule “new_rule” requires/],
   ["github", "a classic rule", { "deploy/branches/main": classic }, /only an admin can read/],
   ["gitlab", "no rule", {}, null],
   ["gitlab", "a merge train", { "acme/deploy": { merge_trains_enabled: true } }, /merge trains/],
-  ["gitlab", "an approval rule", { "/approval_rules": [{ approvals_required: 1 }] }, /requires a review/],
+  [
+    "gitlab",
+    "an approval rule",
+    { "/approval_rules": [{ approvals_required: 1, rule_type: "any_approver" }] },
+    /requires a review/,
+  ],
   ["gitlab", "no file of code owners", { "/protected_branches": owners }, null],
   ["gitlab", "maintainers only", { ...asDeveloper, ...guarded({ developers_can_merge: false }) }, /may not merge/],
   ["gitea", "required checks", guarded(pattern), null],

@@ -1,29 +1,22 @@
 // Reads the answers that several hosts give in the same form.
 
 import { posix } from "node:path";
-import { type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { CommitInfo } from "../../../core/ports/git.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
-import { type Block, isObjectId, type TreeEntry } from "./host.ts";
+import type { Block, TreeEntry } from "./host.ts";
+import type { Commit } from "./schemas.ts";
 
-/** A commit of GitHub or Gitea, from a list or from the Git database. */
-export function toCommitInfo(commit: Json | undefined): CommitInfo {
-  return {
-    id: textAt(commit, "sha"),
-    parents: listAt(commit, "parents").map((parent) => textAt(parent, "sha")),
-    message: textAt(commit, "commit", "message") || textAt(commit, "message"),
-    author: textAt(commit, "commit", "author", "name") || textAt(commit, "author", "name"),
-  };
+/** A commit of GitHub or Gitea. */
+export function toCommitInfo({ sha, parents, message, author }: Commit): CommitInfo {
+  return { id: sha, parents: parents.map((parent) => parent.sha), message, author: author?.name ?? "unknown" };
 }
 
-export const validCommitOrNull = (commit: CommitInfo): CommitInfo | null => (isObjectId(commit.id) ? commit : null);
-
-export function toTreeEntry(folder: TreeEntry, entry: Json): TreeEntry {
-  const name = textAt(entry, "name") || textAt(entry, "path");
+/** The entry's `path` is its name in the folder. */
+export function toTreeEntry(folder: TreeEntry, entry: Readonly<Record<"path" | "mode" | "sha", string>>): TreeEntry {
   return {
-    path: folder.path === "" ? name : `${folder.path}/${name}`,
-    mode: textAt(entry, "mode").padStart(6, "0"),
-    id: textAt(entry, "sha") || textAt(entry, "id"),
+    path: folder.path === "" ? entry.path : `${folder.path}/${entry.path}`,
+    mode: entry.mode.padStart(6, "0"),
+    id: entry.sha,
   };
 }
 

@@ -1,14 +1,16 @@
 // Makes the API calls for one repository.
 // A failed read is thrown as `Refused`, and `catchRefusal` turns it back into a value.
 
-import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
+import { at, type Json } from "../../../core/json/json.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
 import type { HostAnswer } from "../../../core/ports/git.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { serverErrorMessage } from "../../https/error-message.ts";
 import type { JsonAnswer, JsonApi, JsonRequest } from "../../https/json.ts";
+import { notUnderstood, parseAnswer, parseOrRefuse, type Schema } from "../answer-schema.ts";
 import type { Credential } from "../github-app.ts";
 import { type Polling, sendPoll } from "./polling.ts";
+import * as schemas from "./schemas.ts";
 import type { HostedSettings } from "./settings.ts";
 
 export class Refused extends Error {
@@ -49,11 +51,14 @@ export interface PagingOptions {
   readonly maxPages?: number;
 }
 
-interface Write<T> extends Pick<JsonRequest, "method" | "path" | "body"> {
+interface Write extends Pick<JsonRequest, "method" | "path" | "body"> {
   /** Matches "STATUS MESSAGE" responses that mean that the state is not as the caller expected. */
   readonly moved?: RegExp;
+}
+
+interface WriteWithValue<Answer, T> extends Write {
   /** Returns null if the answer does not show that the write was done. */
-  readonly value: (body: Json) => T | null;
+  readonly value: (answer: Answer) => T | null;
 }
 
 /** A comparison comes with its diffs, and a blob as Base64. */
@@ -94,35 +99,33 @@ export class Calls {
   }
 
   /** Returns null for a 404. */
-  async find(path: string, query: Query = {}): Promise<Json | null> {
-    const answer = await this.send({ method: "GET", path, query });
-    if (answer.status === 404) return null;
-    if (answer.kind === "refused") throw new Refused(answer.refusal);
-    if (answer.kind === "unknown" || answer.body === null) throw this.notUnderstood();
-    return answer.body;
+  async find<T>(schema: Schema<T>, path: string, query: Query = {}): Promise<T | null> {
+    const body = await this.#get(path, query);
+    return body === null ? null : this.parse(schema, body);
   }
 
   /** Returns null also if the host hides it from the bot's role, or has it only in another edition. */
-  async findIfAllowed(path: string, query: Query = {}): Promise<Json | null> {
+  async findIfAllowed<T>(schema: Schema<T>, path: string, query: Query = {}): Promise<T | null> {
     const answer = await this.send({ method: "GET", path, query });
     if (answer.kind === "refused" && answer.refusal.code === "target-unreachable") throw new Refused(answer.refusal);
-    return answer.kind === "answer" && answer.status !== 404 ? answer.body : null;
+    if (answer.kind !== "answer" || answer.status === 404 || answer.body === null) return null;
+    return this.parse(schema, answer.body);
   }
 
-  async read(path: string, query: Query = {}): Promise<Json> {
-    const found = await this.find(path, query);
+  async read<T>(schema: Schema<T>, path: string, query: Query = {}): Promise<T> {
+    const found = await this.find(schema, path, query);
     if (found === null) throw this.#missing(path);
     return found;
   }
 
   /** Yields the items of all pages. A list that is longer is refused, unless `maxPages` cuts it. */
-  async *each(path: string, { key, query, maxPages }: PagingOptions = {}): AsyncGenerator<Json> {
+  async *each<T>(list: Schema<readonly T[]>, path: string, paging: PagingOptions = {}): AsyncGenerator<T> {
+    const { key, query, maxPages } = paging;
     for (let page = 1; page <= (maxPages ?? 100); page += 1) {
-      const found = await this.read(path, { ...query, ...this.#pageSize, page: String(page) });
-      // Gitea writes an empty list as null. Anything else that is no list must not count as "no checks".
-      const list = key === undefined ? found : at(found, key);
-      if (list !== null && !Array.isArray(list)) throw this.notUnderstood();
-      const items = listAt(list);
+      const body = await this.#get(path, { ...query, ...this.#pageSize, page: String(page) });
+      if (body === null) throw this.#missing(path);
+
+      const items = await this.parse(list, body, key === undefined ? [] : [key]);
       yield* items;
       // Gitea's admin can lower the size of a page, so only an empty one is surely the last.
       if (items.length < Number(this.#pageSize.per_page ?? 1)) return;
@@ -130,14 +133,27 @@ export class Calls {
     if (maxPages === undefined) throw new Refused(this.api.message(`${path} of ${this.name} is too long to read`));
   }
 
-  async all(path: string, pagingOptions?: PagingOptions): Promise<readonly Json[]> {
-    const all: Json[] = [];
-    for await (const item of this.each(path, pagingOptions)) all.push(item);
+  async all<T>(list: Schema<readonly T[]>, path: string, paging?: PagingOptions): Promise<readonly T[]> {
+    const all: T[] = [];
+    for await (const item of this.each(list, path, paging)) all.push(item);
     return all;
   }
 
+  async parse<T>(schema: Schema<T>, body: Json, from: readonly string[] = []): Promise<T> {
+    const parsed = await parseOrRefuse(this.api, schema, body, from);
+    if (isRefusal(parsed)) throw new Refused(parsed);
+    return parsed;
+  }
+
+  /** Returns null for a repository without branches. */
+  async defaultBranch(): Promise<string | null> {
+    return (await this.read(schemas.defaultBranch, "")).default_branch;
+  }
+
+  /** Content that the host leaves out gives no bytes, which the check against the blob's id refuses. */
   async base64(path: string): Promise<Buffer> {
-    return Buffer.from(textAt(await this.read(path), "content"), "base64");
+    const { content } = await this.read(schemas.blob, path);
+    return content === null ? Buffer.alloc(0) : Buffer.from(content, "base64");
   }
 
   /** One redirect is followed. Only the configured server gets the credential. */
@@ -156,18 +172,16 @@ export class Calls {
     return response.bytes;
   }
 
-  /** Never retries. */
-  async write<T>({ moved, value, ...request }: Write<T>): Promise<HostAnswer<T>> {
+  /** Never retries. Gives the body of the answer unread, so a status of success is enough for `done`. */
+  async write({ moved, ...request }: Write): Promise<HostAnswer<Json>> {
     const answer = await this.send(request);
-    const unknown = (why: string) => ({ kind: "unknown", message: `${this.api.system}: ${why}` }) as const;
     if (answer.kind === "unknown") return { kind: "unknown", message: answer.says };
     if (answer.kind === "answer") {
       if (answer.status === 404) return { kind: "refused", refusal: this.#missing(request.path).refusal };
-      const result = value(answer.body);
-      return result === null ? unknown("its answer is not understood") : { kind: "done", value: result };
+      return { kind: "done", value: answer.body };
     }
     // GitLab answers 400 when its storage timed out, which may have done the work.
-    if (/deadline exceeded/i.test(answer.says ?? "")) return unknown("it timed out");
+    if (/deadline exceeded/i.test(answer.says ?? "")) return this.unknown("it timed out");
     // GitHub says only "Validation Failed", and gives the reason in a list.
     const detail = serverErrorMessage(at(tryJson(answer.text ?? ""), "errors", 0) ?? null, "");
     if (moved?.test(`${answer.status} ${answer.says} ${detail}`))
@@ -175,8 +189,34 @@ export class Calls {
     return { kind: "refused", refusal: detail === "" ? answer.refusal : this.api.message(detail) };
   }
 
+  /** The host may have done a write whose answer does not fit, so its outcome is unknown, and never refused. */
+  async writeAndRead<Answer, T>(schema: Schema<Answer>, write: WriteWithValue<Answer, T>): Promise<HostAnswer<T>> {
+    const { value, ...request } = write;
+    const answer = await this.write(request);
+    if (answer.kind !== "done") return answer;
+
+    const parsed = await parseAnswer(schema, answer.value);
+    if (parsed.kind === "mismatch") return this.unknown(parsed.why);
+
+    const result = value(parsed.value);
+    return result === null ? this.unknown(notUnderstood) : { kind: "done", value: result };
+  }
+
+  unknown(why: string): HostAnswer<never> {
+    return { kind: "unknown", message: `${this.api.system}: ${why}` };
+  }
+
   notUnderstood(): Refused {
     return new Refused(this.api.notUnderstood());
+  }
+
+  /** Returns null for a 404. */
+  async #get(path: string, query: Query): Promise<Json | null> {
+    const answer = await this.send({ method: "GET", path, query });
+    if (answer.status === 404) return null;
+    if (answer.kind === "refused") throw new Refused(answer.refusal);
+    if (answer.kind === "unknown" || answer.body === null) throw this.notUnderstood();
+    return answer.body;
   }
 
   #missing(path: string): Refused {

@@ -13,6 +13,7 @@ import type {
 } from "../../../core/ports/git.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import type { Calls } from "./calls.ts";
+import { objectIdPattern } from "./schemas.ts";
 
 export interface TreeEntry {
   /** From the repository's root, whose own path is "". */
@@ -24,7 +25,7 @@ export interface TreeEntry {
 
 export const modes = { file: "100644", program: "100755", link: "120000", folder: "040000", submodule: "160000" };
 
-export const isObjectId = (text: string): boolean => /^([0-9a-f]{40}|[0-9a-f]{64})$/.test(text);
+export const isObjectId = (text: string): boolean => objectIdPattern.test(text);
 
 /** The part of git-check-ref-format that keeps a name from meaning another path of the API, or another revision. */
 export const isBranchName = (name: string): boolean => !/(^|\/)(\.|\/|$)|\.\.|@\{|[\s~^:?*[\\]/.test(name);
@@ -38,8 +39,11 @@ export type Block = Pick<PullRequest, "blockedBy" | "statusText" | "queue">;
 
 interface CheckedUpdate extends Omit<BranchUpdate, "files">, Pick<CheckedCommit, "files"> {}
 
-export interface HostedPullRequest extends Omit<PullRequest, keyof Block> {
+export interface PullRequestFields extends Omit<PullRequest, keyof Block> {
   readonly createdAtMs: number;
+}
+
+export interface HostedPullRequest extends PullRequestFields {
   /** Asks the host what blocks the merge. */
   block(): Promise<Block>;
 }
@@ -66,7 +70,7 @@ export interface Host {
   obstacles(branch: string, preview: CommitPreview | undefined): Promise<readonly Obstacle[]>;
   commit(commit: CheckedCommit): Promise<HostAnswer<CommitInfo>>;
   deleteBranch(branch: string): Promise<HostAnswer<unknown>>;
-  openPullRequest(pullRequest: NewPullRequest): Promise<HostAnswer<HostedPullRequest>>;
+  openPullRequest(pullRequest: NewPullRequest): Promise<HostAnswer<PullRequestFields>>;
   /** Returns the pull request's number. */
   findPullRequest(branch: string): Promise<number | null>;
   pullRequest(number: number): Promise<HostedPullRequest>;

@@ -1,17 +1,17 @@
 // Reads a pull request in GitHub's format, which Gitea and Forgejo use too.
-import { at, type Json, numberAt, textAt } from "../../../core/json/json.ts";
-import type { HostedPullRequest } from "./host.ts";
+import type { PullRequestFields } from "./host.ts";
+import type { PullRequest } from "./schemas.ts";
 
-export function pullRequestFields(pull: Json): Omit<HostedPullRequest, "block"> {
-  const isMerged = at(pull, "merged") === true;
+export function pullRequestFields(pull: PullRequest): PullRequestFields {
+  const unmergedState = pull.state === "open" ? "open" : "closed";
   return {
-    number: numberAt(pull, 0, "number"),
-    url: textAt(pull, "html_url"),
-    state: isMerged ? "merged" : textAt(pull, "state") === "open" ? "open" : "closed",
-    head: textAt(pull, "head", "sha"),
-    base: textAt(pull, "base", "ref"),
+    number: pull.number,
+    url: pull.html_url,
+    state: pull.merged ? "merged" : unmergedState,
+    head: pull.head.sha,
+    base: pull.base.ref,
     // Before the merge, this is a trial merge.
-    mergedAs: (isMerged && textAt(pull, "merge_commit_sha")) || null,
-    createdAtMs: Date.parse(textAt(pull, "created_at")),
+    mergedAs: (pull.merged && pull.merge_commit_sha) || null,
+    createdAtMs: pull.created_at,
   };
 }

@@ -1,6 +1,5 @@
 // Builds the port of a repository from its host. The rules that hold for every host are here, in `writes.ts` and `merges.ts`.
 
-import { textAt } from "../../../core/json/json.ts";
 import type { CommitPreview, GitRepository, Poller } from "../../../core/ports/git.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
@@ -9,7 +8,7 @@ import type { Credential } from "../github-app.ts";
 import { type Connection, catchRefusal } from "./calls.ts";
 import { cloneUrls, isSameUrl } from "./clone-url.ts";
 import { readText, rootEntry } from "./files.ts";
-import { type Host, isBranchName, isObjectId } from "./host.ts";
+import { type Host, isBranchName } from "./host.ts";
 import type { HostedSettings, HostSettings } from "./settings.ts";
 import { treeCache } from "./tree-cache.ts";
 import { closePullRequest, commit, deleteBranch, openPullRequest, toHostAnswer, withBlock } from "./writes.ts";
@@ -52,6 +51,19 @@ export function openServer(
   };
 }
 
+async function readHead(host: Host, name: string): Promise<{ branch: string; commit: string } | null> {
+  const isDefault = name === "" || name === "HEAD";
+  const branch = isDefault ? await host.calls.defaultBranch() : name.replace(/^refs\/heads\//, "");
+  if (branch === null) return null;
+
+  const id = isBranchName(branch) ? await host.branchHead(branch) : null;
+  if (id !== null) return { branch, commit: id };
+
+  // A repository that is hidden from the credential answers 404 too, and that is not a missing branch.
+  await host.calls.defaultBranch();
+  return null;
+}
+
 function createRepository(
   settings: HostedSettings,
   openHost: (deadlineMs?: number, poller?: Poller) => Host,
@@ -67,18 +79,7 @@ function createRepository(
     settings,
     matches: (url) => urls.some((knownUrl) => isSameUrl(knownUrl, url)),
     commitUrl: (id) => `${page}${host.commitPath}${id}`,
-    head: (name) =>
-      catchRefusal(async () => {
-        const isDefault = name === "" || name === "HEAD";
-        const branch = isDefault
-          ? textAt(await host.calls.read(""), "default_branch")
-          : name.replace(/^refs\/heads\//, "");
-        const id = isBranchName(branch) ? await host.branchHead(branch) : null;
-        if (id !== null && !isObjectId(id)) throw host.calls.notUnderstood();
-        // A repository that is hidden from the credential answers 404 too, and that is not a missing branch.
-        if (id === null) await host.calls.read("");
-        return id === null ? null : { branch, commit: id };
-      }),
+    head: (name) => catchRefusal(() => readHead(host, name)),
     withTree: (id, use) =>
       catchRefusal(async () => {
         const { writeTree } = await import("./write-tree.ts");

@@ -1,6 +1,5 @@
 // Checks what must hold before a write, on any host. The bot checks protections itself: its credential may be exempt.
 
-import { textAt } from "../../../core/json/json.ts";
 import type { CommitInfo, HostAnswer, NewCommit, NewPullRequest, PullRequest } from "../../../core/ports/git.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { unblocked } from "./answers.ts";
@@ -26,7 +25,7 @@ export function requireBranch({ name, branches }: HostedSettings, branch: string
 
 /** Whether the branch was certainly not created by the bot. */
 export async function isForeignBranch(host: Host, { branches }: HostedSettings, branch: string): Promise<boolean> {
-  return branches.includes(branch) || branch === textAt(await host.calls.read(""), "default_branch");
+  return branches.includes(branch) || branch === (await host.calls.defaultBranch());
 }
 
 export async function checkFiles(
@@ -96,7 +95,7 @@ export async function openPullRequest(
   requireBranch(settings, request.base);
   const answer = await host.openPullRequest(request);
   if (answer.kind !== "done") return answer;
-  const { createdAtMs: _, block: __, ...pull } = answer.value;
+  const { createdAtMs: _, ...pull } = answer.value;
   return { kind: "done", value: { ...pull, ...notStarted } };
 }
 
