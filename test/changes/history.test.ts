@@ -48,6 +48,8 @@ const scaleDatabase = (id, second, effect) => ({
   object: { ...web, name: "db" },
   effect,
 });
+const scaleUp = (second) => ({ ...byBot("more", second, "spec.replicas"), effect: "at-once", addsReplicas: true });
+const lateCrash = harm(400, { podAt: ms(1) });
 const noImage = harm(5, { isImage: true });
 const lasting = harm(50, { seenAt: ms(300) });
 
@@ -99,6 +101,17 @@ for (const [name, others, onset, expected] of [
     [outside("kubectl", -57), byBot("release", 0, image, { lastPodAt: ms(-56) })],
     harm(35, { kind: "errors", by: ms(110) }),
     "kubectl release",
+  ],
+  ["more replicas that ran well, before pods that fail late", [scaleUp(-130)], lateCrash, "release"],
+  ["more replicas that had hardly run", [scaleUp(-30)], lateCrash, "more release"],
+  ["more replicas that had not all started", [{ ...scaleUp(-130), endedAt: ms(5) }], lateCrash, "more release"],
+  ["more replicas, where older pods fail too", [scaleUp(-130)], harm(400, { podAt: ms(-130) }), "more"],
+  ["more replicas before late errors", [scaleUp(-130)], harm(400, { kind: "errors" }), "more release"],
+  [
+    "more replicas with which the workload was in trouble",
+    [scaleUp(-130), byBot("release", 0, image, { wasWell: false })],
+    lateCrash,
+    "more release",
   ],
   ["a write that does no harm", [scaleDatabase("more", 5, "none")], harm(20), "release"],
   [

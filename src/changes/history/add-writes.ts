@@ -39,6 +39,7 @@ function isSameWrite(a: Write, b: Write): boolean {
 const joinReports = (known: Write, next: Write): Write => ({
   ...known,
   ...(next.left && { left: next.left }),
+  ...(next.addsReplicas && { addsReplicas: true }),
   fields: [...new Set([...known.fields, ...next.fields])],
   effect: known.effect === "none" || next.effect === "template" ? next.effect : known.effect,
 });

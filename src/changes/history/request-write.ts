@@ -34,6 +34,7 @@ export function toWrite(request: Request, object: Locator, known?: Write): Write
     object: toChangedObject(change.object),
     fields: progress === "written" ? fields : [],
     effect: findEffect(change, fields, checked),
+    ...(isScaleUp(change, fields) && { addsReplicas: true }),
     ...(spec && progress === "written" && { left: { spec, ...(replicas !== undefined && { replicas }) } }),
     request: summarize(request, checked, own),
   };
@@ -79,6 +80,11 @@ function fieldNames(change: PreviewedChange): readonly string[] {
     (length) => new Set(paths.map((path) => fieldName(path.slice(0, length)))).size <= maxFields,
   );
   return [...new Set(paths.map((path) => fieldName(path.slice(0, depth ?? 1))))];
+}
+
+function isScaleUp({ before, after }: PreviewedChange, fields: readonly string[]): boolean {
+  if (fields.join() !== "spec.replicas") return false;
+  return numberAt(after, 0, "spec", "replicas") > numberAt(before, 0, "spec", "replicas");
 }
 
 export const isReadAtStart = (kind: string): boolean => ["ConfigMap", "Secret", "NetworkPolicy"].includes(kind);

@@ -69,11 +69,12 @@ function restoresGoodState({ at, request, fields, effect }: Write, earlier: read
   );
 }
 
-/** The workload ran well with the write for twice as long as the later one's pods took to fail. */
+/** The workload ran well with the write, as a rule for twice as long as the later one's pods took to fail. */
 function ranWellUntil(write: Write, later: Write, harm: HarmOnset): boolean {
   if (later.effect !== "template" || later.at <= write.at || later.request?.wasWell === false) return false;
   if (write.endedAt === null || write.endedAt > Math.min(later.at, harm.from + roundingMs)) return false;
   if (isFirstTriedBy(write, later)) return false;
+  if (isSettledScaleUp(write, later) && harm.podAt !== undefined) return true;
   // Metrics give only a range for the first errors. Its end is the one that clears least.
   const failedAt = harm.kind === "errors" ? harm.by : harm.from;
   const delayMs = failedAt - (harm.podAt ?? Math.min(later.endedAt ?? harm.from, later.at + takeOverMs));
@@ -81,6 +82,14 @@ function ranWellUntil(write: Write, later: Write, harm: HarmOnset): boolean {
     write.request?.isDone === true && (write.effect === "template" || isSameObject(write.object, later.object));
   const hasArrived = isRolledOut || write.at < (later.request?.lastPodAt ?? 0) + roundingMs;
   return later.at - write.at >= Math.max(2 * delayMs, hasArrived ? 0 : arrivalMs);
+}
+
+/**
+ * More replicas change nothing in a pod, so the time that a later template's pods take to fail says nothing about them.
+ * What they can exhaust, such as a database's connections, shows once they run.
+ */
+function isSettledScaleUp({ addsReplicas, effect, at }: Write, later: Write): boolean {
+  return addsReplicas === true && effect === "at-once" && later.at - at >= settleMs;
 }
 
 /** No pod has the write any more, and the harm goes on. */

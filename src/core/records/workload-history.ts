@@ -43,6 +43,8 @@ export interface Write {
    * does. `at-once`: as a scale does. `none`: it can do no harm, as a pause.
    */
   readonly effect: "template" | "at-start" | "at-once" | "none";
+  /** It is known to have raised the number of replicas. */
+  readonly addsReplicas?: true;
   /** The workload as the write left it. A difference from this shows a write that no watch has reported. */
   readonly left?: { readonly spec: Digest; readonly replicas?: number };
   /** Absent for a write from outside. */

@@ -51,11 +51,15 @@ export function watchedWrites(
         details.find((detail) => isSameObject(detail, change) && Math.abs(detail.at - one.at) <= sameEventMs)?.by ??
         null,
       fields: change.what === "scaled" ? ["spec.replicas"] : exactFields(one),
+      ...(change.what === "scaled" && isScaleUp(one) && { addsReplicas: true }),
       // An `apply` shares its manager with people, whose manifests may carry a copied mark.
       ...(change.by === fieldManager && change.request !== null && { markedBy: change.request }),
     }));
   });
 }
+
+/** Repeated scalings are logged as one, from the first number to the last, which hides the direction of each. */
+const isScaleUp = ({ times, from, to }: RecentChange): boolean => times === 1 && Number(to) > Number(from);
 
 /** The log names the parent of a removed field, whose other fields were not written. So only these ends count. */
 const exactFields = ({ write }: RecentChange): readonly string[] =>
@@ -77,14 +81,14 @@ function otherEffect(
   workload: ChangedObject,
   related: readonly ChangedObject[],
 ): Write["effect"] | null {
-  const { what, kind, by, from, to } = change;
+  const { what, kind, by, to } = change;
   if (what === "created" || what === "paused" || (what === "scaled" && isAutoscalerManager(by))) return null;
   const isSwitchedOff = workloadKinds.includes(kind) && (what === "deleted" || (what === "scaled" && to === "0"));
   // An address may be in a Secret or in the program, so a neighbour that is switched off counts without one.
   if (!related.some((object) => isSameObject(object, change)))
     return isSwitchedOff && change.namespace === workload.namespace ? "at-once" : null;
   if (isSwitchedOff || isReadAtStart(kind)) return "at-start";
-  return what === "scaled" && change.times === 1 && Number(to) > Number(from) ? "none" : "at-once";
+  return what === "scaled" && isScaleUp(change) ? "none" : "at-once";
 }
 
 /** An object that is created this soon after its workload, or before it, was installed with it. */

@@ -8,6 +8,7 @@ const failsFrom =
     failing(at >= second ? share : 0);
 const variable = (at: number) => ({ at, kind: "Deployment", name: "web", what: "template" });
 const settings = (at: number) => ({ at, kind: "ConfigMap", name: "settings", what: "changed" });
+const scaled = (at: number, from: string, to: string) => ({ ...variable(at), what: "scaled", from, to });
 const undone = { isBad: true, ends: "undone", says: /^Worse/ } as const;
 const named = { ends: "told", says: /^Needs a look: .*, but another change may be the cause/ } as const;
 
@@ -46,6 +47,18 @@ export const together: readonly Story[] = [
     ...undone,
   },
   { name: "errors, minutes after a variable that ran well", metrics: badRelease, writes: [variable(-200)], ...undone },
+  {
+    name: "crashes after 90 s, minutes after more replicas that ran well",
+    fresh: () => ({ runs: always(90) }),
+    writes: [scaled(-150, "1", "2")],
+    ...undone,
+  },
+  {
+    name: "crashes after 90 s, minutes after fewer replicas",
+    fresh: () => ({ runs: always(90) }),
+    writes: [scaled(-150, "6", "2")],
+    ...named,
+  },
   {
     name: "errors, beside an unrelated ConfigMap",
     metrics: badRelease,
