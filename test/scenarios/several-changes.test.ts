@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { selectorOf } from "../../demo/cluster/seed/workload.ts";
-import { dayMs } from "../../src/core/time/duration.ts";
+import { dayMs, minuteMs } from "../../src/core/time/duration.ts";
 import { pruneHistories } from "../../src/dispatch/history/prune.ts";
 import { requestIn, sendCommand } from "../support/chat.ts";
 import {
@@ -27,9 +27,10 @@ const atOnce = {
 };
 
 /** `web` mounts the ConfigMap `settings`, and calls `postgres` by the Service `db`. */
-async function arrive(t, { clockBehindMs = 0 } = {}) {
+async function arrive(t, { clockBehindMs = 0, window = "1m" } = {}) {
   const env = await startIncidentTestEnv(t, {
-    config: (text) => `${withIncidents({}, [atOnce])(text)}afterChange: { window: 1m }\n`,
+    clockBehindMs,
+    config: (text) => `${withIncidents({}, [atOnce])(text)}afterChange: { window: ${window} }\n`,
   });
   const { objects } = env.cluster;
   await env.stopBot();
@@ -50,7 +51,6 @@ async function arrive(t, { clockBehindMs = 0 } = {}) {
   const volumes = [{ name: "settings", configMap: { name: "settings" } }];
   objects.edit(shop("web"), { spec: { template: { spec: { containers: [{ ...container, ...uses }], volumes } } } });
   while (podsOf(env, "web").some((pod) => pod.spec.containers[0].env === undefined)) await pause();
-  env.clock.jump(-clockBehindMs);
   await env.start();
   const change = async (user, command) => {
     const id = requestIn(await sendCommand(env, user, command));
@@ -111,14 +111,34 @@ describe("several changes", { concurrency: 3 }, () => {
     assert.match(told, new RegExp(`Undo ${second}`));
   });
 
-  test("an apply of several objects offers the undo of the one that reaches the workload", async (t) => {
+  test("kubectl's write in the instant after the bot's apply is another change", async (t) => {
     const { env, release } = await arrive(t);
+    await release();
+    const { objects } = env.cluster;
+    const stopListening = objects.onChange(({ data }) => {
+      if (data?.MODE !== "slow") return;
+      stopListening();
+      setImmediate(() => objects.edit({ ...shop("settings"), kind: "ConfigMap" }, { data: { POOL: "0" } }, "kubectl"));
+    });
+    await applyAs(env, eve, [manifest("ConfigMap", "settings", "slow")]);
+    crashOnePod(env, "web");
+
+    await waitForPost(env, "#general", /Trouble after.*Possible causes/);
+    assert.match(await sendCommand(env, ana, "diagnose shop/web"), /ConfigMap settings in shop was changed/);
+  });
+
+  test("an apply of several objects offers the undo of the one that reaches the workload, though the cluster's clock was minutes ahead", async (t) => {
+    const clockBehindMs = 3 * minuteMs;
+    const { env, release } = await arrive(t, { clockBehindMs, window: "10m" });
     await release();
     await applyAs(env, eve, [manifest("ConfigMap", "other", "new"), manifest("ConfigMap", "settings", "broken")]);
     await env.stopBot();
+    env.clock.jump(clockBehindMs);
+    env.cluster.objects.backdate({ ...shop("settings"), kind: "ConfigMap" }, Date.now() - dayMs);
     crashOnePod(env, "web");
     await env.start();
     const told = await waitForPost(env, "#general", /Trouble after.*Undo a part of/);
+    assert.doesNotMatch(lineOf(told), /not shown here|was changed/);
     const [label] = /Undo a part of r-\w{7}/.exec(lineOf(told));
     const answer = await waitForEphemeral(env, eve, /!patch /, () => pressLabel(env, eve, told, label));
     await sendCommand(env, eve, /!(patch .*)/.exec(lineOf(answer))[1]);

@@ -36,11 +36,12 @@ export function withIncidents(incidents: object = {}, rules: readonly object[] =
 /** With a running bot. `start` starts it again after `stopBot`. */
 export async function startIncidentTestEnv(
   t: Teardown,
-  options: TestEnvOptions & { named?: Record<string, string> } = {},
+  options: TestEnvOptions & { named?: Record<string, string>; clockBehindMs?: number } = {},
 ) {
   const testEnv = await startTestEnv(t, { config: withIncidents(), ...options });
   grantAccountRights(testEnv);
   const clock = new JumpClock();
+  if (options.clockBehindMs) clock.jump(-options.clockBehindMs);
   const { botToken, appToken, apiUrl } = testEnv.slack;
   const named = (name: string) => ({ WEBHOOK_TOKEN: webhookToken, ...options.named })[name];
   const secrets = { botToken, appToken, apiUrl, signingSecret: null, named, databaseUrl: testEnv.databaseUrl };

@@ -6,6 +6,7 @@ import { dayMs } from "../../core/time/duration.ts";
 import { applyManager } from "../../kubernetes/field-managers.ts";
 import { isControllerManager, isHelmManager } from "../../kubernetes/manager-names.ts";
 import { isSameObject } from "./fields.ts";
+import { matchReceipts, shareStamp } from "./receipts.ts";
 import { roundingMs } from "./suspects.ts";
 
 export const maxWrites = 100;
@@ -33,13 +34,19 @@ function isSameWrite(a: Write, b: Write): boolean {
   if (a.request !== undefined || b.request !== undefined) return a.request?.id === b.request?.id;
   const isSameWriter =
     a.manager === b.manager || (a.manager === undefined && typeof b.manager === "string" && b.manager !== fieldManager);
-  return isSameObject(a.object, b.object) && isSameWriter && Math.abs(a.at - b.at) <= roundingMs;
+  return (
+    isSameObject(a.object, b.object) && isSameWriter && Math.abs(a.at - b.at) <= roundingMs && !differByStamps(a, b)
+  );
 }
+
+const differByStamps = ({ stamps: a = [] }: Write, { stamps: b = [] }: Write): boolean =>
+  a.length > 0 && b.length > 0 && !shareStamp(a, b);
 
 const joinReports = (known: Write, next: Write): Write => ({
   ...known,
   ...(next.left && { left: next.left }),
   ...(next.addsReplicas && { addsReplicas: true }),
+  ...(next.stamps && { stamps: [...new Set([...(known.stamps ?? []), ...next.stamps])] }),
   fields: [...new Set([...known.fields, ...next.fields])],
   effect: known.effect === "none" || next.effect === "template" ? next.effect : known.effect,
 });
@@ -53,16 +60,22 @@ function withoutOwnWrites(writes: readonly Write[]): readonly Write[] {
     const isFirst = (report: Write): boolean =>
       reports.find(({ object }) => isSameObject(object, report.object)) === report;
     const isExact = write.left !== undefined && write.request?.isIndirect === false;
-    for (const report of reports) if (report.manager === fieldManager || isExact || isFirst(report)) own.add(report);
+    const isSure = (report: Write): boolean =>
+      report.manager === fieldManager || matchReceipts(report, write) === "own";
+    for (const report of reports) if (isSure(report) || isExact || isFirst(report)) own.add(report);
   }
   return writes.filter((write) => !own.has(write));
 }
 
-function mayBePartOf({ at, manager, object, markedBy }: Write, write: Write): boolean {
+function mayBePartOf(report: Write, write: Write): boolean {
+  const { at, manager, object, markedBy } = report;
+  const match = matchReceipts(report, write);
   // Times can't always tell: a watch may report late, and after a restart the time is by the cluster's clock.
-  if (markedBy !== undefined && markedBy === write.request?.id) return true;
+  if (match === "own" || (markedBy !== undefined && markedBy === write.request?.id)) return true;
+
   if (manager === undefined || at < write.at - roundingMs || at > (write.endedAt ?? at) + roundingMs) return false;
   if (write.request?.names?.includes(object.name) === false) return false;
-  if (manager === fieldManager || manager === null || (manager === applyManager && write.request?.isApply)) return true;
+  if (manager === fieldManager) return true;
+  if (manager === null || (manager === applyManager && write.request?.isApply)) return match === "unknown";
   return write.request?.isIndirect === true && (isControllerManager(manager) || isHelmManager(manager));
 }

@@ -12,6 +12,7 @@ import { editsBetween } from "../../kubernetes/edits.ts";
 import { applyManager } from "../../kubernetes/field-managers.ts";
 import { changedFields } from "../undo-fields.ts";
 import { fieldName, isWithin, toChangedObject } from "./fields.ts";
+import { listReceipts } from "./receipts.ts";
 
 /** Beyond this number, the fields count as their common part, such as `spec.template`. */
 const maxFields = 30;
@@ -105,8 +106,10 @@ function summarize(request: Request, checked?: CheckedWorkload, own?: PreviewedC
   const changes = allObjectChanges(plan.changes);
   const names = [...new Set([...changes, ...(afterChange?.workloads ?? [])].map(({ object }) => object.name))];
   const isListed = names.length <= maxFields && changes.every(({ deploys }) => deploys === undefined);
+  const receipts = listReceipts(request);
   return {
     id,
+    ...(receipts.length > 0 && { receipts }),
     ...(isListed && { names }),
     ...(changes.some(({ call }) => call.query.fieldManager === applyManager) && { isApply: true }),
     isDone: state === "done",

@@ -15,7 +15,13 @@ export interface WriteOptions {
 
 export type WriteOutcome =
   /** `stored` is the object that the server returned, or null for a finished deletion. */
-  | { readonly kind: "written"; readonly stored: KubeObject | null; readonly auditId: string | null }
+  | {
+      readonly kind: "written";
+      readonly stored: KubeObject | null;
+      readonly auditId: string | null;
+      /** The resourceVersion that an apply left when it took over fields, right before its call. */
+      readonly takeoverVersion?: string;
+    }
   /** The guard failed: somebody wrote in between. Nothing was written. */
   | { readonly kind: "stale"; readonly says: string }
   | { readonly kind: "refused"; readonly refusal: Refusal }

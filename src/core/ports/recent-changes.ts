@@ -50,6 +50,9 @@ export interface RecentChange extends ChangedObject {
   readonly by: string | null;
   /** The bot's own request, where the object names it. */
   readonly request: string | null;
+  /** What identifies the last write, and the first of several. See `kubernetes/write-stamps.ts`. */
+  readonly stamps?: readonly string[];
+  readonly firstStamps?: readonly string[];
   /** Only in the answer to a query for `writes`. */
   readonly write?: WriteDetails;
 }

@@ -53,6 +53,16 @@ export interface Write {
   readonly manager?: string | null;
   /** The request that the object named after a write by the bot's own field manager. */
   readonly markedBy?: string;
+  /** What identifies a reported write, if anything does. See `kubernetes/write-stamps.ts`. */
+  readonly stamps?: readonly string[];
+}
+
+/** What the API server returned for a request's write to one object. */
+export interface Receipt {
+  readonly object: ChangedObject;
+  readonly stamps: readonly string[];
+  /** They cover each call that the request sent to the object. That is known of an `apply` that was answered. */
+  readonly isComplete: boolean;
 }
 
 export interface WriteRequest {
@@ -62,6 +72,7 @@ export interface WriteRequest {
   readonly isIndirect: boolean;
   /** It writes under the field manager of kubectl. */
   readonly isApply?: true;
+  readonly receipts?: readonly Receipt[];
   /** The names of the objects that it reaches. Absent if they are many or not known, as for a sync. */
   readonly names?: readonly string[];
   /** Its return was still owed when it was last read. */

@@ -226,7 +226,7 @@ async function recordResult(
     });
     return isRefusal(step) ? lostOrHalted(step) : { kind: "stepped", request: step };
   }
-  const { resourceVersion, auditId } = result;
+  const { resourceVersion, auditId, stamps } = result;
   if (result.kind === "written") {
     const text = isEviction(task.change.call) ? "Evicted." : writtenAsApproved;
     const isLast = task.index === request.plan.changes.length - 1 && !needsFinishing(task.change);
@@ -236,6 +236,7 @@ async function recordResult(
       says: text,
       resourceVersion,
       auditId,
+      stamps,
     });
     if (isRefusal(step)) return lostOrHalted(step);
     await finishChange(execution, request, task);
@@ -247,6 +248,7 @@ async function recordResult(
     says: message,
     resourceVersion,
     auditId,
+    stamps,
   });
   return isRefusal(step) ? lostOrHalted(step) : { kind: "stopped", outcome: "failed", message };
 }

@@ -10,6 +10,7 @@ import type { Cluster } from "../../core/ports/clusters.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { foundStamps } from "../../kubernetes/write-stamps.ts";
 import { clusterConfig } from "../cluster-config.ts";
 import type { ApplyOutcome, ChangeStep, EarlyOutcome, ExecutionContext } from "../handling.ts";
 import { leaseMs, writeDeadlineMs } from "./context.ts";
@@ -139,6 +140,7 @@ async function confirmDone(
   const step = await recordChangeStep(execution, request, task, {
     state: "found-done",
     says: "Already done when checked.",
+    stamps: foundStamps(live ?? {}, request.id),
   });
   if (isRefusal(step)) return lostOrHalted(step);
   await finishChange(execution, request, task);

@@ -14,16 +14,19 @@ import { withoutAllocated } from "../../kubernetes/allocated.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { withoutLastOperation } from "../../kubernetes/gitops/operation.ts";
 import { normalizeForChange } from "../../kubernetes/normalise.ts";
+import { returnedStamps } from "../../kubernetes/write-stamps.ts";
+
+/** What the API server's answer says about a write that it stored. */
+interface Stored {
+  readonly resourceVersion: string;
+  readonly auditId: string | null;
+  readonly stamps: readonly string[];
+}
 
 export type WriteResult =
-  | { readonly kind: "written"; readonly resourceVersion: string; readonly auditId: string | null }
+  | (Stored & { readonly kind: "written" })
   /** Stored, but not as approved: admission changed it, or somebody else wrote in between. */
-  | {
-      readonly kind: "changed";
-      readonly paths: readonly string[];
-      readonly resourceVersion: string;
-      readonly auditId: string | null;
-    }
+  | (Stored & { readonly kind: "changed"; readonly paths: readonly string[] })
   /** The guard failed; nothing was written. */
   | { readonly kind: "stale"; readonly says: string }
   /** The object to remove is already gone or terminating; nothing was sent. */
@@ -75,7 +78,9 @@ export async function writeChange(input: WriteInput): Promise<WriteResult> {
   if (outcome.kind !== "written") return outcome;
   const resourceVersion = textAt(outcome.stored ?? undefined, "metadata", "resourceVersion");
   const paths = unapprovedPaths(change, outcome.stored, input.unstablePaths);
-  const stored = { resourceVersion, auditId: outcome.auditId };
+  const stamps = [...returnedStamps(outcome.stored ?? {})];
+  if (outcome.takeoverVersion !== undefined) stamps.push(outcome.takeoverVersion);
+  const stored = { resourceVersion, auditId: outcome.auditId, stamps };
   return paths.length === 0 ? { kind: "written", ...stored } : { kind: "changed", paths, ...stored };
 }
 

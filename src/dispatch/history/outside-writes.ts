@@ -8,6 +8,7 @@ import type { ChangedObject, RecentChange } from "../../core/ports/recent-change
 import type { Write } from "../../core/records/workload-history.ts";
 import { isAutoscalerManager } from "../../kubernetes/autoscaled.ts";
 import { createdAt } from "../../kubernetes/revisions/last-write.ts";
+import { entryStamp } from "../../kubernetes/write-stamps.ts";
 import { managedWrites, secondsAt } from "../../kubernetes/writers.ts";
 import { nameOf, workloadKinds } from "./related.ts";
 
@@ -43,8 +44,10 @@ export function watchedWrites(
         one.at >= change.firstAt - sameEventMs &&
         one.at <= change.at,
     );
-    return [...single, { ...change, at: change.firstAt }, change].map((one) => ({
+    const first = change.times === 1 ? change : { ...change, at: change.firstAt, stamps: change.firstStamps ?? [] };
+    return [...single, first, change].map((one) => ({
       ...outsideWrite(change, one.at, effect),
+      stamps: one.stamps ?? [],
       // A manager's second write in one second shows only in the fields that it owns.
       manager:
         change.by ??
@@ -97,16 +100,21 @@ const installSeconds = 2;
 /** Each field manager has the time of its last write. */
 export function writesInMetadata(object: KubeObject, workload: KubeObject): readonly Write[] {
   const named = nameOf(object);
-  const entries = managedWrites(object).map((entry) => [secondsAt(entry, "time"), textAt(entry, "manager")] as const);
+  const entries = managedWrites(object).map((entry) => ({
+    seconds: secondsAt(entry, "time"),
+    manager: textAt(entry, "manager"),
+    stamps: [entryStamp(object, entry)],
+  }));
   // Pods can't start without their ConfigMap, and a new Service takes nothing away. A new policy may.
   const newest = Math.max(
     createdAt(workload) + installSeconds,
     named.kind === "NetworkPolicy" ? 0 : createdAt(object) + 1,
   );
-  return (entries.length > 0 ? entries : [[createdAt(object), null] as const])
-    .filter(([seconds]) => seconds > newest)
-    .map(([seconds, manager]) => ({
+  return (entries.length > 0 ? entries : [{ seconds: createdAt(object), manager: null, stamps: [] }])
+    .filter(({ seconds }) => seconds > newest)
+    .map(({ seconds, manager, stamps }) => ({
       ...outsideWrite(named, seconds * 1_000, isReadAtStart(named.kind) ? "at-start" : "at-once"),
       manager,
+      stamps,
     }));
 }

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { addHealth, type SeenHealth } from "../../changes/history/add-health.ts";
 import { addWrites } from "../../changes/history/add-writes.ts";
 import { isSameObject, toChangedObject } from "../../changes/history/fields.ts";
+import { matchReceipts } from "../../changes/history/receipts.ts";
 import { toWrite } from "../../changes/history/request-write.ts";
 import { roundingMs } from "../../changes/history/suspects.ts";
 import { fullName } from "../../core/kube/kube.ts";
@@ -56,9 +57,13 @@ export async function updateHistory(deps: Deps, seen: Observation): Promise<Upda
 
 const toRecord = ({ owed: _, ...record }: History): WorkloadRecord => record;
 
-/** A write that only a difference showed has the earliest possible time. */
-const mayReport = ({ at, manager }: Write, write: Write): boolean =>
-  at <= (write.endedAt ?? at) + roundingMs && (manager === undefined || at >= write.at - roundingMs);
+function mayReport(report: Write, write: Write): boolean {
+  if (matchReceipts(report, write) === "own") return true;
+
+  // A write that only a difference showed has the earliest possible time.
+  const { at, manager } = report;
+  return at <= (write.endedAt ?? at) + roundingMs && (manager === undefined || at >= write.at - roundingMs);
+}
 
 /** Finds the requests behind the writes to other objects. They reach this workload as those writes do. */
 async function findRequestWrites(

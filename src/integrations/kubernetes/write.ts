@@ -75,8 +75,11 @@ export async function write(
     if (!answer.mayHaveLanded) return { kind: "refused", refusal: unreachable(api.cluster, answer) };
     return { kind: "unknown", says: `Cluster ${api.cluster} did not answer the write (${answer.message}).` };
   }
-  if (answer.status >= 200 && answer.status < 300) return writtenOutcome(api, answer, shown);
-  return await failedWriteOutcome(api, call, { ...options, fresh }, answer);
+  if (answer.status < 200 || answer.status >= 300)
+    return await failedWriteOutcome(api, call, { ...options, fresh }, answer);
+  const outcome = writtenOutcome(api, answer, shown);
+  if (outcome.kind !== "written" || fresh === options.fresh) return outcome;
+  return { ...outcome, takeoverVersion: textAt(fresh, "metadata", "resourceVersion") };
 }
 
 function writtenOutcome(api: Api, answer: Answer, maskSecrets: MaskSecrets): WriteOutcome {

@@ -101,6 +101,8 @@ export interface StepRecord {
   readonly says: string;
   /** resourceVersion that the write returned. */
   readonly resourceVersion: string | null;
+  /** What identifies the write in the reports of watches. Earlier releases stored none. */
+  readonly stamps?: readonly string[];
   /** Audit-Id of the API server, to join its record with ours. */
   readonly auditId: string | null;
   /** The id that an outside system gave to what the step created. */

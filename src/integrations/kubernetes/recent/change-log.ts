@@ -111,4 +111,6 @@ const mergeChanges = (last: RecentChange, next: SingleChange): RecentChange => (
   ...(next.to === undefined ? {} : { to: next.to }),
   at: next.at,
   times: last.times + 1,
+  stamps: next.stamps ?? [],
+  firstStamps: (last.times === 1 ? last.stamps : last.firstStamps) ?? [],
 });

@@ -106,6 +106,7 @@ function parseChange(value: Json): readonly RecentChange[] {
   const at = numberAt(value, 0, "at");
   if (!isJsonObject(value) || what === undefined || at === 0) return [];
   const textField = (name: "from" | "to") => (typeof value[name] === "string" ? { [name]: value[name] } : {});
+  const texts = (name: string): readonly string[] => listAt(value, name).filter((item) => typeof item === "string");
   return [
     {
       kind: textAt(value, "kind"),
@@ -119,6 +120,8 @@ function parseChange(value: Json): readonly RecentChange[] {
       times: numberAt(value, 1, "times"),
       by: textAt(value, "by") || null,
       request: textAt(value, "request") || null,
+      stamps: texts("stamps"),
+      firstStamps: texts("firstStamps"),
     },
   ];
 }

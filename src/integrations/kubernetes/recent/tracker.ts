@@ -7,6 +7,7 @@ import {
   recentChangesRetentionMs,
 } from "../../../core/ports/recent-changes.ts";
 import { type LastWrite, lastWritten, writerSince } from "../../../kubernetes/revisions/last-write.ts";
+import { lastWriteStamps } from "../../../kubernetes/write-stamps.ts";
 import { findManager } from "../../../kubernetes/writers.ts";
 import type { Sink } from "../reflector.ts";
 import { type DetectedWrite, findLastWrite, type WriteLog } from "./write-log.ts";
@@ -70,9 +71,10 @@ export function trackChanges<K extends ObjectSnapshot>(
     const written = lastWritten(object);
     // A list reports changes that happened earlier; a watch reports them at once.
     const at = listedKeys !== null && (isFirst || written > before.written) ? Math.min(written * 1_000, now()) : now();
+    const stamps = stampsIfRecent(object, now() - at);
     for (const { isByItself, field, ...change } of detected) {
       const by = writer.by ?? (field === undefined ? null : findManager(object, field));
-      add({ ...parseKey(objectKey(object)), at, ...(isByItself ? noWriter : { ...writer, by }), ...change });
+      add({ ...parseKey(objectKey(object)), at, stamps, ...(isByItself ? noWriter : { ...writer, by }), ...change });
     }
   };
   const logWrites = (object: JsonObject, before: K | undefined, next: K): void => {
@@ -148,6 +150,10 @@ export function trackChanges<K extends ObjectSnapshot>(
     },
   };
 }
+
+/** Most objects of the first list were written too long ago to be logged. */
+const stampsIfRecent = (object: JsonObject, ageMs: number): readonly string[] =>
+  ageMs < recentChangesRetentionMs ? lastWriteStamps(object) : [];
 
 /** Covers the fraction of a second that managedFields drop, and the event's delivery time. */
 const freshMs = 3_000;

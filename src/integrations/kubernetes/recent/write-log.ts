@@ -6,6 +6,7 @@ import { claimedHelmRelease } from "../../../kubernetes/gitops/claimed-owners.ts
 import { isControllerManager, isHelmManager } from "../../../kubernetes/manager-names.ts";
 import { lastAppliedAnnotation } from "../../../kubernetes/normalise.ts";
 import { createdAt, lastWritten } from "../../../kubernetes/revisions/last-write.ts";
+import { lastWriteStamps } from "../../../kubernetes/write-stamps.ts";
 import { managedWrites, secondsAt } from "../../../kubernetes/writers.ts";
 import { formatPath, ownedPaths } from "./fields.ts";
 
@@ -102,7 +103,8 @@ export class WriteLog {
     const write = { fields, fieldCount: paths.length, isExact, isFound, writtenAt, outline: ownershipOutline(object) };
     const key = `${kind} ${namespace}/${name}`;
     const before = this.#writes.get(key) ?? [];
-    const added = { kind, namespace, name, ...detected, at, firstAt: at, times: 1, request: null, write };
+    const stamps = lastWriteStamps(object);
+    const added = { kind, namespace, name, ...detected, at, firstAt: at, times: 1, request: null, stamps, write };
     const kept = [...before, added].slice(-maxPerObject);
     this.#writes.delete(key);
     this.#writes.set(key, kept);
