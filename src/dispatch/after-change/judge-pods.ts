@@ -2,15 +2,12 @@
 
 import type { PodTrouble } from "../../core/records/after-change.ts";
 import { counted } from "../../core/text/plural.ts";
-import { minuteMs } from "../../core/time/duration.ts";
-import { runLengthMs } from "../../kubernetes/health/containers.ts";
-import { startingMs } from "../../kubernetes/health/starting.ts";
-import { momentAt } from "../../kubernetes/health/times.ts";
-import { otherCauses } from "./doubts.ts";
-import { type Finding, mixedFinding, type SymptomText, scaleToWindow, unknownFinding } from "./finding.ts";
-import { findHarm, shortRunMs, slowStartMs } from "./harm.ts";
+import { type Doubt, otherCauses } from "./doubts.ts";
+import { type Finding, mixedFinding, type SymptomText, unknownFinding } from "./finding.ts";
+import { findHarm, type Harm } from "./harm.ts";
 import { doubtAboutHarm } from "./pod-doubts.ts";
-import { hasRunAndExited, mayExitAgain, type Sign, type Signs, troublesBefore } from "./signs.ts";
+import { mayExitAgain, type Sign, type Signs, troublesBefore } from "./signs.ts";
+import { isNewFailure, isNoteworthy, isOutage, isReportable } from "./weigh-signs.ts";
 
 const troubleTexts: Readonly<Record<PodTrouble, { readonly over: string; readonly still: string }>> = {
   restarts: { over: "pods no longer restart", still: "pods still restart" },
@@ -36,116 +33,117 @@ const signTexts: Readonly<Record<Sign["kind"], string>> = {
 export const readyText = ({ health, changed, unchanged }: Signs): string =>
   `${health.ready} of ${counted(Math.max(health.desired, changed.length + unchanged.length), "pod")} ready`;
 
+const observe = (brief: string, evidence: Signs): SymptomText => ({
+  message: `${brief} (${readyText(evidence)})`,
+  brief,
+});
+
+interface SortedSigns {
+  readonly noteworthy: readonly Sign[];
+  /** The noteworthy signs of trouble that the workload did not have before. */
+  readonly fresh: readonly Sign[];
+  /** A trouble from before that has shown itself again since the change. */
+  readonly recurring: Sign | undefined;
+}
+
 export function judgePods(evidence: Signs): Finding {
+  if (evidence.health.state === "scaled-to-zero") return unknownFinding("no pods run");
+
+  const harm = findHarm(evidence);
+  const doubt = harm === null ? null : findDoubt(evidence, harm);
+  if (harm !== null && doubt === null) return worseFinding(evidence, harm);
+
+  const signs = sortSigns(evidence);
+  return (
+    findNewTrouble(evidence, signs, { harm, doubt }) ??
+    findLastingTrouble(evidence, signs) ??
+    findUnsettled(evidence, signs) ??
+    judgeHealthyPods(evidence)
+  );
+}
+
+function findDoubt(evidence: Signs, harm: Harm): Doubt | null {
+  return doubtAboutHarm(evidence, harm) ?? (evidence.moment.hasOtherCause ? otherCauses.seenEarlier : null);
+}
+
+function worseFinding(evidence: Signs, { message }: Harm): Finding {
+  const observed = observe(message, evidence);
+  return { kind: "worse", says: `Worse: ${observed.message}.`, brief: `Worse: ${message}.`, observed };
+}
+
+function sortSigns(evidence: Signs): SortedSigns {
+  const { before, health, signs } = evidence;
+  const earlierTroubles = troublesBefore(before);
+  const isKnown = ({ trouble }: Sign): boolean => earlierTroubles.includes(trouble);
+  const isStillDown = before.total > 0 && before.ready === 0 && health.ready === 0;
+
+  const noteworthy = signs.filter((sign) => isNoteworthy(sign, evidence));
+  return {
+    noteworthy,
+    fresh: noteworthy.filter((sign) => !isKnown(sign) && !isStillDown),
+    recurring: signs.find((sign) => isKnown(sign) && isNewFailure(sign, evidence)),
+  };
+}
+
+/** Trouble since the change that needs a look, but is not sure enough for "Worse". */
+function findNewTrouble(
+  evidence: Signs,
+  { fresh, recurring }: SortedSigns,
+  { harm, doubt }: { readonly harm: Harm | null; readonly doubt: Doubt | null },
+): Finding | null {
+  const { before, health, moment } = evidence;
+  // With one pod, each failure was an outage before the change too.
+  const isAsBefore = recurring !== undefined && before.total === 1;
+  if (isOutage(evidence) && !isAsBefore)
+    return { ...mixedFinding(observe("no pod is ready", evidence), doubt), isOutage: true };
+
+  if (harm?.signs.some((sign) => fresh.includes(sign))) return mixedFinding(observe(harm.message, evidence), doubt);
+
+  const reportable = fresh.filter((sign) => isReportable(sign, evidence));
+  const [, worstText] = Object.entries(signTexts).find(([kind]) => reportable.some((sign) => sign.kind === kind)) ?? [];
+  if (worstText !== undefined) return mixedFinding(observe(worstText, evidence));
+
+  const hasLostPods = health.ready < Math.min(before.ready, health.desired);
+  if (moment.isFinal && !isAsBefore && hasLostPods) return mixedFinding(observe("fewer pods are ready", evidence));
+  return null;
+}
+
+function findLastingTrouble(evidence: Signs, { noteworthy, fresh, recurring }: SortedSigns): Finding | null {
+  const lasting = recurring ?? noteworthy.find((sign) => sign.level !== "noted" && !fresh.includes(sign));
+  if (lasting === undefined) return null;
+
+  const memory = lasting.kind === "out-of-memory" ? ", killed for memory" : "";
+  const { message, brief } = observe(`Not better: ${troubleTexts[lasting.trouble].still}${memory}`, evidence);
+  const finding: Finding = { kind: "same", says: `${message}.`, brief: `${brief}.` };
+  return recurring === undefined ? finding : { ...finding, isUnfixed: true };
+}
+
+function findUnsettled(evidence: Signs, { noteworthy }: SortedSigns): Finding | null {
+  const { health, moment, signs } = evidence;
+  const mayRecur = signs.some((sign) => sign.isOfChange && mayExitAgain(sign, moment));
+  const isUnsettled = noteworthy.length > 0 || mayRecur || health.state === "failing" || health.state === "unsettled";
+  return isUnsettled ? unknownFinding("its pods have not settled", ` Now: ${readyText(evidence)}.`) : null;
+}
+
+function judgeHealthyPods(evidence: Signs): Finding {
   const { before, health, moment } = evidence;
   const ready = readyText(evidence);
-  const observe = (brief: string): SymptomText => ({ message: `${brief} (${ready})`, brief });
-  if (health.state === "scaled-to-zero") return unknownFinding("no pods run");
-  const earlierTroubles = troublesBefore(before);
-  const harm = findHarm(evidence);
-  const doubt = harm && (doubtAboutHarm(evidence, harm) ?? (moment.hasOtherCause ? otherCauses.seenEarlier : null));
-  if (harm !== null && doubt === null)
-    return {
-      kind: "worse",
-      says: `Worse: ${harm.message} (${ready}).`,
-      brief: `Worse: ${harm.message}.`,
-      observed: observe(harm.message),
-    };
-  const again = evidence.signs.find((sign) => earlierTroubles.includes(sign.trouble) && isNewFailure(sign, evidence));
-  // With one pod, each failure was an outage before the change too.
-  const isAsBefore = again !== undefined && before.total === 1;
-  if (isOutage(evidence) && !isAsBefore) return { ...mixedFinding(observe("no pod is ready"), doubt), isOutage: true };
-  const signs = evidence.signs.filter((sign) => isNoteworthy(sign, evidence));
-  const wasDown = before.total > 0 && before.ready === 0;
-  const newSigns = signs.filter(
-    ({ trouble }) => !earlierTroubles.includes(trouble) && !(wasDown && health.ready === 0),
-  );
-  if (harm?.signs.some((sign) => newSigns.includes(sign))) return mixedFinding(observe(harm.message), doubt);
-  const worthReporting = newSigns.filter((sign) => isReportable(sign, evidence));
-  const [worst] = Object.entries(signTexts).filter(([kind]) => worthReporting.some((sign) => sign.kind === kind));
-  if (worst !== undefined) return mixedFinding(observe(worst[1]));
-  if (moment.isFinal && !isAsBefore && health.ready < Math.min(before.ready, health.desired))
-    return mixedFinding(observe("fewer pods are ready"));
-  const lasting = again ?? signs.find((sign) => sign.level !== "noted" && !newSigns.includes(sign));
-  if (lasting !== undefined) {
-    const memory = lasting.kind === "out-of-memory" ? ", killed for memory" : "";
-    const brief = `Not better: ${troubleTexts[lasting.trouble].still}${memory}`;
-    return { kind: "same", says: `${brief} (${ready}).`, brief: `${brief}.`, ...(again && { isUnfixed: true }) };
+
+  const [earlierTrouble] = troublesBefore(before);
+  if (earlierTrouble !== undefined) {
+    // If the old pods were ready between failures, new pods look healthy at first even when nothing is fixed.
+    if (before.ready === before.total && !moment.isFinal) return unknownFinding("it is too early");
+    const { over } = troubleTexts[earlierTrouble];
+    return { kind: "better", says: `Better: ${over} (${ready}).`, brief: `Better: ${over}.` };
   }
-  const mayRecur = evidence.signs.some((sign) => sign.isOfChange && mayExitAgain(sign, moment));
-  if (signs.length > 0 || mayRecur || health.state === "failing" || health.state === "unsettled")
-    return unknownFinding("its pods have not settled", ` Now: ${ready}.`);
-  const [recoveryText] = earlierTroubles.map((trouble) => troubleTexts[trouble].over);
-  // If the old pods were ready between failures, new pods look healthy at first even when nothing is fixed.
-  if (recoveryText !== undefined && before.ready === before.total && !moment.isFinal)
-    return unknownFinding("it is too early");
-  if (recoveryText !== undefined)
-    return { kind: "better", says: `Better: ${recoveryText} (${ready}).`, brief: `Better: ${recoveryText}.` };
+
   if (health.ready !== before.ready)
     return { kind: "same", says: `No harm seen: ${ready}, ${before.ready} before.`, brief: "No harm seen." };
   return { kind: "same", says: `No change: ${ready}.`, brief: "No change." };
-}
-
-/** A failure of the change's own pods, after the change. An exit that a start has got over is none. */
-function isNewFailure(sign: Sign, { moment }: Signs): boolean {
-  const { isOfChange, isYoung, kind, trouble, level, lastAt, lastedMs, count, usualRestarts } = sign;
-  // Running pods get a ConfigMap's files, or relief by more pods, only after a while.
-  if (!isOfChange || (!isYoung && lastAt < moment.startedAt + scaleToWindow(2 * minuteMs, moment))) return false;
-  if (kind === "out-of-memory" || kind === "evicted") return level !== "recovering";
-  if (trouble === "restarts")
-    return (
-      count > usualRestarts &&
-      (sign.isPresent || level === "failing" || isLateCrash(sign) || hasRunAndExited(sign, moment))
-    );
-  return level === "failing" && (trouble === "start" || lastedMs >= scaleToWindow(2 * minuteMs, moment));
 }
 
 /** Whether the rollout failed because of the change's own pods, and not, for example, for lack of a node. */
 export function isOwnFailure(evidence: Signs): boolean {
   const harm = findHarm(evidence, 0);
   return harm !== null && doubtAboutHarm(evidence, harm) === null;
-}
-
-/** Ignores the first seconds, to allow for a quick start under `Recreate`, and the start of pods that an autoscaler woke. */
-function isOutage({ before, health, moment, changed, signs }: Signs): boolean {
-  if (before.ready === 0 || health.ready > 0 || health.desired === 0) return false;
-  const isLater = changed.every((pod) => (momentAt(pod, "metadata", "creationTimestamp") ?? 0) > (moment.endedAt ?? 0));
-  const isWaking =
-    moment.state === "done" && isLater && signs.every((sign) => sign.isPresent && sign.level === "noted");
-  return !isWaking && moment.now - moment.startedAt >= scaleToWindow(20_000, moment);
-}
-
-/** A node's restart, restarts at a start, and one restart or lapse of readiness some time ago are everyday events. */
-function isNoteworthy(sign: Sign, { moment, signs }: Signs): boolean {
-  const { kind, level, isPresent, count, lastAt, usualRestarts } = sign;
-  if (isPresent || level !== "noted") return true;
-  if (kind === "not-ready") return moment.now - lastAt < scaleToWindow(2 * minuteMs, moment);
-  if (kind !== "restarts") return kind !== "node-restart";
-  const pods = new Set(signs.filter(isLateCrash).map(({ pod }) => pod));
-  return isLateCrash(sign) && (count - usualRestarts >= 2 || pods.size >= 2);
-}
-
-const isLateCrash = ({ kind, lastAt, status }: Sign): boolean =>
-  kind === "restarts" && status?.end !== null && lastAt - (status?.podStart ?? 0) >= startingMs;
-
-/** False while the sign may still pass, or turn into certain harm. */
-function isReportable(sign: Sign, { moment }: Signs): boolean {
-  const { kind, level, isPresent, lastedMs, count, usualRestarts } = sign;
-  const isStarting = isPresent && level === "noted";
-  if (moment.isFinal) return !isStarting && !(kind === "not-ready" && !isPresent);
-  if (level !== "failing" || (kind === "restarts" && count <= usualRestarts)) return false;
-  if (isSoonDecided(sign, moment.now)) return false;
-  const waitMs = kind === "not-ready" ? slowStartMs : 2 * minuteMs;
-  if (moment.state === "verifying") return lastedMs >= waitMs;
-  return moment.state !== "done" || lastedMs >= scaleToWindow(waitMs, moment);
-}
-
-/**
- * A container in its first back-off, or just restarted after a short run, shows within seconds whether it keeps exiting.
- * These times are not scaled, because the kubelet's timing does not depend on the window.
- */
-function isSoonDecided({ trouble, status }: Sign, now: number): boolean {
-  if (trouble !== "restarts" || status === undefined || status.lastEnd === null) return false;
-  if (status.state !== "running") return status.restarts < 2;
-  return runLengthMs(status.lastEnd) < shortRunMs && now - (status.runsSince ?? 0) < shortRunMs;
 }

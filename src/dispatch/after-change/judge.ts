@@ -31,38 +31,61 @@ export interface Reading {
 /** The fallback if the earlier state is unknown. With it, no harm to the pods is certain. */
 export const unknownBefore: PodsBefore = { total: 0, ready: 0, restarting: 0, stuck: 0 };
 
+/** What a workload's pods show by themselves. */
+interface ByPods {
+  readonly finding: Finding;
+  readonly isHealthy: boolean;
+  readonly neighboursFail: boolean | null;
+}
+
 export function judgeWorkload({ before, pods, metrics }: Reading, moment: CheckTiming): Finding {
   // Without the pods, the bot can't tell what else may have caused errors.
   if (typeof pods === "string") return { ...unknownFinding(pods), isUnread: true };
+
   const signs = findSigns(before ?? unknownBefore, pods, moment);
-  const podFinding = judgePods(signs);
-  if (pods.health.state === "scaled-to-zero") return podFinding;
-  const byPods = before === null ? withoutBaseline(podFinding, signs) : podFinding;
-  const measured =
-    metrics.kind === "read" ? judgeTraffic({ ...metrics, doubt: doubtAboutErrors(signs) }, moment) : null;
-  if (measured !== null && typeof measured !== "string") {
-    const byTraffic: Finding = { ...measured, isByTraffic: true };
-    // Pods that are down report no errors, so the pods come first.
-    const first = [byPods, byTraffic].toSorted((a, b) => findingRank(a) - findingRank(b))[0] ?? byPods;
-    const doubted = [byPods, byTraffic].find(({ hasOtherCause }) => hasOtherCause);
-    if (doubted !== undefined) return first.isOutage ? { ...first, hasOtherCause: true } : doubted;
-    if (first.kind === "worse" || first.kind === "mixed" || first.isUnfixed) return first;
-    const isHealthy = podFinding.kind === "better" || (podFinding.kind === "same" && pods.health.state !== "failing");
-    if (!isHealthy)
-      return byTraffic.kind === "better" ? { ...byPods, says: `${byPods.says} ${byTraffic.says}` } : byPods;
-    return byTraffic.kind === "same" && byPods.kind !== "same" ? byPods : byTraffic;
-  }
-  const why = metrics.kind === "read" ? (measured ?? "there are too few requests") : metrics.why;
-  if (byPods.kind === "unknown" || byPods.kind === "mixed" || byPods.isUnfixed) return byPods;
-  if (metrics.kind === "none" && metrics.manyFail && byPods.kind !== "worse")
+  const found = judgePods(signs);
+  if (pods.health.state === "scaled-to-zero") return found;
+
+  const byPods: ByPods = {
+    finding: before === null ? withoutBaseline(found, signs) : found,
+    isHealthy: found.kind === "better" || (found.kind === "same" && pods.health.state !== "failing"),
+    neighboursFail: pods.neighboursFail,
+  };
+  if (metrics.kind !== "read") return judgeWithoutTraffic(byPods, metrics, moment);
+
+  const measured = judgeTraffic({ ...metrics, doubt: doubtAboutErrors(signs) }, moment);
+  if (measured === null)
+    return judgeWithoutTraffic(byPods, { kind: "none", why: "there are too few requests" }, moment);
+  if (typeof measured === "string") return judgeWithoutTraffic(byPods, { kind: "missing", why: measured }, moment);
+  return combineFindings(byPods, { ...measured, isByTraffic: true });
+}
+
+function combineFindings({ finding: byPods, isHealthy }: ByPods, byTraffic: Finding): Finding {
+  // Pods that are down report no errors, so the pods come first.
+  const worst = findingRank(byTraffic) < findingRank(byPods) ? byTraffic : byPods;
+  const doubted = [byPods, byTraffic].find(({ hasOtherCause }) => hasOtherCause);
+  if (doubted !== undefined) return worst.isOutage ? { ...worst, hasOtherCause: true } : doubted;
+  if (worst.kind === "worse" || worst.kind === "mixed" || worst.isUnfixed) return worst;
+
+  if (isHealthy) return byTraffic.kind === "same" && byPods.kind !== "same" ? byPods : byTraffic;
+  return byTraffic.kind === "better" ? { ...byPods, says: `${byPods.says} ${byTraffic.says}` } : byPods;
+}
+
+function judgeWithoutTraffic(
+  { finding, neighboursFail }: ByPods,
+  metrics: Exclude<Metrics, { readonly kind: "read" }>,
+  { isFinal }: CheckTiming,
+): Finding {
+  if (finding.kind === "unknown" || finding.kind === "mixed" || finding.isUnfixed) return finding;
+  if (metrics.kind === "none" && metrics.manyFail && finding.kind !== "worse")
     return mixedFinding({ message: "many of its requests fail", brief: "many of its requests fail" });
+
   // Metrics that are missing now may still come.
-  const isPremature = byPods.kind === "same" || (byPods.kind === "better" && !moment.isFinal);
-  if (isPremature && (metrics.kind === "missing" || measured !== null)) return unknownFinding(why);
-  return withNote(
-    withDifferences(byPods, pods.neighboursFail ? [failingNeighbour] : []),
-    `Judged by the pods, since ${why}.`,
-  );
+  const isPremature = finding.kind === "same" || (finding.kind === "better" && !isFinal);
+  if (isPremature && metrics.kind === "missing") return unknownFinding(metrics.why);
+
+  const described = withDifferences(finding, neighboursFail ? [failingNeighbour] : []);
+  return withNote(described, `Judged by the pods, since ${metrics.why}.`);
 }
 
 function withoutBaseline(found: Finding, signs: Signs): Finding {

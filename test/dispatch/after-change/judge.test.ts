@@ -4,10 +4,10 @@ import { test } from "node:test";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import type { TrafficPoint } from "../../../src/core/ports/gauge.ts";
 import type { ChangeVerdict } from "../../../src/core/records/after-change.ts";
-import { nextVerdict } from "../../../src/dispatch/after-change/check.ts";
 import type { CheckTiming, Finding } from "../../../src/dispatch/after-change/finding.ts";
 import { judgeAll, judgeWorkload, type Reading } from "../../../src/dispatch/after-change/judge.ts";
 import { judgeErrors } from "../../../src/dispatch/after-change/judge-errors.ts";
+import { nextVerdict } from "../../../src/dispatch/after-change/next-verdict.ts";
 import { failed, levelBefore } from "../../../src/dispatch/after-change/shares.ts";
 import { judgeHealth } from "../../../src/kubernetes/health/judge.ts";
 
