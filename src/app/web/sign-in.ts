@@ -2,7 +2,8 @@
 
 import type { Route, WebRequest, WebResponse } from "../../core/http/route.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { type SignInFlow, signInPaths } from "../../dispatch/sign-in/flow.ts";
+import type { SignInFlow } from "../../dispatch/sign-in/flow.ts";
+import { signInPaths } from "../../dispatch/sign-in/flow-context.ts";
 import { page, redirectTo, withSlashCommand } from "./page.ts";
 
 export interface SignInPages {
