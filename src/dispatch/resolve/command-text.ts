@@ -20,28 +20,51 @@ export function commandText(action: AnyAction, typed: Readonly<Record<string, st
   const words = [verbWord(action.name)];
   const shown = action.attachment?.withoutText(typed) ?? typed;
   const last: string[] = [];
+
   for (const [key, param] of Object.entries(action.params)) {
     const value = shown[key];
     // A field of a form may hold a right, such as the token of its own submission.
     if (value === undefined || param.place === "document" || param.place === "field") continue;
+
     if (param.after !== undefined) words.push(param.after);
-    if (param.place === "switch") words.push(`--${flagName(key)}`);
-    else if (param.place === "verbatim") last.push("--", param.spell?.(value) ?? value);
-    else if (param.place === "flag" && param.after === undefined)
-      words.push(`--${flagName(key)}`, (param.spell ?? quoted)(value));
-    else if (param.place === "rest") words.push(needsQuotes(action, key, value) ? inQuotes(value) : value);
-    else words.push(quoted(value));
+    if (param.place === "verbatim") last.push("--", param.spell?.(value) ?? value);
+    else words.push(formatArgument(action, { key, param, value }));
   }
+
+  return [...words, ...commonFlags(more), ...reasonWords(action, more), ...last].join(" ").trim();
+}
+
+interface Argument {
+  readonly key: string;
+  readonly param: AnyAction["params"][string];
+  readonly value: string;
+}
+
+function formatArgument(action: AnyAction, { key, param, value }: Argument): string {
+  if (param.place === "switch") return `--${flagName(key)}`;
+  if (param.place === "flag" && param.after === undefined)
+    return `--${flagName(key)} ${(param.spell ?? quoted)(value)}`;
+  if (param.place === "rest") return needsQuotes(action, key, value) ? inQuotes(value) : value;
+  return quoted(value);
+}
+
+/** The flags that are no parameter of the verb. */
+function commonFlags(more: Extras): readonly string[] {
   const { cluster = null, namespace = null } = more.place ?? {};
+  const words: string[] = [];
+
   if (cluster !== null) words.push("--cluster", quoted(cluster));
   if (namespace !== null) words.push("-n", quoted(namespace));
   if (more.leftOutFlags) words.push(`--left-out=${quoted(more.leftOutFlags)}`);
   if (more.dryRun === true) words.push("--dry-run");
   if (more.keepsReason === true) words.push("--keep-reason");
   if (more.share === true) words.push("--share");
-  if (more.reason !== undefined && more.reason !== null)
-    words.push("because", verbatimParam(action) === undefined ? more.reason : withoutDashes(more.reason));
-  return [...words, ...last].join(" ").trim();
+  return words;
+}
+
+function reasonWords(action: AnyAction, { reason = null }: Extras): readonly string[] {
+  if (reason === null) return [];
+  return ["because", verbatimParam(action) === undefined ? reason : withoutDashes(reason)];
 }
 
 /** The parameter that takes the text after `--`, if the verb has one. */
