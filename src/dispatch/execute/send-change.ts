@@ -1,0 +1,76 @@
+// Records the intent to write one object, and then sends its call once.
+
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import type { Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { clusterConfig } from "../cluster-config.ts";
+import type { ChangeStep, EarlyOutcome, ExecutionContext } from "../handling.ts";
+import { leaseMs, writeDeadlineMs } from "./context.ts";
+import { checkNotStopped } from "./may-write.ts";
+import { formatStopped } from "./record-result.ts";
+import { lostOrHalted, recordChangeStep } from "./step.ts";
+import { transition } from "./transition.ts";
+import { type WriteResult, writeChange } from "./write-change.ts";
+
+export type SendResult = Exclude<WriteResult, { kind: "late" | "forbidden" }>;
+
+type Sent = { readonly kind: "sent"; readonly request: Request; readonly result: SendResult } | EarlyOutcome;
+
+/** The intent is durable before the call; a lease that is over by then sends nothing. */
+export async function send(
+  execution: ExecutionContext,
+  request: Request,
+  task: ChangeStep<PreviewedChange>,
+): Promise<Sent> {
+  const { deps } = execution;
+  const { holder, change } = task;
+  const heartbeat = { kind: "heartbeat", ...holder, leaseMs } as const;
+  const renewing = { ...task, followedBy: [heartbeat] };
+  const intended = await recordChangeStep(execution, request, renewing, {
+    state: "intended",
+    says: `${change.call.method} ${change.call.path}`,
+  });
+  if (isRefusal(intended) && intended.code === "halted") return stopBeforeSend(execution, request, task, intended);
+
+  const isRepeated = isRefusal(intended) && intended.code === "already-so";
+  const held = isRepeated ? await transition(deps, request.id, heartbeat) : intended;
+  if (isRefusal(held)) return lostOrHalted(held);
+
+  const cluster = execution.clusters.get(change.object.cluster);
+  if (cluster === null)
+    return { kind: "stopped", outcome: "failed", message: `Cluster ${change.object.cluster} is no longer configured.` };
+
+  const leaseUntil = held.execution?.leaseUntil ?? 0;
+  const unstablePaths = clusterConfig(deps, change.object.cluster)?.unstablePaths ?? [];
+  const result = await writeChange({
+    cluster,
+    change,
+    requestId: request.id,
+    deadlineMs: writeDeadlineMs,
+    unstablePaths,
+    mayBeGone: request.invocation.args.others !== undefined,
+    checkBeforeSend: async () => {
+      const refusal = await checkNotStopped(deps, held);
+      return refusal ?? (deps.clock.now() + writeDeadlineMs <= leaseUntil ? null : "late");
+    },
+  });
+
+  if (result.kind === "late") return { kind: "lost", message: "the lease ran out before the call was sent" };
+  if (result.kind === "forbidden") return stopBeforeSend(execution, held, task, result.refusal);
+  return { kind: "sent", request: held, result };
+}
+
+/** The call has become forbidden. If its intent is recorded, this records that it was not sent. */
+async function stopBeforeSend(
+  execution: ExecutionContext,
+  request: Request,
+  task: ChangeStep<PreviewedChange>,
+  refusal: Refusal,
+): Promise<EarlyOutcome> {
+  const isKnown = request.execution?.steps.some(({ index }) => index === task.index) === true;
+  const unsent = isKnown
+    ? await recordChangeStep(execution, request, task, { state: "refused", says: `Not sent: ${refusal.message}` })
+    : request;
+  if (isRefusal(unsent)) return lostOrHalted(unsent);
+  return { kind: "stopped", outcome: "failed", message: formatStopped(unsent, refusal) };
+}
