@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { unreachableRuleProblems } from "../../src/approvals/lint/unreachable.ts";
+import { freezeBlocks } from "../../src/approvals/policy/find-freeze.ts";
 import { mayEverUse } from "../../src/approvals/policy/may-ever.ts";
-import { decidePolicy, freezeBlocks } from "../../src/approvals/policy/policy.ts";
+import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import type { Match } from "../../src/core/policy/match.ts";
 import type { Rule } from "../../src/core/policy/policy.ts";
 import { makeMatch, makePerson, makePlace, makePolicy, makeQuestion, makeRule } from "./make.ts";

@@ -46,6 +46,7 @@ test("the executor imports what decides whether a write happens, so that no port
     "src/approvals/lifecycle/claim.ts",
     "src/approvals/lifecycle/execution.ts",
     "src/approvals/lifecycle/executor-step.ts",
+    "src/approvals/policy/by-rules.ts",
     "src/approvals/policy/policy.ts",
     "src/approvals/quorum/counting-votes.ts",
     "src/approvals/quorum/quorum.ts",

@@ -6,8 +6,8 @@ import type { Match } from "../../core/policy/match.ts";
 import type { Freeze, Policy, Question } from "../../core/policy/policy.ts";
 import type { StoredFreeze } from "../../core/records/freezes.ts";
 import { formatWindowScope } from "../../core/records/freezes.ts";
+import { findFreeze } from "../policy/find-freeze.ts";
 import { expandQuestion } from "../policy/implied.ts";
-import { findFreeze } from "../policy/policy.ts";
 
 export function asFreeze({ name, scope, from, until, reason, by, window }: StoredFreeze): Freeze {
   const match: Match = {

@@ -14,9 +14,9 @@ import { typedVerbWord } from "../../core/verbs/verb-aliases.ts";
 import { spellsOut } from "./like-apply.ts";
 import { matchesAgent } from "./match-agent.ts";
 import { namesDatabases } from "./match-sql.ts";
-import { isSelfServiceVerb, onlyExplainsRules, rulesFor } from "./policy.ts";
 import { replacesRule } from "./replaces.ts";
 import { mustBeNamed } from "./runs-text.ts";
+import { isSelfServiceVerb, onlyExplainsRules, rulesFor } from "./special-verbs.ts";
 
 /** True if some rule could allow it, unless a rule denies the verb to the person everywhere and always. */
 export function mayEverUse(

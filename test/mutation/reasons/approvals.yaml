@@ -3,7 +3,9 @@ src/approvals/policy/policy.ts:
   'decideOne: catalogued.length === 0': It only saves work. With no risk left out, the same question is decided twice, and the stricter of two equal decisions is the first.
   'decideWithImplied: combined.kind === "deny"': It only saves work. `mergeDecisionPart` returns a denied whole unchanged.
   'decideWithImplied: !(part.needsRule || isRestricted(policy, part))': It only saves work. An implied question that no restricting rule or freeze concerns is allowed, and `mergeDecisionPart` then returns the whole unchanged.
-  'decideByRules: rule.effect.kind !== "deny"': A deny rule that may match a place has either denied above, or is replaced there by a rule that denies or covers the place. Only a circle of replacements leaves the place uncovered, and loading refuses that.
+src/approvals/policy/by-rules.ts:
+  'checkEachPlaceAllowed: rule.effect.kind !== "deny"': A deny rule that may match a place has either denied above, or is replaced there by a rule that denies or covers the place. Only a circle of replacements leaves the place uncovered, and loading refuses that.
+src/approvals/policy/rules-in-force.ts:
   'isUnreplaced: other !== rule': The next condition is false for the rule itself, since `further` holds it. Loading also refuses a rule that replaces itself.
 src/approvals/policy/implied.ts:
   'withIntent: intent === question.verb': Only `isOfVerb` reads the intent, after the verb has failed to match the same patterns. An intent that equals the verb fails too.

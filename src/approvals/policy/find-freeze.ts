@@ -1,0 +1,32 @@
+// Finds the freeze that blocks a question.
+
+import type { Freeze, Policy, Question } from "../../core/policy/policy.ts";
+import { isInWindow } from "../../core/records/freezes.ts";
+import { isInForce } from "../freezes/freeze.ts";
+import { ruleAppliesTo } from "./implied.ts";
+import { matchQuestion } from "./match.ts";
+import { asAgentAndPerson } from "./match-agent.ts";
+import { asSeenByFreeze } from "./match-sql.ts";
+import { withAnyName } from "./runs-text.ts";
+
+/** The first freeze that blocks one of the questions. A freeze of a named text also blocks free text. */
+export function findFreeze(policy: Policy, questions: readonly Question[]): Freeze | undefined {
+  return policy.freezes.find((freeze) =>
+    questions
+      .map((one) => (freeze.narrow === undefined ? one : { ...one, places: freeze.narrow(one.places) }))
+      .flatMap((one) => asSeenByFreeze(freeze.match, one))
+      .some((one) => freezeBlocks({ ...freeze, match: withAnyName(policy, freeze.match, one) }, one)),
+  );
+}
+
+/** Whether a freeze blocks this question now. Only cluster changes are frozen, not the bot's own settings, such as halt. */
+export function freezeBlocks(freeze: Freeze, question: Question): boolean {
+  if (question.verbKind !== "change" || question.dryRun || question.places.length === 0) return false;
+  if (!isInForce(freeze.window, question.now) || !ruleAppliesTo(freeze.match, question)) return false;
+  const { except } = freeze;
+  return asAgentAndPerson(question).some((q) => {
+    const { places } = matchQuestion(freeze.name, freeze.match, "denies", q);
+    if (except === undefined) return places.size > 0;
+    return question.places.some((place, index) => places.has(index) && !isInWindow(except, place));
+  });
+}
