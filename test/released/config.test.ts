@@ -14,6 +14,10 @@ import { runCli } from "../cli/capture.ts";
 import { documentsOf } from "./documents.ts";
 import { releases } from "./releases.ts";
 
+// Releases share most keys. A document, or a key of the examples, is tried once: for the first release that has it.
+const isNewDocument = firstTimes();
+const isNewKey = firstTimes();
+
 for (const { name, directory, names, text } of releases) {
   test(`${name}: every key of its configuration is taken, with every kind of value`, () => {
     const then = compileSchema<unknown>(names.configSchema);
@@ -22,7 +26,8 @@ for (const { name, directory, names, text } of releases) {
     const tried = new Set(taken.map(({ at }) => at));
     const untried = new Set(documents.map(({ at }) => at).filter((at) => !tried.has(at)));
     assert.deepEqual([...untried], [], "keys without a document that the release took");
-    const refused = taken.flatMap(({ at, value }) => {
+    const unchecked = taken.filter(({ value }) => isNewDocument(JSON.stringify(value)));
+    const refused = unchecked.flatMap(({ at, value }) => {
       const { problems } = checkShape(value, sections);
       return problems.length === 0 ? [] : [`${at}: ${problems.map(({ message }) => message).join(" ")}`];
     });
@@ -47,12 +52,23 @@ for (const { name, directory, names, text } of releases) {
     const example = parse(text("countersign.example.yaml")) as JsonObject;
     const whole = meaningOf(example);
     assert.notEqual(whole, null);
-    const ignored = leavesOf(example).filter((path) => meaningOf(changed(example, path) as JsonObject) === whole);
+    const unchecked = leavesOf(example).filter((path) => isNewKey(keyOf(path)));
+    const ignored = unchecked.filter((path) => meaningOf(changed(example, path) as JsonObject) === whole);
     assert.deepEqual(
       ignored.map((path) => path.join(".")),
       [],
     );
   });
+}
+
+/** Returns a function that is true only at its first call with each text. */
+function firstTimes(): (text: string) => boolean {
+  const seen = new Set<string>();
+  return (text) => {
+    const isFirst = !seen.has(text);
+    seen.add(text);
+    return isFirst;
+  };
 }
 
 /** What the program makes of it, without the text that it was made of; null when it does not load. */
@@ -65,19 +81,14 @@ function meaningOf(value: JsonObject): string | null {
 
 type Path = readonly (string | number)[];
 
-/** Where a value stands; of several entries of a list with the same keys the first. */
-function leavesOf(example: JsonObject): readonly Path[] {
-  const found = new Map<string, Path>();
-  const walk = (value: Json | undefined, at: Path): void => {
-    if (Array.isArray(value)) for (const [index, one] of value.entries()) walk(one as Json, [...at, index]);
-    else if (isJsonObject(value)) for (const [key, one] of Object.entries(value)) walk(one, [...at, key]);
-    else {
-      const named = at.filter((step) => typeof step === "string").join(".");
-      if (!found.has(named)) found.set(named, at);
-    }
-  };
-  walk(example, []);
-  return [...found.values()];
+/** The entries of a list share their keys. */
+const keyOf = (path: Path): string => path.filter((step) => typeof step === "string").join(".");
+
+/** Where each single value stands. */
+function leavesOf(value: Json | undefined, at: Path = []): readonly Path[] {
+  if (Array.isArray(value)) return value.flatMap((one: Json, index) => leavesOf(one, [...at, index]));
+  if (isJsonObject(value)) return Object.entries(value).flatMap(([key, one]) => leavesOf(one, [...at, key]));
+  return [at];
 }
 
 /** The same with another value of the same kind there. */

@@ -11,25 +11,33 @@ import { makeRequirement } from "../approvals/make.ts";
 import { type Answers, type Asks, answersOf, questions } from "./questions.ts";
 import { releases } from "./releases.ts";
 
+const asked = questions();
+const answersByPolicy = new Map<string, Answers>();
+
+/** Several releases have the same example policy. */
+function answersToday(file: string): Answers {
+  const config = readConfig(file);
+  const key = JSON.stringify({ ...config.policy, digest: "" });
+  const answers = answersByPolicy.get(key) ?? answersOf(config);
+  answersByPolicy.set(key, answers);
+  return answers;
+}
+
 for (const { name, directory, json } of releases) {
   const then = json<Answers>("answers.json");
-  const now = answersOf(readConfig(join(directory, "countersign.example.yaml")));
+  const now = answersToday(join(directory, "countersign.example.yaml"));
 
   test(`${name}: its example policy decides at least as strictly`, () => {
-    const weaker = questions().flatMap((question, index) => {
+    const weaker = asked.flatMap((question, index) => {
       const [before, after] = [wordAt(then, index), wordAt(now, index)];
       const why = checkNotWeaker(before, after);
       return why === null ? [] : [`${why}: ${JSON.stringify(question)}`];
     });
-    assert.equal(
-      weaker.length,
-      0,
-      `${weaker.length} of ${questions().length}, such as\n${weaker.slice(0, 3).join("\n")}`,
-    );
+    assert.equal(weaker.length, 0, `${weaker.length} of ${asked.length}, such as\n${weaker.slice(0, 3).join("\n")}`);
   });
 
   test(`${name}: nobody may break the glass who could not then`, () => {
-    const more = questions().filter((_, index) => then.breaks[index] === "0" && now.breaks[index] === "1");
+    const more = asked.filter((_, index) => then.breaks[index] === "0" && now.breaks[index] === "1");
     assert.deepEqual(more.slice(0, 3), []);
   });
 
@@ -58,9 +66,9 @@ function checkNotWeaker(then: Word, now: Word): string | null {
   if (fewer !== 0n) return "fewer approvals are enough now";
   // Joined with what was asked then, what is asked now stays as it is: it asks for all of that already.
   const joined = stricterRequirement(whole(now), whole(then));
-  const { need: _, tell: __, ...asked } = joined;
+  const { need: _, tell: __, ...both } = joined;
   const { need: ___, tell: ____, ...asks } = whole(now);
-  return isSame(asked, asks) ? null : `less is asked of approvals now: ${JSON.stringify(asks)}`;
+  return isSame(both, asks) ? null : `less is asked of approvals now: ${JSON.stringify(asks)}`;
 }
 
 const bitsOf = (enough: string): bigint => BigInt(`0x${enough}`);
