@@ -46,6 +46,8 @@ async function typed({ words, operands, flags }: Usage, flag: Flag | null, nowhe
   if (words[0] === "mcp") argv.push(nowhere, nowhere);
   // It would wait for a signal.
   if (words[0] === "wait") argv.push("--help");
+  // With a wrong port it ends before it takes over this process's signals.
+  if (words.join(" ") === "plugin try") argv.push("--port", "none");
   // `logout` must not find the sign-ins of whoever runs the tests.
   const env = { XDG_CONFIG_HOME: nowhere, ...(words[0] === "audit" ? {} : { COUNTERSIGN_CONFIG: nowhere }) };
   if (words[0] === "start" || words[0] === "reaper") return saidByLog(argv, env);

@@ -19,7 +19,7 @@ import { runCli } from "../cli/capture.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { ana } from "../support/test-env.ts";
 import { documentsOf } from "./documents.ts";
-import { kitExports } from "./kit-exports.ts";
+import { currentExports } from "./exports.ts";
 import { releaseIn, releases } from "./releases.ts";
 import { startWithAllRoutes } from "./routes.ts";
 import { openSavedDemo } from "./saved-demo.ts";
@@ -126,14 +126,22 @@ for (const { name, names, json, text } of releases) {
   });
 }
 
-test("the operator kit exports every name that a release exported", () => {
-  const [then, now] = [releases.flatMap(({ names }) => names.operatorKit ?? []), kitExports()];
-  assert.ok(then.includes("serveOperator"));
-  assert.deepEqual(
-    then.filter((name) => !now.includes(name)),
-    [],
-  );
-});
+const entryPoints = [
+  ["countersign/operator-kit", "operatorKit", "serveOperator"],
+  ["countersign/plugin", "plugin", "definePlugin"],
+  ["countersign/plugin/testing", "pluginTesting", "checkChange"],
+] as const;
+
+for (const [entryPoint, key, sample] of entryPoints)
+  test(`${entryPoint} exports every name that a release exported`, () => {
+    const then = releases.flatMap(({ names }) => names[key] ?? []);
+    const now = currentExports()[key];
+    assert.ok(then.includes(sample));
+    assert.deepEqual(
+      then.filter((name) => !now.includes(name)),
+      [],
+    );
+  });
 
 test("both shortcuts of the manifest do what they did", async () => {
   const demo = await openSavedDemo(ending, releaseIn("3b64685"));

@@ -20,6 +20,9 @@ export interface Names {
   readonly routes: readonly string[];
   /** The exports of `countersign/operator-kit`. Absent before 0.2.0. */
   readonly operatorKit?: readonly string[];
+  /** The exports of `countersign/plugin` and `countersign/plugin/testing`. Absent before 0.3.0. */
+  readonly plugin?: readonly string[];
+  readonly pluginTesting?: readonly string[];
 }
 
 export interface ReleasedVerb {
@@ -52,5 +55,16 @@ export function releaseIn(name: string): Release {
   const directory = join(here, name);
   const text = (file: string): string => readFileSync(join(directory, file), "utf8");
   const json = <T>(file: string): T => JSON.parse(text(file)) as T;
-  return { name, directory, names: json<Names>("names.json"), text, json };
+  let names: Names | undefined;
+  return {
+    name,
+    directory,
+    text,
+    json,
+    // Read at its first use: `write.ts` imports this file before it has written them.
+    get names(): Names {
+      names ??= json<Names>("names.json");
+      return names;
+    },
+  };
 }

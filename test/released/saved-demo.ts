@@ -5,7 +5,8 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { type SampleCluster, startSampleCluster } from "../../demo/cluster/cluster.ts";
 import { DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens } from "../../demo/cluster/seed/demo.ts";
-import { startDemoDatabase } from "../../demo/database/server.ts";
+import { portVariable } from "../../demo/database/section.ts";
+import { type DemoDatabase, startDemoDatabase } from "../../demo/database/server.ts";
 import { scenarioOf } from "../../demo/outage.ts";
 import { dataProgram } from "../../demo/quality/programs.ts";
 import type { AppChange } from "../../demo/slack/local-slack.ts";
@@ -21,6 +22,7 @@ import { slackClock } from "../support/slack-clock.ts";
 import { identitySecrets, startBotEnv, type Teardown, type TestEnv } from "../support/test-env.ts";
 import type { Release } from "./releases.ts";
 import { type SavedGit, startSavedGit } from "./saved-git.ts";
+import { type SavedServers, startSavedServers } from "./saved-servers.ts";
 
 /** Where the release's demo ran: its paths stand in its configuration, and in what was accepted of it. */
 const stoodIn = "/var/lib/countersign-demo/.countersign";
@@ -32,6 +34,7 @@ export interface SavedDemo extends TestEnv {
   /** Of the bot, the cluster and Slack alike. */
   readonly clock: JumpClock;
   readonly git: SavedGit;
+  readonly servers: SavedServers;
   /** What today's program is started with. */
   readonly options: Pick<BotOptions, "clock" | "over" | "openProviders" | "openBroker" | "pace" | "secrets">;
   open(): Promise<void>;
@@ -43,6 +46,10 @@ export interface SavedDemoOptions {
   readonly databaseUrl?: string;
   /** The `helm` program. Default: the fake. */
   readonly helm?: string;
+  /** The server of `orders`, which the caller stops. Default: one of its own, whose first use costs seconds. */
+  readonly orders?: DemoDatabase;
+  /** Of a PostgreSQL with the database `ledger`. Default: the demo's server, which refuses its logins. */
+  readonly ledgerPort?: number;
 }
 
 /** Everything of the release's data directory in one of its own; the bot is not started yet. */
@@ -60,7 +67,9 @@ export async function openSavedDemo(t: Teardown, release: Release, options: Save
   );
   const git = await startSavedGit(directory, cluster, () => clock.now());
   // It is seeded anew at its first use. Its files would add 4 MB to each release.
-  const database = await startDemoDatabase(directory, silent);
+  const database = options.orders ?? (await startDemoDatabase(directory, silent));
+  const ledgerPort = options.ledgerPort ?? Number(database.named(portVariable));
+  const servers = await startSavedServers(release, { directory: above, ledgerPort });
   const kubeconfig = join(directory, "kubeconfig");
   cluster.kubeconfig(DEMO_BOT, kubeconfig);
   const restorePath = putHelmOnPath(above, options.helm);
@@ -68,7 +77,8 @@ export async function openSavedDemo(t: Teardown, release: Release, options: Save
   t.after(async () => {
     for (const end of ends) await end();
     restorePath();
-    await database.stop();
+    servers.stop();
+    if (options.orders === undefined) await database.stop();
     await git.stop();
     await systems.stop();
     await stop();
@@ -105,7 +115,7 @@ export async function openSavedDemo(t: Teardown, release: Release, options: Save
   const open = async (): Promise<void> => {
     bot = await place.startBot(started);
   };
-  return { ...place, cluster, clock, git, options: started, open, port: () => bot?.port ?? null };
+  return { ...place, cluster, clock, git, servers, options: started, open, port: () => bot?.port ?? null };
 }
 
 /** The demo writes its cluster last, and tar keeps that time to the second. */

@@ -36,12 +36,13 @@ const withoutBecause = (text: string): string => text.replace(/^(because )?(of )
 export async function runExamples(
   demo: TestEnv,
   { name, names }: Release,
+  isWanted: (text: string) => boolean = () => true,
 ): Promise<Readonly<Record<string, ExampleResult>>> {
   const ids = idsIn[name];
   if (ids === undefined) throw new Error(`Name a request, a grant and a freeze of the demo of ${name} in spoken.ts.`);
   const spoken: Record<string, ExampleResult> = {};
   for (const [verb, { examples }] of Object.entries(names.verbs))
-    for (const text of examples)
+    for (const text of examples.filter(isWanted))
       spoken[text] = { understood: parseExample(text), answer: await answerTo(demo, inDemo(ids, verb, text)) };
   return spoken;
 }
@@ -55,6 +56,8 @@ const idsIn: Readonly<Record<string, Ids>> = {
   a0ea4e8: { request: "r-w1rb01x", grant: "r-gnzkvee", freeze: "fz-rtqz" },
   // It has no grant.
   "868c6e6": { request: "r-gkjtgc7", grant: "r-4k7m2qx", freeze: "fz-w2mr" },
+  // It has no freeze.
+  "3770f88": { request: "r-ekf2vaf", grant: "r-kvdtexd", freeze: "fz-4k7m" },
 };
 
 const ofGrants: ReadonlySet<string> = new Set(["extend", "revoke", "done", "shorten", "fetch"]);

@@ -7,6 +7,9 @@ import { finishesEdits } from "./story-868c6e6-waiting.ts";
 import { continues } from "./story-886f920-continues.ts";
 import { shows } from "./story-886f920-shows.ts";
 import { finishes } from "./story-886f920-waiting.ts";
+import { endsWrites, returnsScale } from "./story-3770f88-ends.ts";
+import { showsPatches } from "./story-3770f88-shows.ts";
+import { finishesPatches } from "./story-3770f88-waiting.ts";
 import { endsOnTime } from "./story-a0ea4e8-ends.ts";
 import { showsRows } from "./story-a0ea4e8-shows.ts";
 import { resumes } from "./story-a0ea4e8-under-way.ts";
@@ -19,4 +22,5 @@ export const stories: Readonly<Record<string, readonly Story[]>> = {
   "886f920": [shows, finishes, continues, endsWhole],
   a0ea4e8: [showsRows, showsWatches, resumes, finishesRequests, keepsWatching, endsOnTime, endsWhole],
   "868c6e6": [showsEdits, returnsFirstEdit, finishesEdits, endsEdits, endsWhole],
+  "3770f88": [showsPatches, returnsScale, finishesPatches, endsWrites, endsWhole],
 };

@@ -4,15 +4,8 @@ import { test } from "node:test";
 import { sendCommand } from "../support/chat.ts";
 import { until } from "../support/incidents.ts";
 import { ana, ben } from "../support/test-env.ts";
-import { cardSaying } from "../support/undo-if-worse.ts";
-import type { SavedDemo } from "./saved-demo.ts";
 import type { Story } from "./story.ts";
-import { contentOf, isGoneFrom, jumpTo, savedCard, skippingWaits } from "./story-steps.ts";
-
-async function waitForReturn(demo: SavedDemo, id: string): Promise<void> {
-  await skippingWaits(demo, cardSaying(demo, savedCard(demo, id), /Returned and verified by/));
-  await isGoneFrom(demo, "temp", id);
-}
+import { contentOf, isGoneFrom, jumpTo, waitForReturn } from "./story-steps.ts";
 
 const returns = [
   ["r-q7evrgg", "10:30:24", "Deployment storefront gallery-v2", /"replicas":2\b/],

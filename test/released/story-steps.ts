@@ -7,6 +7,7 @@ import { approve, sendCommand, sendCommandUntilSettled, waitForCardText } from "
 import { untilTimersFired } from "../support/jump-clock.ts";
 import { errorsOf } from "../support/scenario-steps.ts";
 import { ana, chloe } from "../support/test-env.ts";
+import { cardSaying } from "../support/undo-if-worse.ts";
 import type { SavedDemo } from "./saved-demo.ts";
 import type { Story } from "./story.ts";
 
@@ -57,13 +58,18 @@ export function savedCard(demo: SavedDemo, id: string): Message {
 }
 
 /** Adds a vote to Ben's, on the card that the release posted. */
-export async function finish(demo: SavedDemo, id: string, { voter = chloe, end = /is done and verified/ } = {}) {
+export async function finish(
+  demo: SavedDemo,
+  id: string,
+  { voter = chloe, end = /is done and verified/, skipsWaits = false } = {},
+) {
   const card = savedCard(demo, id);
   // A clock that catches up after a stall would let the open form expire.
   await untilTimersFired();
   await approve(demo, voter, card);
   const hasEnded = new RegExp(`${end.source}|replaced|fail|not |cancel|denied|expired|already`);
-  const says = await waitForCardText(demo, card, hasEnded);
+  const ending = waitForCardText(demo, card, hasEnded);
+  const says = await (skipsWaits ? skippingWaits(demo, ending) : ending);
   assert.match(says, end);
   assert.match(says, new RegExp(`U0BEN0001.*${voter}`, "s"));
   assert.equal(savedCard(demo, id).ts, card.ts);
@@ -94,6 +100,11 @@ export async function skippingWaits<T>({ clock }: SavedDemo, happens: Promise<T>
 
 export async function isGoneFrom(demo: SavedDemo, command: string, id: string): Promise<void> {
   assert.doesNotMatch(await sendCommandUntilSettled(demo, ana, command, new RegExp(id)), new RegExp(id));
+}
+
+export async function waitForReturn(demo: SavedDemo, id: string): Promise<void> {
+  await skippingWaits(demo, cardSaying(demo, savedCard(demo, id), /Returned and verified by/));
+  await isGoneFrom(demo, "temp", id);
 }
 
 export const endsWhole: Story = (opened) => {

@@ -4,8 +4,9 @@ import assert from "node:assert/strict";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { parse, parseDocument } from "yaml";
 import { approve, cardOf, requestAndComplete, requestIn, sendCommand, waitForCardText } from "../support/chat.ts";
-import { installLamps, lampsPlugin } from "../support/lamps-plugin.ts";
+import { installLamps, type LampsPlugin, lampsPlugin } from "../support/lamps-plugin.ts";
 import { startProgram } from "../support/program.ts";
 import { ana, ben, finn, startTestEnv } from "../support/test-env.ts";
 import { programOf } from "./program.ts";
@@ -15,13 +16,23 @@ import { openSavedDemo } from "./saved-demo.ts";
 const edit = (file: string, from: string | RegExp, to: string) =>
   writeFileSync(file, readFileSync(file, "utf8").replace(from, to));
 
+/** Beside the release's own plugins, whose verbs its rules name. */
+function addLamps(file: string, plugin: LampsPlugin): void {
+  const { plugins = [] } = parse(readFileSync(file, "utf8"));
+  installLamps(file, plugin);
+
+  const config = parseDocument(readFileSync(file, "utf8"));
+  config.set("plugins", [...plugins, plugin.entry]);
+  writeFileSync(file, String(config));
+}
+
 for (const release of releases) {
   test(`${release.name}: the first start takes the newly covered values and the cluster, and no later one does`, async (t) => {
     const demo = await openSavedDemo(t, release);
     // The saved path does not exist here, and a file that can't be opened is not offered.
     edit(demo.configFile, /kubeconfig: .*/, `kubeconfig: ${join(demo.directory, "kubeconfig")}`);
     const plugin = lampsPlugin();
-    installLamps(demo.configFile, plugin);
+    addLamps(demo.configFile, plugin);
     await demo.open();
     assert.match(await sendCommand(demo, ana, "policy"), /it differs in clusters, plugins, policy\./);
     await demo.stopBot();

@@ -1,19 +1,20 @@
 // Tests that every verb, parameter and example of each past release is still understood and answered.
 import assert from "node:assert/strict";
-import { after, test } from "node:test";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, describe, test } from "node:test";
+import { type DemoDatabase, startDemoDatabase } from "../../demo/database/server.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { flagName } from "../../src/dispatch/resolve/command-text.ts";
 import type { Parsed } from "../../src/dispatch/resolve/parsed.ts";
 import { parse } from "../../src/language/parse/parse.ts";
-import { type ReleasedVerb, releaseIn, releases } from "./releases.ts";
+import { silent } from "../store/samples.ts";
+import { isFullRun } from "../support/property-runs.ts";
+import { type Release, type ReleasedVerb, releases } from "./releases.ts";
 import { openSavedDemo } from "./saved-demo.ts";
 import { type ExampleResult, parseExample, runExamples } from "./spoken.ts";
-
-const endings: (() => Promise<void>)[] = [];
-after(async () => {
-  for (const end of endings) await end();
-});
 
 for (const { name, names, json } of releases) {
   const then = json<Readonly<Record<string, ExampleResult>>>("spoken.json");
@@ -39,19 +40,54 @@ for (const { name, names, json } of releases) {
     );
     assert.deepEqual(lost, []);
   });
+}
 
-  test(`${name}: what was answered when it was typed is answered today`, async () => {
-    const demo = await openSavedDemo({ after: (end) => void endings.push(end) }, releaseIn(name));
-    await demo.open();
-    const now = await runExamples(demo, releaseIn(name));
-    const refused = Object.entries(then).filter(
-      ([text, { answer }]) => answer !== "refused" && now[text]?.answer === "refused",
-    );
-    assert.deepEqual(
-      refused.map(([text]) => text),
-      [],
-    );
+describe("what was answered when it was typed is answered today", () => {
+  // No example writes to the database, so the demos share one.
+  let directory: string;
+  let orders: DemoDatabase;
+  before(async () => {
+    directory = mkdtempSync(join(tmpdir(), "countersign-"));
+    orders = await startDemoDatabase(directory, silent);
   });
+  after(async () => {
+    await orders.stop();
+    rmSync(directory, { recursive: true, force: true });
+  });
+
+  for (const [release, texts] of examplesToType())
+    test(release.name, async (t) => {
+      const demo = await openSavedDemo(t, release, { orders });
+      await demo.open();
+      const now = await runExamples(demo, release, (text) => texts.includes(text));
+      assert.deepEqual(
+        texts.filter((text) => (now[text]?.answer ?? "refused") === "refused"),
+        [],
+      );
+    });
+});
+
+/**
+ * Releases share most examples. Each is typed once, in the demo of the release that answered the most.
+ * With PROPERTY_RUNS=full, it is typed in the demo of every release that answered it.
+ */
+function examplesToType(): readonly (readonly [Release, readonly string[]])[] {
+  const answered = releases.map((release) => [release, answeredBy(release)] as const);
+  if (isFullRun) return answered;
+
+  const typed = new Set<string>();
+  return answered
+    .toSorted(([, one], [, other]) => other.length - one.length)
+    .flatMap(([release, texts]) => {
+      const untyped = texts.filter((text) => !typed.has(text));
+      for (const text of untyped) typed.add(text);
+      return untyped.length === 0 ? [] : [[release, untyped] as const];
+    });
+}
+
+function answeredBy({ json }: Release): readonly string[] {
+  const spoken = json<Readonly<Record<string, ExampleResult>>>("spoken.json");
+  return Object.keys(spoken).filter((text) => spoken[text]?.answer !== "refused");
 }
 
 /** Texts that a parameter of that name reads, of one verb or of all; any other takes one of `otherValues`. */
@@ -77,6 +113,16 @@ const values: Readonly<Record<string, string>> = {
   "set config restart": "none",
   "set resources requests": "cpu=1",
   "set resources limits": "cpu=1",
+  "get output": "wide",
+  "get sortBy": ".metadata.name",
+  "top sortBy": "memory",
+  "patch type": "merge",
+  "patch taints": "gpu=true:NoSchedule",
+  "delete cascade": "orphan",
+  "grant run": "kubectl port-forward cart-0 8080",
+  "apps kind": "flux",
+  "helm list status": "failed",
+  fieldSelector: "status.phase=Running",
   via: "helm",
   connected: "2026-12-31T10:00:00.123456Z",
   started: "2026-12-31T10:00:00.123456Z",
@@ -117,14 +163,15 @@ function lostReason(
   }
   if (["target", "rest", "verbatim"].includes(place)) return examples.length > 0 ? null : "no example gives it";
   const known = place === "switch" ? "" : (values[`${verb} ${param}`] ?? values[param]);
-  const problems = (known === undefined ? otherValues : [known]).map((value) => {
+  const problemWith = (value: string): string | null => {
     const parsed = parse(
       `${verb} --${flagName(param)}${place === "switch" ? "" : `=${value.includes(" ") ? `"${value}"` : value}`}`,
       verbs,
     );
     return isRefusal(parsed) ? parsed.message : formatReadError(parsed, value);
-  });
-  return problems.includes(null) ? null : (problems[0] ?? null);
+  };
+  const candidates = known === undefined ? otherValues : [known];
+  return candidates.some((value) => problemWith(value) === null) ? null : problemWith(candidates[0] ?? "");
 }
 
 /** `--cluster` and `--namespace` are read for all verbs where a verb has none of its own. */
@@ -132,6 +179,8 @@ function formatReadError({ action, typed, cluster, namespace }: Parsed, value: s
   if (cluster === value || namespace === value) return null;
   const found = Object.entries(typed).find(([, text]) => text === value);
   if (found === undefined) return "it is taken and then ignored";
+  // Its value is never read: the attached file takes its place.
+  if (found[0] === "fromEnvFile") return null;
   const read = action.params[found[0]]?.read(value);
   return isRefusal(read) ? read.message : null;
 }

@@ -10,7 +10,7 @@ import { verbs } from "../../src/commands/index.ts";
 import { configSchemaWith } from "../../src/config/schema.ts";
 import { refusalCodes } from "../../src/core/refusal-codes.ts";
 import { sections } from "../../src/integrations/index.ts";
-import { kitExports } from "./kit-exports.ts";
+import { currentExports } from "./exports.ts";
 import { answersOf } from "./questions.ts";
 import { type Names, releaseIn } from "./releases.ts";
 import { startWithAllRoutes } from "./routes.ts";
@@ -63,7 +63,7 @@ const names: Names = {
   auditEvents: Object.keys(eventKinds),
   environment: [...new Set(variables)].toSorted(),
   routes: (await startWithAllRoutes(ending)).paths.toSorted(),
-  operatorKit: kitExports(),
+  ...currentExports(),
 };
 keep("names.json", names);
 

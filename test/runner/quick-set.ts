@@ -288,6 +288,7 @@ export const slowFiles: readonly string[] = [
   "test/released/helm-upgrades.test.ts",
   "test/released/memberships.test.ts",
   "test/released/outside.test.ts",
+  "test/released/plugin.test.ts",
   "test/released/policy.test.ts",
   "test/released/stored-commits.test.ts",
   "test/released/stored-secrets.test.ts",
