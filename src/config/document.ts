@@ -1,7 +1,7 @@
 // Parses the configuration's YAML strictly and tracks the line of every path.
 import { isMap, isPair, isScalar, isSeq, LineCounter, type Node, parseDocument } from "yaml";
 import type { Json } from "../core/json/json.ts";
-import { withoutFileSecrets } from "../core/secrets/secrets.ts";
+import { fileErrorRedactor, withoutFileSecrets } from "../core/secrets/secrets.ts";
 import { decodeText, type TextDecodeProblem } from "../core/text/decode-text.ts";
 import { findYamlCause, type YamlMistake } from "../core/text/yaml-causes.ts";
 import type { Path, Problem } from "./problem.ts";
@@ -42,7 +42,10 @@ function parseDocumentText(text: string): ConfigDocument {
     version: "1.2",
   });
   const lineAt = (offset: number) => Math.max(lines.linePos(offset).line, 1);
+  let redactError: ((message: string) => string) | undefined;
   const problems = [...document.errors, ...document.warnings].map((error) => {
+    // One mistake can cause an error on every line after it.
+    redactError ??= fileErrorRedactor(text);
     const line = lineAt(error.pos[0]);
     const cause = findYamlCause(text.split("\n"), line - 1, [findUnquotedPlaceholder, findUnquotedChannel]);
     const why =
@@ -53,7 +56,7 @@ function parseDocumentText(text: string): ConfigDocument {
     return {
       path: [],
       line: cause === null ? line : cause.line + 1,
-      message: `This is not YAML that can be read in one way: ${withoutFileSecrets(text, message)}`,
+      message: `This is not YAML that can be read in one way: ${redactError(message)}`,
     };
   });
   const root = document.contents;

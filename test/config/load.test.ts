@@ -5,6 +5,7 @@ import { describe, test } from "node:test";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
+import { parseConfigText } from "../../src/config/document.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
 import { configSchema } from "../../src/config/schema.ts";
@@ -475,6 +476,16 @@ test("what keeps it from being read is named with its cause, and moments are tak
   });
   assert.deepEqual(moments[1], moments[0]);
   assert.deepEqual(moments[2], moments[0]);
+});
+
+test("a file with many YAML errors is searched for secrets once, not once for each", () => {
+  const servers = (indent: string) =>
+    Array.from({ length: 200 }, (_, index) => `server${index}:\n${indent}url: https://host${index}.example\n`).join("");
+  const withPassword = "database: postgres://app:hunter22@db.example\n";
+  const withMany = `${servers("\t")}${withPassword}`;
+  const withOne = `${servers("  ")}${withPassword}last: @\n`;
+  assert.ok(parseConfigText(withMany).problems.length >= 200);
+  assert.ok(threadCpuMs(() => parseConfigText(withMany)) < 25 * threadCpuMs(() => parseConfigText(withOne)));
 });
 
 test("an error in the configuration does not quote a secret", () => {

@@ -35,6 +35,11 @@ export function maskText(text: string, kind: Purpose, mask: Mask): string {
 
 /** Redacts a parser's error about a file. It may quote a value without the name that marks it as a secret. */
 export function withoutFileSecrets(file: string, message: string): string {
+  return fileErrorRedactor(file)(message);
+}
+
+/** `withoutFileSecrets` for many errors about one file, which is searched only once. */
+export function fileErrorRedactor(file: string): (message: string) => string {
   const quoted = new Set<string>();
   maskText(file, "config", (secret) => {
     // Parser errors never quote plain words, and the error's own text may contain the same words.
@@ -45,7 +50,7 @@ export function withoutFileSecrets(file: string, message: string): string {
     return "***";
   });
   const secrets = [...quoted].slice(0, 1_000);
-  return redact(secrets.reduce((text, secret) => text.replaceAll(secret, "***"), message));
+  return (message) => redact(secrets.reduce((text, secret) => text.replaceAll(secret, "***"), message));
 }
 
 /** Redacts every string, including keys, in one of the bot's own JSON values. */
