@@ -25,9 +25,8 @@ import { startRounds } from "../../demo/gitops/start.ts";
 import { at, listAt, textAt } from "../../src/core/json/json.ts";
 import type { Delivery } from "../../src/core/records/git.ts";
 import { until } from "../cluster/until.ts";
-import { writeTemporaryFile } from "./temporary-file.ts";
 import { startTestEnv, type Teardown, type TestEnv, type TestEnvOptions } from "./test-env.ts";
-import { startTlsApi, type TlsApi } from "./tls-api.ts";
+import { type FakeApi, startPlainApi } from "./tls-api.ts";
 import { whenChanged } from "./when-changed.ts";
 
 export interface GitTestEnvOptions extends TestEnvOptions {
@@ -55,7 +54,7 @@ export interface GitTestEnv extends TestEnv {
   readonly repository: FakeRepository;
   readonly host: FakeGitHost;
   /** The server in front of `host`. */
-  readonly api: TlsApi;
+  readonly api: FakeApi;
   app(name?: string): JsonObject;
   deployment(name?: string): JsonObject;
   /** Of the Deployment in the cluster. */
@@ -74,14 +73,13 @@ export async function startGitTestEnv(t: Teardown, options: GitTestEnvOptions = 
   const repository = new FakeRepository(repositoryName, { ...firstFiles, ...options.files });
   const [section, fake] = options.gitHost ?? ["gitea", fakeGitea];
   const host = fake(repository);
-  const api = await startTlsApi((call) => {
+  const api = await startPlainApi((call) => {
     const answer = host.answer(call);
     options.onAnswer?.(answer);
     return answer;
   });
   const server = {
     url: api.url,
-    caFile: writeTemporaryFile(t, "ca.pem", api.ca),
     allowPrivateNetwork: true,
     repositories: [{ name: repositoryName, delivery, urls: [repositoryUrl], ...options.settings }],
   };

@@ -1,6 +1,6 @@
-// An HTTPS JSON server on loopback with its own CA, the base of the fake external systems.
-import type { IncomingMessage, ServerResponse } from "node:http";
-import { createServer } from "node:https";
+// A JSON server on loopback, over HTTPS with its own CA or over plain HTTP: the base of the fake external systems.
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { issue, newAuthority, validAround } from "../cluster/certificates.ts";
 
@@ -27,13 +27,16 @@ export interface ApiAnswer {
  */
 export type ApiFault = ApiAnswer | "cut-before" | "cut-after" | "cut-within";
 
-export interface TlsApi {
+export interface FakeApi {
   readonly url: string;
-  readonly ca: string;
   readonly calls: readonly ApiCall[];
   /** The next call that fits is answered so. */
   failNext(method: string, trouble: ApiFault): void;
   stop(): Promise<void>;
+}
+
+export interface TlsApi extends FakeApi {
+  readonly ca: string;
 }
 
 /** Their names differ, so that a client can trust several. */
@@ -47,11 +50,19 @@ export async function startTlsApi(
   const validity = validAround(new Date());
   const authority = newAuthority(`test ${++authorities}`, validity);
   const leaf = issue(authority, { commonName: "stand-in", use: "server", ips: ["127.0.0.1"], hosts }, validity);
+  const server = createTlsServer({ key: leaf.keyPem, cert: leaf.certificatePem });
+  return { ...(await serveOn(server, "https", answer)), ca: authority.certificatePem };
+}
+
+/** For stories with hundreds of calls. The bot connects anew for each, and a handshake costs more than the call. */
+export function startPlainApi(answer: (call: ApiCall) => ApiAnswer): Promise<FakeApi> {
+  return serveOn(createServer(), "http", answer);
+}
+
+async function serveOn(server: Server, scheme: string, answer: (call: ApiCall) => ApiAnswer): Promise<FakeApi> {
   const calls: ApiCall[] = [];
   const troubles: { readonly method: string; readonly trouble: ApiFault }[] = [];
-  const server = createServer({ key: leaf.keyPem, cert: leaf.certificatePem }, (request, response) => {
-    void serve(request, response);
-  });
+  server.on("request", (request, response) => void serve(request, response));
   async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const call = await callOf(request);
     calls.push(call);
@@ -78,8 +89,7 @@ export async function startTlsApi(
   }
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", () => resolve()));
   return {
-    url: `https://127.0.0.1:${(server.address() as AddressInfo).port}`,
-    ca: authority.certificatePem,
+    url: `${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}`,
     calls,
     failNext: (method, trouble) => void troubles.push({ method, trouble }),
     async stop() {
