@@ -34,12 +34,12 @@ export function renderChart(templates: Readonly<Record<string, string>>, default
   };
 }
 
-/** What `helm upgrade` stores for the chart in this folder, with the values on standard input. */
-export function renderFolder(folder: string) {
+/** What `helm upgrade` stores for the chart in this folder, with these values in JSON. */
+export function renderFolder(folder: string, given: string) {
   const read = (...path: readonly string[]): string => readFileSync(join(folder, ...path), "utf8");
   const names = readdirSync(join(folder, "templates")).toSorted();
   const templates = Object.fromEntries(names.map((name) => [`templates/${name}`, read("templates", name)]));
-  const [values, config] = [JSON.parse(read("values.yaml")), JSON.parse(readFileSync(0, "utf8"))];
+  const [values, config] = [JSON.parse(read("values.yaml")), JSON.parse(given)];
   const { manifest, hooks } = renderChart(templates, values, config);
   const files = Object.entries(templates).map(([name, text]) => ({ name, data: btoa(text) }));
   return { manifest, hooks, config, chart: { metadata: JSON.parse(read("Chart.yaml")), values, templates: files } };

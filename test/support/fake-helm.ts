@@ -11,7 +11,8 @@ import { renderFolder } from "./fake-helm-render.ts";
 const [action, name = "", base = "", ...flags] = process.argv.slice(2);
 if (action !== "rollback" && action !== "upgrade") throw new Error(`the fake helm has no command ${action}`);
 const namespace = flags.find((flag) => flag.startsWith("--namespace="))?.split("=")[1];
-const upgraded = action === "upgrade" ? { name, namespace: namespace ?? "", ...renderFolder(base) } : null;
+const upgraded =
+  action === "upgrade" ? { name, namespace: namespace ?? "", ...renderFolder(base, readFileSync(0, "utf8")) } : null;
 if (flags.includes("--dry-run=server")) {
   writeFileSync(1, JSON.stringify(upgraded));
   process.exit(0);

@@ -1,24 +1,26 @@
 // Installs a release whose chart the fake `helm` can upgrade, and puts that program on the PATH.
-import { chmodSync } from "node:fs";
+import { chmodSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { JsonObject } from "../../demo/cluster/json.ts";
 import { revisionSecret } from "../../demo/cluster/seed/helm.ts";
 import { textAt } from "../../src/core/json/json.ts";
 import { compileCache } from "../runner/node-settings.ts";
+import { serveDryRuns } from "./fake-helm-dry-runs.ts";
 import { renderChart } from "./fake-helm-render.ts";
 import { writeTemporaryFile } from "./temporary-file.ts";
 import type { Teardown, TestEnv } from "./test-env.ts";
 
 /** The bot gives `helm` none of its environment. Without the cache, each start takes three times as long. */
-export const fakeHelmScript = `#!/bin/sh
-NODE_COMPILE_CACHE='${compileCache.NODE_COMPILE_CACHE}' exec '${process.execPath}' '${join(import.meta.dirname, "fake-helm.ts")}' "$@"
-`;
+const startFakeHelm = `NODE_COMPILE_CACHE='${compileCache.NODE_COMPILE_CACHE}' exec '${process.execPath}' '${join(import.meta.dirname, "fake-helm.ts")}' "$@"`;
+
+export const fakeHelmScript = `#!/bin/sh\n${startFakeHelm}\n`;
 
 /** Call it before the bot starts. */
 export function useFakeHelm(t: Teardown): void {
   const program = writeTemporaryFile(t, "helm", fakeHelmScript);
   chmodSync(program, 0o700);
+  serveDryRuns(t, (dryRuns) => writeFileSync(program, `#!/bin/bash\n${dryRuns}\n${startFakeHelm}\n`));
   const { PATH } = process.env;
   process.env.PATH = `${dirname(program)}${delimiter}${PATH}`;
   t.after(async () => void Object.assign(process.env, { PATH }));
