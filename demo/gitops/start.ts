@@ -19,9 +19,12 @@ export async function startControllers(
   hosted?: HostedRepository,
 ) {
   const world = await openGitOpsContext(kubeconfig, repository);
+  return startRounds(world, () => controllersRound(world, hosted).catch(failed), everyMs);
+}
+
+export async function controllersRound(world: GitOpsContext, hosted?: HostedRepository): Promise<void> {
   const argo = { namespace: appsNamespace, repository, ...(hosted && { hosted }) };
-  const round = () => Promise.all([argoRound(world, argo), fluxRound(world, appsNamespace)]).catch(failed);
-  return startRounds(world, round, everyMs);
+  await Promise.all([argoRound(world, argo), fluxRound(world, appsNamespace)]);
 }
 
 /** Closes the context when it is stopped. */

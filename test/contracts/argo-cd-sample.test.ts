@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
 import { definitions, revisions, surroundings, website } from "../../demo/gitops/seed.ts";
-import { startControllers } from "../../demo/gitops/start.ts";
 import { oneApproval } from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { printedRights, startLinkedTestEnv } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
+import { startSampleControllers } from "../support/sample-controllers.ts";
 import { ana } from "../support/test-env.ts";
 import { appReaders, argoContract, onlyDefaultProject } from "./argo-cd.ts";
 
@@ -41,7 +41,7 @@ test("the fake Argo CD", async (t) => {
     put: (object) => objects.put(JSON.parse(JSON.stringify(object))),
     edit: (kind, name, patch) => objects.edit({ kind, namespace: "argocd", name }, JSON.parse(JSON.stringify(patch))),
     get: async (kind, namespace, name) => JSON.parse(JSON.stringify(objects.get({ kind, namespace, name }))),
-    startController: () => startControllers(kubeconfig, 100, (error) => errors.push(error)),
+    startController: () => startSampleControllers(cluster, kubeconfig, (error) => errors.push(error)),
     async restartBot(meanwhile) {
       await place.stopBot();
       meanwhile();

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, type TestContext, test } from "node:test";
 import { fakePrometheus } from "../../demo/fakes/prometheus/fake.ts";
 import { appRights } from "../../demo/gitops/seed.ts";
-import { seedApps, startControllers } from "../../demo/gitops/start.ts";
+import { seedApps } from "../../demo/gitops/start.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import type { RequestId } from "../../src/core/ids.ts";
 import { textAt } from "../../src/core/json/json.ts";
@@ -19,6 +19,7 @@ import { startLinkedTestEnv } from "../support/linked.ts";
 import { callTool, textOf } from "../support/mcp.ts";
 import { longPause } from "../support/pause.ts";
 import { noRateLimit } from "../support/runbooks.ts";
+import { startSampleControllers } from "../support/sample-controllers.ts";
 import { serveFake } from "../support/serve-fake.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { ana, type BotEnv, ben, dev, finn, startTestEnv, type TestEnv } from "../support/test-env.ts";
@@ -180,8 +181,10 @@ describe("after a change", { concurrency: 3 }, () => {
       rbac: ["--watch-apps", "--kinds", "deployments.apps"],
     });
     const errors: unknown[] = [];
-    const controllers = await startControllers(seedApps(testEnv.cluster, testEnv.directory), 100, (error) =>
-      errors.push(error),
+    const controllers = await startSampleControllers(
+      testEnv.cluster,
+      seedApps(testEnv.cluster, testEnv.directory),
+      (error) => errors.push(error),
     );
     t.after(controllers.stop);
     for (const object of appRights("oidc:readers", ["get", "list"])) testEnv.cluster.objects.put(object);

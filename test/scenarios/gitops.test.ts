@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deployment } from "../../demo/cluster/seed/workload.ts";
 import { appRights, website } from "../../demo/gitops/seed.ts";
-import { seedApps, startControllers } from "../../demo/gitops/start.ts";
+import { seedApps } from "../../demo/gitops/start.ts";
 import { textAt } from "../../src/core/json/json.ts";
 import {
   approve,
@@ -19,6 +19,7 @@ import { gitOpsStory, waitForMatch } from "../support/gitops-story.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { startLinkedTestEnv } from "../support/linked.ts";
 import { jumpWhenIdle, noRateLimit } from "../support/runbooks.ts";
+import { startSampleControllers } from "../support/sample-controllers.ts";
 import { ana, ben } from "../support/test-env.ts";
 
 const rules = `  rules:
@@ -36,7 +37,9 @@ test("GitOps on one bot", async (t) => {
   const { cluster } = testEnv;
   const { objects } = cluster;
   const errors: unknown[] = [];
-  const controllers = await startControllers(seedApps(cluster, testEnv.directory), 100, (error) => errors.push(error));
+  const controllers = await startSampleControllers(cluster, seedApps(cluster, testEnv.directory), (error) =>
+    errors.push(error),
+  );
   t.after(controllers.stop);
   for (const object of appRights("oidc:readers", ["get", "list"])) objects.put(object);
   const clock = new JumpClock();

@@ -6,10 +6,11 @@ import type { JsonObject } from "../../demo/cluster/json.ts";
 import { helmSample, revisionSecret } from "../../demo/cluster/seed/helm.ts";
 import { deployment } from "../../demo/cluster/seed/workload.ts";
 import { repository } from "../../demo/gitops/seed.ts";
-import { seedApps, startControllers } from "../../demo/gitops/start.ts";
+import { seedApps } from "../../demo/gitops/start.ts";
 import { oneApproval, sendCommand } from "../support/chat.ts";
 import { waitForMatch } from "../support/gitops-story.ts";
 import { noRateLimit } from "../support/runbooks.ts";
+import { startSampleControllers } from "../support/sample-controllers.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { ana, startTestEnv } from "../support/test-env.ts";
 
@@ -29,7 +30,11 @@ test("releases on one bot", async (t) => {
     subjects: [{ apiGroup, kind: "User", name: "countersign" }],
   });
   for (const object of helmSample()) objects.put(object);
-  const controllers = await startControllers(seedApps(testEnv.cluster, testEnv.directory), 100, assert.ifError);
+  const controllers = await startSampleControllers(
+    testEnv.cluster,
+    seedApps(testEnv.cluster, testEnv.directory),
+    assert.ifError,
+  );
   t.after(controllers.stop);
   await testEnv.startBot({ pace: noRateLimit });
   const release = (name: string, revisions: readonly JsonObject[][]) => {

@@ -6,18 +6,19 @@ import { test } from "node:test";
 import { parse, parseAllDocuments, stringify } from "yaml";
 import { helmSample } from "../../demo/cluster/seed/helm.ts";
 import { seedRollouts } from "../../demo/cluster/seed/rollouts.ts";
-import { seedApps, startControllers } from "../../demo/gitops/start.ts";
+import { seedApps } from "../../demo/gitops/start.ts";
 import { runCli } from "../cli/capture.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { sendCommand, sendCommandUntilSettled } from "../support/chat.ts";
 import { noRateLimit } from "../support/runbooks.ts";
+import { startSampleControllers } from "../support/sample-controllers.ts";
 import { ana, eve, startTestEnv } from "../support/test-env.ts";
 
 test("the starting policy with all tools", async (t) => {
   const env = await startTestEnv(t);
   const { slack, cluster, directory } = env;
   seedRollouts(cluster.objects);
-  const controllers = await startControllers(seedApps(cluster, directory), 100, () => undefined);
+  const controllers = await startSampleControllers(cluster, seedApps(cluster, directory), () => undefined);
   t.after(() => controllers.stop());
   for (const object of helmSample()) cluster.objects.put(object);
   const folder = temporaryDirectory(t);

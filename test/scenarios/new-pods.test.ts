@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { appRights } from "../../demo/gitops/seed.ts";
-import { seedApps, startControllers } from "../../demo/gitops/start.ts";
+import { seedApps } from "../../demo/gitops/start.ts";
 import { numberAt } from "../../src/core/json/json.ts";
 import { approve, oneApproval, waitForCardText } from "../support/chat.ts";
 import { waitFor } from "../support/commit-runs.ts";
@@ -13,6 +13,7 @@ import { JumpClock } from "../support/jump-clock.ts";
 import { startLinkedTestEnv } from "../support/linked.ts";
 import { purgeJob } from "../support/manifests.ts";
 import { noRateLimit } from "../support/runbooks.ts";
+import { startSampleControllers } from "../support/sample-controllers.ts";
 import { errorsOf, shop } from "../support/scenario-steps.ts";
 import { ana, ben, withStore } from "../support/test-env.ts";
 import { cardSaying } from "../support/undo-if-worse.ts";
@@ -108,7 +109,7 @@ test("an applied Job is done, and not called verified", async () => {
 
 test("a sync waits for the new pods of its app", async (t) => {
   await testEnv.stopBot();
-  const controllers = await startControllers(seedApps(cluster, testEnv.directory), 100, assert.ifError);
+  const controllers = await startSampleControllers(cluster, seedApps(cluster, testEnv.directory), assert.ifError);
   t.after(controllers.stop);
   for (const object of appRights("oidc:readers", ["get", "list"])) cluster.objects.put(object);
   await startBot();

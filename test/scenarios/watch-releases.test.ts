@@ -15,6 +15,7 @@ import { declareIncident, pressLabel } from "../support/incidents.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { ana, ben, startTestEnv } from "../support/test-env.ts";
 import { accountRights, toldIn, waitUntilTold, watchIn, watchingConfig } from "../support/watched-changes.ts";
+import { whenChanged } from "../support/when-changed.ts";
 
 const stops = [];
 after(() => Promise.all(stops.map((stop) => stop())));
@@ -73,7 +74,11 @@ const kubeconfig = `${env.directory}/admin`;
 env.cluster.kubeconfig("admin", kubeconfig);
 const repository = { "apps/website": commits };
 const world = await openGitOpsContext(kubeconfig, repository);
-stops.push((await startRounds(world, () => argoRound(world, { namespace: "argocd", repository }), 200)).stop);
+const round = whenChanged(
+  () => argoRound(world, { namespace: "argocd", repository }),
+  () => [env.cluster.revision, commits.length],
+);
+stops.push((await startRounds(world, round, 200)).stop);
 before(async () => {
   await until({ what: "the first versions", withinMs: 60_000 }, async () => {
     const isReady = objects

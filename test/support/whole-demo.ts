@@ -6,7 +6,7 @@ import { seedQueryCluster } from "../../demo/cluster/seed/query-cluster.ts";
 import { seedRollouts } from "../../demo/cluster/seed/rollouts.ts";
 import { seedStorefront } from "../../demo/cluster/seed/storefront.ts";
 import { appRights } from "../../demo/gitops/seed.ts";
-import { seedApps, startControllers } from "../../demo/gitops/start.ts";
+import { seedApps } from "../../demo/gitops/start.ts";
 import { dataProgram } from "../../demo/quality/programs.ts";
 import { seedQuality } from "../../demo/quality/seed.ts";
 import { DEMO_ACCOUNT, runbookSections } from "../../demo/runbooks.ts";
@@ -16,6 +16,7 @@ import { seedSpark } from "../../demo/spark/seed.ts";
 import { startDemoSystems, systemSections } from "../../demo/systems.ts";
 import { type AgentTestEnv, sharedAgentTestEnv } from "./agents.ts";
 import { noRateLimit } from "./runbooks.ts";
+import { startSampleControllers } from "./sample-controllers.ts";
 
 type Settings = Record<string, unknown>;
 
@@ -43,7 +44,7 @@ export async function sharedWholeDemo(change: (config: Settings) => Settings): P
       seedQueryCluster(objects);
       stops.push(startPortal(objects, DEMO_ACCOUNT));
       // A round that fails, as after a test has held the thread, is made again.
-      stops.push((await startControllers(seedApps(cluster, directory), 500, () => undefined)).stop);
+      stops.push((await startSampleControllers(cluster, seedApps(cluster, directory), () => undefined)).stop);
       for (const object of [...helmSample(), ...appRights(clusterGroup("engineers"), ["get", "list"])])
         objects.put(object);
     },
