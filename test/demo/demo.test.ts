@@ -75,9 +75,29 @@ test("where the demo had to change its own configuration, such as a port that wa
   assert.notEqual(Number(/baseUrl: http:\/\/127\.0\.0\.1:(\d+)/.exec(readFileSync(config, "utf8"))?.[1]), port);
 });
 
-test("outside systems answer in the demo, and its cluster over TLS, without which kubectl sends no token", async (t) => {
+test("a new demo", async (t) => {
   const directory = directoryFor(t);
   const demo = await start({ directory });
+  await t.test("tells why checkout is broken: its release, what people notice, and a plot", () => diagnoses(demo));
+  await t.test("has outside systems, and its cluster over TLS, without which kubectl sends no token", () =>
+    answersOutside(demo, directory),
+  );
+});
+
+async function diagnoses(demo: Demo): Promise<void> {
+  const says = (state: PageState): string => state.messages.map((one) => JSON.stringify(one)).join("\n");
+  await act(demo, "/ops diagnose checkout --why --share");
+  const state = await until(demo, (seen) => /Revision 42 ends with exit code 1/.test(says(seen)));
+  assert.match(says(state), /Explains: .*3[01][.\d]* % of requests fail/);
+  await until(demo, (seen) => says(seen).includes("shop-checkout-failed-requests.png"));
+  assert.doesNotMatch(says(state), /You may not read/);
+  assert.match(says(state), /Not affected: [^"]*node/);
+  await act(demo, "/ops traces checkout --share");
+  const traced = await until(demo, (seen) => says(seen).includes("Open the trace"));
+  assert.match(says(traced), /payment gateway handshake/);
+}
+
+async function answersOutside(demo: Demo, directory: string): Promise<void> {
   const { clusters, users } = parse(readFileSync(join(directory, "admin.kubeconfig"), "utf8"));
   const { server, "certificate-authority-data": authority } = clusters[0].cluster;
   assert.equal(await statusOver({ server, ca: atob(authority), token: users[0].user.token }, "/api/v1/secrets"), 200);
@@ -109,25 +129,11 @@ test("outside systems answer in the demo, and its cluster over TLS, without whic
   const asked = await fetch(url, { method: "POST", headers: { authorization: `${token}` }, body });
   assert.equal(asked.status, 201, await asked.text());
   await until(demo, (state) => state.messages.some((one) => /^Caller pipeline asks.*waits to be/.test(one.text)));
-});
-
-test("why checkout is broken: its release, what people notice, and a plot", async (t) => {
-  const demo = await start({ directory: directoryFor(t) });
-  const says = (state: PageState): string => state.messages.map((one) => JSON.stringify(one)).join("\n");
-  await act(demo, "/ops diagnose checkout --why --share");
-  const state = await until(demo, (seen) => /Revision 42 ends with exit code 1/.test(says(seen)));
-  assert.match(says(state), /Explains: .*3[01][.\d]* % of requests fail/);
-  await until(demo, (seen) => says(seen).includes("shop-checkout-failed-requests.png"));
-  assert.doesNotMatch(says(state), /You may not read/);
-  assert.match(says(state), /Not affected: [^"]*node/);
-  await act(demo, "/ops traces checkout --share");
-  const traced = await until(demo, (seen) => says(seen).includes("Open the trace"));
-  assert.match(says(traced), /payment gateway handshake/);
-});
+}
 
 const waits = (state: PageState) => state.messages.some((one) => one.text.includes("waits to be approved"));
 
-test("a restart keeps conversations, requests, the cluster, the signing key and the configuration", async (t) => {
+test("a restart keeps conversations, requests, the cluster, the signing key and the configuration, and --fresh starts over", async (t) => {
   const directory = directoryFor(t);
   const first = await start({ directory });
   await act(first, "/ops rollback checkout because it fails");
@@ -148,16 +154,10 @@ test("a restart keeps conversations, requests, the cluster, the signing key and 
     both.messages.every((one) => !one.text.includes("checkpoint.refused")),
     "the log goes on under the same key",
   );
-});
 
-test("--fresh starts over", async (t) => {
-  const directory = directoryFor(t);
-  const first = await start({ directory });
-  await act(first, "/ops rollback checkout because it fails");
-  await until(first, waits);
-  await first.stop();
-  const second = await start({ directory, fresh: true });
-  assert.ok(!waits(await stateOf(second)));
+  await second.stop();
+  const fresh = await start({ directory, fresh: true });
+  assert.ok(!waits(await stateOf(fresh)));
 });
 
 test("a taken port is named, with what to type instead, and nothing is left running", async (t) => {
