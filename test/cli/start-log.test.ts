@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { openLog } from "../../src/cli/log.ts";
 import { freePorts } from "../cluster/ports.ts";
+import { nodeArgs } from "../support/from-sources.ts";
 import { ana, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 /** A pipe with no room left, and nobody who reads it; the file descriptor of its writing end. */
@@ -43,7 +44,7 @@ for (const [name, place] of places)
       COUNTERSIGN_LOG_LEVEL: "debug",
     };
     const stderr = place(testEnv, t);
-    const args = ["src/cli.ts", "start", "--config", testEnv.configFile];
+    const args = nodeArgs("src/cli.ts", "start", "--config", testEnv.configFile);
     const child = spawn(process.execPath, args, { env, stdio: ["ignore", "ignore", stderr] });
     closeSync(stderr);
     t.after(() => void child.kill("SIGKILL"));
@@ -59,7 +60,7 @@ for (const [name, place] of places)
   });
 
 test("why a start failed is a line of the log's own format; a log level that is none is named", async () => {
-  const args = ["src/cli.ts", "start", "--config", "nowhere.yaml"];
+  const args = nodeArgs("src/cli.ts", "start", "--config", "nowhere.yaml");
   const child = spawn(process.execPath, args, { stdio: ["ignore", "ignore", "pipe"] });
   let text = "";
   child.stderr.setEncoding("utf8").on("data", (piece: string) => {

@@ -1,8 +1,9 @@
-// Tests how the `countersign start` process exits.
+// Tests how the `countersign start` process exits after a fault. start-log.test.ts stops it by SIGTERM.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { type TestContext, test } from "node:test";
+import { nodeArgs } from "../support/from-sources.ts";
 import { startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 const loses = "process.on('SIGUSR2', () => { Promise.reject(new Error('lost on the way')) })";
@@ -13,7 +14,7 @@ async function ended(
   signal: NodeJS.Signals,
 ): Promise<{ code: unknown; log: string }> {
   const preload = `data:text/javascript,${encodeURIComponent(loses)}`;
-  const args = ["--import", preload, "src/cli.ts", "start", "--config", testEnv.configFile];
+  const args = nodeArgs("--import", preload, "src/cli.ts", "start", "--config", testEnv.configFile);
   const { botToken, appToken, apiUrl } = testEnv.slack;
   const env = { ...process.env, SLACK_BOT_TOKEN: botToken, SLACK_APP_TOKEN: appToken, SLACK_API_URL: apiUrl };
   const child = spawn(process.execPath, args, { env, stdio: ["ignore", "ignore", "pipe"] });
@@ -35,12 +36,5 @@ test("a fault that nothing caught is logged with an id, and the process stops cl
   const told: unknown = JSON.parse(line ?? "{}");
   assert.match(JSON.stringify(told), /"fault":"[0-9a-f]{10}"/);
   assert.match(JSON.stringify(told), /lost on the way/);
-  assert.equal((await testEnv.records()).at(-1)?.code, "bot.stopped");
-});
-
-test("told to stop, it stops with 0", async (t) => {
-  const testEnv = await startTestEnv(t);
-  const { code, log } = await ended(t, testEnv, "SIGTERM");
-  assert.equal(code, 0, log);
   assert.equal((await testEnv.records()).at(-1)?.code, "bot.stopped");
 });

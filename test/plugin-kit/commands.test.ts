@@ -11,7 +11,9 @@ import { loadPlugin } from "../../src/app/plugins/load.ts";
 import { buildPlugin } from "../../src/cli/plugin/build.ts";
 import { newPlugin } from "../../src/cli/plugin/new.ts";
 import { readConfig } from "../../src/cli/settings.ts";
+import { runCli } from "../cli/capture.ts";
 import { commandsUnder } from "../docs/shell-commands.ts";
+import { nodeCommand } from "../support/from-sources.ts";
 import { plainEnv } from "../support/installed.ts";
 
 const parent = mkdtempSync(join(tmpdir(), "cs-"));
@@ -37,7 +39,7 @@ test("the new plugin's tests pass without an install", async () => {
 });
 
 test("the RabbitMQ example's tests pass", async () => {
-  const { stdout } = await shell(`"${process.execPath}" src/cli.ts plugin test examples/plugins/rabbitmq`);
+  const { stdout } = await shell(`${nodeCommand} src/cli.ts plugin test examples/plugins/rabbitmq`);
   assert.match(stdout, /pass 4\n/);
 });
 
@@ -68,12 +70,12 @@ test("a required setting is in the printed entry, and try says how to give it", 
   const own = mkdtempSync(join(parent, "zone-"));
   const starter = readFileSync("examples/plugins/starter/plugin.ts", "utf8");
   writeFileSync(join(own, "plugin.ts"), starter.replace("apiVersion: 1,", `$& ${settings}`));
-  const run = (command: string) => shell(`"${process.execPath}" src/cli.ts plugin ${command} "${own}"`);
-  const { stdout } = await run("build");
+  const { code, out: stdout, err } = await runCli(["plugin", "build", own]);
+  assert.equal(code, 0, err);
   assert.deepEqual(parse(stdout).plugins[0].servers[0].settings, { zone: null });
   assert.deepEqual(parse(stdout).plugins[0].serverSettings, [{ name: "zone", type: "string", required: true }]);
   assert.match(stdout, /zone: # required string: the zone/);
-  await assert.rejects(run("try"), /“zone”.*name it with --server FILE/s);
+  await assert.rejects(shell(`${nodeCommand} src/cli.ts plugin try "${own}"`), /“zone”.*name it with --server FILE/s);
 });
 
 test("further files need esbuild, and are then part of the one file", async () => {

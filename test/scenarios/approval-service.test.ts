@@ -21,6 +21,7 @@ import { runCli } from "../cli/capture.ts";
 import { silent } from "../store/samples.ts";
 import { callerAt, callerTokens, listening, migration, tokenOf } from "../support/caller.ts";
 import { approve, cardOf, idOf, messageText, sendCommand, waitForCardText } from "../support/chat.ts";
+import { nodeCommand } from "../support/from-sources.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { withMapping } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
@@ -393,7 +394,7 @@ test("the approval service", async (t) => {
     writeFileSync(join(cwd, ".github/countersign-jwks.json"), JSON.stringify(jwks));
     const program = (name: string, line: string) =>
       writeFileSync(join(cwd, name), `#!/bin/sh\n${line}\n`, { mode: 0o755 });
-    program("countersign", `exec "${process.execPath}" "${resolve("src/cli.ts")}" "$@"`);
+    program("countersign", `exec ${nodeCommand} "${resolve("src/cli.ts")}" "$@"`);
     program("node", `exec "${process.execPath}" "$@"`);
     program("migrate.sh", 'echo "$1" > migrated');
     const env = {

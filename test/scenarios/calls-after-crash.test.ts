@@ -24,7 +24,7 @@ test("Guarantee (crashes): After a crash, each approver is called once for a wai
   // Slack has a direct message, and the store does not know that.
   slack.failNext("chat.postMessage", { dropReplyAfterEffect: true }, 100);
   const killed = slack.waitUntil(() => calls().flat()[0], "a call", 60_000).then(() => bot.kill());
-  await Promise.all([bot.start().catch(() => undefined), killed]);
+  await Promise.all([bot.start(1, { isLast: true }).catch(() => undefined), killed]);
   await bot.gone();
   slack.clearFaults();
 

@@ -93,7 +93,7 @@ test("Guarantee (git): After kill -9, the bot finds its commit and makes no seco
   const bot = new CrashingBot(env, Date.now, {}, { BOT_PACE: "none" });
   t.after(() => bot.end());
   await env.stopBot();
-  await bot.start();
+  await bot.start(1, { isLast: true });
   const run = await env.ask();
   host.beforeNext("commit", () => bot.kill());
   await Promise.all([run.approve().catch(() => undefined), bot.gone()]);

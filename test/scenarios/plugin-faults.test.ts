@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { approve, cardOf, messageText, oneApproval, requestChange, requestIn, sendCommand } from "../support/chat.ts";
 import { openFormOf, submitForm } from "../support/forms.ts";
+import { nodeArgs } from "../support/from-sources.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { installLamps, lampsPlugin } from "../support/lamps-plugin.ts";
 import { until, withFastTime } from "../support/scenario-steps.ts";
@@ -50,7 +51,7 @@ test("Guarantee (plugins): A plugin's stray errors don't stop the bot, and its c
 
   const { botToken, appToken, apiUrl } = slack;
   const env = { ...process.env, SLACK_BOT_TOKEN: botToken, SLACK_APP_TOKEN: appToken, SLACK_API_URL: apiUrl };
-  const args = ["src/cli.ts", "start", "--config", testEnv.configFile];
+  const args = nodeArgs("src/cli.ts", "start", "--config", testEnv.configFile);
   const child = spawn(process.execPath, args, { env, stdio: ["ignore", "ignore", "pipe"] });
   t.after(() => void child.kill("SIGKILL"));
   const closed = once(child, "close");

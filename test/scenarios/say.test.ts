@@ -5,6 +5,11 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { type TestContext, test } from "node:test";
+import { readOptions } from "../../demo/say/options.ts";
+import { runSession } from "../../demo/say/session.ts";
+import { captured } from "../cli/capture.ts";
+import { temporaryDirectory } from "../store/samples.ts";
+import { nodeArgs } from "../support/from-sources.ts";
 
 interface Said {
   readonly code: number | null;
@@ -20,7 +25,7 @@ const files: Readonly<Record<string, string>> = {
 };
 
 /** Its time-outs leave out the wait for a CPU, as those of this process do. */
-const program = ["--import", resolve("test/support/running-timeouts.ts"), resolve("demo/say/main.ts")];
+const program = nodeArgs("--import", resolve("test/support/running-timeouts.ts"), resolve("demo/say/main.ts"));
 
 function say(t: TestContext, args: readonly string[], onOutput?: (child: ChildProcess) => void): Promise<Said> {
   const cwd = mkdtempSync(join(tmpdir(), "say-"));
@@ -53,23 +58,26 @@ test("a rollback is asked for, approved and carried out, with one's own configur
   assert.deepEqual(leftovers, []);
 });
 
-test("a step that cannot be played ends the run with exit code 1", async (t) => {
-  const { code, out, err, leftovers } = await say(t, ["ana: press Launch", "ana: status"]);
-  assert.match(err, /Step 1, "ana: press Launch": ana sees no button "Launch"/);
-  assert.deepEqual([code, out, leftovers], [1, "> ana: press Launch\n", []]);
-});
-
-test("of two equal buttons in one message, none is pressed on a guess", async (t) => {
+test("a step that cannot be played ends the run with exit code 1: of two equal buttons, none is pressed on a guess", async (t) => {
   const steps = [
     "ana in #payments: alerts",
     "ana: press Declare an incident #1",
     "ana: alerts",
     "ana: press Declare an incident",
+    "ana: status",
   ];
-  const { code, out, err } = await say(t, steps);
+  const { code, out, err, leftovers } = await say(t, steps);
   assert.match(out, /inc-1-checkout/);
-  assert.match(err, /Step 4.*has 2 buttons "Declare an incident"/);
-  assert.equal(code, 1);
+  assert.match(err, /Step 4, "ana: press Declare an incident": .*has 2 buttons "Declare an incident"/);
+  assert.doesNotMatch(out, /> ana: status/);
+  assert.deepEqual([code, leftovers], [1, []]);
+});
+
+test("a button that is not there is named, and no later step is played", async (t) => {
+  const options = readOptions(["ana: press Launch", "ana: status"], ".");
+  const { code, out, err } = await captured(() => runSession(options, temporaryDirectory(t)));
+  assert.match(err, /Step 1, "ana: press Launch": ana sees no button "Launch"/);
+  assert.deepEqual([code, out], [1, "> ana: press Launch\n"]);
 });
 
 test("a wrong step or a wrong configuration ends with exit code 2 before any step is played", async (t) => {

@@ -5,6 +5,7 @@ import { cpSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { compileCache } from "../../runner/node-settings.ts";
+import { nodeArgs } from "../../support/from-sources.ts";
 import { entriesOf, restoredOf } from "./contract.ts";
 import { installation } from "./installation.ts";
 
@@ -12,7 +13,10 @@ test("a backup goes through the standard output and input, without a temporary d
   const [from, to] = [installation(t), installation(t)];
   await from.live(2_000);
   const run = (argv: readonly string[], input?: Buffer) =>
-    spawnSync(process.execPath, ["src/cli.ts", ...argv], { env: { ...compileCache, TMPDIR: "/nowhere" }, input });
+    spawnSync(process.execPath, nodeArgs("src/cli.ts", ...argv), {
+      env: { ...compileCache, TMPDIR: "/nowhere" },
+      input,
+    });
   const taken = run(["backup", "-", "--config", from.config]);
   assert.equal(taken.status, 0, String(taken.stderr));
   assert.match(String(taken.stderr), /2000 entries.*These keys are not in the backup/s);
@@ -39,12 +43,10 @@ test("a restore that is killed leaves the old store, or the whole new one with i
   for (let step = 1; !left.includes("2 entries, restored"); step += 1) {
     const there = installation(t);
     cpSync(killed, there.data, { recursive: true });
-    const child = spawnSync(process.execPath, [
-      join(import.meta.dirname, "dying-child.ts"),
-      there.data,
-      file,
-      `${step}`,
-    ]);
+    const child = spawnSync(
+      process.execPath,
+      nodeArgs(join(import.meta.dirname, "dying-child.ts"), there.data, file, `${step}`),
+    );
     assert.equal(child.signal, "SIGKILL", String(child.stderr));
     left.push(`${await entriesOf(there)} entries, ${(await restoredOf(there)) === null ? "as before" : "restored"}`);
     await there.ok("restore", file);

@@ -10,6 +10,7 @@ import { parseStep } from "../../../demo/say/steps.ts";
 import { recordTranscript } from "../../../demo/say/transcript.ts";
 import type { Message } from "../../../demo/slack/records.ts";
 import { createDatabase, startDatabaseServer, type TestDatabase } from "../../postgres/databases.ts";
+import { nodeArgs } from "../../support/from-sources.ts";
 import { type SignedInDemo, startSignedInDemo } from "../../support/signed-in-demo.ts";
 import type { Teardown } from "../../support/test-env.ts";
 import { configure, withSettings } from "./configure.ts";
@@ -112,5 +113,5 @@ async function runInTerminal(line: string, directory: string): Promise<void> {
   const [program, ...args] = line.split(" ");
   assert.equal(program, "countersign");
   const env = { NODE_COMPILE_CACHE: resolve("node_modules/.cache/compile") };
-  await promisify(execFile)(process.execPath, [resolve("src/cli.ts"), ...args], { cwd: directory, env });
+  await promisify(execFile)(process.execPath, nodeArgs(resolve("src/cli.ts"), ...args), { cwd: directory, env });
 }

@@ -4,6 +4,7 @@ import { execFile } from "node:child_process";
 import { test } from "node:test";
 import { promisify } from "node:util";
 import { startFakeClouds } from "../../support/fake-clouds.ts";
+import { nodeArgs } from "../../support/from-sources.ts";
 
 /** For a process of its own: other test files load the libraries into this one. */
 const script = `
@@ -27,6 +28,8 @@ const script = `
 test("the bot loads no cloud's library at its start, and then only the one that it uses", async (t) => {
   const fake = await startFakeClouds(t);
   const env = { ...process.env, ...fake.googleMetadata };
-  const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", script], { env });
+  const { stdout } = await promisify(execFile)(process.execPath, nodeArgs("--input-type=module", "-e", script), {
+    env,
+  });
   assert.deepEqual(JSON.parse(stdout), [[], ["google-auth-library"]]);
 });
