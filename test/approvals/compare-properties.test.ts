@@ -12,7 +12,7 @@ import type { Config } from "../../src/core/config/config.ts";
 import { plainText } from "../../src/core/messages/plain-text.ts";
 import type { Decision } from "../../src/core/policy/policy.ts";
 import { matchesAnyWildcard } from "../../src/core/text/glob.ts";
-import { runs } from "../support/property-runs.ts";
+import { fewRuns } from "../support/property-runs.ts";
 import { load, readChange } from "./policy-change.ts";
 
 const one = fc.constantFrom;
@@ -207,6 +207,6 @@ test("Guarantee (policy): Each stated effect of a policy change is real, and a c
       assert.deepEqual(about(harder), [], context);
     }
   });
-  await fc.assert(property, { numRuns: runs(150) });
+  await fc.assert(property, { numRuns: fewRuns(150) });
   assert.ok(seen.stated > seen.easier && seen.easier > 20, JSON.stringify(seen));
 });

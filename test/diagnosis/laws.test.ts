@@ -9,7 +9,7 @@ import { type Diagnosis, diagnose } from "../../src/diagnosis/diagnose.ts";
 import type { Facts } from "../../src/diagnosis/facts.ts";
 import { render } from "../../src/diagnosis/gather/render.ts";
 import { nameOf, type ObjectName, objectKey } from "../../src/diagnosis/object-names.ts";
-import { runs } from "../support/property-runs.ts";
+import { fewRuns } from "../support/property-runs.ts";
 import { app, askAbout, factsAbout, inNamespace, type Question } from "./apps.ts";
 import { cases } from "./cases/index.ts";
 import { type FakeCluster, fakeCluster, kindOf } from "./fake-cluster.ts";
@@ -85,7 +85,7 @@ async function holdsWider(chosen: readonly Facts[]): Promise<void> {
 
 test("Guarantee (diagnosis): A wider question finds all that a narrower one finds, or says where it stopped", async () => {
   await fc.assert(fc.asyncProperty(some, holdsWider), {
-    numRuns: scenes.length + runs(200),
+    numRuns: scenes.length + fewRuns(200),
     examples: scenes.map((one) => [[one]]),
     endOnFailure: true,
   });
@@ -165,7 +165,7 @@ test("Guarantee (diagnosis): “Well” is said only when nothing that was read 
       for (const asked of [null, ...chosen.map((_, index) => `shop${index}`), ...questions])
         await holdsWell(fake(), asked);
     }),
-    { numRuns: scenes.length + runs(200), examples: scenes.map((one) => [[one], []]), endOnFailure: true },
+    { numRuns: scenes.length + fewRuns(200), examples: scenes.map((one) => [[one], []]), endOnFailure: true },
   );
 });
 

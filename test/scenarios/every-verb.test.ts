@@ -19,6 +19,7 @@ import { makeMatch, makePlace, makeRule } from "../approvals/make.ts";
 import { releaseIn, releases } from "../released/releases.ts";
 import { approve, cardOf, requestIn, sendCommand, sendCommandUntilSettled, waitForCardText } from "../support/chat.ts";
 import { entryPoints } from "../support/entry-points.ts";
+import { isFullRun } from "../support/property-runs.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { ana, ben, chloe, eve, finn } from "../support/test-env.ts";
 import { sharedWholeDemo } from "../support/whole-demo.ts";
@@ -149,6 +150,16 @@ async function setUp(command) {
     text.replace("r-4k7m2qx", id).replace(/\b(fz|up)-\w+/, (_, kind) => new RegExp(`${kind}-\\w+`).exec(shown)?.[0]);
 }
 
+/** These only hand a line to the parser. So the verbs take turns at them, unless the run is full or a manifest must come along. */
+const waysOfLines = ["dry run", "mention", "button", "form"];
+
+function furtherWays(verb) {
+  const all = Object.keys(entryPoints).filter((way) => way !== "typed");
+  if (isFullRun || Object.hasOwn(manifests, verb.name)) return all;
+  const own = waysOfLines[changing.indexOf(verb) % waysOfLines.length];
+  return all.filter((way) => way === own || !waysOfLines.includes(way));
+}
+
 async function tryVerb(verb) {
   const { name, usableBy } = verb;
   const withIds = Object.hasOwn(setups, name) ? await setUp(setups[name]) : (text) => text;
@@ -182,7 +193,7 @@ async function tryVerb(verb) {
     const about = { verb, command, calls, typed: reason };
     tried.set(reason, { ...about, way: "typed" });
     // The ways differ by the verb and not by its target, so further commands are only typed and run as a step.
-    const ways = isPlanned ? ["runbooks"] : Object.keys(entryPoints).slice(1);
+    const ways = isPlanned ? ["runbooks"] : furtherWays(verb);
     isPlanned = true;
     for (const way of ways) {
       const mayUse = !["agents", "runbooks", "schedules"].includes(way) || usableBy.includes(way);

@@ -9,7 +9,7 @@ import type { Decision, Policy, Question, Rule, StepQuestion } from "../../../sr
 import type { IncidentFacts } from "../../../src/core/records/incident-powers.ts";
 import { makePerson, makeRequirement, makeRule, votes } from "../../approvals/make.ts";
 import "../../support/property-seed.ts";
-import { runs } from "../../support/property-runs.ts";
+import { fewRuns, runs } from "../../support/property-runs.ts";
 import { planWays } from "./plans.ts";
 import { policies } from "./policies.ts";
 import { type Planned, person, type Way } from "./questions.ts";
@@ -83,7 +83,7 @@ test("Guarantee (policy): A commit, a Helm upgrade, an edit through Helm, a prom
       }
     }
   });
-  fc.assert(property, { numRuns: runs(750) });
+  fc.assert(property, { numRuns: fewRuns(750) });
   assert.equal(
     seen.size,
     ways.length * 3 - 1,
