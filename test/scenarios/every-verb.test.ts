@@ -316,30 +316,33 @@ test("Guarantee (policy): Under each release's example policy, no newer command 
   const times = ["2026-11-18T12:00:00Z", "2026-11-18T02:00:00Z", "2026-12-28T10:00:00Z"].map(Date.parse);
   // The other ways ask what a typed command asks, which the test above holds.
   const newer = asked.filter(
-    ({ verb, way }) => !Object.hasOwn(first.names.verbs, verb.name) && ["typed", "runbooks"].includes(way),
+    ({ verb, way, calls }) =>
+      !Object.hasOwn(first.names.verbs, verb.name) && ["typed", "runbooks"].includes(way) && calls.length > 0,
   );
   const distinct = (objects) => new Map(objects.map((one) => [`${one.kind} ${one.namespace}`, one])).values();
   for (const release of releases) {
     const { policy } = readConfig(join(release.directory, "countersign.example.yaml"));
     for (const one of newer)
-      for (const { namespace, kind, name = "new", isDeletion } of distinct(one.calls.map(objectOf)))
-        for (const now of one.verb.intent === "other" ? times.slice(0, 1) : times) {
+      for (const now of one.verb.intent === "other" ? times.slice(0, 1) : times) {
+        const steps = (one.question.steps ?? []).map(({ at: _, ...step }) => step);
+        const decision = decidePolicy(policy, { ...one.question, steps, now });
+        if (decision.kind === "deny") continue;
+
+        for (const { namespace, kind, name = "new", isDeletion } of distinct(one.calls.map(objectOf))) {
           const { who } = one.question;
           const verb = isDeletion ? "delete" : basicVerbs.includes(one.verb.intent) ? one.verb.intent : "apply";
           const places = [makePlace({ cluster: "production", namespace, kind, name })];
           // A policy may exempt a command by its name. That holds for it as a step too, where the question names `run`.
           const basic = { ...one.question, typed: one.typedVerb, verb, who, now, places, steps: [], implied: [] };
           const older = decidePolicy(policy, basic);
-          const steps = (one.question.steps ?? []).map(({ at: _, ...step }) => step);
-          const decision = decidePolicy(policy, { ...one.question, steps, now });
           const isEnough =
-            decision.kind === "deny" ||
             older.kind === "allow" ||
             (older.kind === "approvals" &&
               decision.kind === "approvals" &&
               requirementCovers(decision.requirement, older.requirement));
           assert.ok(isEnough, `${release.name}: ${one.command}, by ${one.way}, against ${verb} of ${kind}`);
         }
+      }
   }
 });
 
