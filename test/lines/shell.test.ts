@@ -53,6 +53,30 @@ test("Guarantee (phrases): a variable or a placeholder in a pasted line is never
   assert.equal(read("kubectl logs <pod> -n a").choices[0].command, "get pods -n a");
 });
 
+test("a quoted pattern of a read is no placeholder", () => {
+  for (const line of [
+    'kubectl logs deploy/web | grep -v "cause=<nil>"',
+    "kubectl logs web | grep -i “<body>” | tail -3",
+    'kubectl get pods -l app=web|egrep -e "a|<b>" -e "Hello {{ name }}"',
+    'kubectl logs web --grep="<br>"',
+    'kubectl logs web | jq "select(.cause != \\"<nil>\\")"',
+    'flux tree ks web | grep "<empty>"',
+  ])
+    assert.equal(read(line).text, escapedText(line));
+});
+
+test("Guarantee (phrases): beside a quoted pattern, variables and placeholders are still not taken for values", () => {
+  for (const [line, blanks] of [
+    ['kubectl logs "<pod>" | grep "<nil>"', "“<pod>”"],
+    ['kubectl logs web | grep "<nil> $ID"', "“$ID”"],
+    ["kubectl logs web | grep <id>", "“<id>”"],
+    ['kubectl get pods | grep "<nil>" && kubectl delete pod "<pod>"', "“<pod>”"],
+    ['kubectl get pods | grep "<nil>"\nkubectl delete pod "<pod>"', "“<pod>”"],
+    ['kubectl set env web A=b|grep "C=<value>"', "“<value>”"],
+  ])
+    assert.ok(read(line).message.endsWith(`no value for ${blanks}.`), line);
+});
+
 test("several commands get a button each, unless one switches the context", () => {
   const commands = ["flux suspend hr a", "flux resume hr a"];
   for (const between of [" && ", "; sleep 5; ", "\n"])

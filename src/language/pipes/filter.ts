@@ -6,7 +6,7 @@ import { allButtons } from "../../core/messages/pieces.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { filterPrinted } from "./filter-printed.ts";
 import { filterRows, type Reader } from "./filter-rows.ts";
-import { type Filtered, small, warning } from "./notes.ts";
+import { type Filtered, placeholderNote, small, warning } from "./notes.ts";
 import { listRows } from "./rows.ts";
 import { type Pipe, rewritesLines, withoutReshaping } from "./stages.ts";
 
@@ -31,7 +31,7 @@ export async function filterAnswer(whole: Message, typed: Pipe, reader: Reader):
     ...(isCut(whole) ? [warning("The listing has more rows, which were not searched. Narrow the command.")] : []),
     ...leftOut,
     ...found.parts,
-    ...(found.isEmpty ? [small(formatSearched(whole))] : []),
+    ...(found.isEmpty ? [...placeholderNote(pipe.stages), small(formatSearched(whole))] : []),
   ];
   return message(found.title, parts, found.attachments);
 }

@@ -27,6 +27,14 @@ export function formatCount(
   return `${count} of ${all} ${count === 1 || total === 1 ? "matches" : "match"}${shown}`;
 }
 
+/** A runbook's `grep "<pod-name>"` is searched as it stands. kubectl prints the other three itself. */
+export function placeholderNote(stages: readonly Stage[]): readonly Part[] {
+  const patterns = stages.flatMap((stage) => (stage.kind === "grep" && !stage.options.has("v") ? stage.patterns : []));
+  const [found] = /<(?!(?:none|unknown|pending)>)[a-z][\w ./-]{0,60}>/i.exec(patterns.join("\n")) ?? [];
+  if (found === undefined) return [];
+  return [small(code(found), " was searched as it stands. If it is a placeholder, fill in its value.")];
+}
+
 /** A phone capitalises words, and `a|b` needs -E. */
 export async function nearMisses(texts: readonly string[], stages: readonly Stage[]): Promise<readonly Part[]> {
   for (const option of ["i", "E"]) {

@@ -5,6 +5,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import type { LineFilter } from "../../core/verbs/line-filter.ts";
 import { filterAnswer } from "./filter.ts";
+import { placeholderNote } from "./notes.ts";
 import { selectRows } from "./select.ts";
 import { type Pipe, rewritesLines, type Stage } from "./stages.ts";
 
@@ -46,5 +47,6 @@ export async function finishPipe(...[read, pipe, reader]: Parameters<typeof filt
   const matched = isCount ? searched.kept : searched.matched;
   const title = greps.length === 0 ? all : `${matched} of ${all} ${matched === 1 ? "matches" : "match"}`;
   const parts = rest.parts.filter(({ kind }) => !isCount || kind !== "code");
+  if (matched === 0) parts.push(...placeholderNote(greps));
   return message(title, [{ kind: "text", text: [bold(title), " ", code(pipe.text)] }, ...parts], rest.attachments);
 }

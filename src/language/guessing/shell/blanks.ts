@@ -2,10 +2,12 @@
 
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { quote, toChoices } from "../reply.ts";
+import { withoutQuotedPatterns } from "./patterns.ts";
 import { asTyped, beforeDashes, findAll, greater, less, replaceExpanded, substitution, tool } from "./syntax.ts";
 
 const placeholder = `${less}(?!(?:none|unknown|pending)${greater})[a-z](?:[\\w ./-]{0,60}\\w)?${greater}`;
-const variable = /\$\{[^{}]+\}|\$[a-z_]\w*|(?<=[\s/])\{\{\s*[$.]?[\w.]+\s*\}\}/.source;
+const template = /(?<=[\s/])\{\{\s*[$.]?[\w.]+\s*\}\}/.source;
+const variable = /\$\{[^{}]+\}|\$[a-z_]\w*/.source;
 const innerCommand = `${substitution}|\`(?:${tool}|date\\b)[^\`]*\``;
 
 /** Runbooks use the time for a value that must differ from the last one. */
@@ -22,7 +24,7 @@ const forOwnShell =
 export function checkNoBlanks(text: string): Refusal | null {
   if (forOwnShell.test(text) && !/\s(?:-n|--namespace|--context)[ =]"?\$|\$\((?!date )/.test(text)) return null;
   const head = beforeDashes(text);
-  const found = findAll(replaceExpanded, head, `${innerCommand}|${variable}|${placeholder}`);
+  const found = findBlanks(head);
   const forPod = text.slice(head.length).replaceAll(/"[^"]*"/g, "");
   const blanks = [...found, ...findAll(replaceExpanded, forPod, placeholder)].map(asTyped);
   if (blanks.length === 0) return null;
@@ -33,6 +35,17 @@ export function checkNoBlanks(text: string): Refusal | null {
     `Fill in ${blanks.length === 1 ? "the value" : "the values"} and send the line again. Text that is meant as it stands goes in single quotes.`,
     toChoices(inner.length > 0 ? inner : listCommands(head, blanks)),
   );
+}
+
+/** A shell puts its variables into a quoted pattern too, but leaves `<nil>` and `{{ x }}` as they are. */
+function findBlanks(text: string): readonly string[] {
+  const expanded = `${innerCommand}|${variable}`;
+  const any = `${expanded}|${template}|${placeholder}`;
+  const blanks = new Set([
+    ...findAll(replaceExpanded, text, expanded),
+    ...findAll(replaceExpanded, withoutQuotedPatterns(text), any),
+  ]);
+  return findAll(replaceExpanded, text, any).filter((found) => blanks.has(found));
 }
 
 const lists: readonly (readonly [RegExp, string])[] = [

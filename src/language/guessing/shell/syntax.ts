@@ -6,7 +6,7 @@ export const greater = "(?:&gt;|>)";
 export const ampersand = "(?:&amp;|&(?![lg]t;|amp;))";
 
 const literal = /\\.|`[^`]*`|'[^']*'|‘[^’]*’|<(?:[@#!]|[a-z]+:)[^<>]*>|\sbecause\s(?:(?!\s--\s)[\s\S])*/.source;
-const doubleQuoted = /"(?:[^"\\]|\\[\s\S])*"|“[^”]*”/.source;
+export const doubleQuoted = /"(?:[^"\\]|\\[\s\S])*"|“[^”]*”/.source;
 export const substitution = /\$\((?:[^()]|\([^()]*\))*\)/.source;
 
 type Replacer = (found: string) => string;
