@@ -10,6 +10,7 @@ const rules = `  rules:
     - { name: not-this, when: { verbs: get, args: { name: cart-2 } }, deny: No. }
     - { name: no-details, when: { verbs: describe, kinds: statefulset.apps, names: cart }, deny: No. }
     - { name: no-yaml, when: { verbs: describe, kinds: namespace, args: { yaml: "*" } }, deny: No. }
+    - { name: no-tables, when: { verbs: get, args: { name: data }, if: '!("output" in args)' }, deny: No. }
     - { name: no-events, when: { verbs: events, namespaces: billing }, deny: No. }
 `;
 const testEnv = await sharedTestEnv({
@@ -43,6 +44,37 @@ test("Guarantee (policy): A denial holds for each kind and name of a get, and a 
     "get sts -n shop --sort-by .spec.replicas": /no-details denies/,
     "get sts -n shop --show-labels": /no-details denies/,
     "kubectl describe sts -n shop": /no-details denies/,
+  }));
+
+test("Guarantee (policy): Without describe, get gives the plain table and names the flags that it left out", async () => {
+  const rowsOf = (answer: string) => answer.slice(answer.indexOf("NAME"));
+  const plain = await ask("get sts -A");
+  for (const [flags, named] of [
+    ["--sort-by .metadata.name", "“--sort-by”"],
+    ["--sort-by .absent --show-labels -L team", "“--sort-by”, “--show-labels”, “-L”"],
+    ["-o json", "“-o json”"],
+    ["-o custom-columns=IMAGE:..image", "“-o custom-columns”"],
+  ]) {
+    const answer = await ask(`kubectl get sts -A ${flags}`);
+    assert.match(answer, new RegExp(`Left out: ${named}\\. .*allowed to describe.*no-details denies`));
+    assert.equal(rowsOf(answer), rowsOf(plain), flags);
+  }
+
+  await expectAnswers({
+    "kubectl get sts cart -n shop -o json | jq .spec": /Left out:.*jq.*Left out: “-o json”.*NAME.*cart/s,
+    "kubectl get sts -n shop --show-labels | grep team=": /^0 of.*Left out: “--show-labels”/s,
+    "kubectl get sts -n shop -o name --sort-by .spec.replicas": /Left out: “--sort-by”.*statefulset.apps\/cart/s,
+    "kubectl describe sts -n shop": /^(?!.*Left out).*no-details denies/s,
+    // A rule denies the plain table of this one.
+    "get ns data -o yaml": /^(?!.*NAME).*no-yaml denies/s,
+  });
+});
+
+test("a quoted pattern is searched as it stands", () =>
+  expectAnswers({
+    'kubectl logs deploy/checkout -n shop | grep -v "cause=<nil>"': /^([1-9]\d*) of \1 lines match/,
+    'kubectl logs deploy/checkout -n shop | grep "<order id>"': /^0 of.*If it is a placeholder/s,
+    'kubectl get pods -n shop | grep "<pod-name>"': /^0 of.*If it is a placeholder/s,
   }));
 
 test("an answer says what it lacks", () =>

@@ -3,13 +3,15 @@
 import type { Message } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import { checkNamespace, clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 import { buildAnswer, maxTableRows } from "./get/answer.ts";
 import { collect } from "./get/collect.ts";
 import { answerDiscovery, isDiscovery } from "./get/discovery.ts";
 import { getParams, maxObjects } from "./get/params.ts";
-import { checkWanted, placeOf } from "./get/policy.ts";
-import { resolveWanted } from "./get/wanted.ts";
+import { mayAnswerPlainly, withFlagsLeftOut, withoutFieldFlags } from "./get/plain-table.ts";
+import { checkWanted, mayGet, placeOf, type Reading } from "./get/policy.ts";
+import { resolveWanted, type Wanted } from "./get/wanted.ts";
 
 export const get = defineRead({
   name: "get",
@@ -44,12 +46,27 @@ export const get = defineRead({
     const reading = { cluster, checks, args };
     const denied = wanted.map((one) => checkWanted(reading, one)).find(isRefusal);
     if (denied !== undefined) return denied;
-    const isForPerson = !context.isForProgram && context.stepOf === undefined;
-    const listing = await collect(reading, wanted, args.limit ?? (isForPerson ? maxObjects : maxTableRows));
-    if (isRefusal(listing)) return listing;
-    const namespace = wanted.find((one) => one.namespace !== null)?.namespace;
-    const missing = listing.items.length === 0 && namespace ? await checkNamespace(cluster, namespace) : null;
-    return missing ?? buildAnswer({ ...reading, wanted, listing }, context);
+
+    const answer = await list(reading, wanted, context);
+    const lacksDescribe = isRefusal(answer) && answer.code === "denied-by-policy";
+    if (!lacksDescribe || !mayAnswerPlainly(args, context)) return answer;
+
+    // The policy has only been asked about the command with its flags.
+    const plain = { ...reading, args: withoutFieldFlags(args) };
+    if (!wanted.every((one) => mayGet(plain, one))) return answer;
+    const table = await list(plain, wanted, context);
+    return isRefusal(table) ? table : withFlagsLeftOut(table, args, answer);
   },
   answer: (answer) => answer,
 });
+
+async function list(reading: Reading, wanted: readonly Wanted[], context: CommandContext): Promise<Message | Refusal> {
+  const { cluster, args } = reading;
+  const isForPerson = !context.isForProgram && context.stepOf === undefined;
+  const listing = await collect(reading, wanted, args.limit ?? (isForPerson ? maxObjects : maxTableRows));
+  if (isRefusal(listing)) return listing;
+
+  const namespace = wanted.find((one) => one.namespace !== null)?.namespace;
+  const missing = listing.items.length === 0 && namespace ? await checkNamespace(cluster, namespace) : null;
+  return missing ?? buildAnswer({ ...reading, wanted, listing }, context);
+}

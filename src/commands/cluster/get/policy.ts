@@ -54,6 +54,14 @@ export function checkWanted(reading: Reading, wanted: Wanted): Refusal | null {
   );
 }
 
+/** As `checkWanted`, for a command that was not typed, so that dispatch has not decided it. */
+export function mayGet(reading: Reading, wanted: Wanted): boolean {
+  const { word, name } = wanted;
+  const typed = { ...typedFlags(reading.args), kind: word, ...(name && { name }) };
+  const denial = reading.checks.denies("get", [placeOf(reading, wanted)], typed);
+  return denial === null && checkWanted(reading, wanted) === null;
+}
+
 function typedFlags(args: GetArgs): TypedArgs {
   const flags = {
     ...args,
