@@ -8,6 +8,7 @@ import {
   atDynamicPath,
   type CheckedPath,
   type Kube,
+  listAt,
   mapAt,
   numberAt,
   type Path,
@@ -15,7 +16,7 @@ import {
 } from "../core/kube/fields.ts";
 import type { AppsWorkload } from "../core/kube/shapes.ts";
 import type { RiskFact } from "../core/policy/risk.ts";
-import { isAppliedByArgo } from "./gitops/claimed-owners.ts";
+import { controllerReference, isAppliedByArgo } from "./gitops/claimed-owners.ts";
 import { lastAppliedAnnotation } from "./normalise.ts";
 import { selectorMatches } from "./selectors/matches.ts";
 
@@ -27,13 +28,25 @@ export interface Neighbours {
 
 /** Returns the risk facts of one object. `name` is its full name. `neighbours` may include unrelated objects. */
 export function ownershipFacts(object: JsonObject, name: string, neighbours: Neighbours): readonly RiskFact[] {
+  const deployerFacts = onlyInheritsLabels(object) ? [] : [...gitOpsFacts(object, name), ...helmFacts(object, name)];
   return [
-    ...gitOpsFacts(object, name),
-    ...helmFacts(object, name),
+    ...deployerFacts,
     ...kubectlFacts(object, name),
     ...neighbours.autoscalers.flatMap((autoscaler) => autoscalerFacts(object, name, autoscaler)),
     ...neighbours.disruptionBudgets.flatMap((budget) => budgetFacts(object, name, budget)),
   ];
+}
+
+/** Their controllers make them, with the labels and annotations of a template or of their owner. */
+const generatedKinds = ["Pod", "ReplicaSet", "ControllerRevision", "EndpointSlice", "Job"];
+const deployingManagers = ["helm", "helm-controller", "kustomize-controller"];
+
+/** A controller may also adopt an object that was deployed. That one is still reverted. */
+function onlyInheritsLabels(object: JsonObject): boolean {
+  if (!generatedKinds.includes(textAt(object, "kind")) || controllerReference(object) === undefined) return false;
+
+  const managers = listAt(object, "metadata", "managedFields").map((entry) => textAt(entry, "manager"));
+  return !isAppliedByArgo(object) && !managers.some((manager) => deployingManagers.includes(manager));
 }
 
 const annotation = (object: JsonObject, key: string): string => textAt(object, "metadata", "annotations", key);

@@ -7,6 +7,7 @@ import { changeStartedAt, isOver, type Request } from "../../core/records/reques
 import { counted } from "../../core/text/plural.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
+import { withoutRepeats } from "./distinct-risks.ts";
 
 /** The approvals cover the undo, so it is never folded where people decide. */
 export function plannedUndoParts({ undoIfWorse: undo, risks }: Plan): readonly Piece[] {
@@ -20,7 +21,9 @@ export function plannedUndoParts({ undoIfWorse: undo, risks }: Plan): readonly P
   return [
     { kind: "text", icon: "undo", text: [bold("Undo if worse:"), ` ${undo.title}. ${condition} ${terms}`] },
     ...ownerParts(undo),
-    ...undoRisks.map(({ level, says }): Piece => ({ kind: "text", icon: level, text: [`Risk of the undo: ${says}`] })),
+    ...withoutRepeats(undoRisks).map(
+      ({ level, says }): Piece => ({ kind: "text", icon: level, text: [`Risk of the undo: ${says}`] }),
+    ),
   ];
 }
 

@@ -6,6 +6,7 @@ import type { RiskFact } from "../../core/policy/risk.ts";
 import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
+import { withoutRepeats } from "./distinct-risks.ts";
 
 const levelIcons = { high: "high", medium: "medium", low: "low" } as const satisfies Record<RiskFact["level"], Icon>;
 
@@ -13,7 +14,7 @@ const levelIcons = { high: "high", medium: "medium", low: "low" } as const satis
 const maxInFull = 3;
 
 const groupRisks = (risks: readonly RiskFact[]) => [
-  ...Map.groupBy(risks, (risk) => `${risk.level} ${risk.kind}`).values(),
+  ...Map.groupBy(withoutRepeats(risks), (risk) => `${risk.level} ${risk.kind}`).values(),
 ];
 
 export const shortenedRisks = (risks: readonly RiskFact[]): readonly RiskFact[] =>

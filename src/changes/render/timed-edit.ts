@@ -11,6 +11,7 @@ import { formatDuration } from "../../core/time/duration.ts";
 import { plainTime } from "../../core/time/plain-time.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { formatField } from "../history/timed-fields.ts";
+import { withoutRepeats } from "./distinct-risks.ts";
 
 const ways = { cluster: "", git: " through Git", helm: " by a Helm upgrade" } as const;
 
@@ -34,7 +35,9 @@ export function plannedReturnParts({ timed, changes }: Plan): readonly Piece[] {
   return [
     { kind: "text", icon: "undo", text },
     ...(freeze === undefined ? [] : [warning(formatFreezeAhead(freeze))]),
-    ...risks.map(({ level, says }): Piece => ({ kind: "text", icon: level, text: [`Risk of the return: ${says}`] })),
+    ...withoutRepeats(risks).map(
+      ({ level, says }): Piece => ({ kind: "text", icon: level, text: [`Risk of the return: ${says}`] }),
+    ),
   ];
 }
 
