@@ -49,9 +49,10 @@ export function objectLines(change: PreviewedChange): readonly string[] {
 }
 
 export function shownObjectChange(change: PreviewedChange): PreviewedChange {
-  const { kind, object, operation, call } = change;
+  const { kind, object, operation, call, declaredFinalizers } = change;
   const { before, after } = displayedChange(change);
-  return { kind, object, operation, call, before, after };
+  const shown = { kind, object, operation, call, before, after };
+  return declaredFinalizers === undefined ? shown : { ...shown, declaredFinalizers };
 }
 
 /** Helm reads the release itself, so a plan keeps only what people may see. */

@@ -112,7 +112,7 @@ export type ExecutorEvent =
       readonly breakGlass?: Refusal | null;
       readonly as?: Person;
       readonly afterChange?: AfterChange;
-      /** The changes that were just decided, where the same digest may stand for another pod. They replace the stored ones. */
+      /** The changes that were just decided, where the same digest may stand for another pod or state. They replace the stored ones. */
       readonly changes?: Plan["changes"];
       /** What the writes affect now. It replaces what is stored. */
       readonly affected?: Partial<Pick<Plan, "affects" | "risks" | "highlights" | "notes">>;

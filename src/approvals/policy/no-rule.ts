@@ -2,12 +2,12 @@
 
 import { pluginOfVerb } from "../../core/config/plugins.ts";
 import type { Place, PolicyRequester, Question } from "../../core/policy/policy.ts";
-import { namedRisks } from "../../core/policy/risk.ts";
 import { formatAllowingConditions } from "../../core/policy/rule-verbs.ts";
 import { sqlVerb } from "../../core/records/sql.ts";
 import { plural } from "../../core/text/plural.ts";
 import type { RunsText } from "../../core/verbs/verb-traits.ts";
 import { describePlace } from "./match.ts";
+import { risksToName } from "./named-risks.ts";
 import type { MatchedRule } from "./rules-in-force.ts";
 import { isFreeText } from "./runs-text.ts";
 import { type Denial, signInDenial } from "./sign-in-denial.ts";
@@ -66,7 +66,7 @@ function formatNamingRule(question: Question, text: RunsText | undefined): strin
   return ` Only a rule with “verbs: ${question.verb}${risk}”${covers} permits this.`;
 }
 
-const findNamedRisk = ({ risks }: Question): string | undefined => namedRisks.find((kind) => risks.includes(kind));
+const findNamedRisk = (question: Question): string | undefined => risksToName(question)[0];
 
 function formatNotAllowed({ groups, agent }: PolicyRequester): string {
   if (agent !== undefined) return "no policy rule allows it for this agent";

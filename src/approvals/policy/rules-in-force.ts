@@ -6,6 +6,7 @@ import { spellsOut } from "./like-apply.ts";
 import { checkLimits, type LimitCheck } from "./limits.ts";
 import type { MatchResult } from "./match.ts";
 import { matchRule } from "./match-rule.ts";
+import { dropsOwnFinalizers, isAboutFinalizers, listsRisk } from "./named-risks.ts";
 import { replacesRule } from "./replaces.ts";
 import { rulesFor } from "./special-verbs.ts";
 
@@ -33,7 +34,7 @@ export function matchRules(policy: Policy, question: Question, origin: Question 
   const applying = ofVerb.filter(({ rule }) => ruleAppliesTo(rule.match, question));
   const ofOrigin = origin === undefined ? [] : originRules(policy, origin, question);
 
-  const inForce = rulesInForce(applying, [...ofVerb, ...ofOrigin], Math.max(question.places.length, 1));
+  const inForce = rulesInForceFor(question, applying, [...ofVerb, ...ofOrigin]);
   const limitChecks = new Map(
     applying.map(({ rule }) => [rule, checkLimits(rule, rulePlaces(rule, inForce, question))]),
   );
@@ -57,6 +58,22 @@ function originRules(policy: Policy, origin: Question, part: Question): readonly
   return rulesFor(policy, verb)
     .filter(({ replaces, match }) => (policy.verbs[verb]?.isLikeApply ? spellsOut(match, verb) : replaces !== null))
     .map((rule) => ({ rule, matched: matchRule(rule, policy, { ...part, verb, args, typed }) }));
+}
+
+/** A rule that permits an own finalizer's removal without naming the risk replaces no rule about that risk. */
+function rulesInForceFor(
+  question: Question,
+  matchedRules: readonly MatchedRule[],
+  replacing: readonly MatchedRule[],
+): readonly ReadonlySet<Rule>[] {
+  const places = Math.max(question.places.length, 1);
+  const inForce = rulesInForce(matchedRules, replacing, places);
+  if (!dropsOwnFinalizers(question)) return inForce;
+
+  const aboutRisk = matchedRules.filter(({ rule }) => isAboutFinalizers(rule));
+  const namingRisk = replacing.filter(({ rule }) => listsRisk(rule.match, "finalizer-removal"));
+  const kept = rulesInForce(aboutRisk, namingRisk, places);
+  return inForce.map((rules, place) => new Set([...rules, ...(kept[place] ?? [])]));
 }
 
 /**

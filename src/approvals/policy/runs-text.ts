@@ -5,11 +5,11 @@ import { getOwn } from "../../core/get-own.ts";
 import type { Match } from "../../core/policy/match.ts";
 import { checkPodCommandsOpen, execVerb } from "../../core/policy/pod-commands.ts";
 import type { Policy, Question } from "../../core/policy/policy.ts";
-import { namedRisks } from "../../core/policy/risk.ts";
 import { sqlTraits, sqlVerb } from "../../core/records/sql.ts";
 import type { RunsText } from "../../core/verbs/verb-traits.ts";
 import { getQuestions } from "./implied.ts";
 import type { MatchResult } from "./match.ts";
+import { listsRisk, risksToName } from "./named-risks.ts";
 
 export const findRunsText = ({ verbs }: Pick<Policy, "verbs">, verb: string): RunsText | undefined =>
   getOwn(verbs, verb)?.runsText;
@@ -24,15 +24,14 @@ export const isFreeText = ({ namedBy, risk }: RunsText, { args, risks, places }:
 
 /** The word that a rule lacks to permit the question, or null. No wildcard or expression stands in for it. */
 export function findUnnamed(policy: Policy, match: Match, question: Question): string | null {
-  const listed = [...match.risks, ...(match.newRisks ?? [])];
-  const risk = namedRisks.find((kind) => question.risks.includes(kind) && !listed.includes(kind));
+  const risk = risksToName(question).find((kind) => !listsRisk(match, kind));
   if (risk !== undefined && question.verbKind === "change") return `risks: ${risk}`;
   if (!mustBeNamed(policy, question)) return null;
   if (!match.verbs.includes(question.verb)) return `verbs: ${question.verb}`;
   const text = findRunsText(policy, question.verb);
   if (text === undefined || !isFreeText(text, question)) return null;
   if (question.verb === sqlVerb) return match.sql === undefined ? "sql: KIND" : null;
-  return listed.includes(text.risk) ? null : `risks: ${text.risk}`;
+  return listsRisk(match, text.risk) ? null : `risks: ${text.risk}`;
 }
 
 /** Free text may be the same as any named one, so what denies a name denies free text too. */

@@ -28,14 +28,7 @@ export const availabilityRisks: RiskFamily = (change) =>
     ? isEviction(change.call)
       ? evictionRisks(change)
       : deletionRisks(change)
-    : [...scalingRisks(change), ...restartRisks(change), ...cordonRisks(change), ...finalizerRisks(change)];
-
-function finalizerRisks(change: PreviewedChange): readonly RiskFact[] {
-  const kept = listAt(change.after ?? change.before, "metadata", "finalizers");
-  const removed = listAt(change.before, "metadata", "finalizers").filter((name) => !kept.includes(name));
-  const message = `${nameOf(change)} loses the finalizer ${removed.join(", ")}. Its deletion skips that clean-up or protection.`;
-  return removed.length === 0 ? [] : [riskFact("finalizer-removal", "high", message, change)];
-}
+    : [...scalingRisks(change), ...restartRisks(change), ...cordonRisks(change)];
 
 function evictionRisks(change: PreviewedChange): readonly RiskFact[] {
   const eviction: KubeValue<V1Eviction> | undefined = change.call.body;
@@ -58,7 +51,8 @@ function deletionRisks(change: PreviewedChange): readonly RiskFact[] {
   return facts;
 }
 
-function describeDataLoss(change: PreviewedChange): string | null {
+/** What is lost if the object is deleted, or null. */
+export function describeDataLoss(change: PreviewedChange): string | null {
   if (isKind(change, "", "Namespace")) return "everything in the namespace is deleted, volumes included";
   if (isKind(change, "", "PersistentVolumeClaim")) return "its volume may be deleted with all data on it";
   if (isKind(change, "", "PersistentVolume")) {

@@ -14,12 +14,22 @@ import { customPodRisks } from "./custom-pods.ts";
 import { findEmbedded } from "./embedded.ts";
 import { exposureRisks } from "./exposure.ts";
 import { nameOf } from "./fact.ts";
+import { finalizerRisks } from "./finalizers.ts";
 import { podRisks } from "./pods.ts";
 import { rbacRisks } from "./rbac.ts";
 import { secretRisks } from "./secrets.ts";
 import { withSparkRisks } from "./spark-pods.ts";
 
-const families = [podRisks, rbacRisks, controlRisks, availabilityRisks, outOfServiceRisks, exposureRisks, secretRisks];
+const families = [
+  podRisks,
+  rbacRisks,
+  controlRisks,
+  availabilityRisks,
+  finalizerRisks,
+  outOfServiceRisks,
+  exposureRisks,
+  secretRisks,
+];
 const ranks = { high: 0, medium: 1, low: 2 } as const;
 
 /** Above this many objects, people do not read each one. */
@@ -44,17 +54,16 @@ function objectRisks(change: PreviewedChange): readonly RiskFact[] {
   const facts = families.flatMap((family) => family(change));
   const catalogueFacts = cataloguedRisks(change).filter((fact) => !facts.some(({ kind }) => kind === fact.kind));
   const directRisks = withSparkRisks([...facts, ...catalogueFacts, ...customPodRisks(change)], change);
-  return [
-    ...directRisks,
-    ...embeddedRisks(change).filter((fact) => !directRisks.some(({ kind }) => kind === fact.kind)),
-  ];
+  // An own finalizer needs less than an embedded object's, so it can't stand for that one.
+  const isCovered = ({ kind }: RiskFact) => directRisks.some((risk) => risk.kind === kind && !risk.isOwnFinalizer);
+  return [...directRisks, ...embeddedRisks(change).filter((fact) => !isCovered(fact))];
 }
 
-/** Risks of the objects embedded in a custom resource. */
+/** Risks of the objects embedded in a custom resource. They were not read, so any of them may be in deletion. */
 function embeddedRisks(change: PreviewedChange): readonly RiskFact[] {
   return findEmbedded(change).flatMap((inner) =>
     [...families, cataloguedRisks].flatMap((family) =>
-      family(inner).map((fact): RiskFact => {
+      family(inner).map(({ isOwnFinalizer: _, ...fact }): RiskFact => {
         const message = `Within ${nameOf(change)}: ${fact.says}`;
         return { ...fact, says: message, object: fullName(change.object), catalogued: true };
       }),

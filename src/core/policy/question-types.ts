@@ -33,6 +33,8 @@ export interface Question {
   readonly newRisks?: readonly RiskKind[];
   /** The subset of `risks` known only from the catalogue of kinds. They restrict, and never allow. Absent: none. */
   readonly cataloguedRisks?: readonly RiskKind[];
+  /** Each `finalizer-removal` has `RiskFact.isOwnFinalizer`. False or absent: a rule must name that risk. */
+  readonly onlyOwnFinalizers?: boolean;
   readonly dryRun: boolean;
   readonly now: number;
   /** As the requester typed it. Absent if nobody was asked for one yet. */
@@ -76,7 +78,17 @@ export type ImpliedQuestion = Pick<Question, "verb" | "args" | "sets" | "places"
 export interface StepQuestion
   extends Pick<
     Question,
-    "implied" | "typed" | "verb" | "verbKind" | "args" | "sets" | "places" | "risks" | "newRisks" | "cataloguedRisks"
+    | "implied"
+    | "typed"
+    | "verb"
+    | "verbKind"
+    | "args"
+    | "sets"
+    | "places"
+    | "risks"
+    | "newRisks"
+    | "cataloguedRisks"
+    | "onlyOwnFinalizers"
   > {
   /** The step's name. */
   readonly step: string;

@@ -36,7 +36,8 @@ export const riskKinds = {
   // Data and availability
   deletion: "Something is deleted.",
   "forced-deletion": "A deletion does not wait for a pod to stop. Only a rule that names this permits it.",
-  "finalizer-removal": "A finalizer is removed, so its clean-up is skipped. Only a rule that names this permits it.",
+  "finalizer-removal":
+    "A finalizer is removed, so its clean-up is skipped. Only a rule that names this permits it, unless a manifest drops its own from an object that stays and holds no data.",
   "data-loss": "Deleting it deletes data (volumes, claims, namespaces, custom resource definitions, tables).",
   "scale-to-zero": "Nothing is left running.",
   "scale-down": "Fewer replicas run than now.",
@@ -75,7 +76,7 @@ export const longSqlRisks = ["concurrently", "vacuum", "vacuum-full", "batches"]
 export const longSqlKinds = { concurrently: "ddl", vacuum: "ddl", "vacuum-full": "ddl", batches: "write" } as const;
 export type LongSqlRisk = (typeof longSqlRisks)[number];
 
-/** Only a rule that lists such a risk permits a change that has it. */
+/** Only a rule that lists such a risk permits a change that has it. `RiskFact.isOwnFinalizer` is the exception. */
 export const namedRisks: readonly RiskKind[] = ["forced-deletion", "finalizer-removal", ...longSqlRisks];
 
 export interface RiskFact {
@@ -97,4 +98,6 @@ export interface RiskFact {
   readonly catalogued?: boolean;
   /** It comes from an object that is deleted with the written one, and enters no digest. */
   readonly isIndirect?: true;
+  /** For `finalizer-removal`: a manifest drops its own from an object that stays and holds no data. No rule must name it. */
+  readonly isOwnFinalizer?: true;
 }

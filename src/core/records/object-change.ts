@@ -47,6 +47,8 @@ export interface PreviewedChange extends ObjectChange {
   readonly pods?: { readonly staying: number; readonly replaced: number };
   /** `before` has the pod template of Git, and the cluster has the new one already. It is outside the digest. */
   readonly runsAlready?: true;
+  /** For Helm and Git: the finalizers of the old manifest, unless the object is being deleted. It is outside the digest. */
+  readonly declaredFinalizers?: readonly string[];
   /** The secrets that are new in `after` come from a revision or a template, not from the requester. It is outside the digest. */
   readonly isCopy?: true;
   /** Redacted `before` and `after`, if they contain Secret values outside a Secret's own fields. */

@@ -5,7 +5,7 @@ import { unreadableRequestRefusal } from "../../approvals/lifecycle/unreadable.t
 import { newNonce, type RequestId } from "../../core/ids.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Tx } from "../../core/ports/store.ts";
-import { changedObjects, markedAsInDrill, withTypedAs } from "../../core/records/plan.ts";
+import { changedObjects, markedAsInDrill, type Plan, withTypedAs } from "../../core/records/plan.ts";
 import { findPodCommand, isPodCommand } from "../../core/records/pod-command.ts";
 import { activeBreakGlassUse, isUnmerged, type Request } from "../../core/records/request.ts";
 import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
@@ -179,7 +179,7 @@ async function replanAndClaim(
       drift: planDrift(request.plan, plan),
       ...(breakGlass === undefined ? {} : { breakGlass }),
       ...(afterChange && { afterChange }),
-      ...(plan.changes.some(isPodCommand) && { changes: plan.changes }),
+      ...(dependsOnMoreThanDigest(plan) && { changes: plan.changes }),
       ...(plan.affects && { affected: affectedUpdate(plan) }),
       ...(plannedSync(plan) === null && findPodCommand(plan.changes)?.mode !== "job" ? {} : { as: requester }),
       ...(plan.undoIfWorse === undefined ? {} : { left: plan.undoIfWorse.left }),
@@ -192,6 +192,12 @@ async function replanAndClaim(
         (next.state === "executing" ? storeTemporaryChange(deps, tx, next, requester) : null),
     },
   );
+}
+
+/** The same digest may stand for another pod, or for an object whose deletion has begun since. */
+function dependsOnMoreThanDigest({ changes, risks }: Plan): boolean {
+  const isDirect = changes.every(({ kind }) => kind === "object");
+  return changes.some(isPodCommand) || (isDirect && risks.some(({ kind }) => kind === "finalizer-removal"));
 }
 
 const transientCodes: ReadonlySet<string> = new Set([

@@ -1,6 +1,7 @@
 // Sends one approved Kubernetes write, guarded by the live object, and compares the result with the approved one.
 
 import type { V1DeleteOptions } from "@kubernetes/client-node";
+import { dropsOnlyOwnFinalizers } from "../../approvals/risks/finalizers.ts";
 import { boundContent } from "../../changes/bound-fields.ts";
 import { approvedFields } from "../../changes/object-content.ts";
 import { digestOf } from "../../core/json/digest.ts";
@@ -209,6 +210,8 @@ function meaningDigest(change: PreviewedChange): string {
     guard,
     fields: approvedFields(change),
     status: statusOf(change.before),
+    // The same call needs another rule once the object is being deleted.
+    dropsOnlyOwnFinalizers: dropsOnlyOwnFinalizers(change),
     ...boundContent(change),
   });
 }

@@ -3,7 +3,7 @@
 import type { Question } from "../../core/policy/policy.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 
-export type RiskFields = Pick<Question, "risks" | "newRisks" | "cataloguedRisks">;
+export type RiskFields = Pick<Question, "risks" | "newRisks" | "cataloguedRisks" | "onlyOwnFinalizers">;
 
 export function riskFields(risks: readonly RiskFact[]): RiskFields {
   const known = new Set(risks.filter((risk) => risk.catalogued !== true).map((risk) => risk.kind));
@@ -16,5 +16,13 @@ export function riskFields(risks: readonly RiskFact[]): RiskFields {
     risks: all,
     ...(newKinds.length === all.length ? {} : { newRisks: newKinds }),
     ...(catalogued.length === 0 ? {} : { cataloguedRisks: catalogued }),
+    ...finalizerFields(risks),
   };
+}
+
+/** It is false rather than absent, so that it overwrites the value of a question about fewer objects. */
+function finalizerFields(risks: readonly RiskFact[]): Pick<Question, "onlyOwnFinalizers"> {
+  const removals = risks.filter(({ kind }) => kind === "finalizer-removal");
+  if (removals.length === 0) return {};
+  return { onlyOwnFinalizers: removals.every(({ isOwnFinalizer }) => isOwnFinalizer === true) };
 }

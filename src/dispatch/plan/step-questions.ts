@@ -1,6 +1,7 @@
 // Builds the policy questions for the steps of a runbook or a schedule, without duplicates.
 
 import { typedWordQuestions } from "../../approvals/policy/implied.ts";
+import { dropsOwnFinalizers } from "../../approvals/policy/named-risks.ts";
 import { addTypedObjectQuestions } from "../../changes/implied-verbs.ts";
 import { placesOfSteps } from "../../changes/runbook.ts";
 import { undoTime } from "../../core/cron/undo-time.ts";
@@ -41,11 +42,18 @@ export function stepQuestions(procedure: RunbookChange): readonly StepQuestion[]
       verb: start.verb,
       verbKind: "change",
       ...scope,
+      ...finalizerFieldsOfSteps(all),
       ...(implied.length === 0 ? {} : { implied }),
       ...atField(first),
     });
   }
   return distinctBy(all, (question) => JSON.stringify({ ...question, step: "" }));
+}
+
+function finalizerFieldsOfSteps(steps: readonly StepQuestion[]): Pick<StepQuestion, "onlyOwnFinalizers"> {
+  const removing = steps.filter(({ risks }) => risks.includes("finalizer-removal"));
+  if (removing.length === 0) return {};
+  return { onlyOwnFinalizers: removing.every(dropsOwnFinalizers) };
 }
 
 /** The objects that steps name and do not change. */

@@ -6,6 +6,7 @@ import { type Call, fieldManager, type KubeObject, type ObjectRef, pathOf } from
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { withDeclaredFinalizers } from "../../../kubernetes/declared-finalizers.ts";
 import { applyEdits, editsBetween, isSameValue, valueAt } from "../../../kubernetes/edits.ts";
 import { buildMergePatch } from "../../../kubernetes/merge-patch.ts";
 import { normalizeObject } from "../../../kubernetes/normalise.ts";
@@ -38,7 +39,8 @@ export async function liveChange(cluster: Cluster, rendered: RenderedChange): Pr
   if (live === null) return previewChange(ref, { before: null, after: rendered.after });
   const before = normalizeObject(live);
   const expected = mapAt(mergeValue(before, rendered.before ?? undefined, rendered.after));
-  const change = previewChange({ ...ref, uid: textAt(live, "metadata", "uid") }, { before, after: expected });
+  const merged = previewChange({ ...ref, uid: textAt(live, "metadata", "uid") }, { before, after: expected });
+  const change = withDeclaredFinalizers(merged, { live, oldManifest: rendered.before });
   const dryRun = await cluster.preview({ ...change.call, body: buildMergePatch(before, expected) });
   // The verb's role may patch only its own target, or only its scale. The app has the rights for the rest.
   if (isRefusal(dryRun)) return dryRun.code === "cluster-forbids" ? change : dryRun;

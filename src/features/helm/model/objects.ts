@@ -7,6 +7,7 @@ import { isBuiltInGroup } from "../../../core/policy/built-in-groups.ts";
 import type { ReleaseContent } from "../../../core/ports/helm.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { withDeclaredFinalizers } from "../../../kubernetes/declared-finalizers.ts";
 import { mergedValues } from "../../../kubernetes/merge-patch.ts";
 import type { FoundRelease } from "./release.ts";
 
@@ -70,7 +71,7 @@ async function previewObject(
     ? mapAt(withoutAddedItems(declared, old, next))
     : declared;
   const ref = { ...object, uid: textAt(live, "metadata", "uid") };
-  const change = previewChange(ref, before, next ?? null);
+  const change = withDeclaredFinalizers(previewChange(ref, before, next ?? null), { live, oldManifest: old ?? null });
   return { change: withReplicas(change, isServerSide && sharesReplicas(live)), liveLabels: labelsOf(live) };
 }
 
