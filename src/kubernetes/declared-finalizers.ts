@@ -6,7 +6,7 @@ import type { PreviewedChange } from "../core/records/object-change.ts";
 /** Once an object is being deleted, its finalizers hold that deletion, whoever set them. */
 export function withDeclaredFinalizers(
   change: PreviewedChange,
-  { live, oldManifest }: { readonly live: JsonObject; readonly oldManifest: JsonObject | null },
+  { live, oldManifest }: { readonly live: JsonObject; readonly oldManifest: JsonObject | null | undefined },
 ): PreviewedChange {
   const declaredFinalizers = listAt(oldManifest, "metadata", "finalizers").map(String);
   const isBeingDeleted = textAt(live, "metadata", "deletionTimestamp") !== "";

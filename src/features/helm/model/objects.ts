@@ -71,7 +71,7 @@ async function previewObject(
     ? mapAt(withoutAddedItems(declared, old, next))
     : declared;
   const ref = { ...object, uid: textAt(live, "metadata", "uid") };
-  const change = withDeclaredFinalizers(previewChange(ref, before, next ?? null), { live, oldManifest: old ?? null });
+  const change = withDeclaredFinalizers(previewChange(ref, before, next ?? null), { live, oldManifest: old });
   return { change: withReplicas(change, isServerSide && sharesReplicas(live)), liveLabels: labelsOf(live) };
 }
 
