@@ -1,5 +1,5 @@
 // Formats and prints the errors and refusals of the CLI, with secrets redacted.
-import type { Refusal } from "../core/refusal.ts";
+import { detailOf, type Refusal } from "../core/refusal.ts";
 import { redact, redactJson } from "../core/secrets/secrets.ts";
 
 export function formatProblem(message: string, hint: string): string {
@@ -8,7 +8,8 @@ export function formatProblem(message: string, hint: string): string {
 
 export function refusalText(refusal: Refusal): string {
   const choices = (refusal.choices ?? []).map((choice) => `  ${choice.label}`).join("\n");
-  const excerpt = refusal.excerpt === undefined ? "" : `${refusal.excerpt}\n`;
+  const shown = detailOf(refusal, "excerpt");
+  const excerpt = shown === undefined ? "" : `${shown.text}\n`;
   return redact(`${refusal.message}\n${excerpt}${refusal.hint}\n${choices === "" ? "" : `${choices}\n`}`);
 }
 

@@ -2,7 +2,7 @@
 
 import type { Person } from "../core/person.ts";
 import type { CommandInput, Origin, Reply } from "../core/ports/surface.ts";
-import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
+import { asOffer, isRefusal, type Refusal, refuse } from "../core/refusal.ts";
 import { credentialRefusal } from "../core/secrets/credentials.ts";
 import type { AnyAction, AttachedValue } from "../core/verbs/action.ts";
 import { escapedText } from "../core/verbs/command-text.ts";
@@ -60,7 +60,7 @@ function offerPlainSpaces(parsed: Parsed, script: string, { surface }: Origin): 
   if (!form) {
     const hint = "To make all of them plain spaces, add --plain-spaces after the verb.";
     const choices = [{ label: "Plain characters", command: text }];
-    return { kind: "refusal", refusal: { ...refuse("bad-value", message, hint, choices), isOffer: true } };
+    return { kind: "refusal", refusal: asOffer(refuse("bad-value", message, hint, choices)) };
   }
   const initial = script.length > maxFieldLength ? "" : withPlainSpaces(script);
   const fields = form.fields.map((field) => (field.kind === "manifest" ? { ...field, initial } : field));

@@ -2,7 +2,7 @@
 
 import { code, type Message } from "../core/messages/message.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
-import { isRefusal, type Refusal } from "../core/refusal.ts";
+import { asOffer, isOffer, isRefusal, type Refusal } from "../core/refusal.ts";
 import { escapedText, findCommands, orCommands } from "../core/verbs/command-text.ts";
 import { commandText } from "./resolve/command-text.ts";
 import type { Parsed } from "./resolve/parsed.ts";
@@ -21,7 +21,7 @@ export function offerIfGuess({ isGuess }: CommandInput, parsed: Parsed): Reply |
   const message = `Did you mean ${orCommands([command])}?`;
   return {
     kind: "refusal",
-    refusal: { kind: "refusal", code: unconfirmedCode, message, hint: "", choices, isOffer: true },
+    refusal: asOffer({ kind: "refusal", code: unconfirmedCode, message, hint: "", choices }),
   };
 }
 
@@ -42,7 +42,7 @@ export function withCommandShown(reply: Reply, text: string, parsed: Parsed | Re
 
 /** A name that is only spelled like another gets no button for a change. The hint still names it. */
 export function withoutGuessedChange(parsed: Parsed | Refusal, refusal: Refusal): Refusal {
-  const isBySpelling = /^no-such-(?:target|namespace|kind)$/.test(refusal.code) && refusal.isOffer === undefined;
+  const isBySpelling = /^no-such-(?:target|namespace|kind)$/.test(refusal.code) && !isOffer(refusal);
   if (!isBySpelling || isRefusal(parsed) || parsed.action.kind === "read") return refusal;
   const { choices = [], ...rest } = refusal;
   const commands = choices.slice(0, 2).map(({ command }) => command);

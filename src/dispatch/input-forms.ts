@@ -1,7 +1,7 @@
 // Builds the Slack forms that ask for a missing manifest, or how to resolve its field conflicts.
 import { bold, message, type Part } from "../core/messages/message.ts";
 import type { Form } from "../core/ports/surface.ts";
-import type { FieldConflict } from "../core/refusal.ts";
+import type { FieldConflict } from "../core/refusal-details.ts";
 import { formatFieldManager } from "../kubernetes/field-managers.ts";
 import type { Deps } from "./deps.ts";
 import { commandText } from "./resolve/command-text.ts";

@@ -1,7 +1,7 @@
 // Handles a person's line: checks the rate and credentials, parses it, hands it to dispatch, and adds hints to a refusal.
 
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
-import { isRefusal, type Refusal } from "../core/refusal.ts";
+import { isOffer, isRefusal, type Refusal } from "../core/refusal.ts";
 import { reportCredential } from "../dispatch/credentials.ts";
 import { checkAwaitedPlugin, withAwaitedApproval } from "../dispatch/decide/awaits-approval.ts";
 import { withSetupHint } from "../dispatch/decide/missing-setup.ts";
@@ -85,7 +85,7 @@ async function replyWithHints(commandDeps: CommandDeps, input: CommandInput, par
   const hinted = await withHints(commandDeps, { input, parsed }, refusal(withRotationHint(reply.refusal, origin)));
   if (hinted.kind !== "refusal") return hinted;
   const why = withWholeChoices(hinted.refusal, input, deps.verbs);
-  const isAboutWords = why.isOffer || why.code === "bad-value" || wordingCodes.test(why.code);
+  const isAboutWords = isOffer(why) || why.code === "bad-value" || wordingCodes.test(why.code);
   if (!isAboutWords || !mayGuess(input) || input.document !== null) return refusal(why);
   const { withoutUnorderedChange } = await import("./guessing/only-orders.ts");
   const typed = { text: input.text, parsed, verbs: deps.verbs };

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Person } from "../core/person.ts";
 import type { CommandInput } from "../core/ports/surface.ts";
-import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
+import { asOffer, isRefusal, type Refusal, refuse } from "../core/refusal.ts";
 import { redact } from "../core/secrets/secrets.ts";
 import { escapedText } from "../core/verbs/command-text.ts";
 import { parseReason } from "../core/verbs/reason.ts";
@@ -126,7 +126,7 @@ function withReadings(
   );
   const choices = offers.flatMap(({ label, text }) => (text === null ? [] : { label, command: escapedText(text) }));
   const hint = [refusal.hint, ...lines].join("\n").trim();
-  return { ...refusal, hint, choices: [...(refusal.choices ?? []), ...choices], isOffer: true };
+  return asOffer({ ...refusal, hint, choices: [...(refusal.choices ?? []), ...choices] });
 }
 
 /** Null for a free command, which is never offered, and for text that would not come back as the same command. */

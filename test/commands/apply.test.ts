@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { Plan } from "../../src/core/records/plan.ts";
-import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
+import { detailOf, isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import { writesOf } from "../support/test-env.ts";
 import { openVerbHarness, type VerbHarness } from "./harness.ts";
 import { plainTextOf } from "./make.ts";
@@ -92,11 +92,11 @@ test("fields of another manager are refused field by field, left as they are, or
   const refusal = await refused("apply", settings("owned", "ours"));
   assert.equal(refusal.code, "field-conflict");
   assert.deepEqual(
-    refusal.conflicts?.map((one) => one.field),
+    detailOf(refusal, "field-conflicts")?.conflicts.map((one) => one.field),
     [".data.value"],
   );
   assert.match(refusal.message, /production:shop\/configmap\/owned: \.data\.value is managed by .*release-pipeline/);
-  assert.deepEqual(refusal.conflicts?.[0]?.values, { there: "theirs", wanted: "ours" });
+  assert.deepEqual(detailOf(refusal, "field-conflicts")?.conflicts[0]?.values, { there: "theirs", wanted: "ours" });
   assert.match(refusal.hint, /--conflicts leave.*--conflicts take/);
   const wider = settings("owned", "ours").replace("\ndata:\n", "\ndata:\n  more: new\n");
   const [left] = planned(await bench.plan("apply --conflicts leave", wider)).changes;

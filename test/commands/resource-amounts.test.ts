@@ -6,7 +6,7 @@ import { formatAmounts, readAmounts } from "../../src/commands/cluster/resources
 import { listHeaps } from "../../src/commands/cluster/resources/heap.ts";
 import { spellStored } from "../../src/commands/cluster/resources/slips.ts";
 import { findLikelyImage } from "../../src/commands/cluster/workloads/bare-tag.ts";
-import { isRefusal } from "../../src/core/refusal.ts";
+import { fixesOf, isRefusal } from "../../src/core/refusal.ts";
 import { withStoredAmounts } from "../../src/dispatch/auto-undo/stored-amounts.ts";
 import { spellLikeTag } from "../../src/kubernetes/images.ts";
 import { parseQuantity } from "../../src/kubernetes/quantity.ts";
@@ -57,7 +57,7 @@ test("a slip is refused with its cause and what was likely meant", () => {
     const read = readAmounts("limits", typed);
     assert.ok(isRefusal(read), typed);
     assert.match(read.message, cause);
-    assert.equal(read.instead?.[0]?.limits, meant, typed);
+    assert.equal(fixesOf(read)?.[0]?.limits, meant, typed);
     if (meant !== undefined) assert.ok(!isRefusal(readAmounts("limits", meant)), meant);
   }
 });

@@ -5,7 +5,7 @@ import { scaledObjectDefinition } from "../../demo/cluster/controllers/keda.ts";
 import { claimSpec, storageClass } from "../../demo/cluster/seed/volumes.ts";
 import { statefulSet } from "../../demo/cluster/seed/workload.ts";
 import { objectChanges, type Plan } from "../../src/core/records/plan.ts";
-import { isRefusal } from "../../src/core/refusal.ts";
+import { fixesOf, isRefusal } from "../../src/core/refusal.ts";
 import { openVerbHarness } from "./harness.ts";
 import { refusedAs } from "./make.ts";
 import { claim, hpa, ownedByOperator, quota, scaledObject, web } from "./scaling-objects.ts";
@@ -197,7 +197,7 @@ test("slips are refused with their cause, and with the likely command", async ()
   ]) {
     const refusal = await harness.plan(text);
     assert.match(refusedAs(refusal), says);
-    assert.deepEqual(refusal.instead ?? [], fixes, text);
+    assert.deepEqual(fixesOf(refusal) ?? [], fixes, text);
   }
 });
 

@@ -11,7 +11,7 @@ import { setResources } from "../../src/commands/cluster/set-resources.ts";
 import { at, listAt } from "../../src/core/json/json.ts";
 import { type FieldPath, podSpecPath } from "../../src/core/records/edit.ts";
 import type { Plan } from "../../src/core/records/plan.ts";
-import { isRefusal, refuse } from "../../src/core/refusal.ts";
+import { fixesOf, isRefusal, refuse } from "../../src/core/refusal.ts";
 import { planDigest } from "../../src/dispatch/plan/plan-digest.ts";
 import { commandText } from "../../src/dispatch/resolve/command-text.ts";
 import { openVerbHarness } from "./harness.ts";
@@ -119,7 +119,7 @@ test("a request above its limit is refused with both ways out, also against the 
   const refused = async (flags: string) => {
     const refusal = await plan(flags);
     assert.match(refusedAs(refusal), /would request .* of memory, more than its limit/);
-    return isRefusal(refusal) && refusal.instead;
+    return isRefusal(refusal) && fixesOf(refusal);
   };
   assert.deepEqual(await refused("--requests memory=1Gi"), [{ limits: "memory=1Gi" }]);
   assert.deepEqual(await refused("--limits memory=256Mi"), [{ requests: "memory=256Mi" }]);
@@ -311,7 +311,7 @@ test("a bare tag gets a risk and the likely image as an offer, and the digest of
   assert.match((await planned("*=v2", "set image")).offer?.command ?? "", /web app=registry.example\/web:2$/);
   assert.equal((await planned("app=nginx", "set image")).offer, undefined);
   const colon = await plan("app=:v1.5.0", "set image");
-  assert.deepEqual(isRefusal(colon) && colon.instead, [{ images: "app=registry.example/web:v1.5.0" }]);
+  assert.deepEqual(isRefusal(colon) && fixesOf(colon), [{ images: "app=registry.example/web:v1.5.0" }]);
 });
 
 test("a CronJob gets the change in its Job's template, and its card counts the pods of one run", async () => {

@@ -1,7 +1,7 @@
 // Tests which typed value the refusal of a parameter names.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isRefusal, type Refusal, refuse, withWrongValue } from "../../src/core/refusal.ts";
+import { detailOf, isRefusal, type Refusal, refuse, withWrongValue } from "../../src/core/refusal.ts";
 import { type Param, parsedFlag } from "../../src/core/verbs/params.ts";
 import { readArg } from "../../src/core/verbs/read-args.ts";
 
@@ -10,7 +10,7 @@ const invalid = refuse("bad-argument", "That is not a list of keys.", "Write it 
 function wrongValueOf(refusal: Refusal, traits: Partial<Param<unknown>> = {}): string | undefined {
   const read = readArg({ ...parsedFlag({ usage: "KEYS", summary: "keys" }, () => refusal), ...traits }, "a,?");
   assert.ok(isRefusal(read));
-  return read.wrongValue;
+  return detailOf(read, "wrong-value")?.value;
 }
 
 test("a refused flag is wrong as a whole, unless its refusal names a part", () => {

@@ -1,7 +1,9 @@
 // Tests the replies to a command with text after `--`: its hints, buttons, forms and script, and what is recorded.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { CommandInput, Reply } from "../../src/core/ports/surface.ts";
+import { detailOf } from "../../src/core/refusal.ts";
 import { handleForm } from "../../src/features/forms/submit.ts";
 import { handle } from "../../src/language/handle-line.ts";
 import { makePolicy, makeRule } from "../approvals/make.ts";
@@ -140,9 +142,13 @@ test("without a command a form opens, whose text is taken as it is", async () =>
   const submit = (command: string) => send("exec", { values: { target: "checkout", command } });
   const exact = await submit('sh  -c "a &amp; <http://x|y>\r\n:tada:" because');
   assert.deepEqual(exact.observed, [{ command: ["sh", "-c", "a &amp; <http://x|y>\n:tada:", "because"] }]);
-  assert.match((await submit("ls | wc")).refusal?.atFields?.command ?? "", /no shell runs it.*sh -c/);
-  assert.match((await submit("ls —all")).refusal?.atFields?.command ?? "", /a long dash/);
-  assert.match((await submit("")).refusal?.atFields?.command ?? "", /needs a command/);
+  const errorOf = async (command: string) => {
+    const { refusal } = await submit(command);
+    return (refusal && detailOf(refusal, "form")?.errors.command) ?? "";
+  };
+  assert.match(await errorOf("ls | wc"), /no shell runs it.*sh -c/);
+  assert.match(await errorOf("ls —all"), /a long dash/);
+  assert.match(await errorOf(""), /needs a command/);
 });
 
 test("where commands are off, the answer points to temporary access", async () => {

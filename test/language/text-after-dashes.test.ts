@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
 import fc from "fast-check";
-import { isRefusal } from "../../src/core/refusal.ts";
+import { isOffer, isRefusal } from "../../src/core/refusal.ts";
 import { escapedText } from "../../src/core/verbs/command-text.ts";
 import { formatShellWords, scanShellLine } from "../../src/core/verbs/shell-words.ts";
 import { checkCommandWords, spellShellWords } from "../../src/core/verbs/verbatim.ts";
@@ -117,8 +117,9 @@ test("Guarantee (input): a text after -- with several meanings is not requested,
       "query shop -- select 1 because x": ["query shop because x -- select 1", "query shop -- $'select 1 because x'"],
     },
     (line) => {
-      const { choices = [], isOffer } = refusalOf(line);
-      assert.ok(isOffer);
+      const refusal = refusalOf(line);
+      const { choices = [] } = refusal;
+      assert.ok(isOffer(refusal));
       return choices.map(({ command }) => spelled(command));
     },
   ));

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
-import { isRefusal } from "../../src/core/refusal.ts";
+import { isOffer, isRefusal } from "../../src/core/refusal.ts";
 import { escapedText } from "../../src/core/verbs/command-text.ts";
 import { readShellLine } from "../../src/language/guessing/shell/read.ts";
 import { commandLine, parse } from "../../src/language/parse/parse.ts";
@@ -16,7 +16,7 @@ function isUnderstood(line: string): boolean {
   if (read === null || isRefusal(read)) return (read?.choices?.length ?? 0) > 0;
   const text = splitPipe(read.text, verbs)?.head ?? read.text;
   const parsed = parse(text, verbs);
-  if (!isRefusal(parsed) || parsed.isOffer) return true;
+  if (!isRefusal(parsed) || isOffer(parsed)) return true;
   const words = tokenize(commandLine(text, verbs));
   const translated = isRefusal(words) ? null : translate(words, verbs);
   return translated !== null && !isRefusal(parse(escapedText(translated.command), verbs));

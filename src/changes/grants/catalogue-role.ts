@@ -4,7 +4,7 @@ import { rulesOf, sameRules } from "../../core/kube/compare-rules.ts";
 import { type RightsRule, streamingResources } from "../../core/kube/rights.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { AccessConfig, RoleConfig } from "../../core/records/access.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withCorrection, withWrongValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 
 export function findAccessRole(catalogue: AccessConfig, name: string): RoleConfig | Refusal {
@@ -12,25 +12,23 @@ export function findAccessRole(catalogue: AccessConfig, name: string): RoleConfi
   if (found !== undefined) return found;
   const names = catalogue.roles.map((role) => role.name);
   if (names.length === 0)
-    return {
+    return withWrongValue(name, {
       ...refuse(
         "no-such-role",
         `There is no role “${name}”: no roles are configured.`,
         "The bot's admin adds one with `countersign init --add access`, or under access.roles in the configuration.",
       ),
-      wrongValue: name,
       byOthers: true,
-    };
+    });
   const suggestions = nearest(name, names);
-  return {
-    ...refuse(
+  return withCorrection(
+    { value: name, guesses: suggestions },
+    refuse(
       "no-such-role",
       `There is no role “${name}”.`,
       suggestions.length > 0 ? `Did you mean ${suggestions.join(" or ")}?` : `Roles are ${names.join(", ")}.`,
     ),
-    wrongValue: name,
-    guesses: suggestions,
-  };
+  );
 }
 
 /**

@@ -1,5 +1,7 @@
 // Checks that each cluster is reachable, and reports its version and how the bot signs in there.
+
 import type { Config } from "../../core/config/config.ts";
+import { detailOf } from "../../core/refusal.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 
@@ -38,7 +40,7 @@ const docsPage = "docs/operate/cluster-credentials.md";
 function connectionFix({ refusal, signsInBy, isKubeconfigRefused }: InspectedCluster): string {
   if (isKubeconfigRefused === true)
     return `Correct the kubeconfig or the cluster's keys in the configuration: ${docsPage}`;
-  if (signsInBy !== undefined && refusal?.httpStatus === 401)
+  if (signsInBy !== undefined && refusal !== undefined && detailOf(refusal, "http-status")?.status === 401)
     return `The cluster does not accept the credential of ${signsInBy}. Give that identity access, on EKS by an access entry: ${docsPage}`;
   if (signsInBy !== undefined && refusal?.cause === "no-credential") return `Set up ${signsInBy}: ${docsPage}`;
   return "Check the kubeconfig's context, address, certificate and token: kubectl --kubeconfig FILE --context NAME version";

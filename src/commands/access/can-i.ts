@@ -10,7 +10,7 @@ import type { Decision, Question } from "../../core/policy/policy.ts";
 import { asDiff } from "../../core/policy/question.ts";
 import type { ApprovalStatus, Catalogue, PolicyView, SimulatedCommand, VerbEntry } from "../../core/ports/requests.ts";
 import { isDatabaseFirst, sqlVerb } from "../../core/records/sql.ts";
-import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withCorrection, withFixes } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
@@ -230,9 +230,8 @@ function findVerb({ verbs }: Catalogue, input: string): VerbEntry | Refusal {
   const [suggestion] = nearest(input.toLowerCase(), names, 1);
   const example = "Name one, as in `/ops can-i restart`. List of commands: `/ops help all`";
   const hint = suggestion === undefined ? example : `Did you mean ${suggestion}?`;
-  return {
-    ...refuse("no-such-verb", `Unknown command “${input}”.`, hint),
-    wrongValue: input,
-    guesses: suggestion === undefined ? [] : [suggestion],
-  };
+  return withCorrection(
+    { value: input, guesses: suggestion === undefined ? [] : [suggestion] },
+    refuse("no-such-verb", `Unknown command “${input}”.`, hint),
+  );
 }

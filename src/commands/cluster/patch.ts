@@ -5,7 +5,7 @@ import { listAt, textAt } from "../../core/json/json.ts";
 import { fullName, kindTitle } from "../../core/kube/kube.ts";
 import { type Edit, startsWith } from "../../core/records/edit.ts";
 import type { Draft } from "../../core/records/plan.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, withoutDetail } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { applyEdits } from "../../kubernetes/edits.ts";
@@ -87,4 +87,8 @@ const clusterState = [
 const isClusterState = ({ path }: Edit): boolean => clusterState.some((prefix) => startsWith(path, prefix));
 
 /** No owner is asked about a draft without edits. */
-const withoutEdits = ({ edits: _, ...rest }: Draft | Refusal): Draft | Refusal => rest;
+function withoutEdits(drafted: Draft | Refusal): Draft | Refusal {
+  if (isRefusal(drafted)) return withoutDetail("edits", drafted);
+  const { edits: _, ...rest } = drafted;
+  return rest;
+}

@@ -4,7 +4,7 @@ import { at, mapAt } from "../../core/json/json.ts";
 import { exactName, fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import { podSpecPath } from "../../core/records/edit.ts";
 import { type Draft, objectChanges } from "../../core/records/plan.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, withDetail } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { onOff, parsedFlag, target, wholeNumber } from "../../core/verbs/params.ts";
@@ -106,7 +106,7 @@ function decideRollback(facts: Facts, args: Args, { approved = [], declared }: C
     if (declared !== undefined && edits.fields.length > 0)
       return { ...draftReturnToRunning(live, chosen, findDeclaredRevision(revisions, declared)), edits };
     if (approvedChange !== undefined) return refuseAlreadyRunning("already-done", live, { chosen, to });
-    return { ...refuseAlreadyRunning("already-so", live, { chosen, to }), edits };
+    return withDetail({ kind: "edits", edits }, refuseAlreadyRunning("already-so", live, { chosen, to }));
   }
 
   const restartOnly = wantsPrevious ? checkRestartOnly(facts, chosen) : null;

@@ -7,7 +7,7 @@ import { containerEntries } from "../../core/kube/containers.ts";
 import { exactName, fullName, type KubeObject } from "../../core/kube/kube.ts";
 import type { PastChange } from "../../core/ports/past-changes.ts";
 import { type Edit, itemName, podSpecPath } from "../../core/records/edit.ts";
-import { isRefusal, type Refusal, refuse, refuseValue, withFixes } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue, withCorrection, withFixes } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { rest, target } from "../../core/verbs/params.ts";
@@ -172,26 +172,26 @@ function parseImages(text: string, { containers, name: workload }: WorkloadConta
       );
     }
     if (image.length > 512 || !imagePattern.test(image))
-      return {
-        ...refuseValue(
+      return withCorrection(
+        { placeholder: "IMAGE" },
+        refuseValue(
           image,
           `“${image}” is not a valid image name.`,
           "Write it as registry/name:tag, or registry/name@sha256:DIGEST with all 64 digits.",
         ),
-        placeholder: "IMAGE",
-      };
+      );
     if (name === "*" && pairs.length > 1)
       return refuse("bad-argument", "* already means every container.", "Leave out the * or the others.");
     const selected = name === "*" ? containers : containers.filter((container) => container.name === name);
     if (selected.length === 0) {
-      return {
-        ...refuseValue(
+      return withCorrection(
+        { placeholder: "CONTAINER" },
+        refuseValue(
           name,
           `${workload} has no container “${name}”.`,
           `Its containers: ${containers.map((container) => container.name).join(", ")}`,
         ),
-        placeholder: "CONTAINER",
-      };
+      );
     }
     const earlier = [...targets.values()].find((entry) => entry.name === name && entry.image !== image);
     if (earlier !== undefined) {

@@ -6,7 +6,7 @@ import { digestOf } from "../../core/json/digest.ts";
 import type { Json, JsonObject } from "../../core/json/json.ts";
 import type { CalendarWindow } from "../../core/ports/freezes.ts";
 import { formatFrozenScope, type StoredFreeze } from "../../core/records/freezes.ts";
-import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
+import { fixesOf, isRefusal, type Refusal, refuse, withFixes, withWrongValue } from "../../core/refusal.ts";
 import { plainTime } from "../../core/time/plain-time.ts";
 import { momentText } from "../../core/time/zone.ts";
 import { defineChange } from "../../core/verbs/action.ts";
@@ -117,8 +117,11 @@ function formatCalendarWindow({ from, until, zone }: CalendarWindow, calendar = 
 }
 
 /** A suggested scope replaces the typed one, and with it “for 2h”. */
-const withEnd = (refusal: Refusal, until: string | undefined): Refusal =>
-  refusal.instead && until ? { ...refusal, instead: refusal.instead.map((fix) => ({ ...fix, until })) } : refusal;
+function withEnd(refusal: Refusal, until: string | undefined): Refusal {
+  if (!until) return refusal;
+  const fixes = fixesOf(refusal)?.map((fix) => ({ ...fix, until }));
+  return fixes === undefined ? refusal : withFixes(fixes, refusal);
+}
 
 const workloadNote =
   "It also holds the workload's pods, autoscaler, claims, ConfigMaps, Secrets, ServiceAccount, NetworkPolicies and traffic, also those that it shares.";

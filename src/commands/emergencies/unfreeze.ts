@@ -98,11 +98,10 @@ function refuseUnknownFreeze(name: string, facts: Pick<Facts, "known" | "configu
     suggestions.length > 0
       ? `Did you mean ${orCommands(suggestions.map((candidate) => `unfreeze ${candidate}`))}?`
       : "List them: `/ops freezes`";
-  return {
+  return withWrongValue(name, {
     ...refuse("no-such-freeze", `There is no freeze “${name}”. Maybe it has ended.`, hint),
-    wrongValue: name,
     cause: "no-such-name",
-  };
+  });
 }
 
 /** Returns the command that would set the freeze again. */

@@ -13,7 +13,7 @@ import { at, type Kube, listAt, mapAt, textAt, type WithObject } from "../../cor
 import { fullName, type Kind, type KubeObject, labelsOf, type ObjectRef } from "../../core/kube/kube.ts";
 import type { AnyWorkload } from "../../core/kube/shapes.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseForbidden } from "../../core/refusal.ts";
 import { runningPods } from "../../kubernetes/live/crashing-pods.ts";
 import { createLister, isFullyListed, type Lister } from "../../kubernetes/live/list.ts";
 import { type Live, readLive } from "../../kubernetes/live/live.ts";
@@ -97,14 +97,10 @@ export function sendsToUnreadyPod(service: Kube<V1Service>, labels: JsonObject):
 async function checkNoTraffic(list: Lister, workload: Live, labels: JsonObject): Promise<Refusal | null> {
   const services = await list("services.");
   if (!isFullyListed(workload, services))
-    return {
-      ...refuse(
-        "cluster-forbids",
-        `The bot can't tell whether a Service would send traffic to the Job. ${services.gaps.join(" ")}`,
-        withoutJobHint,
-      ),
-      missingRight: {},
-    };
+    return refuseForbidden(
+      `The bot can't tell whether a Service would send traffic to the Job. ${services.gaps.join(" ")}`,
+      withoutJobHint,
+    );
   const names = services.items
     .filter(({ object }) => sendsToUnreadyPod(object, labels))
     .map(({ ref }) => fullName(ref));

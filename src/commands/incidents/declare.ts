@@ -4,7 +4,7 @@ import { bold, runButton } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import { incidentIdPattern } from "../../core/records/incident.ts";
 import { severities } from "../../core/records/incident-status.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { asOffer, isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { isOneEditApart, nearest } from "../../core/text/nearest.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
@@ -122,7 +122,7 @@ function askFirst(
     kind === "command" && !/\b(?:open|new)/i.test(typed)
       ? refuse("no-such-verb", `There is no command “incident ${typed}”, and nothing was declared.`, hint, choices)
       : refuse("not-confirmed", `Nothing was declared yet. Is “${typed}” a new incident?`, hint, choices);
-  return { ...refusal, isOffer: true };
+  return asOffer(refusal);
 }
 
 // Reads the words after `incident`: a title, or a question or mistyped command, which must not page anybody.

@@ -16,7 +16,7 @@ import { fullName, typedName } from "../../core/kube/kube.ts";
 import { podSpecPath } from "../../core/records/edit.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
 import { formatRollbackTitle, onlyTemplateNotes } from "../../core/records/restored.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withDetail } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { parsedFlag, target, wholeNumber } from "../../core/verbs/params.ts";
 import { rolloutHash, rolloutState } from "../../kubernetes/argo-rollout.ts";
@@ -94,7 +94,10 @@ export const undo = defineChange({
     const isRunning = hash === current.hash;
     if (isRunning && (declared === undefined || edits.fields.length === 0)) {
       const message = `${name} already runs revision ${chosen.revision}.`;
-      return { ...(checkRolledOut(live) ?? refuse("already-so", message, rolloutStatusHint(live))), edits };
+      return withDetail(
+        { kind: "edits", edits },
+        checkRolledOut(live) ?? refuse("already-so", message, rolloutStatusHint(live)),
+      );
     }
     const isStable = hash === textAt(live.object, "status", "stableRS");
     const facts = holderFacts(live, holder);

@@ -1,14 +1,16 @@
 // Renders a refusal as a message, with its hint and its choices.
 
-import type { Choice, Refusal } from "../refusal.ts";
+import { type Choice, detailOf, isOffer, type Refusal } from "../refusal.ts";
 import type { Message, Part, Text } from "./message.ts";
 import { code, message } from "./message.ts";
 
-export function refusalMessage({ message: text, hint, choices = [], isOffer, excerpt }: Refusal): Message {
-  const parts: Part[] = [{ kind: "text", ...(isOffer ? {} : { icon: "stop" }), text: withCode(text) }];
+export function refusalMessage(refusal: Refusal): Message {
+  const { message: text, hint, choices = [] } = refusal;
+  const excerpt = detailOf(refusal, "excerpt")?.text;
+  const parts: Part[] = [{ kind: "text", ...(isOffer(refusal) ? {} : { icon: "stop" }), text: withCode(text) }];
   if (excerpt !== undefined) parts.push({ kind: "code", text: excerpt, isVerbatim: true });
   if (hint !== "") parts.push({ kind: "text", text: withCode(hint) });
-  if (choices.length > 0) parts.push(isOffer || choices.length === 1 ? buttons(choices) : menu(choices));
+  if (choices.length > 0) parts.push(isOffer(refusal) || choices.length === 1 ? buttons(choices) : menu(choices));
   return message(text, parts);
 }
 

@@ -1,7 +1,7 @@
 // Rewrites `/ops ` in an answer to what its reader types before a command.
 
 import type { Form, Reply } from "../ports/surface.ts";
-import type { Refusal } from "../refusal.ts";
+import { detailOf, type Refusal, withDetail } from "../refusal.ts";
 import { commandsAs } from "../verbs/command-text.ts";
 import { mapMessage } from "./map-message.ts";
 import type { Message } from "./message.ts";
@@ -38,9 +38,11 @@ export function replyWithPrefix(reply: Reply, prefix: string): Reply {
 }
 
 export function refusalWithPrefix(refusal: Refusal, prefix: string): Refusal {
-  const { message, hint, atFields } = refusal;
-  const errors = Object.entries(atFields ?? {}).map(([field, text]) => [field, commandsAs(text, prefix)]);
-  const shown = atFields === undefined ? refusal : { ...refusal, atFields: Object.fromEntries(errors) };
+  const { message, hint } = refusal;
+  const form = detailOf(refusal, "form");
+  const errors = Object.entries(form?.errors ?? {}).map(([field, text]) => [field, commandsAs(text, prefix)]);
+  const shown =
+    form === undefined ? refusal : withDetail({ kind: "form", errors: Object.fromEntries(errors) }, refusal);
   return { ...shown, message: commandsAs(message, prefix), hint: commandsAs(hint, prefix) };
 }
 

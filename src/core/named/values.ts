@@ -1,7 +1,7 @@
 // Reads the values that somebody gives to the typed parameters of a configuration entry, such as a named command.
 
 import { RE2JS } from "re2js";
-import { type Refusal, refuse, refuseValue } from "../refusal.ts";
+import { type Refusal, refuse, refuseValue, withCorrection } from "../refusal.ts";
 import { canonicalValue, checkParameterValue } from "../runbooks/parameter.ts";
 import type { Parameter } from "../runbooks/runbook.ts";
 import { checkCommandText } from "../verbs/command-checks.ts";
@@ -37,10 +37,10 @@ export function readNamedValues(entry: NamedEntry, pairs: readonly KeyValue[], h
   const unknown = pairs.find(({ key }) => !names.includes(key));
   if (unknown !== undefined) {
     const message = `${entry.name} has no parameter “${unknown.key}”.`;
-    return {
-      ...refuseValue(unknown.key, message, `It takes ${names.join(", ") || "none"}. ${hint}`),
-      placeholder: "PARAMETER",
-    };
+    return withCorrection(
+      { placeholder: "PARAMETER" },
+      refuseValue(unknown.key, message, `It takes ${names.join(", ") || "none"}. ${hint}`),
+    );
   }
   const values = new Map<string, string>();
   for (const parameter of entry.parameters) {

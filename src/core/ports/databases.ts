@@ -1,7 +1,7 @@
 // The port through which verbs and features reach the configured databases.
 
 import { type DatabaseEntry, databaseSystem, type LoginKind } from "../config/databases.ts";
-import { type Refusal, refuse } from "../refusal.ts";
+import { type Refusal, refuse, withCorrection } from "../refusal.ts";
 import type { DatabaseBatches } from "../sql/database-batches.ts";
 import type { DatabaseMaintenance } from "../sql/database-maintenance.ts";
 import type { ReadEnd, ReadOrder } from "../sql/database-reads.ts";
@@ -88,9 +88,8 @@ export function findDatabase(systems: DatabaseSystems, name: string): Database |
   const names = all.map(({ entry }) => entry.name);
   const [near] = nearest(name, names, 1);
   const hint = near === undefined ? `The databases are ${formatList(names, 20)}.` : `Did you mean ${near}?`;
-  return {
-    ...refuse("no-such-system", `There is no database “${name}”.`, hint),
-    wrongValue: name,
-    guesses: near === undefined ? [] : [near],
-  };
+  return withCorrection(
+    { value: name, guesses: near === undefined ? [] : [near] },
+    refuse("no-such-system", `There is no database “${name}”.`, hint),
+  );
 }

@@ -4,7 +4,7 @@ import type { Digest } from "../json/digest.ts";
 import type { Json, JsonObject } from "../json/json.ts";
 import type { Message } from "../messages/message.ts";
 import type { PersonRef } from "../person.ts";
-import { type Refusal, refuseValue } from "../refusal.ts";
+import { type Refusal, refuseValue, withCorrection } from "../refusal.ts";
 import type { NamedObject } from "./diagnosed-cause.ts";
 import { readOldProblemSubject } from "./old-sentences.ts";
 
@@ -79,10 +79,10 @@ export function readTopics(text: string): readonly WatchTopic[] | Refusal {
     word === "all" || [topic, ...topic.split("-")].some((name) => name === word || name === `${word}s`);
   const unknown = words.length === 0 ? text : words.find((word) => !watchTopics.some((topic) => means(word, topic)));
   if (unknown === undefined) return watchTopics.filter((topic) => words.some((word) => means(word, topic)));
-  return {
-    ...refuseValue(unknown, `There is no topic “${unknown}”.`, `The topics are ${watchTopics.join(", ")}.`),
-    placeholder: "TOPIC",
-  };
+  return withCorrection(
+    { placeholder: "TOPIC" },
+    refuseValue(unknown, `There is no topic “${unknown}”.`, `The topics are ${watchTopics.join(", ")}.`),
+  );
 }
 
 /** One cause, release or event that is posted to a channel as one message. */

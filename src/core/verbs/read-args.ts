@@ -1,18 +1,18 @@
 // Reads the typed text of a verb's parameters as values.
 
 import { getOwn } from "../get-own.ts";
-import type { Refusal } from "../refusal.ts";
-import { isRefusal, refuseValue, withWrongValue } from "../refusal.ts";
+import { isRefusal, type Refusal, refuseValue, withCorrection, withWrongValue, wrongValueOf } from "../refusal.ts";
 import { parseDuration } from "../time/duration.ts";
 import type { ArgsOf, Param, Params } from "./params.ts";
 
 /** Parses `90s`, `15m`, `1h30m` or `3d` into milliseconds. Other spellings are refused, because they could be ambiguous. */
 export function readDuration(text: string): number | Refusal {
   return (
-    parseDuration(text) ?? {
-      ...refuseValue(text, `“${text}” is not a duration.`, "Write it like 90s, 15m, 2h or 3d."),
-      placeholder: "DURATION",
-    }
+    parseDuration(text) ??
+    withCorrection(
+      { placeholder: "DURATION" },
+      refuseValue(text, `“${text}” is not a duration.`, "Write it like 90s, 15m, 2h or 3d."),
+    )
   );
 }
 
@@ -21,7 +21,7 @@ export function readArg(param: Param<unknown>, text: string | undefined): unknow
   const value = param.read(text);
   if (!isRefusal(value) || value.code !== "bad-argument") return value;
   const isOneValue = (param.place === "word" || param.place === "flag") && !param.isKeyValues;
-  return isOneValue ? withWrongValue(value.wrongValue ?? text, value) : value;
+  return isOneValue ? withWrongValue(wrongValueOf(value) ?? text, value) : value;
 }
 
 /** Reads every parameter of a verb; the first refusal wins. Targets are handed in, resolved. */

@@ -3,7 +3,7 @@
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import { code, type Part } from "../../core/messages/message.ts";
 import type { Ports } from "../../core/ports/index.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { hasDetail, isRefusal } from "../../core/refusal.ts";
 import { appTitle } from "../../kubernetes/gitops/app.ts";
 import { appRow } from "../../kubernetes/gitops/app-row.ts";
 import { ownerClaims } from "../../kubernetes/gitops/claimed-owners.ts";
@@ -29,7 +29,7 @@ async function readHubApp({ clusters, checks }: Needs, target: ObjectRef): Promi
   const live = await readLive(clusters, target);
   const claim = isRefusal(live) ? undefined : ownerClaims(live.object, live.ref).find(({ kind }) => kind === "argo");
   const app = claim === undefined ? null : await provenOwner(clusters, claim, target);
-  if (isRefusal(app)) return app.isOfHub === true ? notRead(app.message) : [];
+  if (isRefusal(app)) return hasDetail(app, "of-hub") ? notRead(app.message) : [];
   if (app === null || app.ref.cluster === target.cluster) return [];
   const denial = checks.denies("diagnose", [{ kind: "object", object: app.ref }]);
   if (denial !== null) return notRead(denial);

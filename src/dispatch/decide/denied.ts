@@ -1,7 +1,7 @@
 // Builds the refusal for a command that the policy denies, with a hint on what to type next.
 
 import type { Decision } from "../../core/policy/policy.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import { type Refusal, refuse, withDetail } from "../../core/refusal.ts";
 import { expiredGroupsHint, signInAgainHint } from "../../core/sign-in-again.ts";
 import { signInAdvice, signInFirst } from "../../core/text/sign-in-advice.ts";
 import { findCommands } from "../../core/verbs/command-text.ts";
@@ -30,7 +30,7 @@ export function refuseDenied(decision: Denial, context: DenialContext): Refusal 
   };
   const hasHint = decision.code === "groups-too-old" || findCommands(decision.reason).includes("login");
   return decision.needsFreshGroups === true && !hasHint
-    ? { ...refusal, saysToSignInAgain: true, hint: `${expiredGroupsHint} ${refusal.hint}` }
+    ? withDetail({ kind: "sign-in-again" }, { ...refusal, hint: `${expiredGroupsHint} ${refusal.hint}` })
     : refusal;
 }
 

@@ -5,7 +5,7 @@ import type { Message, Part } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import type { Reply } from "../../core/ports/surface.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { hasDetail, isRefusal, type Refusal, withDetail, withoutDetail } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { expiredGroupsHint, signInAgainHint } from "../../core/sign-in-again.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -60,8 +60,8 @@ export function replyToSignInAgain(deps: ConfigDeps, person: Person, reply: Repl
 }
 
 function withExpiryHint(refusal: Refusal): Refusal {
-  if (refusal.byOthers === true || refusal.saysToSignInAgain) return refusal;
-  return { ...refusal, saysToSignInAgain: true, hint: `${expiredGroupsHint} ${refusal.hint}` };
+  if (refusal.byOthers === true || hasDetail(refusal, "sign-in-again")) return refusal;
+  return withDetail({ kind: "sign-in-again" }, { ...refusal, hint: `${expiredGroupsHint} ${refusal.hint}` });
 }
 
 function lacksPolicyGroups({ isLapsed, unknownGroups, unconfirmedGroups }: Person): boolean {
@@ -112,14 +112,10 @@ function rewordRefusals<Port extends object>(cluster: string, port: Port): Port 
     if (answer.code === "groups-too-old") return { ...answer, hint: signInAgainHint };
     if (answer.code !== "cluster-forbids") return answer;
     const message = `Your groups have expired, and cluster ${cluster} refuses this without them.`;
-    return {
-      ...answer,
-      message,
-      hint: signInAgainHint,
-      cause: "groups-expired",
-      saysToSignInAgain: true,
-      missingRight: undefined,
-    };
+    return withDetail(
+      { kind: "sign-in-again" },
+      withoutDetail("missing-right", { ...answer, message, hint: signInAgainHint, cause: "groups-expired" }),
+    );
   };
   const wrapped = Object.entries(port).map(([name, method]: [string, unknown]) => {
     if (typeof method !== "function") return [name, method];

@@ -4,7 +4,7 @@ import type { Access } from "../../core/kube/access.ts";
 import { type Kind, singularOf } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withDetail } from "../../core/refusal.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { resolvePlaces } from "../../kubernetes/live/places.ts";
 import type { Deps } from "../deps.ts";
@@ -48,10 +48,10 @@ async function checkAnyMayRead(
   }
   // Missing data must not look like an object that may not be read.
   if (unanswered !== null) return { ...unanswered, code: "cluster-unreachable" };
-  return {
-    ...refuse("cluster-forbids", `Whoever began this watch may not read ${read.resource} there.`, "See `/ops watches`"),
-    missingRight: { resource: read.resource },
-  };
+  return withDetail(
+    { kind: "missing-right", resource: read.resource },
+    refuse("cluster-forbids", `Whoever began this watch may not read ${read.resource} there.`, "See `/ops watches`"),
+  );
 }
 
 function isWithinPolicy(deps: LimitContext, person: Person, read: ReadAccess & { readonly cluster: string }): boolean {

@@ -8,7 +8,7 @@ import { singularOf } from "../../core/kube/kube.ts";
 import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { Rule } from "../../core/policy/policy.ts";
 import { watchRule } from "../../core/records/watch.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import { detailOf, type Refusal, refuse } from "../../core/refusal.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { noSignInHint } from "../../core/text/no-sign-in.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -26,7 +26,8 @@ export function withSetupHint(
 ): Refusal {
   const { kind, name } = action;
   const refusal = given.code === "no-rule" ? withInitHint(config, action, given) : given;
-  const { code, message, hint, byOthers, missingRight } = refusal;
+  const { code, message, hint, byOthers } = refusal;
+  const missingRight = detailOf(refusal, "missing-right");
   if (code === "no-rule" && name === "watch" && byOthers !== true)
     return {
       ...refusal,
@@ -71,7 +72,7 @@ export function withPolicyCause(
 
 /** The same for a kind that no rule of `apply` or `delete` lists. */
 function withKindCause(verb: string, rules: readonly Rule[], refusal: Refusal): Refusal {
-  const { resource = "", group } = refusal.missingRight ?? {};
+  const { resource = "", group } = detailOf(refusal, "missing-right") ?? {};
   if (group === undefined || !/^[a-z]+$/.test(resource)) return refusal;
   if (refusal.byOthers === true || (verb !== "apply" && verb !== "delete")) return refusal;
   const kind = singularOf(`${resource}.${group}`);
@@ -79,7 +80,8 @@ function withKindCause(verb: string, rules: readonly Rule[], refusal: Refusal): 
   const spellings = [kind, ...[resource, resource.slice(0, -2)].map((word) => kind.replace(/^[a-z]+/, word))];
   const fits = (listed: string): boolean => spellings.some((word) => matchesAnyWildcard([listed], word));
   if (rules.some(({ match: { kinds } }) => kinds.length === 0 || kinds.some(fits))) return refusal;
-  const document = refusal.document === undefined ? "" : `${refusal.document}: `;
+  const about = detailOf(refusal, "document");
+  const document = about === undefined ? "" : `${about.name}: `;
   return refuse(
     refusal.code,
     `${document}The policy lets nobody ${verb} ${resource} there, and the bot lacks the rights for it.`,

@@ -8,7 +8,7 @@ import type { Person } from "../../core/person.ts";
 import type { Store } from "../../core/ports/store.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { ReadRights } from "../../core/records/request-context.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { hasDetail, isRefusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { targetCluster } from "../../core/verbs/params.ts";
 import { resolvePlaces } from "../../kubernetes/live/places.ts";
@@ -92,7 +92,7 @@ export async function cardReaders(deps: Deps, request: Request): Promise<readonl
   const userIds = new Set([...members, ...voters.map(({ person }) => person.userId)]);
   if (userIds.size > maxReaders) return null;
   const found = await Promise.all([...userIds].map((userId) => deps.people.person(userId)));
-  if (found.some((item) => isRefusal(item) && item.isDeactivated !== true && item.isBot !== true)) return null;
+  if (found.some((item) => isRefusal(item) && !hasDetail(item, "account"))) return null;
   return found.flatMap((item) => (isRefusal(item) ? [] : [item]));
 }
 

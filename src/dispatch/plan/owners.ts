@@ -13,7 +13,7 @@ import { findCommit } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { hasDetail, isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDuration, hourMs } from "../../core/time/duration.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { appTitle, isArgo, syncsByItself } from "../../kubernetes/gitops/app.ts";
@@ -93,7 +93,7 @@ async function findOwners(
   const edit = { ref, live, after: after?.kind === "Scale" ? scaled : whole };
   const answers = ownerClaims(live, ref).map(async (claim) => {
     const app = await provenOwner(clusters, claim, ref);
-    if (isRefusal(app) && app.isOfHub)
+    if (isRefusal(app) && hasDetail(app, "of-hub"))
       return [
         { highlight: `Only the cluster changes, and Argo CD may revert that. Its app is unknown: ${app.message}` },
       ];

@@ -12,7 +12,7 @@ import { noSpans } from "../../core/ports/spans.ts";
 import { committedObjects, findCommit } from "../../core/records/git.ts";
 import { findMembership } from "../../core/records/membership.ts";
 import { type Draft, effectChanges, objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withoutDetail } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { lengthArgument } from "../../core/verbs/edit-length.ts";
@@ -80,6 +80,7 @@ async function planEdit(planning: EditPlanning): Promise<Plan | Refusal> {
 
 /** Plans and refusals are stored and logged, and edits may hold secrets. */
 function withoutEdits(planned: Plan | Refusal): Plan | Refusal {
+  if (isRefusal(planned)) return withoutDetail("edits", planned);
   const { edits, ...rest } = planned;
   return edits === undefined ? planned : rest;
 }

@@ -6,7 +6,7 @@ import type { Ports } from "../../core/ports/index.ts";
 import type { DryRunDraft, OwnerInput } from "../../core/ports/owner.ts";
 import { invertEdits } from "../../core/records/edit.ts";
 import { type Draft, objectChanges } from "../../core/records/plan.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { detailOf, isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { applyEdits, isApplied, valueAt } from "../../kubernetes/edits.ts";
 import type { PlanInput } from "./plan-input.ts";
@@ -40,7 +40,8 @@ async function offerToOwners(
   direct: DryRunDraft | Refusal,
 ): Promise<DryRunDraft | Refusal> {
   // The bot ends a temporary change by a call of its own.
-  const edits = isRefusal(direct) ? direct.edits : direct.draft.end === undefined ? direct.draft.edits : undefined;
+  if (!isRefusal(direct) && direct.draft.end !== undefined) return direct;
+  const edits = isRefusal(direct) ? detailOf(direct, "edits")?.edits : direct.draft.edits;
   if (edits === undefined) return direct;
   if (action.edits === undefined) throw new Error(`${action.name} returns edits, and does not declare them`);
   const { clusters } = ports;

@@ -6,7 +6,7 @@ import { isHuman, type Person, toPersonRef } from "../../core/person.ts";
 import type { DelegationRequest, Delegations } from "../../core/ports/delegations.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { type Delegation, isInForce } from "../../core/records/delegation.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withDetail } from "../../core/refusal.ts";
 import { signInAgainHint } from "../../core/sign-in-again.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { appendAudit } from "../append-audit.ts";
@@ -89,10 +89,10 @@ function checkDelegation(
       : from.groups.length === 0
         ? "See what the bot knows of you: `/ops whoami`"
         : `You can delegate for ${from.groups.join(", ")}.`;
-  const refuseGroups = (message: string): Refusal => ({
-    ...refuse("cannot-lend", message, hint),
-    ...(lapsedGroups.length > 0 && { saysToSignInAgain: true }),
-  });
+  const refuseGroups = (message: string): Refusal => {
+    const refusal = refuse("cannot-lend", message, hint);
+    return lapsedGroups.length > 0 ? withDetail({ kind: "sign-in-again" }, refusal) : refusal;
+  };
   if (others.length > 0) return refuseGroups(`You can't delegate for ${others.join(" and ")}: you are not a member.`);
   if (groups.length === 0) return refuseGroups("You are in no group that you could delegate for.");
   if (forMs <= 0 || forMs > maxMs)

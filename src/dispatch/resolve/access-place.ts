@@ -2,7 +2,7 @@
 // It uses the bot's own rights, because the requester has none there yet.
 
 import type { Clusters } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withCorrection, withWrongValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { isBuiltInKind, meansNamespace } from "./kind-names.ts";
@@ -115,8 +115,9 @@ async function noSuchNamespace(
     if (names === undefined || isRefusal(names)) continue;
     near.push(...nearest(namespace, shownNamespaces(query, cluster, names)).map((name) => `${cluster}:${name}/`));
   }
-  return {
-    ...refuse(
+  return withCorrection(
+    { value: namespace, guesses: near, placeholder: "NAMESPACE" },
+    refuse(
       "no-such-namespace",
       `There is no namespace “${namespace}” in ${among.join(", ")}.`,
       near.length > 0
@@ -124,10 +125,7 @@ async function noSuchNamespace(
         : "Check the spelling with its owner. Only names that you may see are suggested.",
       choices(query, near),
     ),
-    wrongValue: namespace,
-    guesses: near,
-    placeholder: "NAMESPACE",
-  };
+  );
 }
 
 function choices(query: TargetQuery, places: readonly string[]): Refusal["choices"] {

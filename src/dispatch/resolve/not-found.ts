@@ -3,7 +3,7 @@
 import { fullName, type ObjectRef, typedName } from "../../core/kube/kube.ts";
 import { distinctBy } from "../../core/lists.ts";
 import type { ClusterInfo, Clusters } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withCorrection, withWrongValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { rolloutResource, takesRollouts } from "../../kubernetes/argo-rollout.ts";
@@ -21,16 +21,14 @@ export function noSuchCluster(name: string, all: readonly ClusterInfo[]): Refusa
   const names = all.map((info) => info.name);
   const [near] = nearest(name, names, 1);
   const list = `Clusters are ${names.join(", ")}.`;
-  return {
-    ...refuse(
+  return withCorrection(
+    { value: name, guesses: near === undefined ? [] : [near], placeholder: "CLUSTER" },
+    refuse(
       "no-such-cluster",
       `There is no cluster “${name}”.`,
       near === undefined ? list : `Did you mean ${near}? ${list}`,
     ),
-    wrongValue: name,
-    guesses: near === undefined ? [] : [near],
-    placeholder: "CLUSTER",
-  };
+  );
 }
 
 export function noSuchNamespace(

@@ -3,7 +3,7 @@
 import { at, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, type ObjectRef, typedName } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { asOffer, isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
 import { runningPods } from "../../kubernetes/live/crashing-pods.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
@@ -33,5 +33,5 @@ export async function offerPods(clusters: Clusters, query: TargetQuery, ref: Obj
     .slice(0, maxOffered)
     .map((pod) => ({ label: pod.name, command: escapedText(query.commandWith(typedName(pod))) }));
   const refusal = refuse("ambiguous-target", `In which pod of ${fullName(ref)}?`, "kubectl would take any.", choices);
-  return { ...refusal, isOffer: true };
+  return asOffer(refusal);
 }

@@ -1,7 +1,7 @@
 // Answers a change that the stage "plan" could not plan: with another reading of its line, a form, or the refusal.
 
 import type { Form, Reply } from "../../core/ports/surface.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { detailOf, isRefusal } from "../../core/refusal.ts";
 import { undoDemanded } from "../decide/demanded-undo.ts";
 import { withPolicyCause } from "../decide/missing-setup.ts";
 import type { CommandDeps } from "../handling.ts";
@@ -44,6 +44,6 @@ async function askForMissing({ command, invoked, commandContext, refusal }: Fail
 function askAboutConflicts({ command, refusal }: FailedPlan): Form | null {
   if (command.input.origin.surface !== "form" || refusal.code !== "field-conflict") return null;
 
-  const { conflicts = [] } = refusal;
+  const conflicts = detailOf(refusal, "field-conflicts")?.conflicts ?? [];
   return conflicts.length === 0 ? null : conflictForm(command.parsed, conflicts);
 }

@@ -2,7 +2,7 @@
 import { checkOneCluster, narrowToCluster } from "../../core/config/cluster-scope.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
-import { refuse } from "../../core/refusal.ts";
+import { refuse, withWrongValue } from "../../core/refusal.ts";
 import { appendAudit, plainEvent } from "../../dispatch/api/audit.ts";
 import { checkMayReadMetrics, gaugeServers } from "../../dispatch/api/reads.ts";
 import { checkNoTemporaryChange, endEarly } from "../../dispatch/api/temporary-changes.ts";
@@ -16,15 +16,14 @@ export function canariesPort(deps: Deps, person: Person): Canaries {
     serverFor(cluster, instance) {
       const [server, other] = gaugeServers(deps, cluster).filter(({ name }) => name === (instance ?? name));
       if (server === undefined)
-        return {
+        return withWrongValue(instance, {
           ...refuse(
             "no-such-system",
             `${cluster} has no Prometheus${instance === undefined ? "" : ` “${instance}”`}, so the bot can't check a canary.`,
             "The bot's admin can add one to the configuration.",
           ),
-          wrongValue: instance,
           byOthers: true,
-        };
+        });
       const mixed = checkOneCluster(server.title, narrowToCluster(server.clusterScope, cluster));
       if (other === undefined)
         return checkMayReadMetrics(deps, server, { person, query: "errors" }) ?? mixed ?? server.key;

@@ -3,7 +3,7 @@
 
 import type { CommandInput, FormValues, Reply } from "../../core/ports/surface.ts";
 import { runRunbookVerb } from "../../core/records/run.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { fixesOf, isRefusal, type Refusal, withDetail, wrongValueOf } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
 import { formatKeyValues, splitKeyValues } from "../../core/verbs/key-values.ts";
@@ -125,8 +125,9 @@ const nameRefusalCodes: readonly RefusalCode[] = [
 function findField(
   { action }: Parsed,
   { submitted, values }: { readonly submitted: FormValues; readonly values: FormValues },
-  { code, wrongValue, instead = [] }: Refusal,
+  refusal: Refusal,
 ): string | undefined {
+  const { code } = refusal;
   const shown = allQuestions(action).filter(({ key }) => Object.hasOwn(submitted, key));
   const isAboutReason = code === "reason-required" || code === "reason-pattern";
   const lacksText = code === "missing-argument" && ("target" in values || "database" in values);
@@ -134,11 +135,11 @@ function findField(
     shown.find(({ key }) => isAboutReason && key === "reason") ??
     shown.find(({ picker }) => picker.kind === pickerByCode.get(code)) ??
     shown.find(({ param }) => param.place === "verbatim" && (lacksText || code.startsWith("sql-"))) ??
-    shown.find(({ key }) => key === "maxRows" && instead.some((fix) => key in fix)) ??
+    shown.find(({ key }) => key === "maxRows" && fixesOf(refusal)?.some((fix) => key in fix)) ??
     shown.find(
       ({ picker }) => nameRefusalCodes.includes(code) && (picker.kind === "name" || picker.kind === "place"),
     ) ??
-    shown.find(({ key }) => key !== "reason" && key in values && values[key] === wrongValue) ??
+    shown.find(({ key }) => key !== "reason" && key in values && values[key] === wrongValueOf(refusal)) ??
     shown.find(({ key, picker }) => code === "already-so" && key in values && picker.kind === "revision") ??
     shown.find(({ key }) => showsPresentValue(action, key) && key in values) ??
     shown.find(({ picker }) => picker.kind !== "person");
@@ -147,7 +148,7 @@ function findField(
 
 function fieldRefusalReply({ action }: Parsed, errors: ReadonlyMap<string, Refusal>, refusal: Refusal): Reply {
   const atFields = Object.fromEntries([...errors].map(([key, error]) => [key, errorText(action.name, error)]));
-  return { kind: "refusal", refusal: { ...refusal, atFields } };
+  return { kind: "refusal", refusal: withDetail({ kind: "form", errors: atFields }, refusal) };
 }
 
 /** Omits the command to retype, since the value is corrected in place. Lists choices as text: a field has no menu. */

@@ -2,7 +2,7 @@
 
 import { notice } from "../../core/messages/notice.ts";
 import { TryLater } from "../../core/ports/incident-channels.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { detailOf, isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { escalationDue, escalationSchedules } from "./model/due.ts";
 import { formatRoundedDuration, leadButton } from "./model/message-parts.ts";
@@ -82,7 +82,9 @@ async function nextOnCall(
     );
     if (shifts.length === 0)
       sentences.push(isRefusal(rota) ? rota.message : `Nobody in Slack is on call for ${schedule}.`);
-    const called = shifts.filter(({ person }) => !(isRefusal(person) && person.isDeactivated === true));
+    const called = shifts.filter(
+      ({ person }) => !(isRefusal(person) && detailOf(person, "account")?.state === "deactivated"),
+    );
     for (const { label } of shifts.filter((shift) => !called.includes(shift)))
       sentences.push(`${label} is on call for ${schedule}, but their Slack account is deactivated.`);
     if (called.length === 0) continue;

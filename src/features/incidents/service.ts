@@ -1,8 +1,7 @@
 // Finds the service that an incident is about, with the person's rights and a timeout, as the cluster may be down.
 
 import type { Service } from "../../core/records/incident-status.ts";
-import type { Refusal } from "../../core/refusal.ts";
-import { isRefusal, refuse, withWrongValue } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withWrongValue, wrongValueOf } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import {
   channelDefaults,
@@ -67,7 +66,7 @@ export async function namedService(
     found?.message ?? `No cluster said what “${text}” is.`,
     "Write it as CLUSTER:NAMESPACE/NAME.",
   );
-  return withWrongValue(found === null ? text : found.wrongValue, refusal);
+  return withWrongValue(found === null ? text : wrongValueOf(found), refusal);
 }
 
 type DefaultPlace = Pick<DefaultScope, "cluster" | "namespace">;

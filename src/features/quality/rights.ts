@@ -4,7 +4,7 @@ import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { Validation } from "../../core/records/quality.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseForbidden } from "../../core/refusal.ts";
 import { checksPort } from "../checks/port.ts";
 import { shortName } from "./model/dataset.ts";
 
@@ -42,12 +42,8 @@ export async function checkMayReadLogs(
   const answer = await cluster.canI({ kind: "person", person, role: null }, access);
   if (isRefusal(answer)) return answer;
   if (answer.allowed) return null;
-  return {
-    ...refuse(
-      "cluster-forbids",
-      `The results of ${shortName(dataset)} are read from logs. ${person.runsAs?.user ?? "You"} may not read logs in ${namespace}.`,
-      `To see who may: \`/ops who-can get pods/log -n ${namespace}\``,
-    ),
-    missingRight: {},
-  };
+  return refuseForbidden(
+    `The results of ${shortName(dataset)} are read from logs. ${person.runsAs?.user ?? "You"} may not read logs in ${namespace}.`,
+    `To see who may: \`/ops who-can get pods/log -n ${namespace}\``,
+  );
 }

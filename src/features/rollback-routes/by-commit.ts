@@ -2,7 +2,7 @@
 
 import { findCommit } from "../../core/records/git.ts";
 import type { Plan } from "../../core/records/plan.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { hasDetail, isRefusal, type Refusal } from "../../core/refusal.ts";
 import { withArgument } from "../../dispatch/api/arguments.ts";
 import { isHarder, type RunRequirements } from "../../dispatch/api/policy.ts";
 import type { TypedPlan } from "../../dispatch/handling.ts";
@@ -15,7 +15,7 @@ import { assess, findObstacle, planBy, type Rollback, withContext } from "./roll
  */
 export async function planForWorkload(rollback: Rollback): Promise<TypedPlan> {
   const plan = await planBy("git", rollback);
-  const isCommit = isRefusal(plan) ? plan.isOfCommit === true : findCommit(plan.changes) !== undefined;
+  const isCommit = isRefusal(plan) ? hasDetail(plan, "of-commit") : findCommit(plan.changes) !== undefined;
   if (!isCommit) return planWithoutCommit(rollback, plan);
 
   const committed = await planLastHealthy(rollback, plan);

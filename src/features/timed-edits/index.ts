@@ -2,7 +2,7 @@
 
 import { toExpiringEdits } from "../../changes/render/timed-edit.ts";
 import { fullName } from "../../core/kube/kube.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { detailOf, isRefusal } from "../../core/refusal.ts";
 import { lengthArgument } from "../../core/verbs/edit-length.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { watchForWrites } from "./wake-on-write.ts";
@@ -18,7 +18,7 @@ export const timedEditsFeature: Feature = {
         if (commandContext.returns !== undefined)
           return (await import("./plan/return.ts")).planReturn(deps, planning, commandContext.returns);
         const plan = await planning.build(planning.ports, planning.input);
-        const { edits } = plan;
+        const edits = isRefusal(plan) ? detailOf(plan, "edits")?.edits : plan.edits;
         const isTimed = lengthArgument(args) !== undefined;
         if (!isTimed && (edits === undefined || commandContext.isAhead === true)) return plan;
         const name = edits && fullName(edits.object);

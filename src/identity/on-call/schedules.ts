@@ -3,7 +3,7 @@
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import type { OnCall, OnCallShifts, Shift, ShiftSource } from "../../core/ports/on-call.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
@@ -100,11 +100,10 @@ function noSuchSchedule(name: string, names: readonly string[]): Refusal {
     near.length > 0
       ? `Did you mean ${orCommands(near.map((similar) => `oncall ${similar}`))}?`
       : `Schedules are ${names.join(", ")}.`;
-  return {
+  return withWrongValue(name, {
     ...refuse("no-such-schedule", `There is no on-call schedule “${name}”.`, hint, choices),
-    wrongValue: name,
     cause: "no-such-name",
-  };
+  });
 }
 
 /**

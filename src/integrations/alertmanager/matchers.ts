@@ -1,6 +1,6 @@
 // Parses and formats Alertmanager matchers: `service="checkout"`, `code=~"5.."`.
 // Source: prometheus.io/docs/alerting/latest/configuration/#matcher.
-import { type Refusal, refuseValue } from "../../core/refusal.ts";
+import { type Refusal, refuseValue, withCorrection } from "../../core/refusal.ts";
 
 export interface Matcher {
   readonly name: string;
@@ -33,7 +33,7 @@ export function readMatchers(text: string): readonly Matcher[] | Refusal {
 
 function notAMatcher(text: string): Refusal {
   const hint = 'Write label=value, for example service=checkout. Quote a value with spaces: summary="disk full".';
-  return { ...refuseValue(text, `“${text}” is not a matcher.`, hint), placeholder: "MATCHER" };
+  return withCorrection({ placeholder: "MATCHER" }, refuseValue(text, `“${text}” is not a matcher.`, hint));
 }
 
 const unescapeValue = (text: string): string =>

@@ -1,7 +1,7 @@
 // Parses and validates the manifest of `dataos apply`, with the bot's own YAML reader.
 import type { JsonObject } from "../../core/json/json.ts";
 import type { ManifestDocument, Manifests } from "../../core/ports/manifests.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { detailOf, isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { visibleLines } from "../../core/text/visible.ts";
 import { orThrow } from "../system/plugin/call.ts";
@@ -19,7 +19,7 @@ export function assertNoErrors(errors: readonly string[]): void {
 /** The YAML reader quotes what it can't parse, and recognizes only Kubernetes secrets. */
 function hideQuotedYaml(refusal: Refusal, manifest: string): Refusal {
   if (refusal.code !== "bad-yaml" || !looksSecret(manifest)) return refusal;
-  const { line } = refusal;
+  const line = detailOf(refusal, "position")?.line;
   const message = `The manifest is not valid YAML${line === undefined ? "" : ` in line ${line}`}. It may hold a secret, so it is not quoted.`;
   return refuse(
     "bad-yaml",

@@ -1,7 +1,7 @@
 // Parses and formats references to DataOS resources, given by -t, -w and -n or by an identifier.
 // Source: dataos.info, resources/manifest_attributes.
 
-import { isRefusal, type Refusal, refuse, refuseValue, withFixes } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue, withCorrection, withFixes } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { orThrow } from "../system/plugin/call.ts";
 
@@ -70,7 +70,7 @@ function readRef(input: DataosRefInput, { verb, only, isNameOptional }: DataosRe
     const hint = `Use -t with one of ${(near.length > 0 ? near : types).join(", ")}.`;
     // Another type means another resource, so a guess is offered only for a misspelt type.
     const [guess = "TYPE"] = types.includes(type) ? [] : nearest(type, only ?? types);
-    return withFixes([{ type: guess }], { ...refuseValue(type, message, hint), placeholder: "TYPE" });
+    return withFixes([{ type: guess }], withCorrection({ placeholder: "TYPE" }, refuseValue(type, message, hint)));
   }
   if (name === "" && isNameOptional !== true)
     return refuse(

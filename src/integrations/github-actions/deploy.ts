@@ -2,7 +2,7 @@
 
 import { deploymentName } from "../../core/ports/pipelines.ts";
 import { effectChanges } from "../../core/records/plan.ts";
-import { isRefusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import { word } from "../../core/verbs/params.ts";
 import { isSameName } from "./client.ts";
 import { listUndeployedCommits } from "./commits.ts";
@@ -27,15 +27,14 @@ export const deploy = system.change({
   },
   async observe(github, args, { approved = [] }) {
     if (!github.protects?.environments.some((name) => isSameName(name, args.environment)))
-      return {
+      return withWrongValue(args.environment, {
         ...refuse(
           "no-such-target",
           `The bot does not protect the environment “${args.environment}”.`,
           "The bot's admin can add it to “protects” of github-actions.",
         ),
-        wrongValue: args.environment,
         byOthers: true,
-      };
+      });
     const found = await findRun(github, args);
     if (isRefusal(found)) return found;
     const waiting = await listWaitingDeployments(found);

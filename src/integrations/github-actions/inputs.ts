@@ -2,7 +2,7 @@
 // Source: GitHub's workflow syntax, on.workflow_dispatch.
 import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { FormField } from "../../core/ports/surface.ts";
-import { type Refusal, refuse, refuseValue } from "../../core/refusal.ts";
+import { type Refusal, refuse, refuseValue, withCorrection } from "../../core/refusal.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { safeLine } from "./params.ts";
 
@@ -86,14 +86,14 @@ export function parseGivenValues(
     if (key === undefined) return refuseValue(pair, `“${pair}” is not written as key=value.`, hint);
     if (given.has(key)) return refuse("bad-argument", `The input ${key} is given twice.`, hint);
     if (!inputs.some(({ name }) => name === key))
-      return {
-        ...refuseValue(
+      return withCorrection(
+        { placeholder: "INPUT" },
+        refuseValue(
           key,
           `The workflow has no input “${key}”. It has ${inputs.map(({ name }) => name).join(", ") || "none"}.`,
           hint,
         ),
-        placeholder: "INPUT",
-      };
+      );
     given.set(key, value);
   }
   return given;

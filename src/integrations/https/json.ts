@@ -4,7 +4,7 @@ import { rootCertificates } from "node:tls";
 import { isJsonObject, type Json } from "../../core/json/json.ts";
 import { type JsonProblem, jsonLimits, tryJson } from "../../core/json/read-json.ts";
 import { readLargeJson } from "../../core/json/read-large-json.ts";
-import { type Refusal, type RefusalCause, refuse, withCause } from "../../core/refusal.ts";
+import { type Refusal, type RefusalCause, refuse, withCause, withDetail } from "../../core/refusal.ts";
 import { type Authenticator, callAuthenticated, withAuthorization } from "./authenticator.ts";
 import { serverErrorMessage } from "./error-message.ts";
 import { type CallFailure, type CallOptions, type CallResult, call, tooLarge } from "./get.ts";
@@ -329,8 +329,9 @@ export class JsonApi {
     if (status === 401) return rejected("it does not accept the bot's credential");
     if (status === 429 || (status === 403 && retryAfter !== "")) {
       const limited = unavailable(`it is asked too often${retryAfter === "" ? "" : `, try again in ${retryAfter} s`}`);
-      const pause = /^\d+$/.test(retryAfter) && { retryAfterMs: Number(retryAfter) * 1_000 };
-      return { ...limited, refusal: { ...limited.refusal, ...pause } };
+      if (!/^\d+$/.test(retryAfter)) return limited;
+      const waitMs = Number(retryAfter) * 1_000;
+      return { ...limited, refusal: withDetail({ kind: "retry-after", waitMs }, limited.refusal) };
     }
     if (status === 403) return rejected("the bot's credential has no right to do this");
     return (status >= 500 ? unavailable : rejected)(`it answered ${status}${message === "" ? "" : ` (${message})`}`);

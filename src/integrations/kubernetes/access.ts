@@ -9,7 +9,7 @@ import { formatAccess, requiredAccesses } from "../../core/kube/call-access.ts";
 import { at, type KubeValue, textAt } from "../../core/kube/fields.ts";
 import type { Call } from "../../core/kube/kube.ts";
 import type { Allowed } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withDetail } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Api } from "./api.ts";
 import type { CallerIdentity, Impersonation } from "./impersonate.ts";
@@ -80,14 +80,12 @@ function missingPermission(cluster: string, { who, access, reason }: MissingPerm
   const reasonClause = reason === "" ? "" : ` (${visible(reason).slice(0, 300)})`;
   const hint =
     role === undefined ? "Ask the cluster's admin for this permission." : formatRbacHint(cluster, role, access);
-  return {
-    ...refuse(
-      "cluster-forbids",
-      `${who.user} may not ${formatAccess(access)}${place} of cluster ${cluster}${roleClause}${reasonClause}.`,
-      hint,
-    ),
-    missingRight: role === undefined ? { resource: access.resource } : undefined,
-  };
+  const refusal = refuse(
+    "cluster-forbids",
+    `${who.user} may not ${formatAccess(access)}${place} of cluster ${cluster}${roleClause}${reasonClause}.`,
+    hint,
+  );
+  return role === undefined ? withDetail({ kind: "missing-right", resource: access.resource }, refusal) : refusal;
 }
 
 function resourceAttributes(access: Access): Readonly<Record<string, Json>> {

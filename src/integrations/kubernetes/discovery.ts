@@ -4,7 +4,7 @@ import { isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts
 import { apiVersionOf, type Kind } from "../../core/kube/kube.ts";
 import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withCorrection } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Api } from "./api.ts";
 import { matchingKinds, withNamesakes } from "./match-kinds.ts";
@@ -51,12 +51,10 @@ export class Discovery {
     const names = [...new Set(kinds.all.flatMap((kind) => [kind.resource, kind.singular, ...kind.shortNames]))];
     const near = nearest(word.toLowerCase(), names);
     const hint = near.length === 0 ? "Use a kind from kubectl api-resources." : `Did you mean ${near.join(", ")}?`;
-    return {
-      ...refuse("no-such-kind", `Cluster ${this.#api.cluster} has no kind “${word}”.`, hint),
-      wrongValue: word,
-      guesses: near,
-      placeholder: "KIND",
-    };
+    return withCorrection(
+      { value: word, guesses: near, placeholder: "KIND" },
+      refuse("no-such-kind", `Cluster ${this.#api.cluster} has no kind “${word}”.`, hint),
+    );
   }
 
   async kindsInCategory(word: string): Promise<readonly Kind[]> {

@@ -1,6 +1,6 @@
 // Turns the API server's field errors into one short sentence each, without the objects that it quotes.
 import { listAt, textAt } from "../../core/json/json.ts";
-import type { FieldFault } from "../../core/refusal.ts";
+import type { FieldFault } from "../../core/refusal-details.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Answer } from "./answer.ts";
 

@@ -4,7 +4,7 @@ import type { ClusterName } from "../../core/ids.ts";
 import { at, isJsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { collectionPath, type Kind, type ObjectRef } from "../../core/kube/kube.ts";
 import type { TargetQuery } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withDetail, withFixes } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import type { WorkloadCache } from "./cache.ts";
 import type { Discovery } from "./discovery.ts";
@@ -158,14 +158,14 @@ export async function listableNamespaces(
 
 function listForbiddenRefusal(cluster: string, kind: Kind, namespace: string | null): Refusal {
   const place = namespace === null ? "" : ` in namespace ${namespace}`;
-  return {
-    ...refuse(
+  return withDetail(
+    { kind: "missing-right", resource: kind.resource },
+    refuse(
       "cluster-forbids",
       `You have no permission to list ${resourceName(kind)}${place} of cluster ${cluster}.`,
       "Ask the cluster's admin for this permission.",
     ),
-    missingRight: { resource: kind.resource },
-  };
+  );
 }
 
 async function findInNamespaces(

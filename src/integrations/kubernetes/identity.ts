@@ -1,6 +1,6 @@
 // Identifies a cluster by the uid of its kube-system namespace, which lives exactly as long as the cluster.
 import { textAt } from "../../core/json/json.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseForbidden } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import type { ApiRequest } from "./request.ts";
 
@@ -22,7 +22,7 @@ type Limits = Partial<Pick<ApiRequest, "deadlineMs" | "signal">>;
 export async function readClusterUid(api: Api, limits: Limits = {}): Promise<string | Refusal> {
   const answer = await api.send({ method: "GET", path, query: {}, deadlineMs: api.timing.callMs, ...limits });
   if (isRefusal(answer)) return answer;
-  if (answer.kind === "answer" && answer.status === 403) return refuseForbidden(api.cluster);
+  if (answer.kind === "answer" && answer.status === 403) return refuseUnreadUid(api.cluster);
   const body = api.bodyOf(answer, path);
   if (isRefusal(body)) return body;
   const uid = textAt(body, "metadata", "uid");
@@ -56,15 +56,11 @@ export class Identity {
   }
 }
 
-function refuseForbidden(cluster: string): Refusal {
-  return {
-    ...refuse(
-      "cluster-forbids",
-      `The bot has no permission to get the namespace kube-system of cluster ${cluster}. It needs the namespace's uid to identify the cluster.`,
-      "The cluster's admin must allow the bot's service account to get namespaces (resourceNames: [kube-system] is enough).",
-    ),
-    missingRight: {},
-  };
+function refuseUnreadUid(cluster: string): Refusal {
+  return refuseForbidden(
+    `The bot has no permission to get the namespace kube-system of cluster ${cluster}. It needs the namespace's uid to identify the cluster.`,
+    "The cluster's admin must allow the bot's service account to get namespaces (resourceNames: [kube-system] is enough).",
+  );
 }
 
 function refuseNoUid(cluster: string): Refusal {

@@ -1,6 +1,6 @@
 // Turns the API server's error responses into refusals with a code, a message and a hint.
 import { at, listAt, textAt } from "../../core/json/json.ts";
-import { type Refusal, refuse, withCause } from "../../core/refusal.ts";
+import { type Refusal, refuse, withCause, withDetail } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Answer } from "./answer.ts";
 import { fieldFaults, withoutPatched } from "./field-faults.ts";
@@ -36,9 +36,9 @@ function extractDenial(message: string): string | null {
 }
 
 /** Reads the authorizer's sentence. An admission plugin's 403 has none. */
-function readMissingRight(message: string): Refusal["missingRight"] {
+function withMissingRight(message: string, refusal: Refusal): Refusal {
   const [, resource, group = ""] = / cannot [a-z]+ resource "([^"]*)"(?: in API group "([^"]*)")?/.exec(message) ?? [];
-  return resource === undefined ? undefined : { resource, group };
+  return resource === undefined ? refusal : withDetail({ kind: "missing-right", resource, group }, refusal);
 }
 
 function formatSecretScope(path: string): string {
@@ -70,7 +70,7 @@ export function unreachable(cluster: string, failure: NoAnswer | Answer): Refusa
     ...refuse("cluster-unreachable", `Cluster ${cluster} is unreachable (${why}).`, hint),
     isRetryable: true,
   };
-  return failure.kind === "no-answer" ? refusal : { ...refusal, httpStatus: failure.status };
+  return failure.kind === "no-answer" ? refusal : withDetail({ kind: "http-status", status: failure.status }, refusal);
 }
 
 /** Turns an unsuccessful answer into a refusal. */
@@ -78,24 +78,24 @@ export function toRefusal(cluster: string, answer: Answer, path: string): Refusa
   const message = statusSentence(answer, path);
   switch (answer.status) {
     case 401:
-      return {
-        ...botRefusal(
+      return withDetail(
+        { kind: "http-status", status: 401 },
+        botRefusal(
           `Cluster ${cluster} rejected the bot's credentials (401 Unauthorized).`,
           "The bot's admin must renew the token or certificate in its kubeconfig, or give its cloud identity access to the cluster.",
         ),
-        httpStatus: 401,
-      };
+      );
     case 403:
       // The bot itself lacks the permission to impersonate this person, or anybody on this resource.
       if (/ cannot impersonate/.test(message)) return impersonationRefusal(cluster, message);
-      return {
-        ...refuse(
+      return withMissingRight(
+        message,
+        refuse(
           "cluster-forbids",
           `Forbidden by cluster ${cluster}: ${message}`,
           "Ask the cluster's admin for this permission.",
         ),
-        missingRight: readMissingRight(message),
-      };
+      );
     case 404:
       return refuse(
         "no-such-target",
@@ -138,7 +138,7 @@ function rejectionRefusal(
       ? "Keep that field as it is, use another name, or delete the old object first."
       : "Fix the field, then send the command again.";
   const refusal = refuse("cluster-rejects", `Rejected by cluster ${cluster}: ${detail}`, hint);
-  return faults.length === 0 ? refusal : { ...refusal, faults };
+  return faults.length === 0 ? refusal : withDetail({ kind: "field-faults", faults }, refusal);
 }
 
 const isAboutSecret = (path: string): boolean => /\/secrets(\/|$)/.test(path);
@@ -175,7 +175,13 @@ function conflictRefusal(cluster: string, answer: Answer, message: string): Refu
     `Other field managers own fields that you set: ${list.slice(0, 2_000)}`,
     "Leave these fields out, use their live values, or change them through their manager.",
   );
-  return { ...refusal, conflicts: causes.map(({ field, message: why }) => ({ field, owner: parseOwner(why) })) };
+  return withDetail(
+    {
+      kind: "field-conflicts",
+      conflicts: causes.map(({ field, message: why }) => ({ field, owner: parseOwner(why) })),
+    },
+    refusal,
+  );
 }
 
 /** `conflict with "kubectl" using apps/v1` → `"kubectl" using apps/v1` (structured-merge-diff, merge.Conflicts). */

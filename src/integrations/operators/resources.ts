@@ -1,7 +1,7 @@
 // Finds operators' resources: all in a workspace, or one by name.
 
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
-import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withCorrection, withWrongValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Place, Row, State } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
@@ -48,11 +48,10 @@ export function requireServer(registry: Registry, name: string, typeName: string
   const names = types.map((entry) => entry.name).join(", ");
   if (typeName === undefined)
     return refuse("ambiguous-target", `The operator ${name} has several types: ${names}.`, "Name one with --type.");
-  return {
-    ...refuse("no-such-kind", `The operator ${name} has no type “${typeName}”.`, `Its types: ${names}.`),
-    wrongValue: typeName,
-    placeholder: "TYPE",
-  };
+  return withCorrection(
+    { value: typeName, placeholder: "TYPE" },
+    refuse("no-such-kind", `The operator ${name} has no type “${typeName}”.`, `Its types: ${names}.`),
+  );
 }
 
 export function findClaimingServer(registry: Registry, place: Place): Server | null {

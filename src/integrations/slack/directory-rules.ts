@@ -2,7 +2,7 @@
 // A missing field counts against an account.
 import type { Json } from "../../core/json/json.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import { type Refusal, refuse, withDetail } from "../../core/refusal.ts";
 import { SlowListing } from "./failure.ts";
 import { tokenRefused } from "./token-watch.ts";
 import type { SlackWorkspace } from "./workspace.ts";
@@ -82,8 +82,10 @@ export function notAMember(userId: string, why: string): Refusal {
     `${userId} is ${why} account.`,
     "Only full, active members of this workspace can use the bot. Ask one of them to do it.",
   );
-  if (why === "a bot's") return { ...refusal, isBot: true };
-  return why === "a deactivated" || why === "an unknown" ? { ...refusal, isDeactivated: true } : refusal;
+  if (why === "a bot's") return withDetail({ kind: "account", state: "bot" }, refusal);
+  return why === "a deactivated" || why === "an unknown"
+    ? withDetail({ kind: "account", state: "deactivated" }, refusal)
+    : refusal;
 }
 
 export function sharedChannel(name: string): Refusal {

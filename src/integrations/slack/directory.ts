@@ -12,7 +12,7 @@ import type { GroupConfig } from "../../core/policy/policy.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import type { Channel, People } from "../../core/ports/people.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
 import { makeUserBatcher } from "./batch-users.ts";
 import { makeCache } from "./cache.ts";
 import { makeChannelNames } from "./channel-names.ts";
@@ -219,7 +219,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     members: async (name) => {
       const group = settings.groups().find((entry) => entry.name === name);
       if (group === undefined)
-        return {
+        return withWrongValue(name, {
           ...refuse(
             "identity-unknown",
             `There is no group “${name}”.`,
@@ -228,9 +228,8 @@ export function makeDirectory(settings: DirectorySettings): Directory {
               .map((entry) => entry.name)
               .join(", ")}.`,
           ),
-          wrongValue: name,
           cause: "no-such-name",
-        };
+        });
       try {
         const found = await several([...new Set([...group.members, ...(await fetchGroupMembers(group))])]);
         const unknown = found.find((member) => isRefusal(member) && member.code === "identity-unknown");

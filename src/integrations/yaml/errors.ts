@@ -1,7 +1,7 @@
 // The error for an unreadable manifest, with the line and path of the problem.
 
 import { pathText } from "../../core/json/path-text.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import { type Refusal, refuse, withDetail } from "../../core/refusal.ts";
 
 export type Path = readonly (string | number)[];
 
@@ -29,7 +29,7 @@ export function formatLocation({ line, path }: SourceLocation): string {
 }
 
 function withLocation(refusal: Refusal, { line, path, isKey }: SourceLocation): Refusal {
-  return { ...refusal, line, ...(!isKey && { valuePath: path }) };
+  return withDetail(isKey ? { kind: "position", line } : { kind: "position", line, valuePath: path }, refusal);
 }
 
 export function unreadable(location: SourceLocation, message: string, hint: string): UnreadableManifest {

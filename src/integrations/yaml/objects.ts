@@ -2,7 +2,7 @@
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { pathText } from "../../core/json/path-text.ts";
 import type { ManifestDocument, ReinterpretedValue } from "../../core/ports/manifests.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withDetail } from "../../core/refusal.ts";
 import type { Path } from "./errors.ts";
 import { findHiddenCharacter } from "./hidden.ts";
 import { checkOtherFile } from "./other-files.ts";
@@ -31,10 +31,10 @@ export function asMap(read: ParsedDocument, index: number): readonly LocatedDocu
   const { value } = read;
   const line = read.lineOf(value);
   if (!isJsonObject(value))
-    return {
-      ...refuse("incomplete-object", `Document ${index} (line ${line}) is not a map.`, "Write it as key: value."),
-      line,
-    };
+    return withDetail(
+      { kind: "position", line },
+      refuse("incomplete-object", `Document ${index} (line ${line}) is not a map.`, "Write it as key: value."),
+    );
   const readAs = reinterpretedValues(value, { read, path: [], where: "" });
   return [{ index, line, content: value, lineAt: (path) => read.lineAt(path), readAs }];
 }
@@ -43,14 +43,14 @@ function extractObjects(value: Json, { read, path }: Part, index: number): reado
   const line = read.lineOf(value);
   const where = `Document ${index} (line ${line})`;
   if (!isJsonObject(value))
-    return {
-      ...refuse(
+    return withDetail(
+      { kind: "position", line },
+      refuse(
         "incomplete-object",
         `${where} is not a Kubernetes object.`,
         "A Kubernetes object starts with apiVersion and kind.",
       ),
-      line,
-    };
+    );
   if (textAt(value, "kind").endsWith("List") && Array.isArray(at(value, "items"))) {
     const documents: LocatedDocument[] = [];
     for (const [position, item] of listAt(value, "items").entries()) {
@@ -62,7 +62,7 @@ function extractObjects(value: Json, { read, path }: Part, index: number): reado
   }
   const part = { read, path, where };
   const refusal = checkOtherFile(value, where) ?? checkObjectForTemplate(value, where) ?? checkComplete(value, part);
-  if (refusal !== null) return { ...refusal, line };
+  if (refusal !== null) return withDetail({ kind: "position", line }, refusal);
   const readAs = reinterpretedValues(value, part);
   const lineAt = (inside: Path) => read.lineAt([...path, ...inside]);
   return [{ index, line, content: value, lineAt, ...(readAs.length === 0 ? {} : { readAs }) }];

@@ -1,7 +1,7 @@
 // Removes secret values from the refusal for an unreadable manifest.
 
 import { pathText } from "../../core/json/path-text.ts";
-import type { Refusal } from "../../core/refusal.ts";
+import { detailOf, type Refusal } from "../../core/refusal.ts";
 import { withoutFileSecrets } from "../../core/secrets/secrets.ts";
 import { formatLocation, type Path } from "./errors.ts";
 
@@ -24,7 +24,7 @@ export function withoutValues(text: string, refusal: Refusal): Refusal {
 
 /** Returns the refusal unchanged if the text can't hold a Secret. */
 function withoutSecretData(text: string, refusal: Refusal): Refusal {
-  const { line = 1, valuePath: path = [] } = refusal;
+  const { line = 1, valuePath: path = [] } = detailOf(refusal, "position") ?? {};
   const document = documentAt(text, line);
   const isSecret = secretMarker.test(text);
   if (!isSecret && (!hasData.test(document) || configMapKind.test(document))) return refusal;

@@ -2,7 +2,7 @@
 import type { JsonObject } from "../../core/json/json.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuseForbidden } from "../../core/refusal.ts";
 import { selectorText } from "../selectors/text.ts";
 import { createLister } from "./list.ts";
 import type { Live } from "./live.ts";
@@ -21,10 +21,7 @@ export async function listInNamespace(
   const { items, gaps } = await list(resource, matchLabels && { labelSelector: selectorText({ matchLabels }) });
   return gaps.length === 0
     ? items
-    : {
-        ...refuse("cluster-forbids", `The bot can't list ${gaps[0]}`, "See who you are there: `/ops whoami`"),
-        missingRight: {},
-      };
+    : refuseForbidden(`The bot can't list ${gaps[0]}`, "See who you are there: `/ops whoami`");
 }
 
 export const podsWith = (cluster: Cluster, service: ObjectRef, selector: JsonObject): Found =>

@@ -1,7 +1,7 @@
 // Chooses the cluster for a read, and refuses if the cluster is ambiguous or the namespace does not exist.
 
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withCorrection, withFixes } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { requireCluster } from "./live.ts";
@@ -28,17 +28,16 @@ export async function checkNamespace(cluster: Cluster, namespace: string): Promi
   if (isRefusal(namespaces)) return namespaces;
   if (namespaces.includes(namespace)) return null;
   const near = nearest(namespace, namespaces);
-  return {
-    ...refuse(
+  return withCorrection(
+    { value: namespace, guesses: near },
+    refuse(
       "no-such-namespace",
       `${cluster.info.name} has no namespace “${namespace}”.`,
       near.length > 0
         ? `Did you mean ${near.map((name) => `-n ${name}`).join(" or ")}?`
         : `List them: \`/ops get namespaces --cluster ${cluster.info.name}\``,
     ),
-    wrongValue: namespace,
-    guesses: near,
-  };
+  );
 }
 
 /** Returns the target of a read that covers a whole cluster or namespace. */

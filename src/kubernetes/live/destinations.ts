@@ -3,7 +3,7 @@
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { Deployed } from "../../core/kube/gitops-app.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuseForbidden } from "../../core/refusal.ts";
 import { appTitle, isArgo } from "../gitops/app.ts";
 import { ownerClaims } from "../gitops/claimed-owners.ts";
 import { type Destinations, deployedBy, destinationKey } from "../gitops/deployed.ts";
@@ -78,14 +78,10 @@ export async function checkRightsAtDestination(clusters: Clusters, { object, ref
     if (isAllowed === true) continue;
     const deploysTo = `${appTitle(object)} deploys to ${namespace ?? "the whole cluster"} on ${cluster.info.name}`;
     if (isAllowed !== false) return { ...isAllowed, message: `${deploysTo}. ${isAllowed.message}` };
-    return {
-      ...refuse(
-        "cluster-forbids",
-        `${deploysTo}, where you may not get ${kind}s.`,
-        `You need your rights in both ${ref.cluster} and ${cluster.info.name}. Ask for them, or ask somebody who has them.`,
-      ),
-      missingRight: {},
-    };
+    return refuseForbidden(
+      `${deploysTo}, where you may not get ${kind}s.`,
+      `You need your rights in both ${ref.cluster} and ${cluster.info.name}. Ask for them, or ask somebody who has them.`,
+    );
   }
   return null;
 }

@@ -3,8 +3,7 @@
 import { textAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
-import type { Refusal } from "../../core/refusal.ts";
-import { isRefusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withCorrection } from "../../core/refusal.ts";
 
 export interface Live {
   readonly object: KubeObject;
@@ -16,11 +15,10 @@ export function requireCluster(clusters: Clusters, name: string): Cluster | Refu
   const cluster = clusters.get(name);
   if (cluster !== null) return cluster;
   const names = clusters.all().map((info) => info.name);
-  return {
-    ...refuse("no-such-cluster", `There is no cluster “${name}”.`, `Clusters are ${names.join(", ")}.`),
-    wrongValue: name,
-    placeholder: "CLUSTER",
-  };
+  return withCorrection(
+    { value: name, placeholder: "CLUSTER" },
+    refuse("no-such-cluster", `There is no cluster “${name}”.`, `Clusters are ${names.join(", ")}.`),
+  );
 }
 
 export async function readLive(clusters: Clusters, target: ObjectRef): Promise<Live | Refusal> {

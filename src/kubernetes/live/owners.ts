@@ -16,7 +16,7 @@ import { appKinds } from "../../core/kube/gitops-app.ts";
 import type { ArgoSource, FluxReference, FluxSource, GitOpsApp } from "../../core/kube/gitops-shapes.ts";
 import { fullName, type Kind, type KubeObject, type Locator } from "../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withDetail } from "../../core/refusal.ts";
 import { isArgo, safeLine } from "../gitops/app.ts";
 import { type Claim, isName } from "../gitops/claimed-owners.ts";
 import { belongsToRelease, lacksInventory } from "../gitops/flux-release.ts";
@@ -67,7 +67,7 @@ export async function provenOwner(clusters: Clusters, claim: Claim, owned: Locat
     only === undefined || other === undefined
       ? answers.find(isRefusal)
       : refuse("ambiguous-target", `Both ${fullName(only.ref)} and ${fullName(other.ref)} list it.`, mappingHint);
-  return refusal === undefined ? own : { ...refusal, isOfHub: true };
+  return refusal === undefined ? own : withDetail({ kind: "of-hub" }, refusal);
 }
 
 const mappingHint = "The bot's admin must check the cluster's `argoCd` in the configuration.";

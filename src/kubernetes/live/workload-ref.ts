@@ -3,7 +3,7 @@
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { type Locator, type ObjectRef, typedName } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuseForbidden } from "../../core/refusal.ts";
 import { rolloutHash, rolloutResource } from "../argo-rollout.ts";
 import { selectorText } from "../selectors/text.ts";
 import type { Live } from "./live.ts";
@@ -66,12 +66,8 @@ export async function checkWithoutRollouts(
 }
 
 function refuseUnlisted(ref: ObjectRef, rollout: string): Refusal {
-  return {
-    ...refuse(
-      "cluster-forbids",
-      `${rollout} may run the pods of ${typedName(ref)}. You may not list Rollouts in ${ref.namespace}, so the bot could not verify the result.`,
-      `Ask a cluster admin for get, list and watch on ${rolloutResource}. Your access: \`/ops whoami\``,
-    ),
-    missingRight: {},
-  };
+  return refuseForbidden(
+    `${rollout} may run the pods of ${typedName(ref)}. You may not list Rollouts in ${ref.namespace}, so the bot could not verify the result.`,
+    `Ask a cluster admin for get, list and watch on ${rolloutResource}. Your access: \`/ops whoami\``,
+  );
 }

@@ -1,6 +1,6 @@
 // Offers a command for each part of a sentence, and lists the words that no command covers.
 
-import type { Refusal } from "../../core/refusal.ts";
+import { asOffer, type Refusal } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { answerDelayedCommand, type DelayedCommand } from "./later.ts";
@@ -29,13 +29,12 @@ export function offerParts({ parts, leftOut, notes }: Offer, code: RefusalCode, 
     leftOutNote(leftOut),
     ...notes,
   ];
-  return {
+  return asOffer({
     kind: "refusal",
     code,
     message:
       offers.length > 0 ? `Did you mean ${offers.map(orCommands).join(" and ")}?` : `${why}, so nothing was requested.`,
     hint: [...new Set(hint)].filter((line) => line !== "").join("\n"),
     choices: toChoices([...new Set(offers.flat())]),
-    isOffer: true,
-  };
+  });
 }

@@ -2,7 +2,7 @@
 
 import type { NamedQuery } from "../../core/named/query.ts";
 import { sqlVerb } from "../../core/records/sql.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { asOffer, isOffer, isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { findCommands } from "../../core/verbs/command-text.ts";
 import { verbWord } from "../../core/verbs/verb-aliases.ts";
 import type { Parsed } from "../../dispatch/resolve/parsed.ts";
@@ -27,7 +27,7 @@ export function withoutUnorderedChange(typed: TypedCommand, refusal: Refusal, qu
   const words = readOwnWords(text);
   const isAboutRead = isRefusal(parsed) ? interrogatives.has(words[0]?.text ?? "") : parsed.action.kind === "read";
   // The refusal of a read may advise a change, which is no guess at what was meant.
-  if (isAboutRead && !refusal.isOffer) return refusal;
+  if (isAboutRead && !isOffer(refusal)) return refusal;
   const suggested = [...(refusal.choices ?? []).map(({ command }) => command), ...findCommands(refusal.hint)];
   const [change] = suggested
     .map((command) => parse(command, verbs))
@@ -40,12 +40,15 @@ export function withoutUnorderedChange(typed: TypedCommand, refusal: Refusal, qu
   if (mood === null) return isFromLeftOver ? refuse(refusal.code, refusal.message, usage) : refusal;
   const message = `That reads as ${mood}, so nothing was requested.`;
   const hint = `If you want the change, write it as an order. ${usage}`;
-  return { ...refuse(refusal.code, message, hint, toChoices([`help ${verb}`])), isOffer: true };
+  return asOffer(refuse(refusal.code, message, hint, toChoices([`help ${verb}`])));
 }
 
 /** In “run date in my pod”, a sentence stands in place of the values. So its second word is no name to correct. */
-const dropsWords = (parsed: Parsed | Refusal, { code, isOffer }: Refusal): boolean =>
-  !isOffer && code === "no-such-target" && !isRefusal(parsed) && /^[^= ]+(?: |$)/.test(parsed.typed.values ?? "");
+const dropsWords = (parsed: Parsed | Refusal, refusal: Refusal): boolean =>
+  !isOffer(refusal) &&
+  refusal.code === "no-such-target" &&
+  !isRefusal(parsed) &&
+  /^[^= ]+(?: |$)/.test(parsed.typed.values ?? "");
 
 /** The reason and the text after `--` may say anything. */
 function readOwnWords(slackText: string): readonly Word[] {

@@ -1,7 +1,7 @@
 // Replies to a phrase in ordinary English, and to the command line of another tool.
 
 import type { Reply } from "../../core/ports/surface.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { asOffer, isOffer, isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { escapedText, orCommands } from "../../core/verbs/command-text.ts";
 import type { CommandDeps, FailedCommand } from "../../dispatch/handling.ts";
 import { isQuestion } from "../../dispatch/inexact-text.ts";
@@ -37,7 +37,7 @@ export async function replyToToolLine(commandDeps: CommandDeps, failed: FailedCo
     isRefusal(words) || failed.code === null ? null : translate(words, verbs, commandDeps.deps.clock.now());
   if (translated === null || isSameLine(translated.command, failed, verbs)) return null;
   const { command, note, isInstead } = translated;
-  if (isInstead) return refusal({ ...refuse("no-such-verb", note, "", [{ label: command, command }]), isOffer: true });
+  if (isInstead) return refusal(asOffer(refuse("no-such-verb", note, "", [{ label: command, command }])));
   const asker = await findAsker(commandDeps, failed.input.origin);
   return asker && replyWithResolvedGuess(asker, failed, { commands: [command], isSure: true, note });
 }
@@ -63,7 +63,7 @@ export async function replyToPhrase(line: Line, failed: FailedCommand): Promise<
   const { text, known } = line;
   const understood = understandFamily(text, known.verbs) ?? understand(text, known);
   const reply = await replyToUnderstood(line, failed, understood);
-  if (known.hasAllNames || understood.isExplained || reply?.kind !== "refusal" || !reply.refusal.isOffer) return reply;
+  if (known.hasAllNames || understood.isExplained || reply?.kind !== "refusal" || !isOffer(reply.refusal)) return reply;
   return refusal({ ...reply.refusal, hint: `${missingNames}\n${reply.refusal.hint}`.trim() });
 }
 
@@ -76,7 +76,7 @@ function replyToUnknown(line: Line, failed: FailedCommand): Reply | null {
   const nearest = commands.length === 0 ? "" : `The nearest is ${orCommands(commands)}\n`;
   const hint = `${nearest}To search the commands: \`/ops help WORD\``;
   const choices = commands.length === 0 ? undefined : toChoices(commands);
-  return refusal({ ...refuse("no-such-verb", "I didn't understand that.", hint, choices), isOffer: true });
+  return refusal(asOffer(refuse("no-such-verb", "I didn't understand that.", hint, choices)));
 }
 
 async function replyToUnderstood(line: Line, failed: FailedCommand, understood: Understood): Promise<Reply | null> {

@@ -1,7 +1,7 @@
 // Replies to text that is not an exact command: runs the read that it means, or offers commands as buttons.
 
 import type { CommandInput, Reply } from "../../core/ports/surface.ts";
-import { type Choice, isRefusal, type Refusal } from "../../core/refusal.ts";
+import { asOffer, type Choice, isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { escapedText, orCommands, sentence } from "../../core/verbs/command-text.ts";
@@ -48,14 +48,13 @@ export async function replyToGuess({ verbs, input, code, run }: GuessContext, gu
 
 function offerRefusal(code: RefusalCode, { commands, isSure, note = "" }: Guess): Refusal {
   const offered = commands.slice(0, isSure ? 1 : maxOffers);
-  return {
+  return asOffer({
     kind: "refusal",
     code,
     message: `Did you mean ${orCommands(offered)}?`,
     hint: note,
     choices: toChoices(offered),
-    isOffer: true,
-  };
+  });
 }
 
 /** Quotes people's words. Backticks are replaced, so that the text can't look like a command from the bot. */

@@ -3,7 +3,7 @@
 
 import { pluginOfVerb } from "../../core/config/plugins.ts";
 import type { CommandInput, Reply } from "../../core/ports/surface.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { detailOf, isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { CommandDeps, FailedCommand } from "../../dispatch/handling.ts";
 import { isQuestion, mayGuess } from "../../dispatch/inexact-text.ts";
 import type { Parsed } from "../../dispatch/resolve/parsed.ts";
@@ -104,7 +104,7 @@ export async function reread(commandDeps: CommandDeps, failed: FailedCommand): P
 /** Only a plugin knows its names. `rabbitmq/purge events` is not about a workload in the namespace rabbitmq. */
 function isMeantForPlugin({ parsed, code }: FailedCommand): boolean {
   if (isRefusal(parsed))
-    return parsed.cause === "misspelt-plugin-verb" || pluginOfVerb(parsed.wrongFlag?.verb ?? "") !== null;
+    return parsed.cause === "misspelt-plugin-verb" || pluginOfVerb(detailOf(parsed, "wrong-flag")?.verb ?? "") !== null;
   return pluginOfVerb(parsed.action.name) !== null && (code === "bad-argument" || code === "no-such-target");
 }
 

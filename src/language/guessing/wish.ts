@@ -1,6 +1,6 @@
 // Answers a wish for a change that no command fits: says what can't be done, and names the way.
 
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { asOffer, isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { verbWord } from "../../core/verbs/verb-aliases.ts";
 import type { FailedCommand } from "../../dispatch/handling.ts";
 import type { Parsed } from "../../dispatch/resolve/parsed.ts";
@@ -22,7 +22,7 @@ export function refuseWish({ way, nearest }: UnmetWish, { code, parsed }: Failed
     read: `help ${verb ?? "apply"}`,
   };
   const message = `The bot can't ${cannot}, so nothing was requested.`;
-  return { ...refuse(code ?? "bad-argument", message, hint, toChoices([read])), isOffer: true };
+  return asOffer(refuse(code ?? "bad-argument", message, hint, toChoices([read])));
 }
 
 /** Refuses a change whose target neither the phrase, nor its thread, nor its incident names. */
@@ -35,5 +35,5 @@ export function checkHasTarget(meant: Parsed, scope: DefaultScope, { code }: Fai
   const verb = verbWord(action.name);
   const message = "The bot can't tell which target you mean, so nothing was requested.";
   const hint = `Add its name, or type the verb alone for a form. Usage: \`/ops help ${verb}\``;
-  return { ...refuse(code ?? "missing-argument", message, hint, toChoices([`help ${verb}`])), isOffer: true };
+  return asOffer(refuse(code ?? "missing-argument", message, hint, toChoices([`help ${verb}`])));
 }

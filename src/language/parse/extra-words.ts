@@ -1,6 +1,6 @@
 // Tells a change's extra words that may be its reason from those that say what, where or when to change.
 
-import type { Refusal } from "../../core/refusal.ts";
+import { detailOf, type Refusal, withoutDetail } from "../../core/refusal.ts";
 import { findTimes } from "./times.ts";
 
 const exception =
@@ -11,8 +11,10 @@ export const findException = (text: string): string | undefined =>
   exception.exec(text.slice(0, 400))?.[0].replace(/[.!?]+$/, "");
 
 /** The parser suggests a change's extra words as its reason. This removes the suggestion if they are not a reason. */
-export function withoutFalseReason({ offeredReason, ...refusal }: Refusal): Refusal {
-  if (offeredReason === undefined) return refusal;
+export function withoutFalseReason(given: Refusal): Refusal {
+  const offeredReason = detailOf(given, "offered-reason");
+  if (offeredReason === undefined) return given;
+  const refusal = withoutDetail("offered-reason", given);
   const why = notReasonHint(offeredReason.words);
   return why === null ? refusal : { ...refusal, hint: why + offeredReason.usage };
 }

@@ -1,5 +1,5 @@
 // Suggests a command with another value in place of the one that a refusal names.
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { detailOf, fixesOf, hasDetail, isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Parsed } from "../../dispatch/resolve/parsed.ts";
 import { formatPlaceholder } from "./usage.ts";
 
@@ -16,7 +16,8 @@ export function withInvalidAsPlaceholders(parsed: Parsed): Parsed {
     const param = parsed.action.params[key];
     const read = param === undefined || param.place === "target" || isPlaceholder(text) ? null : param.read(text);
     if (!isRefusal(read)) return [key, text];
-    return [key, (read.instead?.length === 1 ? read.instead[0]?.[key] : null) ?? formatPlaceholder(key, param)];
+    const fixes = fixesOf(read);
+    return [key, (fixes?.length === 1 ? fixes[0]?.[key] : null) ?? formatPlaceholder(key, param)];
   });
   return { ...parsed, typed: Object.fromEntries(entries) };
 }
@@ -36,9 +37,9 @@ export function withValues(parsed: Parsed, values: Values): readonly Parsed[] {
 
 /** Replaces the wrong value by each of its guesses, or else by a word in capitals. */
 export function withValueFixed(parsed: Parsed, refusal: Refusal): readonly Parsed[] {
-  const { wrongValue: value = "", guesses = [], placeholder = "NAME", isOfStep } = refusal;
+  const { value = "", guesses = [], placeholder = "NAME" } = detailOf(refusal, "wrong-value") ?? {};
   // A step's text comes from the runbook, so the person can't retype it.
-  if (value === "" || isOfStep) return [];
+  if (value === "" || hasDetail(refusal, "runbook-step")) return [];
   const { action, typed, cluster, namespace } = parsed;
   const places = Object.entries({ cluster, namespace, ...typed }).flatMap(([key, text]) =>
     // No guess changes what runs.

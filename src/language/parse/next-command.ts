@@ -1,7 +1,8 @@
 // Appends the corrected command to the hint of a refusal, if the person can fix it by retyping.
 
-import { isRefusal, type Refusal, refuse, type WrongFlag } from "../../core/refusal.ts";
+import { detailOf, fixesOf, isOffer, isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
+import type { WrongFlag } from "../../core/refusal-details.ts";
 import { escapedText, findCommands, orCommands } from "../../core/verbs/command-text.ts";
 import { verbWord } from "../../core/verbs/verb-aliases.ts";
 import { commandText, hasVerbatimText } from "../../dispatch/resolve/command-text.ts";
@@ -53,8 +54,8 @@ const joinSentences = (first: string, next: string): string =>
   next === "" ? first : `${first}${/(^|[.?])$/.test(first) ? "" : "."} ${next}`.trim();
 
 function formatNextStep({ text, parsed, verbs }: TypedCommand, refusal: Refusal): string {
-  const { code, message, hint, choices = [], instead, wrongFlag } = refusal;
-  if (refusal.isOffer || choices.length > 0 || findCommands(`${message} ${hint}`).length > 0) return "";
+  const { code, message, hint, choices = [] } = refusal;
+  if (isOffer(refusal) || choices.length > 0 || findCommands(`${message} ${hint}`).length > 0) return "";
   const suggest = (lead: string, all: readonly Parsed[]): string | null => {
     const commands = all.map(withInvalidAsPlaceholders).filter(isTypable).map(wholeText);
     const whole = commands.filter(
@@ -63,11 +64,11 @@ function formatNextStep({ text, parsed, verbs }: TypedCommand, refusal: Refusal)
     return whole.length === 0 ? null : `${lead} ${orCommands(whole.slice(0, 3))}`;
   };
   if (isRefusal(parsed)) {
-    const { fixed, lead, verb } = withFlagFixed(text, wrongFlag, verbs);
+    const { fixed, lead, verb } = withFlagFixed(text, detailOf(refusal, "wrong-flag"), verbs);
     return suggest(lead, fixed) ?? (verb === null ? "" : usage(verb));
   }
-  const withFixes = suggest("Type", instead?.flatMap((values) => withValues(parsed, values)) ?? []);
-  if (withFixes !== null) return withFixes;
+  const corrected = suggest("Type", fixesOf(refusal)?.flatMap((values) => withValues(parsed, values)) ?? []);
+  if (corrected !== null) return corrected;
   // Slack empties the input field, so “try again” would mean retyping the whole command.
   if (refusal.isRetryable) return suggest("To try again:", [parsed]) ?? "";
   if (!syntaxCodes.has(code) && refusal.cause !== "no-such-name") return "";

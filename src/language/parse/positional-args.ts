@@ -1,6 +1,6 @@
 // Assigns the positional arguments of a command to its verb's parameters.
 
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withDetail } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { takesMoreTargets } from "../../core/verbs/more-targets.ts";
@@ -148,7 +148,7 @@ export function refuseExtra(
   const usage = `Usage: \`/ops help ${action.name}\``;
   const message = `${action.name} does not take “${words}” there.`;
   const refusal = refuse("too-many-words", message, isValid ? hint + usage : usage);
-  return isValid && isChange && !isTarget ? { ...refusal, offeredReason: { words, usage } } : refusal;
+  return isValid && isChange && !isTarget ? withDetail({ kind: "offered-reason", words, usage }, refusal) : refusal;
 }
 
 /** Whether the arguments are valid for the verb, so that no suggested command is refused next. */

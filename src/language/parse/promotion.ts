@@ -1,7 +1,7 @@
 // Tells `promote WORKLOAD to ENVIRONMENT` from `promote ROLLOUT`, and looks for its workload in that environment.
 
 import type { Clusters } from "../../core/ports/clusters.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import { type Refusal, refuse, withFixes, withWrongValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Parsed } from "../../dispatch/resolve/parsed.ts";
 import type { DefaultScope } from "../../dispatch/resolve/target-query.ts";
@@ -33,11 +33,10 @@ export function narrowToEnvironment(search: Search, parsed: Parsed, key: string)
     const message = `No cluster has the environment “${environment}”.`;
     const near = nearest(environment, names);
     const instead = (near.length > 0 ? near : names).map((name) => ({ [param]: name }));
-    return {
-      ...refuse("not-promotable", message, `Environments: ${names.join(", ")}`),
-      wrongValue: environment,
+    return withFixes(
       instead,
-    };
+      withWrongValue(environment, refuse("not-promotable", message, `Environments: ${names.join(", ")}`)),
+    );
   }
   if (parsed.cluster !== null || /^[^/]*:/.test(parsed.typed[key] ?? "")) return search;
   const cluster = infos.find(({ name }) => name === context.cluster)?.name ?? null;

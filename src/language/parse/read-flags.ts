@@ -1,7 +1,7 @@
 // Separates a command's flags from its other words, and refuses unknown or malformed flags.
 
 import { pluginOfVerb } from "../../core/config/plugins.ts";
-import { type Refusal, refuse, refuseValue } from "../../core/refusal.ts";
+import { type Refusal, refuse, refuseValue, withDetail } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { noUndoOfVerb } from "../../core/verbs/undo-if-worse.ts";
@@ -79,7 +79,10 @@ export function readFlags(
     if (value !== undefined && action.params[spec.key ?? ""]?.spell) value = fromEscaped(value);
     const wrong = checkValue(action, spec, value);
     if (wrong !== null)
-      return { ...wrong, wrongFlag: { verb: action.name, typed: word, meant: correctSpelling(action, spec, value) } };
+      return withDetail(
+        { kind: "wrong-flag", verb: action.name, typed: word, meant: correctSpelling(action, spec, value) },
+        wrong,
+      );
     const before = spec.key === null ? common.get(spec.name) : typed[spec.key];
     const merged = mergedValue(action, spec, [before, value ?? ""]);
     if (merged === null) repeated.push({ key: spec.key, name: spec.name, value: value ?? "" });
@@ -184,6 +187,8 @@ function unknownFlag(action: AnyAction, word: string): Refusal {
   const list = `${hasValues ? "If it belongs to a value, put that value in quotes. " : ""}Its flags are ${[...all].join(", ")}.`;
   const hint = habit ?? (near === undefined ? list : `Did you mean ${near}?`);
   const meant = habit !== undefined || near === undefined ? null : word.replace(/^[^=]*/, near);
-  const wrongFlag = { verb: action.name, typed: word, meant };
-  return { ...refuse("unknown-flag", `${action.name} has no flag ${word}.`, hint), wrongFlag };
+  return withDetail(
+    { kind: "wrong-flag", verb: action.name, typed: word, meant },
+    refuse("unknown-flag", `${action.name} has no flag ${word}.`, hint),
+  );
 }

@@ -1,6 +1,6 @@
 // Builds the hint for a missing or wrong argument: the whole command as typed, completed from an example.
 
-import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
+import { fixesOf, isRefusal, type Refusal, refuse, withWrongValue, wrongValueOf } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { findCommands, shownExample } from "../../core/verbs/command-text.ts";
 import type { Param } from "../../core/verbs/params.ts";
@@ -61,14 +61,14 @@ export function withWholeCommand(incomplete: Incomplete, refusal: Refusal): Refu
   const saysMore =
     Object.keys(typed).length > wrong.length || incomplete.cluster !== null || incomplete.namespace !== null;
   const hint = saysMore ? refusal.hint.replace(/ ?(?:Example|Usage): `[^`]+`$/u, "") : refusal.hint;
-  if (wrong.length === 0 || refusal.instead !== undefined || findCommands(hint).length > 0) return refusal;
+  if (wrong.length === 0 || fixesOf(refusal) !== undefined || findCommands(hint).length > 0) return refusal;
   const whole = wholeCommand(
     incomplete,
     Object.fromEntries(wrong.map(([key, param]) => [key, formatPlaceholder(key, param)])),
   );
   const [command = ""] = findCommands(whole);
   if (whole !== `\`/ops ${command}\`` || isRefusal(parse(command, new Map([[action.name, action]])))) return refusal;
-  return withWrongValue(refusal.wrongValue, refuse(refusal.code, refusal.message, `${hint} Type ${whole}`.trim()));
+  return withWrongValue(wrongValueOf(refusal), refuse(refusal.code, refusal.message, `${hint} Type ${whole}`.trim()));
 }
 
 function wholeCommand(incomplete: Incomplete, overrides: Readonly<Record<string, string>> = {}): string {

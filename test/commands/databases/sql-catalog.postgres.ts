@@ -1,7 +1,7 @@
 // Tests on the real PostgreSQL what the bot finds out about SQL before its approval, and that none of it runs.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { isRefusal } from "../../../src/core/refusal.ts";
+import { detailOf, isRefusal } from "../../../src/core/refusal.ts";
 import {
   createDatabase,
   onStandby,
@@ -66,7 +66,7 @@ async function inspect(text: string, entry: object = shop.entry) {
 
 async function summary(text: string, entry?: object): Promise<string> {
   const found = await inspect(text, entry);
-  if (isRefusal(found)) return `refused: ${found.message} ${found.excerpt ?? ""}`;
+  if (isRefusal(found)) return `refused: ${found.message} ${detailOf(found, "excerpt")?.text ?? ""}`;
   const tables = found.tables.map(
     ({ operation, name, isForeign }) => `${operation} ${name}${isForeign ? " (foreign)" : ""}`,
   );

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Clock } from "../../../src/core/ports/clock.ts";
 import type { Form, Forms, Reply, Suggestion, Surface } from "../../../src/core/ports/surface.ts";
-import { refuse } from "../../../src/core/refusal.ts";
+import { refuse, withDetail } from "../../../src/core/refusal.ts";
 import { fieldsOf, openFormOf, search, submitForm } from "../../support/forms.ts";
 import { ANA, fakeSurface, realClock, startSlackHarness } from "../../support/slack-harness.ts";
 import { slackViolationsOf } from "../../support/test-env.ts";
@@ -100,7 +100,10 @@ test("a refusal that comes after the acknowledgement brings the form back with i
   await openFormOf(slack, ANA, "scale");
   const submitted = submitForm(slack, ANA, { target: "cart", replicas: "3" });
   await slack.waitUntil(() => fieldsOf(slack, ANA).target === undefined || undefined, "In progress", 60_000);
-  const refusal = { ...refuse("over-limit", "Too many.", ""), atFields: { replicas: "Too many." } };
+  const refusal = withDetail(
+    { kind: "form", errors: { replicas: "Too many." } },
+    refuse("over-limit", "Too many.", ""),
+  );
   late.resolve({ kind: "refusal", refusal });
   assert.deepEqual((await submitted).errors, { replicas: "Too many." });
   assert.deepEqual(

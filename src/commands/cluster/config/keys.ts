@@ -6,7 +6,7 @@ import { fullName } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { Edit } from "../../../core/records/edit.ts";
 import type { Draft } from "../../../core/records/plan.ts";
-import { type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
+import { type Refusal, refuse, refuseValue, withDetail } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { visible } from "../../../core/text/visible.ts";
@@ -40,7 +40,7 @@ export function checkImmutable({ object, ref }: Live, { edits }: Draft, { declar
     `${fullName(ref)} is immutable, so Kubernetes lets nobody change its values.`,
     "Create a ConfigMap with another name, and point its users to that one: `/ops apply`",
   );
-  return isGenerated && edits !== undefined ? { ...refusal, edits } : refusal;
+  return isGenerated && edits !== undefined ? withDetail({ kind: "edits", edits }, refusal) : refusal;
 }
 
 /** A new key that differs from a present one only in case or in its separators is often a slip. */

@@ -3,7 +3,7 @@
 import { type Json, type JsonObject, textAt } from "../../../core/json/json.ts";
 import { containerEntries } from "../../../core/kube/containers.ts";
 import { type FieldPath, podSpecPath } from "../../../core/records/edit.ts";
-import { type Refusal, refuseValue, withFixes } from "../../../core/refusal.ts";
+import { type Refusal, refuseValue, withCorrection, withFixes } from "../../../core/refusal.ts";
 import { matchesWildcard } from "../../../core/text/glob.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import { parsedListFlag } from "../../../core/verbs/params.ts";
@@ -52,10 +52,10 @@ export function chooseContainers(
     container: wanted.map((pattern) => (pattern === unknown ? near : pattern)).join(","),
   }));
   const hint = `Its containers: ${names.join(", ") || "none"}.`;
-  const refusal = {
-    ...refuseValue(unknown, `${workload} has no container “${unknown}”.`, hint),
-    placeholder: "CONTAINER",
-  };
+  const refusal = withCorrection(
+    { placeholder: "CONTAINER" },
+    refuseValue(unknown, `${workload} has no container “${unknown}”.`, hint),
+  );
   return fixes.length === 0 ? refusal : withFixes(fixes, refusal);
 }
 

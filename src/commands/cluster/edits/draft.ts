@@ -7,7 +7,7 @@ import { fullName } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import { type Edit, type FieldPath, invertEdits, startsWith } from "../../../core/records/edit.ts";
 import type { Draft, Invocation } from "../../../core/records/plan.ts";
-import { type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
+import { type Refusal, refuse, refuseValue, withDetail } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { isApplied, valueAt } from "../../../kubernetes/edits.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
@@ -55,7 +55,10 @@ export function editDraft(parts: EditParts, { declared, returning }: CommandCont
     "rollouts" in live && wanted.some(({ path }) => startsWith(path, ["spec", "template"])) ? live : null;
   if (changed.length === 0) {
     const hint = `${workload ? "Its health: `/ops status" : "See it: `/ops describe"} ${fullName(live.ref)}\``;
-    return { ...((workload && checkRolledOut(workload)) ?? refuse("already-so", parts.alreadySo, hint)), edits };
+    return withDetail(
+      { kind: "edits", edits },
+      (workload && checkRolledOut(workload)) ?? refuse("already-so", parts.alreadySo, hint),
+    );
   }
   const effects = workload === null ? effectsOnObject(holder) : effectsOnPods(workload, holder);
   return draft({

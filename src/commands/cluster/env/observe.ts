@@ -5,7 +5,7 @@ import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import type { PastChanges } from "../../../core/ports/past-changes.ts";
 import { objectChanges } from "../../../core/records/plan.ts";
-import { isRefusal, type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue, withCorrection } from "../../../core/refusal.ts";
 import { isNamedSecret } from "../../../core/secrets/hidden-value.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
@@ -110,11 +110,10 @@ async function findKeys(
   if (unknown === undefined) return typed ?? keys;
   const [near] = nearest(unknown, keys, 1);
   const hint = near === undefined ? `Its first keys: ${keys.slice(0, 20).join(", ")}.` : `Did you mean ${near}?`;
-  return {
-    ...refuseValue(unknown, `${name} has no key “${unknown}”.`, hint),
-    guesses: near === undefined ? [] : [near],
-    placeholder: "KEY",
-  };
+  return withCorrection(
+    { guesses: near === undefined ? [] : [near], placeholder: "KEY" },
+    refuseValue(unknown, `${name} has no key “${unknown}”.`, hint),
+  );
 }
 
 async function readRevisions(

@@ -3,7 +3,14 @@
 import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Ports } from "../../../core/ports/index.ts";
-import { isRefusal, type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
+import {
+  isRefusal,
+  type Refusal,
+  refuse,
+  refuseForbidden,
+  refuseValue,
+  withCorrection,
+} from "../../../core/refusal.ts";
 import { parsedFlag, parsedListFlag } from "../../../core/verbs/params.ts";
 import { requireCluster } from "../../../kubernetes/live/live.ts";
 
@@ -47,10 +54,10 @@ export const keysFlag = parsedListFlag(
     const keys = [...new Set(text.split(",").map((key) => key.trim()))];
     const wrong = keys.find((key) => !/^[\w.-]{1,253}$/.test(key));
     if (wrong === undefined) return keys;
-    return {
-      ...refuseValue(wrong, `“${wrong}” is not a key.`, "A key has letters, digits, _, - and dots."),
-      placeholder: "KEY",
-    };
+    return withCorrection(
+      { placeholder: "KEY" },
+      refuseValue(wrong, `“${wrong}” is not a key.`, "A key has letters, digits, _, - and dots."),
+    );
   },
 );
 
@@ -91,7 +98,7 @@ export async function readKeys(
   const denial = checks.denies("describe", [{ kind: "object", object }]);
   const access = { verb: "get", group: "", resource: kind.resource, namespace: object.namespace, name: object.name };
   if (denial !== null || (await cluster.mayRead(access)) === false)
-    return { ...refuse("cluster-forbids", `You may not read ${formatSource(source)}.`, ""), missingRight: {} };
+    return refuseForbidden(`You may not read ${formatSource(source)}.`, "");
   const found = await cluster.read(object);
   return found === null || isRefusal(found) ? found : Object.keys(mapAt(found, "data")).toSorted();
 }

@@ -15,7 +15,8 @@ import {
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { ManifestDocument } from "../../../core/ports/manifests.ts";
 import type { ObjectChange } from "../../../core/records/object-change.ts";
-import { type FieldConflict, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { detailOf, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { FieldConflict } from "../../../core/refusal-details.ts";
 import { applyManager } from "../../../kubernetes/field-managers.ts";
 import { withoutFields } from "../../../kubernetes/field-path.ts";
 import { noNeighbours, readNeighbours } from "../../../kubernetes/live/neighbours.ts";
@@ -113,7 +114,7 @@ async function preview(
 ): Promise<DryRunResult | ConflictingDocument | Refusal> {
   const after = await cluster.preview(applyChange(sent).call);
   if (!isRefusal(after)) return { sent, after };
-  const { conflicts = [] } = after;
+  const conflicts = detailOf(after, "field-conflicts")?.conflicts ?? [];
   // Nothing is forced if a conflict names no owner, because the owner could be anybody.
   if (after.code !== "field-conflict" || conflicts.length === 0 || sent.force) return after;
   // This apply replaces one that the bot made under its other field manager name.

@@ -1,8 +1,10 @@
 // Builds the refusal for server-side apply conflicts: who set each field, and what the manifest has instead.
+
 import { isJsonObject, type JsonObject } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
-import { type FieldConflict, type Refusal, refuse } from "../../../core/refusal.ts";
+import { type Refusal, refuse, withDetail } from "../../../core/refusal.ts";
+import type { FieldConflict } from "../../../core/refusal-details.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { formatFieldManager } from "../../../kubernetes/field-managers.ts";
 import { fieldAt } from "../../../kubernetes/field-path.ts";
@@ -20,14 +22,14 @@ export function conflictRefusal(cluster: Cluster, documents: readonly Conflictin
   const objects = described.map(
     (conflicts) => `${conflicts[0]?.object ?? ""}: ${conflicts.map(formatConflict).join("; ")}.`,
   );
-  return {
-    ...refuse(
+  return withDetail(
+    { kind: "field-conflicts", conflicts: described.flat() },
+    refuse(
       "field-conflict",
       objects.join("\n"),
       "To keep these fields as they are, add --conflicts leave. To replace them with the manifest's values, add --conflicts take.",
     ),
-    conflicts: described.flat(),
-  };
+  );
 }
 
 function withValues(

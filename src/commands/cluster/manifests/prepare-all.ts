@@ -3,7 +3,7 @@
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { ManifestDocument, Manifests } from "../../../core/ports/manifests.ts";
-import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { detailOf, isRefusal, type Refusal, withDetail, withoutDetail } from "../../../core/refusal.ts";
 import { type ApplyOptions, type ConflictingDocument, type PreparedDocument, prepareDocument } from "./apply-object.ts";
 import { conflictRefusal } from "./conflicts.ts";
 
@@ -53,16 +53,16 @@ async function combinedRefusal(
   for (const error of errors.slice(0, maxErrorsShown)) messages.push(await formatError(error, manifest));
   const rest = errors.length - messages.length;
   const { document, refusal } = errors.reduce((earliest) => earliest);
-  const { faults: _faults, ...first } = refusal;
+  const first = withoutDetail("field-faults", refusal);
   const message = [...messages, ...(rest > 0 ? [`And ${rest} more.`] : [])].join("\n");
-  return { ...first, message: cluster.hide(message), document: formatDocument(document) };
+  return withDetail({ kind: "document", name: formatDocument(document) }, { ...first, message: cluster.hide(message) });
 }
 
 const formatDocument = ({ index, line }: DocumentError["document"]): string => `Document ${index} (line ${line})`;
 
 async function formatError({ document, refusal }: DocumentError, { manifests, text }: ParsedManifest): Promise<string> {
   const where = formatDocument(document);
-  const { faults = [] } = refusal;
+  const faults = detailOf(refusal, "field-faults")?.faults ?? [];
   if (faults.length === 0) return `${where}: ${refusal.message}`;
   const fields = faults.map(({ field }) => field);
   const lines = await manifests.linesOf(text, document.index, fields);

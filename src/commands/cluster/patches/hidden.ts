@@ -3,7 +3,8 @@
 import { sameJson } from "../../../core/json/digest.ts";
 import { at, type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { Edit } from "../../../core/records/edit.ts";
-import { type FieldFault, type Refusal, refuse } from "../../../core/refusal.ts";
+import { detailOf, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { FieldFault } from "../../../core/refusal-details.ts";
 import { maskSides, maskStored } from "../../../core/secrets/mask-by-origin.ts";
 import { hasMask } from "../../../core/verbs/key-values.ts";
 import { valueAt } from "../../../kubernetes/edits.ts";
@@ -92,7 +93,8 @@ export function checkStillHidden(before: JsonObject, after: JsonObject, typed: s
 
 /** The server's complaint about a field may quote its value, without the name that hides it. */
 export function withoutHidden(refusal: Refusal, object: JsonObject): Refusal {
-  const { code, hint, faults = [] } = refusal;
+  const { code, hint } = refusal;
+  const faults = detailOf(refusal, "field-faults")?.faults ?? [];
   const own = normalizeObject(object);
   if (faults.length === 0 || sameJson(own, asShown(own))) return refusal;
   const quotesNothing = ({ field, kind }: FieldFault) =>

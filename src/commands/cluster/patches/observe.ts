@@ -9,7 +9,7 @@ import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { itemName } from "../../../core/records/edit.ts";
 import type { ObjectChange } from "../../../core/records/object-change.ts";
-import { isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
+import { detailOf, isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
 import { checkNoSecretValues } from "../../../core/secrets/secret-values.ts";
 import { type Live, readLive, refuseGone, requireCluster } from "../../../kubernetes/live/live.ts";
 import { readWithRollouts, type WorkloadWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
@@ -72,7 +72,7 @@ export async function observePatch(
 async function explainRefusal(cluster: Cluster, { call, before }: ObjectChange, refusal: Refusal): Promise<Refusal> {
   if (refusal.code === "cluster-forbids") return (await cluster.mayWrite(call)) ?? refusal;
   // The server answers a strategic patch that it can't merge as it does its own faults.
-  if (call.contentType !== contentTypes.strategic || refusal.httpStatus !== 500)
+  if (call.contentType !== contentTypes.strategic || detailOf(refusal, "http-status")?.status !== 500)
     return withoutHidden(refusal, mapAt(before));
   const hint = "Check that each item of a list has its key, such as a container's name. If so, try again.";
   return refuse(refusal.code, `Cluster ${cluster.info.name} failed to merge the patch (HTTP 500).`, hint);

@@ -2,7 +2,7 @@
 
 import { at, type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { fullName, resourceName } from "../../../core/kube/kube.ts";
-import { type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
+import { type Refusal, refuse, refuseValue, withCorrection } from "../../../core/refusal.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 
 interface TypedTaint {
@@ -21,7 +21,7 @@ export function readTaints(text: string): readonly TypedTaint[] | Refusal {
       /^([\w./-]+)(?:(?:=([\w.-]*))?:(NoSchedule|PreferNoSchedule|NoExecute))?$/.exec(word.replace(/-$/, "")) ?? [];
     if (key === undefined || (effect === "" && !isRemoved)) {
       const hint = "Write KEY=VALUE:EFFECT with NoSchedule, PreferNoSchedule or NoExecute. KEY- removes one.";
-      return { ...refuseValue(word, `“${word}” is not a taint.`, hint), placeholder: "TAINT" };
+      return withCorrection({ placeholder: "TAINT" }, refuseValue(word, `“${word}” is not a taint.`, hint));
     }
     const taint = { key, value, effect, isRemoved };
     if (taints.some((other) => means(other, taint) || means(taint, { ...other })))

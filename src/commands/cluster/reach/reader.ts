@@ -4,7 +4,7 @@ import { type Kind, type KubeObject, type ObjectRef, resourceName } from "../../
 import { metadataName } from "../../../core/kube/object-fields.ts";
 import type { Checks } from "../../../core/ports/checks.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { detailOf, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Target } from "../../../core/verbs/params.ts";
 import { createLister, type ListFilter, readPages } from "../../../kubernetes/live/list.ts";
 
@@ -17,8 +17,8 @@ const paging = { limit: 500, maxPages: 10, keep: (object: KubeObject) => object 
 export const objectNamespace = (object: KubeObject | null): string => textAt(object, "metadata", "namespace");
 
 /** The API server's text only repeats who may not list what. */
-const withoutServerText = ({ message, missingRight }: Refusal, { cluster }: ObjectRef): string =>
-  missingRight?.group === undefined ? message : `Forbidden by cluster ${cluster}.`;
+const withoutServerText = (refusal: Refusal, { cluster }: ObjectRef): string =>
+  detailOf(refusal, "missing-right")?.group === undefined ? refusal.message : `Forbidden by cluster ${cluster}.`;
 
 export class Reader {
   readonly #cluster: Cluster;

@@ -1,6 +1,6 @@
 // Reads `--requests` and `--limits`, such as `cpu=200m,memory=512Mi`, and writes them again.
 
-import { type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
+import { type Refusal, refuse, withCorrection, withFixes } from "../../../core/refusal.ts";
 import { type Param, parsedListFlag } from "../../../core/verbs/params.ts";
 import { findAmountSlip, findNameSlip, joinDigits, type Slip } from "./slips.ts";
 
@@ -46,7 +46,7 @@ export function readAmounts(bound: Bound, text: string): readonly Amount[] | Ref
   const [slip] = slips;
   if (slip === undefined) return checkOnce(bound, amounts) ?? amounts;
   const { message, hint = "", wrongValue, placeholder } = slip;
-  const refusal = { ...refuse("bad-argument", message, hint), wrongValue, placeholder };
+  const refusal = withCorrection({ value: wrongValue, placeholder }, refuse("bad-argument", message, hint));
   const isFixed = pairs.every((pair) => pair.slips.every(({ meant }) => meant !== null));
   return isFixed ? withFixes([{ [bound]: formatAmounts(amounts) }], refusal) : refusal;
 }

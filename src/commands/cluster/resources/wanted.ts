@@ -30,7 +30,7 @@ export function wantedEdits(object: JsonObject, args: ResourceArgs, name: string
     for (const { container, resource, value } of amounts) {
       const chosen = chooseContainers(object, container === null ? args.container : [container], name);
       // Its fix is one of `--container`.
-      if (isRefusal(chosen)) return container === null ? chosen : { ...chosen, instead: [] };
+      if (isRefusal(chosen)) return container === null ? chosen : withFixes([], chosen);
       // A rule may permit the command by its `--container`.
       if (container !== null && args.container?.some((pattern) => matchesWildcard(pattern, container)) === false)
         return refuse(

@@ -8,7 +8,7 @@ import { withPeriod } from "../../../core/messages/partial-period.ts";
 import type { UseByNamespace, UsePeriod } from "../../../core/ports/container-use.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import type { GaugeServer, SystemInstance } from "../../../core/ports/systems.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseForbidden } from "../../../core/refusal.ts";
 import { dayMs, formatDurationArg } from "../../../core/time/duration.ts";
 import { type PeriodArgs, readPeriod } from "../../../core/time/period.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
@@ -104,10 +104,7 @@ function chooseReadableServer(
 function refuseEmpty(place: string, [gap]: readonly string[]): Refusal {
   return gap === undefined
     ? refuse("no-such-target", `${place} has no pod template to size.`, "What runs now: `/ops status`")
-    : {
-        ...refuse("cluster-forbids", `No workload of ${place} could be read: ${gap}`, "Your access: `/ops whoami`"),
-        missingRight: {},
-      };
+    : refuseForbidden(`No workload of ${place} could be read: ${gap}`, "Your access: `/ops whoami`");
 }
 
 async function judgeAll(

@@ -3,7 +3,7 @@
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { Catalogue } from "../../../core/ports/requests.ts";
 import type { FreezeScope } from "../../../core/records/freezes.ts";
-import { isRefusal, type Refusal, refuse, refuseValue, withWrongValue } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue, withCorrection, withWrongValue } from "../../../core/refusal.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 
 export interface FreezeScopeArgs {
@@ -48,14 +48,14 @@ async function readPlace(clusters: Clusters, word: string, others: readonly stri
     .split(/[/:]/)
     .filter((part, index) => part !== "" || index === 0);
   if (more.length > 0)
-    return {
-      ...refuseValue(
+    return withCorrection(
+      { guesses: [`${environmentOrCluster}/${namespace}`] },
+      refuseValue(
         word,
         `A freeze takes an environment, a cluster, a namespace or a workload, not “${word}”.`,
         `Did you mean ${environmentOrCluster}/${namespace}?`,
       ),
-      guesses: [`${environmentOrCluster}/${namespace}`],
-    };
+    );
   const all = clusters.all();
   const scope = { namespace: namespace === "" ? null : namespace };
   if (everythingWords.includes(environmentOrCluster.toLowerCase()))
@@ -88,7 +88,10 @@ async function refuseUnknownPlace(
       : nearest(environmentOrCluster, names);
   const hint =
     suggestions.length > 0 ? `Did you mean ${suggestions.join(" or ")}?` : `Choose ${names.join(", ")} or everything.`;
-  return { ...refuse("no-such-cluster", message, hint), wrongValue: environmentOrCluster, guesses: suggestions };
+  return withCorrection(
+    { value: environmentOrCluster, guesses: suggestions },
+    refuse("no-such-cluster", message, hint),
+  );
 }
 
 /** Returns the environments whose clusters have a namespace of that name. */
@@ -119,15 +122,14 @@ async function checkNamespaceExists(clusters: Clusters, place: Place): Promise<R
   }
   if (names.includes(namespace)) return null;
   const suggestions = nearest(namespace, [...new Set(names)]);
-  return {
-    ...refuse(
+  return withCorrection(
+    { value: namespace, guesses: suggestions },
+    refuse(
       "no-such-namespace",
       `Nothing was frozen: ${place.environment ?? place.cluster} has no namespace “${namespace}”.`,
       suggestions.length > 0 ? `Did you mean ${suggestions.join(" or ")}?` : "List them: `/ops get namespaces`",
     ),
-    wrongValue: namespace,
-    guesses: suggestions,
-  };
+  );
 }
 
 /**
@@ -169,12 +171,10 @@ function readVerbs(catalogue: Catalogue, names: readonly string[]): readonly str
       const suggestions = nearest(word, changeVerbs);
       const hint =
         suggestions.length > 0 ? `Did you mean ${suggestions.join(" or ")}?` : `Choose from ${changeVerbs.join(", ")}.`;
-      return {
-        ...refuse("no-such-verb", `Nothing was frozen: “${word}” is not a command that changes something.`, hint),
-        wrongValue: word,
-        guesses: suggestions,
-        placeholder: "COMMAND",
-      };
+      return withCorrection(
+        { value: word, guesses: suggestions, placeholder: "COMMAND" },
+        refuse("no-such-verb", `Nothing was frozen: “${word}” is not a command that changes something.`, hint),
+      );
     }
     verbs.push(verb);
   }

@@ -7,7 +7,15 @@ import type { Calendar } from "../../../core/policy/policy.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import type { Repeat } from "../../../core/records/planned-runbook.ts";
 import type { Schedule } from "../../../core/records/run.ts";
-import { isRefusal, type Refusal, refuse, refuseValue, withWrongValue } from "../../../core/refusal.ts";
+import {
+  isRefusal,
+  type Refusal,
+  refuse,
+  refuseValue,
+  withFixes,
+  withWrongValue,
+  wrongValueOf,
+} from "../../../core/refusal.ts";
 import { dayMs } from "../../../core/time/duration.ts";
 import { firstMomentAt, momentText, toZonedTime } from "../../../core/time/zone.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
@@ -44,7 +52,7 @@ export async function dryRunSchedule(
     args.ends === undefined ? (before?.endsAt ?? now + defaultDays * dayMs) : readEnd(args.ends, timing.zone, now);
   if (isRefusal(endsAt))
     return withWrongValue(
-      endsAt.wrongValue,
+      wrongValueOf(endsAt),
       refuse(endsAt.code, endsAt.message, `${endsAt.hint} Type ${longestCommand}`),
     );
   const except = args.except ?? before?.except ?? null;
@@ -163,5 +171,5 @@ function withScheduledSuggestions(refusal: Refusal, args: ScheduleArgs): Refusal
     label,
     command: shouldWrap(command) ? asSchedule(command).slice("`/ops ".length, -1) : command,
   }));
-  return { ...refusal, ...refuse(refusal.code, refusal.message, hint, choices), instead: [] };
+  return withFixes([], { ...refusal, ...refuse(refusal.code, refusal.message, hint, choices) });
 }

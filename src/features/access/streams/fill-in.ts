@@ -18,7 +18,10 @@ import { formatHolderLine } from "./holder-line.ts";
 import type { LocatedLine } from "./locate.ts";
 import { listServingRoles, type ServingRole } from "./narrowest.ts";
 
-export interface Offer extends Pick<Refusal, "hint" | "excerpt"> {
+export interface Offer {
+  readonly hint: string;
+  /** The line to run. */
+  readonly excerpt?: string;
   readonly choices: readonly Choice[];
 }
 

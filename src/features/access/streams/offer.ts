@@ -1,7 +1,7 @@
 // Fills in a grant where the answer to a kubectl line only points to `help grant`. It requests nothing.
 
 import type { CommandInput } from "../../../core/ports/surface.ts";
-import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, withDetail } from "../../../core/refusal.ts";
 import { findCommands } from "../../../core/verbs/command-text.ts";
 import { findDefaultScope } from "../../../dispatch/api/arguments.ts";
 import { buildCommandContext } from "../../../dispatch/api/commands.ts";
@@ -65,11 +65,11 @@ async function findOffer(commandDeps: CommandDeps, input: CommandInput, wish: Wi
 function withOffer(refusal: Refusal, offer: Offer | Refusal): Refusal {
   if (isRefusal(offer))
     return { ...refusal, hint: `${refusal.hint}\nNo grant is offered. ${offer.message} ${offer.hint}`.trim() };
-  return {
+  const offered = {
     ...refusal,
-    ...offer,
     message: refusal.message.replace(generalAdvice, ""),
     hint: `${refusal.hint.replace(generalAdvice, "")}\n${offer.hint}`.trim(),
     choices: [...offer.choices, ...(refusal.choices ?? []).filter(({ command }) => command !== help)],
   };
+  return offer.excerpt === undefined ? offered : withDetail({ kind: "excerpt", text: offer.excerpt }, offered);
 }

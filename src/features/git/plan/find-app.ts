@@ -4,7 +4,7 @@ import { listAt, textAt } from "../../../core/json/json.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { OwnerInput } from "../../../core/ports/owner.ts";
 import { type Edits, replicasPath, startsWith } from "../../../core/records/edit.ts";
-import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { hasDetail, isRefusal, type Refusal, withDetail } from "../../../core/refusal.ts";
 import { pastChangesPort } from "../../../dispatch/api/history.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { isSuspended } from "../../../kubernetes/gitops/app.ts";
@@ -45,7 +45,7 @@ export async function lookUpApp(deps: Deps, input: OwnerInput): Promise<Deployin
   if (isRefusal(owner)) return withoutHub(input, owner);
   const found = await readOwner(clusters, owner);
   // A hub that only deploys the app's definition is not needed for a commit to the app's own source.
-  const ownerParent = isRefusal(found) && found.isOfHub ? null : found;
+  const ownerParent = isRefusal(found) && hasDetail(found, "of-hub") ? null : found;
   if (isRefusal(ownerParent)) return ownerParent;
   if (ignoresEdits(owner, edits)) return null;
   const held = await pastChangesPort(deps).held();
@@ -72,8 +72,8 @@ const isNamedArgoApp = ({ kind, otherwise }: Claim): boolean => kind === "argo" 
  */
 function withoutHub({ direct, commandContext }: OwnerInput, refusal: Refusal): Refusal | null {
   const { owner, approved, isStep, isAhead } = commandContext;
-  if (refusal.isOfHub !== true) return refusal;
-  if (owner === "git") return { ...refusal, isOfCommit: true };
+  if (!hasDetail(refusal, "of-hub")) return refusal;
+  if (owner === "git") return withDetail({ kind: "of-commit" }, refusal);
   const isRollback = !isRefusal(direct) && direct.draft.restores !== undefined;
   return approved !== undefined || ((isStep === true || isAhead === true) && !isRollback) ? refusal : null;
 }

@@ -5,7 +5,7 @@ import { labelsOf } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { CommitChange } from "../../../core/records/git.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseForbidden } from "../../../core/refusal.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
 import { isRemote } from "../../../kubernetes/gitops/inventory.ts";
 import { confirmDestinations } from "../../../kubernetes/live/destinations.ts";
@@ -28,11 +28,7 @@ export function findHubApps(apps: readonly App[]): Pick<CommitChange, "hubApps">
 
 export function checkShowable({ title, isElsewhere }: App): Refusal | null {
   const hint = "The bot's admin can name a narrower place in the repository's `places`.";
-  if (title === null)
-    return {
-      ...refuse("cluster-forbids", "The commit would change an app that you may not read.", hint),
-      missingRight: {},
-    };
+  if (title === null) return refuseForbidden("The commit would change an app that you may not read.", hint);
   return isElsewhere
     ? refuse("unsupported-strategy", `The commit would change ${title}, which deploys to another cluster.`, hint)
     : null;

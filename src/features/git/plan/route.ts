@@ -4,7 +4,7 @@ import { fullName } from "../../../core/kube/kube.ts";
 import type { DryRunDraft, OwnerInput } from "../../../core/ports/owner.ts";
 import { findCommit } from "../../../core/records/git.ts";
 import { objectChanges } from "../../../core/records/plan.ts";
-import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, withDetail } from "../../../core/refusal.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
 import { commandText } from "../../../dispatch/api/arguments.ts";
@@ -124,7 +124,7 @@ async function planFromGit(deps: Deps, input: Input, git: Checkout): Promise<Rou
 }
 
 function withoutCommit({ direct, app, commandContext }: Input, refusal: Refusal): RouteResult {
-  if (commandContext.owner === "git") return { ...refusal, isOfCommit: true };
+  if (commandContext.owner === "git") return withDetail({ kind: "of-commit" }, refusal);
   if (isRefusal(direct)) return refusal;
   const { draft } = direct;
   // A rollback stays possible while the Git host is down. So does a change that no app undoes by itself.

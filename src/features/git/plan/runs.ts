@@ -5,7 +5,7 @@ import { mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withDetail } from "../../../core/refusal.ts";
 import { findImages } from "../../../kubernetes/find-images.ts";
 import { changesJobTemplate, isRenamed } from "../../../kubernetes/locate/followers.ts";
 import { isConfigMap, isJob, renderedName } from "../../../kubernetes/locate/pairs.ts";
@@ -57,10 +57,10 @@ async function checkMayRead(cluster: Cluster, { kind, namespace }: ObjectRef): P
   const allowed = await cluster.mayRead({ verb: "get", group: kind.group, resource: kind.resource, namespace });
   if (allowed !== false) return allowed === true ? null : allowed;
   const message = `The commit would run a ${kind.kind}, and you may not read ${kind.resource} in ${namespace ?? cluster.info.name}.`;
-  return {
-    ...refuse("cluster-forbids", message, "Ask the cluster's admin for this permission."),
-    missingRight: { resource: kind.resource },
-  };
+  return withDetail(
+    { kind: "missing-right", resource: kind.resource },
+    refuse("cluster-forbids", message, "Ask the cluster's admin for this permission."),
+  );
 }
 
 function planHook(hook: KubeObject, phases: readonly string[], live: KubeObject | null): Run | Refusal {

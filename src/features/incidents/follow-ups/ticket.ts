@@ -4,7 +4,7 @@ import type { Tx } from "../../../core/ports/store.ts";
 import type { TrackerServer } from "../../../core/ports/systems.ts";
 import type { Ticket, Tracker } from "../../../core/ports/tracker.ts";
 import type { TicketFiling } from "../../../core/records/follow-up.ts";
-import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { detailOf, isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { hourMs, minuteMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
@@ -126,7 +126,7 @@ async function pollTicket(task: TicketTask, ticket: Ticket): Promise<number> {
 
 /** A rate limit applies to all follow-ups. */
 function handleRefusal(task: TicketTask, refusal: Refusal, sent = task.filing.sent): Promise<number> {
-  const { retryAfterMs } = refusal;
+  const retryAfterMs = detailOf(refusal, "retry-after")?.waitMs;
   if (retryAfterMs !== undefined)
     pausedUntil.set(task.server.tracker, task.deps.clock.now() + Math.min(hourMs, retryAfterMs));
   return recordProblem(task, `${oneLine(refusal.message, 400)} The bot keeps trying.`, sent);

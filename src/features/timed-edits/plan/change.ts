@@ -14,7 +14,7 @@ import type { StepQuestion } from "../../../core/policy/policy.ts";
 import type { Edit, Edits } from "../../../core/records/edit.ts";
 import type { Plan, Undo } from "../../../core/records/plan.ts";
 import type { PlannedTiming, TakenFields, TimedEdit } from "../../../core/records/timed-edit.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { detailOf, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 import { lengthArgument } from "../../../core/verbs/edit-length.ts";
 import { noExactUndo, undoIfWorseParam } from "../../../core/verbs/undo-if-worse.ts";
@@ -31,7 +31,8 @@ export async function planWithTime(
   others: readonly TimedEdit[],
 ): Promise<Plan | Refusal> {
   const { args, action, invocation } = planning.input;
-  const [{ edits }, lengthMs] = [planned, lengthArgument(args)];
+  const edits = isRefusal(planned) ? detailOf(planned, "edits")?.edits : planned.edits;
+  const lengthMs = lengthArgument(args);
   if (edits === undefined || invocation === undefined) {
     if (isRefusal(planned) || lengthMs === undefined) return planned;
     const owner = planned.risks.find(({ kind }) => kind === "autoscaler-owns");

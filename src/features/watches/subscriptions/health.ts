@@ -2,7 +2,7 @@
 import { numberAt } from "../../../core/json/json.ts";
 import type { Cluster, Overview, OverviewScope, WorkloadRow } from "../../../core/ports/clusters.ts";
 import type { WatchScope } from "../../../core/records/watch.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuseForbidden } from "../../../core/refusal.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { rolloutResource, rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { repeatedFailures } from "../../../kubernetes/health/signs.ts";
@@ -28,10 +28,7 @@ export async function readHealth(cluster: Cluster, scope: WatchScope, now: numbe
   if (isRefusal(overview)) return overview;
   if (overview?.isPartial !== true) return healthFromOverview(overview, scope, now);
   const place = formatScope({ cluster: scope.cluster, namespace: scope.namespace });
-  return {
-    ...refuse("cluster-forbids", `You may not list all workloads and pods in ${place}.`, "See `/ops whoami`"),
-    missingRight: {},
-  };
+  return refuseForbidden(`You may not list all workloads and pods in ${place}.`, "See `/ops whoami`");
 }
 
 const isReady = ({ health, ready, desired }: WorkloadRow): boolean =>

@@ -7,7 +7,7 @@ import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { ReleaseContent, ReleaseHook, RevisionSummary } from "../../../core/ports/helm.ts";
 import type { Manifests } from "../../../core/ports/manifests.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { detailOf, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { tagSecret } from "../../../kubernetes/redact.ts";
 import type { KnownSecrets } from "../../../kubernetes/redact-known.ts";
@@ -84,7 +84,7 @@ async function parseObjects(
   }
   if (documents.code === "empty-manifest") return [];
   // The parser's message may quote a secret.
-  const { line } = documents;
+  const line = detailOf(documents, "position")?.line;
   return refuse(
     documents.code,
     `The bot can't read a manifest of this Helm release (${documents.code}${line === undefined ? "" : `, line ${line}`}).`,

@@ -1,7 +1,7 @@
 // Parses one manifest in DataOS's format, and validates the fields that operators and resources share.
 import type { JsonObject } from "../../../core/json/json.ts";
 import type { Manifests } from "../../../core/ports/manifests.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { detailOf, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { checkForCredential, faultsRefusal, loadValidation } from "./faults.ts";
 
@@ -75,7 +75,7 @@ export async function readManifest<Content>(
 }
 
 function withoutQuotedLine(refusal: Refusal): Refusal {
-  const { line } = refusal;
+  const line = detailOf(refusal, "position")?.line;
   if (line === undefined) return refusal;
   const message = `The manifest can't be read as YAML at line ${line}. The line is not shown: it may hold a credential.`;
   return refuse(refusal.code, message, "Check its indentation, its quotes and that no key stands twice.");

@@ -3,7 +3,7 @@
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
 import type { FormField } from "../../../core/ports/surface.ts";
-import { type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
+import { type Refusal, refuse, refuseValue, withCorrection } from "../../../core/refusal.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { textField } from "../params.ts";
@@ -98,15 +98,14 @@ export function buildSpec(
     if (schema === undefined || path.length > 2 || !path.every(isPlainKey)) {
       const keys = fields.map((field) => field.key);
       const [near] = nearest(key, keys);
-      return {
-        ...refuseValue(
+      return withCorrection(
+        { guesses: near === undefined ? [] : [near], placeholder: "FIELD" },
+        refuseValue(
           key,
           `The spec has no field “${key}”.`,
           near === undefined ? `Its fields: ${keys.slice(0, 30).join(", ")}.` : `Did you mean ${near}?`,
         ),
-        guesses: near === undefined ? [] : [near],
-        placeholder: "FIELD",
-      };
+      );
     }
     spec = withValue(spec, path, text === "" ? undefined : parseValue(text, schema));
   }

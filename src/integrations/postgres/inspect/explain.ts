@@ -2,7 +2,7 @@
 
 import { type Json, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
-import { isRefusal, type Refusal, refuse, withCause } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withCause, withDetail } from "../../../core/refusal.ts";
 import { ownValues } from "../../../core/sql/bound-values.ts";
 import type { InspectionRequest } from "../../../core/sql/inspection.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
@@ -119,9 +119,7 @@ function refuseMistake(
   const before = [...statement.text].slice(0, position > 0 ? position - 1 : 0).join("");
   const { line, column, excerpt } = placeAt(text, start + before.length);
   const message = `${what}: line ${line}, column ${column} (SQLSTATE ${sqlState}).`;
-  return {
-    ...refuse("sql-invalid", message, "Correct it, and send it again."),
-    ...(undefinedNameStates.includes(sqlState) && { cause: "no-such-name" }),
-    excerpt,
-  };
+  const invalid = refuse("sql-invalid", message, "Correct it, and send it again.");
+  const refusal = withDetail({ kind: "excerpt", text: excerpt }, invalid);
+  return undefinedNameStates.includes(sqlState) ? withCause("no-such-name", refusal) : refusal;
 }

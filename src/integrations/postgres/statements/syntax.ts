@@ -1,6 +1,6 @@
 // Refuses text that is not PostgreSQL's SQL, at its place, and names the habit that it may come from.
 
-import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { type Refusal, refuse, withDetail } from "../../../core/refusal.ts";
 import { indexAt, type ParseError, type Token } from "./library.ts";
 import { placeAt } from "./place.ts";
 
@@ -71,5 +71,7 @@ function refuseAt(text: string, tokens: readonly Token[], error: ParseError & { 
   const detail = error.message === "" ? "" : `: ${error.message.slice(0, 120)}`;
   const refusal = refuse("sql-syntax", `Syntax error at line ${line}, column ${column}${detail}.`, error.hint);
   // In text that does not parse, nothing tells which word is the password.
-  return tokens.some(({ word }) => word === "PASSWORD" || word === "IDENTIFIED") ? refusal : { ...refusal, excerpt };
+  return tokens.some(({ word }) => word === "PASSWORD" || word === "IDENTIFIED")
+    ? refusal
+    : withDetail({ kind: "excerpt", text: excerpt }, refusal);
 }

@@ -6,7 +6,7 @@ import { withTimeout } from "../../../core/async/timeout.ts";
 import { aheadOfReads } from "../../../core/async/votes-first.ts";
 import { message } from "../../../core/messages/message.ts";
 import type { CommandInput, Document, Form, Origin, Reply } from "../../../core/ports/surface.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { detailOf, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
 import { fileAuthors, readFile } from "../files.ts";
 import { shorten } from "../render/controls.ts";
@@ -101,7 +101,7 @@ function fitsInForm(reply: Reply, { byParams }: Outcome): boolean {
 function fieldErrors(refusal: Refusal, fieldOf: Outcome["fieldOf"]): Readonly<Record<string, string>> | null {
   const field = fieldOf(refusal);
   if (field === null) return null;
-  const texts = refusal.atFields ?? { [field]: `${refusal.message} ${refusal.hint}`.trim() };
+  const texts = detailOf(refusal, "form")?.errors ?? { [field]: `${refusal.message} ${refusal.hint}`.trim() };
   return Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, shorten(sanitizeText(text), 1_000)]));
 }
 

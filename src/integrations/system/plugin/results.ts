@@ -1,5 +1,5 @@
 // Reads what a plugin's function returned: a refusal, or a value of the expected shape. Text is redacted.
-import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { type Refusal, refuse, withWrongValue } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { visible, visibleLines } from "../../../core/text/visible.ts";
@@ -41,11 +41,9 @@ export function readRefusal(returned: unknown): Refusal | null {
   if (message.trim() === "") return is.mustBe("refusal.message", "a sentence");
   // The plugin API has no field for the value, so a plugin names it in quotes.
   const wrongValue = /“([^”]+)”/u.exec(message)?.[1];
-  return {
-    ...refuse(code, message, hint),
-    ...(wrongValue && { wrongValue }),
-    ...(code === "target-unreachable" && { isRetryable: true }),
-  };
+  const plain = refuse(code, message, hint);
+  const refusal = wrongValue === undefined ? plain : withWrongValue(wrongValue, plain);
+  return code === "target-unreachable" ? { ...refusal, isRetryable: true } : refusal;
 }
 
 /** Reading can run the plugin's getters, so call this inside `callPlugin`. */

@@ -1,7 +1,7 @@
 // Finds the commands of a line once a name stands for its pronoun. It runs a single read, and only offers the rest.
 
 import type { Reply } from "../../../core/ports/surface.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { asOffer, isOffer, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { orCommands } from "../../../core/verbs/command-text.ts";
 import type { CheckedLine } from "../../../dispatch/handling.ts";
 import { unconfirmedCode } from "../../../dispatch/inexact-text.ts";
@@ -28,15 +28,15 @@ interface Attempt {
 
 /** Nothing is wrong with the person's words, so it has no stop sign and is not recorded. */
 export const explain = (message: string, hint: string): Reply =>
-  refusal({ ...refuse("no-such-target", message, hint), isOffer: true });
+  refusal(asOffer(refuse("no-such-target", message, hint)));
 
 export const formatTarget = ({ object, kind, name }: NamedTarget): string =>
   `the ${object?.kind.kind ?? kindTitles[kind]} ${name}`;
 
-export const refuseKind = (target: NamedTarget): Refusal => ({
-  ...refuse("wrong-kind", `That does not work on ${formatTarget(target)}.`, "If you mean something else, name it."),
-  isOffer: true,
-});
+export const refuseKind = (target: NamedTarget): Refusal =>
+  asOffer(
+    refuse("wrong-kind", `That does not work on ${formatTarget(target)}.`, "If you mean something else, name it."),
+  );
 
 /** `note` says how the line was read. */
 export async function replyToAttempts(speaker: Speaker, attempts: readonly Attempt[], note: string): Promise<Reply> {
@@ -60,14 +60,15 @@ export async function replyToAttempts(speaker: Speaker, attempts: readonly Attem
   if (other === undefined && outcome.why.code === unconfirmedCode && all[0]?.action.kind === "read")
     return replyToGuess({ verbs, input, code: unconfirmedCode, run }, { commands: [first], isSure: true, note: hint });
   const isWorded = other === undefined && commands.every((command) => outcome.why.message.includes(command));
-  return refusal({
-    kind: "refusal",
-    code: unconfirmedCode,
-    message: isWorded ? outcome.why.message : `Did you mean ${orCommands(commands)}?`,
-    hint,
-    choices: toChoices(commands),
-    isOffer: true,
-  });
+  return refusal(
+    asOffer({
+      kind: "refusal",
+      code: unconfirmedCode,
+      message: isWorded ? outcome.why.message : `Did you mean ${orCommands(commands)}?`,
+      hint,
+      choices: toChoices(commands),
+    }),
+  );
 }
 
 interface Outcome {
@@ -76,7 +77,7 @@ interface Outcome {
 }
 
 function findCommands(why: Refusal, verbs: Verbs, target: NamedTarget | undefined): Outcome {
-  const offered = why.isOffer || why.code === "ambiguous-target" ? (why.choices ?? []) : [];
+  const offered = isOffer(why) || why.code === "ambiguous-target" ? (why.choices ?? []) : [];
   const commands = offered.flatMap(({ command }) => {
     const parsed = parse(command, verbs);
     return isRefusal(parsed) ? [] : ((target === undefined ? parsed : aboutTarget(parsed, target)) ?? []);

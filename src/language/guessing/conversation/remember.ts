@@ -6,7 +6,7 @@ import type { Message } from "../../../core/messages/message.ts";
 import type { CommandInput, Reply } from "../../../core/ports/surface.ts";
 import type { ConversationLine, SpelledTarget } from "../../../core/records/conversation.ts";
 import type { NamedObject } from "../../../core/records/diagnosed-cause.ts";
-import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { isOffer, isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import type { ResolvedCommand } from "../../../dispatch/handling.ts";
@@ -76,8 +76,8 @@ function scheduled({ verbs }: Deps, parsed: Parsed): Parsed {
 }
 
 function meantCommands({ verbs }: Deps, typed: Parsed | Refusal | null, reply: Reply): readonly Parsed[] {
-  const isOffer = reply.kind === "refusal" && (reply.refusal.isOffer || reply.refusal.code === "ambiguous-target");
-  const offered = isOffer ? (reply.refusal.choices ?? []).map(({ command }) => command) : [];
+  const hasOffers = reply.kind === "refusal" && (isOffer(reply.refusal) || reply.refusal.code === "ambiguous-target");
+  const offered = hasOffers ? (reply.refusal.choices ?? []).map(({ command }) => command) : [];
   const texts = reply.kind === "message" && reply.ran !== undefined ? [escapedText(reply.ran)] : offered;
   const all = texts.length > 0 ? texts.map((text) => parse(text, verbs)) : [typed];
   return all.flatMap((parsed) => (parsed === null || isRefusal(parsed) ? [] : parsed));

@@ -1,7 +1,7 @@
 // Replies to a line that could not be taken as typed, if its names and filler words can be understood.
 
 import type { CommandInput, Reply } from "../../../core/ports/surface.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isOffer, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { RefusalCode } from "../../../core/refusal-codes.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
@@ -61,7 +61,7 @@ export async function replyByNames(commandDeps: CommandDeps, failed: FailedLine)
   if (reading === null) return null;
   // The first refusal is more helpful, unless it called a known name unknown.
   if (isRefusal(reading))
-    return reading.isOffer || ["no-such-verb", "no-such-target"].includes(code) ? failed.refused(reading) : null;
+    return isOffer(reading) || ["no-such-verb", "no-such-target"].includes(code) ? failed.refused(reading) : null;
   const [command, fallback] = reading.commands;
   if (!isRefusal(parsed) && command === wholeText(parsed)) return null;
   const text = escapedText(command);

@@ -1,6 +1,6 @@
 // Reads a line that was written for a shell, and leaves one command of kubectl, helm, flux or argocd.
 
-import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { asOffer, type Refusal, refuse } from "../../../core/refusal.ts";
 import { leftOutNote, toChoices } from "../reply.ts";
 import { checkNoBlanks, withTime } from "./blanks.ts";
 import {
@@ -76,5 +76,5 @@ function offerEach(parts: readonly string[], around: readonly string[]): Refusal
     return refuse("too-many-words", message, "Send each by itself.");
   const note = leftOutNote([...around, ...parts.filter((part) => !commands.includes(part))].map(asTyped));
   const hint = `Press them in order, each after the one before has ended. ${note}`.trim();
-  return { ...refuse("too-many-words", message, hint, choices), isOffer: true };
+  return asOffer(refuse("too-many-words", message, hint, choices));
 }

@@ -1,7 +1,7 @@
 // Makes the commands of a guess exact: totals for relative values, revisions for versions, claims for a workload's disk.
 // The result rests on what the cluster has at this moment, so it is only ever offered.
 
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { asOffer, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
 import { checkEverAllowed } from "../../../dispatch/decide/ever-allowed.ts";
 import { observeRead } from "../../../dispatch/lookups/observe-read.ts";
@@ -36,7 +36,7 @@ export async function workOut(asker: Asker, reading: Reading): Promise<Reading |
   const note = [...new Set(notes)].filter(Boolean).join("\n");
   const [refusal] = results.filter(isRefusal);
   const isSure = reading.isSure && exact.length === 1;
-  return toReading(exact, { note, isSure }) ?? (refusal === undefined ? reading : { ...refusal, isOffer: true });
+  return toReading(exact, { note, isSure }) ?? (refusal === undefined ? reading : asOffer(refusal));
 }
 
 async function withClaims(asker: Asker, parsed: Parsed): Promise<readonly Parsed[]> {

@@ -1,6 +1,6 @@
 // Reads `kubectl exec` as the bot's own verb, and says when a line asks for a terminal.
 
-import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { asOffer, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import { commandText } from "../../../dispatch/resolve/command-text.ts";
 import type { Parsed } from "../../../dispatch/resolve/parsed.ts";
@@ -48,5 +48,5 @@ export function refuseTerminal({ action, typed: { target = "TARGET" }, ...place 
     `Type the whole command: \`/ops ${start} -- COMMAND\`. To use kubectl yourself, request temporary access with \`/ops grant\`.`,
     [{ label: "help grant", command: "help grant" }],
   );
-  return { ...refusal, isOffer: true };
+  return asOffer(refusal);
 }

@@ -1,6 +1,6 @@
 // Answers a line of `kubectl exec` with `> FILE` or `< FILE`. That file is on the person's machine, and not in the pod.
 
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { asOffer, isOffer, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
 import { commandText } from "../../../dispatch/resolve/command-text.ts";
 import type { Parsed } from "../../../dispatch/resolve/parsed.ts";
@@ -21,7 +21,7 @@ export function checkNoLocalFile(
   if (found === undefined) return null;
   const isInput = found[2] !== undefined;
   const parsed = parseLine({ ...line, tail: text.slice(0, found.index) });
-  if (isRefusal(parsed) && parsed.isOffer === undefined) return parsed;
+  if (isRefusal(parsed) && !isOffer(parsed)) return parsed;
   // Words after the file's name would be lost.
   const isLast = /^\s*\S+$/.test(text.slice(found.index + found[0].length).replaceAll(/"[^"]*"|\$\([^()]*\)/g, "_"));
   const offers =
@@ -35,7 +35,7 @@ export function checkNoLocalFile(
     `${advice} To use kubectl yourself, request temporary access with \`/ops grant\`.`,
     [...offers, { label: "help grant", command: "help grant" }],
   );
-  return { ...refusal, isOffer: true };
+  return asOffer(refusal);
 }
 
 const withScript = (parsed: Parsed) =>

@@ -1,6 +1,6 @@
 // Parses a line with text after `--`. If that text has several meanings, it offers each and requests none.
 
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { asOffer, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import {
   checkCharacters,
@@ -140,5 +140,5 @@ function askWhich(meanings: readonly Meaning[]): Refusal {
   const inForm = "Not every reading fits a button. Leave out the dashes and the text: a form opens for it.";
   const hint = [...lines, ...(choices.length < offers.length ? [inForm] : [])].join("\n") || "Choose a reading.";
   const message = `Nothing was requested yet. ${[...doubts].join(" ")} What did you mean?`;
-  return { ...refuse("bad-value", message, hint, choices), isOffer: true };
+  return asOffer(refuse("bad-value", message, hint, choices));
 }

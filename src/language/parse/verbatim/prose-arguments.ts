@@ -1,6 +1,6 @@
 // Finds words for the reader at the end of a command that gets a script.
 
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { asOffer, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
 import { commandText } from "../../../dispatch/resolve/command-text.ts";
 import type { Parsed } from "../../../dispatch/resolve/parsed.ts";
@@ -27,5 +27,5 @@ export function checkNoProseArguments(parsed: Parsed | Refusal): Refusal | null 
   });
   const message = `Nothing was requested yet. “${whole.slice(start.length + 1)}” would be passed to the program. What did you mean?`;
   const choices = [choice("Without these words", start), choice("As arguments", whole)];
-  return { ...refuse("bad-value", message, "Write a file's name as ./NAME.", choices), isOffer: true };
+  return asOffer(refuse("bad-value", message, "Write a file's name as ./NAME.", choices));
 }

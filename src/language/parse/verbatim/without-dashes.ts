@@ -1,6 +1,6 @@
 // Answers a line whose command lacks the dashes before it, such as `exec cart ls -l`. That is a guess, so it gets no button.
 
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { detailOf, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { isShellAlone } from "../../../core/verbs/script.ts";
 import { commandText, keyValuesParam } from "../../../dispatch/resolve/command-text.ts";
 import { isBuiltInKind } from "../../../dispatch/resolve/kind-names.ts";
@@ -61,7 +61,7 @@ function mayLackDashes(parsed: Parsed | Refusal): boolean {
     return isShellAlone(parsed.typed.name ?? "") || /^[^=]+(?: |$)/.test(parsed.typed.values?.split(" ")[0] ?? "");
   // The words after the name are no KEY=VALUE.
   if (parsed.code === "bad-argument") return parsed.cause === "not-key-value";
-  const hasTypo = typeof parsed.wrongFlag?.meant === "string";
+  const hasTypo = typeof detailOf(parsed, "wrong-flag")?.meant === "string";
   return !hasTypo && ["unknown-flag", "too-many-words", "bad-value", "unclosed-quote"].includes(parsed.code);
 }
 

@@ -1,7 +1,7 @@
 // Tests which apps of a hub a commit can reach, and what becomes of a change while the hub is down.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isRefusal } from "../../../../src/core/refusal.ts";
+import { hasDetail, isRefusal } from "../../../../src/core/refusal.ts";
 import { readAppsOnBranch } from "../../../../src/features/git/plan/apps.ts";
 import { findApp } from "../../../../src/features/git/plan/find-app.ts";
 import { findHubApps, previewChanges } from "../../../../src/features/git/plan/preview.ts";
@@ -70,7 +70,7 @@ test("while the hub is down a typed change or a rollback step is direct, and wha
     const edits = { object: refOf(deployment(2)), fields: [] };
     const input = { edits, direct: { draft }, commandContext, clusters: clusters({ unreadable: "Application" }) };
     const found = await findApp(deps, input);
-    return isRefusal(found) ? (found.isOfCommit ? "no commit" : "refused") : (found ?? "direct");
+    return isRefusal(found) ? (hasDetail(found, "of-commit") ? "no commit" : "refused") : (found ?? "direct");
   };
   assert.equal(await outcome({}), "direct");
   assert.equal(await outcome({ isStep: true }, { restores: {} }), "direct");

@@ -131,7 +131,7 @@ test("without a commit, a rollback and a change that no app would undo are made 
 
 test("a rollback that must be a commit is refused when it can't be one", async () => {
   const refusal = await refusalFor({ ...rollback, commandContext: { owner: "git" } });
-  assert.deepEqual(refusal, { ...hostDown, isOfCommit: true });
+  assert.deepEqual(refusal, { ...hostDown, details: [{ kind: "of-commit" }] });
 });
 
 test("a refused commit offers to suspend an app that syncs by itself", async () => {

@@ -1,8 +1,10 @@
 // Tests how text that is not PostgreSQL's SQL, or is too large, is refused.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { refusalText } from "../../../../src/cli/output.ts";
 import { refusalMessage } from "../../../../src/core/messages/refusal-message.ts";
+import { detailOf } from "../../../../src/core/refusal.ts";
 import { maxStatements, maxTextLength } from "../../../../src/integrations/postgres/statements/limits.ts";
 import { assertRows, refusal, statement, statements } from "./read.ts";
 
@@ -22,8 +24,9 @@ test("a syntax error is shown at its place", () =>
       ],
     ],
     async (text) => {
-      const { message, excerpt = "" } = await refusal(text);
-      return [message.replace("Syntax error at ", ""), ...excerpt.split("\n")];
+      const refused = await refusal(text);
+      const excerpt = detailOf(refused, "excerpt")?.text ?? "";
+      return [refused.message.replace("Syntax error at ", ""), ...excerpt.split("\n")];
     },
   ));
 

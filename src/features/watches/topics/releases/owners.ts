@@ -2,7 +2,7 @@
 import type { Locator } from "../../../../core/kube/kube.ts";
 import type { RevisionHead } from "../../../../core/ports/helm.ts";
 import { isPending, releaseSecretName } from "../../../../core/records/helm.ts";
-import { isRefusal } from "../../../../core/refusal.ts";
+import { hasDetail, isRefusal } from "../../../../core/refusal.ts";
 import { type Claim, claimedHelmRelease, ownerClaims } from "../../../../kubernetes/gitops/claimed-owners.ts";
 import { provenOwner } from "../../../../kubernetes/live/owners.ts";
 import { appKindOfManager, isHelmManager } from "../../../../kubernetes/manager-names.ts";
@@ -29,7 +29,8 @@ export async function findApp(changeCheck: ChangeReader, claim: Claim, owned: Lo
   const { namespace, name } = app ?? claim;
   const subject = { kind: appKindNames[claim.kind], namespace: namespace ?? "argocd", name };
   // If the hub did not answer, the app is not missing from this cluster: it is just not known.
-  const hub = isRefusal(proven) && proven.isOfHub ? changeCheck.cluster.info.argoCd?.[0]?.hub : app?.cluster;
+  const hub =
+    isRefusal(proven) && hasDetail(proven, "of-hub") ? changeCheck.cluster.info.argoCd?.[0]?.hub : app?.cluster;
   return hub === undefined || hub === owned.cluster ? subject : { ...subject, hub };
 }
 

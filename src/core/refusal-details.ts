@@ -1,0 +1,101 @@
+// Defines the facts that only some refusals have. Code reads them. They are never stored, logged or given to a plugin.
+
+import type { Edits } from "./records/edit.ts";
+
+/**
+ * A refusal has at most one of each kind. It gathers several on its way up: a cluster names a missing right, `apply` adds
+ * the document, and the form adds the field.
+ */
+export type RefusalDetail = TypedTextDetail | DocumentDetail | ServerDetail | RouteDetail | ReplyDetail;
+
+/** A mistake in a typed command. */
+type TypedTextDetail =
+  | ({ readonly kind: "wrong-value" } & WrongValue)
+  | ({ readonly kind: "wrong-flag" } & WrongFlag)
+  | { readonly kind: "fixes"; readonly fixes: readonly Fix[] }
+  /** For `too-many-words`: the words that the hint offers to take as the reason. */
+  | { readonly kind: "offered-reason"; readonly words: string; readonly usage: string }
+  /** A line for a fixed-width font, such as the typed one with a caret under the mistake. */
+  | { readonly kind: "excerpt"; readonly text: string }
+  /** The text is a step of a runbook, which the person can't retype. */
+  | { readonly kind: "runbook-step" };
+
+/** A mistake in a manifest. */
+type DocumentDetail =
+  /** The first document that it is about: "Document 2 (line 14)". */
+  | { readonly kind: "document"; readonly name: string }
+  /** `line` counts from 1. `valuePath` is absent if a key is wrong, and not a value. */
+  | { readonly kind: "position"; readonly line: number; readonly valuePath?: readonly (string | number)[] };
+
+/** What a server answered. */
+type ServerDetail =
+  /** For `cluster-forbids`: RBAC lacks a right, and the hint does not say how to print it. Only the server names `group`. */
+  | { readonly kind: "missing-right"; readonly resource?: string; readonly group?: string }
+  /** A cluster answered with 401, 429 or a fault of its own. */
+  | { readonly kind: "http-status"; readonly status: number }
+  | { readonly kind: "retry-after"; readonly waitMs: number }
+  /** For `field-conflict`. */
+  | { readonly kind: "field-conflicts"; readonly conflicts: readonly FieldConflict[] }
+  /** For `cluster-rejects`. The message says it too. */
+  | { readonly kind: "field-faults"; readonly faults: readonly FieldFault[] }
+  /** For `not-a-member`. An account that does not exist counts as deactivated: no message reaches either. */
+  | { readonly kind: "account"; readonly state: "deactivated" | "bot" };
+
+/** What the planner needs to find another way to an object's owner. */
+type RouteDetail =
+  /** Only the commit is refused. The change may still be made in another way. */
+  | { readonly kind: "of-commit" }
+  /** It comes from the cluster that holds the object's app. The object's own cluster may be fine. */
+  | { readonly kind: "of-hub" }
+  /** The cluster needs no change, but the object's owner may still lack these edits. */
+  | { readonly kind: "edits"; readonly edits: Edits };
+
+/** How the refusal is put to the person. */
+type ReplyDetail =
+  /** Nothing is wrong: the text was not exact, and `choices` are the commands that it may stand for, if any. */
+  | { readonly kind: "offer" }
+  /** For a submitted form: field → the error to show under it. */
+  | { readonly kind: "form"; readonly errors: Readonly<Record<string, string>> }
+  /** The hint says to sign in again. */
+  | { readonly kind: "sign-in-again" };
+
+export interface WrongValue {
+  /**
+   * The typed argument, or the part of it, that is refused. It only picks what to correct in a command or a form.
+   * It may be secret, so it is never shown.
+   */
+  readonly value?: string | undefined;
+  /** What may have been meant. */
+  readonly guesses?: readonly string[];
+  /** Stands for the value in a corrected command, if it is only a part of an argument. The default is NAME. */
+  readonly placeholder?: string | undefined;
+}
+
+export interface WrongFlag {
+  readonly verb: string;
+  readonly typed: string;
+  /** "" if it should be left out. null if no correction is known. */
+  readonly meant: string | null;
+}
+
+/** A way to fix the typed command, for code that lacks its text: parameter → new value, or null to leave it out. */
+export type Fix = Readonly<Record<string, string | null>>;
+
+/** `says` completes "spec.replicas …". */
+export interface FieldFault {
+  readonly field: string;
+  readonly says: string;
+  /** `says` quotes no value for these. */
+  readonly kind?: "immutable" | "required";
+}
+
+export interface FieldConflict {
+  /** As the API server writes it, e.g. `.spec.replicas`. */
+  readonly field: string;
+  /** e.g. `"kubectl" using apps/v1`. */
+  readonly owner: string;
+  /** The full name of the object. */
+  readonly object?: string;
+  /** The field's current and wanted values, as text. Absent if they may be secret. */
+  readonly values?: { readonly there: string; readonly wanted: string };
+}
