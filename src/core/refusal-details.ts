@@ -14,7 +14,7 @@ type TypedTextDetail =
   | ({ readonly kind: "wrong-flag" } & WrongFlag)
   | { readonly kind: "fixes"; readonly fixes: readonly Fix[] }
   /** For `too-many-words`: the words that the hint offers to take as the reason. */
-  | { readonly kind: "offered-reason"; readonly words: string; readonly usage: string }
+  | { readonly kind: "offered-reason"; readonly words: string }
   /** A line for a fixed-width font, such as the typed one with a caret under the mistake. */
   | { readonly kind: "excerpt"; readonly text: string }
   /** The text is a step of a runbook, which the person can't retype. */
@@ -38,6 +38,8 @@ type ServerDetail =
   | { readonly kind: "field-conflicts"; readonly conflicts: readonly FieldConflict[] }
   /** For `cluster-rejects`. The message says it too. */
   | { readonly kind: "field-faults"; readonly faults: readonly FieldFault[] }
+  /** A log store lacks a field that the bot needs: "no field that says a line's pod". */
+  | { readonly kind: "lacking-field"; readonly lacks: string }
   /** For `not-a-member`. An account that does not exist counts as deactivated: no message reaches either. */
   | { readonly kind: "account"; readonly state: "deactivated" | "bot" };
 
@@ -56,6 +58,10 @@ type ReplyDetail =
   | { readonly kind: "offer" }
   /** For a submitted form: field → the error to show under it. */
   | { readonly kind: "form"; readonly errors: Readonly<Record<string, string>> }
+  /** The message is "SUBJECT PREDICATE.", for a caller that names the subject in another way. */
+  | { readonly kind: "statement"; readonly subject: string; readonly predicate: string }
+  /** The message ends with the advice to request a grant. This is the rest, for a caller that fills in the grant. */
+  | { readonly kind: "bare-message"; readonly message: string }
   /** The hint says to sign in again. */
   | { readonly kind: "sign-in-again" };
 

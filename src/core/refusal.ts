@@ -1,19 +1,23 @@
 // Defines `Refusal`, the value for an expected "no" to a person. Faults are thrown instead.
 
 import { channel } from "node:diagnostics_channel";
+import { formatHint, type Hint, type HintPart, toParts } from "./hint.ts";
 import type { RefusalCode } from "./refusal-codes.ts";
 import type { Fix, RefusalDetail, WrongValue } from "./refusal-details.ts";
 
 /**
  * `message` says what is wrong, and names the value. `hint` says what to type or do next, and lists the valid choices.
- * Both are plain text, and renderers escape untrusted words in them. Write a command in backticks with `/ops ` before
- * it. The surface replaces that with the real slash command (`command-text.ts`).
+ * A hint may have parts (`hint.ts`). Both are plain text, and renderers escape untrusted words in them.
+ * Write a command in backticks with `/ops ` before it. The surface replaces that with the real slash command (`command-text.ts`).
  */
 export interface Refusal {
   readonly kind: "refusal";
   readonly code: RefusalCode;
   readonly message: string;
-  readonly hint: string;
+  /** Set it with `refuse` or `withHint`. Code that needs a part of it calls `hintOf`. */
+  readonly hint: PrintedHint;
+  /** What `hint` was printed from. Absent if that was a plain string. */
+  readonly hintParts?: readonly HintPart[];
   readonly cause?: RefusalCause | undefined;
   /** The same command may work later. */
   readonly isRetryable?: boolean | undefined;
@@ -25,6 +29,11 @@ export interface Refusal {
   readonly details?: readonly RefusalDetail[];
 }
 
+declare const isPrinted: unique symbol;
+
+/** No other string has this type, so `{ ...refusal, hint }` does not compile. It would keep the parts of the old hint. */
+type PrintedHint = string & { readonly [isPrinted]: true };
+
 /** Tells refusals of one code apart, so that no caller reads their sentences. Unlike codes, causes are not published. */
 export type RefusalCause =
   /** A caller may ask again for fewer items. */
@@ -35,6 +44,7 @@ export type RefusalCause =
   | "groups-expired"
   | "kustomize-failed"
   | "login-lacks-right"
+  | "log-removed"
   | "manual-freeze"
   | "no-answer"
   | "no-answer-from-token-endpoint"
@@ -49,6 +59,7 @@ export type RefusalCause =
   /** The system's credential is one of the bot's own secrets. */
   | "own-secret"
   | "redirect"
+  | "slow-listing"
   /** Something answers at the address, but not as the system does. */
   | "wrong-api";
 
@@ -58,8 +69,14 @@ export interface Choice {
   readonly command: string;
 }
 
-export function refuse(code: RefusalCode, message: string, hint: string, choices?: readonly Choice[]): Refusal {
-  const refusal: Refusal = { kind: "refusal", code, message, hint, ...(choices === undefined ? {} : { choices }) };
+export function refuse(code: RefusalCode, message: string, hint: Hint, choices?: readonly Choice[]): Refusal {
+  const refusal: Refusal = {
+    kind: "refusal",
+    code,
+    message,
+    ...hintFields(hint),
+    ...(choices === undefined ? {} : { choices }),
+  };
   if (refusalChannel.hasSubscribers) refusalChannel.publish(refusal);
   return refusal;
 }
@@ -69,6 +86,21 @@ const refusalChannel = channel("countersign:refusal");
 
 export function isRefusal(value: unknown): value is Refusal {
   return typeof value === "object" && value !== null && (value as { kind?: unknown }).kind === "refusal";
+}
+
+export function hintFields(hint: Hint): Pick<Refusal, "hint" | "hintParts"> {
+  const text = formatHint(hint) as PrintedHint;
+  return typeof hint === "string" ? { hint: text } : { hint: text, hintParts: toParts(hint) };
+}
+
+/** Replaces the hint. To add to it, pass `[hintOf(refusal), more]`. */
+export function withHint(hint: Hint, { hintParts: _, ...refusal }: Refusal): Refusal {
+  return { ...refusal, ...hintFields(hint) };
+}
+
+/** The parts always print as `refusal.hint`: if the text was taken over from another refusal, it is plain advice. */
+export function hintOf({ hint, hintParts }: Refusal): readonly HintPart[] {
+  return hintParts !== undefined && formatHint(hintParts) === hint ? hintParts : toParts(hint);
 }
 
 export const withCause = (cause: RefusalCause, refusal: Refusal): Refusal => ({ ...refusal, cause });
@@ -108,7 +140,7 @@ export const withWrongValue = (value: string | undefined, refusal: Refusal): Ref
   withCorrection({ value }, refusal);
 
 /** Refuses a typed value as a `bad-argument`. A parameter's `read` needs this only to name a part of its text. */
-export function refuseValue(value: string | undefined, message: string, hint: string): Refusal {
+export function refuseValue(value: string | undefined, message: string, hint: Hint): Refusal {
   return withWrongValue(value, refuse("bad-argument", message, hint));
 }
 
@@ -119,7 +151,12 @@ export function withFixes(fixes: readonly Fix[], refusal: Refusal): Refusal {
 
 export const fixesOf = (refusal: Refusal): readonly Fix[] | undefined => detailOf(refusal, "fixes")?.fixes;
 
+/** Refuses with the message "SUBJECT PREDICATE.", and keeps both for a caller that names the subject in another way. */
+export function refuseStating(code: RefusalCode, [subject, predicate]: readonly [string, string], hint: Hint): Refusal {
+  return withDetail({ kind: "statement", subject, predicate }, refuse(code, `${subject} ${predicate}.`, hint));
+}
+
 /** Refuses for a right that RBAC lacks. Dispatch adds to the hint how to print the rights. */
-export function refuseForbidden(message: string, hint: string): Refusal {
+export function refuseForbidden(message: string, hint: Hint): Refusal {
   return withDetail({ kind: "missing-right" }, refuse("cluster-forbids", message, hint));
 }

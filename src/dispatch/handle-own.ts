@@ -1,6 +1,7 @@
 // Runs a verb about the bot's own requests, such as `cancel`: asks the policy, shows its form if it has one, and runs it once.
 
 import { decidePolicy } from "../approvals/policy/policy.ts";
+import { examplePart, retypePart } from "../core/hint.ts";
 import type { Reply } from "../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
 import type { OwnForm } from "../core/verbs/action.ts";
@@ -24,7 +25,7 @@ export async function runImmediate(commandDeps: CommandDeps, command: ResolvedCo
     return recordedRefusal(commandDeps, parsed, sender, refuseDeniedCommand(commandDeps, command, decision));
   if (action.typedOnly === true && input.origin.surface === "button") {
     const typed = commandText(action, invoked.invocation.args);
-    const pressed = refuse("forged-vote", "A button can't give anybody access.", `Type \`/ops ${typed}\``);
+    const pressed = refuse("forged-vote", "A button can't give anybody access.", retypePart(typed));
     return recordedRefusal(commandDeps, parsed, sender, pressed);
   }
   const form = await openOwnForm(command);
@@ -63,6 +64,6 @@ async function openOwnForm({
   return refuse(
     "not-confirmed",
     `${action.name} must be confirmed in its own form.`,
-    `Example: \`/ops ${action.examples[0]}\``,
+    examplePart(action.examples[0] ?? action.name),
   );
 }

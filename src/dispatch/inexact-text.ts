@@ -1,9 +1,10 @@
 // Decides whose text may be interpreted, shows how it was read, and removes the buttons of a misspelled change.
 
+import { commandsIn } from "../core/hint.ts";
 import { code, type Message } from "../core/messages/message.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
-import { asOffer, isOffer, isRefusal, type Refusal } from "../core/refusal.ts";
-import { escapedText, findCommands, orCommands } from "../core/verbs/command-text.ts";
+import { asOffer, hintFields, hintOf, isOffer, isRefusal, type Refusal, withHint } from "../core/refusal.ts";
+import { escapedText, orCommands } from "../core/verbs/command-text.ts";
 import { commandText } from "./resolve/command-text.ts";
 import type { Parsed } from "./resolve/parsed.ts";
 
@@ -21,7 +22,7 @@ export function offerIfGuess({ isGuess }: CommandInput, parsed: Parsed): Reply |
   const message = `Did you mean ${orCommands([command])}?`;
   return {
     kind: "refusal",
-    refusal: asOffer({ kind: "refusal", code: unconfirmedCode, message, hint: "", choices }),
+    refusal: asOffer({ kind: "refusal", code: unconfirmedCode, message, ...hintFields(""), choices }),
   };
 }
 
@@ -46,7 +47,7 @@ export function withoutGuessedChange(parsed: Parsed | Refusal, refusal: Refusal)
   if (!isBySpelling || isRefusal(parsed) || parsed.action.kind === "read") return refusal;
   const { choices = [], ...rest } = refusal;
   const commands = choices.slice(0, 2).map(({ command }) => command);
-  return commands.length === 0 || findCommands(rest.hint).length > 0
+  return commands.length === 0 || commandsIn(hintOf(rest)).length > 0
     ? rest
-    : { ...rest, hint: `Did you mean ${orCommands(commands)}?` };
+    : withHint(`Did you mean ${orCommands(commands)}?`, rest);
 }

@@ -1,5 +1,6 @@
+import { joinLines } from "../core/hint.ts";
 import type { CommandInput, Origin } from "../core/ports/surface.ts";
-import { isRefusal, type Refusal } from "../core/refusal.ts";
+import { hintOf, isRefusal, type Refusal, withHint } from "../core/refusal.ts";
 import { credentialKinds, credentialRefusal } from "../core/secrets/credentials.ts";
 import { secretValueRefusal } from "../core/secrets/secret-values.ts";
 import { redact } from "../core/secrets/secrets.ts";
@@ -61,7 +62,7 @@ export function withRotationHint(refusal: Refusal, { surface }: Origin): Refusal
     surface === "mention" || surface === "thread"
       ? "Your message is still in Slack: delete it, and rotate the credential."
       : "If it is a real credential, rotate it: it has passed through Slack.";
-  return { ...rest, hint: `${refusal.hint}\n${advice}` };
+  return withHint(joinLines([hintOf(refusal), advice]), rest);
 }
 
 /**

@@ -1,9 +1,10 @@
 // Asks what is meant if a reason may say when a command should start, or how long its change should last.
 
 import { isDeepStrictEqual } from "node:util";
+import { joinLines } from "../core/hint.ts";
 import type { Person } from "../core/person.ts";
 import type { CommandInput } from "../core/ports/surface.ts";
-import { asOffer, isRefusal, type Refusal, refuse } from "../core/refusal.ts";
+import { asOffer, hintOf, isRefusal, type Refusal, refuse, withHint } from "../core/refusal.ts";
 import { redact } from "../core/secrets/secrets.ts";
 import { escapedText } from "../core/verbs/command-text.ts";
 import { parseReason } from "../core/verbs/reason.ts";
@@ -125,8 +126,8 @@ function withReadings(
       : `${label}: \`/ops ${text}\``,
   );
   const choices = offers.flatMap(({ label, text }) => (text === null ? [] : { label, command: escapedText(text) }));
-  const hint = [refusal.hint, ...lines].join("\n").trim();
-  return asOffer({ ...refusal, hint, choices: [...(refusal.choices ?? []), ...choices] });
+  const hint = joinLines([hintOf(refusal), ...lines]);
+  return asOffer(withHint(hint, { ...refusal, choices: [...(refusal.choices ?? []), ...choices] }));
 }
 
 /** Null for a free command, which is never offered, and for text that would not come back as the same command. */

@@ -51,7 +51,8 @@ test("a rule that only a sign-in is missing for is named; anything else names it
   const rule = makeRule("signed-in", { assurance: "linked" }, { kind: "allow" });
   const decision = decidePolicy(makePolicy([rule]), question("get", "read"));
   assert.ok(decision.kind === "deny");
-  assert.deepEqual(refuseDenied(decision, { verb: "get", about: "A plan" }), {
+  const { hintParts: _, ...refusal } = refuseDenied(decision, { verb: "get", about: "A plan" });
+  assert.deepEqual(refusal, {
     kind: "refusal",
     code: "not-linked",
     message: "A plan: “get” is only for people who are signed in.",

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { People } from "../../src/core/ports/people.ts";
 import { type Refusal, refuse, withCause } from "../../src/core/refusal.ts";
+import { refuseDenied } from "../../src/dispatch/decide/denied.ts";
 import { withSignInHint } from "../../src/dispatch/decide/sign-in-first.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
 import { toRefusal } from "../../src/integrations/kubernetes/refusals.ts";
@@ -22,7 +23,10 @@ const forbidden = (message: string): Refusal =>
 const noPods = forbidden('pods is forbidden: User "guest" cannot list resource "pods"');
 const noName = forbidden('users "guest" is forbidden: User "countersign" cannot impersonate resource "users"');
 
-const unknown = refuse("not-linked", "You are not signed in.", "To sign in, type `/ops login`");
+const unknown = withCause(
+  "not-signed-in",
+  refuse("not-linked", "You are not signed in.", "To sign in, type `/ops login`"),
+);
 
 test("where people sign in, what the cluster forbids them says first that they have not", async () => {
   const { message, hint } = await said({}, noPods);
@@ -31,17 +35,16 @@ test("where people sign in, what the cluster forbids them says first that they h
 });
 
 test("a refusal that says it already does not say it twice", async () => {
-  const noRule = refuse(
-    "not-linked",
-    "No rule allows it.",
-    "You are not signed in. Type `/ops login`, then try again.",
+  const noRule = refuseDenied(
+    { kind: "deny", code: "no-rule", rule: "", reason: "No rule allows it." },
+    { verb: "get", isUnlinked: true },
   );
-  const byRule = refuse("not-linked", "It needs a sign-in.", "Type `/ops login`, then try again. Rule: sure-people.");
-  const own = withCause("not-signed-in", {
-    ...unknown,
-    message: "You are not signed in, and a token needs a sign-in.",
-  });
-  for (const refusal of [unknown, noRule, byRule, own]) {
+  const byRule = refuseDenied(
+    { kind: "deny", code: "not-linked", rule: "sure-people", reason: "It needs a sign-in." },
+    { verb: "get" },
+  );
+  const own = { ...unknown, message: "You are not signed in, and a token needs a sign-in." };
+  for (const refusal of [unknown, noRule, byRule, own, await said({}, byRule)]) {
     const { message, hint, choices } = await said({}, refusal);
     assert.deepEqual(choices, [{ label: "Sign in", command: "login" }]);
     assert.deepEqual(`${message} ${hint}`.match(/not signed in|\/ops login/g), ["not signed in", "/ops login"]);

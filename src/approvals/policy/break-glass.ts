@@ -14,7 +14,7 @@ import { findRunbookChange, objectChanges, type Plan, settingChanges } from "../
 import type { Request } from "../../core/records/request.ts";
 import { sqlTraits, sqlVerb } from "../../core/records/sql.ts";
 import { findStatementChange } from "../../core/records/statement.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import { type Refusal, refuse, withHint } from "../../core/refusal.ts";
 import { affectedPlaces } from "./affected.ts";
 import { mayBeWorkload, sameApply, spellsOut } from "./like-apply.ts";
 import { matchQuestion } from "./match.ts";
@@ -74,7 +74,7 @@ function checkEditViaHelm(rule: BreakGlass, { typedAs, title }: Plan, question: 
     checkBreakGlassScope(rule, question, title) ??
     checkBreakGlassScope(rule, { ...question, typed: helmUpgradeVerb }, title);
   const hint = "Wait for its approvals, or request the patch: type the command with `--via cluster`.";
-  return typedRefusal ?? (upgradeRefusal && { ...upgradeRefusal, hint });
+  return typedRefusal ?? (upgradeRefusal && withHint(hint, upgradeRefusal));
 }
 
 /** The rule must cover each command that runs as a side effect, as if that were a request of its own. */

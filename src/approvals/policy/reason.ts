@@ -6,7 +6,7 @@ import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { Invocation } from "../../core/records/plan.ts";
 import { sqlVerb } from "../../core/records/sql.ts";
 import { statementVerb } from "../../core/records/statement.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import { type Refusal, refuse, withHint } from "../../core/refusal.ts";
 
 /** Longer reasons are refused: Slack's input blocks hold 3,000 characters. */
 const maxReasonLength = 3_000;
@@ -55,7 +55,7 @@ export function checkReasonToAsk(rule: ReasonRule, reason: string | null, { verb
   if (refusal?.code !== "reason-required" || verb === statementVerb) return refusal;
   const hasText = verb === execVerb ? "command" in args : verb === sqlVerb && "statement" in args;
   const where = hasText ? "before the dashes" : "at the end of the command";
-  return { ...refusal, hint: `Add one ${where}, for example: because ${exampleFor(rule)}` };
+  return withHint(`Add one ${where}, for example: because ${exampleFor(rule)}`, refusal);
 }
 
 function exampleFor(rule: ReasonRule): string {

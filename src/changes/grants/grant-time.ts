@@ -1,4 +1,5 @@
 // Validates the duration, credential and start time of a grant.
+import { retypePart } from "../../core/hint.ts";
 import type { Credential, RoleConfig } from "../../core/records/access.ts";
 import { minGrantMs, minTokenMs } from "../../core/records/access.ts";
 import { isRefusal, type Refusal, refuse, refuseValue, withFixes } from "../../core/refusal.ts";
@@ -20,20 +21,19 @@ export function checkGrantLength(role: RoleConfig, { credential, lengthMs, comma
     return refuse(
       "too-long",
       `${text} is too long: ${role.name} is limited to ${formatDuration(role.maxForMs)}.`,
-      `Type ${commandFor(role.maxForMs)}`,
+      retypePart(commandFor(role.maxForMs)),
     );
   if (credential === "token" && lengthMs < minTokenMs)
     return refuse(
       "too-short",
       `${text} is too short: the API server makes no token for less than ${formatDuration(minTokenMs)}.`,
-      `Type ${commandFor(minTokenMs)}. You can end the access early.`,
+      [retypePart(commandFor(minTokenMs)), "You can end the access early."],
     );
   if (lengthMs >= minGrantMs) return null;
-  return refuse(
-    "too-short",
-    `${text} is too short: access lasts at least ${formatDuration(minGrantMs)}.`,
-    `Type ${commandFor(minGrantMs)}. You can end the access early.`,
-  );
+  return refuse("too-short", `${text} is too short: access lasts at least ${formatDuration(minGrantMs)}.`, [
+    retypePart(commandFor(minGrantMs)),
+    "You can end the access early.",
+  ]);
 }
 
 export function chooseCredential(role: RoleConfig, requested: string | undefined): Credential | Refusal {

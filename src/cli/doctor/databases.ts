@@ -2,7 +2,9 @@
 
 import type { Config } from "../../core/config/config.ts";
 import { type LoginKind, loginKinds } from "../../core/config/databases.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { formatHint } from "../../core/hint.ts";
+import { hintOf, isRefusal, type Refusal } from "../../core/refusal.ts";
+import { capitalize } from "../../core/text/capitalize.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { postgres } from "../../integrations/postgres/index.ts";
 import type { Connector } from "../../integrations/postgres/port.ts";
@@ -57,7 +59,7 @@ async function checkLogin(connector: Connector, kind: LoginKind): Promise<readon
   const topic = `${kind} login of database ${connector.entry.name}`;
   try {
     const rights = await readRights(connector, kind);
-    if (isRefusal(rights)) return [fail(topic, rights.message, rights.hint.replace(/^Admin: (.)/, upperLetter))];
+    if (isRefusal(rights)) return [fail(topic, rights.message, formatForAdmin(rights))];
     if (rights.version < oldestVersion) return [fail(topic, "The server is older than PostgreSQL 14.", "Upgrade it.")];
     const login = { ...rights.grants, entry: connector.entry, kind };
     return [...judgeLogin(topic, kind, rights), ...judgeGrants(topic, login)];
@@ -66,4 +68,6 @@ async function checkLogin(connector: Connector, kind: LoginKind): Promise<readon
   }
 }
 
-const upperLetter = (_whole: string, letter: string): string => letter.toUpperCase();
+/** Whoever runs doctor is the admin, and needs no label. */
+const formatForAdmin = (refusal: Refusal): string =>
+  formatHint(hintOf(refusal).map((part) => (part.kind === "for-admin" ? capitalize(part.text) : part)));

@@ -2,7 +2,7 @@
 import type { GroupConfig, Need } from "../../core/policy/policy.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Api } from "../../integrations/slack/clients.ts";
-import { isAboutSlowListing } from "../../integrations/slack/directory-rules.ts";
+
 import { toFailure } from "../../integrations/slack/failure.ts";
 import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 
@@ -30,7 +30,7 @@ async function checkGroup({ slack }: CheckContext, group: GroupConfig, isApprove
   if (slack === null || slack.open === null)
     return fail(topic, "Skipped: Slack rejected the bot's token.", "Fix the bot token first.");
   const members = await slack.open.directory([group]).members(group.name);
-  if (isRefusal(members) && isAboutSlowListing(members))
+  if (isRefusal(members) && members.cause === "slow-listing")
     return fail(topic, members.message, "The line about listings says what to do.");
   if (isRefusal(members))
     return fail(

@@ -1,5 +1,6 @@
 // `access review`: lists the items that wait for this reviewer, each with Keep and Revoke buttons.
 
+import { retypePart } from "../../core/hint.ts";
 import { code, message, type Piece, time } from "../../core/messages/message.ts";
 import { refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
@@ -24,7 +25,7 @@ export const listAccessReview = defineRead({
       ? refuse(
           "bad-argument",
           "Only reviewers see this list, so it can't be shown to a channel.",
-          "Type `/ops access review`",
+          retypePart("access review"),
         )
       : accessReviews.waitingFor(person),
   answer: ({ campaign, items }, { page = 1 }, context) => {

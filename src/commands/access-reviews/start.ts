@@ -1,6 +1,7 @@
 // `access review start`: asks a group to keep or revoke each grant and permanent binding in a scope.
 
 import { draft } from "../../changes/drafts/change.ts";
+import { examplePart } from "../../core/hint.ts";
 import { asGroupName } from "../../core/ids.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -21,7 +22,7 @@ import { gatherAccess } from "../../features/access-reviews/model/gather.ts";
 import { acrossParams, targetsAcross } from "../../kubernetes/live/across-clusters.ts";
 
 const example = "access review start platform -n shop for 7d --unanswered keep";
-const badArgument = (message: string): Refusal => refuse("bad-argument", message, `Example: \`/ops ${example}\``);
+const badArgument = (message: string): Refusal => refuse("bad-argument", message, examplePart(example));
 
 export const startAccessReview = defineChange({
   name: "access review start",

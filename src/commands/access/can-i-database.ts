@@ -1,5 +1,6 @@
 // Parses the arguments that `can-i` takes for `sql` and the `db` commands.
 
+import { examplePart } from "../../core/hint.ts";
 import { longSqlKinds, longSqlRisks } from "../../core/policy/risk.ts";
 import type { SimulatedCommand } from "../../core/ports/requests.ts";
 import { isDatabaseVerb, sqlKinds, sqlVerb } from "../../core/records/sql.ts";
@@ -22,7 +23,7 @@ export function canIDatabaseArgs(
   { database, sql, maxRows, name }: DatabaseArgs,
 ): Partial<Pick<SimulatedCommand, "args" | "sql">> | Refusal {
   const bad = (message: string) =>
-    refuse("bad-argument", message, "Example: `/ops can-i sql orders --sql write --max-rows 3`");
+    refuse("bad-argument", message, examplePart("can-i sql orders --sql write --max-rows 3"));
   if (verb !== sqlVerb && (sql ?? maxRows) !== undefined) return bad("Only sql takes --sql and --max-rows.");
   if (!isDatabaseVerb(verb)) return database === undefined ? {} : bad("Only sql and db take --database.");
   const args = { ...(database && { database }), ...(name && { query: name.toLowerCase() }) };

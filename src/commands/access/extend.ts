@@ -4,6 +4,7 @@
 import { draft, mergePatch } from "../../changes/drafts/change.ts";
 import { findAccessRole, readRoleRules } from "../../changes/grants/catalogue-role.ts";
 import { expiresAfter } from "../../changes/grants/grant-objects.ts";
+import { examplePart, retypePart } from "../../core/hint.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import { expandRules } from "../../core/kube/compare-rules.ts";
 import { fieldManager, fullName, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
@@ -101,7 +102,7 @@ export const extend = defineChange({
         `${grant.id} already lasts ${formatDuration(grant.lengthMs)}.`,
         "See it: `/ops grants`",
       );
-    if (args.for <= 0) return refuse("too-short", "0s adds no time.", `Example: \`/ops extend ${grant.id} for 30m\``);
+    if (args.for <= 0) return refuse("too-short", "0s adds no time.", examplePart(`extend ${grant.id} for 30m`));
     if (totalMs > role.maxForMs) return refuseTooLong(grant, role);
     if (grant.credential === "token" && args.for < minTokenMs) return refuseTooShort(grant, args.for);
     const access: PlannedAccess = {
@@ -185,7 +186,7 @@ function refuseTooShort({ id }: Grant, forMs: number): Refusal {
   return refuse(
     "too-short",
     `${formatDuration(forMs)} is too short: the API server makes no token for less than ${formatDuration(minTokenMs)}.`,
-    `Type \`/ops extend ${id} for ${formatDuration(minTokenMs)}\`. You can end it early: \`/ops revoke ${id}\``,
+    [retypePart(`extend ${id} for ${formatDuration(minTokenMs)}`), `You can end it early: \`/ops revoke ${id}\``],
   );
 }
 

@@ -5,6 +5,7 @@ import { draft } from "../../changes/drafts/change.ts";
 import { findAccessRole, readRoleRules } from "../../changes/grants/catalogue-role.ts";
 import { grantKinds } from "../../changes/grants/grant-objects.ts";
 import { checkGrantLength, chooseCredential, parseGrantStart } from "../../changes/grants/grant-time.ts";
+import { retypePart } from "../../core/hint.ts";
 import { type Person, toPersonRef } from "../../core/person.ts";
 import type { RoleConfig } from "../../core/records/access.ts";
 import type { Draft } from "../../core/records/plan.ts";
@@ -173,18 +174,18 @@ function grantPlace(role: RoleConfig, args: GrantArgs): { cluster: string; names
     return refuse(
       "missing-argument",
       `grant needs a place for ${role.name}.`,
-      `Type ${formatGrantCommand(role, args, role.scope === "namespace" ? "CLUSTER:NAMESPACE/" : "CLUSTER")}`,
+      retypePart(formatGrantCommand(role, args, role.scope === "namespace" ? "CLUSTER:NAMESPACE/" : "CLUSTER")),
     );
   return role.scope === "namespace"
     ? refuse(
         "wrong-kind",
         `${role.name} is granted in one namespace.`,
-        `Type ${formatGrantCommand(role, args, "CLUSTER:NAMESPACE/")}`,
+        retypePart(formatGrantCommand(role, args, "CLUSTER:NAMESPACE/")),
       )
     : refuse(
         "wrong-kind",
         `${role.name} is granted on a whole cluster.`,
-        `Type ${formatGrantCommand(role, args, "CLUSTER")}`,
+        retypePart(formatGrantCommand(role, args, "CLUSTER")),
       );
 }
 
@@ -195,7 +196,7 @@ function formatGrantCommand(role: RoleConfig, args: GrantArgs, place: string): s
   // Without --from, the access would begin at once.
   const from = args.from === undefined ? "" : ` --from ${args.from.replace(/^.* .*$/, '"$&"')}`;
   const run = args.run === undefined ? "" : ` --run "${spellRunFlag(args.run)}"`;
-  return `\`/ops grant ${person} ${role.name}${on} for ${formatDurationArg(args.for)}${from}${as}${run} because REASON\``;
+  return `grant ${person} ${role.name}${on} for ${formatDurationArg(args.for)}${from}${as}${run} because REASON`;
 }
 
 function placeText(target: Target): string {

@@ -1,5 +1,6 @@
 // `review`: records a person's verdict on a past use of break-glass.
 
+import { examplePart } from "../../core/hint.ts";
 import { code, message } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
@@ -42,6 +43,6 @@ function readVerdict(text: string): "ok" | "not-ok" | Refusal {
   return refuse(
     "bad-argument",
     `A review is ok or not-ok, not “${text}”.`,
-    "Example: `/ops review r-4k7m2qx ok because REASON`",
+    examplePart("review r-4k7m2qx ok because REASON"),
   );
 }

@@ -2,6 +2,7 @@
 // The plan's change is the first step, and the plan's `end` holds the others.
 
 import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
+import { examplePart } from "../../core/hint.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { canaryTerms, missingDataTimeoutMs } from "../../core/records/canary.ts";
 import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
@@ -28,7 +29,7 @@ import {
 import { checkNotControlled, routingChange } from "../traffic/routing/routing-change.ts";
 
 const badArgument = (message: string, example: string): Refusal =>
-  refuse("bad-argument", message, `Example: \`/ops canary ROUTE BACKEND ${example}\``);
+  refuse("bad-argument", message, examplePart(`canary ROUTE BACKEND ${example}`));
 
 function readSteps(text: string): readonly number[] | Refusal {
   const steps = text.split(",").map((part) => (/^[1-9]\d{0,2}$/.test(part) ? Number(part) : Number.NaN));

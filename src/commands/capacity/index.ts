@@ -1,5 +1,6 @@
 // `capacity`: shows the room on the nodes, whether the largest one could be lost, and what runs out when.
 
+import { retypePart } from "../../core/hint.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
@@ -11,7 +12,7 @@ import { clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 function findScope(clusters: Clusters, target: Target) {
   if (target.kind === "object") {
     const message = `capacity takes a cluster or a namespace, not ${fullName(target.object)}.`;
-    return refuse("wrong-kind", message, `Type \`/ops capacity ${target.object.cluster}:\``);
+    return refuse("wrong-kind", message, retypePart(`capacity ${target.object.cluster}:`));
   }
   const cluster = clusterFor(clusters, targetCluster(target) ?? undefined);
   if (isRefusal(cluster)) return cluster;

@@ -1,5 +1,6 @@
 // `checks`: runs a set of routine checks and answers with one digest.
 
+import { examplePart, retypePart } from "../../core/hint.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
@@ -42,7 +43,7 @@ export const checks = defineRead({
       return refuse(
         "wrong-kind",
         `checks takes a cluster or a namespace, not ${fullName(target.object)}.`,
-        `Type \`/ops checks ${set} ${cluster}:${namespace === null ? "" : `${namespace}/`}\``,
+        retypePart(`checks ${set} ${cluster}:${namespace === null ? "" : `${namespace}/`}`),
       );
     }
     const { person } = commandContext;
@@ -91,9 +92,5 @@ function readSet(text: string): string | Refusal {
 
 function readShown(text: string): FindingFilter | Refusal {
   if (text === "new" || text === "known") return text;
-  return refuse(
-    "bad-argument",
-    `--show takes new or known, not “${text}”.`,
-    "Example: `/ops checks daily --show known`",
-  );
+  return refuse("bad-argument", `--show takes new or known, not “${text}”.`, examplePart("checks daily --show known"));
 }

@@ -1,6 +1,7 @@
 // `set config`: sets and removes keys of a ConfigMap, and restarts the workloads that would not see them.
 
 import { formatObjectInProse } from "../../changes/drafts/change.ts";
+import { examplePart } from "../../core/hint.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
@@ -56,7 +57,7 @@ export const setConfig = defineChange({
       return refuse(
         "missing-argument",
         "set config needs KEY=VALUE, or KEY- to remove a key.",
-        `Example: \`/ops set config ${fullName(args.target)} LOG_LEVEL=debug\``,
+        examplePart(`set config ${fullName(args.target)} LOG_LEVEL=debug`),
       );
     return (await import("./config/observe.ts")).observeConfigMap(ports, args, context);
   },

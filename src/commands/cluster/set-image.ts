@@ -2,6 +2,7 @@
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { formatObjectInProse } from "../../changes/drafts/change.ts";
+import { retypePart } from "../../core/hint.ts";
 import { textAt } from "../../core/json/json.ts";
 import { containerEntries } from "../../core/kube/containers.ts";
 import { exactName, fullName, type KubeObject } from "../../core/kube/kube.ts";
@@ -9,7 +10,6 @@ import type { PastChange } from "../../core/ports/past-changes.ts";
 import { type Edit, itemName, podSpecPath } from "../../core/records/edit.ts";
 import { isRefusal, type Refusal, refuse, refuseValue, withCorrection, withFixes } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { orCommands } from "../../core/verbs/command-text.ts";
 import { rest, target } from "../../core/verbs/params.ts";
 import { valueAt } from "../../kubernetes/edits.ts";
 import { formatVersion } from "../../kubernetes/images.ts";
@@ -168,7 +168,7 @@ function parseImages(text: string, { containers, name: workload }: WorkloadConta
       return refuseValue(
         pair,
         `set image needs CONTAINER=IMAGE, not “${pair}”.`,
-        `Type \`/ops set image ${workload} ${container?.name ?? "CONTAINER"}=${example}\``,
+        retypePart(`set image ${workload} ${container?.name ?? "CONTAINER"}=${example}`),
       );
     }
     if (image.length > 512 || !imagePattern.test(image))
@@ -199,11 +199,7 @@ function parseImages(text: string, { containers, name: workload }: WorkloadConta
       const commands = [earlier.image, image].map((ref) =>
         ["set image", workload, ...others, `${name}=${ref}`].join(" "),
       );
-      return refuse(
-        "bad-argument",
-        `The container ${name} is given more than one image.`,
-        `Type ${orCommands(commands)}`,
-      );
+      return refuse("bad-argument", `The container ${name} is given more than one image.`, retypePart(...commands));
     }
     for (const entry of selected) targets.set(`${entry.list}/${entry.name}`, { ...entry, image });
   }

@@ -1,5 +1,6 @@
 // `top`: shows the current CPU and memory use of pods or nodes, from the metrics API.
 
+import { retypePart } from "../../core/hint.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { message, type Part } from "../../core/messages/message.ts";
 import { phoneTable } from "../../core/messages/phone-table.ts";
@@ -34,11 +35,7 @@ export const top = defineRead({
       const word = text.toLowerCase();
       if (["pods", "pod", "po"].includes(word)) return "pods";
       if (["nodes", "node", "no"].includes(word)) return "nodes";
-      return refuse(
-        "bad-argument",
-        `top shows pods or nodes, not “${text}”.`,
-        "Type `/ops top pods` or `/ops top nodes`",
-      );
+      return refuse("bad-argument", `top shows pods or nodes, not “${text}”.`, retypePart("top pods", "top nodes"));
     }),
     name: optionalWord({ usage: "NAME", summary: "one of them, or several: cart-0,cart-1" }),
     cluster: flag({ usage: "CLUSTER", summary: "which cluster" }),
@@ -58,7 +55,7 @@ export const top = defineRead({
     const cluster = clusterFor(clusters, args.cluster);
     if (isRefusal(cluster)) return cluster;
     if (args.containers && args.what === "nodes")
-      return refuse("bad-value", "--containers is only for pods.", "Type `/ops top pods --containers`");
+      return refuse("bad-value", "--containers is only for pods.", retypePart("top pods --containers"));
     const namespace = chooseNamespace(args);
     const all = await cluster.usage(args.what, namespace, toSelectors(args));
     if (isRefusal(all)) return all;
@@ -115,7 +112,7 @@ async function listNodes(cluster: Cluster): Promise<readonly KubeObject[]> {
 function readSortKey(text: string): "cpu" | "memory" | Refusal {
   const key = text.toLowerCase();
   if (key === "cpu" || key === "memory") return key;
-  return refuse("bad-value", `top sorts by cpu or memory, not by “${text}”.`, "Type `/ops top pods --sort-by memory`");
+  return refuse("bad-value", `top sorts by cpu or memory, not by “${text}”.`, retypePart("top pods --sort-by memory"));
 }
 
 /** Returns null for all namespaces, and for nodes. */

@@ -1,5 +1,6 @@
 // `who-can`: lists who may do something in a cluster, from the roles and bindings that the requester may read.
 
+import { examplePart } from "../../core/hint.ts";
 import type { Access } from "../../core/kube/access.ts";
 import type { Kind } from "../../core/kube/kube.ts";
 import { message, type Part } from "../../core/messages/message.ts";
@@ -114,9 +115,5 @@ function buildAccess(
 function parseResource(text: string): NamedResource | Refusal {
   const [kind = "", part, ...others] = text.split("/");
   if (kind !== "" && part !== "" && others.length === 0) return { kind, part };
-  return refuse(
-    "bad-argument",
-    `who-can takes KIND or KIND/NAME, not “${text}”.`,
-    "Example: `/ops who-can get secrets`",
-  );
+  return refuse("bad-argument", `who-can takes KIND or KIND/NAME, not “${text}”.`, examplePart("who-can get secrets"));
 }

@@ -4,7 +4,7 @@ import { withTimeout } from "../../core/async/timeout.ts";
 import { type NamespacedName, parseDatabaseUrl } from "../../core/config/databases.ts";
 import { type ConnectStep, type Database, listDatabases } from "../../core/ports/databases.ts";
 import type { Ports } from "../../core/ports/index.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { detailOf, isRefusal } from "../../core/refusal.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import type { DatabaseTrouble } from "../../diagnosis/facts.ts";
 
@@ -66,7 +66,7 @@ async function examineInTime(
   const { state, problems } = examined;
   if (state === null) return { databases: [], unread: [`Database ${name} answers, and has no monitoring login.`] };
   if (isRefusal(state)) {
-    const failure = unreachable(state.message.replace(`Database ${name}`, "it").replace(/\.$/, ""));
+    const failure = unreachable(`it ${detailOf(state, "statement")?.predicate ?? "does not answer"}`);
     return { databases: sharedSteps.includes(state.step) ? [failure] : [], unread: [state.message] };
   }
   const databases = problems.slice(0, 1).map(({ kind, level, title, forMs, clients = [] }): DatabaseTrouble => {

@@ -2,6 +2,7 @@
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { formatObjectInProse } from "../../changes/drafts/change.ts";
+import { retypePart } from "../../core/hint.ts";
 import { numberAt } from "../../core/json/json.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
 import { drillVerb } from "../../core/records/drill.ts";
@@ -84,7 +85,9 @@ export const startDrill = defineChange({
       return refuse(
         "over-limit",
         `A drill lasts from 1m to ${formatDuration(config.maxForMs)}, not ${formatDuration(afterMs)}.`,
-        `Type \`/ops drill start ${fault.name} ${name} for ${formatDurationArg(afterMs < minDurationMs ? minDurationMs : config.maxForMs)}\``,
+        retypePart(
+          `drill start ${fault.name} ${name} for ${formatDurationArg(afterMs < minDurationMs ? minDurationMs : config.maxForMs)}`,
+        ),
       );
     const before = numberAt(workload.scale, 0, "spec", "replicas");
     const chooseAnotherHint = "Choose another workload: `/ops status`";

@@ -1,5 +1,6 @@
 // Turns `exec TARGET NAME KEY=VALUE…` into the command that the configuration names, and asks for missing values.
 
+import { usagePart } from "../../core/hint.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import { fillCommand, formatWorkloadPattern, isForWorkload, type NamedCommand } from "../../core/named/command.ts";
 import { formatNamedUsage, readNamedValues } from "../../core/named/values.ts";
@@ -64,7 +65,7 @@ function formatChoices(all: readonly NamedCommand[], target: ObjectRef): string 
 }
 
 export function fillEntry(entry: NamedCommand, { target, values = [] }: NamedArgs): WantedCommand | Refusal {
-  const hint = `Usage: \`/ops exec ${fullName(target)} ${formatNamedUsage(entry)}\``;
+  const hint = usagePart(`exec ${fullName(target)} ${formatNamedUsage(entry)}`);
   const read = readNamedValues(entry, values, hint);
   const command = isRefusal(read) ? read : fillCommand(entry, read, hint);
   if (isRefusal(command)) return command;

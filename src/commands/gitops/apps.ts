@@ -1,5 +1,6 @@
 // `apps`: shows which Argo CD and Flux apps are in sync, and why the others are not.
 
+import { examplePart } from "../../core/hint.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import { destinationCluster } from "../../core/kube/argo-destination.ts";
 import { type AppRow, appResources, maxApps } from "../../core/kube/gitops-app.ts";
@@ -97,7 +98,7 @@ function checkFlags(args: { readonly target: Target } & Readonly<Record<string, 
   const isOneApp = target.kind === "object";
   if (kind ? isOneApp : name || selector || notReady) {
     const why = "--kind lists a cluster or a namespace. --name, --selector and --not-ready need it.";
-    return refuse("bad-value", why, "Example: `/ops apps --kind flux --not-ready`");
+    return refuse("bad-value", why, examplePart("apps --kind flux --not-ready"));
   }
   if ([objects, history || id].filter((given) => given).length <= (isOneApp ? 1 : 0)) return null;
   return refuse("bad-value", "Name one app, with either --objects or --history.", "List of apps: `/ops apps`");

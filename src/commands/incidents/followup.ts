@@ -1,5 +1,6 @@
 // `followup`: adds, completes, reassigns or postpones an incident follow-up, or creates its ticket.
 
+import { examplePart } from "../../core/hint.ts";
 import type { Message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import { type PersonRef, toPersonRef } from "../../core/person.ts";
@@ -120,7 +121,7 @@ const add = defineOwn({
   run: async (ports, args, commandContext) => {
     const text = args.what || args.text;
     if (text === "")
-      return refuse("missing-argument", "The follow-up has no text.", "Example: `/ops followup test the restore`");
+      return refuse("missing-argument", "The follow-up has no text.", examplePart("followup test the restore"));
     // A guessed command must not become a ticket.
     if (
       /^(list|help|--help|mine|open|(close|delete|remove|reassign|reopen) \d+|(\S+ )?inc-\d+\.\d+( \S+)?)$/i.test(

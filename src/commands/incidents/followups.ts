@@ -1,5 +1,6 @@
 // `followups`: lists your follow-ups, all open ones, or those of one incident.
 
+import { examplePart } from "../../core/hint.ts";
 import { bold, message, type Part, type Text } from "../../core/messages/message.ts";
 import { plainText } from "../../core/messages/plain-text.ts";
 import { readIncidentId } from "../../core/records/incident.ts";
@@ -15,7 +16,7 @@ function readFilter(text: string): string | Refusal {
   const word = text.toLowerCase().replace(/^all$/, "open");
   const which = word === "mine" || word === "open" ? word : readIncidentId(word);
   return isRefusal(which)
-    ? refuse("bad-argument", `“${text}” is not mine, open or an incident's id.`, "Example: `/ops followups open`")
+    ? refuse("bad-argument", `“${text}” is not mine, open or an incident's id.`, examplePart("followups open"))
     : which;
 }
 

@@ -1,5 +1,6 @@
 // `note` and `incident mark`: add a note or a Slack message to an incident's timeline.
 
+import { examplePart } from "../../core/hint.ts";
 import type { Incident } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { refuse } from "../../core/refusal.ts";
@@ -18,7 +19,7 @@ export const note = defineOwn({
   needs: ["incidents"],
   run: async ({ incidents }, { incident, text }, commandContext) =>
     text === ""
-      ? refuse("missing-argument", "The note has no text.", "Example: `/ops note the cache was flushed at 13:55`")
+      ? refuse("missing-argument", "The note has no text.", examplePart("note the cache was flushed at 13:55"))
       : confirmationReply(await incidents.note(incident, { text }, commandContext), addedText),
 });
 

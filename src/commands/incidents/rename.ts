@@ -1,5 +1,6 @@
 // `incident rename`: gives an incident another title. Its channel keeps its name.
 
+import { examplePart } from "../../core/hint.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { maxIncidentTitleLength } from "../../features/incidents/model/open.ts";
@@ -31,7 +32,7 @@ export const renameIncident = defineOwn({
   run: async ({ incidents }, args, commandContext) => {
     const title = args.title.replace(/^to (?:"(.*)"$)?/, "$1") || args.what;
     if (title.trim() === "")
-      return refuse("bad-argument", "The title is empty.", "Example: `/ops incident rename card payments time out`");
+      return refuse("bad-argument", "The title is empty.", examplePart("incident rename card payments time out"));
     return announcedReply(
       await incidents.act(args.incident, { kind: "rename", title }, commandContext),
       ({ id }) => `${id} is renamed: ${title}`,

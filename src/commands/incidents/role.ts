@@ -1,5 +1,6 @@
 // `incident role` and `incident join`: assign a role in an incident, and invite a person to its channel.
 
+import { examplePart } from "../../core/hint.ts";
 import { notice } from "../../core/messages/notice.ts";
 import { toPersonRef } from "../../core/person.ts";
 import type { IncidentRole } from "../../core/records/incident.ts";
@@ -18,11 +19,10 @@ function readRole(text: string): IncidentRole | Refusal {
     .replace(/^commander$/, "lead");
   return (
     incidentRoles.find((role) => role === word) ??
-    refuse(
-      "bad-argument",
-      `“${text}” is not a role.`,
-      "The roles are lead, communications and scribe. Example: `/ops incident role lead`",
-    )
+    refuse("bad-argument", `“${text}” is not a role.`, [
+      "The roles are lead, communications and scribe.",
+      examplePart("incident role lead"),
+    ])
   );
 }
 

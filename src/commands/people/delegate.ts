@@ -1,5 +1,6 @@
 // `delegate`: lets another person approve on behalf of your groups for a while, and do nothing else.
 
+import { retypePart } from "../../core/hint.ts";
 import { asGroupName, type GroupName } from "../../core/ids.ts";
 import { bold, code, message, person, time } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -85,7 +86,7 @@ function readTerms(text: string, to = "@PERSON"): Terms | Refusal {
     return refuse(
       "missing-argument",
       "delegate needs to know for how long.",
-      `Type \`/ops delegate ${to} ${[...before, "for", "2d", "because", reason || "REASON"].join(" ")}\``,
+      retypePart(`delegate ${to} ${[...before, "for", "2d", "because", reason || "REASON"].join(" ")}`),
     );
   const forMs = readDuration(duration);
   if (isRefusal(forMs)) return forMs;
@@ -93,7 +94,7 @@ function readTerms(text: string, to = "@PERSON"): Terms | Refusal {
     return refuse(
       "reason-required",
       "delegate needs a reason.",
-      `Type \`/ops delegate ${to} ${before.join(" ")} because REASON\``,
+      retypePart(`delegate ${to} ${before.join(" ")} because REASON`),
     );
   const groups = before.slice(0, forIndex).flatMap((word) => word.split(",").filter((part) => part !== ""));
   return { groups: [...new Set(groups)].map(asGroupName), forMs, reason };

@@ -1,6 +1,7 @@
 // `promote WORKLOAD to ENVIRONMENT`: gives a workload the images that it runs in the environment before.
 
 import { formatObjectInProse } from "../../changes/drafts/change.ts";
+import { retypePart } from "../../core/hint.ts";
 import { exactName, fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { podSpecPath } from "../../core/records/edit.ts";
@@ -104,7 +105,7 @@ function sourceEnvironment(
     return refuse(
       "not-promotable",
       `${from} comes before ${to}, not ${typedFrom}.`,
-      `Type \`/ops promote ${fullName(ref)} to ${to}\``,
+      retypePart(`promote ${fullName(ref)} to ${to}`),
     );
   if (clusters.get(ref.cluster)?.info.environment === to) return from;
   const hint = `Name the workload that gets the images. It must exist in ${to}: \`/ops versions ${ref.name}\``;

@@ -1,6 +1,6 @@
 // `schedule`: repeats a command or a runbook at set times, with one approval that lasts until an end date.
 
-import { isRefusal } from "../../core/refusal.ts";
+import { hintOf, isRefusal, withHint } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { rest, word } from "../../core/verbs/params.ts";
 import { repeatFlags } from "./schedules/flags.ts";
@@ -36,8 +36,7 @@ export const schedule = defineChange({
     const dryRunResult = await dryRunSchedule(runbookService, args, commandContext);
     if (!isRefusal(dryRunResult) || dryRunResult.code !== "bad-argument" || args.command.includes(" "))
       return dryRunResult;
-    const hint = dryRunResult.hint.replace(`schedule "${args.command}" WHEN`, 'schedule "COMMAND" WHEN');
-    return { ...dryRunResult, hint: `Put a command of several words in quotes. ${hint}` };
+    return withHint(["Put a command of several words in quotes.", hintOf(dryRunResult)], dryRunResult);
   },
   decide: (dryRunResult, _args, commandContext) => scheduleDraft(dryRunResult, commandContext),
 });

@@ -1,6 +1,7 @@
 // `secrets`: shows the names, ages and sync state of Secrets, or who uses one Secret. It never shows a value.
 
 import { gapParts } from "../../changes/render/gaps.ts";
+import { retypePart } from "../../core/hint.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { code, type Message, message, type Piece } from "../../core/messages/message.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
@@ -34,7 +35,7 @@ export const secrets = defineRead({
   async observe(ports, { target, verify }): Promise<Facts | Refusal> {
     const secretRef = target.kind === "object" ? target.object : null;
     if (verify && secretRef === null)
-      return refuse("missing-argument", "--verify needs one Secret.", "Type `/ops secrets secret/NAME --verify`");
+      return refuse("missing-argument", "--verify needs one Secret.", retypePart("secrets secret/NAME --verify"));
     const found = await surveyClusters(ports, target, (listing) => readSecretInfos(listing, secretRef?.name ?? null));
     if (secretRef === null) return found;
     const [secretInfo] = found.items;

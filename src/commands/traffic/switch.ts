@@ -1,6 +1,7 @@
 // `switch`: makes a blue-green switch by changing one label of a Service's selector.
 
 import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
+import { examplePart } from "../../core/hint.ts";
 import { type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { listContainers } from "../../core/kube/containers.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
@@ -18,11 +19,7 @@ import { checkNotControlled, routingChange } from "./routing/routing-change.ts";
 function readLabel(text: string): { readonly key: string; readonly value: string } | Refusal {
   const [, key, value] = /^([\w./-]{1,317})=([\w.-]{1,63})$/.exec(text) ?? [];
   if (key !== undefined && value !== undefined) return { key, value };
-  return refuse(
-    "bad-argument",
-    `“${text}” is not a label with a value.`,
-    "Example: `/ops switch SERVICE version=green`",
-  );
+  return refuse("bad-argument", `“${text}” is not a label with a value.`, examplePart("switch SERVICE version=green"));
 }
 
 export const switchService = defineChange({

@@ -1,6 +1,7 @@
 // `window open`: opens an upgrade window, which freezes everything outside its own scope.
 
 import { draft } from "../../changes/drafts/change.ts";
+import { examplePart } from "../../core/hint.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import type { People } from "../../core/ports/people.ts";
 import { formatWindowScope } from "../../core/records/freezes.ts";
@@ -15,7 +16,7 @@ import { readDuration } from "../../core/verbs/read-args.ts";
 import { readScope } from "../emergencies/restrictions/freeze-scope.ts";
 
 const example = "window open production/shop for 2h because of the database upgrade";
-const badArgument = (message: string): Refusal => refuse("bad-argument", message, `Example: \`/ops ${example}\``);
+const badArgument = (message: string): Refusal => refuse("bad-argument", message, examplePart(example));
 
 export const openWindow = defineChange({
   name: "window open",
@@ -47,15 +48,13 @@ export const openWindow = defineChange({
     if (Number.isNaN(until))
       return withWrongValue(args.from, badArgument(`“${args.from}” is not a whole date and time.`));
     if (until <= clock.now()) return badArgument(`The window's end, ${plainTime(until)}, has passed.`);
-    const scope = await readScope(clusters, catalogue, { places: [args.scope], kinds: [], verbs: [] });
-    if (isRefusal(scope))
-      return {
-        ...scope,
-        hint: scope.hint
-          .replaceAll("/ops freeze ", "/ops window open ")
-          .replace("To freeze the", "For the")
-          .replace(" or everything", ""),
-      };
+    const scope = await readScope(clusters, catalogue, {
+      places: [args.scope],
+      kinds: [],
+      verbs: [],
+      needsPlace: true,
+    });
+    if (isRefusal(scope)) return scope;
     const set = await freezes.set();
     if (isRefusal(set)) return set;
     const channelId = await resolveChannel(people, args.announce);

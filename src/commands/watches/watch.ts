@@ -1,5 +1,6 @@
 // `watch`: subscribes a channel to a namespace, a workload or a label, or notifies one person when something is healthy.
 
+import { examplePart } from "../../core/hint.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import { resourceName } from "../../core/kube/kube.ts";
 import { parseLabelSelector } from "../../core/kube/label-selector.ts";
@@ -53,11 +54,7 @@ export const watch = defineOwn({
   needs: ["clusters", "watches"],
   async run({ clusters, watches }, { target, until, topics, selector, cluster, for: forMs }, { channelId }) {
     if (target.kind === "everything" && selector === undefined && cluster === undefined)
-      return refuse(
-        "missing-argument",
-        "watch needs a namespace, a workload or a label.",
-        "Example: `/ops watch shop`",
-      );
+      return refuse("missing-argument", "watch needs a namespace, a workload or a label.", examplePart("watch shop"));
     const scopes = await resolveScopes(clusters, target, { cluster, selector });
     if (isRefusal(scopes)) return scopes;
     if (until === undefined) return watches.begin({ channelId, scopes, topics: topics ?? null, forMs: forMs ?? null });
@@ -66,7 +63,7 @@ export const watch = defineOwn({
     return refuse(
       "bad-argument",
       "“until healthy” takes a workload or a namespace, and no topics or labels.",
-      "Example: `/ops watch checkout until healthy`",
+      examplePart("watch checkout until healthy"),
     );
   },
 });

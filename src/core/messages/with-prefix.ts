@@ -1,7 +1,7 @@
 // Rewrites `/ops ` in an answer to what its reader types before a command.
 
 import type { Form, Reply } from "../ports/surface.ts";
-import { detailOf, type Refusal, withDetail } from "../refusal.ts";
+import { detailOf, type Refusal, withDetail, withHint } from "../refusal.ts";
 import { commandsAs } from "../verbs/command-text.ts";
 import { mapMessage } from "./map-message.ts";
 import type { Message } from "./message.ts";
@@ -43,7 +43,7 @@ export function refusalWithPrefix(refusal: Refusal, prefix: string): Refusal {
   const errors = Object.entries(form?.errors ?? {}).map(([field, text]) => [field, commandsAs(text, prefix)]);
   const shown =
     form === undefined ? refusal : withDetail({ kind: "form", errors: Object.fromEntries(errors) }, refusal);
-  return { ...shown, message: commandsAs(message, prefix), hint: commandsAs(hint, prefix) };
+  return withHint(commandsAs(hint, prefix), { ...shown, message: commandsAs(message, prefix) });
 }
 
 function formWithPrefix(form: Form, prefix: string): Form {

@@ -1,5 +1,6 @@
 // Defines a named command of the configuration, and fills values into its words so that none becomes an argument or a flag.
 
+import type { Hint } from "../hint.ts";
 import type { ObjectRef } from "../kube/kube.ts";
 import { type Refusal, refuse } from "../refusal.ts";
 import type { Parameter } from "../runbooks/runbook.ts";
@@ -70,7 +71,7 @@ export function checkValueStart(command: readonly string[], parameter: Parameter
 }
 
 /** Expects the values of `readNamedValues`, none of which is empty. */
-export function fillCommand(entry: NamedCommand, values: NamedValues, hint: string): readonly string[] | Refusal {
+export function fillCommand(entry: NamedCommand, values: NamedValues, hint: Hint): readonly string[] | Refusal {
   for (const parameter of entry.parameters) {
     const problem = checkValueStart(entry.command, parameter, values.get(parameter.name) ?? "");
     if (problem !== null)

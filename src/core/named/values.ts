@@ -1,6 +1,7 @@
 // Reads the values that somebody gives to the typed parameters of a configuration entry, such as a named command.
 
 import { RE2JS } from "re2js";
+import type { Hint } from "../hint.ts";
 import { type Refusal, refuse, refuseValue, withCorrection } from "../refusal.ts";
 import { canonicalValue, checkParameterValue } from "../runbooks/parameter.ts";
 import type { Parameter } from "../runbooks/runbook.ts";
@@ -32,14 +33,14 @@ export function checkNamedValue(parameter: Parameter, text: string): string | nu
 }
 
 /** `missing-argument` means that all given values are valid, so a form can ask for the rest. */
-export function readNamedValues(entry: NamedEntry, pairs: readonly KeyValue[], hint: string): NamedValues | Refusal {
+export function readNamedValues(entry: NamedEntry, pairs: readonly KeyValue[], hint: Hint): NamedValues | Refusal {
   const names = entry.parameters.map(({ name }) => name);
   const unknown = pairs.find(({ key }) => !names.includes(key));
   if (unknown !== undefined) {
     const message = `${entry.name} has no parameter “${unknown.key}”.`;
     return withCorrection(
       { placeholder: "PARAMETER" },
-      refuseValue(unknown.key, message, `It takes ${names.join(", ") || "none"}. ${hint}`),
+      refuseValue(unknown.key, message, [`It takes ${names.join(", ") || "none"}.`, hint]),
     );
   }
   const values = new Map<string, string>();

@@ -1,4 +1,4 @@
-// The sentences that tell a person to sign in. A refusal that starts with this advice does not repeat them.
+// The sentences that tell a person to sign in. In a hint, give them the topic `sign-in`, so that they are not repeated.
 
 export const signInAdvice = {
   notSignedIn: "You are not signed in.",
@@ -8,8 +8,3 @@ export const signInAdvice = {
 };
 
 export const signInFirst = `${signInAdvice.notSignedIn} ${signInAdvice.thenRetry}`;
-
-export const withoutSignInAdvice = (text: string): string =>
-  Object.values(signInAdvice)
-    .reduce((rest, advice) => rest.replaceAll(` ${advice}`, ""), ` ${text}`)
-    .trim();

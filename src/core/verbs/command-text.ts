@@ -2,6 +2,8 @@
 // The source always writes them as `/ops restart shop/checkout`, in backticks, whatever the configured slash command is.
 import { code, type Text } from "../messages/message.ts";
 
+const markedCommand = /`\/ops ([^`\n]+)`/gu;
+
 /** Converts one of the bot's sentences to `Text`. Each command in backticks becomes a code span. */
 export function sentence(text: string): Text {
   return text.split(/`(\/ops [^`\n]+)`/u).map((piece, index) => (index % 2 === 0 ? piece : code(piece)));
@@ -9,7 +11,11 @@ export function sentence(text: string): Text {
 
 /** The commands that a sentence tells people to type, without `/ops`. */
 export function findCommands(text: string): readonly string[] {
-  return [...text.matchAll(/`\/ops ([^`\n]+)`/gu)].flatMap(([, command]) => (command === undefined ? [] : [command]));
+  return [...text.matchAll(markedCommand)].flatMap(([, command]) => (command === undefined ? [] : [command]));
+}
+
+export function replaceCommands(text: string, replace: (command: string) => string): string {
+  return text.replace(markedCommand, (_, command: string) => orCommands([replace(command)]));
 }
 
 /** Joins commands as "`/ops restart a` or `/ops restart b`". */

@@ -1,6 +1,7 @@
 // Defines the parameters of verbs: how each is parsed, and how it appears in usage lines, help and forms.
+import { examplePart } from "../hint.ts";
 import type { ObjectRef } from "../kube/kube.ts";
-import { isRefusal, type Refusal, refuse, withCause } from "../refusal.ts";
+import { detailOf, hintOf, isRefusal, type Refusal, refuse, refuseStating, withCause, withDetail } from "../refusal.ts";
 
 /**
  * A verb's parameter. `place` is `word` (positional), `rest` (all remaining words), `flag` (--name VALUE), `switch`
@@ -158,9 +159,9 @@ export function wholeNumber(help: ParamHelp & { readonly min: number; readonly m
     // Each number has one spelling, so that “00” can't bypass a rule about “0”.
     const value = /^(0|[1-9]\d{0,8})$/.test(text) ? Number(text) : Number.NaN;
     if (value >= help.min && value <= help.max) return value;
-    return refuse(
+    return refuseStating(
       "bad-argument",
-      `${help.usage} must be a whole number from ${help.min} to ${help.max}, not “${text}”.`,
+      [help.usage, `must be a whole number from ${help.min} to ${help.max}, not “${text}”`],
       `For example ${Math.max(help.min, 1)}.`,
     );
   };
@@ -250,6 +251,9 @@ export function withKeyword<T>(word: string, param: Param<T>): Param<T> {
 export function withExample<T>(command: string, read: (text: string) => T | Refusal): (text: string) => T | Refusal {
   return (text) => {
     const value = read(text);
-    return isRefusal(value) ? refuse(value.code, value.message, `${value.hint} Example: \`/ops ${command}\``) : value;
+    if (!isRefusal(value)) return value;
+    const refusal = refuse(value.code, value.message, [hintOf(value), examplePart(command)]);
+    const statement = detailOf(value, "statement");
+    return statement === undefined ? refusal : withDetail(statement, refusal);
   };
 }

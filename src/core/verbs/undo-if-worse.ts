@@ -1,7 +1,7 @@
 // The parameter of `--undo-if-worse`, and the refusals of a change that can't be approved together with its undo.
 
 import { fullName, type ObjectRef } from "../kube/kube.ts";
-import { type Refusal, refuse } from "../refusal.ts";
+import { type Refusal, refuse, withHint } from "../refusal.ts";
 
 const withoutFlag = "Type it without --undo-if-worse.";
 
@@ -20,11 +20,11 @@ export function knownBadUndo(object: ObjectRef, why: string): Refusal {
 export function noUndoOfVerb({ name, intent }: { readonly name: string; readonly intent?: string }): Refusal {
   if (intent === "rollback") {
     const refusal = noExactUndo("The undo would restore a revision that was rolled back, which counts as bad.");
-    return { ...refusal, hint: `${withoutFlag} If things get worse, its card says so and offers Undo.` };
+    return withHint(`${withoutFlag} If things get worse, its card says so and offers Undo.`, refusal);
   }
   const rollback = name.startsWith("helm ") ? "helm rollback RELEASE" : "rollback NAME";
   const hint = `${withoutFlag} If a workload gets worse, the card says so. Then go back with \`/ops ${rollback}\``;
-  return { ...noExactUndo(`“${name}” has no exact undo. The help of each verb that has one lists the flag.`), hint };
+  return withHint(hint, noExactUndo(`“${name}” has no exact undo. The help of each verb that has one lists the flag.`));
 }
 
 /** The parameter of the verbs that have an exact undo. */

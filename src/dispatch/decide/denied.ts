@@ -1,7 +1,8 @@
 // Builds the refusal for a command that the policy denies, with a hint on what to type next.
 
+import { advicePart, type HintPart } from "../../core/hint.ts";
 import type { Decision } from "../../core/policy/policy.ts";
-import { type Refusal, refuse, withDetail } from "../../core/refusal.ts";
+import { hintOf, type Refusal, refuse, withDetail, withHint } from "../../core/refusal.ts";
 import { expiredGroupsHint, signInAgainHint } from "../../core/sign-in-again.ts";
 import { signInAdvice, signInFirst } from "../../core/text/sign-in-advice.ts";
 import { findCommands } from "../../core/verbs/command-text.ts";
@@ -30,7 +31,7 @@ export function refuseDenied(decision: Denial, context: DenialContext): Refusal 
   };
   const hasHint = decision.code === "groups-too-old" || findCommands(decision.reason).includes("login");
   return decision.needsFreshGroups === true && !hasHint
-    ? withDetail({ kind: "sign-in-again" }, { ...refusal, hint: `${expiredGroupsHint} ${refusal.hint}` })
+    ? withDetail({ kind: "sign-in-again" }, withHint([expiredGroupsHint, hintOf(refusal)], refusal))
     : refusal;
 }
 
@@ -45,8 +46,9 @@ function denialRefusal(decision: Denial, context: DenialContext): Refusal {
   if (decision.code === "groups-too-old")
     return refuse(decision.code, message, `${signInAgainHint}. Rule: ${decision.rule}.`);
   if (decision.code === "not-linked")
-    return refuse(decision.code, message, `${signInAdvice.thenRetry} Rule: ${decision.rule}.`);
-  if (decision.code === "no-rule" && context.isUnlinked === true) return refuse("not-linked", message, signInFirst);
+    return refuse(decision.code, message, [advicePart("sign-in", signInAdvice.thenRetry), `Rule: ${decision.rule}.`]);
+  if (decision.code === "no-rule" && context.isUnlinked === true)
+    return refuse("not-linked", message, advicePart("sign-in", signInFirst));
   if (decision.code === "gate-closed")
     return refuse(decision.code, message, `Rule: ${decision.rule}. To see the gates: \`/ops quality\``);
   const rules = decision.rule === "" ? "An admin can change the rules" : `Rule: ${decision.rule}`;
@@ -59,9 +61,12 @@ function denialRefusal(decision: Denial, context: DenialContext): Refusal {
       message,
       `End it with a namespace${context.narrower.includes(" -n ") ? "" : " or a workload"}, for example: \`/ops ${context.narrower}\``,
     );
-  const rule = decision.rule === "" ? "" : `Rule: ${decision.rule}. `;
-  const canI = `can-i ${context.verb.replaceAll(" ", "-")}${context.on === undefined ? "" : ` ${context.on}`}`;
-  const as =
-    context.agent === undefined ? "" : ` --agent ${/^[\w.:@/-]+$/.test(context.agent) ? context.agent : "CLIENT"}`;
-  return refuse(decision.code, message, `${rule}Details: \`/ops ${canI}${as}\``);
+  const rule = decision.rule === "" ? "" : `Rule: ${decision.rule}.`;
+  return refuse(decision.code, message, [rule, canIPart(context)]);
+}
+
+function canIPart({ verb, on, agent }: DenialContext): HintPart {
+  const words = on === undefined ? [] : [on];
+  if (agent !== undefined) words.push("--agent", /^[\w.:@/-]+$/.test(agent) ? agent : "CLIENT");
+  return { kind: "can-i", verb, words };
 }

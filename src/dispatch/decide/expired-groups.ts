@@ -5,7 +5,7 @@ import type { Message, Part } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import type { Reply } from "../../core/ports/surface.ts";
-import { hasDetail, isRefusal, type Refusal, withDetail, withoutDetail } from "../../core/refusal.ts";
+import { hasDetail, hintOf, isRefusal, type Refusal, withDetail, withHint, withoutDetail } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { expiredGroupsHint, signInAgainHint } from "../../core/sign-in-again.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -61,7 +61,7 @@ export function replyToSignInAgain(deps: ConfigDeps, person: Person, reply: Repl
 
 function withExpiryHint(refusal: Refusal): Refusal {
   if (refusal.byOthers === true || hasDetail(refusal, "sign-in-again")) return refusal;
-  return withDetail({ kind: "sign-in-again" }, { ...refusal, hint: `${expiredGroupsHint} ${refusal.hint}` });
+  return withDetail({ kind: "sign-in-again" }, withHint([expiredGroupsHint, hintOf(refusal)], refusal));
 }
 
 function lacksPolicyGroups({ isLapsed, unknownGroups, unconfirmedGroups }: Person): boolean {
@@ -109,12 +109,12 @@ function rewordClusters(deps: ConfigDeps, clusters: Clusters): Clusters {
 function rewordRefusals<Port extends object>(cluster: string, port: Port): Port {
   const reword = (answer: unknown): unknown => {
     if (!isRefusal(answer) || answer.byOthers === true) return answer;
-    if (answer.code === "groups-too-old") return { ...answer, hint: signInAgainHint };
+    if (answer.code === "groups-too-old") return withHint(signInAgainHint, answer);
     if (answer.code !== "cluster-forbids") return answer;
     const message = `Your groups have expired, and cluster ${cluster} refuses this without them.`;
     return withDetail(
       { kind: "sign-in-again" },
-      withoutDetail("missing-right", { ...answer, message, hint: signInAgainHint, cause: "groups-expired" }),
+      withoutDetail("missing-right", withHint(signInAgainHint, { ...answer, message, cause: "groups-expired" })),
     );
   };
   const wrapped = Object.entries(port).map(([name, method]: [string, unknown]) => {

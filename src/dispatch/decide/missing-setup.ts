@@ -4,15 +4,15 @@ import { allowingRules } from "../../approvals/policy/may-ever.ts";
 import type { ClusterConfig, Config } from "../../core/config/config.ts";
 import { databaseSystem } from "../../core/config/databases.ts";
 import { getOwn } from "../../core/get-own.ts";
+import { advicePart, commandsIn, newLine } from "../../core/hint.ts";
 import { singularOf } from "../../core/kube/kube.ts";
 import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { Rule } from "../../core/policy/policy.ts";
 import { watchRule } from "../../core/records/watch.ts";
-import { detailOf, type Refusal, refuse } from "../../core/refusal.ts";
+import { detailOf, hintOf, type Refusal, refuse, withHint } from "../../core/refusal.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { noSignInHint } from "../../core/text/no-sign-in.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import { findCommands } from "../../core/verbs/command-text.ts";
 import { targetCluster } from "../../core/verbs/params.ts";
 import type { Deps } from "../deps.ts";
 import type { Invoked } from "../resolve/invoke-again.ts";
@@ -26,25 +26,23 @@ export function withSetupHint(
 ): Refusal {
   const { kind, name } = action;
   const refusal = given.code === "no-rule" ? withInitHint(config, action, given) : given;
-  const { code, message, hint, byOthers } = refusal;
+  const { code, message, byOthers } = refusal;
+  const hint = hintOf(refusal);
   const missingRight = detailOf(refusal, "missing-right");
   if (code === "no-rule" && name === "watch" && byOthers !== true)
-    return {
-      ...refusal,
-      hint: `Only a rule that names the verb allows it. The bot's admin can add ${watchRule}`,
-    };
+    return withHint(`Only a rule that names the verb allows it. The bot's admin can add ${watchRule}`, refusal);
   if (name === execVerb && /^(?:no-rule|denied-by-policy)$/.test(code))
-    return { ...refusal, hint: `${hint}\nTo use kubectl yourself: \`/ops help grant\`` };
-  if (code === "not-linked" && config.identity === null && findCommands(hint).includes("login"))
+    return withHint([hint, newLine, advicePart("own-kubectl", "To use kubectl yourself: `/ops help grant`")], refusal);
+  if (code === "not-linked" && config.identity === null && commandsIn(hint).includes("login"))
     return refuse(code, message, noSignInHint);
   if (code !== "cluster-forbids" || byOthers === true || missingRight === undefined) return refusal;
   // With impersonation, people read with rights of their own, which `countersign rbac` never prints for Secrets.
   if (kind !== "change" && config.clusters.some(({ impersonation }) => impersonation !== undefined))
-    return missingRight.resource?.includes("secret") ? refusal : { ...refusal, hint: `${hint} ${readersHint}` };
-  return {
-    ...refusal,
-    hint: `${hint} If the policy has grown, the bot's admin must apply the output of countersign rbac again.`,
-  };
+    return missingRight.resource?.includes("secret") ? refusal : withHint([hint, readersHint], refusal);
+  return withHint(
+    [hint, "If the policy has grown, the bot's admin must apply the output of countersign rbac again."],
+    refusal,
+  );
 }
 
 /**
@@ -65,7 +63,7 @@ export function withPolicyCause(
   const byPolicy = refuse(
     refusal.code,
     `The policy lets nobody run “${action.name}” in cluster ${cluster.name}, and the bot lacks the rights for it there.`,
-    `Details: \`/ops can-i ${action.name.replaceAll(" ", "-")} ${cluster.name}:\``,
+    { kind: "can-i", verb: action.name, words: [`${cluster.name}:`] },
   );
   return withInitHint({ policy: policy(), clusters: [cluster] }, action, byPolicy);
 }
@@ -115,9 +113,9 @@ function withInitHint(
   refusal: Refusal,
 ): Refusal {
   if (action.system === databaseSystem && (policy.databases ?? []).length === 0)
-    return { ...refusal, message: "No database is configured.", hint: initHint("database") };
+    return withHint(initHint("database"), { ...refusal, message: "No database is configured." });
   const addition = getOwn(additions, action.name);
   if (addition === undefined || clusters.some((cluster) => allowingRules(policy, action, cluster).length > 0))
     return refusal;
-  return { ...refusal, hint: `${initHint(addition)} ${refusal.hint}` };
+  return withHint([initHint(addition), hintOf(refusal)], refusal);
 }

@@ -1,7 +1,8 @@
 // Rewrites a refusal to start with the sign-in hint if a missing sign-in may be its cause.
+import { withoutAdvice } from "../../core/hint.ts";
 import type { Reply } from "../../core/ports/surface.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { signInFirst, withoutSignInAdvice } from "../../core/text/sign-in-advice.ts";
+import { hintOf, isRefusal, type Refusal, refuse, withCause } from "../../core/refusal.ts";
+import { signInFirst } from "../../core/text/sign-in-advice.ts";
 import type { Deps } from "../deps.ts";
 
 /** Takes the reply to a command of `userId`, and returns it unchanged unless a missing sign-in may be the cause. */
@@ -13,11 +14,13 @@ export async function withSignInHint(
   if (reply.kind !== "refusal" || !mayNeedSignIn(deps, reply.refusal)) return reply;
   const person = await deps.people.person(userId);
   if (isRefusal(person) || person.subject !== null || person.link !== undefined) return reply;
-  const { code, message, hint, cause, choices = [{ label: "Sign in", command: "login" }] } = reply.refusal;
+  const { code, message, cause, choices = [{ label: "Sign in", command: "login" }] } = reply.refusal;
+  if (cause === "not-signed-in") return { ...reply, refusal: { ...reply.refusal, choices } };
+
   // A person's own rights come with the sign-in, so the hint to ask for rights is left out.
-  const why = withoutSignInAdvice(code === "cluster-forbids" ? message : `${message} ${hint}`);
-  if (why === "" || cause === "not-signed-in") return { ...reply, refusal: { ...reply.refusal, choices } };
-  return { kind: "refusal", refusal: refuse("not-linked", signInFirst, why, choices) };
+  const hint = code === "cluster-forbids" ? [] : withoutAdvice("sign-in", hintOf(reply.refusal));
+  const refusal = refuse("not-linked", signInFirst, [message, hint], choices);
+  return { kind: "refusal", refusal: withCause("not-signed-in", refusal) };
 }
 
 /** An impersonating cluster shows little to people who are not signed in. `byOthers` means that somebody else must act. */

@@ -1,4 +1,5 @@
 // Decides who may see a request's output, and records each showing.
+import { retypePart } from "../../core/hint.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Person, PersonRef } from "../../core/person.ts";
 import type { ShownOutput } from "../../core/ports/outputs.ts";
@@ -46,7 +47,7 @@ function checkPrivateAnswer(id: RequestId, { isShared, isPressed }: CommandConte
   if (isShared === true)
     return refuse("bad-argument", "Output is never shared in a channel.", `To see it alone: \`/ops output ${id}\``);
   // Anybody with the bot's token can forge a button, and then read the file in the direct messages.
-  return isPressed === true ? refuse("forged-vote", "A button can't show output.", `Type \`/ops output ${id}\``) : null;
+  return isPressed === true ? refuse("forged-vote", "A button can't show output.", retypePart(`output ${id}`)) : null;
 }
 
 async function refuseMissing(deps: Deps, id: RequestId): Promise<Refusal> {

@@ -10,7 +10,7 @@ import { secretReaderUser } from "../../core/kube/secret-reader.ts";
 import type { Caller } from "../../core/ports/clusters.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withHint } from "../../core/refusal.ts";
 import { rbac } from "../../kubernetes/rbac-objects.ts";
 import type { Deps } from "../deps.ts";
 import { listAffectedBindings, rbacLister } from "./bound-roles.ts";
@@ -53,10 +53,11 @@ const refuseOwn = ({ object }: PreviewedChange): Refusal => ({
   byOthers: true,
 });
 
-const refuseBound = (change: PreviewedChange): Refusal => ({
-  ...refuseOwn(change),
-  hint: "Its rights go to the bot, or to a group that the bot is in. An admin can change it with the installer's account.",
-});
+const refuseBound = (change: PreviewedChange): Refusal =>
+  withHint(
+    "Its rights go to the bot, or to a group that the bot is in. An admin can change it with the installer's account.",
+    refuseOwn(change),
+  );
 
 const refuseUnknownBot = (cluster: string): Refusal => ({
   ...refuse(

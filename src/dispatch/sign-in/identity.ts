@@ -1,10 +1,11 @@
 // The port behind `login`, `logout`, `unlink` and `whoami`.
 
+import { advicePart } from "../../core/hint.ts";
 import { message } from "../../core/messages/message.ts";
 import type { Person, SlackAccount } from "../../core/person.ts";
 import type { EndedLink, Identity } from "../../core/ports/identity.ts";
 import type { IdentityProvider } from "../../core/ports/identity-provider.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import { type Refusal, refuse, withCause } from "../../core/refusal.ts";
 import { signInAdvice } from "../../core/text/sign-in-advice.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { endLink } from "../../identity/linking.ts";
@@ -117,6 +118,9 @@ function refuseSignInOff(): Refusal {
 
 function notLinked(userId: string | null): Refusal {
   return userId === null
-    ? refuse("not-linked", signInAdvice.notSignedIn, signInAdvice.command)
+    ? withCause(
+        "not-signed-in",
+        refuse("not-linked", signInAdvice.notSignedIn, advicePart("sign-in", signInAdvice.command)),
+      )
     : refuse("not-linked", `The Slack account ${userId} is not signed in.`, "Check the name, as @name.");
 }

@@ -2,6 +2,7 @@
 
 import { findBlockingFreeze } from "../../approvals/freezes/manual-freezes.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
+import { retypePart } from "../../core/hint.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Decision, Freeze, Policy, Question } from "../../core/policy/policy.ts";
 import { asDiff } from "../../core/policy/question.ts";
@@ -132,5 +133,5 @@ function checkButton({ command, invoked }: Planned, decision: Decision): Refusal
   if (decision.kind !== "allow" || command.input.origin.surface !== "button") return null;
 
   const typed = commandText(invoked.action, invoked.invocation.args);
-  return refuse("forged-vote", "A button can't start a change that needs no approval.", `Type \`/ops ${typed}\``);
+  return refuse("forged-vote", "A button can't start a change that needs no approval.", retypePart(typed));
 }

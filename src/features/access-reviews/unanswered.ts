@@ -6,7 +6,7 @@ import { newRequestId, type RequestId } from "../../core/ids.ts";
 import { exactName, type Locator } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import { objectChanges } from "../../core/records/plan.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, withHint } from "../../core/refusal.ts";
 import { markDelivery } from "../../dispatch/api/audit.ts";
 import { buildQuestion, decideNow, refuseDenied, withIncidents } from "../../dispatch/api/policy.ts";
 import { questionOfRead } from "../../dispatch/api/reads.ts";
@@ -51,11 +51,10 @@ export async function endUnansweredGrant(
   );
   // The original message names the holder, and the grant may be private.
   if (refusal !== null)
-    return {
+    return withHint(`An access admin can: \`/ops revoke ${id}\``, {
       ...refusal,
       message: `${person.name} may not end ${id}.`,
-      hint: `An access admin can: \`/ops revoke ${id}\``,
-    };
+    });
   const ending = await changeGrant(deps, id, { kind: "end", how: "revoked", by: null, reason: deletionReason(item) });
   return isRefusal(ending) && ending.code !== "already-so" ? ending : null;
 }

@@ -1,5 +1,6 @@
 // Runs an agent's command like a typed one, in the approvals channel but without that channel's defaults.
 
+import { examplePart } from "../../core/hint.ts";
 import type { Person } from "../../core/person.ts";
 import type { CommandInput, Reply } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -106,6 +107,6 @@ function refuseIncomplete({ action }: Parsed): Refusal {
   return refuse(
     "missing-argument",
     `${action.name} needs more arguments: ${toVerbEntry(action).usage}.`,
-    `Example: \`/ops ${action.examples[0]}\``,
+    examplePart(action.examples[0] ?? action.name),
   );
 }

@@ -5,7 +5,7 @@ import type { Person } from "../../core/person.ts";
 import type { AgentCall, AgentService } from "../../core/ports/agents.ts";
 import type { FindAccount } from "../../core/ports/resource-server.ts";
 import { agentReads } from "../../core/records/agent.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withHint } from "../../core/refusal.ts";
 import type { Parsed } from "../../dispatch/api/arguments.ts";
 import { guard, personRate } from "../../dispatch/api/commands.ts";
 import { checkAgentsNotHalted } from "../../dispatch/api/policy.ts";
@@ -60,5 +60,5 @@ function withAgentHint(refusal: Refusal): Refusal {
   if (refusal.code !== "contains-credential") return refusal;
   const hint =
     "Nothing was done. Send it again without the credential, and tell your user to replace it: a model has seen it.";
-  return { ...refusal, hint };
+  return withHint(hint, refusal);
 }

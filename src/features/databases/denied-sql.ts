@@ -1,14 +1,13 @@
 // Says what in SQL a rule's bound on rows can't cover, and which `can-i` asks about denied SQL.
 
 import { countedRows } from "../../changes/database-places.ts";
+import type { Hint } from "../../core/hint.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { findSql, type SqlInput } from "../../core/records/sql.ts";
-import type { Refusal } from "../../core/refusal.ts";
+import { hintOf, type Refusal, withHint } from "../../core/refusal.ts";
 import { findLongRisk } from "../../core/sql/long-work.ts";
 import { formatList } from "../../core/text/format-list.ts";
 import { visible } from "../../core/text/visible.ts";
-
-const canI = /Details: `\/ops can-i sql([^`]*)`/;
 
 /** Returns any other denial as it is. */
 export function withSqlHint(denial: Refusal, { changes }: Pick<Plan, "changes">): Refusal {
@@ -19,12 +18,13 @@ export function withSqlHint(denial: Refusal, { changes }: Pick<Plan, "changes">)
   const uncounted =
     countedRows(sql) === null && (isForCatalog || denial.code === "over-limit") ? listUncounted(sql) : [];
   const names = visible(formatList(uncounted, 4)).replaceAll("`", "'");
-  const hint = denial.hint.replace(canI, (_, agent: string) =>
-    uncounted.length > 0
-      ? `No bound on rows covers ${names}. An admin can add a rule without one.`
-      : `Details: \`/ops can-i sql ${sql.database} ${formatFlags(sql)}${agent}\``,
-  );
-  return { ...denial, hint };
+
+  const hint = hintOf(denial).map((part): Hint => {
+    if (part.kind !== "can-i" || part.verb !== "sql") return part;
+    if (uncounted.length > 0) return `No bound on rows covers ${names}. An admin can add a rule without one.`;
+    return { ...part, words: [sql.database, formatFlags(sql), ...part.words] };
+  });
+  return withHint(hint, denial);
 }
 
 function listUncounted({ kind, uncounted = [], hiddenCode = [], tables }: SqlInput): readonly string[] {

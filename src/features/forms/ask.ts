@@ -3,7 +3,7 @@
 import type { Reply } from "../../core/ports/surface.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { CommandDeps, OpensForm } from "../../dispatch/handling.ts";
-import { exampleText, formatMissingArgument } from "../../language/parse/whole-command.ts";
+import { exampleHint, formatMissingArgument } from "../../language/parse/whole-command.ts";
 import { buildForm, type FormContext } from "./form.ts";
 import { checksOwnArguments } from "./questions.ts";
 import { toFormValues } from "./values.ts";
@@ -33,7 +33,7 @@ export async function orForm(
   // In `freeze for 2h`, the verb would take "for" as the place.
   if (parsed.action.name === "freeze" && toFormValues(parsed).scope === undefined) {
     const bare = { ...parsed, typed: {} };
-    const lacks = refuse("missing-argument", formatMissingArgument(bare) ?? "", exampleText(bare));
+    const lacks = refuse("missing-argument", formatMissingArgument(bare) ?? "", exampleHint(bare));
     return (await buildFormReply(commandDeps, context, lacks)) ?? run();
   }
   const asksForReason = isOfferedGrant || parsed.action.name === "delegate";

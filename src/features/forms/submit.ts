@@ -1,9 +1,10 @@
 // Handles a submitted form as its command, and says under which field a refusal belongs.
 // The values are not joined into text and parsed again, since a value could then become a flag or a reason.
 
+import { commandsIn, formatHint, type HintPart } from "../../core/hint.ts";
 import type { CommandInput, FormValues, Reply } from "../../core/ports/surface.ts";
 import { runRunbookVerb } from "../../core/records/run.ts";
-import { fixesOf, isRefusal, type Refusal, withDetail, wrongValueOf } from "../../core/refusal.ts";
+import { fixesOf, hintOf, isRefusal, type Refusal, withDetail, wrongValueOf } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
 import { formatKeyValues, splitKeyValues } from "../../core/verbs/key-values.ts";
@@ -152,11 +153,17 @@ function fieldRefusalReply({ action }: Parsed, errors: ReadonlyMap<string, Refus
 }
 
 /** Omits the command to retype, since the value is corrected in place. Lists choices as text: a field has no menu. */
-function errorText(verb: string, { code, cause, message, hint, choices = [] }: Refusal): string {
+function errorText(verb: string, refusal: Refusal): string {
+  const { code, cause, message, choices = [] } = refusal;
   if (cause === "empty-argument") return "Fill in this field.";
-  const advice = hint.replace(/(?:^| )(?:Type|Example:) `\/ops ([^`]*)`(?:\.|$)/g, (whole, command: string) =>
-    command.startsWith(`${verb} `) ? "" : whole,
-  );
-  const names = code === "ambiguous-target" ? ` They are: ${choices.map(({ label }) => label).join(", ")}.` : "";
-  return `${message}${names} ${advice}`.trim();
+
+  const advice = hintOf(refusal).filter((part) => !isToRetype(verb, part));
+  const names = code === "ambiguous-target" ? `They are: ${choices.map(({ label }) => label).join(", ")}.` : "";
+  return formatHint([message, names, formatHint(advice)]);
+}
+
+function isToRetype(verb: string, part: HintPart): boolean {
+  if (part.kind !== "retype" && part.kind !== "example") return false;
+  const commands = commandsIn([part]);
+  return commands.length === 1 && commands.every((command) => command.startsWith(`${verb} `));
 }

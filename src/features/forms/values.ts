@@ -1,7 +1,7 @@
 // Converts between a parsed command and the values of its form. A value is never parsed as a part of a command.
 
 import type { FormValues } from "../../core/ports/surface.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { detailOf, isRefusal, type Refusal } from "../../core/refusal.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
 import { commandText, type Parsed } from "../../dispatch/api/arguments.ts";
 import { plainText } from "../../language/parse/tokens.ts";
@@ -41,11 +41,16 @@ export function checkValues({ action }: Parsed, values: FormValues): ReadonlyMap
     allQuestions(action).flatMap((question) => {
       const { key, param } = question;
       const read = readValue(param, toArguments(question, values[key])[key]);
-      if (!isRefusal(read)) return [];
-      // The error names the parameter by its placeholder, which a form does not show.
-      return [[key, { ...read, message: read.message.replace(/^[A-Z]+ must /, "It must ") }] as const];
+      return isRefusal(read) ? [[key, withoutPlaceholder(read)] as const] : [];
     }),
   );
+}
+
+/** The message may name the parameter by its placeholder, which a form does not show. */
+function withoutPlaceholder(refusal: Refusal): Refusal {
+  const statement = detailOf(refusal, "statement");
+  if (statement === undefined || !/^[A-Z]+$/.test(statement.subject)) return refusal;
+  return { ...refusal, message: `It ${statement.predicate}.` };
 }
 
 function readValue(param: Question["param"], text: string | undefined): unknown {

@@ -4,7 +4,7 @@ import { mayEverUse } from "../../approvals/policy/may-ever.ts";
 import type { DryRunDraft } from "../../core/ports/owner.ts";
 import { helmUpgradeVerb } from "../../core/records/helm.ts";
 import type { Undo } from "../../core/records/plan.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, withHint } from "../../core/refusal.ts";
 import type { Via } from "../../core/verbs/via.ts";
 import { isApplied, valueAt } from "../../kubernetes/edits.ts";
 import { differenceLines } from "./differences.ts";
@@ -32,7 +32,7 @@ export async function directWithOffer(
   const keepHint = offer && `Helm's next upgrade undoes this. To keep it: \`/ops ${offer.command}\``;
   if (isRefusal(direct))
     return offer && keepHint
-      ? { ...direct, message: [direct.message, ...lines].join(" "), hint: keepHint, choices: [offer] }
+      ? withHint(keepHint, { ...direct, message: [direct.message, ...lines].join(" "), choices: [offer] })
       : direct;
   const { draft } = direct;
   return {

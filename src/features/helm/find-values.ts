@@ -3,7 +3,7 @@
 import { at, isJsonObject, type Json, type JsonObject, listAt } from "../../core/json/json.ts";
 import type { RenderedRelease } from "../../core/ports/helm.ts";
 import type { Assignment, ValuePath } from "../../core/records/helm.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, withHint } from "../../core/refusal.ts";
 import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import { formatValuePath } from "../../kubernetes/helm-values.ts";
 import type { Assignment as Found } from "../../kubernetes/locate/assignments.ts";
@@ -45,7 +45,7 @@ export async function findValues(
   const located = mayChangeMore ? await search({ mayChangeMore }) : exact;
   if (!isRefusal(located)) return asAssignments(values, located.changes);
   const hint = `Name the values yourself: \`/ops helm upgrade ${release.words} --set KEY=VALUE\``;
-  return located.code === "unsupported-strategy" ? { ...located, hint } : located;
+  return located.code === "unsupported-strategy" ? withHint(hint, located) : located;
 }
 
 /** Makes one assignment per scalar, so that each is checked for credentials, keeps its type and is seen by `set` rules. */

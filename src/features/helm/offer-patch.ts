@@ -1,7 +1,8 @@
 // Adds to the denial of an edit through Helm the command that patches the cluster, if the policy would take that.
 
+import { newLine } from "../../core/hint.ts";
 import { releaseIn } from "../../core/records/helm.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { hintOf, isRefusal, type Refusal, withHint } from "../../core/refusal.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
 import { viaParam } from "../../core/verbs/via.ts";
 import { commandText, offeredCommand, withArgument } from "../../dispatch/api/arguments.ts";
@@ -27,9 +28,8 @@ export async function withPatchOffer(
   const command =
     offeredCommand(deps, invoked, { commandContext, reason, dryRun }) ??
     commandText(action, invocation.args, { dryRun });
-  return {
+  return withHint([hintOf(denial), newLine, `To change only the cluster: \`/ops ${command}\``], {
     ...denial,
-    hint: `${denial.hint}\nTo change only the cluster: \`/ops ${command}\``,
     choices: [...(denial.choices ?? []), { label: "Change only the cluster", command: escapedText(command) }],
-  };
+  });
 }

@@ -1,10 +1,11 @@
 // Decides whether the edits of an object that Helm owns patch the cluster or upgrade the release.
 
+import { newLine } from "../../core/hint.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { DryRunDraft } from "../../core/ports/owner.ts";
 import { replicasPath, startsWith } from "../../core/records/edit.ts";
 import { releaseIn } from "../../core/records/helm.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { hintOf, isRefusal, type Refusal, withHint } from "../../core/refusal.ts";
 import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import type { Via } from "../../core/verbs/via.ts";
 import { valueAt } from "../../kubernetes/edits.ts";
@@ -63,6 +64,6 @@ const editsOnlyUnsetReplicas = ({ declared }: OwningRelease, { edits }: HelmEdit
 function withDirectOption(refusal: Refusal, edit: HelmEdit): Refusal {
   const direct = isRefusal(edit.direct) ? null : choiceWithVia(edit, "cluster");
   if (direct === null) return refusal;
-  const hint = `${refusal.hint}\nTo change only the cluster: \`/ops ${direct.command}\``.trim();
-  return { ...refusal, hint, choices: [...(refusal.choices ?? []), direct] };
+  const hint = [hintOf(refusal), newLine, `To change only the cluster: \`/ops ${direct.command}\``];
+  return withHint(hint, { ...refusal, choices: [...(refusal.choices ?? []), direct] });
 }

@@ -3,7 +3,7 @@
 import { stepTitle } from "../../changes/runbook.ts";
 import { type JsonObject, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { type Command, runLabel, type Step, type Work } from "../../core/records/planned-runbook.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { hintOf, isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { fillPlaceholders } from "../../core/runbooks/fill.ts";
 import type { Pause, Runbook, RunbookStep, Task } from "../../core/runbooks/runbook.ts";
 import { counted } from "../../core/text/plural.ts";
@@ -43,12 +43,12 @@ export function buildSteps(context: FillContext): readonly Step[] | Refusal {
 }
 
 export function stepRefusal(step: Pick<Step, "name" | "role">, given: Refusal): Refusal {
-  const { code, cause, message, hint, isRetryable, byOthers } = given;
+  const { code, cause, message, isRetryable, byOthers } = given;
   // A missing parameter opens the form. An argument that a step lacks is for its author to fix.
   const refusal = refuse(
     code === "missing-argument" ? "bad-argument" : code,
     `Step “${stepTitle(step)}”: ${message}`,
-    hint,
+    hintOf(given),
   );
   // The hint is repeated, so the facts from which advice is added to it stay.
   const kept = given.details?.filter(({ kind }) => kind === "missing-right" || kind === "wrong-value") ?? [];

@@ -1,5 +1,6 @@
 // Checks what a short command stands for. The configuration refuses what fails here, and the bot never expands it.
 
+import { usagePart } from "../../core/hint.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { credentialKinds } from "../../core/secrets/credentials.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
@@ -14,7 +15,7 @@ const allowedOwnVerbs = /^(?:incident|followup|note|watch|unwatch|remind|cancel)
 export function checkVerb({ action }: Parsed): Refusal | null {
   if (action.kind !== "own" || allowedOwnVerbs.test(action.name)) return null;
   const message = `“${action.name}” acts at once in a person's name, so it can't be a short command.`;
-  return refuse("bad-argument", message, `People type it in full. Usage: \`/ops help ${action.name}\``);
+  return refuse("bad-argument", message, ["People type it in full.", usagePart(`help ${action.name}`)]);
 }
 
 /** Returns the parsed command, which may lack arguments, or why it is not allowed. `names` are all short commands. */

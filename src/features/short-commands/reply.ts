@@ -1,7 +1,8 @@
 // Answers a line that begins with a short command as its full command, and shows that command.
 
+import { joinLines } from "../../core/hint.ts";
 import type { CommandInput, Reply } from "../../core/ports/surface.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { hintOf, isRefusal, type Refusal, withHint } from "../../core/refusal.ts";
 import { isOneEditApart } from "../../core/text/nearest.ts";
 import { commandText, type Parsed, verbatimParam } from "../../dispatch/api/arguments.ts";
 import { refusal, withCommandShown } from "../../dispatch/api/commands.ts";
@@ -23,7 +24,7 @@ export function replyToShortCommand(
     const { word } = splitFirstWord(findQuotedCommand(parsed));
     const quoted = usable.find(({ name }) => name === word);
     if (quoted === undefined) return null;
-    return withHint(deps, line, quoted, `${parsed.action.name} needs the full command: ${shortFor(quoted)}`);
+    return replyWithHint(deps, line, quoted, `${parsed.action.name} needs the full command: ${shortFor(quoted)}`);
   }
   if (parsed.code !== "no-such-verb") return null;
   const { word } = splitFirstWord(input.text);
@@ -33,7 +34,12 @@ export function replyToShortCommand(
   // Words of two letters are one letter away from many others.
   const alike = usable.find(({ name }) => name === bare || (name.length > 2 && isOneEditApart(bare, name)));
   if (alike === undefined) return null;
-  return withHint(deps, line, alike, `A similar short command: \`/ops ${alike.name}\`, for \`/ops ${alike.command}\``);
+  return replyWithHint(
+    deps,
+    line,
+    alike,
+    `A similar short command: \`/ops ${alike.name}\`, for \`/ops ${alike.command}\``,
+  );
 }
 
 const findQuotedCommand = ({ action, typed }: Parsed): string =>
@@ -50,17 +56,17 @@ async function replyExpanded(deps: Deps, line: TypedLine, short: UsableShortComm
       : withCommandShown({ ...reply, ran: formatFullCommand(parsed) }, input.text, parsed);
   if (reply.kind !== "refusal" || reply.refusal.code === "busy") return reply;
   const denied = await checkMayUse(deps, input, short);
-  if (denied === null) return refusal({ ...reply.refusal, hint: `${reply.refusal.hint}\n${shortFor(short)}`.trim() });
+  if (denied === null) return refusal(withHint(joinLines([hintOf(reply.refusal), shortFor(short)]), reply.refusal));
   // The parser answers before anybody is looked up, and its refusal repeats the command.
   return isRefusal(parsed) && reply.refusal.code !== "contains-credential" ? refusal(denied) : reply;
 }
 
 /** The line is handled as typed. The hint never has a button, because a likeness of spelling must not lead to a change. */
-async function withHint(deps: Deps, line: TypedLine, short: UsableShortCommand, hint: string): Promise<Reply> {
+async function replyWithHint(deps: Deps, line: TypedLine, short: UsableShortCommand, hint: string): Promise<Reply> {
   const reply = await line.run(line.input, line.parsed);
   if (reply.kind !== "refusal" || !reply.refusal.code.startsWith("no-such-")) return reply;
   if ((await checkMayUse(deps, line.input, short)) !== null) return reply;
-  return refusal({ ...reply.refusal, hint: `${hint}\n${reply.refusal.hint}`.trim() });
+  return refusal(withHint(joinLines([hint, hintOf(reply.refusal)]), reply.refusal));
 }
 
 /** A short command may name workloads and namespaces, so only people who may use its verb learn of it. */

@@ -3,6 +3,7 @@
 import { type ClusterView, formatClusters } from "../../core/config/cluster-scope.ts";
 import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import { defaultLabel } from "../../core/config/covered-clusters.ts";
+import { examplePart } from "../../core/hint.ts";
 import { formatRequester } from "../../core/records/agent-names.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
@@ -87,11 +88,12 @@ function checkNotTooWide(matchers: readonly Matcher[]): Refusal | null {
 function checkLength(matchersArg: string, ms: number, longestMs: number): Refusal | null {
   if (ms > 0 && ms <= longestMs) return null;
   const longest = formatDuration(longestMs);
-  return refuse(
-    "bad-argument",
-    `A silence can last up to ${longest} here.`,
-    `Give a shorter time. Example: \`/ops silence ${/[`\n]/.test(matchersArg) ? "MATCHERS" : matchersArg} for ${formatDurationArg(longestMs)} because REASON\``,
-  );
+  return refuse("bad-argument", `A silence can last up to ${longest} here.`, [
+    "Give a shorter time.",
+    examplePart(
+      `silence ${/[`\n]/.test(matchersArg) ? "MATCHERS" : matchersArg} for ${formatDurationArg(longestMs)} because REASON`,
+    ),
+  ]);
 }
 
 function clustersNote(matchers: readonly Matcher[], view: ClusterView): readonly string[] {

@@ -1,4 +1,5 @@
 // Parses and validates the manifest of `dataos apply`, with the bot's own YAML reader.
+import { retypePart } from "../../core/hint.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import type { ManifestDocument, Manifests } from "../../core/ports/manifests.ts";
 import { detailOf, isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -36,7 +37,7 @@ function singleResource([first, ...others]: readonly ManifestDocument[]): JsonOb
       "Apply each resource by itself: `/ops dataos apply`",
     );
   if (first.content.apiVersion !== undefined)
-    return refuse("bad-argument", "This manifest is for Kubernetes, not for DataOS.", "Type `/ops apply`");
+    return refuse("bad-argument", "This manifest is for Kubernetes, not for DataOS.", retypePart("apply"));
   // YAML reads 0123 as 83 and no as false. Such fields are reported without their values, which may be secrets.
   const doubtful = (first.readAs ?? []).map(
     ({ field }) => `${field}: YAML would change this value; quote it, or write it plainly`,

@@ -2,8 +2,14 @@
 // Source: elastic.co/docs/api/doc/elasticsearch, “Get the field capabilities”.
 import { type Json, listAt, mapAt } from "../../core/json/json.ts";
 import type { LogSearchResult } from "../../core/ports/log-search.ts";
-import { isRefusal, type Refusal, refuse, withCause } from "../../core/refusal.ts";
-import { type ConfiguredFields, type Fields, layoutsAmong, levelFieldsAmong } from "../system/log-fields.ts";
+import { detailOf, isRefusal, type Refusal, refuse, withCause } from "../../core/refusal.ts";
+import {
+  type ConfiguredFields,
+  type Fields,
+  layoutsAmong,
+  levelFieldsAmong,
+  refuseLackingField,
+} from "../system/log-fields.ts";
 
 export interface Layout extends Fields {
   /** What is searched, as configured. */
@@ -57,7 +63,8 @@ export function detectLayouts(
   // Prefer the refusal of an index that lacks only a time field, because that is the easiest to fix.
   const nearest = refusals.find(({ cause }) => cause === "no-time-field") ?? refusals[0];
   if (found.length === 0) return nearest ?? noIndex(title, pattern);
-  return { found, warnings: [...Map.groupBy(refusals, ({ message }) => message).values()].map(unsearchedWarning) };
+  const groups = [...Map.groupBy(refusals, ({ message }) => message).values()];
+  return { found, warnings: groups.flatMap((group) => unsearchedWarning(title, group)) };
 }
 
 /** Index → field → type. */
@@ -97,11 +104,13 @@ function layoutsOfIndex(types: ReadonlyMap<string, string>, { title, named, time
 }
 
 /** Names no index, because an index may be named after another team's namespace. */
-function unsearchedWarning(group: readonly Refusal[]): string {
-  const { message = "", hint = "" } = group[0] ?? {};
-  const why = message.replace(/ in its logs\.$/, " there.");
+function unsearchedWarning(title: string, group: readonly Refusal[]): readonly string[] {
+  const [first] = group;
+  if (first === undefined) return [];
+  const field = detailOf(first, "lacking-field");
+  const why = field === undefined ? first.message : `${title} has ${field.lacks} there.`;
   const indexes = group.length === 1 ? "1 index was" : `${group.length} indexes were`;
-  return `${indexes} not searched: ${why} ${hint.replace(/\.$/, ", or narrows index.")}`;
+  return [`${indexes} not searched: ${why} ${first.hint.replace(/\.$/, "")}, or narrows index.`];
 }
 
 export function noIndex(title: string, pattern: string): Refusal {
@@ -112,5 +121,5 @@ export function noIndex(title: string, pattern: string): Refusal {
 function noTime(title: string, field: string | undefined): Refusal {
   const lacks = field === undefined ? "no date field that says a line's time" : `no date field “${field}”`;
   const hint = "The admin of the bot names the right one in the configuration, as timeField.";
-  return withCause("no-time-field", refuse("target-refuses", `${title} has ${lacks} in its logs.`, hint));
+  return withCause("no-time-field", refuseLackingField(title, lacks, hint));
 }

@@ -4,7 +4,7 @@ import { rootCertificates } from "node:tls";
 import { isJsonObject, type Json } from "../../core/json/json.ts";
 import { type JsonProblem, jsonLimits, tryJson } from "../../core/json/read-json.ts";
 import { readLargeJson } from "../../core/json/read-large-json.ts";
-import { type Refusal, type RefusalCause, refuse, withCause, withDetail } from "../../core/refusal.ts";
+import { type Refusal, type RefusalCause, refuse, withCause, withDetail, withHint } from "../../core/refusal.ts";
 import { type Authenticator, callAuthenticated, withAuthorization } from "./authenticator.ts";
 import { serverErrorMessage } from "./error-message.ts";
 import { type CallFailure, type CallOptions, type CallResult, call, tooLarge } from "./get.ts";
@@ -314,7 +314,7 @@ export class JsonApi {
     if (limit === "values")
       return this.#unreachableAnswer({ why: `${tooLarge} the bot reads: it ${problem}`, cause: "answer-too-large" });
     const why = `its answer ${problem}`;
-    return { kind: "refused", refusal: { ...this.unreachable(why), hint: tooLargeHint, isRetryable: false }, why };
+    return { kind: "refused", refusal: withHint(tooLargeHint, { ...this.unreachable(why), isRetryable: false }), why };
   }
 
   #statusRefusal({ status, retryAfter, message }: { status: number; retryAfter: string; message: string }) {
@@ -324,7 +324,7 @@ export class JsonApi {
     if (/\bno org id\b/.test(message)) {
       const refused = rejected("it wants a tenant");
       const hint = "The admin of the bot names it in the configuration, as tenant.";
-      return { ...refused, refusal: { ...refused.refusal, hint } };
+      return { ...refused, refusal: withHint(hint, refused.refusal) };
     }
     if (status === 401) return rejected("it does not accept the bot's credential");
     if (status === 429 || (status === 403 && retryAfter !== "")) {

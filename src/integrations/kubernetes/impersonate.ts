@@ -1,6 +1,8 @@
 // Maps a caller to a Kubernetes identity: the bot's own account, or a person through impersonation headers.
+
 import { accountReadOnlyRefusal, isReservedName } from "../../core/account.ts";
 import type { ImpersonationConfig } from "../../core/config/config.ts";
+import { advicePart } from "../../core/hint.ts";
 import type { ClusterNames } from "../../core/kube/access.ts";
 import { approvedGroup } from "../../core/kube/approved-group.ts";
 import { readClaim } from "../../core/kube/link-claim.ts";
@@ -73,7 +75,7 @@ function unlinkedIdentity(
   const refusal = refuse(
     "not-linked",
     `${person.name} is not signed in, so the bot can't act as them on ${cluster}.`,
-    lacksSignIn === true ? noSignInHint : signInAdvice.typeCommand,
+    lacksSignIn === true ? noSignInHint : advicePart("sign-in", signInAdvice.typeCommand),
   );
   return withCause("not-signed-in", refusal);
 }

@@ -6,7 +6,7 @@ import { holdsCommandOutput } from "../../core/kube/command-pods.ts";
 import { containerStatuses, listContainers } from "../../core/kube/containers.ts";
 import { withoutRows } from "../../core/messages/without-rows.ts";
 import type { LogQuery, LogText } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withCause, withWrongValue } from "../../core/refusal.ts";
 import { cleanLog, splitStamps } from "../../core/text/stamped-log.ts";
 import type { Api } from "./api.ts";
 import { LastLines } from "./last-lines.ts";
@@ -28,7 +28,7 @@ export async function logs(api: Api, query: LogQuery): Promise<LogText | Refusal
   const path = `${podPath}/log`;
   const named = { ...query, container };
   const log = await readRun(api, path, named);
-  if (!query.previous || !isRefusal(log) || log.message !== removedLog(named).message) return log;
+  if (!query.previous || !isRefusal(log) || log.cause !== "log-removed") return log;
   // The kubelet keeps one ended run of a container. Until the next start, its status may call that the current one.
   const pod = await api.get(podPath);
   if (isRefusal(pod)) return pod;
@@ -39,10 +39,13 @@ export async function logs(api: Api, query: LogQuery): Promise<LogText | Refusal
 }
 
 const removedLog = ({ container, pod }: ContainerQuery): Refusal =>
-  refuse(
-    "no-logs",
-    `The node no longer has this log of container ${container} of pod ${pod}.`,
-    `To see how it ended: \`/ops describe pod/${pod}\``,
+  withCause(
+    "log-removed",
+    refuse(
+      "no-logs",
+      `The node no longer has this log of container ${container} of pod ${pod}.`,
+      `To see how it ended: \`/ops describe pod/${pod}\``,
+    ),
   );
 
 async function readRun(api: Api, path: string, query: ContainerQuery): Promise<LogText | Refusal> {

@@ -1,4 +1,5 @@
 // Calls the Prometheus HTTP API, and returns the data or turns the error into a refusal.
+import { examplePart } from "../../core/hint.ts";
 import { at, isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse, withCause } from "../../core/refusal.ts";
 import type { JsonApi, JsonRequest } from "../https/json.ts";
@@ -52,7 +53,7 @@ function badQueryRefusal(api: JsonApi, query: string, message = ""): Refusal {
     "bad-argument",
     `${api.system} can't answer this query: ${why || "it gives no reason"}.`,
     hasTooManyPoints
-      ? "Give a longer --step or a shorter --since. Example: `/ops metrics up --since 1h --step 1m`"
+      ? ["Give a longer --step or a shorter --since.", examplePart("metrics up --since 1h --step 1m")]
       : column === undefined
         ? "Correct the query and type it again."
         : `See character ${column} of the query${excerpt}`,
@@ -64,10 +65,9 @@ export const isResultTooLarge = ({ cause }: Refusal): boolean => cause === "answ
 function tooLargeRefusal(api: JsonApi): Refusal {
   return withCause(
     "answer-too-large",
-    refuse(
-      "bad-argument",
-      `${api.system} has more for it than can be shown.`,
-      "Name labels, use sum(…) by (…), or give a longer --step. Example: `/ops metrics sum(up) by (job) --since 1h --step 5m`",
-    ),
+    refuse("bad-argument", `${api.system} has more for it than can be shown.`, [
+      "Name labels, use sum(…) by (…), or give a longer --step.",
+      examplePart("metrics sum(up) by (job) --since 1h --step 5m"),
+    ]),
   );
 }

@@ -1,5 +1,6 @@
 // Refuses a range query that gives too many values, and suggests a step that would fit.
 
+import { retypePart } from "../../core/hint.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDurationArg, hourMs } from "../../core/time/duration.ts";
@@ -58,7 +59,7 @@ export function checkPointCount(
   return refuse(
     "bad-argument",
     `This gives ${points} values of each series, and ${title} gives ${maxPoints} at most.`,
-    `Type ${orCommands([formatMetricsCommand(typed, spanMs, suggestedStepMs), ...shorterCommands])}`,
+    retypePart(formatMetricsCommand(typed, spanMs, suggestedStepMs), ...shorterCommands),
   );
 }
 

@@ -2,7 +2,7 @@
 import { type Json, numberAt, textAt } from "../../core/json/json.ts";
 import type { SendOutcome } from "../../core/ports/effects.ts";
 import type { Load, QueryEngine } from "../../core/ports/query-engine.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, withHint } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import type { JsonAnswer, JsonApi } from "../https/json.ts";
 import { parseQuery, type Query } from "./query.ts";
@@ -137,13 +137,13 @@ async function readQueryStatus(connection: Connection, id: string): Promise<Quer
 /** The engine answers 500 with a Java stack where the credential may not act as the user. */
 function toRefusal({ api, user }: Connection, answer: Exclude<JsonAnswer, { kind: "answer" }>): Refusal {
   if (/Access Denied: (?:User .* cannot impersonate|Principal .* cannot become) user/.test(answer.text ?? ""))
-    return {
-      ...api.message(`its credential may not act as the user ${user}`),
-      hint: "Set `user` to the credential's user.",
-    };
+    return withHint(
+      "Set `user` to the credential's user.",
+      api.message(`its credential may not act as the user ${user}`),
+    );
   if (answer.kind === "unknown") return api.notUnderstood();
   if (answer.refusal.cause === "answer-too-large")
-    return { ...answer.refusal, hint: "Find the query in the engine's own web UI. `/ops kill query ID` still works." };
+    return withHint("Find the query in the engine's own web UI. `/ops kill query ID` still works.", answer.refusal);
   return answer.status === 500 ? api.unreachable("it answered 500") : answer.refusal;
 }
 

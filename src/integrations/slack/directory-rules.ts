@@ -2,7 +2,7 @@
 // A missing field counts against an account.
 import type { Json } from "../../core/json/json.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { type Refusal, refuse, withDetail } from "../../core/refusal.ts";
+import { type Refusal, refuse, withCause, withDetail } from "../../core/refusal.ts";
 import { SlowListing } from "./failure.ts";
 import { tokenRefused } from "./token-watch.ts";
 import type { SlackWorkspace } from "./workspace.ts";
@@ -99,11 +99,12 @@ export function sharedChannel(name: string): Refusal {
 const slowListingHint =
   "Nothing was done. If it happens again, ask an admin to run `countersign doctor`, which measures Slack's listings.";
 
-export const isAboutSlowListing = ({ hint }: Refusal): boolean => hint === slowListingHint;
-
 export function unknownIdentity(subject: string, error: unknown): Refusal {
   if (error instanceof SlowListing)
-    return refuse("identity-unknown", `${error.message}, so the bot can't check who ${subject} is.`, slowListingHint);
+    return withCause(
+      "slow-listing",
+      refuse("identity-unknown", `${error.message}, so the bot can't check who ${subject} is.`, slowListingHint),
+    );
   return {
     ...refuse(
       "identity-unknown",

@@ -1,7 +1,7 @@
 // Finds a log system's fields for namespace, pod and level, from the configuration or the usual collector names.
 
 import * as s from "../../core/config/settings.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import { type Refusal, refuse, withDetail } from "../../core/refusal.ts";
 
 export const fieldName = s.kind<string>({ type: "string", pattern: "^[A-Za-z_@][A-Za-z0-9_.@/-]{0,127}$" });
 
@@ -103,7 +103,14 @@ export const levelFieldsAmong = (known: ReadonlySet<string>, { level }: Configur
 function missingFieldRefusal(title: string, lacks: string, setting: string): Refusal {
   const key = setting === "cluster" ? "clusterLabel" : `fields.${setting}`;
   const hint = `The admin of the bot names the right one in the configuration, as ${key}.`;
-  return refuse("target-refuses", `${title} has ${lacks} in its logs.`, hint);
+  return refuseLackingField(title, lacks, hint);
+}
+
+export function refuseLackingField(title: string, lacks: string, hint: string): Refusal {
+  return withDetail(
+    { kind: "lacking-field", lacks },
+    refuse("target-refuses", `${title} has ${lacks} in its logs.`, hint),
+  );
 }
 
 /** The server does not report a wrong tenant as an error. It just has no data for it. */

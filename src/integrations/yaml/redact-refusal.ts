@@ -1,7 +1,7 @@
 // Removes secret values from the refusal for an unreadable manifest.
 
 import { pathText } from "../../core/json/path-text.ts";
-import { detailOf, type Refusal } from "../../core/refusal.ts";
+import { detailOf, type Refusal, withHint } from "../../core/refusal.ts";
 import { withoutFileSecrets } from "../../core/secrets/secrets.ts";
 import { formatLocation, type Path } from "./errors.ts";
 
@@ -19,7 +19,7 @@ function isInData([first, ...rest]: Path): boolean {
 export function withoutValues(text: string, refusal: Refusal): Refusal {
   const redacted = withoutSecretData(text, refusal);
   const [message, hint] = [withoutFileSecrets(text, redacted.message), withoutFileSecrets(text, redacted.hint)];
-  return message === redacted.message && hint === redacted.hint ? redacted : { ...redacted, message, hint };
+  return message === redacted.message && hint === redacted.hint ? redacted : withHint(hint, { ...redacted, message });
 }
 
 /** Returns the refusal unchanged if the text can't hold a Secret. */
@@ -29,13 +29,12 @@ function withoutSecretData(text: string, refusal: Refusal): Refusal {
   const isSecret = secretMarker.test(text);
   if (!isSecret && (!hasData.test(document) || configMapKind.test(document))) return refusal;
   if (isInData(path))
-    return {
+    return withHint("Put it into single quotes and send it again.", {
       ...refusal,
       message: `${formatLocation({ line, path })} ${isSecret ? "is" : "may be"} a value of a Secret that cannot be taken as it stands: readers may take it for a number, a tag or an alias.`,
-      hint: "Put it into single quotes and send it again.",
-    };
+    });
   const words = valueWords(document);
-  return { ...refusal, message: hide(refusal.message, words), hint: hide(refusal.hint, words) };
+  return withHint(hide(refusal.hint, words), { ...refusal, message: hide(refusal.message, words) });
 }
 
 /** Returns the document that holds the line, from one `---` to the next. */

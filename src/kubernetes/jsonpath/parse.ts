@@ -1,6 +1,7 @@
 // Parses kubectl's dialect of JSONPath into data. Nothing in it is ever run as code.
 // Source: kubernetes.io/docs/reference/kubectl/jsonpath, and client-go util/jsonpath for what that page leaves open.
 
+import { examplePart } from "../../core/hint.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
 export type Step =
@@ -26,7 +27,7 @@ export function refusePath(error: unknown): Refusal {
   return refuse(
     "bad-value",
     `The JSONPath does not work: ${error.message}.`,
-    "Example: `/ops get pods -o jsonpath={.items[*].metadata.name}`",
+    examplePart("get pods -o jsonpath={.items[*].metadata.name}"),
   );
 }
 

@@ -1,12 +1,13 @@
 // Sorts objects by a path, as kubectl's --sort-by does: missing values first, and quantities by their amounts.
 
+import { examplePart } from "../../core/hint.ts";
 import type { Json } from "../../core/json/json.ts";
 import { parseQuantity } from "../../core/kube/parse-quantity.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { findFirst } from "../jsonpath/evaluate.ts";
 import type { Path } from "../jsonpath/parse.ts";
 
-const hint = "Example: `/ops get pods --sort-by .metadata.creationTimestamp`";
+const hint = examplePart("get pods --sort-by .metadata.creationTimestamp");
 
 /** Equal values keep the server's order. */
 export async function sortByPath<T extends { readonly object: Json }>(

@@ -1,6 +1,7 @@
 // Offers a command for each part of a sentence, and lists the words that no command covers.
 
-import { asOffer, type Refusal } from "../../core/refusal.ts";
+import { joinLines } from "../../core/hint.ts";
+import { asOffer, hintFields, type Refusal } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { answerDelayedCommand, type DelayedCommand } from "./later.ts";
@@ -34,7 +35,7 @@ export function offerParts({ parts, leftOut, notes }: Offer, code: RefusalCode, 
     code,
     message:
       offers.length > 0 ? `Did you mean ${offers.map(orCommands).join(" and ")}?` : `${why}, so nothing was requested.`,
-    hint: [...new Set(hint)].filter((line) => line !== "").join("\n"),
+    ...hintFields(joinLines([...new Set(hint)])),
     choices: toChoices([...new Set(offers.flat())]),
   });
 }

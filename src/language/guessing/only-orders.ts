@@ -1,9 +1,9 @@
 // Withholds the changes that a refusal suggests for a question or a negation, whichever reader of the line found them.
 
+import { commandsIn, usagePart } from "../../core/hint.ts";
 import type { NamedQuery } from "../../core/named/query.ts";
 import { sqlVerb } from "../../core/records/sql.ts";
-import { asOffer, isOffer, isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { findCommands } from "../../core/verbs/command-text.ts";
+import { asOffer, hintOf, isOffer, isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { verbWord } from "../../core/verbs/verb-aliases.ts";
 import type { Parsed } from "../../dispatch/resolve/parsed.ts";
 import type { TypedCommand } from "../parse/next-command.ts";
@@ -28,18 +28,18 @@ export function withoutUnorderedChange(typed: TypedCommand, refusal: Refusal, qu
   const isAboutRead = isRefusal(parsed) ? interrogatives.has(words[0]?.text ?? "") : parsed.action.kind === "read";
   // The refusal of a read may advise a change, which is no guess at what was meant.
   if (isAboutRead && !isOffer(refusal)) return refusal;
-  const suggested = [...(refusal.choices ?? []).map(({ command }) => command), ...findCommands(refusal.hint)];
+  const suggested = [...(refusal.choices ?? []).map(({ command }) => command), ...commandsIn(hintOf(refusal))];
   const [change] = suggested
     .map((command) => parse(command, verbs))
     .flatMap((command) => (isRefusal(command) || !takesEffect(command, queries) ? [] : [command]));
   if (change === undefined) return refusal;
   const verb = verbWord(change.action.name);
   const mood = isQuestion(words) ? "a question" : isNegated(words, verb) ? "a negation" : null;
-  const usage = `Usage: \`/ops help ${verb}\``;
+  const usage = usagePart(`help ${verb}`);
   const isFromLeftOver = dropsWords(parsed, refusal) || (change.typed.target ?? change.typed.database) === "the";
   if (mood === null) return isFromLeftOver ? refuse(refusal.code, refusal.message, usage) : refusal;
   const message = `That reads as ${mood}, so nothing was requested.`;
-  const hint = `If you want the change, write it as an order. ${usage}`;
+  const hint = ["If you want the change, write it as an order.", usage];
   return asOffer(refuse(refusal.code, message, hint, toChoices([`help ${verb}`])));
 }
 

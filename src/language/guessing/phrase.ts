@@ -1,7 +1,8 @@
 // Replies to a phrase in ordinary English, and to the command line of another tool.
 
+import { formatHint, joinLines } from "../../core/hint.ts";
 import type { Reply } from "../../core/ports/surface.ts";
-import { asOffer, isOffer, isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { asOffer, hintOf, isOffer, isRefusal, type Refusal, refuse, withDetail, withHint } from "../../core/refusal.ts";
 import { escapedText, orCommands } from "../../core/verbs/command-text.ts";
 import type { CommandDeps, FailedCommand } from "../../dispatch/handling.ts";
 import { isQuestion } from "../../dispatch/inexact-text.ts";
@@ -12,7 +13,7 @@ import { withEscapedValues } from "../parse/escape-values.ts";
 import { wholeText } from "../parse/next-command.ts";
 import { parse } from "../parse/parse.ts";
 import { tokenize } from "../parse/tokens.ts";
-import { translate } from "../parse/tools/translate.ts";
+import { type Translated, translate } from "../parse/tools/translate.ts";
 import type { Suggestion } from "./candidates/nearest.ts";
 import { rankWithEntries, rankWithNearest } from "./candidates/rank.ts";
 import { prefersPhrase } from "./is-meant.ts";
@@ -37,9 +38,15 @@ export async function replyToToolLine(commandDeps: CommandDeps, failed: FailedCo
     isRefusal(words) || failed.code === null ? null : translate(words, verbs, commandDeps.deps.clock.now());
   if (translated === null || isSameLine(translated.command, failed, verbs)) return null;
   const { command, note, isInstead } = translated;
-  if (isInstead) return refusal(asOffer(refuse("no-such-verb", note, "", [{ label: command, command }])));
+  if (isInstead) return refusal(offerNearest(translated));
   const asker = await findAsker(commandDeps, failed.input.origin);
   return asker && replyWithResolvedGuess(asker, failed, { commands: [command], isSure: true, note });
+}
+
+function offerNearest({ command, note, advice }: Translated): Refusal {
+  const message = formatHint([note, advice ?? []]);
+  const offer = asOffer(refuse("no-such-verb", message, "", [{ label: command, command }]));
+  return advice === undefined ? offer : withDetail({ kind: "bare-message", message: note }, offer);
 }
 
 /** Returns null unless the phrase asks for one of the company's named queries or commands. */
@@ -64,7 +71,7 @@ export async function replyToPhrase(line: Line, failed: FailedCommand): Promise<
   const understood = understandFamily(text, known.verbs) ?? understand(text, known);
   const reply = await replyToUnderstood(line, failed, understood);
   if (known.hasAllNames || understood.isExplained || reply?.kind !== "refusal" || !isOffer(reply.refusal)) return reply;
-  return refusal({ ...reply.refusal, hint: `${missingNames}\n${reply.refusal.hint}`.trim() });
+  return refusal(withHint(joinLines([missingNames, hintOf(reply.refusal)]), reply.refusal));
 }
 
 /** Returns null where the parser's own refusal says more. */

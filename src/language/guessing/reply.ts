@@ -1,7 +1,8 @@
 // Replies to text that is not an exact command: runs the read that it means, or offers commands as buttons.
 
+import { joinLines } from "../../core/hint.ts";
 import type { CommandInput, Reply } from "../../core/ports/surface.ts";
-import { asOffer, type Choice, isRefusal, type Refusal } from "../../core/refusal.ts";
+import { asOffer, type Choice, hintFields, hintOf, isRefusal, type Refusal, withHint } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { escapedText, orCommands, sentence } from "../../core/verbs/command-text.ts";
@@ -36,8 +37,8 @@ export async function replyToGuess({ verbs, input, code, run }: GuessContext, gu
     return { kind: "refusal", refusal: offerRefusal(code, guess) };
   const reply = await run({ ...input, text }, parsed);
   if (reply.kind === "refusal") {
-    const hint = `${reply.refusal.hint}\nThat was read as \`/ops ${command}\`\n${guess.note ?? ""}`.trim();
-    return { kind: "refusal", refusal: { ...reply.refusal, hint } };
+    const hint = joinLines([hintOf(reply.refusal), { kind: "read-as", command }, guess.note ?? ""]);
+    return { kind: "refusal", refusal: withHint(hint, reply.refusal) };
   }
   if (reply.kind === "form" && guess.note)
     return { ...reply, form: { ...reply.form, intro: `${guess.note}\n${reply.form.intro}` } };
@@ -52,7 +53,7 @@ function offerRefusal(code: RefusalCode, { commands, isSure, note = "" }: Guess)
     kind: "refusal",
     code,
     message: `Did you mean ${orCommands(offered)}?`,
-    hint: note,
+    ...hintFields(note),
     choices: toChoices(offered),
   });
 }

@@ -1,5 +1,6 @@
 // Answers a wish for a change that no command fits: says what can't be done, and names the way.
 
+import { usagePart } from "../../core/hint.ts";
 import { asOffer, isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { verbWord } from "../../core/verbs/verb-aliases.ts";
 import type { FailedCommand } from "../../dispatch/handling.ts";
@@ -34,6 +35,6 @@ export function checkHasTarget(meant: Parsed, scope: DefaultScope, { code }: Fai
   if (!needsTarget || hasTarget) return null;
   const verb = verbWord(action.name);
   const message = "The bot can't tell which target you mean, so nothing was requested.";
-  const hint = `Add its name, or type the verb alone for a form. Usage: \`/ops help ${verb}\``;
+  const hint = ["Add its name, or type the verb alone for a form.", usagePart(`help ${verb}`)];
   return asOffer(refuse(code ?? "missing-argument", message, hint, toChoices([`help ${verb}`])));
 }

@@ -1,6 +1,7 @@
 // The verbs and flags of `dataos-ctl`.
 // Source: dataos.info, interfaces/cli: the groups get, resource and runtime.
 
+import { examplePart, usagePart } from "../../core/hint.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 
@@ -45,8 +46,8 @@ export function splitVerb(
     "no-such-verb",
     first === "" ? "dataos needs a command." : `There is no command “dataos ${first}”.`,
     near === undefined
-      ? `Its commands are ${verbs.join(", ")}. Example: \`/ops dataos get -t workflow -w public\``
-      : `Did you mean dataos ${near}? Usage: \`/ops help dataos ${near}\``,
+      ? [`Its commands are ${verbs.join(", ")}.`, examplePart("dataos get -t workflow -w public")]
+      : [`Did you mean dataos ${near}?`, usagePart(`help dataos ${near}`)],
   );
 }
 

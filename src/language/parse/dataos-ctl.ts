@@ -1,5 +1,6 @@
 // Translates a `dataos-ctl` command line into the bot's command.
 // Its short flags differ from kubectl's: -n is a name, -w a workspace.
+import { retypePart, usagePart } from "../../core/hint.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { splitVerb, switches, translateFlag, unsupportedFlags } from "./dataos-ctl-syntax.ts";
 
@@ -37,7 +38,7 @@ export function fromDataosCtl(all: readonly string[]): readonly string[] | Refus
   const command = ["dataos", isRunOfFile ? "apply" : verb, ...rest, ...words.map(quoted)].join(" ");
   const why = lacking === "manifestfile" && (verb === "apply" || isRunOfFile) ? useForm : unsupportedFlags.get(lacking);
   const typed = flags.find(([flag]) => translateFlag(flag, parsed.verb) === lacking)?.[0];
-  return refuse("unknown-flag", `dataos ${verb} has no flag ${typed} here. ${why}`, `Type \`/ops ${command}\``);
+  return refuse("unknown-flag", `dataos ${verb} has no flag ${typed} here. ${why}`, retypePart(command));
 }
 
 const useForm = "A form opens for the manifest, or attach the file to your message.";
@@ -84,6 +85,6 @@ const positionalOrder: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 function refuseRepeatedFlag(name: string, verb: string): Refusal {
-  const hint = `Keep one. Here -n is the name and -w the workspace. Usage: \`/ops help dataos ${verb}\``;
+  const hint = ["Keep one. Here -n is the name and -w the workspace.", usagePart(`help dataos ${verb}`)];
   return refuse("bad-argument", `--${name} is given twice.`, hint);
 }

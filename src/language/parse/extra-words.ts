@@ -1,6 +1,6 @@
 // Tells a change's extra words that may be its reason from those that say what, where or when to change.
 
-import { detailOf, type Refusal, withoutDetail } from "../../core/refusal.ts";
+import { detailOf, hintOf, type Refusal, withHint, withoutDetail } from "../../core/refusal.ts";
 import { findTimes } from "./times.ts";
 
 const exception =
@@ -16,16 +16,16 @@ export function withoutFalseReason(given: Refusal): Refusal {
   if (offeredReason === undefined) return given;
   const refusal = withoutDetail("offered-reason", given);
   const why = notReasonHint(offeredReason.words);
-  return why === null ? refusal : { ...refusal, hint: why + offeredReason.usage };
+  return why === null ? refusal : withHint([why, hintOf(refusal).filter(({ kind }) => kind === "usage")], refusal);
 }
 
 /** The sentence for a hint, or null if the words may be offered as the reason. */
 function notReasonHint(words: string): string | null {
   const times = findTimes(words);
   if (times.some(({ kind, from }) => from === 0 || kind === "time" || kind === "condition"))
-    return "A time or a condition is no reason, and the command would run at once. For a later time: `/ops help schedule`. ";
-  if (findException(words) !== undefined) return "It makes no exceptions: name each target that you mean. ";
-  if (/^(?:and|or|then|plus|&|\+)(?: |$)/i.test(words)) return "It takes one target: use a command for each. ";
+    return "A time or a condition is no reason, and the command would run at once. For a later time: `/ops help schedule`.";
+  if (findException(words) !== undefined) return "It makes no exceptions: name each target that you mean.";
+  if (/^(?:and|or|then|plus|&|\+)(?: |$)/i.test(words)) return "It takes one target: use a command for each.";
   if (/^(?:but|not|without|only|as soon as|soon|if|when)\b/i.test(words)) return "";
   return /^(?:(?:to|at|by|in|on|from) |\d+$)/i.test(words) && words.split(" ").length < 4 ? "" : null;
 }

@@ -15,7 +15,7 @@ import { isText, moveTargetToText } from "./last-word.ts";
 import { hasMoreTargets, invokeOnAll } from "./more-targets.ts";
 import { narrowToEnvironment } from "./promotion.ts";
 import {
-  exampleText,
+  exampleHint,
   formatMissingArgument,
   type Incomplete,
   withTargetHint,
@@ -64,7 +64,7 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: Defaul
   const given = Object.entries(typed).filter(([key]) => Object.hasOwn(targets, key));
   const whole = { ...incomplete(), typed: { ...Object.fromEntries(given), ...parsed.typed } };
   if (done.code !== "missing-argument") return withWholeCommand(whole, done);
-  return refuse(done.code, formatMissingArgument(whole) ?? done.message, exampleText(whole));
+  return refuse(done.code, formatMissingArgument(whole) ?? done.message, exampleHint(whole));
 }
 
 /** A selector takes the place of the thread's or the incident's workload. */

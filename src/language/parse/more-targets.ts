@@ -1,5 +1,6 @@
 // Resolves `KIND NAME…`, several targets or a selector to the exact objects, so that a request holds only their names.
 
+import { examplePart } from "../../core/hint.ts";
 import { textAt } from "../../core/json/json.ts";
 import { exactName, type Kind, type ObjectRef } from "../../core/kube/kube.ts";
 import { distinctBy } from "../../core/lists.ts";
@@ -119,7 +120,7 @@ async function spellKind({ clusters, parsed, context }: Search, word: string): P
 async function findSelected(search: Search): Promise<Found> {
   const { clusters, parsed, context } = search;
   const { target = "", others, all, selector, fieldSelector } = parsed.typed;
-  const example = `Example: \`/ops ${parsed.action.name} pods -l app=checkout -n shop\``;
+  const example = examplePart(`${parsed.action.name} pods -l app=checkout -n shop`);
   if (!/^[\w.,-]+$/.test(target) || others !== undefined)
     return refuse("bad-argument", "A selector or --all needs a kind, and takes no names.", example);
   if (all !== undefined && (selector ?? fieldSelector) !== undefined)

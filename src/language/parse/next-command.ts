@@ -1,9 +1,19 @@
 // Appends the corrected command to the hint of a refusal, if the person can fix it by retyping.
 
-import { detailOf, fixesOf, isOffer, isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import {
+  commandsIn,
+  formatHint,
+  type Hint,
+  type HintPart,
+  mapCommands,
+  retypePart,
+  toParts,
+  usagePart,
+} from "../../core/hint.ts";
+import { detailOf, fixesOf, hintOf, isOffer, isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import type { WrongFlag } from "../../core/refusal-details.ts";
-import { escapedText, findCommands, orCommands } from "../../core/verbs/command-text.ts";
+import { escapedText, orCommands } from "../../core/verbs/command-text.ts";
 import { verbWord } from "../../core/verbs/verb-aliases.ts";
 import { commandText, hasVerbatimText } from "../../dispatch/resolve/command-text.ts";
 import type { Parsed, Verbs } from "../../dispatch/resolve/parsed.ts";
@@ -39,43 +49,53 @@ const syntaxCodes: ReadonlySet<RefusalCode> = new Set([
 
 export function withNextCommand(typed: TypedCommand, given: Refusal): Refusal {
   const refusal = withoutFalseReason(given);
-  const hint = joinSentences(refusal.hint, formatNextStep(typed, refusal));
+  const hint = withNextStep(refusal, findNextStep(typed, refusal));
   const ownWords = splitVerbatim(typed.text, typed.verbs)?.head ?? typed.text;
   const isDry = isRefusal(typed.parsed) ? / --dry-run\b/i.test(plainText(ownWords)) : typed.parsed.dryRun;
   const keepDry = (command: string): string => (isDry ? asDryRun(command, typed) : command);
-  const rewritten = hint.replace(/`\/ops ([^`\n]+)`/gu, (_, command: string) => `\`/ops ${keepDry(command)}\``);
+  const rewritten = mapCommands(hint, keepDry);
   const choices = refusal.choices?.map(({ label, command }) => ({ label, command: keepDry(command) }));
-  return rewritten === refusal.hint && !isDry
+  return formatHint(rewritten) === refusal.hint && !isDry
     ? refusal
     : { ...refusal, ...refuse(refusal.code, refusal.message, rewritten, choices) };
 }
 
-const joinSentences = (first: string, next: string): string =>
-  next === "" ? first : `${first}${/(^|[.?])$/.test(first) ? "" : "."} ${next}`.trim();
+function withNextStep(refusal: Refusal, next: Hint): readonly HintPart[] {
+  const lacksFullStop = next !== "" && !/(^|[.?])$/.test(refusal.hint);
+  return toParts([lacksFullStop ? `${refusal.hint}.` : hintOf(refusal), next]);
+}
 
-function formatNextStep({ text, parsed, verbs }: TypedCommand, refusal: Refusal): string {
-  const { code, message, hint, choices = [] } = refusal;
-  if (isOffer(refusal) || choices.length > 0 || findCommands(`${message} ${hint}`).length > 0) return "";
-  const suggest = (lead: string, all: readonly Parsed[]): string | null => {
+function findNextStep({ text, parsed, verbs }: TypedCommand, refusal: Refusal): Hint {
+  const { code, message, choices = [] } = refusal;
+  if (isOffer(refusal) || choices.length > 0 || commandsIn(toParts([message, hintOf(refusal)])).length > 0) return "";
+  const suggest = (lead: Lead, all: readonly Parsed[]): Hint | null => {
     const commands = all.map(withInvalidAsPlaceholders).filter(isTypable).map(wholeText);
     const whole = commands.filter(
       (command) => !/[`\n]/.test(command) && command.length <= maxSuggestionLength && !isRefusal(parse(command, verbs)),
     );
-    return whole.length === 0 ? null : `${lead} ${orCommands(whole.slice(0, 3))}`;
+    return whole.length === 0 ? null : lead(...whole.slice(0, 3));
   };
   if (isRefusal(parsed)) {
     const { fixed, lead, verb } = withFlagFixed(text, detailOf(refusal, "wrong-flag"), verbs);
     return suggest(lead, fixed) ?? (verb === null ? "" : usage(verb));
   }
-  const corrected = suggest("Type", fixesOf(refusal)?.flatMap((values) => withValues(parsed, values)) ?? []);
+  const corrected = suggest(retypePart, fixesOf(refusal)?.flatMap((values) => withValues(parsed, values)) ?? []);
   if (corrected !== null) return corrected;
   // Slack empties the input field, so “try again” would mean retyping the whole command.
-  if (refusal.isRetryable) return suggest("To try again:", [parsed]) ?? "";
+  if (refusal.isRetryable) return suggest(after("To try again:"), [parsed]) ?? "";
   if (!syntaxCodes.has(code) && refusal.cause !== "no-such-name") return "";
-  return refusal.byOthers ? "" : (suggest("Type", withValueFixed(parsed, refusal)) ?? usage(parsed.action.name));
+  return refusal.byOthers ? "" : (suggest(retypePart, withValueFixed(parsed, refusal)) ?? usage(parsed.action.name));
 }
 
-const usage = (verb: string): string => `Usage: \`/ops help ${verbWord(verb)}\``;
+/** Puts the suggested commands into words. */
+type Lead = (...commands: readonly string[]) => Hint;
+
+const after =
+  (words: string): Lead =>
+  (...commands) =>
+    `${words} ${orCommands(commands)}`;
+
+const usage = (verb: string): HintPart => usagePart(`help ${verbWord(verb)}`);
 
 export const wholeText = (parsed: Parsed): string =>
   commandText(parsed.action, parsed.typed, { ...parsed, place: parsed });
@@ -100,14 +120,13 @@ function asDryRun(command: string, { parsed: original, verbs }: TypedCommand): s
 interface FlagFix {
   /** At most one. */
   readonly fixed: readonly Parsed[];
-  /** The text before the command. */
-  readonly lead: string;
+  readonly lead: Lead;
   readonly verb: string | null;
 }
 
 /** Suggests a command with its wrong flag corrected or removed. */
 function withFlagFixed(text: string, wrong: WrongFlag | undefined, verbs: Verbs): FlagFix {
-  if (wrong === undefined) return { fixed: [], lead: "", verb: null };
+  if (wrong === undefined) return { fixed: [], lead: retypePart, verb: null };
   const { verb, typed, meant } = wrong;
   const { head = text, tail = null } = splitVerbatim(text, verbs) ?? {};
   const words = withJoined(plainText(withEscapedValues(head, verbs)).split(/ +/), typed);
@@ -117,14 +136,18 @@ function withFlagFixed(text: string, wrong: WrongFlag | undefined, verbs: Verbs)
     const parsed = at === -1 ? null : parse(escapedText(corrected) + (tail === null ? "" : ` -- ${tail}`), verbs);
     return parsed === null || isRefusal(parsed) ? [] : [parsed];
   };
-  if (meant !== null) return { fixed: parseReplaced(1), lead: "Type", verb };
+  if (meant !== null) return { fixed: parseReplaced(1), lead: retypePart, verb };
   // The next word may have been its value.
   const removed = [...parseReplaced(1), ...(/^[^-]/.test(words[at + 1] ?? "") ? parseReplaced(2) : [])].slice(0, 1);
   // The flag may have meant “only these” or “not yet”, so no command that takes effect is offered without it.
   const harmless = removed
     .filter(({ action }) => action.kind !== "own")
     .map((fix) => (fix.action.kind === "change" ? asDryRunWithout(fix, typed) : fix));
-  return { fixed: harmless, lead: harmless[0]?.dryRun ? "To see what it would do without it:" : "Without it:", verb };
+  return {
+    fixed: harmless,
+    lead: after(harmless[0]?.dryRun ? "To see what it would do without it:" : "Without it:"),
+    verb,
+  };
 }
 
 /** A verb that takes free text would read `--left-out` as a part of it. */

@@ -1,6 +1,7 @@
 // Takes the KEY=VALUE words out of a command before its flags are read, so that no value becomes a flag or a target.
 
-import { isRefusal, type Refusal, refuse, refuseValue } from "../../core/refusal.ts";
+import { usagePart } from "../../core/hint.ts";
+import { hintOf, isRefusal, type Refusal, refuse, refuseValue, withHint } from "../../core/refusal.ts";
 import { checkNoSecretValues } from "../../core/secrets/secret-values.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import {
@@ -96,7 +97,7 @@ export function withPairs(
   if ("fromFile" in action.params && pairs.length === 0 && /^[\w.-]+$/.test(stray ?? "")) return typed;
   if (stray !== undefined) {
     const refusal = refuseStrayWord(undefined, stray);
-    return { ...refusal, hint: `${refusal.hint} Usage: \`/ops help ${action.name}\`` };
+    return withHint([hintOf(refusal), usagePart(`help ${action.name}`)], refusal);
   }
   return pairs.length === 0
     ? typed

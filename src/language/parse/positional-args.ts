@@ -1,8 +1,8 @@
 // Assigns the positional arguments of a command to its verb's parameters.
 
+import { retypePart, usagePart } from "../../core/hint.ts";
 import { isRefusal, type Refusal, refuse, withDetail } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import { orCommands } from "../../core/verbs/command-text.ts";
 import { takesMoreTargets } from "../../core/verbs/more-targets.ts";
 import { commandText } from "../../dispatch/resolve/command-text.ts";
 import { isBuiltInKind } from "../../dispatch/resolve/kind-names.ts";
@@ -140,15 +140,15 @@ export function refuseExtra(
     )
     .map((flag) => commandText(action, { ...typed, ...flag }, { place }));
   if (withFlag.length > 0)
-    return refuse("too-many-words", `${action.name} needs a flag before “${words}”.`, `Type ${orCommands(withFlag)}`);
-  const without = action.kind === "read" ? `Without it: \`/ops ${commandText(action, typed, { place })}\`. ` : "";
-  const advice = isChange ? "If it is the reason, write “because” before it. " : without;
-  const hint = isTarget ? "It takes one target: use a command for each. " : advice;
+    return refuse("too-many-words", `${action.name} needs a flag before “${words}”.`, retypePart(...withFlag));
+  const without = action.kind === "read" ? `Without it: \`/ops ${commandText(action, typed, { place })}\`.` : "";
+  const advice = isChange ? "If it is the reason, write “because” before it." : without;
+  const hint = isTarget ? "It takes one target: use a command for each." : advice;
   const isValid = hasValidArgs(action, typed) && !english.test(typed.target ?? "");
-  const usage = `Usage: \`/ops help ${action.name}\``;
+  const usage = usagePart(`help ${action.name}`);
   const message = `${action.name} does not take “${words}” there.`;
-  const refusal = refuse("too-many-words", message, isValid ? hint + usage : usage);
-  return isValid && isChange && !isTarget ? withDetail({ kind: "offered-reason", words, usage }, refusal) : refusal;
+  const refusal = refuse("too-many-words", message, isValid ? [hint, usage] : usage);
+  return isValid && isChange && !isTarget ? withDetail({ kind: "offered-reason", words }, refusal) : refusal;
 }
 
 /** Whether the arguments are valid for the verb, so that no suggested command is refused next. */

@@ -1,7 +1,7 @@
 // Refuses a flag that takes one value and got several, and offers the command with each of them.
 
+import { retypePart, usagePart } from "../../core/hint.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { orCommands } from "../../core/verbs/command-text.ts";
 import { commandText } from "../../dispatch/resolve/command-text.ts";
 import { isBuiltInKind } from "../../dispatch/resolve/kind-names.ts";
 import type { Parsed } from "../../dispatch/resolve/parsed.ts";
@@ -22,7 +22,7 @@ export function checkRepeatedFlags(first: Parsed, repeated: Flags["repeated"]): 
   return refuse(
     "bad-argument",
     `${names.join(" and ")} ${names.length === 1 ? "is" : "are"} given more than once, and ${verb} takes only one value.`,
-    commands.length === 0 ? `Keep one. Usage: \`/ops help ${verb}\`` : `Type ${orCommands([...new Set(commands)])}`,
+    commands.length === 0 ? ["Keep one.", usagePart(`help ${verb}`)] : retypePart(...new Set(commands)),
   );
 }
 

@@ -1,5 +1,6 @@
 // Checks whether a command may be a step of a runbook or a schedule.
 
+import { usagePart } from "../../core/hint.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { fillPlaceholders, findPlaceholders } from "../../core/runbooks/fill.ts";
 import { checkNoSecretValues } from "../../core/secrets/secret-values.ts";
@@ -28,31 +29,28 @@ export function parseStepCommand(text: string, verbs: Verbs, by: Automation = "r
     );
   if (isRefusal(parsed)) return parsed;
   const { usableBy, name, runsText } = parsed.action;
-  const usage = `Usage: \`/ops help ${name}\``;
+  const usage = usagePart(`help ${name}`);
   if (!usableBy.includes(by))
-    return refuse("bad-argument", `“${name}” can't run in a runbook or a schedule.`, `A person must type it. ${usage}`);
+    return refuse("bad-argument", `“${name}” can't run in a runbook or a schedule.`, ["A person must type it.", usage]);
   if (runsText && (!parsed.typed[runsText.namedBy] || runsText.freeIn.some((param) => param in parsed.typed)))
-    return refuse(
-      "bad-argument",
-      `In a runbook or a schedule, “${name}” takes only a name from the configuration.`,
-      `Name the command there, or type it yourself. ${usage}`,
-    );
+    return refuse("bad-argument", `In a runbook or a schedule, “${name}” takes only a name from the configuration.`, [
+      "Name the command there, or type it yourself.",
+      usage,
+    ]);
   if (parsed.dryRun)
-    return refuse("bad-argument", `With --dry-run, “${name}” would change nothing.`, `Leave it out. ${usage}`);
+    return refuse("bad-argument", `With --dry-run, “${name}” would change nothing.`, ["Leave it out.", usage]);
   if (undoIfWorseParam in parsed.typed)
-    return refuse(
-      "no-exact-undo",
-      "A step can't have --undo-if-worse: only its run undoes it.",
-      `Leave it out. ${usage}`,
-    );
+    return refuse("no-exact-undo", "A step can't have --undo-if-worse: only its run undoes it.", [
+      "Leave it out.",
+      usage,
+    ]);
   const secret = by === "runbooks" ? checkNoSecretParameter(parsed) : null;
   if (secret !== null) return secret;
   if (parsed.action.edits !== undefined && "for" in parsed.typed)
-    return refuse(
-      "no-exact-undo",
-      "A step can't be made for a time: only its run undoes it.",
-      `Leave out “for”. In a schedule, write “until TIME”. ${usage}`,
-    );
+    return refuse("no-exact-undo", "A step can't be made for a time: only its run undoes it.", [
+      "Leave out “for”. In a schedule, write “until TIME”.",
+      usage,
+    ]);
   const wrong = checkArgs(parsed);
   return wrong === null ? parsed : refuse(wrong.code, wrong.message, usage);
 }

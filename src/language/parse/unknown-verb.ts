@@ -2,6 +2,7 @@
 // People in Slack get more: dispatch goes on to read the line as a phrase.
 
 import { pluginOfVerb, pluginVerbName } from "../../core/config/plugins.ts";
+import { type Hint, retypePart, usagePart } from "../../core/hint.ts";
 import { type Refusal, refuse, withCause } from "../../core/refusal.ts";
 import { isOneEditApart, nearest } from "../../core/text/nearest.ts";
 import { shownVerbWords, verbWord } from "../../core/verbs/verb-aliases.ts";
@@ -27,7 +28,7 @@ function checkPluginVerb(words: readonly string[], verbs: Verbs): Refusal | null
   if (names.length === 0 || translate(words, verbs) !== null) return null;
   const typed = pluginVerbName(plugin, word);
   if (verbs.has(typed))
-    return refuse("no-such-verb", `Write “${plugin} ${word}” as ${typed}.`, `Usage: \`/ops help ${typed}\``);
+    return refuse("no-such-verb", `Write “${plugin} ${word}” as ${typed}.`, usagePart(`help ${typed}`));
   const list = `Its commands: \`/ops help ${plugin}\``;
   if (word === "") return refuse("no-such-verb", `The plugin ${plugin} needs a command after its name.`, list);
   const known = names.map((name) => name.slice(plugin.length + 1));
@@ -39,11 +40,11 @@ function checkPluginVerb(words: readonly string[], verbs: Verbs): Refusal | null
   return withCause("misspelt-plugin-verb", refuse("no-such-verb", message, hint));
 }
 
-function hintFor(words: readonly string[], verbs: Verbs, asTyped: AsTyped): string | null {
+function hintFor(words: readonly string[], verbs: Verbs, asTyped: AsTyped): Hint | null {
   const first = (words[0] ?? "").toLowerCase();
   const translated = translate(words, verbs);
   if (translated !== null && !translated.command.includes("`"))
-    return `${translated.note} Type \`/ops ${translated.command}\``.trim();
+    return [translated.note, translated.advice ?? [], retypePart(translated.command)];
   const all = shownVerbWords(verbs.keys());
   if (all.some((word) => word.startsWith(`${first} `))) return `Commands that begin with it: \`/ops help ${first}\``;
   const synonym = [...verbs.values()].find(({ phrases = [] }) =>
@@ -54,5 +55,5 @@ function hintFor(words: readonly string[], verbs: Verbs, asTyped: AsTyped): stri
   const word = synonym === undefined ? alike : verbWord(synonym.name);
   if (word === undefined) return null;
   const whole = asTyped(word);
-  return whole === null ? `Did you mean ${word}? Usage: \`/ops help ${word}\`` : `Did you mean \`/ops ${whole}\`?`;
+  return whole === null ? [`Did you mean ${word}?`, usagePart(`help ${word}`)] : `Did you mean \`/ops ${whole}\`?`;
 }

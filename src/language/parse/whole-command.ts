@@ -1,8 +1,9 @@
 // Builds the hint for a missing or wrong argument: the whole command as typed, completed from an example.
 
-import { fixesOf, isRefusal, type Refusal, refuse, withWrongValue, wrongValueOf } from "../../core/refusal.ts";
+import { commandsIn, examplePart, type HintPart, retypePart } from "../../core/hint.ts";
+import { fixesOf, hintOf, isRefusal, type Refusal, refuse, withWrongValue, wrongValueOf } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import { findCommands, shownExample } from "../../core/verbs/command-text.ts";
+import { shownExample } from "../../core/verbs/command-text.ts";
 import type { Param } from "../../core/verbs/params.ts";
 import { readArg } from "../../core/verbs/read-args.ts";
 import { commandText } from "../../dispatch/resolve/command-text.ts";
@@ -26,14 +27,14 @@ export function withTargetHint(incomplete: Incomplete, key: string, refusal: Ref
     const word = param?.place === "word" && typed[first] !== undefined ? readArg(param, typed[first]) : null;
     if (isRefusal(word)) return word;
     const message = `${action.name} needs a target (${action.params[key]?.summary ?? ""}).`;
-    return refuse("missing-argument", message, exampleText(incomplete));
+    return refuse("missing-argument", message, exampleHint(incomplete));
   }
   if (text === undefined) return refusal;
-  const withName = `Type ${wholeCommand(incomplete, { [key]: `${text.replace(/\/$/, "")}/NAME` })}`;
+  const withName = retypePart(wholeCommand(incomplete, { [key]: `${text.replace(/\/$/, "")}/NAME` }));
   if (refusal.code === "missing-argument") return refuse(refusal.code, refusal.message, withName);
   if (refusal.code !== "no-such-target" || !isBuiltInKind(text)) return refusal;
   const list = `\`/ops get ${text}${namespace === null ? "" : ` -n ${namespace}`}\``;
-  return refuse("missing-argument", `Which ${text}? ${action.name} needs its name.`, `${withName}. List them: ${list}`);
+  return refuse("missing-argument", `Which ${text}? ${action.name} needs its name.`, [withName, `List them: ${list}`]);
 }
 
 /** Names the first missing argument, or returns null if none is missing. */
@@ -43,12 +44,12 @@ export function formatMissingArgument({ action, typed }: Incomplete): string | n
   return missing === undefined ? null : `${action.name} needs ${missing.usage} (${missing.summary}).`;
 }
 
-export function exampleText(incomplete: Incomplete): string {
+export function exampleHint(incomplete: Incomplete): HintPart {
   const { action, typed, cluster, namespace } = incomplete;
   const [example] = action.examples;
   const isBare = Object.keys(typed).length === 0 && cluster === null && namespace === null;
   // If no argument was typed, show a complete example: `metrics errors` alone would be refused again.
-  return `Example: ${isBare && example !== undefined ? `\`/ops ${shownExample(example)}\`` : wholeCommand(incomplete)}`;
+  return examplePart(isBare && example !== undefined ? shownExample(example) : wholeCommand(incomplete));
 }
 
 /** Adds the command as typed to the refusal, with a placeholder for the wrong value, so that no guess is pasted. */
@@ -60,15 +61,16 @@ export function withWholeCommand(incomplete: Incomplete, refusal: Refusal): Refu
   // The person's own command replaces a fixed example or the usage, if it holds more than the wrong word.
   const saysMore =
     Object.keys(typed).length > wrong.length || incomplete.cluster !== null || incomplete.namespace !== null;
-  const hint = saysMore ? refusal.hint.replace(/ ?(?:Example|Usage): `[^`]+`$/u, "") : refusal.hint;
-  if (wrong.length === 0 || fixesOf(refusal) !== undefined || findCommands(hint).length > 0) return refusal;
+  const parts = hintOf(refusal);
+  const last = parts.at(-1)?.kind;
+  const hint = saysMore && (last === "example" || last === "usage") ? parts.slice(0, -1) : parts;
+  if (wrong.length === 0 || fixesOf(refusal) !== undefined || commandsIn(hint).length > 0) return refusal;
   const whole = wholeCommand(
     incomplete,
     Object.fromEntries(wrong.map(([key, param]) => [key, formatPlaceholder(key, param)])),
   );
-  const [command = ""] = findCommands(whole);
-  if (whole !== `\`/ops ${command}\`` || isRefusal(parse(command, new Map([[action.name, action]])))) return refusal;
-  return withWrongValue(wrongValueOf(refusal), refuse(refusal.code, refusal.message, `${hint} Type ${whole}`.trim()));
+  if (/[`\n]/.test(whole) || isRefusal(parse(whole, new Map([[action.name, action]])))) return refusal;
+  return withWrongValue(wrongValueOf(refusal), refuse(refusal.code, refusal.message, [hint, retypePart(whole)]));
 }
 
 function wholeCommand(incomplete: Incomplete, overrides: Readonly<Record<string, string>> = {}): string {
@@ -77,7 +79,7 @@ function wholeCommand(incomplete: Incomplete, overrides: Readonly<Record<string,
     isNeeded(param) && (typed[key] ?? "") === "" ? [[key, exampleValue(action, key) ?? param.usage] as const] : [],
   );
   const whole = { ...typed, ...Object.fromEntries(missing), ...overrides };
-  return `\`/ops ${commandText(action, whole, { ...incomplete, place: { cluster, namespace } })}\``;
+  return commandText(action, whole, { ...incomplete, place: { cluster, namespace } });
 }
 
 const isNeeded = ({ optional, place }: Param<unknown>): boolean => !optional && place !== "document";

@@ -1,8 +1,10 @@
 // Tests the fields that each verb's form has, and that a form's values never become anything else.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { verbs } from "../../../src/commands/index.ts";
+import { formatHint } from "../../../src/core/hint.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import type { AnyAction } from "../../../src/core/verbs/action.ts";
 import { revisionOption } from "../../../src/core/verbs/revision-option.ts";
@@ -19,7 +21,7 @@ import {
 } from "../../../src/features/forms/values.ts";
 import { parse } from "../../../src/language/parse/parse.ts";
 import { toVerbEntry } from "../../../src/language/parse/usage.ts";
-import { exampleText } from "../../../src/language/parse/whole-command.ts";
+import { exampleHint } from "../../../src/language/parse/whole-command.ts";
 import { runs } from "../../support/property-runs.ts";
 
 function parsed(text: string): Parsed {
@@ -52,7 +54,7 @@ test("labels are words, each is used once in a form, and nothing shows a member 
     const keys = allQuestions(action).map(({ key }) => key);
     assert.deepEqual(keys, [...new Set(keys)], action.name);
     const texts = [...questions.map((one) => fieldHint(action, one)), ...toVerbEntry(action).examples];
-    assert.doesNotMatch([...texts, exampleText(bare(action))].join("\n"), /@[UW]\d/, action.name);
+    assert.doesNotMatch([...texts, formatHint(exampleHint(bare(action)))].join("\n"), /@[UW]\d/, action.name);
   }
 });
 

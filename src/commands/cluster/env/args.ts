@@ -1,5 +1,6 @@
 // Checks the arguments of `set env` together, and turns them into the variables to set and to remove.
 
+import { examplePart } from "../../../core/hint.ts";
 import type { Json } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { Assignment } from "../../../core/policy/edited.ts";
@@ -49,7 +50,7 @@ export interface Wanted {
 const maxVariables = 100;
 
 export function checkArgs({ target, variables, from, keys, prefix }: EnvArgs): Refusal | null {
-  const example = (rest: string) => `Example: \`/ops set env ${typedName(target)} ${rest}\``;
+  const example = (rest: string) => examplePart(`set env ${typedName(target)} ${rest}`);
   if (from === undefined && keys !== undefined)
     return refuse("bad-argument", "--keys needs --from.", example(`--from secret/NAME --keys ${keys.join(",")}`));
   if (from === undefined && variables === undefined)

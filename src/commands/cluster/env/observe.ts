@@ -5,7 +5,7 @@ import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import type { PastChanges } from "../../../core/ports/past-changes.ts";
 import { objectChanges } from "../../../core/records/plan.ts";
-import { isRefusal, type Refusal, refuse, refuseValue, withCorrection } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, refuseValue, withCorrection, withHint } from "../../../core/refusal.ts";
 import { isNamedSecret } from "../../../core/secrets/hidden-value.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
@@ -99,7 +99,7 @@ async function findKeys(
   const [keys, name] = [await readKeys(ports, workload, source), formatSource(source)];
   if (isRefusal(keys)) {
     if (keys.code !== "cluster-forbids") return keys;
-    return typed === undefined ? { ...keys, hint: "Name its keys with --keys. That takes no right to read it." } : null;
+    return typed === undefined ? withHint("Name its keys with --keys. That takes no right to read it.", keys) : null;
   }
   if (keys === null) {
     const list = `get ${source.kind.toLowerCase()}s -n ${workload.namespace} --cluster ${workload.cluster}`;

@@ -1,5 +1,6 @@
 // Answers `get api-resources` and `get api-versions` from the cluster's discovery, as kubectl's commands of those names do.
 
+import { examplePart } from "../../../core/hint.ts";
 import { apiVersionOf, type Kind } from "../../../core/kube/kube.ts";
 import { type Message, message } from "../../../core/messages/message.ts";
 import { printedAnswer } from "../../../core/messages/printed.ts";
@@ -23,7 +24,7 @@ export async function answerDiscovery(
     return refuse(
       "bad-argument",
       `get ${args.kind} takes only -o wide, -o name, --no-headers and a --field-selector of group, namespaced and verbs.`,
-      "Example: `/ops get api-resources --field-selector group=apps,namespaced=true,verbs=list`",
+      examplePart("get api-resources --field-selector group=apps,namespaced=true,verbs=list"),
     );
   const all = await cluster.kinds();
   if (isRefusal(all)) return all;

@@ -1,5 +1,6 @@
 // The parameters of `get`, which have kubectl's names.
 
+import { examplePart } from "../../../core/hint.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import {
   type ArgsOf,
@@ -54,7 +55,7 @@ function readColumns(spec: string): Output | Refusal {
       return refuse(
         "bad-value",
         `custom-columns takes up to ${maxColumns} of HEADER:PATH, and can't take “${column}”.`,
-        "Example: `/ops get pods -o custom-columns=NAME:.metadata.name,NODE:.spec.nodeName`",
+        examplePart("get pods -o custom-columns=NAME:.metadata.name,NODE:.spec.nodeName"),
       );
     const path = parsePath(unquoted(text));
     if (isRefusal(path)) return path;

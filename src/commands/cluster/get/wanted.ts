@@ -1,5 +1,6 @@
 // Resolves the kinds and names of a `get` into the lists and single objects to read, in kubectl's order.
 
+import { examplePart } from "../../../core/hint.ts";
 import type { Kind } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
@@ -51,7 +52,7 @@ export async function resolveWanted(cluster: Cluster, args: GetArgs): Promise<re
   return refuse(
     "wrong-kind",
     `${unlisted} can't be listed: the API server does not support it.`,
-    "Example: `/ops get pods`",
+    examplePart("get pods"),
   );
 }
 

@@ -9,7 +9,7 @@ import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { itemName } from "../../../core/records/edit.ts";
 import type { ObjectChange } from "../../../core/records/object-change.ts";
-import { detailOf, isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
+import { detailOf, hintOf, isRefusal, type Refusal, refuse, withFixes, withHint } from "../../../core/refusal.ts";
 import { checkNoSecretValues } from "../../../core/secrets/secret-values.ts";
 import { type Live, readLive, refuseGone, requireCluster } from "../../../kubernetes/live/live.ts";
 import { readWithRollouts, type WorkloadWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
@@ -45,7 +45,7 @@ export async function observePatch(
   const live = await (workloads.includes(resourceName(target)) ? readWithRollouts : readLive)(clusters, target);
   if (isRefusal(live)) return live;
   const read = taints === undefined ? await readBody(manifests, patch, type) : taintPatch(live, taints);
-  if (isRefusal(read)) return taints === undefined ? { ...read, hint: `${read.hint} ${fieldsHint(target)}` } : read;
+  if (isRefusal(read)) return taints === undefined ? withHint([hintOf(read), fieldsHint(target)], read) : read;
   const { body } = read;
   const unfit =
     checkFields(target, body) ??

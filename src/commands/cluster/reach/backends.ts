@@ -1,5 +1,6 @@
 // Finds where connections to a workload or an outside address arrive, and on which port.
 
+import { examplePart } from "../../../core/hint.ts";
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { metadataName } from "../../../core/kube/object-fields.ts";
@@ -30,7 +31,7 @@ export interface Backends {
 }
 
 const refuseWithoutPort = (message: string): Refusal =>
-  refuse("bad-argument", message, "Add the port's number to TO. Example: `/ops reach checkout payments:80`");
+  refuse("bad-argument", message, ["Add the port's number to TO.", examplePart("reach checkout payments:80")]);
 
 export function outsideBackends(address: string, wanted: WantedPort): Backends | Refusal {
   if (typeof wanted.port === "string")

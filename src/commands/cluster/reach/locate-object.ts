@@ -1,4 +1,5 @@
 // Finds the Service, workload or pod that `[NAMESPACE/][KIND/]NAME` means, and suggests others if there is none.
+import { examplePart } from "../../../core/hint.ts";
 import { textAt } from "../../../core/json/json.ts";
 import { type KubeObject, resourceName } from "../../../core/kube/kube.ts";
 import { metadataName } from "../../../core/kube/object-fields.ts";
@@ -33,7 +34,7 @@ export function readObjectPath(reader: Reader, path: readonly string[]): ObjectQ
   return refuse(
     "bad-argument",
     `“${second}” is not a kind that takes connections. TO is a Service, a workload or a pod; a URL needs its scheme.`,
-    "Example: `/ops reach checkout svc/payments`",
+    examplePart("reach checkout svc/payments"),
   );
 }
 

@@ -1,4 +1,5 @@
 // Points to a healthier revision if the chosen one is unlikely to help.
+import { retypePart } from "../../../core/hint.ts";
 import { mapAt } from "../../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../../core/kube/kube.ts";
 import type { Draft } from "../../../core/records/plan.ts";
@@ -19,7 +20,7 @@ export function checkRestartOnly(facts: Facts, chosen: Revision): Refusal | null
   const message = `Revision ${chosen.revision} of ${name} has the same images as now (${formatImages(chosen)}). It only differs by a restart.`;
   const command = `rollback ${name} --to ${healthier.revision}`;
   const label = `Roll back to ${healthier.revision} (${formatImages(healthier)})`.slice(0, 70);
-  return refuse("already-so", message, `${formatHealthier(healthier)}. Type \`/ops ${command}\``, [{ label, command }]);
+  return refuse("already-so", message, [`${formatHealthier(healthier)}.`, retypePart(command)], [{ label, command }]);
 }
 
 /** Returns a revision that still has ready pods, or else the last one without a known problem. */

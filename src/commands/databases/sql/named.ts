@@ -1,9 +1,10 @@
 // Turns `sql DATABASE NAME KEY=VALUE…` into the SQL that the configuration names, and asks for missing values.
 
+import { usagePart } from "../../../core/hint.ts";
 import { findQuery, formatQueries, type NamedQuery, numberPlaceholders } from "../../../core/named/query.ts";
 import { formatNamedUsage, readNamedValues } from "../../../core/named/values.ts";
 import type { Database } from "../../../core/ports/databases.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withHint } from "../../../core/refusal.ts";
 import { formatValues } from "../../../core/sql/bound-values.ts";
 import type { OwnForm } from "../../../core/verbs/action.ts";
 import { checkNothingHidden } from "../../../core/verbs/command-checks.ts";
@@ -42,7 +43,7 @@ export async function chooseSql(
     return refuse("bad-argument", "A name or KEY=VALUE can't go with SQL of your own.", hint);
   }
   const hasQueries = all.some(({ databases }) => databases.includes(name));
-  if (args.query === undefined) return hasQueries ? { ...free, hint: formatQueries(all, name) } : free;
+  if (args.query === undefined) return hasQueries ? withHint(formatQueries(all, name), free) : free;
   const query = findQuery(all, args.query, name);
   if (isRefusal(query)) return query;
   const why = await checkQuery(query, database.entry, database);
@@ -69,7 +70,7 @@ function checkNoLimits({ name }: NamedQuery, { maxRows, rows, timeout, write, ba
 }
 
 function bindValues(query: NamedQuery, database: string, pairs: readonly KeyValue[]): SqlSource | Refusal {
-  const read = readNamedValues(query, pairs, `Usage: \`/ops sql ${database} ${formatNamedUsage(query)}\``);
+  const read = readNamedValues(query, pairs, usagePart(`sql ${database} ${formatNamedUsage(query)}`));
   if (isRefusal(read)) return withHintForSql(read);
   const { text, parameters } = numberPlaceholders(query.sql);
   const values = parameters.map((name) => read.get(name) ?? null);

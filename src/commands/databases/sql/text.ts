@@ -1,5 +1,6 @@
 // Defines the ways in which people give free SQL: after `--`, in a form, or as a file.
 
+import { examplePart } from "../../../core/hint.ts";
 import type { SqlInput } from "../../../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { secretCertainty } from "../../../core/secrets/secret-names.ts";
@@ -67,5 +68,5 @@ export function freeSql(
   // Slack leaves the language of a Markdown code block in its text. No statement begins with that word.
   const text = (statement ?? script)?.replace(/^(?:sql|postgres(?:ql)?)\n/i, "").trimEnd();
   if (text !== undefined) return { text };
-  return refuse("missing-argument", "STATEMENT is missing.", `Example: \`/ops sql ${database} -- SELECT now()\``);
+  return refuse("missing-argument", "STATEMENT is missing.", examplePart(`sql ${database} -- SELECT now()`));
 }

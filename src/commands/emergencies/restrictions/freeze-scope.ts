@@ -12,6 +12,8 @@ export interface FreezeScopeArgs {
   readonly verbs: readonly string[];
   /** Environments that are valid without a cluster. */
   readonly otherEnvironments?: readonly string[];
+  /** No hint offers “everything”. */
+  readonly needsPlace?: true;
 }
 
 interface Place {
@@ -28,7 +30,7 @@ export async function readScope(
 ): Promise<FreezeScope | Refusal> {
   const places: Place[] = [];
   for (const word of args.places) {
-    const place = await readPlace(clusters, word, args.otherEnvironments ?? []);
+    const place = await readPlace(clusters, word, args);
     if (isRefusal(place)) return place;
     places.push(place);
   }
@@ -43,7 +45,8 @@ export async function readScope(
 const everythingWords = ["everything", "all", "*"];
 
 /** Parses an environment or a cluster with an optional namespace: `production`, `production/payments`, `production:payments`. */
-async function readPlace(clusters: Clusters, word: string, others: readonly string[]): Promise<Place | Refusal> {
+async function readPlace(clusters: Clusters, word: string, args: FreezeScopeArgs): Promise<Place | Refusal> {
+  const others = args.otherEnvironments ?? [];
   const [environmentOrCluster = "", namespace = "", ...more] = word
     .split(/[/:]/)
     .filter((part, index) => part !== "" || index === 0);
@@ -67,7 +70,7 @@ async function readPlace(clusters: Clusters, word: string, others: readonly stri
     const message = `Nothing was frozen: ${environmentOrCluster} has only databases, and so no namespaces.`;
     return refuse("no-such-namespace", message, `Did you mean ${environmentOrCluster}?`);
   }
-  if (!isEnvironment && !isCluster) return await refuseUnknownPlace(clusters, environmentOrCluster, others);
+  if (!isEnvironment && !isCluster) return await refuseUnknownPlace(clusters, environmentOrCluster, args);
   const found = isEnvironment
     ? { environment: environmentOrCluster, cluster: null, ...scope }
     : { environment: null, cluster: environmentOrCluster, ...scope };
@@ -77,7 +80,7 @@ async function readPlace(clusters: Clusters, word: string, others: readonly stri
 async function refuseUnknownPlace(
   clusters: Clusters,
   environmentOrCluster: string,
-  others: readonly string[],
+  { otherEnvironments: others = [], needsPlace }: FreezeScopeArgs,
 ): Promise<Refusal> {
   const names = [...new Set([...clusters.all().flatMap((info) => [info.environment, info.name as string]), ...others])];
   const message = `Nothing was frozen: no environment or cluster is named “${environmentOrCluster}”.`;
@@ -86,8 +89,8 @@ async function refuseUnknownPlace(
     environments.length > 0
       ? environments.map((environment) => `${environment}/${environmentOrCluster}`)
       : nearest(environmentOrCluster, names);
-  const hint =
-    suggestions.length > 0 ? `Did you mean ${suggestions.join(" or ")}?` : `Choose ${names.join(", ")} or everything.`;
+  const choose = `Choose ${names.join(", ")}${needsPlace ? "" : " or everything"}.`;
+  const hint = suggestions.length > 0 ? `Did you mean ${suggestions.join(" or ")}?` : choose;
   return withCorrection(
     { value: environmentOrCluster, guesses: suggestions },
     refuse("no-such-cluster", message, hint),

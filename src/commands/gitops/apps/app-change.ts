@@ -1,6 +1,7 @@
 // Holds what the verbs that change a GitOps app share: the parameter, RBAC rules, patch and suspension.
 
 import { mergePatch, patchChange } from "../../../changes/drafts/change.ts";
+import { examplePart } from "../../../core/hint.ts";
 import { type Json, type JsonObject, mapAt } from "../../../core/json/json.ts";
 import { appKinds, appResources } from "../../../core/kube/gitops-app.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
@@ -59,7 +60,7 @@ const [minSuspensionMs, maxSuspensionMs] = [60_000, 7 * dayMs];
 export function readSuspensionLength(text: string): number | Refusal {
   const ms = readDuration(text);
   if (isRefusal(ms) || (ms >= minSuspensionMs && ms <= maxSuspensionMs)) return ms;
-  return refuse("over-limit", `A suspension lasts from 1m to 7d, not ${text}.`, "Example: `/ops suspend APP for 1h`");
+  return refuse("over-limit", `A suspension lasts from 1m to 7d, not ${text}.`, examplePart("suspend APP for 1h"));
 }
 
 export interface App extends Live {

@@ -1,6 +1,7 @@
 // Plans the sync of a Flux app: fetch its source where that is possible, then reconcile it.
 
 import { draft } from "../../../changes/drafts/change.ts";
+import { retypePart } from "../../../core/hint.ts";
 import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
@@ -54,7 +55,7 @@ export function fluxDraft(
     return refuse(
       "paused",
       `${appTitle(object)} is suspended, so it would not sync.`,
-      `Type \`/ops unsuspend ${fullName(ref)}\``,
+      retypePart(`unsuspend ${fullName(ref)}`),
     );
   const token = syncToken(commandContext);
   const resets = resetsFailures(object, commandContext);

@@ -1,8 +1,8 @@
 // Refuses a command on a Deployment whose pods an Argo Rollout runs, and suggests the command for the Rollout.
 
+import { retypePart } from "../../../core/hint.ts";
 import { typedName } from "../../../core/kube/kube.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
-import { orCommands } from "../../../core/verbs/command-text.ts";
 import { formatRolloutState, rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { isRollout } from "../../../kubernetes/live/rollouts.ts";
 import type { WorkloadWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
@@ -20,7 +20,7 @@ export function redirectToRollout(live: WorkloadWithRollouts, verb: string, rest
   return refuse(
     "unsupported-strategy",
     `${formatRunBy(live)} Use ${verb} on the Rollout.`,
-    `Type ${orCommands(choices.map(({ command }) => command))}`,
+    retypePart(...choices.map(({ command }) => command)),
     choices,
   );
 }

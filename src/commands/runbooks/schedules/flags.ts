@@ -1,5 +1,6 @@
 // Defines the flags that say when a schedule repeats.
 
+import { usagePart } from "../../../core/hint.ts";
 import type { Repeat } from "../../../core/records/planned-runbook.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { refuse } from "../../../core/refusal.ts";
@@ -21,5 +22,5 @@ export const repeatFlags = {
 function readMissed(text: string): Repeat["missed"] | Refusal {
   const word = text.toLowerCase();
   if (word === "skip" || word === "catch-up") return word;
-  return refuse("bad-argument", `--missed must be skip or catch-up, not “${text}”.`, "Usage: `/ops help schedule`");
+  return refuse("bad-argument", `--missed must be skip or catch-up, not “${text}”.`, usagePart("help schedule"));
 }

@@ -2,12 +2,14 @@
 
 import { draft } from "../../../changes/drafts/change.ts";
 import { isCalendarDay, nextTime } from "../../../core/cron/times.ts";
+import { mapCommands, retypePart } from "../../../core/hint.ts";
 import type { RequestId } from "../../../core/ids.ts";
 import type { Calendar } from "../../../core/policy/policy.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import type { Repeat } from "../../../core/records/planned-runbook.ts";
 import type { Schedule } from "../../../core/records/run.ts";
 import {
+  hintOf,
   isRefusal,
   type Refusal,
   refuse,
@@ -42,10 +44,13 @@ export async function dryRunSchedule(
   const timing = readTiming(args.when, zoneAndTime);
   if (isRefusal(timing)) {
     const corrected = withNearestZones(args.when);
+    // A command of one word may be the start of a longer one that was typed without quotes.
+    const shown = timing.code === "bad-argument" && !args.command.includes(" ") ? "COMMAND" : args.command;
+    const template = formatScheduleCommand({ ...args, command: shown, when: "WHEN" });
     const suggestion = isRefusal(readTiming(corrected, zoneAndTime))
-      ? `${formatScheduleCommand({ ...args, when: "WHEN" })}, with WHEN such as weekdays at 01:30 until 06:00.`
-      : formatScheduleCommand({ ...args, when: corrected });
-    return withWrongValue(args.when, refuse(timing.code, timing.message, `${timing.hint} Type ${suggestion}`));
+      ? `Type \`/ops ${template}\`, with WHEN such as weekdays at 01:30 until 06:00.`
+      : retypePart(formatScheduleCommand({ ...args, when: corrected }));
+    return withWrongValue(args.when, refuse(timing.code, timing.message, [hintOf(timing), suggestion]));
   }
   const longestCommand = formatScheduleCommand({ ...args, ends: `${maxDays}d` });
   const endsAt =
@@ -53,7 +58,7 @@ export async function dryRunSchedule(
   if (isRefusal(endsAt))
     return withWrongValue(
       wrongValueOf(endsAt),
-      refuse(endsAt.code, endsAt.message, `${endsAt.hint} Type ${longestCommand}`),
+      refuse(endsAt.code, endsAt.message, [hintOf(endsAt), retypePart(longestCommand)]),
     );
   const except = args.except ?? before?.except ?? null;
   const names = runbookService.calendars().map(({ name }) => name);
@@ -71,7 +76,7 @@ export async function dryRunSchedule(
     return refuseValue(
       timing.words,
       `“${timing.words}” does not come before the schedule ends, ${momentText(endsAt, timing.zone)}.`,
-      `Choose another time, or a later end: ${longestCommand}`,
+      `Choose another time, or a later end: \`/ops ${longestCommand}\``,
     );
   const missed = args.missed ?? before?.missed ?? "skip";
   const repeat = { command, timing, endsAt, missed, except, times, replaces: before?.id ?? null };
@@ -153,7 +158,7 @@ function formatScheduleCommand({ command, when, before, ends, missed, except }: 
   const flags = Object.entries({ ends, missed, except }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, /^[\w.-]+$/.test(value) ? value : name.toUpperCase()],
   );
-  return `\`/ops ${[start, textOrPlaceholder(when, "WHEN"), ...flags].join(" ")}\``;
+  return [start, textOrPlaceholder(when, "WHEN"), ...flags].join(" ");
 }
 
 /** Wraps suggested commands in the schedule, so that “Did you mean `scale search 0`?” does not run a night's command now. */
@@ -163,13 +168,9 @@ function withScheduledSuggestions(refusal: Refusal, args: ScheduleArgs): Refusal
   const isGuess = (command: string): boolean => refusal.code === "no-such-verb" && !/^help\b/.test(command);
   const shouldWrap = (command: string): boolean =>
     isGuess(command) || command.startsWith(`${verb === "resize" ? "scale" : verb} `);
-  const asSchedule = (command: string): string => formatScheduleCommand({ ...args, command, before: undefined });
-  const hint = refusal.hint.replace(/`\/ops ([^`\n]+)`/gu, (all, command) =>
-    shouldWrap(command) ? asSchedule(command) : all,
-  );
-  const choices = refusal.choices?.map(({ label, command }) => ({
-    label,
-    command: shouldWrap(command) ? asSchedule(command).slice("`/ops ".length, -1) : command,
-  }));
+  const wrap = (command: string): string =>
+    shouldWrap(command) ? formatScheduleCommand({ ...args, command, before: undefined }) : command;
+  const hint = mapCommands(hintOf(refusal), wrap);
+  const choices = refusal.choices?.map(({ label, command }) => ({ label, command: wrap(command) }));
   return withFixes([], { ...refusal, ...refuse(refusal.code, refusal.message, hint, choices) });
 }

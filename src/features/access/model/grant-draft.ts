@@ -112,11 +112,10 @@ function grantGoals(changes: ReturnType<typeof grantChanges>, probe: PlannedAcce
   return [...present, { kind: "access", object: binding, subject, access: access }];
 }
 
-export const requestedFor = "Requested for:";
-
+/** One highlight, which must come first: the holder is sent those after it. */
 function describeRun({ run, namespace }: GrantFacts): readonly string[] {
   if (run === undefined) return [];
-  return [`${requestedFor} ${formatStreamLine(run, namespace)}\nThe grant is not limited to that line.`];
+  return [`Requested for: ${formatStreamLine(run, namespace)}\nThe grant is not limited to that line.`];
 }
 
 function grantNotes({ role, credential, grantee, gained, names, beneficiary }: GrantFacts): readonly string[] {

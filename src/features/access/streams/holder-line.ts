@@ -4,7 +4,7 @@ import type { Piece } from "../../../core/messages/message.ts";
 import type { Tx } from "../../../core/ports/store.ts";
 import type { Grant } from "../../../core/records/access.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { requestedFor } from "../model/grant-draft.ts";
+
 import { formatStreamLine, readRunFlag, type StreamLine } from "../model/stream-line.ts";
 
 export const kubeconfigName = (cluster: string, grant: string): string => `${cluster}-${grant}.kubeconfig`;
@@ -17,11 +17,10 @@ export function formatHolderLine({ id, objects, credential }: Grant, line: Strea
 /** Repeats the card's limits, because the holder may not have seen it. */
 export async function usageParts(tx: Tx, grant: Grant): Promise<readonly Piece[]> {
   const request = await tx.requests.get(grant.id);
-  const limits = (request?.plan.highlights ?? []).filter((line) => !line.startsWith(requestedFor));
-  return [
-    ...lineParts(grant, request?.invocation.args.run),
-    ...limits.map((line): Piece => ({ kind: "small", text: [line] })),
-  ];
+  const typed = request?.invocation.args.run;
+  // With a line to run, the card's first highlight shows it. Here it has parts of its own.
+  const limits = (request?.plan.highlights ?? []).slice(typed === undefined ? 0 : 1);
+  return [...lineParts(grant, typed), ...limits.map((line): Piece => ({ kind: "small", text: [line] }))];
 }
 
 function lineParts(grant: Grant, typed: string | undefined): readonly Piece[] {

@@ -1,8 +1,8 @@
 // Fills in a grant where the answer to a kubectl line only points to `help grant`. It requests nothing.
 
+import { commandsIn, joinLines, newLine, withoutAdvice } from "../../../core/hint.ts";
 import type { CommandInput } from "../../../core/ports/surface.ts";
-import { isRefusal, type Refusal, withDetail } from "../../../core/refusal.ts";
-import { findCommands } from "../../../core/verbs/command-text.ts";
+import { detailOf, hintOf, isRefusal, type Refusal, withDetail, withHint } from "../../../core/refusal.ts";
 import { findDefaultScope } from "../../../dispatch/api/arguments.ts";
 import { buildCommandContext } from "../../../dispatch/api/commands.ts";
 import { checkEverAllowed } from "../../../dispatch/api/policy.ts";
@@ -15,11 +15,9 @@ import { fillInGrant, type Offer } from "./fill-in.ts";
 import { locateLine } from "./locate.ts";
 
 const help = "help grant";
-/** The sentence that the filled-in offer replaces. */
-const generalAdvice = /\s*To use kubectl yourself[^`]*`\/ops (?:help )?grant`\.?/;
 
 export function offerGrant(commandDeps: CommandDeps, input: CommandInput, refusal: Refusal): Promise<Refusal> | null {
-  const offered = [...(refusal.choices ?? []).map(({ command }) => command), ...findCommands(refusal.hint)];
+  const offered = [...(refusal.choices ?? []).map(({ command }) => command), ...commandsIn(hintOf(refusal))];
   const wish = offered.includes(help) ? readWish(input.text) : null;
   return wish && findOffer(commandDeps, input, wish).then((offer) => withOffer(refusal, offer));
 }
@@ -64,12 +62,13 @@ async function findOffer(commandDeps: CommandDeps, input: CommandInput, wish: Wi
 
 function withOffer(refusal: Refusal, offer: Offer | Refusal): Refusal {
   if (isRefusal(offer))
-    return { ...refusal, hint: `${refusal.hint}\nNo grant is offered. ${offer.message} ${offer.hint}`.trim() };
-  const offered = {
-    ...refusal,
-    message: refusal.message.replace(generalAdvice, ""),
-    hint: `${refusal.hint.replace(generalAdvice, "")}\n${offer.hint}`.trim(),
-    choices: [...offer.choices, ...(refusal.choices ?? []).filter(({ command }) => command !== help)],
-  };
+    return withHint([hintOf(refusal), newLine, "No grant is offered.", offer.message, hintOf(offer)], refusal);
+
+  // The filled-in grant replaces the general advice and its button.
+  const message = detailOf(refusal, "bare-message")?.message ?? refusal.message;
+  const hint = joinLines([withoutAdvice("own-kubectl", hintOf(refusal)), offer.hint]);
+  const choices = [...offer.choices, ...(refusal.choices ?? []).filter(({ command }) => command !== help)];
+  const offered = withHint(hint, { ...refusal, message, choices });
+
   return offer.excerpt === undefined ? offered : withDetail({ kind: "excerpt", text: offer.excerpt }, offered);
 }

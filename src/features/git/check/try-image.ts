@@ -14,7 +14,9 @@ export interface Container {
   readonly image: string;
 }
 
-export interface Problem extends Pick<Refusal, "message" | "hint"> {
+export interface Problem {
+  readonly message: string;
+  readonly hint: string;
   /** `unchecked`: the check got no answer, so the bot may or may not be able to commit. */
   readonly kind: "refused" | "unchecked";
 }

@@ -2,7 +2,7 @@
 import { at, type Json, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Renderer } from "../../../core/ports/rendering.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withHint } from "../../../core/refusal.ts";
 import { fits, withLiveVariables } from "../../../kubernetes/gitops/live-variables.ts";
 import {
   describePlaceholder,
@@ -53,7 +53,9 @@ export async function checkSecretVariables(
   const located = await locate();
   if (!isRefusal(located)) return checkChanges(located) ?? located;
   const reason = located.code === "no-place-in-git" ? await checkDefinition(renders, object, fields) : null;
-  return reason ?? { ...located, message: withVariableNames(located.message), hint: withVariableNames(located.hint) };
+  return (
+    reason ?? withHint(withVariableNames(located.hint), { ...located, message: withVariableNames(located.message) })
+  );
 }
 
 /** Explains why no rendered object has the wanted name. */
@@ -113,7 +115,7 @@ async function checkDefinition(
     const unfilled = findPlaceholder([filled.spec ?? null, filled.data ?? null]);
     if (unfilled === null) continue;
     const refusal = refuseSecretVariable(parent, unfilled, `${what}, and the cluster has no value in its place`);
-    return { ...refusal, hint: "Sync that app and try again, or make this change in Git yourself." };
+    return withHint("Sync that app and try again, or make this change in Git yourself.", refusal);
   }
   return null;
 }

@@ -5,7 +5,7 @@ import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { appKinds, gitRepositories } from "../../../core/kube/gitops-app.ts";
 import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse, withoutDetail } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withHint, withoutDetail } from "../../../core/refusal.ts";
 import { appTitle } from "../../../kubernetes/gitops/app.ts";
 import { isName, ownerClaims } from "../../../kubernetes/gitops/claimed-owners.ts";
 import { formatFluxName, toFluxName } from "../../../kubernetes/gitops/flux-names.ts";
@@ -108,7 +108,7 @@ export async function readAppsOnBranch(clusters: Clusters, branch: Branch): Prom
   const message = `The bot can't tell which other apps read ${branch.repository.settings.name}: ${refusal.message}`;
   if (refusal.code !== "cluster-forbids") return { ...refusal, message };
   const hint = "The bot's admin must apply the output of `countersign rbac` again.";
-  return withoutDetail("missing-right", { ...refusal, message, hint });
+  return withoutDetail("missing-right", withHint(hint, { ...refusal, message }));
 }
 
 /** A cluster that may hold apps, with the bot's and the person's rights. */

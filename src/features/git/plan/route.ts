@@ -1,10 +1,11 @@
 // Decides whether a verb's edits become a commit, and what happens where none can be made.
 
+import { hintLines, joinLines } from "../../../core/hint.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { DryRunDraft, OwnerInput } from "../../../core/ports/owner.ts";
 import { findCommit } from "../../../core/records/git.ts";
 import { objectChanges } from "../../../core/records/plan.ts";
-import { isRefusal, type Refusal, withDetail } from "../../../core/refusal.ts";
+import { hintOf, isRefusal, type Refusal, withDetail, withHint } from "../../../core/refusal.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
 import { commandText } from "../../../dispatch/api/arguments.ts";
@@ -136,20 +137,18 @@ function withoutCommit({ direct, app, commandContext }: Input, refusal: Refusal)
 function withNextStep(refusal: Refusal, app: App): Refusal {
   if (refusal.code === "already-so") {
     const command = `apps ${fullName(app.ref)}`;
-    return {
+    return withHint(`See why the cluster differs: \`/ops ${command}\``, {
       ...refusal,
-      hint: `See why the cluster differs: \`/ops ${command}\``,
       choices: [{ label: "Show the app", command }],
-    };
+    });
   }
   if (!syncsByItself(app.object)) return refusal;
   const command = suspendCommand(app, hourMs);
   // Further lines offer an entry of `places`, which stays last.
-  const [first, ...offer] = refusal.hint.split("\n");
+  const [first = [], ...offer] = hintLines(hintOf(refusal));
   const wayOut = `To change only the cluster, type \`/ops ${command}\` and then repeat your command.`;
-  return {
+  return withHint(joinLines([[first, wayOut], ...offer]), {
     ...refusal,
-    hint: [`${first} ${wayOut}`, ...offer].join("\n"),
     choices: [...(refusal.choices ?? []), { label: "Suspend the app for 1h", command }],
-  };
+  });
 }

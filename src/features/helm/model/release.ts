@@ -5,7 +5,7 @@ import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Helm, RevisionHead } from "../../../core/ports/helm.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { formatReleaseArgs, releaseSecretName } from "../../../core/records/helm.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { hintOf, isRefusal, type Refusal, refuse, withHint } from "../../../core/refusal.ts";
 import { type ArgsOf, flag, parsedFlag, parsedWord, wholeNumber } from "../../../core/verbs/params.ts";
 import { clusterFor } from "../../../kubernetes/live/cluster-scope.ts";
 
@@ -50,7 +50,7 @@ export async function findRelease(ports: HelmPorts, args: ReleaseArgs): Promise<
   const helm = await cluster.helm(ports.manifests);
   const history = await helm.history(release);
   if (isRefusal(history) && history.code === "cluster-forbids" && args.namespace === undefined)
-    return { ...history, hint: `If the release is not in default, add -n NAMESPACE. ${history.hint}` };
+    return withHint(["If the release is not in default, add -n NAMESPACE.", hintOf(history)], history);
   if (isRefusal(history)) return history;
   const title = `Helm release ${release.name} in ${release.namespace} on ${release.cluster}`;
   const [newest] = history;

@@ -1,6 +1,7 @@
 // Chooses, ticks and renders an incident's checklist.
 // An item's button runs its command, so typing that command ticks the item too.
 
+import { retypePart } from "../../../core/hint.ts";
 import { bold, type Message, message, type Part, runButton } from "../../../core/messages/message.ts";
 import { buttonRow } from "../../../core/messages/notice.ts";
 import type { PersonRef } from "../../../core/person.ts";
@@ -8,7 +9,7 @@ import type { ChecklistItem, Incident } from "../../../core/records/incident.ts"
 import { isOngoing } from "../../../core/records/incident-status.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { refuse } from "../../../core/refusal.ts";
-import { escapedText, orCommands } from "../../../core/verbs/command-text.ts";
+import { escapedText } from "../../../core/verbs/command-text.ts";
 import type { IncidentActionContext, IncidentStep } from "./step.ts";
 
 export function withChecklist(
@@ -24,7 +25,7 @@ export function withChecklist(
       ...refuse(
         "bad-argument",
         `There is no checklist “${typedName}”.`,
-        commands.length === 0 ? "An admin can add one to incidents.checklists." : `Type ${orCommands(commands)}`,
+        commands.length === 0 ? "An admin can add one to incidents.checklists." : retypePart(...commands),
       ),
       ...(commands.length === 0 && { byOthers: true }),
     };

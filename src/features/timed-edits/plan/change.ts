@@ -14,7 +14,7 @@ import type { StepQuestion } from "../../../core/policy/policy.ts";
 import type { Edit, Edits } from "../../../core/records/edit.ts";
 import type { Plan, Undo } from "../../../core/records/plan.ts";
 import type { PlannedTiming, TakenFields, TimedEdit } from "../../../core/records/timed-edit.ts";
-import { detailOf, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { detailOf, isRefusal, type Refusal, refuse, withHint } from "../../../core/refusal.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 import { lengthArgument } from "../../../core/verbs/edit-length.ts";
 import { noExactUndo, undoIfWorseParam } from "../../../core/verbs/undo-if-worse.ts";
@@ -38,7 +38,7 @@ export async function planWithTime(
     const owner = planned.risks.find(({ kind }) => kind === "autoscaler-owns");
     return owner === undefined
       ? noReturn("It is no plain edit of fields.")
-      : { ...noReturn(owner.says), hint: "Raise the autoscaler's minimum for that time: `/ops help autoscale`" };
+      : withHint("Raise the autoscaler's minimum for that time: `/ops help autoscale`", noReturn(owner.says));
   }
   const fields = edits.fields.filter((field) => !isWholeList(field));
   if (lengthMs !== undefined && fields.length < edits.fields.length)

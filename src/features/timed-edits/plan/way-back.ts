@@ -8,7 +8,7 @@ import type { StepQuestion } from "../../../core/policy/policy.ts";
 import { type Edit, invertEdits } from "../../../core/records/edit.ts";
 import { allObjectChanges, type Invocation, objectChanges, type Plan, type Undo } from "../../../core/records/plan.ts";
 import type { OwnerName, PlannedReturn } from "../../../core/records/timed-edit.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withHint } from "../../../core/refusal.ts";
 import { maskFields } from "../../../core/secrets/secret-fields.ts";
 import { redactedMask } from "../../../core/secrets/secrets.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
@@ -96,10 +96,10 @@ async function checkReturnable(
   if (input.commandContext.isStep === true || input.commandContext.isAhead === true)
     return noReturn("Only its run undoes a step.");
   if (input.invocation?.args.restart === "none")
-    return {
-      ...noReturn("With --restart none, a pod that starts meanwhile would keep the temporary value."),
-      hint: "Use --restart needed, or leave out “for”.",
-    };
+    return withHint(
+      "Use --restart needed, or leave out “for”.",
+      noReturn("With --restart none, a pod that starts meanwhile would keep the temporary value."),
+    );
   for (const edits of [fields, invertEdits(fields)]) {
     const object = applyEdits(live.object, edits);
     const shown = maskFields(ports.clusters.get(live.ref.cluster)?.hide(object) ?? object, redactedMask);

@@ -3,7 +3,7 @@ import { bold, type Message, person as mention, message, type Part, time } from 
 import { plainText } from "../../../core/messages/plain-text.ts";
 import { type Person, toPersonRef } from "../../../core/person.ts";
 import { type Watch, type WatchScope, type WatchTopic, watchTopics } from "../../../core/records/watch.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withHint } from "../../../core/refusal.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
@@ -135,9 +135,9 @@ async function chooseTopics(
   }
   if (isUnanswered(refusal)) return refusal;
   if (scope.namespace === null)
-    return { ...refusal, hint: "Name a namespace that you may read, as in `/ops watch shop --selector team=payments`" };
+    return withHint("Name a namespace that you may read, as in `/ops watch shop --selector team=payments`", refusal);
   if (passed.length === 0) return refusal;
-  return { ...refusal, hint: `You may watch less: \`/ops watch ${formatArguments(scope)} --topics ${passed.join()}\`` };
+  return withHint(`You may watch less: \`/ops watch ${formatArguments(scope)} --topics ${passed.join()}\``, refusal);
 }
 
 function describeWatches(watches: readonly Watch[], verbPhrase: string, notes: ReadonlySet<string>): Message {

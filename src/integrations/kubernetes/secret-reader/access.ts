@@ -3,7 +3,7 @@
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import type { Access } from "../../../core/kube/access.ts";
 import { isBotNamespace } from "../../../core/kube/bot-pods.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withHint } from "../../../core/refusal.ts";
 import type { SubjectReviews } from "../reviews.ts";
 import { listAccess } from "../visibility.ts";
 
@@ -29,7 +29,7 @@ export async function readSecrets<T>(
   if (isRefusal(reader)) return reader;
   const answer = await read(reader);
   if (!isRefusal(answer) || answer.code !== "cluster-forbids") return answer;
-  return reader === "account" ? refuseNotInstalled(access, namespace) : withHint(access, namespace, answer);
+  return reader === "account" ? refuseNotInstalled(access, namespace) : withReaderHint(access, namespace, answer);
 }
 
 export async function chooseReader(access: ReaderAccess, namespace: string | null): Promise<Reader | Refusal> {
@@ -98,11 +98,11 @@ function refuseNotInstalled({ cluster }: ReaderAccess, namespace: string | null)
   return { ...refusal, byOthers: true };
 }
 
-export function withHint({ namespaces }: ReaderAccess, namespace: string | null, refusal: Refusal): Refusal {
+export function withReaderHint({ namespaces }: ReaderAccess, namespace: string | null, refusal: Refusal): Refusal {
   if (!lacksRight(refusal) || isBotNamespace(namespace ?? "")) return refusal;
   const hint =
     namespace !== null && namespaces.includes(namespace)
       ? `The bot reads this for people who may list pods, Deployments, StatefulSets and DaemonSets in ${namespace}. Ask the cluster's admin for the role view there.`
       : `To let people with the role view do this, the bot's admin can add ${namespace ?? "a namespace"} to clusters[].secretReader.namespaces, unless it is the bot's or the grants'.`;
-  return { ...refusal, hint };
+  return withHint(hint, refusal);
 }

@@ -7,7 +7,7 @@ import { distinctBy } from "../../../core/lists.ts";
 import type { Caller, Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { maxResults } from "../find.ts";
-import { lacksRight, type Reader, type ReaderAccess, readInListed, readSecrets, withHint } from "./access.ts";
+import { lacksRight, type Reader, type ReaderAccess, readInListed, readSecrets, withReaderHint } from "./access.ts";
 import { helmWithReader } from "./helm.ts";
 
 type Reads = Pick<Cluster, "read" | "list" | "find" | "helm">;
@@ -76,7 +76,7 @@ function findWithReader({ person, account }: Views, access: ReaderAccess): Clust
       return account.find({ ...query, namespace }, ["secrets"]);
     });
     if (isRefusal(more)) return more;
-    if (!isServed) return isRefusal(own) ? withHint(access, query.namespace ?? null, own) : own;
+    if (!isServed) return isRefusal(own) ? withReaderHint(access, query.namespace ?? null, own) : own;
     const all = [isRefusal(own) ? [] : own, ...more.values()].flat();
     const unique = distinctBy(all, (object) => object.uid);
     return unique.sort((a, b) => Number(b.name === query.name) - Number(a.name === query.name)).slice(0, maxResults);

@@ -1,7 +1,7 @@
 // Combines the errors of an operator or resource manifest into one refusal, and searches it for credentials.
 
 import { isJsonObject, type Json, textAt } from "../../../core/json/json.ts";
-import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { type Refusal, refuse, withHint } from "../../../core/refusal.ts";
 import { credentialRefusal } from "../../../core/secrets/credentials.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
@@ -38,7 +38,7 @@ export function checkForCredential(value: Json, parentPath: Path = []): Refusal 
   const refusal = credentialRefusal("manifest", [...findSecretPaths(value, parentPath)].map(pathText));
   const hint =
     "Nothing was sent. Replace the credential: it has been in Slack. Keep the new one in the operator's environment. A field that names a credential must end in Ref, Name or Env.";
-  return refusal === null ? null : { ...refusal, hint };
+  return refusal === null ? null : withHint(hint, refusal);
 }
 
 function* findSecretPaths(value: Json, path: Path): Iterable<Path> {

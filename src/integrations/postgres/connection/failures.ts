@@ -1,35 +1,40 @@
 // Says at which step a connection failed, in the bot's own words.
 
+import { adminPart, type Hint } from "../../../core/hint.ts";
 import type { ConnectFailure, ConnectStep } from "../../../core/ports/databases.ts";
-import { refuse } from "../../../core/refusal.ts";
+import { refuseStating } from "../../../core/refusal.ts";
 
-const checkUrl = "Admin: check its url in the configuration.";
+const checkUrl = adminPart("check its url in the configuration.");
 const tryAgain = "Try again in a moment.";
 
 /** Each message follows “Database NAME”. */
 const causes = {
-  "no-login": ["settings", "has no login for this", "Admin: add it under “logins” in the configuration."],
-  withheld: ["settings", "is not asked, because of its settings", "Admin: countersign doctor says why."],
+  "no-login": ["settings", "has no login for this", adminPart("add it under “logins” in the configuration.")],
+  withheld: ["settings", "is not asked, because of its settings", adminPart("countersign doctor says why.")],
   "blocked-address": ["settings", "has an address that the bot never calls", checkUrl],
   busy: ["busy", "was not asked: the bot's connections to it are all in use", tryAgain],
   aborted: ["busy", "was not asked: the bot broke off", tryAgain],
   "unknown-name": ["name", "is unreachable: its host name does not resolve", "Check its url, and DNS."],
   refused: ["connection", "is unreachable: its host refuses the connection", "Check that it runs, and on this port."],
   unreachable: ["connection", "is unreachable: the connection fails", "Check its host, firewalls and NetworkPolicies."],
-  "no-tls": ["tls", "does not offer TLS", "Admin: set ssl = on, or client_tls_sslmode in PgBouncer."],
-  "no-ca-file": ["tls", "was not asked: its caFile cannot be read", "Admin: check that file."],
-  untrusted: ["tls", "has a certificate that the bot does not trust", "Admin: name its CA in caFile."],
-  expired: ["tls", "has a certificate that has expired, or is not valid yet", "Admin: renew it, and check the clocks."],
-  "other-name": ["tls", "has a certificate for another name", "Admin: use that name in url, or set serverName."],
+  "no-tls": ["tls", "does not offer TLS", adminPart("set ssl = on, or client_tls_sslmode in PgBouncer.")],
+  "no-ca-file": ["tls", "was not asked: its caFile cannot be read", adminPart("check that file.")],
+  untrusted: ["tls", "has a certificate that the bot does not trust", adminPart("name its CA in caFile.")],
+  expired: [
+    "tls",
+    "has a certificate that has expired, or is not valid yet",
+    adminPart("renew it, and check the clocks."),
+  ],
+  "other-name": ["tls", "has a certificate for another name", adminPart("use that name in url, or set serverName.")],
   handshake: ["tls", "did not finish the TLS handshake", "Check the server's log."],
   starting: ["starting", "is starting, recovering or shutting down", tryAgain],
-  hba: ["access", "has no rule in pg_hba.conf that lets the bot in", "Admin: add one for the bot's address."],
-  "no-access": ["access", "does not let this login connect", "Admin: check that its role has LOGIN and CONNECT."],
-  "no-password": ["password", "was sent no password", "Admin: check where the login gets its password."],
+  hba: ["access", "has no rule in pg_hba.conf that lets the bot in", adminPart("add one for the bot's address.")],
+  "no-access": ["access", "does not let this login connect", adminPart("check that its role has LOGIN and CONNECT.")],
+  "no-password": ["password", "was sent no password", adminPart("check where the login gets its password.")],
   password: [
     "password",
     "does not accept the login's user or password",
-    "Admin: check that its role exists, and has this password.",
+    adminPart("check that its role exists, and has this password."),
   ],
   "no-database": ["database", "does not exist on its server", checkUrl],
   full: ["too-many-clients", "has too many clients, and takes no further one", "Close idle connections, or add slots."],
@@ -49,9 +54,9 @@ const causes = {
   ],
   closed: ["answer", "closes the connection, or does not answer as PostgreSQL does", "Check its url, and its log."],
   rejected: ["answer", "refuses the connection", "Check the server's log."],
-  backslashes: ["answer", "reads backslashes in the old way", "Admin: set standard_conforming_strings = on."],
+  backslashes: ["answer", "reads backslashes in the old way", adminPart("set standard_conforming_strings = on.")],
   "own-store": ["own-store", "is the store of a Countersign bot, so the bot refuses it", checkUrl],
-} as const satisfies Record<string, readonly [ConnectStep, message: string, hint: string]>;
+} as const satisfies Record<string, readonly [ConnectStep, message: string, hint: Hint]>;
 
 export type Cause = keyof typeof causes;
 
@@ -74,7 +79,7 @@ export function toFailure(database: string, { reason, detail }: ConnectError): C
   const [step, message, hint] = causes[reason];
   const code = step === "busy" ? "busy" : unanswered.includes(step) ? "target-unreachable" : "target-refuses";
   return {
-    ...refuse(code, `Database ${database} ${message}${detail === undefined ? "" : ` (${detail})`}.`, hint),
+    ...refuseStating(code, [`Database ${database}`, detail === undefined ? message : `${message} (${detail})`], hint),
     isRetryable: hint === tryAgain,
     step,
   };

@@ -1,8 +1,11 @@
 // Reads what a plugin's function returned: a refusal, or a value of the expected shape. Text is redacted.
+
+import { examplePart, formatHint, type Hint, retypePart, usagePart } from "../../../core/hint.ts";
 import { type Refusal, refuse, withWrongValue } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { visible, visibleLines } from "../../../core/text/visible.ts";
+import { findCommands } from "../../../core/verbs/command-text.ts";
 import * as is from "./shapes.ts";
 
 /** A longer text is cut, since its length often depends on the server. */
@@ -41,9 +44,20 @@ export function readRefusal(returned: unknown): Refusal | null {
   if (message.trim() === "") return is.mustBe("refusal.message", "a sentence");
   // The plugin API has no field for the value, so a plugin names it in quotes.
   const wrongValue = /“([^”]+)”/u.exec(message)?.[1];
-  const plain = refuse(code, message, hint);
+  const plain = refuse(code, message, readHint(hint));
   const refusal = wrongValue === undefined ? plain : withWrongValue(wrongValue, plain);
   return code === "target-unreachable" ? { ...refusal, isRetryable: true } : refusal;
+}
+
+/** A plugin's hint is one string. A command at its end becomes a part, so that a form can leave it out. */
+function readHint(hint: string): Hint {
+  const command = findCommands(hint).at(-1);
+  if (command === undefined) return hint;
+  const readings = [retypePart, examplePart, usagePart].map((toPart) => {
+    const part = toPart(command);
+    return [hint.slice(0, -formatHint(part).length - 1), part];
+  });
+  return readings.find((parts) => formatHint(parts) === hint) ?? hint;
 }
 
 /** Reading can run the plugin's getters, so call this inside `callPlugin`. */

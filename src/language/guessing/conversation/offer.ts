@@ -1,7 +1,17 @@
 // Finds the commands of a line once a name stands for its pronoun. It runs a single read, and only offers the rest.
 
+import { formatHint, type Hint, hintLines, joinLines, toParts } from "../../../core/hint.ts";
 import type { Reply } from "../../../core/ports/surface.ts";
-import { asOffer, isOffer, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import {
+  asOffer,
+  hintFields,
+  hintOf,
+  isOffer,
+  isRefusal,
+  type Refusal,
+  refuse,
+  withHint,
+} from "../../../core/refusal.ts";
 import { orCommands } from "../../../core/verbs/command-text.ts";
 import type { CheckedLine } from "../../../dispatch/handling.ts";
 import { unconfirmedCode } from "../../../dispatch/inexact-text.ts";
@@ -46,29 +56,38 @@ export async function replyToAttempts(speaker: Speaker, attempts: readonly Attem
     attempts.map(({ text }) => run({ ...input, text, isGuess: true }, parse(text, verbs))),
   );
   const outcomes = replies.flatMap((reply, index) =>
-    reply.kind === "refusal" ? findCommands(reply.refusal, verbs, attempts[index]?.target) : [],
+    reply.kind === "refusal" ? findOffered(reply.refusal, verbs, attempts[index]?.target) : [],
   );
   const all = outcomes.flatMap(({ commands }) => commands);
   const commands = [...new Set(all.map(wholeText))].slice(0, maxTargets);
   const [first] = commands;
   const [outcome, other] = outcomes;
-  const hints = outcomes.map(({ commands: own, why }) => (own.length > 0 || !other ? why.hint : why.message));
-  const lines = [...new Set([...hints.flatMap((hint) => hint.split("\n")), note])];
-  const hint = lines.filter((line) => line !== "" && !line.startsWith("That was read as")).join("\n");
+  const hints = outcomes.map(({ commands: own, why }) => (own.length > 0 || !other ? hintOf(why) : why.message));
+  const hint = mergeHints([...hints, note]);
   if (outcome === undefined) return replies[0] ?? explain("No command fits, so nothing was requested.", note);
-  if (first === undefined) return refusal({ ...outcome.why, hint, choices: [] });
+  if (first === undefined) return refusal(withHint(hint, { ...outcome.why, choices: [] }));
   if (other === undefined && outcome.why.code === unconfirmedCode && all[0]?.action.kind === "read")
-    return replyToGuess({ verbs, input, code: unconfirmedCode, run }, { commands: [first], isSure: true, note: hint });
+    return replyToGuess(
+      { verbs, input, code: unconfirmedCode, run },
+      { commands: [first], isSure: true, note: formatHint(hint) },
+    );
   const isWorded = other === undefined && commands.every((command) => outcome.why.message.includes(command));
   return refusal(
     asOffer({
       kind: "refusal",
       code: unconfirmedCode,
       message: isWorded ? outcome.why.message : `Did you mean ${orCommands(commands)}?`,
-      hint,
+      ...hintFields(hint),
       choices: toChoices(commands),
     }),
   );
+}
+
+/** Each line once. How an attempt was read is left out, since nobody typed the attempts. */
+function mergeHints(hints: readonly Hint[]): Hint {
+  const parts = toParts(joinLines(hints)).filter(({ kind }) => kind !== "read-as");
+  const linesByText = new Map(hintLines(parts).map((line) => [formatHint(line), line]));
+  return joinLines([...linesByText.values()]);
 }
 
 interface Outcome {
@@ -76,7 +95,7 @@ interface Outcome {
   readonly why: Refusal;
 }
 
-function findCommands(why: Refusal, verbs: Verbs, target: NamedTarget | undefined): Outcome {
+function findOffered(why: Refusal, verbs: Verbs, target: NamedTarget | undefined): Outcome {
   const offered = isOffer(why) || why.code === "ambiguous-target" ? (why.choices ?? []) : [];
   const commands = offered.flatMap(({ command }) => {
     const parsed = parse(command, verbs);

@@ -1,7 +1,8 @@
 // Answers a line that was written for a shell as the command in it, and names what was left out.
 
+import { joinLines } from "../../../core/hint.ts";
 import type { Reply } from "../../../core/ports/surface.ts";
-import { isRefusal } from "../../../core/refusal.ts";
+import { hintOf, isRefusal, withHint } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import type { TypedLine } from "../../../dispatch/handling.ts";
 import { checkNoCredential } from "../../credentials.ts";
@@ -40,7 +41,7 @@ export function replyToShellLine({ verbs, clock }: Deps, { input, parsed, run }:
 function withNote(reply: Reply, note: string): Reply {
   if (note === "") return reply;
   if (reply.kind === "refusal")
-    return { ...reply, refusal: { ...reply.refusal, hint: `${reply.refusal.hint}\n${note}`.trim() } };
+    return { ...reply, refusal: withHint(joinLines([hintOf(reply.refusal), note]), reply.refusal) };
   if (reply.kind === "form") return { ...reply, form: { ...reply.form, intro: `${note} ${reply.form.intro}` } };
   if (reply.kind !== "message") return reply;
   const parts = reply.message.parts.toSpliced(reply.ran === undefined ? 0 : 1, 0, { kind: "small", text: [note] });

@@ -1,6 +1,7 @@
 // Translates the command lines of kubectl and its Argo Rollouts plugin.
 
 import { isBuiltInKind } from "../../../dispatch/resolve/kind-names.ts";
+import { ownKubectlAdvice } from "../own-kubectl.ts";
 import { editTranslations } from "./kubectl-edits.ts";
 import { logTranslations } from "./kubectl-logs.ts";
 import { patchTranslations } from "./kubectl-patch.ts";
@@ -149,8 +150,8 @@ export const kubectl: Tool = {
     {
       typed: "exec|attach|debug|cp|port-forward|run",
       command: "help grant",
-      instead:
-        "The bot opens no shell or port, and copies no file. To use kubectl yourself, request temporary access with `/ops grant`.",
+      instead: "The bot opens no shell or port, and copies no file.",
+      advice: ownKubectlAdvice,
     },
     {
       typed: "create|edit|replace|expose|set",

@@ -1,4 +1,5 @@
 // Splits the command line of another tool into its words and flags, and defines how such lines are translated.
+import type { HintPart } from "../../../core/hint.ts";
 import { hasUnclosedQuote } from "../../../dispatch/resolve/command-text.ts";
 // A translation never lists what it drops: `account.ts` finds that, and the answer names it.
 
@@ -47,6 +48,8 @@ export interface Translation {
   readonly note?: string;
   /** The bot can't do this. The sentence says so, and the command is the nearest thing. */
   readonly instead?: string;
+  /** Follows `instead`. */
+  readonly advice?: HintPart;
 }
 
 export interface Tool {

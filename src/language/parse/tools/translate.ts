@@ -1,5 +1,6 @@
 // Translates a command line of kubectl, helm, argocd, flux or gh into the bot's command.
 
+import type { HintPart } from "../../../core/hint.ts";
 import { isOneEditApart } from "../../../core/text/nearest.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import type { Verbs } from "../../../dispatch/resolve/parsed.ts";
@@ -17,6 +18,8 @@ export interface Translated {
   readonly note: string;
   /** The bot can't do it, and the command is only the nearest thing. */
   readonly isInstead: boolean;
+  /** Follows the note if the bot can't do it. */
+  readonly advice?: HintPart | undefined;
 }
 
 export const tools = [kubectl, helm, argocd, flux, gh];
@@ -68,7 +71,8 @@ export function translate(all: readonly string[], verbs: Verbs, now?: number): T
     const { command, action } = match;
     // Without `kubectl` before them, `run` and `create` are not kubectl's.
     if (translation.instead !== undefined && namedTool === undefined && !kubectlVerbs.test(text)) return null;
-    if (translation.instead !== undefined) return { command, note: translation.instead, isInstead: true };
+    if (translation.instead !== undefined)
+      return { command, note: translation.instead, isInstead: true, advice: translation.advice };
     const account = accountFor(match);
     // Without the tool's name, an unknown flag is more likely a typo, and a spare word part of a sentence.
     if (namedTool === undefined && !account.leftOut.every(isKubectlHabit)) return null;

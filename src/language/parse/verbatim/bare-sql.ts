@@ -1,5 +1,6 @@
 // Points to the verb `sql` when a line is SQL by itself, or psql's. It is never guessed into a command.
 
+import { examplePart } from "../../../core/hint.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 
 const statements = [
@@ -19,6 +20,6 @@ export const isBareSql = (text: string): boolean => bareSql.test(text.slice(0, 1
 /** It repeats nothing of the line, which may hold a password. */
 export function checkNoBareSql(text: string): Refusal | null {
   if (!isBareSql(text)) return null;
-  const hint = "Example: `/ops sql DATABASE -- SELECT now()`. More: `/ops help sql`";
+  const hint = [examplePart("sql DATABASE -- SELECT now()"), "More: `/ops help sql`"];
   return refuse("no-such-verb", "SQL goes after the verb sql, the name of a database, and two dashes.", hint);
 }

@@ -1,7 +1,8 @@
 // Keeps the buttons of a refusal from requesting anything but the text and the script that the person sent.
 
+import { joinLines } from "../../../core/hint.ts";
 import type { CommandInput } from "../../../core/ports/surface.ts";
-import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { hintOf, isRefusal, type Refusal, withHint } from "../../../core/refusal.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
 import { commandText, hasVerbatimText } from "../../../dispatch/resolve/command-text.ts";
 import type { Verbs } from "../../../dispatch/resolve/parsed.ts";
@@ -27,5 +28,5 @@ export function withWholeChoices(refusal: Refusal, { text, document }: CommandIn
       ? ["The command does not fit a button: send it again, corrected."]
       : []),
   ];
-  return { ...refusal, choices, hint: [refusal.hint, ...notes].join("\n") };
+  return withHint(joinLines([hintOf(refusal), ...notes]), { ...refusal, choices });
 }

@@ -4,6 +4,7 @@ import { asOffer, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import { commandText } from "../../../dispatch/resolve/command-text.ts";
 import type { Parsed } from "../../../dispatch/resolve/parsed.ts";
+import { ownKubectlAdvice } from "../own-kubectl.ts";
 import { isConsole } from "./consoles.ts";
 import { quotedValue } from "./split.ts";
 
@@ -45,7 +46,7 @@ export function refuseTerminal({ action, typed: { target = "TARGET" }, ...place 
   const refusal = refuse(
     "bad-value",
     "The bot opens no terminal: a command runs once, and you get its output.",
-    `Type the whole command: \`/ops ${start} -- COMMAND\`. To use kubectl yourself, request temporary access with \`/ops grant\`.`,
+    [`Type the whole command: \`/ops ${start} -- COMMAND\`.`, ownKubectlAdvice],
     [{ label: "help grant", command: "help grant" }],
   );
   return asOffer(refusal);

@@ -4,6 +4,7 @@ import { asOffer, isOffer, isRefusal, type Refusal, refuse } from "../../../core
 import { escapedText } from "../../../core/verbs/command-text.ts";
 import { commandText } from "../../../dispatch/resolve/command-text.ts";
 import type { Parsed } from "../../../dispatch/resolve/parsed.ts";
+import { ownKubectlAdvice } from "../own-kubectl.ts";
 import { withoutCode } from "./readings.ts";
 import type { VerbatimLine } from "./split.ts";
 
@@ -32,7 +33,7 @@ export function checkNoLocalFile(
   const refusal = refuse(
     "bad-value",
     `Nothing was requested yet. In kubectl's line, the file is on your machine, and the bot can't ${isInput ? "read" : "write"} it.`,
-    `${advice} To use kubectl yourself, request temporary access with \`/ops grant\`.`,
+    [advice, ownKubectlAdvice],
     [...offers, { label: "help grant", command: "help grant" }],
   );
   return asOffer(refusal);

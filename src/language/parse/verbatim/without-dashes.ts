@@ -1,5 +1,6 @@
 // Answers a line whose command lacks the dashes before it, such as `exec cart ls -l`. That is a guess, so it gets no button.
 
+import { retypePart } from "../../../core/hint.ts";
 import { detailOf, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { isShellAlone } from "../../../core/verbs/script.ts";
 import { commandText, keyValuesParam } from "../../../dispatch/resolve/command-text.ts";
@@ -37,11 +38,10 @@ export function withDashesHint(line: VerbatimLine, parseLine: LineParser): Parse
   const whole = isRefusal(meant) ? "" : format(meant);
   const command = whole !== "" && whole.length <= maxSuggestionLength ? whole : `${format(start)} -- COMMAND`;
   const named = keyValuesParam(line.action) === null ? "" : ` A named ${noun} takes its values as KEY=VALUE.`;
-  return refuse(
-    "too-many-words",
-    `${line.action.name} needs -- before the text that it runs.`,
-    `Type \`/ops ${command}\`. The bot's own flags and the reason go before the dashes.${named}`,
-  );
+  return refuse("too-many-words", `${line.action.name} needs -- before the text that it runs.`, [
+    retypePart(command),
+    `The bot's own flags and the reason go before the dashes.${named}`,
+  ]);
 }
 
 /** `exec -it cart` has no command, so it can only mean a shell. */

@@ -3,6 +3,7 @@
 
 import { draft } from "../../../../changes/drafts/change.ts";
 import { sqlChange, sqlRisks } from "../../../../changes/drafts/database.ts";
+import { retypePart } from "../../../../core/hint.ts";
 import type { RequestId } from "../../../../core/ids.ts";
 import type { Database } from "../../../../core/ports/databases.ts";
 import type { Ports } from "../../../../core/ports/index.ts";
@@ -47,7 +48,7 @@ function checkArgs({ database, id, args }: Asked): Refusal | null {
   const given = Object.entries<unknown>(args).filter(([, value]) => value !== undefined && value !== false);
   if (given.every(([key]) => key === "database" || taken.includes(key))) return null;
   const message = `${flag} takes no SQL, no named query, and no flag but ${args.undo === undefined ? "--max-rows" : "--timeout"}.`;
-  return refuse("bad-argument", message, `Type \`/ops sql ${database.entry.name} ${flag} ${id}\``);
+  return refuse("bad-argument", message, retypePart(`sql ${database.entry.name} ${flag} ${id}`));
 }
 
 async function planUndo(
