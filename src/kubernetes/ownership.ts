@@ -38,7 +38,7 @@ export function ownershipFacts(object: JsonObject, name: string, neighbours: Nei
 }
 
 /** Their controllers make them, with the labels and annotations of a template or of their owner. */
-const generatedKinds = ["Pod", "ReplicaSet", "ControllerRevision", "EndpointSlice", "Job"];
+export const generatedKinds: readonly string[] = ["Pod", "ReplicaSet", "ControllerRevision", "EndpointSlice", "Job"];
 const deployingManagers = ["helm", "helm-controller", "kustomize-controller"];
 
 /** A controller may also adopt an object that was deployed. That one is still reverted. */

@@ -34,9 +34,13 @@ export async function captured(command: () => Promise<number>): Promise<CliResul
 type Write = typeof process.stdout.write;
 
 function taking(take: (text: string) => void, pass: Write): Write {
-  return (chunk: string | Uint8Array): boolean => {
+  return (chunk: string | Uint8Array, ...rest: unknown[]): boolean => {
     if (typeof chunk !== "string") return pass(chunk);
+
     take(chunk);
+    // The log waits for this before a command ends.
+    const written = rest.find((argument) => typeof argument === "function");
+    if (written !== undefined) process.nextTick(written);
     return true;
   };
 }

@@ -3,6 +3,7 @@
 import type { RequestId } from "../ids.ts";
 import type { ObjectRef } from "../kube/kube.ts";
 import type { Person } from "../person.ts";
+import type { RiskFact } from "../policy/risk.ts";
 import type { ChatMessage } from "../ports/incident-channels.ts";
 import type { Declared, Edit } from "../records/edit.ts";
 import type { Incident } from "../records/incident.ts";
@@ -38,6 +39,7 @@ export interface CommandContext {
   readonly reason?: string | null;
   /** The approved changes, when the plan is made again right before it runs. */
   readonly approved?: readonly Change[];
+  readonly approvedRisks?: readonly RiskFact[];
   readonly approvedUndo?: Undo;
   /** For a step of a run or schedule that has been approved. */
   readonly approvedStep?: ApprovedStep | undefined;

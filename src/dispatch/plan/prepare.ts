@@ -20,6 +20,7 @@ import { undoIfWorseParam } from "../../core/verbs/undo-if-worse.ts";
 import type { Deps } from "../deps.ts";
 import { planSchema } from "../known-version.ts";
 import { checkVia } from "./check-via.ts";
+import { withInheritedRisks } from "./inherited-risks.ts";
 import { keptPodNotes, withoutPodCounts, withoutSparedBudgets } from "./kept-pods.ts";
 import { markCopies } from "./mark-copies.ts";
 import { askOwners } from "./owners.ts";
@@ -119,7 +120,8 @@ async function buildPlan(deps: PlanContext, ports: Ports, input: PlanInput): Pro
   if (isRefusal(identities)) return identities;
   const identified = changes.map((change) => withIdentity(change, identities));
   const { restores = commandContext.restores, ...kept } = draft;
-  const whole = assemblePlan({ action, draft: kept, changes: identified, key: input.digestKey, identities });
+  const withRisks = withInheritedRisks(kept, commandContext.approvedRisks);
+  const whole = assemblePlan({ action, draft: withRisks, changes: identified, key: input.digestKey, identities });
   const ownRoles = await ports.checkOwnRoles?.(whole);
   if (ownRoles) return ownRoles;
   const plan = await withRestoration(ports.clusters, await ports.withAffected(whole), restores);
