@@ -8,6 +8,9 @@ export const earlyRelease = "886f920";
 /** Version 0.2.0. Its figures are named `baseline`. */
 export const baselineRelease = "868c6e6";
 
+/** Version 0.3.0. */
+export const lastRelease = "3770f88";
+
 /** Takes the costs of rounds that alternated in one run. */
 export function againstBaseline(name: string, ours: readonly number[], baseline: readonly number[]): Figure {
   return { name, value: medianRatio(ours, baseline), unit: "ratio", bound: atMost(1.1), decides: true };

@@ -215,6 +215,11 @@ export const benchmarks: readonly Benchmark[] = [
     summary: "request, two votes, execution, verified, on PostgreSQL: against release 886f920, and two replicas",
     load: async () => (await import("./end-to-end.ts")).measure,
   },
+  {
+    name: "last-release",
+    summary: "CPU of the start and of a change, against release 3770f88",
+    load: async () => (await import("./last-release.ts")).measure,
+  },
 ];
 
 export const soakMinutes = 26;

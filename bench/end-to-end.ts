@@ -26,9 +26,11 @@ export interface Shape {
 const usual: Shape = { lanes: 24, warmUp: 10, rounds: 5, changesPerLane: 5 };
 const short: Shape = { lanes: 12, warmUp: 4, rounds: 3, changesPerLane: 2 };
 
+export const shapeOf = (quick: boolean): Shape => (quick ? short : usual);
+
 type Setting = Shape & InstallationOptions;
 
-export function measure({ quick, profile }: BenchOptions, shape = quick ? short : usual): Promise<readonly Figure[]> {
+export function measure({ quick, profile }: BenchOptions, shape = shapeOf(quick)): Promise<readonly Figure[]> {
   return inTemporaryDirectory((directory) =>
     withTeardown(async (t) => {
       const setting = (cli: string, name: string): Setting => ({
@@ -55,29 +57,46 @@ export function measure({ quick, profile }: BenchOptions, shape = quick ? short 
   );
 }
 
-function compared(ourSetting: Setting, theirSetting: Setting) {
+interface Side {
+  readonly rounds: readonly TimedRound[];
+  readonly peakMb: number;
+}
+
+/** Warms both programs up, and then gives them a round each in turn. */
+export function alternatingRounds(ourSetting: Setting, theirSetting: Setting): Promise<{ ours: Side; theirs: Side }> {
   return withTeardown(async (t) => {
     const [one, other] = await Promise.all([startInstallation(t, ourSetting), startInstallation(t, theirSetting)]);
     await Promise.all([warm(one, ourSetting), warm(other, theirSetting)]);
-    const [ours, theirs]: [TimedRound[], TimedRound[]] = [[], []];
+
+    const ours: TimedRound[] = [];
+    const theirs: TimedRound[] = [];
     for (let round = 0; round < ourSetting.rounds; round += 1) {
       ours.push(await timedRound(one, ourSetting));
       theirs.push(await timedRound(other, theirSetting));
     }
-    const ratioOf = (of: (round: TimedRound) => number): number => medianRatio(ours.map(of), theirs.map(of));
-    const cpu = ratioOf(({ cpuMs, databaseCpuMs }) => cpuMs + databaseCpuMs);
-    const rate = ratioOf(({ changes, tookMs }) => changes / tookMs);
+
     const peakMb = ({ replicas }: Installation): number => (replicas[0]?.peakBytes() ?? 0) / 1_000_000;
-    const figures: readonly Figure[] = [
-      ...costFigures("one", ours),
-      { name: "end-to-end.one.peak-memory", value: peakMb(one), unit: "MB", bound: atMost(400) },
-      ...costFigures("release", theirs),
-      { name: "end-to-end.release.peak-memory", value: peakMb(other), unit: "MB" },
-      { name: "end-to-end.cpu-against-release", value: cpu, unit: "ratio", bound: atMost(0.7), decides: true },
-      { name: "end-to-end.changes-against-release", value: rate, unit: "ratio", bound: atLeast(2) },
-    ];
-    return { figures, cpuMs: median(ours.map(({ cpuMs }) => cpuMs)) };
+    return { ours: { rounds: ours, peakMb: peakMb(one) }, theirs: { rounds: theirs, peakMb: peakMb(other) } };
   });
+}
+
+async function compared(ourSetting: Setting, theirSetting: Setting) {
+  const { ours, theirs } = await alternatingRounds(ourSetting, theirSetting);
+
+  const ratioOf = (of: (round: TimedRound) => number): number =>
+    medianRatio(ours.rounds.map(of), theirs.rounds.map(of));
+  const cpu = ratioOf(({ cpuMs, databaseCpuMs }) => cpuMs + databaseCpuMs);
+  const rate = ratioOf(({ changes, tookMs }) => changes / tookMs);
+
+  const figures: readonly Figure[] = [
+    ...costFigures("one", ours.rounds),
+    { name: "end-to-end.one.peak-memory", value: ours.peakMb, unit: "MB", bound: atMost(400) },
+    ...costFigures("release", theirs.rounds),
+    { name: "end-to-end.release.peak-memory", value: theirs.peakMb, unit: "MB" },
+    { name: "end-to-end.cpu-against-release", value: cpu, unit: "ratio", bound: atMost(0.7), decides: true },
+    { name: "end-to-end.changes-against-release", value: rate, unit: "ratio", bound: atLeast(2) },
+  ];
+  return { figures, cpuMs: median(ours.rounds.map(({ cpuMs }) => cpuMs)) };
 }
 
 const warm = (installation: Installation, { lanes, warmUp, replicas = 1 }: Setting) =>

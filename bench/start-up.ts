@@ -19,7 +19,7 @@ import { startWorld } from "./worlds.ts";
 
 const idleMs = 4_000;
 
-type Start = () => Promise<Started>;
+export type Start = () => Promise<Started>;
 type Starts = Readonly<Record<"bolt" | "countersign" | "uncached" | "released" | "baseline" | "npm", Start>>;
 
 export function measure({ quick, guards }: BenchOptions): Promise<readonly Figure[]> {
@@ -45,7 +45,11 @@ export function measure({ quick, guards }: BenchOptions): Promise<readonly Figur
 }
 
 async function prepareRelease(t: Teardown, release: string): Promise<Start> {
-  const program = await programOf(t, releaseIn(release));
+  return startOf(t, await programOf(t, releaseIn(release)));
+}
+
+/** Gives the program a Slack, a cluster and a store of its own. */
+export async function startOf(t: Teardown, program: string): Promise<Start> {
   const world = await startWorld(t);
   return () => answered(world, startProgram(world, [process.execPath, program, "start"]));
 }

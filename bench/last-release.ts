@@ -1,0 +1,79 @@
+// Measures the CPU of a change and of the start against the last release, so that neither grows unnoticed.
+import { join } from "node:path";
+import { programOf } from "../test/released/program.ts";
+import { releaseIn } from "../test/released/releases.ts";
+import { lastRelease } from "./baselines.ts";
+import type { BenchOptions } from "./benchmark.ts";
+import type { TimedRound } from "./change-rounds.ts";
+import { builtProgram } from "./compile.ts";
+import { alternatingRounds, shapeOf } from "./end-to-end.ts";
+import { atMost, type Figure } from "./figure.ts";
+import { withoutSlackRates } from "./shipped.ts";
+import { type Start, startOf } from "./start-up.ts";
+import { median, medianRatio } from "./statistics.ts";
+import { inTemporaryDirectory, withTeardown } from "./temporary.ts";
+
+/** Something of today's program, and the same of the release. */
+interface Both<T> {
+  readonly ours: T;
+  readonly theirs: T;
+}
+
+export function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
+  return withTeardown(async (t) => {
+    const programs = { ours: await builtProgram(), theirs: await programOf(t, releaseIn(lastRelease)) };
+
+    const start = await cpuOfStarts(programs, quick ? 3 : 10);
+    const change = await cpuOfChanges(programs, quick);
+
+    return [...figuresOf("start", start), ...figuresOf("change", change)];
+  });
+}
+
+function figuresOf(subject: string, { ours, theirs }: Both<readonly number[]>): readonly Figure[] {
+  const name = `last-release.${subject}`;
+  return [
+    { name: `${name}.cpu`, value: median(ours), unit: "ms" },
+    { name: `${name}.cpu-of-release`, value: median(theirs), unit: "ms" },
+    { name: `${name}.against`, value: medianRatio(ours, theirs), unit: "ratio", bound: atMost(1.05), decides: true },
+  ];
+}
+
+function cpuOfStarts(programs: Both<string>, rounds: number): Promise<Both<number[]>> {
+  return withTeardown(async (t) => {
+    const startOurs = await startOf(t, programs.ours);
+    const startTheirs = await startOf(t, programs.theirs);
+
+    // The first start reads everything from the disk, makes the store, and fills the compile cache.
+    await cpuOfStart(startOurs);
+    await cpuOfStart(startTheirs);
+
+    const cpuMs: Both<number[]> = { ours: [], theirs: [] };
+    for (let round = 0; round < rounds; round += 1) {
+      cpuMs.ours.push(await cpuOfStart(startOurs));
+      cpuMs.theirs.push(await cpuOfStart(startTheirs));
+    }
+    return cpuMs;
+  });
+}
+
+async function cpuOfStart(start: Start): Promise<number> {
+  const started = await start();
+  const { cpuMicros } = await started.usage();
+  await started.stop();
+  return cpuMicros / 1_000;
+}
+
+function cpuOfChanges(programs: Both<string>, quick: boolean): Promise<Both<number[]>> {
+  return inTemporaryDirectory(async (directory) => {
+    const settingOf = (side: keyof Both<string>) => ({
+      ...shapeOf(quick),
+      directory,
+      cli: withoutSlackRates(programs[side], join(directory, side)),
+    });
+    const { ours, theirs } = await alternatingRounds(settingOf("ours"), settingOf("theirs"));
+
+    const inBotAndDatabase = (round: TimedRound): number => round.cpuMs + round.databaseCpuMs;
+    return { ours: ours.rounds.map(inBotAndDatabase), theirs: theirs.rounds.map(inBotAndDatabase) };
+  });
+}
