@@ -11,6 +11,8 @@ export interface SqlRows {
     readonly sources?: readonly string[];
     /** The keys such as `smtp_password` whose values it may hold, by the statement's conditions. */
     readonly keys?: readonly string[];
+    /** Each row has its own key beside the value. That says more than `keys`, which may be patterns. */
+    readonly hasOwnKeys?: boolean;
     /** It is a column of a table that the entry lists under `tablesWithoutSecrets`. */
     readonly isWithoutSecrets?: boolean;
   }[];

@@ -31,6 +31,10 @@ function listTexts(value: string): readonly string[] {
 }
 
 function listLeaves(json: Json): readonly string[] {
+  // One by one, the bytes of a key would pass as percentages.
+  const isListOfNumbers = Array.isArray(json) && json.length > 1 && json.every((item) => typeof item === "number");
+  if (isListOfNumbers) return [JSON.stringify(json)];
+
   if (Array.isArray(json)) return json.flatMap(listLeaves);
   if (!isJsonObject(json)) return [String(json)];
 
@@ -50,25 +54,33 @@ function isReadable(key: string, text: string): boolean {
 
   switch (kindOf(key, name)) {
     case "message":
-      return isModeWord(text) || isPlainText(text);
+      return isModeWord(text) || isPlainText(withoutMessageMarks(text));
     case "field":
-      return isModeWord(text) || (isPlainText(text) && isCaption(name, text));
+      return isModeWord(text) || (isPlainText(text) && isCaption(key, name, text));
     case "password":
       return isPlainText(text) && isPasswordLabel(name, text);
   }
+}
+
+/** A message may exclaim, and a sentence may have a code or a number of minutes. */
+function withoutMessageMarks(text: string): string {
+  const isSentence = listWords(text).length > 3;
+  return isSentence ? text.replaceAll(/\b\d{4,6}\b/g, "1") : text.replace(/!$/, "");
 }
 
 const messageGroup = /(?:^|[.:])(?:errors|validations?|labels|hints|placeholders)[.:]/i;
 const screenGroup =
   /^(?:log_?in|sign_?(?:in|up)|register|registration|forms?|fields?|ui|pages?|buttons?|messages)[.:]/i;
 const passwordAction = /(?:^|_)(?:change|reset|confirm|repeat|enter|show|hide|update)_(?:(?:your|new)_)?password_$/;
-const madeByMachine = /(?:token|(?<!secret_?)key)_$/;
+const madeByMachine = /(?:token|key)_$/;
+const signingKey = /(?:secret|private)_?key_/;
 
 function kindOf(key: string, name: string): KeyKind {
-  if (labelName.test(name) || messageGroup.test(key)) return "message";
-  if (madeByMachine.test(name) || passwordAction.test(name)) return "field";
-  if (loginName.test(name)) return "password";
-  if (secretCertainty(name) === "when-random" || screenGroup.test(key)) return "field";
+  if (labelName.test(name)) return "message";
+  if (passwordAction.test(name)) return "field";
+  if (loginName.test(name) || signingKey.test(name)) return "password";
+  if (messageGroup.test(key)) return "message";
+  if (madeByMachine.test(name) || secretCertainty(name) === "when-random" || screenGroup.test(key)) return "field";
   return "password";
 }
 
@@ -78,15 +90,26 @@ const ownerWord = /\b(?:my|our|secret|mein|geheim\w*|mon|mi|meu|minha|mijn)\b/i;
 const namesCredential = (text: string): boolean =>
   (passwordWord.test(text) || /\b(?:api|token|key)\b/i.test(text)) && !ownerWord.test(text);
 
-/** `ABCD EFGH IJKL` and `correct horse battery` are none. */
-function isCaption(name: string, text: string): boolean {
-  if (!/[\p{Ll}\p{Lo}]/u.test(text)) return namesCredential(text);
-  if (!startsInLowerCase(text)) return true;
+const signInWord = /[\p{L}\p{N}][#$@!^*+=|~%&][\p{L}\p{N}]/u;
+
+/** `ABCD EFGH IJKL`, `Tiger Lily Moon` and `correct horse battery` are none. */
+function isCaption(key: string, name: string, text: string): boolean {
+  if (signInWord.test(text)) return false;
+  if (!/[\p{Ll}\p{Lo}]/u.test(text) || hasOnlyCapitalizedWords(text)) return namesCredential(text);
+
+  // The keys of texts have groups, as `settings.api_key` has. A bare `api_key` is more likely the secret itself.
+  const isBareSecret = !/[.:]/.test(key) && madeByMachine.test(name);
+  if (!startsInLowerCase(text)) return !isBareSecret || namesCredential(text);
   if (!isOneWord(text)) return namesCredential(text);
 
   // Flags have names such as `csrf_token`, and values of their team's own choice.
   const mayBeFlag = secretCertainty(name) === "when-assigned" && /^[a-z]{1,10}$/.test(text);
   return mayBeFlag || text.replace(passwordWord, "") === "";
+}
+
+function hasOnlyCapitalizedWords(text: string): boolean {
+  const words = listWords(text);
+  return words.length > 2 && words.every((word) => /^\p{Lu}/u.test(word));
 }
 
 /** `Passwort` and `SMTP password` under any key, and `Your new password` unless the key names a login. */
@@ -99,6 +122,6 @@ function isPasswordLabel(name: string, text: string): boolean {
   if (repeatsKey) return hasPasswordWord || (others.length > 1 && name.endsWith(toSnakeCase(others.join(" "))));
   if (loginName.test(name) || isOneWord(text)) return false;
 
-  const isNumbered = /\d/.test(text) && others.length < 3;
+  const isNumbered = /\d{4}/.test(text) || (/\d/.test(text) && others.length < 3);
   return hasPasswordWord && !ownerWord.test(text) && !isNumbered;
 }

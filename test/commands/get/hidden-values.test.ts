@@ -165,7 +165,7 @@ test("a selector finds a label that says how people sign in", async () => {
     const answer = await harness.read(`get cm -n gates -l auth=${auth}`);
     assert.deepEqual([...new Set(answer.match(/gate-\w+/g))], [`gate-${auth.slice(0, 3)}`], answer);
   }
-  for (const selector of ["auth=yak-sleeps", "password=basic"])
+  for (const selector of ["auth=yak-sleeps", "auth=default", "password=basic"])
     assert.match(await harness.read(`get cm -n gates -l ${selector}`), /hides such a value/);
 });
 

@@ -65,7 +65,7 @@ const entry = s.object(
       check: (written) => [written].flat().flatMap(checkColumn),
     }),
     tablesWithoutSecrets: s.names(
-      "Tables of keys and values in which a key such as `login.password` marks no secret, each as `[SCHEMA.]TABLE`. The schema defaults to `public`.",
+      "Tables whose values are neither hidden nor refused because of a key such as `smtp_password`, each as `[SCHEMA.]TABLE`. The schema defaults to `public`.",
       { examples: ["public.translations"], check: (written) => [written].flat().flatMap(checkTable) },
     ),
     connectTimeout: timeLimit("The longest time to connect and sign in.", "5s"),

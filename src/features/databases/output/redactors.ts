@@ -48,7 +48,11 @@ function keysOf(column: SqlRows["columns"][number], columns: SqlRows["columns"])
 
   const nameColumns = columns.flatMap(({ name }, at) => (isNameColumn(name) ? at : []));
   return (row) => {
-    const own = nameColumns.map((at) => row[at] ?? "").filter((key) => secretHint.test(key) && namesSecret(key));
-    return [...own, ...asked];
+    const rowKeys = nameColumns.map((at) => row[at] ?? "");
+    const own = rowKeys.filter((key) => secretHint.test(key) && namesSecret(key));
+
+    // A key with spaces, such as `SMTP password`, is not judged by itself.
+    const isJudgedByOwn = column.hasOwnKeys === true && !rowKeys.some((key) => /\s/.test(key));
+    return isJudgedByOwn ? own : [...own, ...asked];
   };
 }

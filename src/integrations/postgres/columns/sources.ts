@@ -51,7 +51,9 @@ export async function traceSources(
       const targets = lists.map((list) => targetAt(list, at, columns.length));
       const column = { name, typeOid, sources: follow(ofColumns, name, targets) };
       if (withoutSecrets.some(({ oid }) => oid === tableOid)) return { ...column, isWithoutSecrets: true };
-      return hasOwnKeys ? column : { ...column, keys: follow(ofKeys, name, targets) };
+
+      const keys = follow(ofKeys, name, targets);
+      return keys.length === 0 ? column : { ...column, keys, hasOwnKeys };
     });
   };
 }

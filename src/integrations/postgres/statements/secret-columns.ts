@@ -64,7 +64,11 @@ const hasSecretColumn = (row: readonly Assignment[]): boolean =>
 /** In a table of keys and values, the row's key says what its value is. */
 function hasSecretSetting(written: readonly ColumnValue[], compared: readonly ColumnValue[]): boolean {
   const keys = [...written, ...compared].filter(([column, text]) => isNameColumn(column) && namesSecret(text));
-  return written.some(([column, text]) => isValueColumn(column) && keys.some(([, key]) => isSecretUnderKey(key, text)));
+
+  // A named query that is refused stops the configuration from loading. So a value that reads hide only in doubt may be written.
+  const isRefused = (text: string): boolean =>
+    keys.some(([, key]) => isSecretUnderKey(key, text) && isSecret(key, text));
+  return written.some(([column, text]) => isValueColumn(column) && isRefused(text));
 }
 
 /** A clause of MERGE writes to the table of its statement. */

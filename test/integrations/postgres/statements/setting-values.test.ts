@@ -5,6 +5,7 @@ import { findBrokenQueries } from "../../../../src/commands/databases/sql/named-
 import { isSamePolicy } from "../../../../src/config/approved-sections.ts";
 import type { NamedQuery } from "../../../../src/core/named/query.ts";
 import { isRefusal } from "../../../../src/core/refusal.ts";
+import { redact } from "../../../../src/core/secrets/secrets.ts";
 import type { SqlContext } from "../../../../src/core/sql/statements.ts";
 import { chooseRedactors } from "../../../../src/features/databases/output/redactors.ts";
 import { traceSources } from "../../../../src/integrations/postgres/columns/sources.ts";
@@ -29,6 +30,8 @@ const readable: ValuesByKey = {
   "password_reset.body": ['Hello {{name}},\n<a href="{url}">choose a new one</a> within 24h.'],
   "profile.password_strength": ["Too easy to guess"],
   "oauth.client_secret": ["Client secret"],
+  "errors.expired_token": ["Ungültig!", "Token invalid (code 40101)", "This link works for 1440 minutes"],
+  api_key: ["API-Schlüssel", "Your API Key"],
 };
 
 const random = ["k8Tq2xVb9mWz4Lr7", "qHxTzKpWmRvBnLcD", "Xkqzmwpfhrtbvndl", "4f2a9c1e-8b7d-4a5f-9e3d-2c1b0a9f8e7d"];
@@ -61,6 +64,14 @@ const secret: ValuesByKey = {
     '{"k8Tq2xVb9mWz": true}',
   ],
   "errors.invalid_token": [...random, "hunter2", "Use k8Tq2xVb9mWz4Lr7 instead."],
+  "errors.db.password": ["swordfish", "correct horse battery"],
+  api_key: ["Hkqa-Zmeu-Pvrt", "Xy#9k$Lm!2p @Qr", "Sunshine"],
+  "sms.api_key": ["Correct Horse Battery Staple", "Xy#9k$Lm!2p @Qr"],
+  ssh_private_key: ["Tiger lily moon"],
+  secret_key_base: ["Keyboard cat"],
+  admin_token: ["changeme"],
+  wifi_password: ["Acme Guest Password 2024"],
+  signing_secret: ["[12,45,99,3,77,21,8,64]"],
 };
 
 async function isRefused(text: string, context?: SqlContext): Promise<boolean> {
@@ -73,8 +84,16 @@ async function isHidden(text: string, row: Readonly<Record<string, string>>, val
   const withSources = await traceSources({ query: () => assert.fail("the database was asked") }, text, { values });
   const columns = withSources(Object.keys(row).map((name) => ({ name, typeOid: 25 })));
   const cells = Object.values(row);
-  const redact = chooseRedactors({ columns, rows: [cells] }, []).at(-1);
-  return redact?.(cells.at(-1) ?? "", cells).includes("[redacted") === true;
+  const redactor = chooseRedactors({ columns, rows: [cells] }, []).at(-1);
+  return redactor?.(cells.at(-1) ?? "", cells).includes("[redacted") === true;
+}
+
+const isWrite = (way: string): boolean => way === "update" || way === "insert";
+
+/** What release 0.3.0 refused to write. */
+function isAssignedSecret(key: string, value: string): boolean {
+  const assignment = `SET ${key} = '${value}'`;
+  return redact(assignment) !== assignment;
 }
 
 /** Lists each way in which a value is judged otherwise than expected. */
@@ -88,9 +107,8 @@ async function listMisjudged(table: ValuesByKey, expected: "secret" | "readable"
       alias: await isHidden(`SELECT value AS text FROM s WHERE key = '${key}'`, { text: value }),
       boundRead: await isHidden("SELECT value FROM s WHERE key = $1", { value }, [key]),
     };
-    const ways = Object.entries(answers).flatMap(([way, isSecret]) =>
-      isSecret === (expected === "secret") ? [] : way,
-    );
+    const isExpected = (way: string) => expected === "secret" && (!isWrite(way) || isAssignedSecret(key, value));
+    const ways = Object.entries(answers).flatMap(([way, isSecret]) => (isSecret === isExpected(way) ? [] : way));
     if (ways.length > 0) wrong.push(`${key} = ${value}: ${ways.join()}`);
   }
   return wrong;
@@ -100,8 +118,14 @@ test("a switch's word or a text for people is written and shown under any key th
   assert.deepEqual(await listMisjudged(readable, "readable"), []);
 });
 
-test("a random value, a weak password and a passphrase are refused and hidden", async () => {
+test("a random value, a weak password and a passphrase are hidden, and refused where an assignment would be", async () => {
   assert.deepEqual(await listMisjudged(secret, "secret"), []);
+});
+
+test("a write that release 0.3.0 took is not refused", async () => {
+  const taken = { password_strength: "very weak", csrf_token: "double-submit", db_secret: "prod-db-login" };
+  for (const [key, value] of Object.entries(taken))
+    assert.ok(!(await isRefused(`UPDATE s SET value = '${value}' WHERE name = '${key}'`)), key);
 });
 
 test("a column that is itself called password takes no text, also in a listed table", async () => {
@@ -121,6 +145,9 @@ test("a row's own key counts before the condition's pattern, unless it may be of
     "SELECT key, value FROM s WHERE name = 'smtp_password'",
   ])
     assert.ok(await isHidden(text, row), text);
+
+  const withSpace = { key: "SMTP password", value: "heron" };
+  assert.ok(await isHidden("SELECT key, value FROM s WHERE key ILIKE '%password%'", withSpace));
 });
 
 const logins = { read: { user: "reader" }, write: { user: "writer" } };
