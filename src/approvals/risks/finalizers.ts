@@ -5,7 +5,7 @@ import { listAt, textAt } from "../../core/kube/fields.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { describeDataLoss } from "./availability.ts";
-import { catalogueEffects, controllers } from "./catalogue/index.ts";
+import { catalogueEffects, controllers, isCustomKind } from "./catalogue/index.ts";
 import { nameOf, readStrings, riskFact } from "./fact.ts";
 
 /** Their objects stand for volumes, databases, backups or cloud resources. */
@@ -60,7 +60,7 @@ export function finalizerRisks(change: PreviewedChange): readonly RiskFact[] {
 export function dropsOnlyOwnFinalizers(change: PreviewedChange): boolean {
   const removed = removedFinalizers(change);
   const isBeingDeleted = textAt(change.before, "metadata", "deletionTimestamp") !== "";
-  if (removed.length === 0 || isBeingDeleted || holdsData(change)) return false;
+  if (removed.length === 0 || isBeingDeleted || mayHoldData(change)) return false;
 
   return removed.every((name) => wasInManifest(name, change) && isCompanyName(name));
 }
@@ -70,10 +70,12 @@ function removedFinalizers({ before, after }: PreviewedChange): readonly string[
   return readStrings(listAt(before, "metadata", "finalizers")).filter((name) => !kept.includes(name));
 }
 
-function holdsData(change: PreviewedChange): boolean {
+function mayHoldData(change: PreviewedChange): boolean {
   const { kind } = change.object;
-  if (isUnder(kind.group, dataDomains)) return true;
-  return describeDataLoss(change) !== null || catalogueEffects(kind)?.includes("data") === true;
+  if (isUnder(kind.group, dataDomains) || describeDataLoss(change) !== null) return true;
+
+  // A custom kind that the catalogue doesn't know may stand for a database.
+  return isCustomKind(kind) && (catalogueEffects(kind)?.includes("data") ?? true);
 }
 
 /** Server-side apply removes only what an earlier apply has set, and nobody else. */

@@ -37,7 +37,7 @@ export const riskKinds = {
   deletion: "Something is deleted.",
   "forced-deletion": "A deletion does not wait for a pod to stop. Only a rule that names this permits it.",
   "finalizer-removal":
-    "A finalizer is removed, so its clean-up is skipped. Only a rule that names this permits it, unless a manifest drops its own from an object that stays and holds no data.",
+    "A finalizer is removed, so its clean-up is skipped. Only a rule that names this permits it, unless a manifest drops one of your own domain from an object that stays and holds no data.",
   "data-loss": "Deleting it deletes data (volumes, claims, namespaces, custom resource definitions, tables).",
   "scale-to-zero": "Nothing is left running.",
   "scale-down": "Fewer replicas run than now.",

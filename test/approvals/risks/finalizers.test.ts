@@ -35,7 +35,7 @@ function needsNamedRule(...changes): boolean {
 test("a general rule permits a manifest to drop a company's finalizer", () => {
   for (const name of [own, "shop/hold", "hold.shop.example", "notkubernetes.io/hold"])
     assert.equal(outcome(decide([dropping([name])])), "2 of platform", name);
-  const type = { apiVersion: "shop.example/v1", kind: "Coupon" };
+  const type = { apiVersion: "cert-manager.io/v1", kind: "Certificate" };
   assert.equal(outcome(decide([dropping([own], { type })])), "2 of platform");
 });
 
@@ -62,6 +62,7 @@ test("Guarantee (policy): Any finalizer of an object that holds data or is being
     ["snapshot.storage.k8s.io/v1", "VolumeSnapshot"],
     ["postgresql.cnpg.io/v1", "Cluster"],
     ["longhorn.io/v1beta2", "Volume"],
+    ["db.shop.example/v1", "Database"],
   ])
     assert.ok(needsNamedRule(dropping([own], { type: { apiVersion, kind } })), kind);
   assert.ok(needsNamedRule(dropping([own], { metadata: deleting })));
@@ -71,7 +72,9 @@ test("an own finalizer covers no other removal in the same plan", () => {
   assert.ok(needsNamedRule(dropping([own]), dropping([own], { metadata: { name: "other", ...deleting } })));
 
   const specs = [[own], []].map((finalizers) => ({ template: { ...configMap, metadata: { finalizers } } }));
-  assert.ok(needsNamedRule(dropping([own], { type: { apiVersion: "shop.example/v1", kind: "Bundle" }, specs })));
+  assert.ok(
+    needsNamedRule(dropping([own], { type: { apiVersion: "argoproj.io/v1alpha1", kind: "ApplicationSet" }, specs })),
+  );
 });
 
 test("a patch needs the named rule, also through Git", () => {
