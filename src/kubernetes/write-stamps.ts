@@ -7,7 +7,13 @@ import { requestAnnotation } from "../core/kube/kube.ts";
 import { lastWritten } from "./revisions/last-write.ts";
 import { managedWrites, secondsAt } from "./writers.ts";
 
-const stampOf = (parts: readonly unknown[]): string => shortDigest(digestOfText(JSON.stringify(parts)));
+const stampOf = (sort: "state" | "entry", parts: readonly unknown[]): string =>
+  `${sort}:${shortDigest(digestOfText(JSON.stringify(parts)))}`;
+
+/** Unlike a version, a state can come back. */
+export const isStateStamp = (stamp: string): boolean => stamp.startsWith("state:");
+
+export const isEntryStamp = (stamp: string): boolean => stamp.startsWith("entry:");
 
 const requestOf = (object: JsonObject): string => textAt(object, "metadata", "annotations", requestAnnotation);
 
@@ -22,7 +28,7 @@ export function lastWriteStamps(object: JsonObject): readonly string[] {
   if (entries.length === 0) return version === "" ? [] : [version];
 
   // This one outlasts new versions that only have another status or last-applied annotation. A scale may change no entry.
-  const state = stampOf([requestOf(object), at(object, "spec", "replicas"), entries.sort()]);
+  const state = stampOf("state", [requestOf(object), at(object, "spec", "replicas"), entries.sort()]);
   return [version, state];
 }
 
@@ -32,7 +38,7 @@ export function lastWriteStamps(object: JsonObject): readonly string[] {
  */
 export function entryStamp(object: JsonObject, entry: Json): string {
   const writer = ["manager", "operation", "subresource", "time"].map((key) => textAt(entry, key));
-  return stampOf([...writer, requestOf(object) !== ""]);
+  return stampOf("entry", [...writer, requestOf(object) !== ""]);
 }
 
 /** The stamps of the bot's write, from the object that the API server returned for it. */

@@ -129,3 +129,25 @@ test("an apply that an earlier release recorded is known by its version, or else
   assert.equal(isOutside(own, watch([versions.finished])), false);
   assert.equal(isOutside(own, watch([versions.applied, versions.appliedByPerson], { lateMs: 5_000 })), true);
 });
+
+const emptyHistory = { id: "web", writes: [], harms: [], owed: [] };
+
+test("a person's scale back to the replicas that the bot's write left is another write", async () => {
+  const versions = versionsAt(0);
+  const own = await execute(answered(versions));
+  const [report] = watch([versions.old, versions.applied]);
+  const state = report.stamps.find((stamp) => stamp.startsWith("state:"));
+  const scale = (minutes, stamps) => ({ ...report, markedBy: undefined, at: start + minutes * minuteMs, stamps });
+
+  const { writes } = addWrites(emptyHistory, [own, scale(1, ["12", "state:eight"]), scale(11, ["13", state])]);
+
+  assert.equal(writes.length, 3);
+});
+
+test("a person's write counts once if a watch and the object both report it", () => {
+  const { old, appliedByPerson } = versionsAt(0);
+  const [ofWatch] = watch([old, appliedByPerson]);
+  const ofObject = writesInMetadata(appliedByPerson, old).find(({ manager }) => manager === "kubectl");
+
+  assert.equal(addWrites(emptyHistory, [ofWatch, ofObject]).writes.length, 1);
+});

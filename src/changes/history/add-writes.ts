@@ -6,7 +6,7 @@ import { dayMs } from "../../core/time/duration.ts";
 import { applyManager } from "../../kubernetes/field-managers.ts";
 import { isControllerManager, isHelmManager } from "../../kubernetes/manager-names.ts";
 import { isSameObject } from "./fields.ts";
-import { matchReceipts, shareStamp } from "./receipts.ts";
+import { differByStamps, matchReceipts, returnsToState } from "./receipts.ts";
 import { roundingMs } from "./suspects.ts";
 
 export const maxWrites = 100;
@@ -39,9 +39,6 @@ function isSameWrite(a: Write, b: Write): boolean {
   );
 }
 
-const differByStamps = ({ stamps: a = [] }: Write, { stamps: b = [] }: Write): boolean =>
-  a.length > 0 && b.length > 0 && !shareStamp(a, b);
-
 const joinReports = (known: Write, next: Write): Write => ({
   ...known,
   ...(next.left && { left: next.left }),
@@ -55,7 +52,9 @@ const joinReports = (known: Write, next: Write): Write => ({
 function withoutOwnWrites(writes: readonly Write[]): readonly Write[] {
   const own = new Set<Write>();
   for (const write of writes.filter(({ request }) => request !== undefined)) {
-    const reports = writes.filter((report) => !own.has(report) && mayBePartOf(report, write));
+    const reports = writes.filter(
+      (report) => !own.has(report) && mayBePartOf(report, write) && !returnsToState(report, write, writes),
+    );
     // While a rollout hangs, a controller may also deploy somebody else's commit.
     const isFirst = (report: Write): boolean =>
       reports.find(({ object }) => isSameObject(object, report.object)) === report;
