@@ -1,4 +1,4 @@
-// Defines the parts of a refusal's hint, and prints them. Code picks and replaces parts, and never cuts the printed text.
+// Defines the parts of a refusal's hint, and prints them. Code picks and replaces parts, in place of cutting the printed text.
 
 import { findCommands, orCommands, replaceCommands } from "./verbs/command-text.ts";
 
@@ -12,9 +12,9 @@ export type HintPart =
   /** What only an admin can do. The text starts in lower case. */
   | { readonly kind: "for-admin"; readonly text: string }
   /** The command to type instead, or several to choose from. A form leaves out its own verb's. */
-  | { readonly kind: "retype"; readonly commands: readonly string[] }
+  | { readonly kind: "retype"; readonly commands: readonly string[]; readonly hasFullStop?: boolean }
   /** `example` and `usage` give way to the person's own command, corrected. `read-as` is what a phrase was taken for. */
-  | { readonly kind: "example" | "usage" | "read-as"; readonly command: string }
+  | { readonly kind: "example" | "usage" | "read-as"; readonly command: string; readonly hasFullStop?: boolean }
   /** The `can-i` that explains a denial. */
   | { readonly kind: "can-i"; readonly verb: string; readonly words: readonly string[] }
   | { readonly kind: "new-line" };
@@ -28,6 +28,11 @@ export const adminPart = (text: string): HintPart => ({ kind: "for-admin", text 
 export const retypePart = (...commands: readonly string[]): HintPart => ({ kind: "retype", commands });
 export const examplePart = (command: string): HintPart => ({ kind: "example", command });
 export const usagePart = (command: string): HintPart => ({ kind: "usage", command });
+
+/** For a command that ends its sentence also at the end of a line. */
+export function withFullStop(part: HintPart): HintPart {
+  return "command" in part || "commands" in part ? { ...part, hasFullStop: true } : part;
+}
 
 export function toParts(hint: Hint): readonly HintPart[] {
   if (typeof hint === "string") return hint === "" ? [] : [{ kind: "advice", text: hint }];
@@ -126,7 +131,8 @@ function formatLine(line: readonly PrintedPart[]): string {
     if (part.kind === "advice") return part.text;
     if (part.kind === "for-admin") return `Admin: ${part.text}`;
     // At the end of a line, a full stop would be copied with the command.
-    const stop = index === line.length - 1 ? "" : ".";
+    const hasFullStop = index < line.length - 1 || ("hasFullStop" in part && part.hasFullStop);
+    const stop = hasFullStop ? "." : "";
     return `${labels[part.kind]} ${orCommands(commandsOfPart(part))}${stop}`;
   });
   return texts.join(" ");

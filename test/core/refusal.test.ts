@@ -57,6 +57,8 @@ test("the command at the end of a plugin's hint becomes a part, and the words st
     [`Type \`/ops ${command}\``, retypePart(command)],
     [`Name a lamp. Example: \`/ops ${command}\``, examplePart(command)],
     [`Usage: \`/ops ${command}\``, usagePart(command)],
+    [`Name a lamp. Example: \`/ops ${command}\`.`, { ...examplePart(command), hasFullStop: true }],
+    [`Type \`/ops ${command}\`. It lasts a day.`, { kind: "advice", text: "It lasts a day." }],
     [`See \`/ops ${command}\``, { kind: "advice", text: `See \`/ops ${command}\`` }],
   ] as const;
   for (const [hint, part] of lastParts) {

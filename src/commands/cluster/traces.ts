@@ -2,6 +2,7 @@
 
 import { trackWait } from "../../core/async/waiting.ts";
 import { formatServer, mixedWarning, narrowToCluster } from "../../core/config/cluster-scope.ts";
+import { retypePart, withFullStop } from "../../core/hint.ts";
 import { withGapsFirst, withPeriod } from "../../core/messages/partial-period.ts";
 import type { Systems, TraceServer } from "../../core/ports/systems.ts";
 import { isRefusal, type Refusal, refuse, withWrongValue } from "../../core/refusal.ts";
@@ -9,7 +10,6 @@ import { nearest } from "../../core/text/nearest.ts";
 import { dayMs, hourMs } from "../../core/time/duration.ts";
 import { readPeriod } from "../../core/time/period.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { orCommands } from "../../core/verbs/command-text.ts";
 import type { SystemPlace } from "../../core/verbs/context.ts";
 import { flag, word } from "../../core/verbs/params.ts";
 import { periodFlags } from "../../core/verbs/period-flags.ts";
@@ -111,19 +111,15 @@ async function findService(
   if (match !== undefined) return match;
   const similar = nearest(input, services);
   const commands = similar.map((name) => `traces ${/\s/.test(name) ? `"${name}"` : name}`);
+  const hint = similar.length > 0 ? withFullStop(retypePart(...commands)) : describeKnown(services);
+  return withWrongValue(input, refuse("no-such-target", `${title} knows no service “${input}”.`, hint));
+}
+
+function describeKnown(services: readonly string[]): string {
+  if (services.length === 0) return "It has no traces of any service in that time. Look further back with --since.";
+
   const examples = services.slice(0, 5).join(", ");
-  return withWrongValue(
-    input,
-    refuse(
-      "no-such-target",
-      `${title} knows no service “${input}”.`,
-      similar.length > 0
-        ? `Type ${orCommands(commands)}.`
-        : examples === ""
-          ? "It has no traces of any service in that time. Look further back with --since."
-          : `It knows for example: ${examples}. For a service that has been down, look further back with --since.`,
-    ),
-  );
+  return `It knows for example: ${examples}. For a service that has been down, look further back with --since.`;
 }
 
 function checkDuration(ms: number, text: string): Refusal | null {

@@ -1,6 +1,6 @@
 // Reads what a plugin's function returned: a refusal, or a value of the expected shape. Text is redacted.
 
-import { examplePart, formatHint, type Hint, retypePart, usagePart } from "../../../core/hint.ts";
+import { examplePart, formatHint, type Hint, retypePart, usagePart, withFullStop } from "../../../core/hint.ts";
 import { type Refusal, refuse, withWrongValue } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
@@ -49,13 +49,18 @@ export function readRefusal(returned: unknown): Refusal | null {
   return code === "target-unreachable" ? { ...refusal, isRetryable: true } : refusal;
 }
 
-/** A plugin's hint is one string. A command at its end becomes a part, so that a form can leave it out. */
+/** A plugin's hint is one string. Its last command becomes a part, so that a form can leave it out. */
 function readHint(hint: string): Hint {
   const command = findCommands(hint).at(-1);
   if (command === undefined) return hint;
-  const readings = [retypePart, examplePart, usagePart].map((toPart) => {
+
+  const readings = [retypePart, examplePart, usagePart].map((toPart): Hint => {
     const part = toPart(command);
-    return [hint.slice(0, -formatHint(part).length - 1), part];
+    const printed = formatHint(part);
+    const at = hint.lastIndexOf(printed);
+    const before = hint.slice(0, Math.max(at - 1, 0));
+    const after = hint.slice(at + printed.length);
+    return after === "" ? [before, part] : [before, withFullStop(part), after.slice(". ".length)];
   });
   return readings.find((parts) => formatHint(parts) === hint) ?? hint;
 }
