@@ -52,6 +52,7 @@ async function handleCommand(commandDeps: CommandDeps, sent: SentCommand): Promi
   }
 }
 
+/** It starts again at most twice: as a dry run, and with the undo that a rule demands. */
 export async function handleChange(commandDeps: CommandDeps, command: ChangeCommand): Promise<Reply> {
   const planned = await planChange(commandDeps, command);
   switch (planned.kind) {

@@ -7,7 +7,7 @@ import type { Tx } from "../core/ports/store.ts";
 import type { Request } from "../core/records/request.ts";
 import type { TemporaryChange } from "../core/records/temporary-change.ts";
 import type { Refusal } from "../core/refusal.ts";
-import { refuse } from "../core/refusal.ts";
+import { hintOf, refuse, withHint } from "../core/refusal.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { Deps } from "./deps.ts";
 import type { Feature, FeatureGoals, GoalWatcher, InTransition } from "./feature.ts";
@@ -28,13 +28,15 @@ export async function withFacts(deps: Deps, question: Question): Promise<Questio
   return result;
 }
 
-/** The code and the message go into the audit log, so they stay those of the policy. */
+/** Takes only the hint and the choices from the features. The rest goes into the audit log, so it stays the policy's. */
 export async function withDenialAdvice(planner: Planner, denial: Refusal, change: DeniedChange): Promise<Refusal> {
   let advised = denial;
   for (const { afterDenial } of planner.deps.features) {
     if (afterDenial !== undefined) advised = await afterDenial(planner, advised, change);
   }
-  return { ...advised, code: denial.code, message: denial.message };
+
+  const withAdvice = withHint(hintOf(advised), denial);
+  return advised.choices === undefined ? withAdvice : { ...withAdvice, choices: advised.choices };
 }
 
 /** Returns the first feature's refusal, or null. */

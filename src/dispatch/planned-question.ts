@@ -55,16 +55,16 @@ function typedObject({ verb, target, kind }: Pick<SimulatedCommand, "verb" | "ta
   return target.kind === "object" && !kind ? { cluster: target.object.cluster, name: exactName(target.object) } : null;
 }
 
-interface CanIQuery {
+interface VerbQuery {
   readonly parsed: Parsed;
   readonly context: DefaultScope;
 }
 
 /** `can-i delete pods` asks about a kind, unless a workload or a namespace has that name. */
-export async function invokeCanI(
+export async function invokeAboutVerb(
   deps: Pick<Deps, "verbs" | "language">,
   clusters: Clusters,
-  query: CanIQuery,
+  query: VerbQuery,
 ): Promise<Invoked | Refusal> {
   const { parsed, context } = query;
   const { target: word, ...typed } = parsed.typed;
@@ -88,7 +88,7 @@ async function isKind(clusters: Clusters, word: string): Promise<boolean> {
 async function invokeOnTarget(
   deps: Pick<Deps, "verbs" | "language">,
   clusters: Clusters,
-  { parsed, context }: CanIQuery,
+  { parsed, context }: VerbQuery,
 ): Promise<Invoked | Refusal> {
   const { action, typed } = parsed;
   const word = (typed.waiting ?? typed.verb)?.toLowerCase();

@@ -9,7 +9,7 @@ import type { CommandDeps, ResolvedCommand } from "../handling.ts";
 import { firstResult } from "../hooks.ts";
 import { offerIfGuess } from "../inexact-text.ts";
 import { offerIfLate } from "../late-command.ts";
-import { invokeCanI } from "../planned-question.ts";
+import { invokeAboutVerb } from "../planned-question.ts";
 import { readDocument } from "../read-document.ts";
 import { refusal } from "../refused.ts";
 import { findDefaultScope } from "../resolve/default-scope.ts";
@@ -66,7 +66,7 @@ function invoke(
   clusters: Clusters,
   query: { readonly parsed: Parsed; readonly context: DefaultScope },
 ): Promise<Invoked | Refusal> {
-  if (query.parsed.action.asksAboutVerb === true) return invokeCanI(deps, clusters, query);
+  if (query.parsed.action.asksAboutVerb === true) return invokeAboutVerb(deps, clusters, query);
   return deps.language.invoke(clusters, query.parsed, query.context);
 }
 
