@@ -180,6 +180,7 @@ export interface VoteForm {
   readonly choice: "approve" | "deny";
   /** Bound to request, version, digest, choice and voter; one use. */
   readonly token: string;
+  /** A surface takes no approval if it could not show all of this. */
   readonly body: Message;
   /** The card has no files. The form takes the vote only on its last page. */
   readonly votesOnLastPage?: true;
