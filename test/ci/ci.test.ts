@@ -65,10 +65,13 @@ test("the short run has every test of what was released", () => {
   for (const file of slow) assert.ok(Object.values(shortRun).flat().includes(file), file);
 });
 
-test("--all runs every test script once, but for npm test, the mutation run and the long simulation", async () => {
+test("--all runs every test script once, but for the mutation run and the long simulation", async () => {
   const { calls } = await runCi(["--all"]);
   const scripts = Object.keys(JSON.parse(readFileSync("package.json", "utf8")).scripts);
-  const wanted = scripts.filter((name) => /^(test:|bench)/.test(name) && !/^test:(mutation|simulation)$/.test(name));
+  // `npm test -- --full` is what `test:full` runs.
+  const wanted = scripts.filter(
+    (name) => /^(test|bench)/.test(name) && !/^test:(full|mutation|simulation)$/.test(name),
+  );
   const onNewest = calls.filter((call) => call.includes("--newest"));
   assert.deepEqual(scriptsIn(onNewest), ["test:postgres"]);
   assert.deepEqual(scriptsIn(calls.filter((call) => !onNewest.includes(call))), wanted.toSorted());

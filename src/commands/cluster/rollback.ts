@@ -91,13 +91,14 @@ function decideRollback(facts: Facts, args: Args, { approved = [], declared }: C
   const approvedChange = objectChanges(approved).find(({ object }) => fullName(object) === fullName(live.ref));
   const wantsPrevious = approvedChange === undefined && to === undefined;
   // The owner may have a release that the cluster's history does not know.
-  const ownerEdits = wantsPrevious ? { edits: { object: live.ref, fields: [] } } : {};
+  const forOwner = (refusal: Refusal): Refusal =>
+    wantsPrevious ? withDetail({ kind: "edits", edits: { object: live.ref, fields: [] } }, refusal) : refusal;
 
   const chosen = chooseTarget(revisions, { to, approvedChange, declared });
   if (isRefusal(chosen)) {
     // A Rollout keeps revisions of its own, with other numbers.
     const redirect = to === undefined ? redirectToRollout(live, "rollback") : null;
-    return redirect ?? { ...refuseNoRevision(live, chosen), ...ownerEdits };
+    return redirect ?? forOwner(refuseNoRevision(live, chosen));
   }
 
   const edits = editsToRevision(facts, chosen, declared);
@@ -110,7 +111,7 @@ function decideRollback(facts: Facts, args: Args, { approved = [], declared }: C
   }
 
   const restartOnly = wantsPrevious ? checkRestartOnly(facts, chosen) : null;
-  if (restartOnly !== null) return { ...restartOnly, ...ownerEdits };
+  if (restartOnly !== null) return forOwner(restartOnly);
   return { ...draftRollback(facts, chosen, to), edits, ...(args.now && { isAtOnce: true }) };
 }
 

@@ -8,7 +8,7 @@ import { fieldManager, fullName, type KubeObject, labelsOf, pathOf } from "../..
 import { type Edits, replicasPath } from "../../core/records/edit.ts";
 import type { BoundFields } from "../../core/records/object-change.ts";
 import type { Draft } from "../../core/records/plan.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withDetail } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { parsedWord, target, wholeNumber } from "../../core/verbs/params.ts";
@@ -87,11 +87,13 @@ export const scale = defineChange({
     ];
     const edits: Edits = { object: live.ref, fields: [{ path: replicasPath, before: from, after: args.replicas }] };
     // If an autoscaler sets the replicas, no other owner is edited.
-    const ownerEdits = risks.some(({ kind }) => kind === "autoscaler-owns") && declared === undefined ? {} : { edits };
+    const isAutoscaled = risks.some(({ kind }) => kind === "autoscaler-owns") && declared === undefined;
+    const ownerEdits = isAutoscaled ? {} : { edits };
     if (count === args.replicas && from === count && isAhead !== true) {
       const name = fullName(live.ref);
       const hint = `Are they ready? \`/ops status ${name}\``;
-      return { ...refuse("already-so", `${name} already has ${counted(count, "replica")}.`, hint), ...ownerEdits };
+      const refusal = refuse("already-so", `${name} already has ${counted(count, "replica")}.`, hint);
+      return isAutoscaled ? refusal : withDetail({ kind: "edits", edits }, refusal);
     }
     const body: JsonObject = { spec: { replicas: args.replicas } };
     const bound = count === 0 ? { bound: templateBinding(workload) } : {};

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { Edit } from "../../../src/core/records/edit.ts";
 import type { Plan } from "../../../src/core/records/plan.ts";
 import type { TimedEdit } from "../../../src/core/records/timed-edit.ts";
-import { isRefusal, type Refusal, refuse } from "../../../src/core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withDetail } from "../../../src/core/refusal.ts";
 import { planWithTime } from "../../../src/features/timed-edits/plan/change.ts";
 import { findTakeOver } from "../../../src/features/timed-edits/plan/take-over.ts";
 import { codeOf, makePlan, minute, requestId } from "../../approvals/make.ts";
@@ -53,7 +53,8 @@ function planned(given: Case): Promise<Plan | Refusal> {
   };
   const build = async () => ({ ...makePlan("Planned ahead"), risks: risksOfReturn });
   const planning = { deps: { store, clusters, verbs: new Map() }, ports: { clusters }, input, build };
-  const answer = { ...(given.refusal ?? own), ...given.plan, edits: { object: checkout, fields } };
+  const edits = { object: checkout, fields };
+  const answer = given.refusal ? withDetail({ kind: "edits", edits }, given.refusal) : { ...own, ...given.plan, edits };
   return planWithTime(planning as never, answer as never, others);
 }
 
