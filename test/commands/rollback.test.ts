@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { rollback } from "../../src/commands/cluster/rollback.ts";
+import { undo as rolloutUndo } from "../../src/commands/rollouts/undo.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
-import type { Refusal } from "../../src/core/refusal.ts";
+import { detailOf, type Refusal } from "../../src/core/refusal.ts";
 import type { Revision } from "../../src/kubernetes/history.ts";
 import { autoscaler, bodyOf, commandContext, drafted, live, refTo, refusedAs, template } from "./make.ts";
 
@@ -44,6 +45,26 @@ test("a Deployment goes back to the revision before the current one, by kubectl'
     target: "production:shop/deployment/checkout",
     to: "42",
   });
+});
+
+test("without an earlier revision, the owner is still asked for its previous release", () => {
+  const deployment = live();
+  const rollout = {
+    ref: { ...deployment.ref, kind: { ...deployment.ref.kind, group: "argoproj.io", kind: "Rollout" } },
+    object: { kind: "Rollout", metadata: { generation: 1 }, spec: {}, status: { observedGeneration: "1" } },
+    workload: null,
+  };
+
+  for (const [verb, workload] of [
+    [rollback, deployment],
+    [rolloutUndo, rollout],
+  ]) {
+    const facts = { live: workload, revisions: [revision(1)] };
+    const editsFor = (to) => detailOf(verb.decide(facts, { to }, commandContext), "edits")?.edits;
+
+    assert.deepEqual(editsFor(undefined), { object: facts.live.ref, fields: [] }, verb.name);
+    assert.equal(editsFor(7), undefined, verb.name);
+  }
 });
 
 test("without annotations they are added", () => {

@@ -85,7 +85,8 @@ export const undo = defineChange({
         `${chosen.hint} ${rolloutStatusHint(live)}`.trim(),
       );
       // The GitOps owner may have a release that is not in the cluster's history.
-      return to === undefined ? { ...noRevision, edits: { object: holder.ref, fields: [] } } : noRevision;
+      const edits = { object: holder.ref, fields: [] };
+      return to === undefined ? withDetail({ kind: "edits", edits }, noRevision) : noRevision;
     }
     // A template without its expired values gets another hash. The planner then follows the Rollout.
     const isStored = chosen.leftOut === undefined || chosen.inPlaceOf !== undefined;
