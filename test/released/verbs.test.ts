@@ -4,6 +4,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
+import pg from "pg";
+import { logins, portVariable } from "../../demo/database/section.ts";
 import { type DemoDatabase, startDemoDatabase } from "../../demo/database/server.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
@@ -49,6 +51,7 @@ describe("what was answered when it was typed is answered today", () => {
   before(async () => {
     directory = mkdtempSync(join(tmpdir(), "countersign-"));
     orders = await startDemoDatabase(directory, silent);
+    await firstQuery(orders);
   });
   after(async () => {
     await orders.stop();
@@ -66,6 +69,14 @@ describe("what was answered when it was typed is answered today", () => {
       );
     });
 });
+
+/** PGlite starts at its first use. On a busy machine that takes longer than `db` waits. */
+async function firstQuery(orders: DemoDatabase): Promise<void> {
+  const client = new pg.Client({ host: "127.0.0.1", port: Number(orders.named(portVariable)), user: logins.read });
+  await client.connect();
+  await client.query("SELECT 1");
+  await client.end();
+}
 
 /**
  * Releases share most examples. Each is typed once, in the demo of the release that answered the most.

@@ -136,7 +136,8 @@ describe("after a change", { concurrency: 3 }, () => {
   });
 
   test("Guarantee (execution): A later change by somebody else is not held against a change", async (t) => {
-    const testEnv = await started(t, withWindow("20s"));
+    // On a busy machine, a window of seconds can be over before the later change.
+    const testEnv = await started(t, oneApproval);
     const card = await done(testEnv, "scale shop/search 3");
     const template = { spec: { containers: [{ name: "search", image: missing }] } };
     testEnv.cluster.objects.edit({ kind: "Deployment", namespace: "shop", name: "search" }, { spec: { template } });
