@@ -5,6 +5,7 @@ import fc from "fast-check";
 import { causes } from "../../src/diagnosis/causes/index.ts";
 import { diagnose } from "../../src/diagnosis/diagnose.ts";
 import type { Facts } from "../../src/diagnosis/facts.ts";
+import { someOf } from "../support/property-runs.ts";
 import { cases } from "./cases/index.ts";
 import { crashing, object, pod } from "./objects.ts";
 
@@ -67,7 +68,7 @@ test("500 facts of others, loud ones among them, do not move a verdict about a w
       metadata: { name: `loud-${index}`, namespace: "elsewhere", uid: `loud-${index}` },
     },
   ]).flat();
-  for (const { facts } of cases) {
+  for (const { facts } of someOf(cases)) {
     const target = facts.target ?? { kind: "Deployment", namespace: "shop", name: "checkout" };
     const alone = diagnose({ ...facts, target });
     const among = diagnose({ ...facts, target, objects: [...others, ...facts.objects] });

@@ -6,7 +6,7 @@ import { playDay } from "./day/day.ts";
 import { Report, violationsOf } from "./report.ts";
 import { formatTimeline } from "./timeline.ts";
 
-const days = process.env.PROPERTY_RUNS === "full" ? 200 : 20;
+const days = process.env.PROPERTY_RUNS === "full" ? 200 : 10;
 const report = new Report();
 
 for (let seed = 1; seed <= days; seed += 1)

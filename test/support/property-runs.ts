@@ -5,3 +5,6 @@ export const runs = (full: number): number => (isFullRun ? full : Math.ceil(full
 
 /** For a property whose single run takes a tenth of a second, or longer. */
 export const fewRuns = (full: number): number => (isFullRun ? full : Math.ceil(full / 15));
+
+/** For one story that is repeated for many cases: every fifth, or all of them in the full run. */
+export const someOf = <T>(all: readonly T[]): readonly T[] => (isFullRun ? all : all.filter((_, at) => at % 5 === 0));
