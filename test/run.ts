@@ -7,6 +7,7 @@ import { readArguments } from "./runner/arguments.ts";
 import { type Check, planCheck } from "./runner/checks.ts";
 import { runChild, stopChildrenOnExit } from "./runner/children.ts";
 import { cpuSeconds, readCpu } from "./runner/claims.ts";
+import { logFailures } from "./runner/failure-log.ts";
 import { formatFailures, formatGroup, formatTotal, print } from "./runner/format.ts";
 import { planRun, usage } from "./runner/plan.ts";
 import { type ProcessSettings, runGroup } from "./runner/processes.ts";
@@ -73,6 +74,7 @@ const results = await Promise.all([
 if (plan.showsCosts) printCosts(plan.files, settings.claims);
 const first = mergeResults(results);
 print(formatFailures(first));
+logFailures(first, process.env);
 const { result, flakyFiles } = await retryFailedFiles(first, (files) => runAlone(files, settings), process.env);
 print(plan.note);
 const cpu = process.platform === "linux" ? ` (${cpuSeconds().toFixed(0)} s of CPU)` : "";

@@ -36,6 +36,12 @@ test("a file that fails twice fails the run, and gets no third try", async (t) =
   assert.deepEqual([code, project.lines("runs"), project.lines("flaky")], [1, ["bad", "bad"], []]);
 });
 
+test("a failure is kept for the end of a CI run, where a log that was cut still shows it", async (t) => {
+  const project = makeProject(t, { "test/a.test.ts": countingTest("bad", 2) });
+  await project.start("test/run.ts", ["test"], { TEST_FAILURE_LOG: "failures" }).ended;
+  assert.match(project.lines("failures").join("\n"), /✖ test\/a\.test\.ts > bad\n +Error: bad broke/);
+});
+
 test("a process that exits before its last file, even with code 0, fails the run without a retry", async (t) => {
   const project = makeProject(t, { ...goodAndFlaky, "test/c.test.ts": "process.exit(0);" });
   const { code, output } = await project.start("test/run.ts", ["test"], inCi).ended;
