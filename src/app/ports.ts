@@ -77,7 +77,7 @@ export function actionPorts(commandDeps: CommandDeps): PortsFor {
     const clusters = limitedClusters(deps, deps.clusters.as(caller), person);
     const ports: Partial<Ports> = {
       ...shared,
-      withAffected: (plan) => affectedPort(clusters, nameCheck(deps, person), person.runsAs?.run)(plan),
+      withAffected: (plan, cached) => affectedPort(clusters, nameCheck(deps, person), person.runsAs?.run)(plan, cached),
       checkOwnRoles: (plan) => checkOwnRoles(deps, plan, caller),
       systems: readableSystems(deps, person, { kind, name }),
       clusters: shows.length === 0 ? clusters : readableClusters(deps, clusters, person),

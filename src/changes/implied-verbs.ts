@@ -3,6 +3,7 @@
 
 import { at, type Json } from "../core/json/json.ts";
 import { exactName, fullName } from "../core/kube/kube.ts";
+import { distinct } from "../core/lists.ts";
 import type { ImpliedQuestion, Place } from "../core/policy/policy.ts";
 import { findCommit } from "../core/records/git.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
@@ -10,32 +11,28 @@ import { allObjectChanges, type Invocation, type Plan, type TypedObject } from "
 import { isPodCommand } from "../core/records/pod-command.ts";
 import type { VerbTraits } from "../core/verbs/verb-traits.ts";
 import { findImages } from "../kubernetes/find-images.ts";
+import { countsAsApply, furtherEffects, isExempt, type Typed } from "./exceptions.ts";
 import { objectPlace, placesOfChange } from "./object-places.ts";
 
 /** The verb that the policy is asked about, and the intent of the verb that made the plan. */
 export interface InvocationWithIntent extends Invocation {
   readonly intent: VerbTraits["intent"];
+  /** The intent of the typed verb, where Helm's upgrade stands for it. */
+  readonly typedIntent?: VerbTraits["intent"];
 }
 
-/** Intents that make one specific change. Any other change of an object counts as `apply`. */
-const specificIntents: readonly InvocationWithIntent["intent"][] = [
-  "rollback",
-  "restart",
-  "scale",
-  "set image",
-  "pause",
-  "resume",
-  "delete",
-  "grant",
-];
-
-export const countsAsApply = (intent: InvocationWithIntent["intent"]): boolean => !specificIntents.includes(intent);
-
 export function impliedByPlan(
-  { changes, typedObjects = [] }: Pick<Plan, "changes" | "typedObjects">,
+  plan: Pick<Plan, "changes" | "typedObjects" | "typedAs" | "sets">,
   command: InvocationWithIntent,
   environmentOf: (cluster: string) => string,
 ): readonly ImpliedQuestion[] {
+  const { changes, typedObjects = [] } = plan;
+  const asTyped = describeTyped(plan, command);
+  const commandsOf = (change: PreviewedChange): readonly ImpliedCommand[] => {
+    const target = exactName(change.object);
+    const further = furtherEffects(change, asTyped).map((effect) => ({ ...effect, args: { target, ...effect.args } }));
+    return distinct([...equivalentCommands(change, command.intent, typed), ...further]);
+  };
   // Waiting commits are not part of what the verb does. They have their own questions.
   const commit = findCommit(changes);
   const waiting = commit?.waiting.objects ?? [];
@@ -47,14 +44,14 @@ export function impliedByPlan(
     ...(labels === null ? { labels: {}, labelsKnown: false } : { labels }),
   });
   const callQuestions = objects.flatMap((change) => {
-    const others = equivalentCommands(change, command.intent, typed).filter(
+    const others = commandsOf(change).filter(
       // The container of a command replaces no workload's image.
       (cmd) => !isCoveredByCommand(cmd, command) && !(cmd.verb === "set image" && changes.some(isPodCommand)),
     );
     const places = placesOfChange(change, environmentOf(change.object.cluster));
-    return others.map(({ verb, args }) => ({
-      verb,
-      args: verb === command.verb ? { ...command.args, ...args } : args,
+    return others.map((other) => ({
+      ...other,
+      args: other.verb === command.verb ? { ...command.args, ...other.args } : other.args,
       places,
     }));
   });
@@ -63,14 +60,22 @@ export function impliedByPlan(
     const change = objects.find(({ object }) => fullName(object) === deployment.runBy);
     if (change === undefined) return [];
     const places = placesOfChange(change, "").map((place) => ({ ...place, ...placeOfTyped(deployment) }));
-    return [command, ...equivalentCommands(change, command.intent, typed)].map(({ verb, args }) => ({
-      verb,
+    return [{ verb: command.verb, args: command.args }, ...commandsOf(change)].map(({ args, ...other }) => ({
+      ...other,
       args: args.target === undefined ? args : { ...args, target: exactName(deployment.object) },
       places,
     }));
   });
   const unchanged = [...typed, ...(commit?.hubApps ?? [])].map(placeOfTyped);
   return [...addTypedObjectQuestions(callQuestions, command, unchanged), ...deploymentQuestions];
+}
+
+type ImpliedCommand = Omit<ImpliedQuestion, "places">;
+
+function describeTyped({ typedAs, sets = [] }: Pick<Plan, "typedAs" | "sets">, command: InvocationWithIntent): Typed {
+  const verbs = typedAs === undefined ? [command.verb] : [command.verb, typedAs.verb];
+  const intent = command.typedIntent ?? command.intent;
+  return { verbs, intent, text: sets.map(({ value }) => value ?? "").join("\n") };
 }
 
 /** Whether the typed command has this verb, and names no other object or values. `*=IMAGE` covers every container. */
@@ -96,8 +101,8 @@ export function addTypedObjectQuestions(
 ): readonly ImpliedQuestion[] {
   if (places.length === 0) return implied;
   const all = [{ verb, args }, ...implied.filter((q) => q.verb !== "delete")];
-  const distinct = new Map(all.map((q) => [JSON.stringify([q.verb, q.args]), q]));
-  return [...implied, ...[...distinct.values()].map((q) => ({ verb: q.verb, args: q.args, places }))];
+  const byCommand = new Map(all.map((q) => [JSON.stringify([q.verb, q.args]), q]));
+  return [...implied, ...[...byCommand.values()].map((q) => ({ ...q, places }))];
 }
 
 /** The direct commands that would make this change. */
@@ -122,13 +127,11 @@ export function equivalentCommands(
   if (isPaused !== undefined) commands.push({ verb: isPaused === true ? "pause" : "resume", args: { target } });
   const isCordoned = changedValue("spec", "unschedulable");
   if (isCordoned !== undefined) commands.push({ verb: isCordoned === true ? "cordon" : "uncordon", args: { target } });
-  // A rollback restores a pod template that ran before, so a release freeze must not block it.
-  if (intent === "rollback") return commands;
   if (changedValue("spec", "template", "metadata", "annotations", restartedAt) || changedValue("spec", "restartAt"))
     commands.push({ verb: "restart", args: { target } });
   const images = newImages(change, typedObjects);
   if (images.length > 0) commands.push({ verb: "set image", args: { target, images: images.join(" ") } });
-  return commands;
+  return commands.filter(({ verb }) => !isExempt(intent, verb));
 }
 
 const restartedAt = "kubectl.kubernetes.io/restartedAt";

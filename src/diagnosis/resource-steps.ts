@@ -1,6 +1,5 @@
 // Offers `set resources` as the fix of a finding, with the new amount worked out from the finding's own facts.
 
-import { listTemplateContainers } from "../commands/cluster/edits/containers.ts";
 import { type Bound, bounds, formatAmounts } from "../commands/cluster/resources/amounts.ts";
 import { amountAt } from "../commands/cluster/resources/pod.ts";
 import { spellStored } from "../commands/cluster/resources/slips.ts";
@@ -9,11 +8,12 @@ import { formatAmount, resourceTitle } from "../commands/cluster/resources/wordi
 import { at, type Json, textAt } from "../core/json/json.ts";
 import type { KubeObject } from "../core/kube/kube.ts";
 import { podSpecPath } from "../core/records/edit.ts";
+import { selectsNode, untoleratedTaints } from "../kubernetes/node-rules.ts";
 import { podRequestTotal } from "../kubernetes/pod-requests.ts";
 import { parseQuantity } from "../kubernetes/quantity.ts";
+import { listTemplateContainers } from "../kubernetes/template-containers.ts";
 import { editStep } from "./edit-step.ts";
 import type { NextStep } from "./finding.ts";
-import { selectsNode, untoleratedTaints } from "./node-rules.ts";
 import { nameOf } from "./object-names.ts";
 import type { Snapshot } from "./snapshot.ts";
 

@@ -3,11 +3,11 @@ import { at, type Json, listAt, mapAt, numberAt, textAt } from "../core/json/jso
 import { type KubeObject, labelsOf } from "../core/kube/kube.ts";
 import { podDependencies } from "../kubernetes/config-maps/pod-dependencies.ts";
 import { containersOf, containerText } from "../kubernetes/health/containers.ts";
+import { isCordoned, maxAllocatable, selectsNode, taintText, untoleratedTaints } from "../kubernetes/node-rules.ts";
 import { cpuMillicores, parseQuantity } from "../kubernetes/quantity.ts";
 import { selectorMatches } from "../kubernetes/selectors/matches.ts";
 import { selectorText } from "../kubernetes/selectors/text.ts";
 import type { Evidence } from "./finding.ts";
-import { isCordoned, maxAllocatable, selectsNode, taintText, untoleratedTaints } from "./node-rules.ts";
 import type { Snapshot } from "./snapshot.ts";
 import type { UnscheduledPod } from "./unscheduled.ts";
 

@@ -6,7 +6,7 @@ import { findCondition } from "../kubernetes/find-condition.ts";
 import { isActivePod } from "../kubernetes/health/containers.ts";
 import { isNodeComing, isPlaceholder } from "../kubernetes/health/starting.ts";
 import { momentAt } from "../kubernetes/health/times.ts";
-import { isCordoned, selectsNode, untoleratedTaints } from "./node-rules.ts";
+import { isCordoned, selectsNode, untoleratedTaints } from "../kubernetes/node-rules.ts";
 import {
   closestExclusion,
   type Exclusion,

@@ -1,12 +1,12 @@
 // Offers `set env` for a variable that a container lacks: with its earlier value, or as a form with its name filled in.
 
-import { listTemplateContainers } from "../commands/cluster/edits/containers.ts";
-import { isLoader } from "../commands/cluster/env/loaders.ts";
-import { listEnv, variableName, variableText, withName } from "../commands/cluster/env/variables.ts";
 import { textAt } from "../core/json/json.ts";
 import type { KubeObject } from "../core/kube/kube.ts";
 import { isHiddenValue } from "../core/secrets/hidden-value.ts";
 import { isSecretName } from "../core/secrets/secret-names.ts";
+import { isLoader } from "../kubernetes/env/loaders.ts";
+import { listEnv, variableName, variableText, withName } from "../kubernetes/env/variables.ts";
+import { listTemplateContainers } from "../kubernetes/template-containers.ts";
 import { editStep } from "./edit-step.ts";
 import type { NextStep } from "./finding.ts";
 import { revisionNumber } from "./release.ts";

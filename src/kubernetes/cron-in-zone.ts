@@ -3,7 +3,7 @@ import { dayMs, hourMs, minuteMs } from "../core/time/duration.ts";
 import { firstMomentAt, isZone, wallTimeAt } from "../core/time/zone.ts";
 import { maxDays, nextStart } from "./cron.ts";
 
-const descriptors: ReadonlyMap<string, string> = new Map([
+export const descriptors: ReadonlyMap<string, string> = new Map([
   ["@yearly", "0 0 1 1 *"],
   ["@annually", "0 0 1 1 *"],
   ["@monthly", "0 0 1 * *"],

@@ -64,6 +64,24 @@ export function nextStart(schedule: string, afterMs: number): number | null {
   return null;
 }
 
+/** 52 whole weeks, with the first of each month. */
+export const sampleDays = 364;
+const sampleStart = Date.UTC(2001, 0, 1);
+
+/** How often it starts on a day on which it is due, and on how many of `sampleDays` it is. null if it is invalid. */
+export function countStarts(schedule: string): { readonly perDay: number; readonly days: number } | null {
+  if (!isValidSchedule(schedule)) return null;
+
+  const [minute = "", hour = "", ...dates] = schedule.trim().split(/\s+/);
+  const perDay =
+    (parseField(minute, ranges[0])?.values.length ?? 0) * (parseField(hour, ranges[1])?.values.length ?? 0);
+  const daily = ["0", "0", ...dates].join(" ");
+  const end = sampleStart + sampleDays * dayMs;
+  let days = 0;
+  for (let at = nextStart(daily, sampleStart - 1); at !== null && at < end; at = nextStart(daily, at)) days += 1;
+  return { perDay, days };
+}
+
 export const isValidSchedule = (schedule: string): boolean => {
   const texts = schedule.trim().split(/\s+/);
   return texts.length === ranges.length && ranges.every((range, index) => parseField(texts[index] ?? "", range));

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
+import { sameEffects } from "../../src/changes/same-effects.ts";
 import { canaryParams } from "../../src/commands/canary/canary.ts";
 import { observePatch } from "../../src/commands/cluster/patches/observe.ts";
-import { sameEffects } from "../../src/commands/cluster/patches/same-effect.ts";
 import type { PreviewedChange } from "../../src/core/records/object-change.ts";
 import { withEdits } from "../../src/dispatch/plan/edit-questions.ts";
 import { makeQuestion } from "../approvals/make.ts";

@@ -31,8 +31,28 @@ export function askAbout(question: Question, place: AffectedPlace): Question {
   return { ...shared, args, places: [place], ...(target !== undefined && name === "" && { targetStart }) };
 }
 
+/** The other verbs for what happens to that object. Only rules that tell verbs apart hold for them. */
+export function askAsOtherVerbs(question: Question, place: AffectedPlace): readonly Question[] {
+  if (place.countsAs === undefined) return [];
+
+  const about = askAbout({ ...question, args: { ...question.args, target: "" } }, place);
+  const { sets: _sets, unknownArgs: _unknownArgs, intent: _intent, isTypedWord: _isTypedWord, ...shared } = about;
+  const { target, runbook } = about.args;
+  const args = { ...(target && { target }), ...(runbook !== undefined && { runbook }) };
+
+  return place.countsAs
+    .filter(({ verb }) => verb !== question.verb)
+    .map((effect) => ({
+      ...shared,
+      ...effect,
+      args: { ...args, ...effect.args },
+      typed: question.typed ?? question.verb,
+      impliedBy: question.verb,
+    }));
+}
+
 export const affectedQuestions = (question: Question): readonly Question[] =>
-  affectedPlaces(question).map((place) => askAbout(question, place));
+  affectedPlaces(question).flatMap((place) => [askAbout(question, place), ...askAsOtherVerbs(question, place)]);
 
 /** Keeps the first of the places that no rule or freeze tells apart, since a namespace holds thousands that are alike. */
 export function distinctPlaces({ rules, freezes }: Policy, places: readonly AffectedPlace[]): readonly AffectedPlace[] {

@@ -217,7 +217,9 @@ export function checkBreakGlassScope(rule: BreakGlass, question: Question, title
 /** Break-glass for one namespace must not skip the approvals of another through an app that deploys there. */
 function checkAffected({ match }: BreakGlass, question: Question): Refusal | null {
   const where: Match = { ...match, kinds: [], names: [] };
-  const outside = affectedPlaces(question).find((place) => !matchesAllPlaces(where, { ...question, places: [place] }));
+  const outside = affectedPlaces(question)
+    .filter(({ sharesRules }) => sharesRules !== true)
+    .find((place) => !matchesAllPlaces(where, { ...question, places: [place] }));
   if (outside === undefined) return null;
   const message = `This also affects ${describeAffected(outside)}, and the policy does not allow break-glass there.`;
   return forbidden(message, "Wait for its approvals.");

@@ -7,7 +7,18 @@ import type { Question } from "../../core/policy/policy.ts";
 /** Manifests are not part of a question (see `buildQuestion`), so it holds no content that people submit. */
 export function recordedQuestion(question: Question): JsonObject {
   const affects = Object.entries(question.affects ?? {}).map(([key, places]) => [key, recordedPlaces(places)]);
-  return { ...question, ...(question.affects && { affects: Object.fromEntries(affects) }) } as unknown as JsonObject;
+  const recorded = { ...withoutUntypedValues(question) };
+  if (question.steps !== undefined) recorded.steps = question.steps.map(withoutUntypedValues);
+  if (question.affects !== undefined) recorded.affects = Object.fromEntries(affects);
+  return recorded as unknown as JsonObject;
+}
+
+function withoutUntypedValues<Q extends Pick<Question, "implied">>(question: Q): Q {
+  const implied = question.implied?.map((part) => {
+    const sets = part.sets?.map((assignment) => (assignment.isUntyped ? { key: assignment.key } : assignment));
+    return sets === undefined ? part : { ...part, sets };
+  });
+  return implied === undefined ? question : { ...question, implied };
 }
 
 const maxRecorded = 100;

@@ -2,9 +2,9 @@
 
 import { at, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
-import { selectsNode, untoleratedTaints } from "../../diagnosis/node-rules.ts";
 import { classifyForDrain } from "../../kubernetes/drain.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
+import { selectsNode, untoleratedTaints } from "../../kubernetes/node-rules.ts";
 import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
 import { type Amounts, type NodeRoom, podRequests, subtract } from "./nodes.ts";
 

@@ -2,8 +2,8 @@
 
 import { listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import { isCordoned } from "../../diagnosis/node-rules.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
+import { isCordoned } from "../../kubernetes/node-rules.ts";
 import { isNodeReady } from "../../kubernetes/nodes.ts";
 import { podRequestTotal } from "../../kubernetes/pod-requests.ts";
 import { parseQuantity } from "../../kubernetes/quantity.ts";

@@ -17,9 +17,10 @@ import {
   toWanted,
   type WantedBounds,
 } from "../../kubernetes/autoscalers/bounds.ts";
+import { boundRisks } from "../../kubernetes/autoscalers/risks.ts";
 import { applyEdits } from "../../kubernetes/edits.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
-import { affectedWorkloads, boundGoals, boundRisks, effectLines } from "./autoscalers/effects.ts";
+import { affectedWorkloads, boundGoals, effectLines } from "./autoscalers/effects.ts";
 import { presentBounds } from "./autoscalers/present.ts";
 import { quotaLines } from "./autoscalers/quota.ts";
 import { type Autoscaled, readAutoscaled } from "./autoscalers/read.ts";
@@ -97,7 +98,7 @@ export const autoscale = defineChange({
       ...planned,
       affected: affectedWorkloads(found, present, next),
       goals: boundGoals(found, next),
-      risks: [...boundRisks(found, present, next), ...planned.risks],
+      risks: [...boundRisks(found, [readBounds(found.autoscaler.object), readBounds(present)], next), ...planned.risks],
       highlights: [...effectLines(found, next), ...quotaLines(found, found.quotas, next)],
       verifyWithinMs: 5 * minuteMs,
     };

@@ -8,8 +8,9 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { parsedWord, target } from "../../core/verbs/params.ts";
 import { claimedHelmRelease, isAppliedByArgo } from "../../kubernetes/gitops/claimed-owners.ts";
 import { claimCapacity, expanded, readResize, requestedSize } from "../../kubernetes/judges/expanded.ts";
+import { expansionRisks } from "../../kubernetes/large-expansion.ts";
 import { managedWrites } from "../../kubernetes/writers.ts";
-import { expansionRisks, statefulSetParts } from "./claims/card.ts";
+import { statefulSetParts } from "./claims/card.ts";
 import { presentSize } from "./claims/present.ts";
 import { type Claim, claimResource, readClaim } from "./claims/read.ts";
 import { readSize, sizePath } from "./claims/size.ts";
@@ -78,7 +79,7 @@ export const expand = defineChange({
       ...(isDirect ? direct : planned),
       ...offer,
       goals: [{ kind: "status", object: ref, judge: expanded.name, expected: { size } }],
-      risks: [...expansionRisks(claim, size), ...(isDirect ? [] : planned.risks)],
+      risks: [...expansionRisks(claim.ref, claimCapacity(claim.object), size), ...(isDirect ? [] : planned.risks)],
       highlights: [`${claim.use} There is no undo: a volume can't shrink.`.trim(), ...highlights],
     };
   },

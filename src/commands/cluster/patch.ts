@@ -37,7 +37,7 @@ export const patch = defineChange({
   sets: () => null,
   observe: observePatch,
   decide: (facts, _args, context) => decidePatch(facts, context),
-  complete: async (...given) => (await import("./patches/complete.ts")).addEffects(...given),
+  complete: async (...given) => (await import("./patches/complete.ts")).completePatch(...given),
 });
 
 function decidePatch(facts: Patched, context: CommandContext): Draft | Refusal {

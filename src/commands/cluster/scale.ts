@@ -20,13 +20,13 @@ import { toObservations, type Workload } from "../../kubernetes/live/neighbours.
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import type { WorkloadWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 import { readWithRollouts, withPodTemplate } from "../../kubernetes/live/with-rollouts.ts";
+import { lostClaimRisks } from "../../kubernetes/lost-claims.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { isAppliedWith, ownershipFacts } from "../../kubernetes/ownership.ts";
 import { formatRunBy, redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { offerAutoscale } from "./autoscalers/offer.ts";
 import { forFlag, undoIfWorseFlag, viaFlag } from "./edits/edit-flags.ts";
 import { patchScales } from "./rights/access.ts";
-import { lostClaimRisks } from "./workloads/lost-claims.ts";
 import { scalable } from "./workloads/workloads.ts";
 
 const replicas = { usage: "N", summary: "the number of replicas", min: 0, max: 10_000 };

@@ -8,6 +8,9 @@ import { defineChange } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { withPrefix } from "../../core/verbs/key-values.ts";
 import { applyEdits } from "../../kubernetes/edits.ts";
+import type { EnvChange } from "../../kubernetes/env/changes.ts";
+import { formatSource } from "../../kubernetes/env/env-from.ts";
+import { envRisks } from "../../kubernetes/env/risks.ts";
 import { changeForEdits } from "./edits/call.ts";
 import { containerFlag } from "./edits/containers.ts";
 import { type EditParts, editDraft } from "./edits/draft.ts";
@@ -16,19 +19,11 @@ import { formatKeptParts, fromEnvFileFlag, withEnvFile } from "./edits/env-file.
 import { checkOtherOwner } from "./edits/other-owner.ts";
 import { patchTemplates, templateTarget } from "./edits/template-target.ts";
 import { type EnvArgs, refusedAttachment, toAssignments, variablesParam } from "./env/args.ts";
-import {
-  checkRevisionExists,
-  type EnvChange,
-  listChanges,
-  listWantedChanges,
-  toEdits,
-  toListEdits,
-} from "./env/changes.ts";
+import { checkRevisionExists, listChanges, listWantedChanges, toEdits, toListEdits } from "./env/changes.ts";
 import { describeAbsent, envHighlights } from "./env/highlights.ts";
 import { type EnvFacts, observeEnv } from "./env/observe.ts";
 import { presentVariables } from "./env/present.ts";
-import { envRisks } from "./env/risks.ts";
-import { formatSource, fromFlag, keysFlag, prefixFlag } from "./env/sources.ts";
+import { fromFlag, keysFlag, prefixFlag } from "./env/sources.ts";
 import { spellUndo } from "./env/undo.ts";
 import { formatNames, formatTitle } from "./env/wording.ts";
 import { isCronJob } from "./workloads/cron-job.ts";

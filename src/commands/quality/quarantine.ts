@@ -4,18 +4,13 @@ import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { listAt } from "../../core/json/json.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import type { Draft } from "../../core/records/plan.ts";
+import { quarantinedAnnotation } from "../../core/records/quality.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { plural } from "../../core/text/plural.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { consumerLabel, type DatasetConsumers, readConsumers } from "../../features/quality/model/consumers.ts";
-import {
-  datasetTarget,
-  isQuarantined,
-  quarantinedAnnotation,
-  readDataset,
-  shortName,
-} from "../../features/quality/model/dataset.ts";
+import { datasetTarget, isQuarantined, readDataset, shortName } from "../../features/quality/model/dataset.ts";
 import {
   type Edit,
   editsDraft,

@@ -3,16 +3,11 @@
 import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { distinctBy } from "../../core/lists.ts";
+import { quarantinedAnnotation } from "../../core/records/quality.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { readConsumers, readHeldCronJobs } from "../../features/quality/model/consumers.ts";
-import {
-  datasetAnnotation,
-  datasetTarget,
-  isQuarantined,
-  quarantinedAnnotation,
-  shortName,
-} from "../../features/quality/model/dataset.ts";
+import { datasetAnnotation, datasetTarget, isQuarantined, shortName } from "../../features/quality/model/dataset.ts";
 import {
   type Edit,
   editsDraft,

@@ -3,13 +3,15 @@
 import type { ObjectRef } from "../kube/kube.ts";
 import type { RiskFact } from "./risk.ts";
 
-/** One key that a command sets. It enters the audit log, so it holds only a value that somebody typed. */
+/** One key that a command sets. */
 export interface Assignment {
   readonly key: string;
   /** null: the key is removed. Absent: the value is not known, as that of a reference or a file. */
   readonly value?: string | null;
   /** The value is a Kubernetes quantity or a count, so rules compare it by its amount. */
   readonly isQuantity?: true;
+  /** The value comes from a manifest or a chart. The audit log gets only values that somebody typed. */
+  readonly isUntyped?: true;
 }
 
 /** A workload that an edit of another object reaches: a user of a ConfigMap, or the target of an autoscaler. */
@@ -25,11 +27,11 @@ export interface AffectedWorkload {
   readonly risks?: readonly RiskFact[];
   /** For the target of an autoscaler: the bounds that change. Each counts as a `scale` to that number. */
   readonly scalesTo?: readonly number[];
-  /** With these, the object may be of any kind, and needs no permitting rule: only what restricts them there holds. */
+  /** Only in patches that 0.3.0 stored. The object needs no permitting rule: only what restricts these there holds. */
   readonly effects?: readonly SameEffect[];
 }
 
-/** A command that would do to an object what a patch does. */
+/** A command that would do to an object what a plan does. */
 export interface SameEffect {
   readonly verb: string;
   readonly args?: Readonly<Record<string, string>>;

@@ -5,7 +5,7 @@ import type { CiResult, Commit } from "../records/ci.ts";
 import type { IncidentFacts } from "../records/incident-powers.ts";
 import type { GateResult } from "../records/quality.ts";
 import type { SqlFacts } from "../sql/input.ts";
-import type { Assignment } from "./edited.ts";
+import type { Assignment, SameEffect } from "./edited.ts";
 import type { PolicyRequester } from "./requester.ts";
 import type { RiskKind } from "./risk.ts";
 
@@ -139,6 +139,17 @@ export interface AffectedPlace extends Place {
   readonly isNamespaceHidden?: true;
   /** Its list failed for a reason that may pass. */
   readonly isUnanswered?: true;
+  /** The forecast found it by a relation of the cluster. Absent: the written object contains, deploys or governs it. */
+  readonly isRelated?: true;
+  /**
+   * It is a part of the written object or the whole of it, such as a Job's pod or a pod's Deployment. A rule that matches
+   * the written object too is decided there, with what replaces it.
+   */
+  readonly sharesRules?: true;
+  /** What happens to it under other verbs, such as the `delete` of a claim that a `scale` causes. */
+  readonly countsAs?: readonly SameEffect[];
+  /** It is scaled to its `replicas`, so limits hold for it. */
+  readonly isScaled?: true;
 }
 
 /** By the `placeKey` of the object that is written. */

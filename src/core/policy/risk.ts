@@ -19,8 +19,8 @@ export const riskKinds = {
   "namespace-security": "A namespace's Pod Security labels change.",
   "persistent-volume": "A PersistentVolume with a path on a node.",
   "secret-change": "The contents of a Secret change, or what writes Secrets does.",
-  "secret-reference": "`set env` makes a variable take its value from a Secret, or copy a secret variable.",
-  "loads-code": "`set env` changes a variable that makes a program load or run other code, such as LD_PRELOAD.",
+  "secret-reference": "A variable comes to take its value from a Secret, or to copy a secret variable.",
+  "loads-code": "A variable changes that makes a program load or run other code, such as LD_PRELOAD.",
   "free-command": "A command that somebody wrote runs in a pod. It can read and change all that the container can.",
   // SQL
   "free-sql": "SQL that somebody wrote runs in a database. It is not a named query.",
@@ -39,6 +39,13 @@ export const riskKinds = {
   "finalizer-removal":
     "A finalizer is removed, so its clean-up is skipped. Only a rule that names this permits it, unless a manifest drops one of your own domain from an object that stays and holds no data.",
   "data-loss": "Deleting it deletes data (volumes, claims, namespaces, custom resource definitions, tables).",
+  outage:
+    "Something stops answering: a Service loses its pods or a port, a workload all its pods, or a path its route.",
+  "cannot-start": "New pods can't start: something that they need is missing, or no node takes them.",
+  "connection-cut": "A NetworkPolicy blocks a connection between workloads that is allowed now.",
+  "safeguard-removal": "A container loses a probe or a limit.",
+  "schedule-change": "A CronJob runs more or less often.",
+  "unknown-effect": "The bot can't tell what the cluster does after a part of the change.",
   "scale-to-zero": "Nothing is left running.",
   "scale-down": "Fewer replicas run than now.",
   "fewer-nodes": "A node takes no new pods.",
@@ -96,7 +103,7 @@ export interface RiskFact {
    * decision stricter.
    */
   readonly catalogued?: boolean;
-  /** It comes from an object that is deleted with the written one, and enters no digest. */
+  /** It comes from the forecast, and enters no digest. */
   readonly isIndirect?: true;
   /** For `finalizer-removal`: a manifest drops its own from an object that stays and holds no data. No rule must name it. */
   readonly isOwnFinalizer?: true;

@@ -49,8 +49,8 @@ export interface Ports {
   /** Those of the accepted configuration. */
   readonly namedCommands: () => readonly NamedCommand[];
   readonly namedQueries: () => readonly NamedQuery[];
-  /** The planner uses this, not verbs. It reads what the plan's writes affect besides their own objects, and adds that. */
-  readonly withAffected: (plan: Plan) => Promise<Plan>;
+  /** The planner uses this, not verbs. It adds the plan's forecast. `cached` answers with what the planning has read. */
+  readonly withAffected: (plan: Plan, cached?: Clusters) => Promise<Plan>;
   /** Refuses a plan that writes the bot's own RBAC. Absent where a plan is only shown. */
   readonly checkOwnRoles?: (plan: Plan) => Promise<Refusal | null>;
   /** The planner uses this, not verbs. If it is absent, no change is made by a commit. */

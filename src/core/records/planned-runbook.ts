@@ -75,6 +75,8 @@ export interface ApprovedStep extends Step {
   readonly alsoAsks?: readonly StepQuestion[];
   /** What its writes would affect today. It is outside the digest. */
   readonly affects?: Affects;
+  /** As in a plan. */
+  readonly hasForecast?: true;
 }
 
 /** The label on everything that a run creates. Its undo deletes nothing else. */

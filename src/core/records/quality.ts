@@ -56,3 +56,5 @@ export function parseDataset(text: string): Record<"cluster" | "namespace" | "na
 
 /** The label on a dataset's CronJob. Its value is the format of the results. */
 export const qualityLabel = "countersign.dev/quality";
+
+export const quarantinedAnnotation = "countersign.dev/quarantined";

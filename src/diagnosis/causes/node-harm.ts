@@ -7,7 +7,7 @@ import { isTrue } from "../../kubernetes/find-condition.ts";
 import { changedAt } from "../../kubernetes/health/conditions.ts";
 import { isActivePod } from "../../kubernetes/health/containers.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
-import { isUnhealthyNodeTaint, selectsNode, untoleratedTaints } from "../node-rules.ts";
+import { isUnhealthyNodeTaint, selectsNode, untoleratedTaints } from "../../kubernetes/node-rules.ts";
 import { nameOf, type ObjectName } from "../object-names.ts";
 import { lacksReadyPods } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";

@@ -2,11 +2,11 @@
 import { at, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { shortImage } from "../../kubernetes/images.ts";
+import { isCordoned } from "../../kubernetes/node-rules.ts";
 import { namespaceWorkloads, servicePods } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { controlledWorkloads } from "../custom/references.ts";
 import type { NextStep } from "../finding.ts";
-import { isCordoned } from "../node-rules.ts";
 import { nameOf, objectKey } from "../object-names.ts";
 import { ingressServiceNames, type Snapshot, selects, templateLabels } from "../snapshot.ts";
 import { fullestResource } from "../unaffected.ts";

@@ -19,7 +19,11 @@ const inNotes: Limits = { places: 20, kinds: 200, names: 20 };
 
 export function affectedLines(affected: readonly AffectedPlace[], { changes }: Pick<Plan, "changes">) {
   const written = new Set(changedObjects(changes).map((object) => placeKey(objectPlace(object))));
-  const places = [...Map.groupBy(affected, placeKey)].flatMap(([key, same]) =>
+  // A risk names what happens to such an object, if anything does.
+  const isSaid = ({ sharesRules, operation, name }: AffectedPlace): boolean =>
+    sharesRules === true && operation === "update" && name !== "";
+  const others = affected.filter((place) => !isSaid(place));
+  const places = [...Map.groupBy(others, placeKey)].flatMap(([key, same]) =>
     written.has(key) ? [] : (same.find(({ operation }) => operation === "delete") ?? same.slice(0, 1)),
   );
   const highlights = formatAll(places, onCard);

@@ -111,7 +111,9 @@ async function findAffected(
   const keepsTemplate = ["NetworkPolicy", "ServiceAccount"].includes(change.object.kind.kind);
   const places = affects?.[placeKey(objectPlace(change.object))];
   if (places === undefined || !(keepsTemplate || (change.after !== null && differsAt(change, "spec")))) return [];
-  const named = places.filter(({ operation, isHidden }) => operation === "update" && !isHidden);
+  const named = places.filter(
+    ({ operation, isHidden, isRelated }) => operation === "update" && !isHidden && !isRelated,
+  );
   const found = await Promise.all(named.map((place) => resolveWorkload(clusters, place)));
   return found.flat().map((object) => ({ ...touched(object), keepsTemplate }));
 }

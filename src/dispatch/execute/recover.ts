@@ -24,7 +24,7 @@ import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
 import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { checkStart, findVerb } from "../hooks.ts";
 import { versionMismatch } from "../known-version.ts";
-import { boundToDeleted } from "../plan/newly-deleted.ts";
+import { boundToDeleted, newlyDeleted } from "../plan/newly-deleted.ts";
 import { haltFor } from "../request/on-hold.ts";
 import { formatRequestAgainHint } from "../resolve/command-text.ts";
 import { applyChanges } from "./apply-changes.ts";
@@ -99,7 +99,8 @@ async function withPresentEffects(execution: ExecutionContext, request: Request)
   if (isRefusal(requester)) return requester;
   const plan = boundToDeleted(request.plan, await execution.portsFor(requester, action).withAffected(request.plan));
   if (isRefusal(plan)) return plan;
-  if (plan.timesGrown === request.plan.timesGrown) return { ...plan, digest: request.plan.digest };
+  // A part of the plan may have run, so its harms can't be compared.
+  if (newlyDeleted(request.plan, plan).length === 0) return { ...request.plan, affects: plan.affects ?? {} };
   const message = "It would also delete objects that were not there when it was approved.";
   return refuse("plan-drifted", message, formatRequestAgainHint(deps.verbs, request));
 }

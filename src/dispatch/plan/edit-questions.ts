@@ -1,7 +1,6 @@
 // Adds to the questions of a verb that has `sets` its keys, the workloads that it reaches, and its owner's side effects.
 
 import { sameApply } from "../../approvals/policy/like-apply.ts";
-import { riskFactsOf } from "../../approvals/risks/risks.ts";
 import { objectPlace, placesOfChange } from "../../changes/object-places.ts";
 import { isJsonObject, type Json, textAt } from "../../core/json/json.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
@@ -12,7 +11,7 @@ import type { ImpliedQuestion, Place, Question, StepQuestion } from "../../core/
 import { findCommit } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
+import type { Plan } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
@@ -44,8 +43,12 @@ export function withEdits<Q extends Asked>(context: EditContext, question: Q): Q
     const at = (after = before) => [
       after === undefined ? place : { ...place, replicas: { before: before ?? 0, after } },
     ];
-    const reached = { args: { target, ...runbook }, places: scalesTo?.flatMap((bound) => at(bound)) ?? at() };
-    implied.push(...(effects ?? []).map((effect) => asTyped(effect, { ...question, ...reached }, plan)));
+    const asReached = (effect: SameEffect): ImpliedQuestion => ({
+      ...effect,
+      args: { target, ...runbook, ...effect.args },
+      places: scalesTo?.flatMap((bound) => at(bound)) ?? at(),
+    });
+    implied.push(...(effects ?? []).map(asReached));
     if (effects !== undefined) continue;
     if (scalesTo === undefined && !places.some((other) => isAt(other, object))) places.push(place);
     const restart = { verb: "restart", args: { target, ...runbook }, places: at(), needsRule: true } as const;
@@ -61,17 +64,6 @@ export function withEdits<Q extends Asked>(context: EditContext, question: Q): Q
   // The same `apply` would not have the risks of these workloads, so they must not match a more lenient rule.
   const restricting = affected.some(({ effects }) => effects === undefined) && { cataloguedRisks: question.risks };
   return { ...question, args, places, implied, sets: readSets(context), ...restricting };
-}
-
-/** A deletion has risks of its own, such as `data-loss`. */
-function asTyped(effect: SameEffect, on: Asked, { changes }: EditContext["plan"]): ImpliedQuestion {
-  const { verb, args, sets = [] } = effect;
-  const command = { ...effect, args: { ...on.args, ...args }, sets };
-  if (verb !== "delete") return { ...command, places: on.places };
-  const own = allObjectChanges(changes).filter(({ object }) => exactName(object) === on.args.target);
-  const { risks } = riskFields(riskFactsOf(own.map((change) => ({ ...change, operation: verb, after: null }))));
-  const places = on.places.map((place): Place => ({ ...place, operation: verb }));
-  return { ...command, places, risks: [...on.risks, ...risks], newRisks: [...(on.newRisks ?? on.risks), ...risks] };
 }
 
 export const isAt = ({ kind, namespace, name }: Place, object: AffectedWorkload["object"]): boolean =>

@@ -1,4 +1,4 @@
-// Voids an approval if the plan has come to delete more with it, such as a new claim in a namespace.
+// Voids an approval if the plan has come to delete more with it, or to do a new kind of harm.
 
 import { digestOf } from "../../core/json/digest.ts";
 import { type AffectedPlace, placeKey } from "../../core/policy/affected.ts";
@@ -9,23 +9,36 @@ const placesOf = ({ affects = {} }: Pick<Plan, "affects">): readonly AffectedPla
 const deletedWith = (plan: Pick<Plan, "affects">) => placesOf(plan).filter(({ operation }) => operation === "delete");
 const unanswered = (plan: Plan) => placesOf(plan).filter(({ isUnanswered }) => isUnanswered);
 
-/** Empty if an older version made the approved plan, and so listed nothing. */
-export function newlyDeleted(approved: Pick<Plan, "affects">, fresh: Plan): readonly AffectedPlace[] {
-  if (approved.affects === undefined) return [];
+/** What an older version did not look for is not new. The policy is asked about it all the same. */
+function wasLookedFor({ affects, hasForecast }: Pick<Plan, "affects" | "hasForecast">, place: AffectedPlace): boolean {
+  return hasForecast === true || (affects !== undefined && place.isRelated !== true);
+}
+
+export function newlyDeleted(approved: Pick<Plan, "affects" | "hasForecast">, fresh: Plan): readonly AffectedPlace[] {
   const known = new Set(deletedWith(approved).map(placeKey));
   const wider = [{}, { name: "" }, { name: "", kind: "" }, { name: "", namespace: null }];
-  return deletedWith(fresh).filter(
-    (place) => !place.isTransient && !wider.some((open) => known.has(placeKey({ ...place, ...open }))),
-  );
+  return deletedWith(fresh)
+    .filter((place) => !place.isTransient && wasLookedFor(approved, place))
+    .filter((place) => !wider.some((open) => known.has(placeKey({ ...place, ...open }))));
+}
+
+/** Only the kind counts, since the numbers change with each pod. */
+function hasNewHarm(approved: Plan, fresh: Plan): boolean {
+  if (approved.hasForecast !== true) return false;
+
+  const known = new Set(approved.risks.filter(({ level }) => level === "high").map(({ kind }) => kind));
+  return fresh.risks.some(({ kind, level, isIndirect }) => isIndirect === true && level === "high" && !known.has(kind));
 }
 
 /** The digest counts how often the list grew. The list itself would also void votes when an object goes away. */
 export function boundToDeleted(approved: Plan, fresh: Plan): Plan | Refusal {
   // A kind that can't be listed counts as any object, so a passing fault would void votes or meet a denial.
   const before = new Set(unanswered(approved).map(placeKey));
-  const missing = approved.affects && unanswered(fresh).find((place) => !before.has(placeKey(place)));
+  const missing = unanswered(fresh).find((place) => wasLookedFor(approved, place) && !before.has(placeKey(place)));
   if (missing) return refuse("cluster-unreachable", `Cluster ${missing.cluster} did not list ${missing.resource}.`, "");
-  const timesGrown = (approved.timesGrown ?? 0) + Number(newlyDeleted(approved, fresh).length > 0);
+
+  const hasGrown = newlyDeleted(approved, fresh).length > 0 || hasNewHarm(approved, fresh);
+  const timesGrown = (approved.timesGrown ?? 0) + Number(hasGrown);
   return timesGrown === 0 ? fresh : { ...fresh, timesGrown, digest: digestOf({ plan: fresh.digest, timesGrown }) };
 }
 

@@ -17,6 +17,7 @@ import type { AnyAction } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { lengthArgument } from "../../core/verbs/edit-length.ts";
 import { undoIfWorseParam } from "../../core/verbs/undo-if-worse.ts";
+import { withEffectRisks } from "../affected/effect-risks.ts";
 import type { Deps } from "../deps.ts";
 import { planSchema } from "../known-version.ts";
 import { checkVia } from "./check-via.ts";
@@ -124,7 +125,8 @@ async function buildPlan(deps: PlanContext, ports: Ports, input: PlanInput): Pro
   const whole = assemblePlan({ action, draft: withRisks, changes: identified, key: input.digestKey, identities });
   const ownRoles = await ports.checkOwnRoles?.(whole);
   if (ownRoles) return ownRoles;
-  const plan = await withRestoration(ports.clusters, await ports.withAffected(whole), restores);
+  const forecast = await ports.withAffected(withEffectRisks(whole, action), ports.clusters);
+  const plan = await withRestoration(ports.clusters, forecast, restores);
   const typed = await readTypedObjects(ports.clusters, input, plan);
   const lines = owners.highlights.length > 0 && { highlights: [...(plan.highlights ?? []), ...owners.highlights] };
   const notes = [...plan.notes, ...owners.notes];

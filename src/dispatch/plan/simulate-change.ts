@@ -1,5 +1,7 @@
 // Simulates the policy question of a change from the verb's definition alone, without a plan.
-import { addTypedObjectQuestions, countsAsApply } from "../../changes/implied-verbs.ts";
+
+import { countsAsApply } from "../../changes/exceptions.ts";
+import { addTypedObjectQuestions } from "../../changes/implied-verbs.ts";
 import { singularOf } from "../../core/kube/kube.ts";
 import type { ImpliedQuestion, Place, Question } from "../../core/policy/policy.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";

@@ -347,9 +347,9 @@ function dryRunChangingStep(
     ...asTypedUpgrade(plan, [asks, ...others]),
   ].map((question) => withEdits(edit, { ...question, step: asks.step }));
   const approved = new Set(risks.flatMap(({ kind, isIndirect }) => (isIndirect ? [] : kind)));
-  const further = { ...(alsoAsks.length > 0 && { alsoAsks }), ...(plan.affects && { affects: plan.affects }) };
+  const further = { ...(alsoAsks.length > 0 && { alsoAsks }), affects: plan.affects ?? {} };
   return {
-    step: { ...step, risks: [...approved].sort(), asks, ...further },
+    step: { ...step, risks: [...approved].sort(), asks, ...further, hasForecast: true },
     risks,
     plan: null,
   };

@@ -10,11 +10,12 @@ import { newRequestId, type RequestId } from "../../core/ids.ts";
 import { numberAt } from "../../core/json/json.ts";
 import { fullName, labelsOf } from "../../core/kube/kube.ts";
 import type { Question, Requirement } from "../../core/policy/policy.ts";
+import type { RiskKind } from "../../core/policy/risk.ts";
 import { findCommit } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { objectChanges } from "../../core/records/plan.ts";
-import type { Command } from "../../core/records/planned-runbook.ts";
+import type { ApprovedStep, Command } from "../../core/records/planned-runbook.ts";
 import { runLabel } from "../../core/records/planned-runbook.ts";
 import type { ParentRun, Request } from "../../core/records/request.ts";
 import type { Run, StepChanges } from "../../core/records/run.ts";
@@ -197,13 +198,19 @@ async function findApprovalExcess(
   // and a mark in its file must not stop such a run.
   const risk = risks.find(
     ({ kind, level, isIndirect }) =>
-      // Steps that an older version approved list no affected objects, and go on.
-      !(isIndirect && (step.affects === undefined || step.asks?.risks.includes(kind))) &&
+      !(isIndirect && (level !== "high" || isForecastApproved(step, kind))) &&
       kind !== "tool-owns-file" &&
       !step.risks.includes(kind) &&
       (undone === undefined || (level === "high" && kind !== "bad-revision")),
   );
   return risk === undefined ? null : `It has the risk ${risk.kind}, which was not approved.`;
+}
+
+function isForecastApproved({ affects, asks, risks }: ApprovedStep, kind: RiskKind): boolean {
+  // Steps that an older version approved list no affected objects, and go on.
+  if (affects === undefined || asks?.risks.includes(kind) === true) return true;
+  // What such a step stops may not have run when it was approved.
+  return kind === "outage" && (risks.includes("scale-to-zero") || risks.includes("deletion"));
 }
 
 /** The request and the run's reference to it are stored in one transaction, so no step is requested twice. */

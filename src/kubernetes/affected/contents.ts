@@ -5,7 +5,7 @@ import { type Kind, type Locator, resourceName } from "../../core/kube/kube.ts";
 import { type Affected, maxConcurrentLists, type Reader } from "./reader.ts";
 
 /** Events expire by themselves. What can't be deleted, such as metrics, is not stored. */
-const isContent = ({ namespaced, verbs, kind, group }: Kind): boolean =>
+export const isContent = ({ namespaced, verbs, kind, group }: Kind): boolean =>
   namespaced && verbs.includes("delete") && !(kind === "Event" && ["", "events.k8s.io"].includes(group));
 
 export async function namespaceContents(reader: Reader, { cluster, name }: Locator): Promise<readonly Affected[]> {

@@ -3,7 +3,8 @@
 import type { V1ConfigMap } from "@kubernetes/client-node";
 import { type Kube, mapAt } from "../../core/kube/fields.ts";
 import { type Kind, type KubeObject, resourceName } from "../../core/kube/kube.ts";
-import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
+import type { SameEffect } from "../../core/policy/edited.ts";
+import type { Cluster, Clusters, Selectors } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { readPages } from "../live/list.ts";
 import type { Live } from "../live/live.ts";
@@ -26,15 +27,24 @@ export interface Found {
 export interface Affected extends Found {
   /** `redeploy`: an app may give it any other content. */
   readonly effect: "touch" | "redeploy" | "delete";
+  /** Absent if the written object contains, deploys or governs it. */
+  readonly relation?: Relation;
+}
+
+/** See `AffectedPlace`. */
+export interface Relation {
+  readonly sharesRules?: true;
+  readonly countsAs?: readonly SameEffect[];
+  readonly scalesTo?: number;
 }
 
 export interface Reader {
-  /** With the requester's own rights. */
+  /** With the requester's own rights. A single object comes as the planning has read it. */
   readonly clusters: Clusters;
   /** null if the cluster does not say. */
   kinds(cluster: string): Promise<readonly Kind[] | null>;
   /** A kind that can't be listed whole gives one entry without a name. */
-  list(cluster: string, kind: Kind, namespace: string | null): Promise<readonly Found[]>;
+  list(cluster: string, kind: Kind, namespace: string | null, only?: Selectors): Promise<readonly Found[]>;
 }
 
 /** A kind with more than 20,000 objects in one list counts as one that can't be listed. */
@@ -44,28 +54,29 @@ export const maxConcurrentLists = 8;
 /** The bot lists these for its caches. So rules on a workload hold exactly, also for somebody who can't see it. */
 const watchedResources = [
   ...["deployments", "statefulsets", "daemonsets"].map((resource) => `${resource}.apps`),
-  ...["rollouts.argoproj.io", "pods", "configmaps"],
+  ...["rollouts.argoproj.io", "pods", "configmaps", "nodes"],
 ];
 
-export function createReader(clusters: Clusters): Reader {
+export function createReader(clusters: Clusters, cached: Clusters = clusters): Reader {
   const cache = new Map<string, Promise<readonly Found[]>>();
-  const list: Reader["list"] = async (cluster, kind, namespace) => {
-    const own = await listWhole(clusters.get(cluster), kind, namespace);
+  const list: Reader["list"] = async (cluster, kind, namespace, only) => {
+    const query = { kind, namespace, ...only };
+    const own = await listWhole(clusters.get(cluster), query);
     const isForBot = own === "refused" && watchedResources.includes(resourceName({ kind }));
-    const items = isForBot ? await listWhole(clusters.as({ kind: "bot" }).get(cluster), kind, namespace) : own;
+    const items = isForBot ? await listWhole(clusters.as({ kind: "bot" }).get(cluster), query) : own;
     if (typeof items === "string")
       return [{ cluster, namespace, kind, name: "", isUnanswered: items === "unanswered" }];
     return items.map((live) => ({ ...live.ref, live, isHidden: isForBot }));
   };
   return {
-    clusters,
+    clusters: cached,
     async kinds(cluster) {
       const kinds = (await clusters.get(cluster)?.kinds()) ?? null;
       return isRefusal(kinds) ? null : kinds;
     },
-    list(cluster, kind, namespace) {
-      const key = [cluster, resourceName({ kind }), namespace].join("/");
-      const found = cache.get(key) ?? list(cluster, kind, namespace);
+    list(cluster, kind, namespace, only = {}) {
+      const key = JSON.stringify([cluster, resourceName({ kind }), namespace, only]);
+      const found = cache.get(key) ?? list(cluster, kind, namespace, only);
       cache.set(key, found);
       return found;
     },
@@ -79,15 +90,15 @@ const toFailure = (answer: unknown): Failure =>
 
 async function listWhole(
   cluster: Cluster | null,
-  kind: Kind,
-  namespace: string | null,
+  query: Selectors & { readonly kind: Kind; readonly namespace: string | null },
 ): Promise<readonly Live[] | Failure> {
+  const { kind, namespace } = query;
   if (cluster === null) return "refused";
   const isSecret = resourceName({ kind }) === "secrets";
   // A denied read of Secrets would alarm the cluster's auditors.
   const mayList = !isSecret || (await cluster.mayRead({ verb: "list", group: "", resource: "secrets", namespace }));
   if (mayList !== true) return toFailure(mayList);
-  const listed = await readPages(cluster, { kind, namespace, ...paging, keep, ...(isSecret && { outline: "names" }) });
+  const listed = await readPages(cluster, { ...query, ...paging, keep, ...(isSecret && { outline: "names" }) });
   return isRefusal(listed) || listed.gaps.length > 0 ? toFailure(listed) : listed.items;
 }
 

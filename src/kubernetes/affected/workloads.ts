@@ -46,6 +46,7 @@ export async function workloadsWith(reader: Reader, beside: Locator, test: PodTe
   return [...new Set(matching.map(owner).map(owner))].map((found) => ({ ...found, effect: "touch" }));
 }
 
-function podOf(object: Kube<AnyWorkload>): JsonObject {
+/** A pod is its own template. */
+export function podOf(object: Kube<AnyWorkload>): JsonObject {
   return object.kind === "Pod" ? object : mapAt(at(object, "spec", "jobTemplate") ?? object, "spec", "template");
 }

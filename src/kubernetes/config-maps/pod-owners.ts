@@ -81,7 +81,8 @@ function toPodOwner(
   }
 }
 
-function isListedElsewhere(pod: JsonObject): boolean {
+/** Whether a workload, a CronJob or a Job stands for the pod. */
+export function isListedElsewhere(pod: JsonObject): boolean {
   const controller = controllerReference(pod);
   const kind = `${textAt(controller, "apiVersion").split("/")[0]}/${textAt(controller, "kind")}`;
   if (kind !== "apps/ReplicaSet") return ["apps/StatefulSet", "apps/DaemonSet", "batch/Job"].includes(kind);

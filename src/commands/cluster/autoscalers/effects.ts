@@ -1,9 +1,8 @@
 // Says what new bounds do to a workload: the lines on the card, the risks, and the goal.
 
 import { type JsonObject, textAt } from "../../../core/json/json.ts";
-import { fullName, labelsOf, typedName } from "../../../core/kube/kube.ts";
+import { labelsOf, typedName } from "../../../core/kube/kube.ts";
 import type { AffectedWorkload } from "../../../core/policy/edited.ts";
-import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { Goal } from "../../../core/records/plan.ts";
 import { counted } from "../../../core/text/plural.ts";
 import {
@@ -15,7 +14,6 @@ import {
 } from "../../../kubernetes/autoscalers/bounds.ts";
 import { findCondition } from "../../../kubernetes/find-condition.ts";
 import { autoscalerJudge } from "../../../kubernetes/judges/autoscaler.ts";
-import { lostClaimRisks } from "../workloads/lost-claims.ts";
 import type { Autoscaled } from "./read.ts";
 
 export function effectLines(found: Autoscaled, next: Bounds): readonly string[] {
@@ -58,21 +56,6 @@ export function affectedWorkloads(found: Autoscaled, present: JsonObject, next: 
   return [workload, referred ?? []]
     .flat()
     .map(({ object, ref }) => ({ object: ref, labels: labelsOf(object), replicas, scalesTo }));
-}
-
-/** The kinds follow from the bounds alone. The replicas change by themselves, and must not void an approval. */
-export function boundRisks(found: Autoscaled, present: JsonObject, next: Bounds): readonly RiskFact[] {
-  const { autoscaler, workload, replicas } = found;
-  const olds = [readBounds(autoscaler.object), readBounds(present)];
-  if (olds.every(({ min, max }) => next.min >= min && next.max >= max)) return [];
-  const [object, { name }] = [fullName(workload.ref), workload.ref];
-  const fewer: RiskFact =
-    replicas > next.max
-      ? { kind: "scale-down", level: "medium", says: `${name} goes from ${replicas} to ${next.max}.`, object }
-      : { kind: "scale-down", level: "low", says: `${name} may run fewer replicas than before.`, object };
-  const none: RiskFact = { kind: "scale-to-zero", level: "high", says: `${name} goes to 0 while it is idle.`, object };
-  const reachesZero = next.min === 0 && olds.some(({ min }) => min > 0);
-  return [...(reachesZero ? [none] : []), fewer, ...lostClaimRisks(workload)];
 }
 
 /** KEDA gives its HPA a minimum of 1 at least, and makes it again after a pause, with another uid. */

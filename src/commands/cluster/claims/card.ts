@@ -1,22 +1,12 @@
 // Says what an expansion means: its risk, and what stays as it is in a StatefulSet.
 
-import { fullName, typedName } from "../../../core/kube/kube.ts";
-import type { RiskFact } from "../../../core/policy/risk.ts";
+import { typedName } from "../../../core/kube/kube.ts";
 import type { Draft } from "../../../core/records/plan.ts";
-import { claimCapacity, requestedSize } from "../../../kubernetes/judges/expanded.ts";
+import { requestedSize } from "../../../kubernetes/judges/expanded.ts";
 import { parseBytes } from "../../../kubernetes/quantity.ts";
 import type { Claim } from "./read.ts";
 
-/** One zero too many. */
-const largeFactor = 10;
 const maxNamed = 5;
-
-export function expansionRisks({ object, ref }: Pick<Claim, "object" | "ref">, size: string): readonly RiskFact[] {
-  const factor = Math.floor(parseBytes(size) / parseBytes(claimCapacity(object)));
-  if (!Number.isFinite(factor) || factor < largeFactor) return [];
-  const message = `${size} is ${factor} times the ${claimCapacity(object)} of ${ref.name}, and it can never shrink again.`;
-  return [{ kind: "large-expansion", level: "high", says: message, object: fullName(ref) }];
-}
 
 /** Offers the same for the next claim that is smaller, so that one card leads to the next. */
 export function statefulSetParts({ statefulSet }: Claim, size: string): Pick<Draft, "highlights" | "offer"> {

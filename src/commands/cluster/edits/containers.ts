@@ -1,38 +1,18 @@
 // The flag `--container`, and the containers of a pod template that it chooses.
 
-import { type Json, type JsonObject, textAt } from "../../../core/json/json.ts";
-import { containerEntries } from "../../../core/kube/containers.ts";
-import { type FieldPath, podSpecPath } from "../../../core/records/edit.ts";
+import { type JsonObject, textAt } from "../../../core/json/json.ts";
 import { type Refusal, refuseValue, withCorrection, withFixes } from "../../../core/refusal.ts";
 import { matchesWildcard } from "../../../core/text/glob.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import { parsedListFlag } from "../../../core/verbs/params.ts";
 import type { PresentChoice } from "../../../core/verbs/present-values.ts";
 import { valueAt } from "../../../kubernetes/edits.ts";
+import { type ChosenContainer, listTemplateContainers } from "../../../kubernetes/template-containers.ts";
 
 export const containerFlag = parsedListFlag(
   { usage: "NAME", summary: "the containers, with commas between or with *; all if left out, init containers too" },
   (text): readonly string[] => text.split(",").map((name) => name.trim()),
 );
-
-export interface ChosenContainer {
-  readonly list: "containers" | "initContainers";
-  readonly name: string;
-  /** From the object to the container. */
-  readonly path: FieldPath;
-  readonly container: Json;
-}
-
-const cronJobPodSpecPath: FieldPath = ["spec", "jobTemplate", ...podSpecPath];
-
-/** App containers come first, then init containers. */
-export function listTemplateContainers(object: JsonObject): readonly ChosenContainer[] {
-  const podSpec = valueAt(object, cronJobPodSpecPath) === undefined ? podSpecPath : cronJobPodSpecPath;
-  return containerEntries(valueAt(object, podSpec), "app-first").map(({ list, container }) => {
-    const name = textAt(container, "name");
-    return { list, name, path: [...podSpec, list, { name }], container };
-  });
-}
 
 /**
  * As in kubectl (pkg/cmd/set/helper.go), no flag and `*` both mean all containers, init containers too. A pattern must

@@ -8,8 +8,9 @@ import { type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
 import { checkNoSecretValues } from "../../../core/secrets/secret-values.ts";
 import type { AttachedValue } from "../../../core/verbs/action.ts";
 import { type KeyValue, optionalKeyValues, withPrefix } from "../../../core/verbs/key-values.ts";
-import { type Earlier, type From, isEarlier, type Source, variableNamePattern } from "./sources.ts";
-import { type Env, textVariable, variableName, variableText } from "./variables.ts";
+import type { Source } from "../../../kubernetes/env/env-from.ts";
+import { type Env, textVariable, variableName, variableText } from "../../../kubernetes/env/variables.ts";
+import { type Earlier, type From, isEarlier, variableNamePattern } from "./sources.ts";
 
 export const variablesParam = optionalKeyValues({
   usage: "KEY=VALUE KEY-",

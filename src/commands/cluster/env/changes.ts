@@ -5,8 +5,7 @@ import { fullName } from "../../../core/kube/kube.ts";
 import type { Edit, FieldPath } from "../../../core/records/edit.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { applyEdits, valueAt } from "../../../kubernetes/edits.ts";
-import { type ChosenContainer, listTemplateContainers } from "../edits/containers.ts";
-import type { EnvFacts } from "./observe.ts";
+import { changedNames, type EnvChange } from "../../../kubernetes/env/changes.ts";
 import {
   type Env,
   isSameEnv,
@@ -16,14 +15,9 @@ import {
   variableName,
   variableText,
   withName,
-} from "./variables.ts";
-
-export interface EnvChange extends ChosenContainer {
-  readonly before: Env;
-  readonly after: Env;
-  /** The names whose variables differ between the two. */
-  readonly changed: readonly string[];
-}
+} from "../../../kubernetes/env/variables.ts";
+import { type ChosenContainer, listTemplateContainers } from "../../../kubernetes/template-containers.ts";
+import type { EnvFacts } from "./observe.ts";
 
 export type WantedEdit = Pick<Edit, "path" | "after">;
 
@@ -72,12 +66,6 @@ export function listChanges(facts: EnvFacts, object: JsonObject, edits: readonly
     const after = changedNames(edited, ordered).length === 0 ? ordered : edited;
     return { ...chosen, before, after, changed: changedNames(before, after) };
   });
-}
-
-export function changedNames(before: Env, after: Env): readonly string[] {
-  const [old, next] = [Map.groupBy(before, variableName), Map.groupBy(after, variableName)];
-  const names = [...new Set([...next.keys(), ...old.keys()])];
-  return names.filter((name) => !isSameEnv(old.get(name) ?? [], next.get(name) ?? []));
 }
 
 /** `change` may start from the owner's variables, while its `container` is always the cluster's. */

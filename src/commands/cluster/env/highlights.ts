@@ -2,12 +2,13 @@
 
 import { isOneEditApart } from "../../../core/text/nearest.ts";
 import { visible } from "../../../core/text/visible.ts";
-import { listTemplateContainers } from "../edits/containers.ts";
-import type { EnvChange } from "./changes.ts";
-import type { EnvFacts, KeysBySource } from "./observe.ts";
-import { findInEnvFrom, listBroken, namesInEnvFrom } from "./references.ts";
-import { formatSource } from "./sources.ts";
-import { formatValueFrom, variableName, variableText, withName } from "./variables.ts";
+import type { EnvChange } from "../../../kubernetes/env/changes.ts";
+import type { KeysBySource } from "../../../kubernetes/env/env-from.ts";
+import { formatSource } from "../../../kubernetes/env/env-from.ts";
+import { findInEnvFrom, listBroken, namesInEnvFrom } from "../../../kubernetes/env/references.ts";
+import { formatValueFrom, variableName, variableText, withName } from "../../../kubernetes/env/variables.ts";
+import { listTemplateContainers } from "../../../kubernetes/template-containers.ts";
+import type { EnvFacts } from "./observe.ts";
 import { formatNames } from "./wording.ts";
 
 const maxLines = 8;

@@ -9,24 +9,23 @@ import { isRefusal, type Refusal, refuse, refuseValue, withCorrection, withHint 
 import { isNamedSecret } from "../../../core/secrets/hidden-value.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
+import { formatSource, type KeysBySource, listEnvFrom, type Source } from "../../../kubernetes/env/env-from.ts";
+import { listEnv, withName } from "../../../kubernetes/env/variables.ts";
 import type { Revision } from "../../../kubernetes/history.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { listRevisions } from "../../../kubernetes/live/revisions.ts";
 import { readWithRollouts, type WorkloadWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
+import type { ChosenContainer } from "../../../kubernetes/template-containers.ts";
 import { markFailedInHelm } from "../../helm/releases/failed-templates.ts";
 import { findTemplateHolder } from "../../rollouts/argo/template.ts";
-import { type ChosenContainer, chooseContainers } from "../edits/containers.ts";
+import { chooseContainers } from "../edits/containers.ts";
 import { readPastPlan } from "../edits/past-plan.ts";
 import { checkRevisionNotBad, listMarkedRevisions } from "../workloads/bad-revisions.ts";
 import { isCronJob } from "../workloads/cron-job.ts";
 import { checkArgs, type EnvArgs, toWanted, type Wanted } from "./args.ts";
-import { formatSource, isEarlier, listEnvFrom, readKeys, type Source } from "./sources.ts";
-import { listEnv, withName } from "./variables.ts";
+import { isEarlier, readKeys } from "./sources.ts";
 
 type EnvPorts = Pick<Ports, "clusters" | "checks" | "manifests" | "pastChanges">;
-
-/** The keys of each source of `envFrom`, by `formatSource`. One that could not be read is absent. */
-export type KeysBySource = ReadonlyMap<string, readonly string[]>;
 
 export interface EnvFacts {
   readonly live: WorkloadWithRollouts;

@@ -2,11 +2,11 @@
 
 import { isRefusal } from "../../../core/refusal.ts";
 import type { PresentEntry, PresentValues } from "../../../core/verbs/present-values.ts";
+import { formatSource, listEnvFrom } from "../../../kubernetes/env/env-from.ts";
+import { formatValueFrom, listEnv, variableName, variableText } from "../../../kubernetes/env/variables.ts";
 import { readLive } from "../../../kubernetes/live/live.ts";
 import { readReferred } from "../../../kubernetes/live/rollouts.ts";
 import { containerChoice } from "../edits/containers.ts";
-import { formatSource, listEnvFrom } from "./sources.ts";
-import { formatValueFrom, listEnv, variableName, variableText } from "./variables.ts";
 import { formatNames } from "./wording.ts";
 
 export const presentVariables: PresentValues = {

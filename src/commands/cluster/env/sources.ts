@@ -1,6 +1,6 @@
 // The flags `--from`, `--keys` and `--prefix`, and the keys of the ConfigMaps and Secrets that variables come from.
 
-import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { mapAt } from "../../../core/json/json.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import {
@@ -12,12 +12,8 @@ import {
   withCorrection,
 } from "../../../core/refusal.ts";
 import { parsedFlag, parsedListFlag } from "../../../core/verbs/params.ts";
+import { formatSource, type Source } from "../../../kubernetes/env/env-from.ts";
 import { requireCluster } from "../../../kubernetes/live/live.ts";
-
-export interface Source {
-  readonly kind: "ConfigMap" | "Secret";
-  readonly name: string;
-}
 
 /** An earlier state of the workload: a revision, or what a request replaced. */
 export interface Earlier {
@@ -69,17 +65,6 @@ export const prefixFlag = parsedFlag({ usage: "PREFIX", summary: "goes before ea
     ? text
     : refuse("bad-argument", `No variable's name can begin with “${text}”.`, "Use letters, digits and _, as in DB_."),
 );
-
-export const formatSource = ({ kind, name }: From): string => `${kind} ${name}`;
-
-/** In the order of `envFrom`, where a later source overrides an earlier one. */
-export function listEnvFrom(container: Json): readonly (Source & { readonly prefix: string })[] {
-  return listAt(container, "envFrom").map((entry) => ({
-    kind: at(entry, "secretRef") ? "Secret" : "ConfigMap",
-    name: textAt(entry, "secretRef", "name") || textAt(entry, "configMapRef", "name"),
-    prefix: textAt(entry, "prefix"),
-  }));
-}
 
 /**
  * Reads with the person's own rights, and returns null if there is no such object. The cluster's adapter drops a

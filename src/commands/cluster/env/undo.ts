@@ -7,12 +7,20 @@ import { isHiddenValue } from "../../../core/secrets/hidden-value.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { canSpell, formatKeyValues, type KeyValue } from "../../../core/verbs/key-values.ts";
-import { listTemplateContainers } from "../edits/containers.ts";
-import { type EnvChange, envInTemplate } from "./changes.ts";
+import type { EnvChange } from "../../../kubernetes/env/changes.ts";
+import { listBroken } from "../../../kubernetes/env/references.ts";
+import {
+  type Env,
+  isSameEnv,
+  textVariable,
+  updateEnv,
+  variableText,
+  withName,
+} from "../../../kubernetes/env/variables.ts";
+import { listTemplateContainers } from "../../../kubernetes/template-containers.ts";
+import { envInTemplate } from "./changes.ts";
 import type { EnvFacts } from "./observe.ts";
-import { listBroken } from "./references.ts";
 import { variableNamePattern } from "./sources.ts";
-import { type Env, isSameEnv, textVariable, updateEnv, variableText, withName } from "./variables.ts";
 import { formatAssignment, formatNames } from "./wording.ts";
 
 /** A button's value has 2,000 characters, for the target and a reason too. */

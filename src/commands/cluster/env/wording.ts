@@ -5,10 +5,10 @@ import { isHiddenValue } from "../../../core/secrets/hidden-value.ts";
 import { formatList } from "../../../core/text/format-list.ts";
 import { plural } from "../../../core/text/plural.ts";
 import { visible } from "../../../core/text/visible.ts";
-import type { EnvChange } from "./changes.ts";
+import type { EnvChange } from "../../../kubernetes/env/changes.ts";
+import { formatSource } from "../../../kubernetes/env/env-from.ts";
+import { variableText, withName } from "../../../kubernetes/env/variables.ts";
 import type { EnvFacts } from "./observe.ts";
-import { formatSource } from "./sources.ts";
-import { variableText, withName } from "./variables.ts";
 
 const maxNames = 5;
 const maxValueChars = 40;

@@ -48,7 +48,7 @@ function itemsInto(before: Value, after: Value, path: FieldPath): readonly Field
 const unordered: readonly unknown[] = ["containers", "env", "volumes", "volumeMounts", "ports", "imagePullSecrets"];
 
 /** The audit log gets only a value that is in the `typed` patch. */
-export function toAssignment(key: string, value: Value, typed: string): Assignment {
+function toAssignment(key: string, value: Value, typed: string): Assignment {
   if (value === undefined) return { key, value: null };
   return isScalar(value) && typed.includes(String(value)) ? { key, value: String(value) } : { key };
 }

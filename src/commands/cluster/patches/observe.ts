@@ -15,11 +15,12 @@ import { type Live, readLive, refuseGone, requireCluster } from "../../../kubern
 import { readWithRollouts, type WorkloadWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
 import { buildMergePatch } from "../../../kubernetes/merge-patch.ts";
 import { lastAppliedAnnotation, normalizeObject } from "../../../kubernetes/normalise.ts";
+import { taintsOf } from "../../../kubernetes/taints.ts";
 import { checkFields, readBody } from "./body.ts";
 import { listEdits } from "./edits.ts";
 import { asShown, checkNoProbe, checkStillHidden, withoutHidden } from "./hidden.ts";
 import { contentTypes, type PatchArgs, type PatchType } from "./params.ts";
-import { means, taintPatch, taintsOf } from "./taints.ts";
+import { means, taintPatch } from "./taints.ts";
 
 export interface Patched {
   readonly live: Live | WorkloadWithRollouts;

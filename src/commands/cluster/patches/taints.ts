@@ -1,9 +1,10 @@
 // Reads taints, and works out a node's new list as kubectl does. Source: its pkg/cmd/taint/utils.go.
 
-import { at, type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
+import { type Json, type JsonObject, textAt } from "../../../core/json/json.ts";
 import { fullName, resourceName } from "../../../core/kube/kube.ts";
 import { type Refusal, refuse, refuseValue, withCorrection } from "../../../core/refusal.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { taintsOf } from "../../../kubernetes/taints.ts";
 
 interface TypedTaint {
   readonly key: string;
@@ -34,8 +35,6 @@ export function readTaints(text: string): readonly TypedTaint[] | Refusal {
 export const means = ({ key, effect }: TypedTaint, taint: Json): boolean =>
   key === textAt(taint, "key") && (effect === "" || effect === textAt(taint, "effect"));
 
-export const taintsOf = (node: Json): readonly Json[] => listAt(node, "spec", "taints");
-
 export function taintPatch(
   { object, ref }: Live,
   typed: readonly TypedTaint[],
@@ -56,22 +55,4 @@ export function taintPatch(
     isRemoved ? [] : { key, ...(value && { value }), effect },
   );
   return { body: { spec: { taints: [...added, ...old.filter((taint) => !typed.some((one) => means(one, taint)))] } } };
-}
-
-const identity = (taint: Json): string => ["key", "value", "effect"].map((field) => textAt(taint, field)).join();
-
-/** The taints of `node` that `other` lacks. */
-export const taintsOnlyIn = (node: Json, other: Json): readonly Json[] =>
-  taintsOf(node).filter((taint) => !taintsOf(other).map(identity).includes(identity(taint)));
-
-/** A toleration with a time only delays the deletion. */
-export function toleratesForGood(pod: Json, taint: Json): boolean {
-  const fits = (toleration: Json, field: string) => ["", textAt(taint, field)].includes(textAt(toleration, field));
-  const first = listAt(pod, "spec", "tolerations").find(
-    (one) =>
-      fits(one, "key") &&
-      fits(one, "effect") &&
-      (textAt(one, "operator") === "Exists" || textAt(one, "value") === textAt(taint, "value")),
-  );
-  return first !== undefined && at(first, "tolerationSeconds") === undefined;
 }

@@ -4,10 +4,10 @@ import { type Json, type JsonObject, textAt } from "../../../core/json/json.ts";
 import { resourceName, typedName } from "../../../core/kube/kube.ts";
 import { startsWith } from "../../../core/records/edit.ts";
 import type { Undo } from "../../../core/records/plan.ts";
+import { taintsOnlyIn } from "../../../kubernetes/taints.ts";
 import { patchBetween } from "./between.ts";
 import { listEdits } from "./edits.ts";
 import type { Patched } from "./observe.ts";
-import { taintsOnlyIn } from "./taints.ts";
 
 /** `old` is the object with the values to restore. */
 export function patchUndo({ live: { ref }, after, hide }: Patched, old: JsonObject): Undo {

@@ -4,7 +4,7 @@
 import { at, type JsonObject, textAt } from "../../../core/json/json.ts";
 import { labelsOf } from "../../../core/kube/kube.ts";
 import { counted } from "../../../core/text/plural.ts";
-import { isCordoned, selectsNode, untoleratedTaints } from "../../../diagnosis/node-rules.ts";
+import { isCordoned, selectsNode, untoleratedTaints } from "../../../kubernetes/node-rules.ts";
 import { podRequestTotal } from "../../../kubernetes/pod-requests.ts";
 import { selectorMatches } from "../../../kubernetes/selectors/matches.ts";
 import { amountAt, grownRequests, type PodChange } from "./pod.ts";

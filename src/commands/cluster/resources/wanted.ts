@@ -6,7 +6,8 @@ import { isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusa
 import { matchesWildcard } from "../../../core/text/glob.ts";
 import { applyEdits, valueAt } from "../../../kubernetes/edits.ts";
 import { parseQuantity } from "../../../kubernetes/quantity.ts";
-import { chooseContainers, listTemplateContainers } from "../edits/containers.ts";
+import { listTemplateContainers } from "../../../kubernetes/template-containers.ts";
+import { chooseContainers } from "../edits/containers.ts";
 import { type Amount, type Bound, bounds, formatAmounts } from "./amounts.ts";
 
 export interface ResourceArgs extends Readonly<Record<Bound, readonly Amount[] | undefined>> {

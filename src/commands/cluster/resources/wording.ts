@@ -4,7 +4,7 @@ import type { JsonObject } from "../../../core/json/json.ts";
 import type { Edit } from "../../../core/records/edit.ts";
 import type { Undo } from "../../../core/records/plan.ts";
 import { formatList } from "../../../core/text/format-list.ts";
-import { listTemplateContainers } from "../edits/containers.ts";
+import { listTemplateContainers } from "../../../kubernetes/template-containers.ts";
 import { type Amount, bounds, formatAmounts } from "./amounts.ts";
 import { spellStored } from "./slips.ts";
 import { splitPath } from "./wanted.ts";

@@ -3,7 +3,7 @@
 import { at, type Json, type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import { listContainers } from "../../../core/kube/containers.ts";
 import type { ComputeResource } from "../../../core/ports/container-use.ts";
-import { type ChosenContainer, listTemplateContainers } from "../edits/containers.ts";
+import { type ChosenContainer, listTemplateContainers } from "../../../kubernetes/template-containers.ts";
 import { type Bound, bounds } from "../resources/amounts.ts";
 import { listHeaps } from "../resources/heap.ts";
 import { amountAt, limitRangeItems, podFromTemplate } from "../resources/pod.ts";

@@ -4,7 +4,7 @@ import { typedName } from "../../../core/kube/kube.ts";
 import { bold, type Piece } from "../../../core/messages/message.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { valueText } from "../../../core/text/value-text.ts";
-import { listTemplateContainers } from "../edits/containers.ts";
+import { listTemplateContainers } from "../../../kubernetes/template-containers.ts";
 import { type Bound, bounds } from "../resources/amounts.ts";
 import { formatAmount } from "../resources/wording.ts";
 import type { Finding, ResourceFinding } from "./findings.ts";

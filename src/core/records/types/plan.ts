@@ -240,6 +240,8 @@ export interface Plan extends Omit<Draft, "changes" | "restores">, Restoration {
   /** What its writes affect besides their own objects. `timesGrown` stands for them in the digest. */
   readonly affects?: Affects;
   readonly timesGrown?: number;
+  /** Absent in the plans of 0.3.0 and earlier, which followed no relations. */
+  readonly hasForecast?: true;
   /** The approvals cover this undo too, and so does the digest. */
   readonly undoIfWorse?: PlannedUndo;
   readonly timed?: PlannedTiming;

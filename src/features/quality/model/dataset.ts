@@ -1,8 +1,9 @@
 // Reads a dataset, which is the CronJob that validates it, and the labels and annotations that configure it.
+
 import { at, textAt } from "../../../core/json/json.ts";
 import { fullName, type Locator, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
-import { qualityLabel } from "../../../core/records/quality.ts";
+import { qualityLabel, quarantinedAnnotation } from "../../../core/records/quality.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { target } from "../../../core/verbs/params.ts";
 import { readLive } from "../../../kubernetes/live/live.ts";
@@ -10,7 +11,6 @@ import type { Dataset } from "./port.ts";
 import { type Format, formats } from "./readers/report.ts";
 
 export const maxAgeAnnotation = "countersign.dev/max-age";
-export const quarantinedAnnotation = "countersign.dev/quarantined";
 
 export const datasetKinds = ["cronjobs.batch"];
 export const datasetTarget = target({ kinds: datasetKinds, scope: "object", summary: "the CronJob of the dataset" });

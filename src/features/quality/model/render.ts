@@ -15,9 +15,9 @@ import {
 import { phoneTable } from "../../../core/messages/phone-table.ts";
 import type { Picture } from "../../../core/messages/picture.ts";
 import { plotFile } from "../../../core/messages/plot-file.ts";
-import { qualityLabel, type Validation } from "../../../core/records/quality.ts";
+import { qualityLabel, quarantinedAnnotation, type Validation } from "../../../core/records/quality.ts";
 import { formatKubectlAge } from "../../../core/time/format-age.ts";
-import { datasetAnnotation, quarantinedAnnotation, quoted, shortName } from "./dataset.ts";
+import { datasetAnnotation, quoted, shortName } from "./dataset.ts";
 import type { DatasetStatus, FoundDatasets } from "./find.ts";
 import { formatValidationResult, hasPassed, passedPercent, qualityScore } from "./gate.ts";
 import { heldNames } from "./holds.ts";

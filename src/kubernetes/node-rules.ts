@@ -1,7 +1,7 @@
 // Checks whether a pod may be scheduled on a node, by the node's labels, taints and cordon.
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../core/kube/kube.ts";
-import { selectorMatches } from "../kubernetes/selectors/matches.ts";
+import { selectorMatches } from "./selectors/matches.ts";
 
 export const isCordoned = (node: KubeObject): boolean => at(node, "spec", "unschedulable") === true;
 

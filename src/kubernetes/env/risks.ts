@@ -1,14 +1,16 @@
 // Finds the risks of changed variables: they may hand a Secret to a program, or make it run other code.
 
-import { at } from "../../../core/json/json.ts";
-import type { RiskFact } from "../../../core/policy/risk.ts";
-import { isNamedSecret } from "../../../core/secrets/hidden-value.ts";
+import { at } from "../../core/json/json.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
+import { isNamedSecret } from "../../core/secrets/hidden-value.ts";
+import { formatList } from "../../core/text/format-list.ts";
 import type { EnvChange } from "./changes.ts";
+import type { KeysBySource } from "./env-from.ts";
 import { isLoader, loadsNewCode } from "./loaders.ts";
-import type { KeysBySource } from "./observe.ts";
 import { commandLine, findInEnvFrom, referencesIn } from "./references.ts";
 import { formatValueFrom, variableName, variableText, withName } from "./variables.ts";
-import { formatNames } from "./wording.ts";
+
+const formatNames = (names: readonly string[]): string => formatList(names, 5);
 
 /** They are catalogued, so a rule that matches any risk allows nothing more by them. `object` is a full name. */
 export function envRisks(changes: readonly EnvChange[], known: KeysBySource, object: string): readonly RiskFact[] {

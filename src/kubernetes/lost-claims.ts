@@ -1,9 +1,9 @@
 // Finds the risk that a StatefulSet deletes volumes when it gets fewer replicas.
 
-import { textAt } from "../../../core/json/json.ts";
-import { fullName } from "../../../core/kube/kube.ts";
-import type { RiskFact } from "../../../core/policy/risk.ts";
-import type { Live } from "../../../kubernetes/live/live.ts";
+import { textAt } from "../core/json/json.ts";
+import { fullName } from "../core/kube/kube.ts";
+import type { RiskFact } from "../core/policy/risk.ts";
+import type { Live } from "./live/live.ts";
 
 /** Neither a Scale nor an autoscaler shows that in the dry run. */
 export function lostClaimRisks({ object, ref }: Live): readonly RiskFact[] {

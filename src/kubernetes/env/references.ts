@@ -1,8 +1,8 @@
 // Finds what a container's variables take from elsewhere: from `envFrom`, and from each other by `$(NAME)`.
 
-import { type Json, listAt } from "../../../core/json/json.ts";
-import type { KeysBySource } from "./observe.ts";
-import { formatSource, listEnvFrom, type Source } from "./sources.ts";
+import { type Json, listAt } from "../../core/json/json.ts";
+import type { KeysBySource } from "./env-from.ts";
+import { formatSource, listEnvFrom, type Source } from "./env-from.ts";
 import { type Env, variableName, variableText } from "./variables.ts";
 
 /** `$$` is an escaped dollar sign (k8s.io/kubernetes, third_party/forked/golang/expansion). */

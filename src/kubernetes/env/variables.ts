@@ -1,7 +1,7 @@
 // Reads, compares and updates the list of a container's variables.
 
-import { canonicalJson } from "../../../core/json/digest.ts";
-import { at, isJsonObject, type Json, listAt, textAt } from "../../../core/json/json.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
+import { at, isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
 
 /** The items of `env`, in order. A name may occur more than once, and then the last one counts. */
 export type Env = readonly Json[];

@@ -1,0 +1,50 @@
+// Says which rules hold for an object that a change affects.
+
+import { getOrCompute } from "../../core/async/memoize.ts";
+import type { AffectedPlace } from "../../core/policy/affected.ts";
+import type { Policy, Question, Rule } from "../../core/policy/policy.ts";
+import { matchRule } from "./match-rule.ts";
+
+interface Situation {
+  readonly keepsLimits: boolean;
+  readonly sharesRules: boolean;
+  /** Which rules about the deletion of a kind are left out, because no such object is deleted here. */
+  readonly spares: "namespaces" | "all" | "none";
+}
+
+/** `written` is the question about the written objects. */
+export function policyAt(policy: Policy, written: Question): (asked: Question, place: AffectedPlace) => Policy {
+  const known = new Map<string, Policy>();
+  return (asked, place) => {
+    const situation: Situation = {
+      keepsLimits: place.isScaled === true,
+      sharesRules: place.sharesRules === true,
+      spares: asked.verb === "delete" ? findSpared(place) : "none",
+    };
+    return getOrCompute(known, JSON.stringify(situation), () => narrowPolicy(policy, written, situation));
+  };
+}
+
+function findSpared({ operation, kind, namespace, isRelated }: AffectedPlace): Situation["spares"] {
+  if (operation !== "delete") return isRelated === true ? "all" : "namespaces";
+  // No Namespace is inside a namespace.
+  return kind === "" && namespace !== null ? "namespaces" : "none";
+}
+
+function narrowPolicy(policy: Policy, written: Question, { keepsLimits, sharesRules, spares }: Situation): Policy {
+  const isSpared = ({ match: { verbs, kinds } }: Rule): boolean => {
+    if (spares === "none") return false;
+    return kinds.join() === "namespace" || (spares === "all" && verbs.length > 0 && kinds.length > 0);
+  };
+  const isDecided = (rule: Rule): boolean => sharesRules && matchRule(rule, policy, written).places.size > 0;
+
+  const rules = policy.rules
+    .filter((rule) => !isSpared(rule))
+    .map((rule): Rule => {
+      const { limits: _, ...unlimited } = rule;
+      // It demands nothing here, and still replaces what it names.
+      if (isDecided(rule)) return { ...unlimited, effect: { kind: "allow" } };
+      return keepsLimits ? rule : unlimited;
+    });
+  return { ...policy, rules };
+}

@@ -1,0 +1,50 @@
+// Holds every way in which the typed verb changes what a difference counts as. All else follows from the objects alone.
+
+import type { SameEffect } from "../core/policy/edited.ts";
+import type { PreviewedChange } from "../core/records/object-change.ts";
+import type { VerbTraits } from "../core/verbs/verb-traits.ts";
+import { sameEffects } from "./same-effects.ts";
+
+type Intent = VerbTraits["intent"];
+
+/** Intents that make one specific change. Any other change of an object counts as `apply`. */
+const specificIntents: readonly Intent[] = [
+  "rollback",
+  "restart",
+  "scale",
+  "set image",
+  "pause",
+  "resume",
+  "delete",
+  "grant",
+];
+
+export const countsAsApply = (intent: Intent): boolean => !specificIntents.includes(intent);
+
+const exempted: Readonly<Partial<Record<NonNullable<Intent>, readonly string[]>>> = {
+  // It restores what ran before, so a freeze of releases or of settings must not block it.
+  rollback: ["restart", "set image", "set env", "set resources", "set config"],
+  // Policies give releases and restarts to different approvers.
+  "set image": ["restart"],
+};
+
+export function isExempt(intent: Intent, verb: string): boolean {
+  return intent !== undefined && exempted[intent]?.includes(verb) === true;
+}
+
+export interface Typed {
+  /** The command's verb, and the typed one where an owner's command stands for it. */
+  readonly verbs: readonly string[];
+  readonly intent: Intent;
+  /** Holds the values that somebody typed. */
+  readonly text: string;
+}
+
+/** Leaves out what the typed verb names itself: the policy is asked about that with its own arguments. */
+export function furtherEffects(change: PreviewedChange, { verbs, intent, text }: Typed): readonly SameEffect[] {
+  const isNamed = ({ verb }: SameEffect): boolean => verbs.includes(verb) || verb === intent;
+  return sameEffects(change, text)
+    .filter((synonyms) => !synonyms.some(isNamed))
+    .flat()
+    .filter(({ verb }) => !isExempt(intent, verb));
+}

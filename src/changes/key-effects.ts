@@ -1,0 +1,106 @@
+// Says which keys a change sets, as `set env`, `set resources`, `set config`, `autoscale` or `expand` would.
+
+import { sameJson } from "../core/json/digest.ts";
+import { at, type Json, mapAt, textAt } from "../core/json/json.ts";
+import { resourceName } from "../core/kube/kube.ts";
+import type { Assignment, SameEffect } from "../core/policy/edited.ts";
+import type { PreviewedChange } from "../core/records/object-change.ts";
+import { isHiddenValue } from "../core/secrets/hidden-value.ts";
+import { formatKeyValues, hasMask } from "../core/verbs/key-values.ts";
+import { hpaResource, readBounds, scaledObjectResource } from "../kubernetes/autoscalers/bounds.ts";
+import { changedKeys } from "../kubernetes/changed-keys.ts";
+import { isScalar, valueAt } from "../kubernetes/edits.ts";
+import { type EnvChange, listEnvChanges } from "../kubernetes/env/changes.ts";
+import { variableText, withName } from "../kubernetes/env/variables.ts";
+
+/** A longer value is a file, which no rule spells out. */
+const maxUntypedLength = 200;
+
+type Assign = (key: string, value: Json | undefined) => Assignment;
+
+/** `typed` holds the values that somebody typed. */
+export function keyEffects(change: PreviewedChange, typed: string): readonly SameEffect[] {
+  const assign: Assign = (key, value) => toAssignment({ key, value }, typed, change);
+  const effects = [
+    ...listEnvChanges(change).flatMap((container) => containerEffects(change, container, assign)),
+    ...objectEffects(change, assign),
+  ];
+  return effects.filter(({ sets }) => sets?.length !== 0);
+}
+
+/** A rule sees a value of a manifest as it sees a typed one, unless it may be a secret. */
+function toAssignment(
+  { key, value }: { readonly key: string; readonly value: Json | undefined },
+  typed: string,
+  { shown }: PreviewedChange,
+): Assignment {
+  if (value === undefined) return { key, value: null };
+  if (!isScalar(value)) return { key };
+
+  const text = String(value);
+  if (typed.includes(text)) return { key, value: text };
+
+  const isPlain = shown === undefined && text.length <= maxUntypedLength && !hasMask(text) && !isHiddenValue(key, text);
+  return isPlain ? { key, value: text, isUntyped: true } : { key };
+}
+
+function toQuantity(key: string, value: Json | undefined): Assignment {
+  return { key, value: value === undefined ? null : String(value), isQuantity: true };
+}
+
+/** Arguments enter the audit log, so they hold only typed values. */
+function withPairs(verb: string, argument: string, sets: readonly Assignment[]): SameEffect {
+  const pairs = sets.map(({ key, value = "", isUntyped }) => ({ key, value: isUntyped ? "" : value }));
+  const effect = { verb, args: { [argument]: formatKeyValues(pairs) }, sets };
+  return sets.some(({ isUntyped }) => isUntyped) ? { ...effect, unknownArgs: [argument] } : effect;
+}
+
+function containerEffects(change: PreviewedChange, env: EnvChange, assign: Assign): readonly SameEffect[] {
+  const { name, path, container, after, changed } = env;
+  const old = valueAt(change.before, path);
+
+  const variables = changed.map((key) => {
+    const variable = withName(after, key).at(-1);
+    return assign(key, variable && (variableText(variable) ?? variable));
+  });
+  const effects = [withPairs("set env", "variables", variables)];
+
+  // The keys of `envFrom` are not known.
+  if (!sameJson(at(old, "envFrom"), at(container, "envFrom"))) effects.push({ verb: "set env" });
+
+  for (const side of ["requests", "limits"]) {
+    const amounts = at(container, "resources", side);
+    const own = changedKeys(at(old, "resources", side), amounts).map((key) => toQuantity(key, at(amounts, key)));
+    const args = { [side]: own.map(({ key, value }) => `${key}=${value ?? 0}`).join() };
+    effects.push({ verb: "set resources", args, sets: own.map((one) => ({ ...one, key: `${side}.${one.key}` })) });
+  }
+  return effects.map((effect) => ({ ...effect, args: { container: name, ...effect.args } }));
+}
+
+function objectEffects({ object, before, after }: PreviewedChange, assign: Assign): readonly SameEffect[] {
+  switch (resourceName(object)) {
+    case "configmaps": {
+      const texts = changedKeys(at(before, "data"), at(after, "data")).map((key) =>
+        assign(key, at(after, "data", key)),
+      );
+      const files = changedKeys(at(before, "binaryData"), at(after, "binaryData")).map((key) =>
+        at(after, "binaryData", key) === undefined ? { key, value: null } : { key },
+      );
+      return [withPairs("set config", "data", [...texts, ...files])];
+    }
+    case hpaResource:
+    case scaledObjectResource:
+      return [withQuantities("autoscale", { ...readBounds(mapAt(before)) }, { ...readBounds(mapAt(after)) })];
+    case "persistentvolumeclaims": {
+      const read = (claim: Json): Json => ({ size: textAt(claim, "spec", "resources", "requests", "storage") });
+      return [withQuantities("expand", read(before), read(after))];
+    }
+    default:
+      return [];
+  }
+}
+
+function withQuantities(verb: string, before: Json, after: Json): SameEffect {
+  const sets = changedKeys(before, after).map((key) => toQuantity(key, at(after, key)));
+  return { verb, args: Object.fromEntries(sets.map(({ key, value }) => [key, String(value)])), sets };
+}

@@ -1,0 +1,116 @@
+// Works out which pods a Service selects now, and which it will select once the controllers have settled.
+
+import type { V1Deployment, V1Service } from "@kubernetes/client-node";
+import { at, type Kube, mapAt, textAt } from "../../core/kube/fields.ts";
+import { type KubeObject, labelsOf, resourceName } from "../../core/kube/kube.ts";
+import type { Found } from "../affected/reader.ts";
+import { rolloutHash } from "../argo-rollout.ts";
+import { podWorkloadKey } from "../pod-workload.ts";
+import { selectorMatches } from "../selectors/matches.ts";
+import { hasOrdinal, ordinalIn } from "./claims.ts";
+import type { Known, Write } from "./finding.ts";
+import { hasNode } from "./placement.ts";
+import { findKeeper, formatSelector, isActive, workloadKey } from "./pods.ts";
+import type { Outlook } from "./rollouts.ts";
+import type { Scope, Surroundings } from "./surroundings.ts";
+
+const podName = "statefulset.kubernetes.io/pod-name";
+
+/** Controllers add these to pods, so no template has them. */
+const podLabels = [
+  podName,
+  "pod-template-hash",
+  rolloutHash,
+  "controller-revision-hash",
+  "apps.kubernetes.io/pod-index",
+];
+
+/** Empty for a Service whose endpoints no selector decides. */
+export function selectorOf(service: Kube<V1Service> | null): KubeObject {
+  return textAt(service, "spec", "type") === "ExternalName" ? {} : mapAt(service, "spec", "selector");
+}
+
+export function selects(service: KubeObject | null, pod: KubeObject): boolean {
+  const matchLabels = selectorOf(service);
+  return Object.keys(matchLabels).length > 0 && selectorMatches({ matchLabels }, labelsOf(pod));
+}
+
+/** For the template of a workload with this name. A hash is not known ahead, so any fits. */
+export function selectsTemplate(service: KubeObject | null, template: KubeObject, name: string): boolean {
+  const wanted = Object.entries(selectorOf(service));
+  const labels = labelsOf(template);
+  const fits = wanted.every(([key, value]) => {
+    if (key === podName) return ordinalIn(String(value), name) !== null;
+    return podLabels.includes(key) || labels[key] === value;
+  });
+  return wanted.length > 0 && fits;
+}
+
+export async function listSelected(
+  around: Surroundings,
+  { cluster, namespace }: Scope,
+  service: KubeObject | null,
+): Promise<{ readonly pods: readonly Known[]; readonly gaps: readonly Found[] }> {
+  const labelSelector = formatSelector(selectorOf(service));
+  if (labelSelector === "") return { pods: [], gaps: [] };
+
+  const { items, gaps } = await around.now({ cluster, namespace, labelSelector }, ["pods"]);
+  return { pods: items.filter((pod) => isActive(pod) && selects(service, pod.live.object)), gaps };
+}
+
+/** `outlooks` are those of the Service's namespace. One template stands for all new pods of a workload. */
+export async function listNextBackends(
+  around: Surroundings,
+  { live }: Known,
+  outlooks: readonly Outlook[],
+): Promise<readonly KubeObject[]> {
+  const service = live.object;
+  const byWorkload = new Map(outlooks.map((outlook) => [workloadKey(outlook.write.object), outlook]));
+  const next: KubeObject[] = [];
+
+  for (const pod of (await listSelected(around, live.ref, service)).pods) {
+    const outlook = byWorkload.get(podWorkloadKey(pod.live.object));
+    const write = around.writeOf(pod);
+    if (outlook !== undefined && !(outlook.keepsOldPods && keepsNumber(outlook, pod))) continue;
+    if (write === undefined || (await isReplacedAlike(around, pod, write))) next.push(pod.live.object);
+  }
+
+  const written = around.writes.flatMap(({ object, after }) => {
+    const isHere = object.cluster === live.ref.cluster && object.namespace === live.ref.namespace;
+    return isHere && resourceName(object) === "pods" && after !== null && selects(service, after) ? [after] : [];
+  });
+  const started = outlooks.flatMap((outlook) => {
+    const { newPod } = outlook;
+    return newPod !== null && selectsNewPod(service, outlook, newPod) ? [newPod] : [];
+  });
+  return [...next, ...written, ...started];
+}
+
+function keepsNumber({ write }: Outlook, { name }: Pick<Known, "name">): boolean {
+  if (resourceName(write.object) !== "statefulsets.apps" || write.after === null) return true;
+  return hasOrdinal(write.after, ordinalIn(name, write.object.name) ?? 0);
+}
+
+/** A selector on a hash leaves out the pods of a new template. */
+function selectsNewPod(service: KubeObject, outlook: Outlook, template: KubeObject): boolean {
+  const selector = selectorOf(service);
+  const name = selector[podName];
+  const isByHash = Object.keys(selector).some((key) => key.endsWith("-hash"));
+  if (isByHash || (typeof name === "string" && !keepsNumber(outlook, { name }))) return false;
+  return selectsTemplate(service, template, outlook.write.object.name);
+}
+
+/** Whether its workload starts another pod with the same labels, after this one is deleted or has left its selector. */
+async function isReplacedAlike(around: Surroundings, pod: Known, write: Write): Promise<boolean> {
+  const key = podWorkloadKey(pod.live.object);
+  const [keeper] = (await findKeeper(around, pod)).items;
+  if (write.after !== null) {
+    const workload: Kube<V1Deployment> | undefined = keeper?.live.object;
+    return workload !== undefined && !selectorMatches(at(workload, "spec", "selector"), labelsOf(write.after));
+  }
+  if (key === "" || key.startsWith("Job/")) return false;
+
+  const losesNode = around.writes.some(({ object }) => resourceName(object) === "nodes");
+  if (!losesNode) return true;
+  return !key.startsWith("DaemonSet/") && (await hasNode(around, pod.cluster, pod.live.object)) !== false;
+}

@@ -1,0 +1,86 @@
+// Finds the claims that a StatefulSet's retention policy deletes, and the volume that goes with a claim.
+
+import type { V1PersistentVolume, V1PersistentVolumeClaim, V1StatefulSet } from "@kubernetes/client-node";
+import { type Kube, listAt, numberAt, textAt } from "../../core/kube/fields.ts";
+import { resourceName } from "../../core/kube/kube.ts";
+import { counted } from "../../core/text/plural.ts";
+import { keepsDependents } from "./dependents.ts";
+import { type Finding, noRemoval, type Removal, risk, type Write } from "./finding.ts";
+import { readNamed } from "./scaling.ts";
+import { asKnown, isKnown, type Surroundings } from "./surroundings.ts";
+
+type StatefulSet = Kube<V1StatefulSet> | null;
+
+const deletes = (set: StatefulSet, when: "whenDeleted" | "whenScaled"): boolean =>
+  textAt(set, "spec", "persistentVolumeClaimRetentionPolicy", when) === "Delete";
+
+/** Whether the set has the pod with this number. */
+export function hasOrdinal(set: StatefulSet, ordinal: number): boolean {
+  const start = numberAt(set, 0, "spec", "ordinals", "start");
+  return set !== null && ordinal >= start && ordinal < start + numberAt(set, 1, "spec", "replicas");
+}
+
+/** The number of the pod that a claim or a pod of this name is for, or null. `prefix` ends before its hyphen. */
+export function ordinalIn(name: string, prefix: string): number | null {
+  const [, start, ordinal] = /^(.*)-(\d+)$/.exec(name) ?? [];
+  return start === prefix ? Number(ordinal) : null;
+}
+
+export async function findLostClaims(around: Surroundings, write: Write): Promise<Removal> {
+  const before: StatefulSet = write.before;
+  const after: StatefulSet = write.after;
+  const templates = listAt(before, "spec", "volumeClaimTemplates");
+  if (resourceName(write.object) !== "statefulsets.apps" || templates.length === 0) return noRemoval;
+
+  const warnings = warnOfRetention(around, write);
+  if (!losesClaims(write)) return { deleted: [], findings: warnings };
+
+  const prefixes = templates.map((template) => `${textAt(template, "metadata", "name")}-${write.object.name}`);
+  const isLost = (ordinal: number | null): boolean =>
+    ordinal !== null && hasOrdinal(before, ordinal) && !hasOrdinal(after, ordinal);
+  const { items, gaps } = await around.now(write.object, ["persistentvolumeclaims"]);
+  const claims = items.filter(({ name }) => prefixes.some((prefix) => isLost(ordinalIn(name, prefix))));
+  if (claims.length + gaps.length === 0) return { deleted: [], findings: warnings };
+
+  const what = gaps.length > 0 ? "the claims of the pods that go" : counted(claims.length, "claim");
+  const says = `${around.title(asKnown(write))} deletes ${what}, with their data.`;
+  return { deleted: [...claims, ...gaps], findings: [risk(write, { kind: "data-loss", level: "high", says })] };
+}
+
+function losesClaims(write: Write): boolean {
+  const before: StatefulSet = write.before;
+  const after: StatefulSet = write.after;
+  if (after === null) return deletes(before, "whenDeleted") && !keepsDependents(write);
+
+  const first = numberAt(before, 0, "spec", "ordinals", "start");
+  const last = first + numberAt(before, 1, "spec", "replicas") - 1;
+  const losesPods = last >= first && !(hasOrdinal(after, first) && hasOrdinal(after, last));
+  return losesPods && deletes(after, "whenScaled");
+}
+
+function warnOfRetention(around: Surroundings, write: Write): readonly Finding[] {
+  const occasions = [
+    ["whenScaled", "scaled down"],
+    ["whenDeleted", "deleted"],
+  ] as const;
+  const added = occasions.filter(([when]) => deletes(write.after, when) && !deletes(write.before, when));
+  if (added.length === 0) return [];
+
+  const occasion = added.map(([, words]) => words).join(" or ");
+  const says = `From now on, ${around.title(asKnown(write))} deletes its claims and their data when it is ${occasion}.`;
+  return [risk(write, { kind: "data-loss", level: "medium", says })];
+}
+
+/** Few people may read volumes. The claim's own risk says that its volume may go. */
+export async function findLostVolume(around: Surroundings, write: Write): Promise<Removal> {
+  const claim: Kube<V1PersistentVolumeClaim> | null = write.before;
+  const name = textAt(claim, "spec", "volumeName");
+  if (write.after !== null || resourceName(write.object) !== "persistentvolumeclaims" || name === "") return noRemoval;
+
+  const found = await readNamed(around.reader, write.object, { apiVersion: "v1", kind: "PersistentVolume", name });
+  if (found === null || found === "unknown-kind" || !isKnown(found)) return noRemoval;
+
+  const volume: Kube<V1PersistentVolume> = found.live.object;
+  const isDeleted = textAt(volume, "spec", "persistentVolumeReclaimPolicy") === "Delete";
+  return isDeleted ? { deleted: [found], findings: [] } : noRemoval;
+}

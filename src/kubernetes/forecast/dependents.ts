@@ -1,0 +1,96 @@
+// Finds what the garbage collector deletes with an object: all that has no other owner.
+
+import type { V1DeleteOptions, V1Pod } from "@kubernetes/client-node";
+import { mapConcurrently } from "../../core/async/map-concurrently.ts";
+import { getOrCompute } from "../../core/async/memoize.ts";
+import { at, type Kube, type KubeValue, listAt, textAt } from "../../core/kube/fields.ts";
+import { type Locator, resourceName } from "../../core/kube/kube.ts";
+import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
+import { isContent } from "../affected/contents.ts";
+import { type Found, maxConcurrentLists } from "../affected/reader.ts";
+import { controllerReference } from "../gitops/claimed-owners.ts";
+import { podWorkloadKey } from "../pod-workload.ts";
+import type { Known, Write } from "./finding.ts";
+import { workloadKey } from "./pods.ts";
+import type { Listing, Surroundings } from "./surroundings.ts";
+
+/** What Kubernetes' own controllers make for an object of each kind. */
+const generated: Readonly<Record<string, readonly string[]>> = {
+  "deployments.apps": ["replicasets.apps", "pods"],
+  "replicasets.apps": ["pods"],
+  "statefulsets.apps": ["controllerrevisions.apps", "pods"],
+  "daemonsets.apps": ["controllerrevisions.apps", "pods"],
+  "cronjobs.batch": ["jobs.batch", "pods"],
+  "jobs.batch": ["pods"],
+  replicationcontrollers: ["pods"],
+  services: ["endpointslices.discovery.k8s.io"],
+};
+
+export function keepsDependents({ cause, found }: Write): boolean {
+  const options: KubeValue<V1DeleteOptions> | undefined = cause.call.body;
+  return found === undefined && at(options, "propagationPolicy") === "Orphan";
+}
+
+/** Whether such an object is likely to own objects of a kind that can't be listed. An operator's may own any. */
+export function isExpected(owner: Locator, { kind }: Found): boolean {
+  if (kind === null || !isBuiltInGroup(owner.kind.group)) return true;
+  return generated[resourceName(owner)]?.includes(resourceName({ kind })) === true;
+}
+
+interface Index {
+  readonly byOwner: ReadonlyMap<string, readonly Known[]>;
+  readonly gaps: readonly Found[];
+}
+
+/** Returns a function that lists what names a deleted object as one of its owners. Each namespace is read once. */
+export function createDependentFinder(around: Surroundings): (deleted: Write) => Promise<Listing> {
+  const indexes = new Map<string, Promise<Index>>();
+
+  return async (deleted) => {
+    const { cluster, namespace, uid } = deleted.object;
+    if (namespace === null || !mayOwn(deleted)) return { items: [], gaps: [] };
+
+    const index = await getOrCompute(indexes, `${cluster}/${namespace}`, () => readIndex(around, deleted.object));
+    const isOfNamesake = ({ live }: Known): boolean =>
+      listAt(live.object, "metadata", "ownerReferences").some(
+        (owner) => ownerKey(owner) === workloadKey(deleted.object) && uid !== "" && textAt(owner, "uid") !== uid,
+      );
+    const items = index.byOwner.get(workloadKey(deleted.object)) ?? [];
+    return { items: items.filter((found) => !isOfNamesake(found)), gaps: index.gaps };
+  };
+}
+
+/** To list every kind costs a call for each. A workload's pod owns only the claims of its ephemeral volumes. */
+function mayOwn({ object, before }: Write): boolean {
+  const pod: Kube<V1Pod> = before ?? {};
+  if (resourceName(object) !== "pods") return true;
+
+  const isOfWorkload = /^(?:apps|batch)\//.test(textAt(controllerReference(pod), "apiVersion"));
+  return !isOfWorkload || listAt(pod, "spec", "volumes").some((volume) => at(volume, "ephemeral") !== undefined);
+}
+
+type Reference = ReturnType<typeof controllerReference>;
+
+const ownerKey = (owner: Reference): string => `${textAt(owner, "kind")}/${textAt(owner, "name")}`;
+
+/** In the spelling of `workloadKey`. */
+export function ownerKeys({ live }: Known): readonly string[] {
+  return listAt(live.object, "metadata", "ownerReferences").map(ownerKey);
+}
+
+async function readIndex(around: Surroundings, { cluster, namespace }: Locator): Promise<Index> {
+  const kinds = (await around.reader.kinds(cluster))?.filter(isContent) ?? [];
+  const resources = kinds.length === 0 ? ["pods"] : kinds.map((kind) => resourceName({ kind }));
+  const lists = await mapConcurrently(resources, maxConcurrentLists, (one) =>
+    around.now({ cluster, namespace }, [one]),
+  );
+
+  const byOwner = new Map<string, Known[]>();
+  for (const found of lists.flatMap(({ items }) => items)) {
+    const keys = new Set(ownerKeys(found));
+    // The pods of a Deployment are found also where its ReplicaSets can't be listed.
+    if (found.kind.kind === "Pod") keys.add(podWorkloadKey(found.live.object));
+    for (const key of keys) getOrCompute(byOwner, key, () => []).push(found);
+  }
+  return { byOwner, gaps: lists.flatMap(({ gaps }) => gaps) };
+}

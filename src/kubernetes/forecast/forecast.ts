@@ -1,0 +1,62 @@
+// Says what the cluster will do after a plan, from the objects before and after it and those around them.
+// It does not know the verb. It reads only what a difference can concern, so a restart costs no call.
+
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import type { Found, Reader } from "../affected/reader.ts";
+import { checkConnections } from "./connections.ts";
+import type { Finding, Write } from "./finding.ts";
+import { checkKnown } from "./known-fields.ts";
+import { checkLostPods } from "./lost-pods.ts";
+import { checkNodeLoss } from "./placement.ts";
+import { findRemovals } from "./removals.ts";
+import { followRollout, type Outlook } from "./rollouts.ts";
+import { checkRoute } from "./routes.ts";
+import { checkSafeguards } from "./safeguards.ts";
+import { followAutoscaler, toWrite } from "./scaling.ts";
+import { checkSchedule } from "./schedules.ts";
+import { checkServices } from "./services.ts";
+import { createSurroundings, type Surroundings } from "./surroundings.ts";
+import { checkUsers } from "./users.ts";
+
+/** The worst findings come first. Its sentences name only the objects that `mayName` allows. */
+export async function forecast(
+  reader: Reader,
+  changes: readonly PreviewedChange[],
+  mayName: (found: Found) => boolean,
+): Promise<readonly Finding[]> {
+  const planned = await Promise.all(changes.map((change) => toWrite(reader, change)));
+  const scaled = await Promise.all(planned.map((write) => followAutoscaler(reader, write)));
+  // Where the plan also writes the workload, its own write counts.
+  const writes = [...scaled.flatMap((outcome) => outcome.writes), ...planned];
+
+  const removals = await findRemovals(createSurroundings(reader, writes, mayName));
+  const around = createSurroundings(reader, [...writes, ...removals.writes], mayName);
+
+  const outlooks: Outlook[] = [];
+  const ofWrites: Finding[] = [];
+  for (const write of around.writes) {
+    const { findings, outlook } = await followRollout(around, write);
+    if (outlook !== undefined) outlooks.push(outlook);
+    ofWrites.push(...findings, ...(await checkWrite(around, write)));
+  }
+
+  return [
+    ...(await checkServices(around, outlooks)),
+    ...(await checkLostPods(around)),
+    ...removals.findings,
+    ...(await checkConnections(around)),
+    ...ofWrites,
+    ...scaled.flatMap((outcome) => outcome.findings),
+  ];
+}
+
+async function checkWrite(around: Surroundings, write: Write): Promise<readonly Finding[]> {
+  return [
+    ...(await checkRoute(around, write)),
+    ...(await checkUsers(around, write)),
+    ...(await checkNodeLoss(around, write)),
+    ...checkSchedule(write),
+    ...checkSafeguards(write),
+    ...checkKnown(write),
+  ];
+}

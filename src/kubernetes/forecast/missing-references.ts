@@ -1,0 +1,62 @@
+// Finds out whether what a changed pod template newly refers to exists.
+
+import type { V1ConfigMap } from "@kubernetes/client-node";
+import { type Kube, mapAt } from "../../core/kube/fields.ts";
+import { resourceName } from "../../core/kube/kube.ts";
+import { distinct } from "../../core/lists.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { podOf } from "../affected/workloads.ts";
+import { differs, type Finding, type Known, risk, unknown, type Write } from "./finding.ts";
+import { isRecreated, listReferences, type Reference, referredKinds } from "./references.ts";
+import { asKnown, type Surroundings } from "./surroundings.ts";
+
+export async function checkNewReferences(around: Surroundings, write: Write): Promise<readonly Finding[]> {
+  const { object, before, after } = write;
+  if (before === null || after === null || resourceName(object) === "pods") return [];
+
+  const pods = { before: podOf(before), after: podOf(after) };
+  if (!differs(pods, "spec")) return [];
+
+  const known = new Set(listReferences(pods.before).map((reference) => JSON.stringify(reference)));
+  const added = distinct(listReferences(pods.after)).filter(
+    (reference) => reference.isRequired && !isRecreated(reference) && !known.has(JSON.stringify(reference)),
+  );
+  const findings = await Promise.all(added.map((reference) => checkExists(around, write, reference)));
+  return findings.flat();
+}
+
+/** The requester wrote the name, so it may be repeated. */
+async function checkExists(around: Surroundings, write: Write, reference: Reference): Promise<readonly Finding[]> {
+  const { cluster, namespace } = write.object;
+  const { resource, name } = reference;
+  const what = `${referredKinds[resource]} ${name}`;
+  const user = around.title(asKnown(write));
+
+  const { items, gaps } = await around.next({ cluster, namespace, fieldSelector: `metadata.name=${name}` }, [resource]);
+  const found = items.find((one) => one.name === name);
+  if (found === undefined && gaps.length > 0)
+    return [unknown(write, `${user} needs ${what}. The bot can't see whether it exists.`)];
+
+  const key = found && (await findMissingKey(around, found, reference));
+  if (found !== undefined && key === undefined) return [];
+
+  const lack = key === undefined ? "does not exist" : `has no key ${key}`;
+  const says = `${what} ${lack}, so the new pods of ${user} can't start.`;
+  return [risk(write, { kind: "cannot-start", level: "high", says })];
+}
+
+/** Lists hold no data, and no Secret is read for its keys. */
+async function findMissingKey(
+  around: Surroundings,
+  found: Known,
+  { resource, keys }: Reference,
+): Promise<string | undefined> {
+  if (resource !== "configmaps" || keys.length === 0 || found.isHidden === true) return undefined;
+
+  const read = around.writeOf(found)?.after ?? (await around.reader.clusters.get(found.cluster)?.read(found.live.ref));
+  if (read === undefined || read === null || isRefusal(read)) return undefined;
+
+  const configMap: Kube<V1ConfigMap> = read;
+  const values = { ...mapAt(configMap, "data"), ...mapAt(configMap, "binaryData") };
+  return keys.find((key) => !Object.hasOwn(values, key));
+}

@@ -1,0 +1,96 @@
+// Finds out whether new pods will have a node.
+
+import type { V1Node } from "@kubernetes/client-node";
+import { at, type Kube, listAt, textAt } from "../../core/kube/fields.ts";
+import { type KubeObject, resourceName } from "../../core/kube/kube.ts";
+import { podOf } from "../affected/workloads.ts";
+import { isCordoned, selectsNode, untoleratedTaints } from "../node-rules.ts";
+import { takesPods } from "../nodes.ts";
+import { podWorkloadKey } from "../pod-workload.ts";
+import { listPodsOn } from "./evictions.ts";
+import { differs, type Finding, type Known, risk, unknown, type Write } from "./finding.ts";
+import { findKeeper, isActive } from "./pods.ts";
+import { asKnown, type Surroundings } from "./surroundings.ts";
+
+const fits = (pod: KubeObject, node: KubeObject): boolean =>
+  selectsNode(pod, node) && untoleratedTaints(pod, node).length === 0;
+
+/** Whether some node takes such a pod after the plan. null if the nodes can't be listed. Free room is not checked. */
+export async function hasNode(around: Surroundings, cluster: string, pod: KubeObject): Promise<boolean | null> {
+  const { items, gaps } = await around.next({ cluster, namespace: null }, ["nodes"]);
+  return gaps.length > 0 ? null : items.some(({ live }) => !isCordoned(live.object) && fits(pod, live.object));
+}
+
+/** For a workload whose template chooses other nodes. */
+export async function checkPlacement(around: Surroundings, write: Write): Promise<readonly Finding[]> {
+  if (write.before === null || write.after === null || resourceName(write.object) === "pods") return [];
+
+  const pods = { before: podOf(write.before), after: podOf(write.after) };
+  if (!["nodeSelector", "affinity", "tolerations"].some((field) => differs(pods, "spec", field))) return [];
+
+  const title = around.title(asKnown(write));
+  const isPlaced = await hasNode(around, write.object.cluster, pods.after);
+  if (isPlaced === null) return [unknown(write, `The nodes can't be listed, so none may take the pods of ${title}.`)];
+  if (isPlaced) return [];
+
+  const says = `No node takes the new pods of ${title}: none has the labels or only the taints that they ask for.`;
+  return [risk(write, { kind: "cannot-start", level: "high", says })];
+}
+
+/** For a node that takes fewer pods than before. */
+export async function checkNodeLoss(around: Surroundings, write: Write): Promise<readonly Finding[]> {
+  const { object, before, after } = write;
+  if (resourceName(object) !== "nodes" || before === null) return [];
+
+  const closes = after === null || hasOtherBarrier(write);
+  if (!closes && !differs(write, "metadata", "labels")) return [];
+
+  const findings: Finding[] = [];
+  if (closes && after !== null && !isCordoned(after)) {
+    const says = `${object.name} takes only pods that tolerate the taint.`;
+    findings.push(risk(write, { kind: "fewer-nodes", level: "medium", says }));
+  }
+
+  const { items, gaps } = await around.next({ cluster: object.cluster, namespace: null }, ["nodes"]);
+  if (gaps.length > 0) return [...findings, unknown(write, "The other nodes can't be listed.")];
+  if (!closes || items.some(({ name, live }) => name !== object.name && takesPods(live.object)))
+    return [...findings, ...(await checkBoundWorkloads(around, write, before))];
+
+  const says = "No other node accepts new pods, so restarted pods will stay pending.";
+  return [...findings, risk(write, { kind: "no-nodes-left", level: "high", says })];
+}
+
+function listBarriers(node: Kube<V1Node> | null): readonly string[] {
+  const taints = listAt(node, "spec", "taints")
+    .filter((taint) => textAt(taint, "effect").startsWith("No"))
+    .map((taint) => JSON.stringify([at(taint, "key"), at(taint, "value"), at(taint, "effect")]));
+  return isCordoned(node ?? {}) ? [...taints, "cordon"] : taints;
+}
+
+function hasOtherBarrier({ before, after }: Write): boolean {
+  return listBarriers(after).some((barrier) => !listBarriers(before).includes(barrier));
+}
+
+/** The workloads on the node that no other node takes. */
+async function checkBoundWorkloads(
+  around: Surroundings,
+  write: Write,
+  before: KubeObject,
+): Promise<readonly Finding[]> {
+  const { items } = await listPodsOn(around, write);
+  const byWorkload = Map.groupBy(
+    items.filter(isActive),
+    (pod) => `${pod.namespace}/${podWorkloadKey(pod.live.object)}`,
+  );
+
+  const bound: Known[] = [];
+  for (const [pod] of byWorkload.values()) {
+    if (pod === undefined || podWorkloadKey(pod.live.object).startsWith("DaemonSet/")) continue;
+    if (!fits(pod.live.object, before) || (await hasNode(around, pod.cluster, pod.live.object)) !== false) continue;
+    bound.push(...(await findKeeper(around, pod)).items);
+  }
+  if (bound.length === 0) return [];
+
+  const says = `No node is left that takes new pods of ${around.titles(bound)}.`;
+  return [risk(write, { kind: "cannot-start", level: "high", says })];
+}
