@@ -21,7 +21,7 @@ export function getsTimeToLive({ before, after }: States): boolean {
 }
 
 /** A deletion ends once the object has no finalizers. */
-export function hastensDeletion({ before, after }: States): boolean {
+function hastensDeletion({ before, after }: States): boolean {
   const isDeleting = textAt(before, "metadata", "deletionTimestamp") !== "";
   return isDeleting && listAt(after, "metadata", "finalizers").length < listAt(before, "metadata", "finalizers").length;
 }

@@ -80,14 +80,14 @@ const running = { spec: { replicas: 2, template: template("shop:1") } };
 const restarted = template("shop:1", { "kubectl.kubernetes.io/restartedAt": "now" });
 
 for (const [verb, intent, spec, expected] of [
-  ["apply", "apply", { template: template("shop:2") }, ["set image app=shop:2"]],
+  ["apply", "apply", { template: template("shop:2") }, ["set image app=shop:2", "restart"]],
   ["apply", "apply", { replicas: 0 }, ["scale 0"]],
   ["apply", "apply", { paused: true }, ["pause"]],
   ["apply", "apply", { template: restarted }, ["restart"]],
   ["apply", "apply", { minReadySeconds: 5 }, []],
   ["set image", "set image", { template: template("shop:2") }, []],
   ["rollback", "rollback", { template: template("shop:0") }, []],
-  ["a new verb", "other", { template: template("shop:2") }, ["apply", "set image app=shop:2"]],
+  ["a new verb", "other", { template: template("shop:2") }, ["apply", "set image app=shop:2", "restart"]],
   ["a new verb", "restart", { replicas: 9 }, ["scale 9"]],
 ])
   test(`${verb} that writes ${Object.keys(spec)} counts as ${expected.join(" and ") || "nothing else"}`, () => {

@@ -14,7 +14,7 @@ import { objectChanges, type Plan } from "../../src/core/records/plan.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { formatKeyValues } from "../../src/core/verbs/key-values.ts";
 import { commandText } from "../../src/dispatch/resolve/command-text.ts";
-import { hasReloaded, willReload } from "../../src/kubernetes/config-maps/reloader.ts";
+import { hasReloaded, willReload } from "../../src/kubernetes/reloader.ts";
 import { byEnv, byEnvFrom, byVolume, configMap, podSpec, user } from "../support/config-maps.ts";
 import { openVerbHarness } from "./harness.ts";
 

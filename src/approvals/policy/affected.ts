@@ -1,5 +1,6 @@
 // Repeats a question for each object that its writes affect. These questions can only restrict.
 
+import { getOwn } from "../../core/get-own.ts";
 import { type AffectedPlace, placeKey } from "../../core/policy/affected.ts";
 import type { Place, Policy, Question } from "../../core/policy/policy.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
@@ -31,8 +32,12 @@ export function askAbout(question: Question, place: AffectedPlace): Question {
   return { ...shared, args, places: [place], ...(target !== undefined && name === "" && { targetStart }) };
 }
 
-/** The other verbs for what happens to that object. Only rules that tell verbs apart hold for them. */
-export function askAsOtherVerbs(question: Question, place: AffectedPlace): readonly Question[] {
+/** The other verbs for what happens to that object. They are asked as in `impliedQuestions`. */
+export function askAsOtherVerbs(
+  { verbs }: Pick<Policy, "verbs">,
+  question: Question,
+  place: AffectedPlace,
+): readonly Question[] {
   if (place.countsAs === undefined) return [];
 
   const about = askAbout({ ...question, args: { ...question.args, target: "" } }, place);
@@ -40,19 +45,24 @@ export function askAsOtherVerbs(question: Question, place: AffectedPlace): reado
   const { target, runbook } = about.args;
   const args = { ...(target && { target }), ...(runbook !== undefined && { runbook }) };
 
+  const isLikeApply = getOwn(verbs, question.verb)?.isLikeApply === true;
+
   return place.countsAs
     .filter(({ verb }) => verb !== question.verb)
     .map((effect) => ({
       ...shared,
       ...effect,
       args: { ...args, ...effect.args },
-      typed: question.typed ?? question.verb,
-      impliedBy: question.verb,
+      ...(isLikeApply ? { typed: effect.verb } : { typed: question.typed ?? question.verb, impliedBy: question.verb }),
     }));
 }
 
-export const affectedQuestions = (question: Question): readonly Question[] =>
-  affectedPlaces(question).flatMap((place) => [askAbout(question, place), ...askAsOtherVerbs(question, place)]);
+export function affectedQuestions(policy: Pick<Policy, "verbs">, question: Question): readonly Question[] {
+  return affectedPlaces(question).flatMap((place) => [
+    askAbout(question, place),
+    ...askAsOtherVerbs(policy, question, place),
+  ]);
+}
 
 /** Keeps the first of the places that no rule or freeze tells apart, since a namespace holds thousands that are alike. */
 export function distinctPlaces({ rules, freezes }: Policy, places: readonly AffectedPlace[]): readonly AffectedPlace[] {

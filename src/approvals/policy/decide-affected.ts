@@ -37,7 +37,7 @@ function* decideEach(
 ): Generator<{ readonly place: AffectedPlace; readonly part: Decision }> {
   const rulesAt = policyAt(policy, question);
   for (const place of distinctPlaces(policy, affectedPlaces(question)))
-    for (const asked of [askAbout(question, place), ...askAsOtherVerbs(question, place)])
+    for (const asked of [askAbout(question, place), ...askAsOtherVerbs(policy, question, place)])
       yield { place, part: decide(rulesAt(asked, place), asked) };
 }
 

@@ -19,7 +19,7 @@ type Verbs = Pick<Policy, "verbs">;
 export function expandQuestion(policy: Verbs, question: Question): readonly Question[] {
   return [question, ...stepQuestions(question)]
     .flatMap((q) => [withIntent(policy, q), ...impliedQuestions(policy, q)])
-    .flatMap((q) => [q, ...affectedQuestions(q)]);
+    .flatMap((q) => [q, ...affectedQuestions(policy, q)]);
 }
 
 /** Adds the verb's intent, unless the verb is also decided as that intent: then a step covers it, with the rules that relax it. */

@@ -22,7 +22,8 @@ export function indirectRisks(
   if (deleted.length === 0) return [];
   const found = deleted.flatMap(({ kind, namespace, name, live }) => {
     if (kind === null) return [];
-    const deletion = { ...change, object: { ...change.object, kind, namespace, name }, before: live?.object ?? {} };
+    const object = { ...change.object, kind, namespace, name };
+    const deletion = { ...change, operation: "delete", object, before: live?.object ?? {}, after: null } as const;
     return riskFactsOf([deletion]).map((risk) => ({ ...risk, resource: kind.resource, isSure: name !== "" }));
   });
   const facts = [...Map.groupBy(found, ({ kind }) => kind)].map(([kind, all]) => {

@@ -11,11 +11,11 @@ import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { formatDuration, minuteMs } from "../../core/time/duration.ts";
 import type { ExecutionContext } from "../../dispatch/handling.ts";
-import { hasReloaded, reloadsByRestart } from "../../kubernetes/config-maps/reloader.ts";
 import { templateImages } from "../../kubernetes/history.ts";
 import { rolloutGoal } from "../../kubernetes/judges/argo-rollout.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
+import { hasReloaded, reloadsByRestart } from "../../kubernetes/reloader.ts";
 
 interface WatchContext {
   readonly execution: ExecutionContext;

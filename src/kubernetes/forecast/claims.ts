@@ -43,7 +43,8 @@ export async function findLostClaims(around: Surroundings, write: Write): Promis
   if (claims.length + gaps.length === 0) return { deleted: [], findings: warnings };
 
   const what = gaps.length > 0 ? "the claims of the pods that go" : counted(claims.length, "claim");
-  const says = `${around.title(asKnown(write))} deletes ${what}, with their data.`;
+  const whose = gaps.length === 0 && claims.length === 1 ? "its" : "their";
+  const says = `${around.title(asKnown(write))} deletes ${what}, with ${whose} data.`;
   return { deleted: [...claims, ...gaps], findings: [risk(write, { kind: "data-loss", level: "high", says })] };
 }
 

@@ -1,7 +1,7 @@
 // Finds the pods of a workload, and the workload of a pod.
 
-import type { V1Deployment, V1Pod } from "@kubernetes/client-node";
-import { type Kube, mapAt, textAt } from "../../core/kube/fields.ts";
+import type { V1Deployment } from "@kubernetes/client-node";
+import { type Kube, mapAt } from "../../core/kube/fields.ts";
 import type { KubeObject, Locator } from "../../core/kube/kube.ts";
 import { hasEnded } from "../config-maps/pod-owners.ts";
 import { isTrue } from "../find-condition.ts";
@@ -27,8 +27,6 @@ export const workloadKey = ({ kind, name }: Locator): string => `${kind.kind}/${
 export const isActive = ({ live }: Known): boolean => !hasEnded(live.object);
 
 export const isReady = (pod: Known): boolean => isActive(pod) && isTrue(pod.live.object, "Ready");
-
-export const nodeOf = (pod: Kube<V1Pod>): string => textAt(pod, "spec", "nodeName");
 
 export function formatSelector(labels: KubeObject): string {
   return Object.entries(labels)

@@ -69,11 +69,7 @@ const isMeantBy = (typed: Live, { ref }: Live): boolean =>
   ref.uid === typed.ref.uid ||
   (resourceName(ref) === scaledObjectResource && ref.name === findScaledObjectName(typed.object));
 
-export async function readScaleTarget(
-  clusters: Clusters,
-  cluster: Cluster,
-  { object, ref }: Live,
-): Promise<Live | Refusal> {
+async function readScaleTarget(clusters: Clusters, cluster: Cluster, { object, ref }: Live): Promise<Live | Refusal> {
   const target = scaleTargetRef(object);
   const kind = await cluster.kindOfManifest(target.apiVersion, target.kind);
   const found = isRefusal(kind) ? kind : await readLive(clusters, { ...ref, kind, name: target.name, uid: "" });

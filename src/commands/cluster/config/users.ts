@@ -6,12 +6,12 @@ import { fullName } from "../../../core/kube/kube.ts";
 import type { UserEffect } from "../../../core/records/config-users.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { hasEnded, type PodOwner } from "../../../kubernetes/config-maps/pod-owners.ts";
-import { willReload } from "../../../kubernetes/config-maps/reloader.ts";
 import { findUses, readsKey, type Use } from "../../../kubernetes/config-maps/uses.ts";
 import { editsByManifest } from "../../../kubernetes/edits.ts";
 import { controllerReference } from "../../../kubernetes/gitops/claimed-owners.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { hasOwnPods } from "../../../kubernetes/live/workload-ref.ts";
+import { willReload } from "../../../kubernetes/reloader.ts";
 import type { RestartChoice } from "./restart-choice.ts";
 
 export interface ConfigChange {

@@ -11,8 +11,8 @@ import type { Plan } from "../../../core/records/plan.ts";
 import type { OldPods, TimedEdit } from "../../../core/records/timed-edit.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { listPodOwners, type PodOwner } from "../../../kubernetes/config-maps/pod-owners.ts";
-import { hasReloaded, willReload } from "../../../kubernetes/config-maps/reloader.ts";
 import { findUses, readsKey } from "../../../kubernetes/config-maps/uses.ts";
+import { hasReloaded, willReload } from "../../../kubernetes/reloader.ts";
 import { explainOldPods, hasOnlyNewPods, listPods } from "./list.ts";
 
 export interface Changed {

@@ -3,8 +3,8 @@
 
 import { createHash } from "node:crypto";
 import { RE2JS } from "re2js";
-import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { listContainers } from "../../core/kube/containers.ts";
+import { type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
+import { listContainers } from "../core/kube/containers.ts";
 
 const [auto, typedAuto] = ["reloader.stakater.com/auto", "configmap.reloader.stakater.com/auto"];
 const [search, byName] = ["reloader.stakater.com/search", "configmap.reloader.stakater.com/reload"];

@@ -1,0 +1,223 @@
+// Tests what the forecast says of harmful changes, and that it is silent about harmless ones.
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { withInheritedRisks } from "../../src/dispatch/plan/inherited-risks.ts";
+import { boundToDeleted } from "../../src/dispatch/plan/newly-deleted.ts";
+import { openVerbHarness } from "../commands/harness.ts";
+import { object } from "../dispatch/affected/objects.ts";
+import { at, lab, patch, route } from "./objects.ts";
+
+const harness = await openVerbHarness({}, lab);
+after(() => harness.close());
+
+const tillPods = harness.sample.objects
+  .list("Pod", "lab")
+  .flatMap(({ metadata }) => (metadata.labels.app === "till" ? metadata.name : []));
+
+async function plan(text, manifest) {
+  const planned = await harness.plan(text, manifest && JSON.stringify(manifest));
+  assert.ok(planned.digest, `${text}: ${planned.message}`);
+  return planned;
+}
+
+const harmsOf = ({ risks }) =>
+  risks.filter(({ isIndirect }) => isIndirect).map(({ level, kind, says }) => `${level} ${kind}: ${says}`);
+const placesOf = ({ affects = {} }) => Object.values(affects).flat();
+const template = (spec) => ({ spec: { template: spec } });
+const container = (name, fields) => template({ spec: { containers: [{ name, ...fields }] } });
+const servicePort = (fields) => ({ spec: { ports: [{ name: "http", port: 80, ...fields }] } });
+const paths = (...all) => ({ spec: { rules: [{ host: "lab.example", http: { paths: all } }] } });
+const staleOwner = {
+  metadata: { ownerReferences: [{ apiVersion: "v1", kind: "ConfigMap", name: "rates", uid: "old" }] },
+};
+const tillCut = [
+  "high outage: Service till would select 0 pods, now 3.",
+  "high outage: Ingress door routes to Service till.",
+];
+
+for (const [text, ...expected] of [
+  [patch("service/till", { spec: { selector: { app: "til" } } }), ...tillCut],
+  [patch("deployment/till", template({ metadata: { labels: { tier: "back" } } })), ...tillCut],
+  [`scale ${at("till")} 0`, ...tillCut],
+  [`delete ${at("deployment/till")}`, ...tillCut],
+  [
+    patch("service/stock", servicePort({ targetPort: 8081 })),
+    "high outage: Port 80 of Service stock would lead to port 8081, which none of its pods declares.",
+    "high outage: Ingress door routes to Service stock.",
+  ],
+  [
+    patch("deployment/stock", container("stock", { ports: [{ name: "web", containerPort: 8080 }] }), "strategic"),
+    "high outage: Port 80 of Service stock would lead to port http, which none of its pods declares.",
+    "high outage: Ingress door routes to Service stock.",
+  ],
+  [
+    `delete ${at("service/stock")}`,
+    "high outage: Service stock no longer leads to its 2 pods.",
+    "high outage: Ingress door routes to Service stock.",
+  ],
+  [patch("ingress/door", paths(route("/stock", "stock"))), "high outage: lab.example/pay is no longer routed."],
+  [
+    patch("ingress/door", paths(route("/pay", "til"), route("/stock", "stock"))),
+    "high outage: lab.example/pay would lead to Service til, which does not exist.",
+  ],
+  [
+    `delete ${tillPods.map((name) => at(`pod/${name}`)).join(" ")}`,
+    "high outage: No pod of Deployment till is left until new ones are ready: all 3 go at once.",
+    "medium pdb-blocks: The disruption budget of Deployment till is ignored: it lets 1 pod go, and this deletes 3.",
+    "low all-pods-restart: Every pod of Deployment till is replaced.",
+  ],
+  [
+    `delete ${at("configmap/rates")}`,
+    "high cannot-start: Deployment till needs ConfigMap rates, so new pods can't start.",
+  ],
+  [
+    patch("configmap/rates", { data: { tax: null } }),
+    "high cannot-start: Deployment till needs the key tax of ConfigMap rates, so new pods can't start.",
+  ],
+  [
+    patch("deployment/stock", template({ spec: { serviceAccountName: "nobody" } })),
+    "high cannot-start: ServiceAccount nobody does not exist, so the new pods of Deployment stock can't start.",
+  ],
+  [
+    patch("deployment/stock", {
+      spec: {
+        strategy: { type: "Recreate", rollingUpdate: null },
+        template: { spec: { nodeSelector: { gpu: "yes" } } },
+      },
+    }),
+    "high outage: Service stock would select 0 pods, now 2.",
+    "high outage: Ingress door routes to Service stock.",
+    "high cannot-start: No node takes the new pods of Deployment stock: none has the labels or only the taints that they ask for.",
+  ],
+  [
+    patch("configmap/spare", staleOwner),
+    "high deletion: ConfigMap spare is deleted at once, because its owner does not exist.",
+  ],
+  [
+    patch("statefulset/ledger", { spec: { ordinals: { start: 1 } } }),
+    "high data-loss: StatefulSet ledger deletes 1 claim, with its data.",
+  ],
+  [
+    patch("cronjob/report", { spec: { schedule: "* 2 * * *" } }),
+    "high schedule-change: report runs 60 times a day, now once.",
+  ],
+  [
+    patch("cronjob/report", { spec: { schedule: "@weekly" } }),
+    "low schedule-change: report runs once a week, now 7 times.",
+  ],
+  [
+    patch(
+      "deployment/till",
+      container("till", { readinessProbe: null, livenessProbe: null, resources: null }),
+      "strategic",
+    ),
+    "medium safeguard-removal: Removes the readiness and liveness probes, and the memory limit of container till.",
+  ],
+  [
+    patch("deployment/stock", template({ spec: { schedulerName: "other" } })),
+    "low unknown-effect: The bot can't tell what spec.template.spec.schedulerName of Deployment stock will do.",
+  ],
+  [
+    patch("resourcequota/quota", { spec: { hard: { pods: "1" } } }),
+    "low unknown-effect: The bot can't tell what the cluster does after this change of ResourceQuota quota.",
+  ],
+])
+  test(`the forecast of ${text}`, async () => assert.deepEqual(harmsOf(await plan(text)), expected));
+
+test("harmless changes get no risk from the forecast", async () => {
+  for (const text of [
+    `restart ${at("till")}`,
+    `scale ${at("till")} 5`,
+    `scale ${at("till")} 2`,
+    `set image ${at("till")} till=registry.example/till:2`,
+    `set env ${at("till")} MODE=slow`,
+    `delete ${at(`pod/${tillPods[0]}`)}`,
+    `delete ${at("configmap/spare")}`,
+    patch("configmap/rates", { data: { note: null } }),
+    patch("service/till", { spec: { selector: { tier: null } } }),
+    patch("service/till", servicePort({ targetPort: 8080 })),
+    patch("ingress/door", paths(route("/pay", "till"), route("/", "stock"))),
+    patch("cronjob/report", { spec: { schedule: "30 3 * * *" } }),
+    patch("deployment/till", { metadata: { labels: { team: "a" } }, spec: { minReadySeconds: 5 } }),
+  ])
+    assert.deepEqual(harmsOf(await plan(text)), [], text);
+});
+
+test("a NetworkPolicy names the connections that it cuts, and first those that a caller is set up to use", async () => {
+  const spec = { podSelector: { matchLabels: { app: "stock" } }, policyTypes: ["Ingress"] };
+  const planned = await plan("apply", object("networking.k8s.io/v1", "NetworkPolicy", at("wall"), { spec }));
+  assert.deepEqual(harmsOf(planned).slice(0, 2), [
+    "high connection-cut: It cuts 1 connection that the caller is set up to use: till → stock.",
+    "medium connection-cut: It cuts 2 connections that may be in use: ledger → stock and report → stock.",
+  ]);
+  assert.deepEqual(
+    placesOf(planned)
+      .map(({ name }) => name)
+      .toSorted(),
+    ["stock", "till"],
+  );
+});
+
+test("each way to lose a StatefulSet's claims lists them, and no undo promises their data", async () => {
+  const claimsOf = (planned) =>
+    placesOf(planned).flatMap(({ kind, name }) => (kind === "persistentvolumeclaim" ? name : []));
+  const scaled = await plan(`scale ${at("ledger")} 1`);
+  assert.deepEqual(claimsOf(scaled), ["data-ledger-1"]);
+  assert.equal(scaled.undo.says, "Scale back to 2. That restores no data");
+
+  assert.deepEqual(claimsOf(await plan(patch("hpa/ledger", { spec: { maxReplicas: 1 } }))), ["data-ledger-1"]);
+  assert.deepEqual(claimsOf(await plan(`delete ${at("statefulset/ledger")}`)), ["data-ledger-0", "data-ledger-1"]);
+  assert.deepEqual(claimsOf(await plan(`delete ${at("statefulset/ledger")} --cascade orphan`)), []);
+  assert.deepEqual(claimsOf(await plan(`scale ${at("ledger")} 3`)), []);
+});
+
+test("Guarantee (approvals): A new kind of harm voids the votes, and other numbers or an upgrade don't", async () => {
+  const harmful = await plan(`scale ${at("till")} 0`);
+  const harmless = { ...harmful, risks: harmful.risks.filter(({ kind }) => kind !== "outage") };
+  assert.notEqual(boundToDeleted(harmless, harmful).digest, harmful.digest);
+
+  const recounted = { ...harmful, risks: harmful.risks.map((risk) => ({ ...risk, says: "Other numbers." })) };
+  assert.equal(boundToDeleted(recounted, harmful).digest, harmful.digest);
+  assert.equal(boundToDeleted({ ...harmless, hasForecast: undefined }, harmful).digest, harmful.digest);
+});
+
+test("Guarantee (approvals): A further deleted claim voids the votes, unless a release stored the request", async () => {
+  const fresh = await plan(`delete ${at("statefulset/ledger")}`);
+  const without = (isLeftOut) => ({
+    ...fresh,
+    affects: { written: placesOf(fresh).filter((place) => !isLeftOut(place)) },
+  });
+  const oneClaim = without(({ name }) => name === "data-ledger-1");
+  assert.notEqual(boundToDeleted(oneClaim, fresh).digest, fresh.digest);
+  assert.equal(
+    boundToDeleted(
+      without(({ kind }) => kind === "pod"),
+      fresh,
+    ).digest,
+    fresh.digest,
+  );
+  assert.equal(boundToDeleted({ ...oneClaim, hasForecast: undefined }, fresh).digest, fresh.digest);
+});
+
+test("a patch that 0.3.0 stored keeps the risks that were in its digest", () => {
+  const stored = { kind: "loads-code", level: "high", says: "Other code can run.", object: "x", catalogued: true };
+  const draft = { changes: [], risks: [], affected: [] };
+  assert.deepEqual(withInheritedRisks(draft, [stored]).risks, [stored]);
+  assert.deepEqual(withInheritedRisks(draft, [{ ...stored, isIndirect: true }]).risks, []);
+});
+
+test("the forecast of a restart, a new image or more replicas lists nothing", async () => {
+  for (const text of [
+    `restart ${at("till")}`,
+    `set image ${at("till")} till=registry.example/till:2`,
+    `scale ${at("till")} 5`,
+  ]) {
+    const seen = harness.sample.requests().length;
+    await plan(text);
+    const listed = harness.sample
+      .requests()
+      .slice(seen)
+      .filter(({ path }) => /\/(?:pods|services|nodes|ingresses)$/.test(path));
+    assert.deepEqual(listed, [], text);
+  }
+});
