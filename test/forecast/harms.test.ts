@@ -96,6 +96,7 @@ for (const [text, ...expected] of [
   [
     patch("statefulset/ledger", { spec: { ordinals: { start: 1 } } }),
     "high data-loss: StatefulSet ledger deletes 1 claim, with its data.",
+    "high deletion: This change of StatefulSet ledger deletes persistentvolumeclaims.",
   ],
   [
     patch("cronjob/report", { spec: { schedule: "* 2 * * *" } }),

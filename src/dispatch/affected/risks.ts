@@ -32,6 +32,8 @@ export function indirectRisks(
     const kinds = `${names.slice(0, maxKinds).join(", ")}${names.length > maxKinds ? " and others" : ""}`;
     if (sure.length === 0) return riskFact(kind, "low", `With ${nameOf(change)}, ${kinds} may be deleted.`, change);
     const level = sure.some((risk) => risk.level === "high") ? "high" : "medium";
+    if (kind === "deletion" && change.operation !== "delete")
+      return riskFact(kind, level, `This change of ${nameOf(change)} deletes ${kinds}.`, change);
     return riskFact(kind, level, `With ${nameOf(change)}, ${kinds} are deleted. ${riskKinds[kind]}`, change);
   });
   const dataLoss = `With ${nameOf(change)}, what it deploys is deleted, with any data that it holds.`;

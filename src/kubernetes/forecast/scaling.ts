@@ -21,7 +21,9 @@ function withReplicas(workload: Kube<V1Deployment>, replicas: number): KubeObjec
 
 /** A Scale holds only the number, and leaves out a zero. It stays a Scale if its workload can't be read. */
 export async function toWrite(reader: Reader, change: PreviewedChange): Promise<Write> {
-  const { object, before, after } = change;
+  const { object, operation, after } = change;
+  // An app runs a hook's Job anew, whatever its last run looked like.
+  const before = operation === "create" ? null : change.before;
   const write = { object, before, after, cause: change };
   if (textAt(after, "kind") !== "Scale") return write;
 
