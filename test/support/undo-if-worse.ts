@@ -1,7 +1,11 @@
 // Helpers for tests of `--undo-if-worse`: healthy workloads, bad images, and what was written to them.
+import { asObjects, at } from "../../demo/cluster/json.ts";
+import { apiTime } from "../../demo/cluster/object.ts";
+import { BROKEN_CHECKOUT } from "../../demo/cluster/seed/shop.ts";
 import { deployment } from "../../demo/cluster/seed/workload.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import { numberAt, textAt } from "../../src/core/json/json.ts";
+import { hourMs } from "../../src/core/time/duration.ts";
 import { lineOf } from "./incidents.ts";
 import { pause } from "./pause.ts";
 import { isWriteTo, shop } from "./scenario-steps.ts";
@@ -31,8 +35,24 @@ export const writtenTo = ({ cluster }: TestEnv, name: string): readonly string[]
 export const podsOf = ({ cluster }: TestEnv, name: string, namespace = "shop") =>
   cluster.objects.list("Pod", namespace).filter((pod) => textAt(pod, "metadata", "name").startsWith(`${name}-`));
 
+/**
+ * The demo's checkout begins to crash when the cluster starts. The bot takes trouble that begins in two namespaces within
+ * seconds for a shared outage, so the verdict would depend on how fast the test has been.
+ */
+function backdateCheckoutFailure(testEnv: TestEnv): void {
+  const lastTransitionTime = apiTime(Date.now() - hourMs);
+  for (const pod of podsOf(testEnv, "checkout")) {
+    if (textAt(pod, "spec", "containers", 0, "image") !== BROKEN_CHECKOUT) continue;
+
+    const conditions = asObjects(at(pod, "status", "conditions")).map((one) => ({ ...one, lastTransitionTime }));
+    testEnv.cluster.objects.editStatus({ kind: "Pod", namespace: "shop", name: pod.metadata.name }, { conditions });
+  }
+}
+
 /** The pods of the earlier revision may still be there when a rollout is done, and their crash would mean nothing. */
 export function crashOnePod(testEnv: TestEnv, name: string, namespace = "shop"): void {
+  if (namespace !== "shop") backdateCheckoutFailure(testEnv);
+
   const pod = podsOf(testEnv, name, namespace).findLast(({ metadata }) => metadata.deletionTimestamp === undefined);
   const container = textAt(pod, "spec", "containers", 0, "name");
   const crashed = {
