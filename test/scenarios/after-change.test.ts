@@ -137,15 +137,16 @@ describe("after a change", { concurrency: 3 }, () => {
 
   test("Guarantee (execution): A later change by somebody else is not held against a change", async (t) => {
     // On a busy machine, a window of seconds can be over before the later change.
-    const testEnv = await started(t, oneApproval);
+    const clock = new JumpClock();
+    const testEnv = await started(t, oneApproval, clock);
     const card = await done(testEnv, "scale shop/search 3");
+    // As after a slow watch, the bot sees the write in a later second than the one in which its pod is created.
+    await testEnv.idle();
+    clock.jump(2_000);
     const template = { spec: { containers: [{ name: "search", image: missing }] } };
     testEnv.cluster.objects.edit({ kind: "Deployment", namespace: "shop", name: "search" }, { spec: { template } });
-    await cardSaying(
-      testEnv,
-      card,
-      /Needs a look: pods can't pull.*Possible causes.*Deployment search in shop was changed/,
-    );
+    const judged = await cardSaying(testEnv, card, /Needs a look: pods can't pull/);
+    assert.match(lineOf(judged), /Possible causes.*Deployment search in shop was changed/);
   });
 
   test("Guarantee (crashes): The check after a change ends with its verdict after a restart, and stores nothing before", async (t) => {

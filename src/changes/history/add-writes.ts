@@ -40,6 +40,7 @@ function isSameWrite(a: Write, b: Write): boolean {
 }
 
 const joinReports = (known: Write, next: Write): Write => ({
+  ...(next.writtenAt !== undefined && { writtenAt: next.writtenAt }),
   ...known,
   ...(next.left && { left: next.left }),
   ...(next.addsReplicas && { addsReplicas: true }),

@@ -29,10 +29,11 @@ export function findSuspects(writes: readonly Write[], harm: HarmOnset, windowMs
     .filter((write) => !wasRevertedInVain(write, writes, harm));
 }
 
-/** A pod does not have a template that was written after its creation. */
-function cameBefore({ at, effect, object }: Write, { by, podAt = by }: HarmOnset): boolean {
+/** A pod does not have a template that was written after its creation. A watch may report the write only after that. */
+function cameBefore({ at, writtenAt = at, effect, object }: Write, { by, podAt = by }: HarmOnset): boolean {
   const isOnlyTemplate = effect === "template" && object.kind !== "ConfigMap" && object.kind !== "Secret";
-  return at < (isOnlyTemplate ? Math.min(by, podAt + roundingMs) : by);
+  const isNewerThanPods = Math.min(at, writtenAt) >= podAt + roundingMs;
+  return at < by && !(isOnlyTemplate && isNewerThanPods);
 }
 
 /** No pod had started since the write, so its effect came with the later one's pods. */

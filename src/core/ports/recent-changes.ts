@@ -53,6 +53,9 @@ export interface RecentChange extends ChangedObject {
   /** What identifies the last write, and the first of several. See `kubernetes/write-stamps.ts`. */
   readonly stamps?: readonly string[];
   readonly firstStamps?: readonly string[];
+  /** The second that the object names for the last write, and for the first of several, in ms. `at` may be later. */
+  readonly writtenAt?: number | undefined;
+  readonly firstWrittenAt?: number | undefined;
   /** Only in the answer to a query for `writes`. */
   readonly write?: WriteDetails;
 }

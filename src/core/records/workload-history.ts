@@ -33,6 +33,8 @@ export interface RelatedObjects {
 
 export interface Write {
   readonly at: number;
+  /** For a write from outside, `at` is when a watch reported it. This is its second by the cluster's clock, if known. */
+  readonly writtenAt?: number;
   /** When its request ended, or null. For a write from outside, the same as `at`. */
   readonly endedAt: number | null;
   readonly object: ChangedObject;

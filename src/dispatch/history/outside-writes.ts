@@ -44,10 +44,10 @@ export function watchedWrites(
         one.at >= change.firstAt - sameEventMs &&
         one.at <= change.at,
     );
-    const first = change.times === 1 ? change : { ...change, at: change.firstAt, stamps: change.firstStamps ?? [] };
-    return [...single, first, change].map((one) => ({
+    return [...single, firstOf(change), change].map((one) => ({
       ...outsideWrite(change, one.at, effect),
       stamps: one.stamps ?? [],
+      ...(one.writtenAt !== undefined && { writtenAt: one.writtenAt }),
       // A manager's second write in one second shows only in the fields that it owns.
       manager:
         change.by ??
@@ -59,6 +59,11 @@ export function watchedWrites(
       ...(change.by === fieldManager && change.request !== null && { markedBy: change.request }),
     }));
   });
+}
+
+function firstOf(change: RecentChange): RecentChange {
+  if (change.times === 1) return change;
+  return { ...change, at: change.firstAt, stamps: change.firstStamps ?? [], writtenAt: change.firstWrittenAt };
 }
 
 /** Repeated scalings are logged as one, from the first number to the last, which hides the direction of each. */

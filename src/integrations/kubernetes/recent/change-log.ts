@@ -113,4 +113,6 @@ const mergeChanges = (last: RecentChange, next: SingleChange): RecentChange => (
   times: last.times + 1,
   stamps: next.stamps ?? [],
   firstStamps: (last.times === 1 ? last.stamps : last.firstStamps) ?? [],
+  writtenAt: next.writtenAt,
+  firstWrittenAt: last.times === 1 ? last.writtenAt : last.firstWrittenAt,
 });

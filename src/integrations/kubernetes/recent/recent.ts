@@ -122,6 +122,8 @@ function parseChange(value: Json): readonly RecentChange[] {
       request: textAt(value, "request") || null,
       stamps: texts("stamps"),
       firstStamps: texts("firstStamps"),
+      writtenAt: numberAt(value, 0, "writtenAt") || undefined,
+      firstWrittenAt: numberAt(value, 0, "firstWrittenAt") || undefined,
     },
   ];
 }

@@ -6,7 +6,7 @@ import {
   type RecentChangeKind,
   recentChangesRetentionMs,
 } from "../../../core/ports/recent-changes.ts";
-import { type LastWrite, lastWritten, writerSince } from "../../../kubernetes/revisions/last-write.ts";
+import { type LastWrite, lastWritten, type Writer, writerSince } from "../../../kubernetes/revisions/last-write.ts";
 import { lastWriteStamps } from "../../../kubernetes/write-stamps.ts";
 import { findManager } from "../../../kubernetes/writers.ts";
 import type { Sink } from "../reflector.ts";
@@ -72,9 +72,10 @@ export function trackChanges<K extends ObjectSnapshot>(
     // A list reports changes that happened earlier; a watch reports them at once.
     const at = listedKeys !== null && (isFirst || written > before.written) ? Math.min(written * 1_000, now()) : now();
     const stamps = stampsIfRecent(object, now() - at);
+    const seen = { at, stamps, writtenAt: ownWriteTime(written, before, writer) };
     for (const { isByItself, field, ...change } of detected) {
       const by = writer.by ?? (field === undefined ? null : findManager(object, field));
-      add({ ...parseKey(objectKey(object)), at, stamps, ...(isByItself ? noWriter : { ...writer, by }), ...change });
+      add({ ...parseKey(objectKey(object)), ...seen, ...(isByItself ? noWriter : { ...writer, by }), ...change });
     }
   };
   const logWrites = (object: JsonObject, before: K | undefined, next: K): void => {
@@ -150,6 +151,10 @@ export function trackChanges<K extends ObjectSnapshot>(
     },
   };
 }
+
+/** A write that only removes fields leaves the times as an earlier write set them. */
+const ownWriteTime = (written: number, before: LastWrite, { by }: Writer): number | undefined =>
+  written > before.written || by !== null ? written * 1_000 : undefined;
 
 /** Most objects of the first list were written too long ago to be logged. */
 const stampsIfRecent = (object: JsonObject, ageMs: number): readonly string[] =>
