@@ -12,7 +12,7 @@ export interface Retry {
   readonly flakyFiles: readonly string[];
 }
 
-/** Retries only with TEST_RETRY=1. TEST_FLAKY_LOG names a file that collects the FLAKY lines of several runs. */
+/** Retries only with TEST_RETRY=1. TEST_FLAKY_LOG names a file that collects how the second tries of several runs ended. */
 export async function retryFailedFiles(
   first: Result,
   runAgain: (files: readonly string[]) => Promise<Result>,
@@ -24,13 +24,15 @@ export async function retryFailedFiles(
   const reason = checkRetry(first);
   if (reason !== null) {
     print(`No retry: ${reason}.`);
+    logOutcome(`No retry: ${reason}.`, env);
     return unchanged;
   }
   print(`Trying ${formatCount(failedFiles.length, "failed file")} once more: ${failedFiles.join(" ")}`);
   const second = await runAgain(failedFiles);
   if (!hasPassed(second)) print(formatFailures(second));
   const flakyFiles = second.passedFiles;
-  if (env.TEST_FLAKY_LOG && flakyFiles.length > 0) appendFileSync(env.TEST_FLAKY_LOG, `${formatFlaky(flakyFiles)}\n`);
+  for (const file of failedFiles)
+    logOutcome(flakyFiles.includes(file) ? formatFlaky([file]) : `FAILED: ${file} failed on its second try too.`, env);
   const result: Result = {
     ...second,
     passedFiles: [...first.passedFiles, ...flakyFiles],
@@ -38,6 +40,10 @@ export async function retryFailedFiles(
     skippedTests: first.skippedTests,
   };
   return { result, flakyFiles };
+}
+
+function logOutcome(line: string, { TEST_FLAKY_LOG: file }: NodeJS.ProcessEnv): void {
+  if (file) appendFileSync(file, `${line}\n`);
 }
 
 /** The reason against a retry, or null. */

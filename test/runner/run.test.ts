@@ -33,7 +33,8 @@ test("CI runs only the failed file again, and names it FLAKY at the end", async 
 test("a file that fails twice fails the run, and gets no third try", async (t) => {
   const project = makeProject(t, { "test/a.test.ts": countingTest("bad", 2) });
   const { code } = await project.start("test/run.ts", ["test"], inCi).ended;
-  assert.deepEqual([code, project.lines("runs"), project.lines("flaky")], [1, ["bad", "bad"], []]);
+  assert.deepEqual([code, project.lines("runs")], [1, ["bad", "bad"]]);
+  assert.deepEqual(project.lines("flaky"), ["FAILED: test/a.test.ts failed on its second try too."]);
 });
 
 test("a failure is kept for the end of a CI run, where a log that was cut still shows it", async (t) => {
