@@ -7,9 +7,10 @@ import { join, resolve } from "node:path";
 import { type TestContext, test } from "node:test";
 import { readOptions } from "../../demo/say/options.ts";
 import { runSession } from "../../demo/say/session.ts";
-import { captured } from "../cli/capture.ts";
+import { type CliResult, captured } from "../cli/capture.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { nodeArgs } from "../support/from-sources.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 
 interface Said {
   readonly code: number | null;
@@ -21,7 +22,6 @@ interface Said {
 const files: Readonly<Record<string, string>> = {
   "objects.yaml": "{ apiVersion: v1, kind: ConfigMap, metadata: { name: my-own, namespace: shop } }",
   "config.yaml": "command: /bot",
-  "wrong.yaml": "policy: { rules: 7 }",
 };
 
 /** Its time-outs leave out the wait for a CPU, as those of this process do. */
@@ -42,6 +42,11 @@ function say(t: TestContext, args: readonly string[], onOutput?: (child: ChildPr
     });
     child.stdout?.once("data", () => onOutput?.(child));
   });
+}
+
+/** For what does not depend on how the program starts and ends. Another process would take seconds to load. */
+function sayInProcess(t: TestContext, args: readonly string[]): Promise<CliResult> {
+  return captured(() => runSession(readOptions(args, "."), temporaryDirectory(t)));
 }
 
 test("a rollback is asked for, approved and carried out, with one's own configuration, and objects saved as UTF-16", async (t) => {
@@ -66,26 +71,28 @@ test("a step that cannot be played ends the run with exit code 1: of two equal b
     "ana: press Declare an incident",
     "ana: status",
   ];
-  const { code, out, err, leftovers } = await say(t, steps);
+  const { code, out, err } = await sayInProcess(t, steps);
   assert.match(out, /inc-1-checkout/);
   assert.match(err, /Step 4, "ana: press Declare an incident": .*has 2 buttons "Declare an incident"/);
   assert.doesNotMatch(out, /> ana: status/);
-  assert.deepEqual([code, leftovers], [1, []]);
+  assert.equal(code, 1);
 });
 
 test("a button that is not there is named, and no later step is played", async (t) => {
-  const options = readOptions(["ana: press Launch", "ana: status"], ".");
-  const { code, out, err } = await captured(() => runSession(options, temporaryDirectory(t)));
+  const { code, out, err } = await sayInProcess(t, ["ana: press Launch", "ana: status"]);
   assert.match(err, /Step 1, "ana: press Launch": ana sees no button "Launch"/);
   assert.deepEqual([code, out], [1, "> ana: press Launch\n"]);
 });
 
-test("a wrong step or a wrong configuration ends with exit code 2 before any step is played", async (t) => {
-  const step = await say(t, ["ana: status", "zoe: status"]);
-  assert.match(step.err, /Nobody is called zoe/);
-  const config = await say(t, ["--config", "wrong.yaml", "ana: status"]);
-  assert.match(config.err, /policy\.rules.*--print-config/s);
-  for (const { code, out, leftovers } of [step, config]) assert.deepEqual([code, out, leftovers], [2, "", []]);
+test("a wrong step ends with exit code 2 before any step is played", async (t) => {
+  const { code, out, err, leftovers } = await say(t, ["ana: status", "zoe: status"]);
+  assert.match(err, /Nobody is called zoe/);
+  assert.deepEqual([code, out, leftovers], [2, "", []]);
+});
+
+test("a wrong configuration is thrown as a wrong step is, with the way to its line numbers", async (t) => {
+  const file = writeTemporaryFile(t, "wrong.yaml", "policy: { rules: 7 }");
+  await assert.rejects(sayInProcess(t, ["--config", file, "ana: status"]), /policy\.rules.*--print-config/s);
 });
 
 test("a run that is stopped leaves no file", async (t) => {

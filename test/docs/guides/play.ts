@@ -1,16 +1,14 @@
 // Plays a guide on a demo of its own, and throws where the bot does not answer as the guide says.
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
 import { accessSync, readFileSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
-import { promisify } from "node:util";
+import { join } from "node:path";
 import { shopTablesSql } from "../../../demo/database/seed.ts";
 import { playStep, type Session } from "../../../demo/say/play.ts";
 import { parseStep } from "../../../demo/say/steps.ts";
 import { recordTranscript } from "../../../demo/say/transcript.ts";
 import type { Message } from "../../../demo/slack/records.ts";
+import { runCli } from "../../cli/capture.ts";
 import { createDatabase, startDatabaseServer, type TestDatabase } from "../../postgres/databases.ts";
-import { nodeArgs } from "../../support/from-sources.ts";
 import { type SignedInDemo, startSignedInDemo } from "../../support/signed-in-demo.ts";
 import type { Teardown } from "../../support/test-env.ts";
 import { configure, withSettings } from "./configure.ts";
@@ -108,10 +106,13 @@ class Player {
   }
 }
 
-/** Throws unless the command exits with 0. */
+/** Throws unless the command exits with 0. It runs in this process, since another would take seconds to load. */
 async function runInTerminal(line: string, directory: string): Promise<void> {
   const [program, ...args] = line.split(" ");
   assert.equal(program, "countersign");
-  const env = { NODE_COMPILE_CACHE: resolve("node_modules/.cache/compile") };
-  await promisify(execFile)(process.execPath, nodeArgs(resolve("src/cli.ts"), ...args), { cwd: directory, env });
+
+  const before = process.cwd();
+  process.chdir(directory);
+  const { code, out, err } = await runCli(args).finally(() => process.chdir(before));
+  assert.equal(code, 0, out + err);
 }
