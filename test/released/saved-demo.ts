@@ -1,9 +1,11 @@
 // Opens the demo data that a past release saved, with the current program and the clock set to when it stopped.
+import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { type SampleCluster, startSampleCluster } from "../../demo/cluster/cluster.ts";
+import { readSavedCluster } from "../../demo/cluster/persistence.ts";
 import { DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens } from "../../demo/cluster/seed/demo.ts";
 import { portVariable } from "../../demo/database/section.ts";
 import { type DemoDatabase, startDemoDatabase } from "../../demo/database/server.ts";
@@ -156,13 +158,12 @@ async function followingCluster(
   directory: string,
   clock: JumpClock,
 ): Promise<{ readonly cluster: SampleCluster; stop(): Promise<void> }> {
-  // Not where it was: the directory goes before the cluster, which is kept once more at its end.
-  const dataFile = join(directory, "..", "cluster.json");
-  renameSync(join(directory, "cluster.json"), dataFile);
+  // With `dataFile`, it would be written whole after each change, and no test reads it again.
+  const from = readSavedCluster(join(directory, "cluster.json")) ?? assert.fail("the saved demo has no cluster");
   const startMs = clock.now();
   const cluster = await startSampleCluster({
     name: "production",
-    dataFile,
+    from,
     clock: { kind: "stepped", startMs },
     tokens: demoTokens((user) => `token-of-${user}`),
     brokenImages: DEMO_BROKEN_IMAGES,
