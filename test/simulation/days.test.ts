@@ -8,11 +8,13 @@ import { formatTimeline } from "./timeline.ts";
 
 const days = process.env.PROPERTY_RUNS === "full" ? 200 : 10;
 const report = new Report();
+let firstDay: readonly string[] | undefined;
 
 for (let seed = 1; seed <= days; seed += 1)
   test(`nothing is violated in: npm run test:simulation -- --seed ${seed}`, async () => {
     const bursts = await playDay(seed);
     report.add(seed, bursts);
+    if (seed === 1) firstDay = bursts.map(formatTimeline);
     assert.deepEqual(bursts.flatMap(violationsOf), []);
   });
 
@@ -36,5 +38,5 @@ test("in those days, 19 of 20 lone bad releases are undone", () => {
 
 test("a seed gives the same day again", async () => {
   const play = async () => (await playDay(1)).map(formatTimeline);
-  assert.deepEqual(await play(), await play());
+  assert.deepEqual(await play(), firstDay ?? (await play()));
 });
