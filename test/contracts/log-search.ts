@@ -9,6 +9,7 @@ import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
 import { podNamePattern } from "../../src/kubernetes/pod-names.ts";
 import { kind } from "../dispatch/clusters.ts";
+import { runs } from "../support/property-runs.ts";
 import { apiFailures, openedOn, refused, replacing } from "./systems.ts";
 
 export interface LogHarness {
@@ -174,7 +175,7 @@ export function logSearchContract(name: string, open: (t: TestContext) => Promis
     };
     for (const text of hostile) await holds(text);
     const typed = fc.oneof(fc.string({ unit: "binary" }), fc.string(), fc.stringMatching(/^[a-z "'`|()\\{}:*=~<>]+$/));
-    await fc.assert(fc.asyncProperty(typed, holds), { numRuns: 60, seed: 7 });
+    await fc.assert(fc.asyncProperty(typed, holds), { numRuns: runs(60), seed: 7 });
   });
 
   test(`${name}: only lines with one of the cluster's values are found and counted`, async (t) => {

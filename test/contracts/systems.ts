@@ -13,6 +13,7 @@ import { readArgs } from "../../src/core/verbs/read-args.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
 import { type OpenedInstance, openInstance } from "../../src/integrations/system/open.ts";
 import { parse } from "../../src/language/parse/parse.ts";
+import { someOf } from "../support/property-runs.ts";
 import { goodToken, serveFake } from "../support/serve-fake.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
 import type { ApiFault, TlsApi } from "../support/tls-api.ts";
@@ -71,6 +72,8 @@ export function replacing(
 
 const asksToken = ({ hasSecretAddress }: AnySystem): boolean => hasSecretAddress !== true;
 
+const echoedCredential = "its credential sent back";
+
 export const apiFailures: readonly (readonly [string, ApiFault, RegExp])[] = [
   ["400 with its own words", { status: 400, body: { error: "the moon is full" } }, /the moon is full/],
   ["403", { status: 403, body: { error: "no" } }, /has no right to do this/],
@@ -80,7 +83,7 @@ export const apiFailures: readonly (readonly [string, ApiFault, RegExp])[] = [
   ["half an answer", { status: 200, text: '{"status":"succ' }, /not understood|no calendar/],
   ["a page in place of JSON", { status: 502, body: "<html>Bad gateway</html>" }, /it answered 502/],
   [
-    "its credential sent back",
+    echoedCredential,
     { status: 400, body: { error: `no right for ${goodToken}, Bearer ${goodToken}` } },
     /no right for/,
   ],
@@ -114,6 +117,9 @@ export function systemContract(system: AnySystem): void {
       (verb) => [verb.name, (instance: OpenedInstance) => observed(verb, instance)] as const,
     ),
   ];
+  // A system's verbs share its client, so only some meet every failure. Each is held to keeping the credential secret.
+  const withEveryFailure = someOf(asks).map(([what]) => what);
+
   for (const [what, ask] of asks) {
     test(`${system.title}, ${what}: it answers`, async (t) => {
       const { instance, api } = await openedOn(t, system);
@@ -129,6 +135,7 @@ export function systemContract(system: AnySystem): void {
 
     for (const [name, trouble, says] of apiFailures) {
       if (isOpaque && name === "half an answer") continue;
+      if (name !== echoedCredential && !withEveryFailure.includes(what)) continue;
       test(`${system.title}, ${what}: ${name} is a refusal that names the server and no secret`, async (t) => {
         const { api, instance } = await openedOn(t, system);
         api.failNext("GET", trouble);

@@ -13,7 +13,7 @@ import { flagName } from "../../src/dispatch/resolve/command-text.ts";
 import type { Parsed } from "../../src/dispatch/resolve/parsed.ts";
 import { parse } from "../../src/language/parse/parse.ts";
 import { silent } from "../store/samples.ts";
-import { isFullRun } from "../support/property-runs.ts";
+import { isFullRun, someOf } from "../support/property-runs.ts";
 import { type Release, type ReleasedVerb, releases } from "./releases.ts";
 import { openSavedDemo } from "./saved-demo.ts";
 import { type ExampleResult, parseExample, runExamples } from "./spoken.ts";
@@ -79,8 +79,8 @@ async function firstQuery(orders: DemoDatabase): Promise<void> {
 }
 
 /**
- * Releases share most examples. Each is typed once, in the demo of the release that answered the most.
- * With PROPERTY_RUNS=full, it is typed in the demo of every release that answered it.
+ * Releases share most examples. Each is typed once, in the demo of the release that answered the most, and of the reads only some.
+ * With PROPERTY_RUNS=full, each is typed in the demo of every release that answered it.
  */
 function examplesToType(): readonly (readonly [Release, readonly string[]])[] {
   const answered = releases.map((release) => [release, answeredBy(release)] as const);
@@ -92,8 +92,19 @@ function examplesToType(): readonly (readonly [Release, readonly string[]])[] {
     .flatMap(([release, texts]) => {
       const untyped = texts.filter((text) => !typed.has(text));
       for (const text of untyped) typed.add(text);
-      return untyped.length === 0 ? [] : [[release, untyped] as const];
+      return untyped.length === 0 ? [] : [[release, withSomeReads(untyped)] as const];
     });
+}
+
+/** No example depends on an earlier read, so any can be left out. */
+function withSomeReads(texts: readonly string[]): readonly string[] {
+  const reads = texts.filter(isRead);
+  return [...texts.filter((text) => !reads.includes(text)), ...someOf(reads)];
+}
+
+function isRead(text: string): boolean {
+  const parsed = parse(text, verbs);
+  return !isRefusal(parsed) && parsed.action.kind === "read";
 }
 
 function answeredBy({ json }: Release): readonly string[] {

@@ -6,10 +6,12 @@ import { accessSection } from "../../demo/sign-in/section.ts";
 import { startDemoSystems, systemSections, systemsRule } from "../../demo/systems.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import type { AnyAction } from "../../src/core/verbs/action.ts";
 import { findCommands } from "../../src/core/verbs/command-text.ts";
 import { withNextCommand } from "../../src/language/parse/next-command.ts";
 import { parse } from "../../src/language/parse/parse.ts";
 import { messageText } from "../support/chat.ts";
+import { someOf } from "../support/property-runs.ts";
 import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { ana, finn } from "../support/test-env.ts";
 import { typosOf } from "../support/typos.ts";
@@ -80,10 +82,20 @@ const forOthers = /\badmin\b|Change the file first/;
 /** Where `help` is all that can be said: nothing is known of what was meant, or a leftover word may limit the change. */
 const onlyHelp = /^help |^schedule "scale searchx5"|--announce wrong|^(?:apply|diff) |^(?:un)?halt agenxs /;
 
+/** All that the parser refuses, and some of those that take a round through the bot. */
+function typosToTry(action: AnyAction): readonly string[] {
+  const typos = typosOf(action);
+  // These have no dry run. Later verbs need what their valid lines leave behind, such as an incident.
+  if (action.kind === "own") return typos;
+
+  const forBot = typos.filter((text) => !isRefusal(parse(text, verbs)));
+  return [...typos.filter((text) => !forBot.includes(text)), ...someOf(forBot)];
+}
+
 for (const action of verbs.values())
   test(`a mistyped ${action.name} is answered with a whole command or a menu`, async () => {
     const faults: string[] = [];
-    for (const text of typosOf(action)) {
+    for (const text of typosToTry(action)) {
       const seen = await refusalOf(text);
       if (seen === null || forOthers.test(seen.words)) continue;
       // These have no dry run, and would take effect without the flag that nobody understood.

@@ -5,8 +5,10 @@ import { formatMessage } from "../../demo/say/text.ts";
 import { elementsOf, pressablesOf } from "../../demo/slack/block-ids.ts";
 import { listOf, objsOf, textOf } from "../../demo/slack/read.ts";
 import type { Message, Obj } from "../../demo/slack/records.ts";
+import { verbs } from "../../src/commands/index.ts";
 import { stillWaitingPrefix } from "../../src/integrations/slack/receive/still-waiting.ts";
 import { messageText, openText } from "../support/chat.ts";
+import { isFullRun } from "../support/property-runs.ts";
 import { readExamples, verdictOf } from "../support/read-examples.ts";
 import { startSignedInDemo } from "../support/signed-in-demo.ts";
 import { ana } from "../support/test-env.ts";
@@ -60,10 +62,13 @@ const sentencesIn = (blocks: readonly Obj[]): readonly string[] =>
     .flatMap((line) => line.split(/(?<=\.) (?=[A-Z])/))
     .filter((sentence) => /^[A-Z].* .* .*\.$/.test(sentence.trim()));
 
+const firstExamples = [...verbs.values()].map(({ examples }) => examples[0]);
+const examplesToType = readExamples.filter((one) => isFullRun || firstExamples.includes(one));
+
 test("every read's answer shows its verdict on a phone, problems first, and each sentence once", async (t) => {
-  assert.ok(readExamples.length > 150);
+  assert.ok(readExamples.length > 150 && examplesToType.length > 50);
   // The first page of help is a menu of buttons.
-  for (const command of readExamples.filter((one) => one !== "help"))
+  for (const command of examplesToType.filter((one) => one !== "help"))
     await t.test(command, async () => {
       const { blocks } = await ask(command);
       const open = blocks.filter((block) => block.default_collapsed !== true);
