@@ -54,7 +54,7 @@ export const sync = defineChange({
     // Use the current time, because the plan is made again right before the write.
     const when = { now: clock.now(), how: "readToWrite" } as const;
     const windows = isArgo(app.object) ? await readWindows(cluster, app, when) : null;
-    const fetch = await readFetch(cluster, app, { ...commandContext, noFetch });
+    const fetch = await readFetch(clusters, app, { ...commandContext, noFetch });
     if (isRefusal(fetch)) return fetch;
     const maySuspend = windows !== null && (to ?? length) !== undefined;
     const suspendable = maySuspend ? await readSuspendable(clusters, app, await pastChanges.held()) : null;

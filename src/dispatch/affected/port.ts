@@ -26,7 +26,7 @@ export function affectedPort(clusters: Clusters, mayName: MayName, run?: string)
     const reader = createReader(clusters, cached);
     const changes = writesOf(plan);
     const isShown = (found: Found): boolean => mayName(toPlace(clusters, { ...found, effect: "touch" }));
-    const findings = Map.groupBy(await forecast(reader, changes, isShown), ({ cause }) => cause);
+    const findings = Map.groupBy(await forecast(reader, changes.filter(isForecast), isShown), ({ cause }) => cause);
 
     const affects: Record<string, readonly AffectedPlace[]> = {};
     const harms = [...findings.values()].flat().flatMap((finding) => (finding.kind === "risk" ? finding.risk : []));
@@ -48,6 +48,9 @@ export function affectedPort(clusters: Clusters, mayName: MayName, run?: string)
     return Object.keys(affects).length === 0 ? forecasted : withLines({ ...forecasted, affects });
   };
 }
+
+/** A verb that lists what its app deploys writes only a request to the app's controller. */
+const isForecast = ({ deploys }: PreviewedChange): boolean => deploys === undefined;
 
 function listAffected(findings: readonly Finding[] = []): readonly Affected[] {
   return findings.flatMap((finding) => (finding.kind === "affected" ? finding.affected : []));
@@ -102,6 +105,5 @@ function writesOf({ changes, access }: Plan): readonly PreviewedChange[] {
     change.operation === "update" &&
     deployingResources.includes(resourceName(change.object)) &&
     committed.includes(change);
-  // What `sync` and its kin deploy is among the plan's own places, since it needs a permitting rule.
-  return allObjectChanges(changes).filter((change) => change.deploys === undefined && !isRendered(change));
+  return allObjectChanges(changes).filter((change) => !isRendered(change));
 }

@@ -5,7 +5,7 @@ import type { JsonObject } from "../../core/json/json.ts";
 import { appKinds, appResources, type Deployed } from "../../core/kube/gitops-app.ts";
 import { resourceName } from "../../core/kube/kube.ts";
 import { deletesDeployed, outlivesApp, prunes } from "../gitops/cascade.ts";
-import { deployedThrough, whereDeployed } from "../gitops/deployed.ts";
+import { type Destinations, deployedThrough, whereDeployed } from "../gitops/deployed.ts";
 import { appsFedBy, fetchedKinds, sourceGroup } from "../gitops/flux-source.ts";
 import { inventory, kindWord } from "../gitops/inventory.ts";
 import { confirmDestinations } from "../live/destinations.ts";
@@ -14,6 +14,8 @@ import { type Affected, type Found, maxConcurrentLists, type Reader } from "./re
 export const deployingResources = [...appResources, `applicationsets.${appKinds.argo.group}`];
 export const sourceResources = Object.values(fetchedKinds).map((resource) => `${resource}.${sourceGroup}`);
 
+export const anywhere: Found = { cluster: "", namespace: null, kind: null, name: "" };
+
 /** `app` has its status. `cause` is what happens to the app itself. */
 export async function deployedObjects(
   reader: Reader,
@@ -21,9 +23,8 @@ export async function deployedObjects(
   { cluster: home, effect: cause }: Pick<Affected, "cluster" | "effect">,
 ): Promise<readonly Affected[]> {
   const effect = cause === "delete" && !deletesDeployed(app) ? "touch" : cause;
-  const destinations = await confirmDestinations(reader.clusters, home, [app]);
-  const clusterOf = ({ isRemote, cluster = home }: Partial<Deployed>): string => (isRemote ? "" : cluster);
-  const [cluster, listed] = [clusterOf(whereDeployed(app, destinations)), inventory(app)];
+  const { cluster, destinations } = await readDestination(reader, app, home);
+  const listed = inventory(app);
   const objects = await readListed(reader, cluster, listed);
   // Another spec may bring any object into its namespaces, and some controllers keep no list.
   const isOpen = effect === "redeploy" || listed.length === 0;
@@ -35,16 +36,34 @@ export async function deployedObjects(
     ),
     ...scopes
       .filter(({ name }) => name === "")
-      .map((scope) => ({ cluster: clusterOf(scope), namespace: scope.namespace, kind: null, name: "", effect })),
+      .map((scope) => ({ cluster: clusterOf(scope, home), namespace: scope.namespace, kind: null, name: "", effect })),
     // Another source may lack a Namespace, which is then pruned with all that is in it.
     ...(effect === "redeploy" && prunes(app) ? objects : [])
       .filter(({ kind }) => kind !== null && resourceName({ kind }) === "namespaces")
-      .map(({ name }) => ({ cluster, namespace: name, kind: null, name: "", effect })),
+      .map(contentsOf),
   ];
 }
 
+/** Any object in this Namespace. */
+export function contentsOf({ cluster, name }: Found): Affected {
+  return { cluster, namespace: name, kind: null, name: "", effect: "redeploy" };
+}
+
+const clusterOf = ({ isRemote, cluster }: Partial<Deployed>, home: string): string =>
+  isRemote ? "" : (cluster ?? home);
+
+/** The cluster that an app in `home` deploys to. Empty if the bot can't tell which. */
+export async function readDestination(
+  reader: Reader,
+  app: JsonObject,
+  home: string,
+): Promise<{ readonly cluster: string; readonly destinations: Destinations }> {
+  const destinations = await confirmDestinations(reader.clusters, home, [app]);
+  return { cluster: clusterOf(whereDeployed(app, destinations), home), destinations };
+}
+
 /** An app's list has no labels, and may name objects that are gone. */
-async function readListed(reader: Reader, cluster: string, listed: readonly Deployed[]): Promise<readonly Found[]> {
+export async function readListed(reader: Reader, cluster: string, listed: readonly Deployed[]): Promise<readonly Found[]> {
   const kinds = await reader.kinds(cluster);
   const groups = [...Map.groupBy(listed, ({ kind, namespace }) => `${kind} ${namespace}`).values()];
   const found = await mapConcurrently(groups, maxConcurrentLists, async (group): Promise<readonly Found[]> => {
@@ -59,20 +78,44 @@ async function readListed(reader: Reader, cluster: string, listed: readonly Depl
   return found.flat();
 }
 
-/** An app in any namespace may use a source, also through a chart or another repository. */
+interface SourceUsers {
+  /** The apps that act on a new revision. */
+  readonly fed: readonly Found[];
+  /** All apps, charts and repositories that were read. */
+  readonly objects: readonly JsonObject[];
+  /** One entry without a name for each kind that can't be listed. */
+  readonly gaps: readonly Found[];
+}
+
+/** An app in any namespace may use a source, also through a chart or, for Git, another repository. */
+export async function listSourceUsers(
+  reader: Reader,
+  cluster: string,
+  sources: readonly JsonObject[],
+): Promise<SourceUsers> {
+  const isGit = sources.some(({ kind }) => kind === "GitRepository");
+  const users = ["Kustomization", "HelmRelease", "HelmChart", ...(isGit ? ["GitRepository"] : [])];
+  const served = await reader.kinds(cluster);
+  if (served === null) return { fed: [], objects: [], gaps: [{ cluster, namespace: null, kind: null, name: "" }] };
+
+  const ofFlux = served.filter((kind) => [...appResources, ...sourceResources].includes(resourceName({ kind })));
+  const kinds = users.flatMap((user) => ofFlux.filter(({ kind }) => kind === user));
+  const all = (await Promise.all(kinds.map((kind) => reader.list(cluster, kind, null)))).flat();
+  const objects = all.flatMap(({ live }) => (live === undefined ? [] : [live.object]));
+
+  const apps = new Set(appsFedBy(sources, objects));
+  const fed = all.filter(({ live }) => live !== undefined && apps.has(live.object));
+  return { fed, objects, gaps: all.filter(({ live }) => live === undefined) };
+}
+
 export async function appsOfSource(
   reader: Reader,
   source: JsonObject,
   { cluster, effect: cause }: Pick<Affected, "cluster" | "effect">,
 ): Promise<readonly Affected[]> {
   const effect = cause === "delete" ? "touch" : cause;
-  const users = ["Kustomization", "HelmRelease", "HelmChart", "GitRepository"];
-  const kinds = (await reader.kinds(cluster))?.filter(
-    (kind) => users.includes(kind.kind) && [...appResources, ...sourceResources].includes(resourceName({ kind })),
-  );
-  if (kinds === undefined) return [{ cluster, namespace: null, kind: null, name: "", effect }];
-  const all = (await Promise.all(kinds.map((kind) => reader.list(cluster, kind, null)))).flat();
-  const objects = all.flatMap(({ live }) => (live === undefined ? [] : [live.object]));
-  const fed = new Set(appsFedBy([source], objects));
-  return all.filter(({ live }) => live === undefined || fed.has(live.object)).map((found) => ({ ...found, effect }));
+  const { fed, gaps } = await listSourceUsers(reader, cluster, [source]);
+  // An app that can't be listed may deploy the new revision anywhere.
+  const beyond = gaps.length > 0 && effect === "redeploy" ? [anywhere] : [];
+  return [...fed, ...gaps, ...beyond].map((found) => ({ ...found, effect }));
 }

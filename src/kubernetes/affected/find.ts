@@ -8,8 +8,10 @@ import { type Kind, type KubeObject, type Locator, resourceName } from "../../co
 import type { CustomResource } from "../../core/kube/shapes.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { appsOfSource, deployedObjects, deployingResources, sourceResources } from "./apps.ts";
+import { asksController, startsSync } from "../gitops/sync-start.ts";
+import { anywhere, appsOfSource, deployedObjects, deployingResources, sourceResources } from "./apps.ts";
 import { customResources, namespaceContents } from "./contents.ts";
+import { findPrunedBy } from "./pruning.ts";
 import { type Affected, type Found, maxConcurrentLists, type Reader } from "./reader.ts";
 import { isSelectedBy, runsAs, workloadsWith } from "./workloads.ts";
 
@@ -29,8 +31,14 @@ const keyOf = ({ cluster, namespace, kind, name }: Found): string =>
  * Returns null, without a call, for a write that can affect no other object.
  */
 export async function findAffected(reader: Reader, change: PreviewedChange): Promise<readonly Affected[] | null> {
-  const direct = await directlyAffected(reader, await toCause(reader, change));
-  if (direct === null) return null;
+  const pruned = await findPrunedBy(reader, change);
+  // What `sync` and its kin deploy is among the plan's own places, since it needs a permitting rule.
+  if (change.deploys !== undefined) return pruned.length === 0 ? null : pruned;
+
+  const listed = await directlyAffected(reader, await toCause(reader, change));
+  if (listed === null) return null;
+
+  const direct = [...(startsSync(change) ? listed.map(withNewSource) : listed), ...pruned];
   const [all, own] = [new Map<string, Affected>(), keyOf(change.object)];
   const isNew = (found: Affected): boolean => {
     const key = keyOf(found);
@@ -58,11 +66,17 @@ export async function findAffected(reader: Reader, change: PreviewedChange): Pro
   return [...all.values()];
 }
 
+/** The sync of an app may give the apps below it another source. */
+function withNewSource(found: Affected): Affected {
+  const isApp = found.kind !== null && deployingResources.includes(resourceName({ kind: found.kind }));
+  return isApp && found.effect === "touch" ? { ...found, effect: "redeploy" } : found;
+}
+
 async function directlyAffected(reader: Reader, cause: Cause): Promise<readonly Affected[] | null> {
   const { effect, states } = cause;
   const resource = resourceName(cause);
   if (deployingResources.includes(resource)) {
-    if (states.length === 0) return [{ cluster: "", namespace: null, kind: null, name: "", effect }];
+    if (states.length === 0) return [{ ...anywhere, effect }];
     return (await Promise.all(states.map((app) => deployedObjects(reader, app, cause)))).flat();
   }
   if (effect === "touch") return null;
@@ -82,13 +96,14 @@ async function directlyAffected(reader: Reader, cause: Cause): Promise<readonly 
 async function toCause(reader: Reader, { object, operation, before, after }: PreviewedChange): Promise<Cause> {
   const states = [before, after].filter((state) => state !== null);
   const resource = resourceName(object);
-  // A cloud's role is an annotation of the ServiceAccount. No other metadata changes what an object does.
+  // A cloud's role is an annotation of the ServiceAccount, and a fetch one of the source. Other metadata changes nothing.
   const content = (state: Kube<AnyKind>): string => {
     const { metadata: _metadata, ...rest } = state;
     return canonicalJson([rest, resource === serviceAccounts ? mapAt(state, "metadata", "annotations") : null]);
   };
   const isSame = before !== null && after !== null && content(before) === content(after);
-  const effect = operation === "delete" ? "delete" : isSame ? "touch" : "redeploy";
+  const fetches = sourceResources.includes(resource) && asksController({ before, after });
+  const effect = operation === "delete" ? "delete" : isSame && !fetches ? "touch" : "redeploy";
   if (!deployingResources.includes(resource) || operation === "create") return { ...object, effect, states };
   // A plan has no status, and Helm's has no finalizer that was added in the cluster.
   const live = await reader.clusters.get(object.cluster)?.read(object);

@@ -34,7 +34,15 @@ export function outlivesApp(app: Kube<GitOpsApp>, object: Kube<AnyKind>): boolea
       .some((key) => [annotation(key), textAt(object, "metadata", "labels", key)].includes("disabled"));
   // Helm reads its annotation from the release's manifest, so the live object proves nothing.
   if (!isArgo(app)) return false;
-  const options = annotation("argocd.argoproj.io/sync-options").split(/\s*,\s*/);
-  const isKept = options.includes("Delete=false") || annotation("helm.sh/resource-policy") === "keep";
+  const isKept = syncOptionsOf(object).includes("Delete=false") || annotation("helm.sh/resource-policy") === "keep";
   return isKept || object.kind === "CustomResourceDefinition";
+}
+
+/** Whether the object stays although the source of its app, which prunes, no longer has it. */
+export function escapesPruning(app: Kube<GitOpsApp>, object: Kube<AnyKind>): boolean {
+  return isArgo(app) ? syncOptionsOf(object).includes("Prune=false") : outlivesApp(app, object);
+}
+
+function syncOptionsOf(object: Kube<AnyKind>): readonly string[] {
+  return textAt(object, "metadata", "annotations", "argocd.argoproj.io/sync-options").split(/\s*,\s*/);
 }

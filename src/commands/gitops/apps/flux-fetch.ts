@@ -3,20 +3,21 @@
 import { mergePatch, patchChange, withBoundFields } from "../../../changes/drafts/change.ts";
 import { placesOfChange } from "../../../changes/object-places.ts";
 import { at, type JsonObject, textAt } from "../../../core/json/json.ts";
-import { appKinds, type Deployed, maxApps } from "../../../core/kube/gitops-app.ts";
+import { appKinds, type Deployed } from "../../../core/kube/gitops-app.ts";
 import { exactName } from "../../../core/kube/kube.ts";
-import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
 import type { SameAs } from "../../../core/records/helm.ts";
 import type { ObjectChange } from "../../../core/records/object-change.ts";
 import type { Invocation } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AccessRule } from "../../../core/verbs/action.ts";
+import { listSourceUsers } from "../../../kubernetes/affected/apps.ts";
+import { createReader, type Reader } from "../../../kubernetes/affected/reader.ts";
 import { isName } from "../../../kubernetes/gitops/claimed-owners.ts";
 import { type Children, deployedThrough } from "../../../kubernetes/gitops/deployed.ts";
 import type { FluxName } from "../../../kubernetes/gitops/flux-names.ts";
 import { formatFluxName, requestedAtAnnotation, toFluxName } from "../../../kubernetes/gitops/flux-names.ts";
 import {
-  appsFedBy,
   fetchedKinds,
   generatedChartName,
   isStatic,
@@ -25,8 +26,7 @@ import {
   withChildren,
 } from "../../../kubernetes/gitops/flux-source.ts";
 import { fluxFetch } from "../../../kubernetes/judges/flux.ts";
-import { createLister } from "../../../kubernetes/live/list.ts";
-import type { Live } from "../../../kubernetes/live/live.ts";
+import { type Live, requireCluster } from "../../../kubernetes/live/live.ts";
 
 export const sourceAccessRules: readonly AccessRule[] = Object.values(fetchedKinds).map((resource) => ({
   group: sourceGroup,
@@ -46,7 +46,9 @@ export interface Fetch {
 /** Above this number of apps, the policy is asked about their namespaces instead. */
 const maxNamedApps = 100;
 
-export async function planFetch(cluster: Cluster, app: Live, token: string): Promise<Fetch | Refusal> {
+export async function planFetch(clusters: Clusters, app: Live, token: string): Promise<Fetch | Refusal> {
+  const cluster = requireCluster(clusters, app.ref.cluster);
+  if (isRefusal(cluster)) return cluster;
   const sources = await readSources(cluster, app.object);
   if (isRefusal(sources)) return sources;
   const changes = sources.map((source) => fetchChange(source, token));
@@ -54,12 +56,11 @@ export async function planFetch(cluster: Cluster, app: Live, token: string): Pro
     const preview = (await cluster.mayWrite(call)) ?? (await cluster.preview(call));
     if (isRefusal(preview)) return preview;
   }
-  const others = await readAffectedApps(cluster, app, sources);
-  if (isRefusal(others)) return others;
+  const others = await readAffectedApps(createReader(clusters), app, sources);
   const deploys = [...placesOfApps(others.apps), ...deployedThrough(others)];
   const unreadSyncs = others.unread.length > 0 ? [{ verb: "sync", args: {} }] : [];
   return {
-    changes: changes.map((change, index) => (index === 0 ? { ...change, deploys } : change)),
+    changes: changes.map((change, index) => ({ ...change, deploys: index === 0 ? deploys : [] })),
     others,
     sameAs: [...others.apps.map((other) => asSync(other, app, cluster.info.environment)), ...unreadSyncs],
   };
@@ -123,24 +124,14 @@ async function readSource(cluster: Cluster, sourceRef: FluxName): Promise<Live |
   return { object, ref: { ...locator, uid: textAt(object, "metadata", "uid") } };
 }
 
-/** An app in any namespace may use the source. Apps that the person can't list count as deploying anywhere. */
-async function readAffectedApps(cluster: Cluster, app: Live, sources: readonly Live[]): Promise<Children | Refusal> {
-  const list = await createLister(cluster, null, { maxPages: maxApps / 500, keep: (object) => object });
-  if (isRefusal(list)) return list;
-  const objects = sources.map(({ object }) => object);
-  const isGit = objects.some(({ kind }) => kind === "GitRepository");
-  const resources = [
-    ...[appKinds.kustomization, appKinds.helmRelease].map(({ resource, group }) => `${resource}.${group}`),
-    ...[fetchedKinds.HelmChart, ...(isGit ? [fetchedKinds.GitRepository] : [])].map(
-      (resource) => `${resource}.${sourceGroup}`,
-    ),
-  ];
-  const lists = await Promise.all(resources.map((resource) => list(resource)));
-  const all = lists.flatMap(({ items }) => items.map(({ object, ref }) => ({ ...object, kind: ref.kind.kind })));
-  const dependentApps = appsFedBy(objects, all).filter((other) => textAt(other, "metadata", "uid") !== app.ref.uid);
-  const { apps, unread } = withChildren(dependentApps, all);
-  const unlisted = resources.filter((_, index) => lists[index]?.whole.includes(null) !== true);
-  return { apps, unread: [...unlisted.map((resource) => `all ${resource.split(".")[0]}`), ...unread] };
+/** Apps that the person can't list count as deploying anywhere. */
+async function readAffectedApps(reader: Reader, app: Live, sources: readonly Live[]): Promise<Children> {
+  const fetched = sources.map(({ object }) => object);
+  const { fed, objects, gaps } = await listSourceUsers(reader, app.ref.cluster, fetched);
+  const others = fed.flatMap(({ live }) => (live === undefined || live.ref.uid === app.ref.uid ? [] : [live.object]));
+
+  const { apps, unread } = withChildren(others, objects);
+  return { apps, unread: [...gaps.map(({ kind }) => `all ${kind?.resource ?? "apps"}`), ...unread] };
 }
 
 /** A rule about another app also applies to a fetch that makes that app sync. */

@@ -4,7 +4,7 @@ import { draft } from "../../../changes/drafts/change.ts";
 import { retypePart } from "../../../core/hint.ts";
 import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
-import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { Clusters } from "../../../core/ports/clusters.ts";
 import { type Draft, objectChanges } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
@@ -22,7 +22,7 @@ export type FluxFetch = Fetch | { readonly skipped: string };
 const syncToken = ({ requestedAt }: CommandContext): string => new Date(requestedAt).toISOString();
 
 export async function readFetch(
-  cluster: Cluster,
+  clusters: Clusters,
   app: App,
   { noFetch, ...commandContext }: CommandContext & { readonly noFetch: boolean },
 ): Promise<FluxFetch | Refusal> {
@@ -34,7 +34,7 @@ export async function readFetch(
   if (noFetch) return { skipped: "The command has --no-fetch." };
   if (withoutFetch !== undefined) return { skipped: withoutFetch };
   if (approved?.length === 1) return { skipped: "The sync was requested without it." };
-  const fetch = await planFetch(cluster, app, syncToken(commandContext));
+  const fetch = await planFetch(clusters, app, syncToken(commandContext));
   if (!isRefusal(fetch) || fetch.code === "cluster-unreachable") return fetch;
   return { skipped: `${fetch.message} ${fetch.hint}`.trim() };
 }
