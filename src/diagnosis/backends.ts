@@ -6,15 +6,10 @@ import { type KubeObject, labelsOf } from "../core/kube/kube.ts";
 import { isActivePod } from "../kubernetes/health/containers.ts";
 import { momentAt } from "../kubernetes/health/times.ts";
 import { containerPorts, type Port, targetPort } from "../kubernetes/network/ports.ts";
+import { ingressServiceNames } from "../kubernetes/relations/route-backends.ts";
+import { selectsLabels } from "../kubernetes/relations/service-pods.ts";
 import { nameOf, type ObjectName } from "./object-names.ts";
-import {
-  ingressServiceNames,
-  labelKeys,
-  type Snapshot,
-  selectorIndexKey,
-  selects,
-  templateLabels,
-} from "./snapshot.ts";
+import { labelKeys, type Snapshot, selectorIndexKey, templateLabels } from "./snapshot.ts";
 
 export const inSameNamespace = (object: KubeObject, other: KubeObject): boolean =>
   nameOf(object).namespace === nameOf(other).namespace;
@@ -31,7 +26,7 @@ const podsByLabel = memoizeWeak((snapshot: Snapshot): ReadonlyMap<string, readon
 
 /** Returns a service's pods, among those that were read. */
 export const servicePods = (snapshot: Snapshot, service: KubeObject): readonly KubeObject[] =>
-  (podsByLabel(snapshot).get(selectorIndexKey(service)) ?? []).filter((pod) => selects(service, labelsOf(pod)));
+  (podsByLabel(snapshot).get(selectorIndexKey(service)) ?? []).filter((pod) => selectsLabels(service, labelsOf(pod)));
 
 const workloadsByNamespace = memoizeWeak((snapshot: Snapshot) =>
   Map.groupBy(
@@ -100,7 +95,7 @@ export const findIngressesAndRoutes = (snapshot: Snapshot, service: KubeObject):
 /** Returns the workloads that a service selects, by their pods or their templates. */
 export function serviceWorkloads(snapshot: Snapshot, service: KubeObject): readonly KubeObject[] {
   const selected = namespaceWorkloads(snapshot, service).filter((workload) =>
-    selects(service, templateLabels(workload)),
+    selectsLabels(service, templateLabels(workload)),
   );
   return [...new Set([...servicePods(snapshot, service).map(snapshot.workload), ...selected])];
 }

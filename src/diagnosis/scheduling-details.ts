@@ -1,10 +1,10 @@
 // Names what keeps a pod off the nodes: the label, the topology key, the port, the volume or the request.
 import { at, type Json, listAt, mapAt, numberAt, textAt } from "../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../core/kube/kube.ts";
-import { podDependencies } from "../kubernetes/config-maps/pod-dependencies.ts";
 import { containersOf, containerText } from "../kubernetes/health/containers.ts";
 import { isCordoned, maxAllocatable, selectsNode, taintText, untoleratedTaints } from "../kubernetes/node-rules.ts";
 import { cpuMillicores, parseQuantity } from "../kubernetes/quantity.ts";
+import { podDependencies } from "../kubernetes/relations/pod-dependencies.ts";
 import { selectorMatches } from "../kubernetes/selectors/matches.ts";
 import { selectorText } from "../kubernetes/selectors/text.ts";
 import type { Evidence } from "./finding.ts";

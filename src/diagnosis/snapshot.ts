@@ -1,11 +1,12 @@
 // Indexes the facts of a diagnosis: objects by name and kind, with their owners, dependents, events and logs.
 
 import { memoizeWeak } from "../core/async/memoize.ts";
-import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
+import { at, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../core/kube/kube.ts";
-import { podDependencies } from "../kubernetes/config-maps/pod-dependencies.ts";
 import { lastSeen } from "../kubernetes/health/events.ts";
-import { selectorMatches } from "../kubernetes/selectors/matches.ts";
+import { podDependencies } from "../kubernetes/relations/pod-dependencies.ts";
+import { ingressServiceNames } from "../kubernetes/relations/route-backends.ts";
+import { selectorOf, selectsLabels } from "../kubernetes/relations/service-pods.ts";
 import { findRunningInitContainer, isAwaitedByPod } from "./awaited-jobs.ts";
 import { isRoute, servedObjects } from "./custom/references.ts";
 import { isArgoRollout, reportsOwnState } from "./custom.ts";
@@ -124,7 +125,7 @@ function indexDependents({
   const addServices = (object: KubeObject, labels: JsonObject): void => {
     for (const label of labelKeys(object, labels))
       for (const service of services.get(label) ?? [])
-        if (selects(service, labels)) add(nameOf(object), nameOf(service));
+        if (selectsLabels(service, labels)) add(nameOf(object), nameOf(service));
   };
   for (const pod of all("Pod")) {
     addServices(pod, labelsOf(pod));
@@ -148,13 +149,6 @@ function indexDependents({
 export const templateLabels = (workload: KubeObject): JsonObject =>
   mapAt(workload, "spec", "template", "metadata", "labels");
 
-/** Tests whether a service selects pods with these labels. A service without a selector selects none. */
-export function selects(service: KubeObject, labels: JsonObject): boolean {
-  const selector = at(service, "spec", "selector");
-  if (!isJsonObject(selector) || Object.keys(selector).length === 0) return false;
-  return selectorMatches({ matchLabels: selector }, labels);
-}
-
 /**
  * Returns index keys for an object's namespace and labels. With `selectorIndexKey` they avoid testing hundreds of services
  * against each pod.
@@ -163,28 +157,7 @@ export const labelKeys = (object: KubeObject, labels: JsonObject): readonly stri
   Object.entries(labels).map(([name, value]) => `${textAt(object, "metadata", "namespace")} ${name}=${value}`);
 
 /** Returns one label key that every pod of the service has; "" without a selector. */
-export const selectorIndexKey = (service: KubeObject): string =>
-  labelKeys(service, mapAt(service, "spec", "selector"))[0] ?? "";
-
-/** Names of the services that an ingress leads to. */
-export function ingressServiceNames(ingress: KubeObject): readonly string[] {
-  const paths = listAt(ingress, "spec", "rules").flatMap((rule) => listAt(rule, "http", "paths"));
-  const names = [at(ingress, "spec", "defaultBackend"), ...paths.map((path) => at(path, "backend"))].flatMap(
-    (backend) => albActionServices(ingress, backend) ?? textAt(backend, "service", "name"),
-  );
-  return [...new Set(names.filter((name) => name !== ""))];
-}
-
-/**
- * With the port `use-annotation`, a backend names an action of the AWS Load Balancer Controller, and no Service.
- * Returns the services that the action forwards to; null for any other backend.
- */
-export function albActionServices(ingress: KubeObject, backend: Json | undefined): readonly string[] | null {
-  if (textAt(backend, "service", "port", "name") !== "use-annotation") return null;
-  const key = `alb.ingress.kubernetes.io/actions.${textAt(backend, "service", "name")}`;
-  const action = textAt(ingress, "metadata", "annotations", key);
-  return [...action.matchAll(/"serviceName"\s*:\s*"([a-z0-9-]+)"/gi)].map(([, name = ""]) => name);
-}
+export const selectorIndexKey = (service: KubeObject): string => labelKeys(service, selectorOf(service))[0] ?? "";
 
 const involvedObject = (event: KubeObject): ObjectName => {
   const involved = mapAt(event, "involvedObject");

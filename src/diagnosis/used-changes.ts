@@ -2,7 +2,7 @@
 import { textAt } from "../core/json/json.ts";
 import type { KubeObject } from "../core/kube/kube.ts";
 import { minuteMs } from "../core/time/duration.ts";
-import { podSettings } from "../kubernetes/config-maps/pod-dependencies.ts";
+import { podSettings } from "../kubernetes/relations/pod-dependencies.ts";
 import { createdAt } from "../kubernetes/revisions/last-write.ts";
 import { managedWrites, secondsAt } from "../kubernetes/writers.ts";
 import type { Facts } from "./facts.ts";

@@ -5,6 +5,8 @@ import { createHash } from "node:crypto";
 import { RE2JS } from "re2js";
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
 import { listContainers } from "../core/kube/containers.ts";
+import type { PodOwner } from "./config-maps/pod-owners.ts";
+import { findUses } from "./relations/config-map-uses.ts";
 
 const [auto, typedAuto] = ["reloader.stakater.com/auto", "configmap.reloader.stakater.com/auto"];
 const [search, byName] = ["reloader.stakater.com/search", "configmap.reloader.stakater.com/reload"];
@@ -29,6 +31,14 @@ export function willReload({ object, template, isUser }: Candidate, configMap: J
   if (splitList(textAt(annotations, byName)).some((pattern) => matches(pattern, name))) return true;
   const isMatch = annotations[search] === "true" && annotationsOf(configMap)["reloader.stakater.com/match"] === "true";
   return isUser && (isMatch || isTrue(textAt(annotations, auto)) || isTrue(textAt(annotations, typedAuto)));
+}
+
+/** For a change of its values. A Rollout's annotations are those of the Deployment that holds its template. */
+export function isReloadedFor(owner: PodOwner, configMap: JsonObject): boolean {
+  const { ref, object } = owner.holder ?? owner;
+  const { template } = owner;
+  const isUser = findUses(template.spec).some((use) => use.configMap === textAt(configMap, "metadata", "name"));
+  return ref.kind.kind !== "Pod" && willReload({ object, template, isUser }, configMap);
 }
 
 /** Reloader skips a pattern that does not compile. */

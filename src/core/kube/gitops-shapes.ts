@@ -60,7 +60,7 @@ interface ArgoAppStatus {
 export type ArgoHistoryEntry = ArgoSources & ArgoRevisions & Strings<"deployStartedAt" | "deployedAt">;
 
 export interface ArgoOperation {
-  readonly sync: ArgoSources & ArgoRevisions & { readonly syncOptions: readonly string[] };
+  readonly sync: ArgoSources & ArgoRevisions & { readonly syncOptions: readonly string[]; readonly prune: boolean };
   readonly info: readonly Strings<"name" | "value">[];
   readonly initiatedBy: object;
   readonly retry: object;

@@ -1,14 +1,16 @@
 // Finds ingress TLS certificates that are missing, expired, for another host, or about to expire.
+
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import { isoDay } from "../../core/time/plain-time.ts";
+import { ingressServiceNames } from "../../kubernetes/relations/route-backends.ts";
 import { ingressAndWorkloads } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import type { Certificate } from "../facts.ts";
 import type { Finding } from "../finding.ts";
 import { nameOf, type ObjectName } from "../object-names.ts";
-import { ingressServiceNames, type Snapshot } from "../snapshot.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 /** Certificates are usually renewed 30 days before they expire. With less than this left, renewal has failed. */
 const expiryWarningMs = 14 * dayMs;

@@ -1,4 +1,5 @@
 // Finds ingresses with a missing service, port or class, or with a path that another ingress claims too.
+
 import { memoizeWeak } from "../../core/async/memoize.ts";
 import { at, listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
@@ -6,11 +7,12 @@ import { nearest } from "../../core/text/nearest.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { firstSeen, lastSeen, timesSeen } from "../../kubernetes/health/events.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
+import { ingressServiceNames, listRouteBackends } from "../../kubernetes/relations/route-backends.ts";
 import { ingressAndWorkloads, inSameNamespace } from "../backends.ts";
 import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
-import { albActionServices, ingressServiceNames, type Snapshot } from "../snapshot.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 const missingService: Cause = {
   slug: "ingress-service-missing",
@@ -79,11 +81,7 @@ const missingPort: Cause = {
 };
 
 export const ingressBackends = (ingress: KubeObject) =>
-  [at(ingress, "spec", "defaultBackend"), ...ingressPaths(ingress).map(({ backend }) => backend)].flatMap((backend) => {
-    const service = textAt(backend, "service", "name");
-    const port = at(backend, "service", "port", "number") ?? at(backend, "service", "port", "name");
-    return service === "" || albActionServices(ingress, backend) !== null ? [] : [{ service, port }];
-  });
+  listRouteBackends(ingress).map(({ name, port }) => ({ service: name, port }));
 
 const ingressPaths = (ingress: KubeObject) =>
   listAt(ingress, "spec", "rules").flatMap((rule) =>

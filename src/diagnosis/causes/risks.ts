@@ -1,14 +1,17 @@
 // Finds risks that break nothing yet: a full quota, one replica, a `latest` tag, a cordon, zero replicas.
+
 import { at, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import { isCordoned } from "../../kubernetes/node-rules.ts";
+import { ingressServiceNames } from "../../kubernetes/relations/route-backends.ts";
+import { selectsLabels } from "../../kubernetes/relations/service-pods.ts";
 import { namespaceWorkloads, servicePods } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { controlledWorkloads } from "../custom/references.ts";
 import type { NextStep } from "../finding.ts";
 import { nameOf, objectKey } from "../object-names.ts";
-import { ingressServiceNames, type Snapshot, selects, templateLabels } from "../snapshot.ts";
+import { type Snapshot, templateLabels } from "../snapshot.ts";
 import { fullestResource } from "../unaffected.ts";
 
 const nearlyFull: Cause = {
@@ -166,7 +169,7 @@ function isTargeted({ target, get }: Snapshot, workload: KubeObject): boolean {
   const service = target.kind === "Service" ? get(target) : undefined;
   return (
     objectKey(target) === objectKey(nameOf(workload)) ||
-    (service !== undefined && selects(service, templateLabels(workload)))
+    (service !== undefined && selectsLabels(service, templateLabels(workload)))
   );
 }
 

@@ -5,7 +5,7 @@ import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
 import { servicePods } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { affectedDownstream } from "../custom/harm.ts";
-import { dependenciesOf, isRoute, routeBackendRefs, serviceOfHost } from "../custom/references.ts";
+import { dependenciesOf, isRoute, routeBackendRefs, serviceOfRule } from "../custom/references.ts";
 import { failuresOf } from "../custom/status.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
@@ -14,9 +14,7 @@ import type { Snapshot } from "../snapshot.ts";
 function checkSubset(snapshot: Snapshot, service: ObjectName, name: string): string | null {
   const rules = snapshot
     .all("DestinationRule")
-    .filter((rule) =>
-      serviceOfHost(rule, textAt(rule, "spec", "host")).some((host) => objectKey(host) === objectKey(service)),
-    );
+    .filter((rule) => serviceOfRule(rule).some((host) => objectKey(host) === objectKey(service)));
   if (rules.length === 0) return null;
   const subset = rules
     .flatMap((rule) => listAt(rule, "spec", "subsets"))

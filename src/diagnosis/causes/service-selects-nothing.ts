@@ -1,12 +1,14 @@
 // Finds services whose selector matches no pod. A service without a selector, or for a workload scaled to 0, is healthy.
-import { mapAt, numberAt } from "../../core/json/json.ts";
+
+import { numberAt } from "../../core/json/json.ts";
+import { selectorOf, selectsLabels } from "../../kubernetes/relations/service-pods.ts";
 import { endpointsChangedAt, namespaceWorkloads, serviceEndpoints } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import type { NextStep } from "../finding.ts";
 import { guessIntendedWorkload } from "../network/unserved.ts";
 import { nameOf } from "../object-names.ts";
 import { recentChangeEvidence } from "../recent-change.ts";
-import { selects, templateLabels } from "../snapshot.ts";
+import { templateLabels } from "../snapshot.ts";
 
 export const serviceSelectsNothing: Cause = {
   slug: "service-selects-nothing",
@@ -17,10 +19,10 @@ export const serviceSelectsNothing: Cause = {
   fix: "Give the selector the pods' labels. If a revision changed them, roll back.",
   find: (snapshot) =>
     snapshot.all("Service").flatMap((service) => {
-      const selector = mapAt(service, "spec", "selector");
+      const selector = selectorOf(service);
       const isEmpty = Object.keys(selector).length > 0 && serviceEndpoints(snapshot, service)?.length === 0;
       const workloads = isEmpty ? namespaceWorkloads(snapshot, service) : [];
-      if (!isEmpty || workloads.some((candidate) => selects(service, templateLabels(candidate)))) return [];
+      if (!isEmpty || workloads.some((candidate) => selectsLabels(service, templateLabels(candidate)))) return [];
       const intended = guessIntendedWorkload(snapshot, service, workloads);
       if (intended === undefined || numberAt(intended.workload, 1, "spec", "replicas") === 0) return [];
       const { workload, before } = intended;

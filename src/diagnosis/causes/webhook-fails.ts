@@ -1,8 +1,10 @@
 // Finds required admission webhooks that do not answer, which blocks every change that they check.
+
 import { listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { labelsOf } from "../../core/kube/kube.ts";
 import { earliest } from "../../kubernetes/health/times.ts";
+import { selectsLabels } from "../../kubernetes/relations/service-pods.ts";
 import { hasReadyEndpoint, serviceEndpoints, servicePods } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { findUncreated } from "../creation.ts";
@@ -10,7 +12,7 @@ import { isValidObjectName } from "../custom/references.ts";
 import { type Evidence, faultFields, type NextStep } from "../finding.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import { isReady } from "../release.ts";
-import { type Snapshot, selects } from "../snapshot.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 /** Sources: k8s.io/apiserver pkg/admission/plugin/webhook/errors, pkg/util/proxy. */
 export const webhookFailurePattern = /failed calling webhook "([^"]+)":?\s*(.*)/s;
@@ -134,7 +136,7 @@ function backendEvidence(snapshot: Snapshot, serviceName: ObjectName): readonly 
     return snapshot.isAbsent(serviceName) ? [{ message: `${objectKey(serviceName)} does not exist.`, weight: 10 }] : [];
   const pods = snapshot
     .all("Pod")
-    .filter((pod) => nameOf(pod).namespace === serviceName.namespace && selects(service, labelsOf(pod)));
+    .filter((pod) => nameOf(pod).namespace === serviceName.namespace && selectsLabels(service, labelsOf(pod)));
   if (pods.length > 0 && pods.some(isReady)) return [];
   return [
     {

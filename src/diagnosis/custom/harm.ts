@@ -1,15 +1,17 @@
 // Decides which failures of custom resources count, and which objects they affect.
+
 import { memoizeWeak } from "../../core/async/memoize.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { distinctBy } from "../../core/lists.ts";
 import { dayMs, minuteMs } from "../../core/time/duration.ts";
-import { podDependencies } from "../../kubernetes/config-maps/pod-dependencies.ts";
 import { createdAt } from "../../kubernetes/health/times.ts";
+import { podDependencies } from "../../kubernetes/relations/pod-dependencies.ts";
+import { ingressServiceNames } from "../../kubernetes/relations/route-backends.ts";
 import { serviceWorkloads } from "../backends.ts";
 import { isArgoRollout } from "../custom.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
-import { ingressServiceNames, type Snapshot } from "../snapshot.ts";
+import type { Snapshot } from "../snapshot.ts";
 import { dependenciesOf, deployingApps, isRoute, servedObjects } from "./references.ts";
 import { type Failure, failuresOf } from "./status.ts";
 

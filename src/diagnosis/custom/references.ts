@@ -1,6 +1,8 @@
 // Reads from a custom resource what it serves (a workload that it scales, a route's services, a Secret) and what it relies on.
-import { at, isJsonObject, type Json, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
+
+import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
+import { listRouteBackends, ofDestination } from "../../kubernetes/relations/route-backends.ts";
 import { nameOf, type ObjectName } from "../object-names.ts";
 
 export const gatewayGroup = "gateway.networking.k8s.io";
@@ -44,37 +46,19 @@ export interface BackendRef extends ObjectName {
   readonly subset: string;
 }
 
-/** Returns the Service that an Istio host refers to. Any other host with a dot is outside the cluster. */
-export function serviceOfHost(referrer: KubeObject, host: string): readonly ObjectName[] {
-  const [, name = "", namespace = ""] = /^([^.]+)(?:\.([^.]+)\.svc\.cluster\.local)?$/.exec(host) ?? [];
-  return resolveReference(referrer, { name, namespace }, "Service");
+/** Returns the Service that a DestinationRule is for, unless its host is outside the cluster. */
+export function serviceOfRule(rule: KubeObject): readonly ObjectName[] {
+  const { name, namespace } = ofDestination(rule, rule.spec);
+  return resolveReference(rule, { name, namespace }, "Service");
 }
 
-/** A backend with weight 0 gets no requests. */
+/** Only those that answer requests. */
 export function routeBackendRefs(route: KubeObject): readonly BackendRef[] {
-  const rules = ["rules", "http", "tcp", "tls"].flatMap((list) => listAt(route, "spec", list));
-  const gatewayRefs = rules
-    .flatMap((rule) => listAt(rule, "backendRefs"))
-    .filter((reference) => at(reference, "weight") !== 0 && textAt(reference, "group") === "")
-    .flatMap((reference) =>
-      resolveReference(route, reference, "Service").map((service) => ({
-        ...service,
-        port: at(reference, "port"),
-        subset: "",
-      })),
+  return listRouteBackends(route)
+    .filter(({ answers, group }) => answers && group === "")
+    .flatMap(({ kind, namespace, name, port, subset }) =>
+      resolveReference(route, { kind, namespace, name }, "Service").map((service) => ({ ...service, port, subset })),
     );
-  const istioRefs = rules
-    .map((rule) => listAt(rule, "route"))
-    .flatMap((routes) => routes.filter((entry) => routes.length === 1 || numberAt(entry, 0, "weight") > 0))
-    .map((entry) => at(entry, "destination"))
-    .flatMap((destination) =>
-      serviceOfHost(route, textAt(destination, "host")).map((service) => ({
-        ...service,
-        port: at(destination, "port", "number"),
-        subset: textAt(destination, "subset"),
-      })),
-    );
-  return [...gatewayRefs, ...istioRefs];
 }
 
 /** Returns the objects that its failure affects, other than those that it owns. */

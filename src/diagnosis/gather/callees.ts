@@ -3,10 +3,10 @@
 import { at, listAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { distinctBy } from "../../core/lists.ts";
-import { podDependencies } from "../../kubernetes/config-maps/pod-dependencies.ts";
 import { isTrue } from "../../kubernetes/find-condition.ts";
 import { isActivePod } from "../../kubernetes/health/containers.ts";
 import { type Address, failedCallLines, podAddresses, type Sources } from "../../kubernetes/network/addresses.ts";
+import { podDependencies } from "../../kubernetes/relations/pod-dependencies.ts";
 import { isNewPolicy, policiesSelecting } from "../network/policies.ts";
 import { aliasedService } from "../network/unserved.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";

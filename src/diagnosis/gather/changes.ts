@@ -1,7 +1,7 @@
 // Finds recent changes to the ConfigMaps and Secrets that the diagnosed pods use.
 import type { Clock } from "../../core/ports/clock.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { settingsUsedBy } from "../../kubernetes/config-maps/pod-dependencies.ts";
+import { settingsUsedBy } from "../../kubernetes/relations/pod-dependencies.ts";
 import type { UsedChange } from "../facts.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import type { ClusterFacts } from "./collect.ts";

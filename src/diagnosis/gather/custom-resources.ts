@@ -1,10 +1,12 @@
 // Gathers the custom resources that own, control or route to the target of a diagnosis, and the objects that they rely on.
+
 import { at, textAt } from "../../core/json/json.ts";
 import { type Kind, type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { distinctBy } from "../../core/lists.ts";
 import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
-import { podDependencies } from "../../kubernetes/config-maps/pod-dependencies.ts";
 import { workloadState } from "../../kubernetes/health/workload-status.ts";
+import { podDependencies } from "../../kubernetes/relations/pod-dependencies.ts";
+import { selectsLabels } from "../../kubernetes/relations/service-pods.ts";
 import { sparkGroup } from "../../kubernetes/spark/application.ts";
 import {
   dependenciesOf,
@@ -17,7 +19,7 @@ import {
 import { failuresOf } from "../custom/status.ts";
 import { reportsOwnState } from "../custom.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
-import { selects, templateLabels } from "../snapshot.ts";
+import { templateLabels } from "../snapshot.ts";
 import type { Gathering } from "./gathering.ts";
 
 /** Each kind and each object costs a request. */
@@ -94,7 +96,7 @@ function isBehindService(gathering: Gathering, target: ObjectName | null): boole
   const object = target === null ? undefined : gathering.get(target);
   if (object === undefined || object.kind === "Service" || isRoute(object)) return true;
   const labels = [templateLabels(object), ...gathering.all("Pod").map(labelsOf)];
-  return gathering.all("Service").some((service) => labels.some((label) => selects(service, label)));
+  return gathering.all("Service").some((service) => labels.some((label) => selectsLabels(service, label)));
 }
 
 /** Tests whether a workload has no desired or no updated pods, which an operator may cause. Failing pods have their own cause. */

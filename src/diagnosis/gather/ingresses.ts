@@ -1,12 +1,15 @@
 // Gathers the services, certificates and classes that ingresses name, and the resources that create their Secrets.
+
 import { listAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { distinctBy } from "../../core/lists.ts";
 import { nearest } from "../../core/text/nearest.ts";
+import { ingressServiceNames } from "../../kubernetes/relations/route-backends.ts";
+import { selectsLabels } from "../../kubernetes/relations/service-pods.ts";
 import { servedObjects } from "../custom/references.ts";
 import { failuresOf } from "../custom/status.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
-import { ingressServiceNames, selects, templateLabels } from "../snapshot.ts";
+import { templateLabels } from "../snapshot.ts";
 import type { FactKind, Gathering } from "./gathering.ts";
 
 /** Each costs a request. */
@@ -45,7 +48,7 @@ function isRelevant(gathering: Gathering, ingress: KubeObject, target: ObjectNam
   return gathering
     .all("Service")
     .filter((service) => nameOf(service).namespace === namespace && backends.includes(nameOf(service).name))
-    .some((service) => labels.some((label) => selects(service, label)));
+    .some((service) => labels.some((label) => selectsLabels(service, label)));
 }
 
 function referencedObjects(ingress: KubeObject): readonly (ObjectName & { readonly kind: FactKind })[] {

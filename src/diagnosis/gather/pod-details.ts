@@ -1,8 +1,8 @@
 // Gathers the referenced objects, nodes and logs of unhealthy pods for a diagnosis.
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import { podDependencies, podSettings } from "../../kubernetes/config-maps/pod-dependencies.ts";
 import { type Container, containersOf, isFailing } from "../../kubernetes/health/containers.ts";
+import { podDependencies, podSettings } from "../../kubernetes/relations/pod-dependencies.ts";
 import { nameOf, objectKey } from "../object-names.ts";
 import type { Gathering } from "./gathering.ts";
 

@@ -1,12 +1,13 @@
 // Finds the pods that show whether a workload, service, ingress, node, ConfigMap, Secret or claim is healthy.
+
 import { at, isJsonObject, listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import { type DependencyKind, podDependencies } from "../../kubernetes/config-maps/pod-dependencies.ts";
+import { type DependencyKind, podDependencies } from "../../kubernetes/relations/pod-dependencies.ts";
+import { ingressServiceNames } from "../../kubernetes/relations/route-backends.ts";
 import { selectorText } from "../../kubernetes/selectors/text.ts";
 import { isRoute, servedObjects } from "../custom/references.ts";
 import { isArgoRollout, reportsOwnState } from "../custom.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
-import { ingressServiceNames } from "../snapshot.ts";
 import type { Gathering } from "./gathering.ts";
 
 /** Also gathers the ReplicaSets in between. For a pod, returns the pod itself. */

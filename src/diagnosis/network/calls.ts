@@ -8,11 +8,12 @@ import { isTrue } from "../../kubernetes/find-condition.ts";
 import { containersOf, isActivePod } from "../../kubernetes/health/containers.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { type Address, failedCallLines, logSource, podAddresses } from "../../kubernetes/network/addresses.ts";
+import { selectsLabels } from "../../kubernetes/relations/service-pods.ts";
 import { findRunningInitContainer } from "../awaited-jobs.ts";
 import { logLines } from "../log-lines.ts";
 import { nameOf, objectKey } from "../object-names.ts";
 import { isHarmlessLeftover } from "../past-failures.ts";
-import { type Snapshot, selects } from "../snapshot.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 export interface Call extends Address {
   readonly workload: KubeObject;
@@ -87,7 +88,7 @@ function callsOfPod(snapshot: Snapshot, pod: KubeObject, pods: readonly KubeObje
     const address = sameService.find(({ port }) => port !== null) ?? sameService[0];
     if (address === undefined) return [];
     const callee = snapshot.get(address.service);
-    if (callee === undefined ? !snapshot.isAbsent(address.service) : selects(callee, labelsOf(pod))) return [];
+    if (callee === undefined ? !snapshot.isAbsent(address.service) : selectsLabels(callee, labelsOf(pod))) return [];
     const init = textAt(findRunningInitContainer(pod), "name");
     const isNamed =
       words.has(address.service.name) ||

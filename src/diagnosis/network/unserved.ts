@@ -1,8 +1,10 @@
 // Finds Services with nothing behind them, and guesses the workload that a selector was meant for.
+
 import { at, mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
+import { selectsLabels } from "../../kubernetes/relations/service-pods.ts";
 import {
   findIngressesAndRoutes,
   namespaceWorkloads,
@@ -12,7 +14,7 @@ import {
 } from "../backends.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import { revisionNumber } from "../release.ts";
-import { type Snapshot, selects, templateLabels } from "../snapshot.ts";
+import { type Snapshot, templateLabels } from "../snapshot.ts";
 import { callsOf } from "./calls.ts";
 
 /** Returns the Service in the cluster that an ExternalName points to. */
@@ -71,7 +73,7 @@ export function guessIntendedWorkload(snapshot: Snapshot, service: KubeObject, w
   const found = workloads.map((workload) => {
     const sets = snapshot.all("ReplicaSet").filter((replicaSet) => snapshot.controller(replicaSet) === workload);
     const lastMatching = sets
-      .filter((replicaSet) => selects(service, templateLabels(replicaSet)))
+      .filter((replicaSet) => selectsLabels(service, templateLabels(replicaSet)))
       .toSorted((a, b) => revisionNumber(b) - revisionNumber(a))[0];
     const newest = sets.toSorted((a, b) => revisionNumber(b) - revisionNumber(a))[0];
     const labels = templateLabels(workload);

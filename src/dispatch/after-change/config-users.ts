@@ -7,11 +7,11 @@ import type { Clusters } from "../../core/ports/clusters.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { findUses, readsKey } from "../../kubernetes/config-maps/uses.ts";
 import { createLister } from "../../kubernetes/live/list.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import { isDeployment, refersTo } from "../../kubernetes/live/workload-ref.ts";
+import { findUses, readsKey } from "../../kubernetes/relations/config-map-uses.ts";
 import { allGoals, differsAt, type ReachedWorkload, touched, workloadResources } from "./reached.ts";
 
 const maxConcurrentNamespaces = 4;

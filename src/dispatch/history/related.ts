@@ -7,9 +7,9 @@ import type { Cluster } from "../../core/ports/clusters.ts";
 import type { ChangedObject } from "../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { isSelectedBy } from "../../kubernetes/affected/workloads.ts";
-import { podSettings } from "../../kubernetes/config-maps/pod-dependencies.ts";
 import { podAddresses } from "../../kubernetes/network/addresses.ts";
-import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
+import { podSettings } from "../../kubernetes/relations/pod-dependencies.ts";
+import { selects } from "../../kubernetes/relations/service-pods.ts";
 
 export interface Related {
   readonly objects: readonly ChangedObject[];
@@ -67,7 +67,9 @@ export async function readRelated(
   const called = podAddresses({ get, log: () => "" }, pod).map(({ service }) => service);
   const services = await read(called);
   const nearby = changed.filter(({ namespace }) => services.some((service) => nameOf(service).namespace === namespace));
-  const callees = (await read(nearby)).filter((workload) => services.some((one) => selects(one, templateOf(workload))));
+  const callees = (await read(nearby)).filter((workload) =>
+    services.some((one) => isBehind(one, templateOf(workload))),
+  );
   // A workload that is deleted, or can't be read, is known only by its name.
   const namesakes = changed.filter((one) =>
     called.some((service) => isSameObject({ ...one, kind: "Service" }, service)),
@@ -94,10 +96,8 @@ const podBehind = (service: KubeObject): KubeObject => ({
   metadata: { namespace: nameOf(service).namespace, labels: mapAt(service, "spec", "selector") },
 });
 
-function selects(service: KubeObject, pod: KubeObject): boolean {
-  const matchLabels = mapAt(service, "spec", "selector");
-  if (nameOf(service).namespace !== nameOf(pod).namespace || Object.keys(matchLabels).length === 0) return false;
-  return selectorMatches({ matchLabels }, labelsOf(pod));
+function isBehind(service: KubeObject, pod: KubeObject): boolean {
+  return nameOf(service).namespace === nameOf(pod).namespace && selects(service, pod);
 }
 
 interface Reader {

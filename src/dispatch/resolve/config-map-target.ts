@@ -119,7 +119,7 @@ async function listUsedNames(
 ): Promise<readonly string[]> {
   const [{ listPodOwners }, { findUses }] = await Promise.all([
     import("../../kubernetes/config-maps/pod-owners.ts"),
-    import("../../kubernetes/config-maps/uses.ts"),
+    import("../../kubernetes/relations/config-map-uses.ts"),
   ]);
   const owners = cluster === null ? [] : await listPodOwners(cluster, namespace);
   const uses = (isRefusal(owners) ? [] : owners)

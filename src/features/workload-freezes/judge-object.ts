@@ -7,8 +7,16 @@ import { controllerReference } from "../../kubernetes/gitops/claimed-owners.ts";
 import { podWorkloadKey } from "../../kubernetes/pod-workload.ts";
 import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
 import type { ObjectName } from "./read-objects.ts";
-import { backendServices, isManagedBy, isUsed, routeKinds, selectsPods, writtenSecret } from "./references.ts";
-import { free, heldIf, type Subject, strictest, unknown, type Verdict } from "./verdict.ts";
+import {
+  backendServices,
+  isManagedBy,
+  isUsed,
+  routeKinds,
+  selectsPods,
+  usesKind,
+  writtenSecret,
+} from "./references.ts";
+import { type AskedPlace, free, heldIf, type Subject, strictest, unknown, type Verdict } from "./verdict.ts";
 
 const [deployment, rollout] = ["deployment.apps", "rollout.argoproj.io"];
 const workloadKinds = new Map([
@@ -19,6 +27,8 @@ const workloadKinds = new Map([
 ]);
 const ownedKinds = ["pod", "replicaset.apps", "controllerrevision.apps"];
 const autoscalerKinds = /^(?:horizontalpodautoscaler\.|verticalpodautoscaler\.|scaledobject\.keda\.sh$)/;
+const usedKinds = ["configmap", "secret", "persistentvolumeclaim"];
+const selectingKinds = ["service", "poddisruptionbudget.policy"];
 const secretSourceKinds = ["externalsecret.external-secrets.io", "certificate.cert-manager.io"];
 
 const unreadable = unknown("it could not read the objects that tell");
@@ -36,7 +46,7 @@ export async function judgeObject(subject: Subject, place: ObjectName): Promise<
   if (kind === "secret") return uses(kind, name, "a Secret that it uses");
   if (secretSourceKinds.includes(kind))
     return eachState((state) => uses("secret", writtenSecret(state), "a Secret that it uses"));
-  if (kind === "service" || kind === "poddisruptionbudget.policy") {
+  if (selectingKinds.includes(kind)) {
     const part = kind === "service" ? "its traffic" : "its disruption budget";
     return eachState((state) => judgeByWorkload(subject, place, (live) => heldIf(selectsPods(state, live), part)));
   }
@@ -46,6 +56,29 @@ export async function judgeObject(subject: Subject, place: ObjectName): Promise<
       return strictest(await Promise.all(services.map((service) => judgeObject(subject, service))));
     });
   return judgeByWorkload(subject, place, () => free);
+}
+
+/**
+ * Whether the forecast found the place beside a written object, which is judged itself. Such an object stays as it is,
+ * so a route that leads to two workloads does not freeze the one with the other. Only its workload and its pods count.
+ */
+export function isBystander({ isRelated, operation, kind, name }: AskedPlace): boolean {
+  const runsPods = kind === "pod" || [...workloadKinds.values()].includes(kind);
+  return isRelated === true && operation === "update" && (name === "" || !runsPods);
+}
+
+/** For objects that the cluster deletes after the change, of a kind that can't be listed. */
+export async function judgeUnlisted(subject: Subject, place: AskedPlace): Promise<Verdict> {
+  const { kind, namespace, sharesRules } = place;
+  const unlisted = unknown("it can't list what the cluster deletes with it");
+  if (kind === "" || namespace === null) return unlisted;
+  // They belong to the written object.
+  if (ownedKinds.includes(kind)) return sharesRules === true ? free : unlisted;
+  if (usedKinds.includes(kind))
+    return judgeByWorkload(subject, place, (workload) => (usesKind(workload, kind) ? unlisted : free));
+
+  const judgedKinds = [...workloadKinds.values(), ...secretSourceKinds, ...selectingKinds, ...routeKinds];
+  return judgedKinds.includes(kind) || autoscalerKinds.test(kind) ? unlisted : free;
 }
 
 /** The states before and after both count, so a change can neither leave nor join the workload. */

@@ -8,16 +8,17 @@ import type { Place } from "../../core/policy/policy.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { sqlTraits } from "../../core/records/sql.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { judgeObject } from "./judge-object.ts";
-import { free, heldIf, type Subject, strictest, unknown, type Verdict } from "./verdict.ts";
+import { judgeObject, judgeUnlisted } from "./judge-object.ts";
+import { type AskedPlace, free, heldIf, type Subject, strictest, unknown, type Verdict } from "./verdict.ts";
 
-export async function judgePlace(subject: Subject, place: Place): Promise<Verdict> {
+export async function judgePlace(subject: Subject, place: AskedPlace): Promise<Verdict> {
   if (place.system !== undefined) return judgeSystem(subject, place);
   const roles = subject.questions.filter(({ verb }) => verb === "grant").map(({ args }) => args.role);
   if (roles.length > 0 && place.kind === "rolebinding.rbac.authorization.k8s.io")
     return strictest(await Promise.all([...new Set(roles)].map((role) => judgeGrant(subject, place, role))));
   // Somebody who changes a NetworkPolicy may be unable to list these, and they are no frozen workload's.
   if (place.name === "" && ["job.batch", "cronjob.batch"].includes(place.kind)) return free;
+  if (place.name === "" && place.isRelated === true) return judgeUnlisted(subject, place);
   if (place.name === "" || place.cluster === "") return unknown("it may reach anything in the namespace");
   if (place.kind === "namespace") return heldIf(true, "its namespace");
   return isLeftAloneByHelm(subject, place) ? free : judgeObject(subject, place);

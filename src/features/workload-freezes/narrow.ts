@@ -7,9 +7,10 @@ import type { Freeze, Place } from "../../core/policy/policy.ts";
 import type { FreezeScope, StoredFreeze } from "../../core/records/freezes.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { AskedChange } from "../../dispatch/feature.ts";
+import { isBystander } from "./judge-object.ts";
 import { judgePlace } from "./judge-place.ts";
 import { objectReader } from "./read-objects.ts";
-import type { Verdict } from "./verdict.ts";
+import type { AskedPlace, Verdict } from "./verdict.ts";
 
 const maxReads = 8;
 
@@ -19,7 +20,7 @@ export async function narrowFreeze(deps: Deps, stored: StoredFreeze, change: Ask
   const freeze = asFreeze(stored);
   if (workload === undefined || until <= change.question.now) return freeze;
   const questions = expandQuestion(deps.policy(), change.question);
-  const all = questions.flatMap(({ places }) => places).filter((place) => mayBeIn(place, scope));
+  const all = questions.flatMap(({ places }) => places).filter((place) => mayBeIn(place, scope) && !isBystander(place));
   // The deletion of its namespace is held whatever is in it.
   const whole = all.find(({ kind, name }) => kind === "namespace" && name !== "");
   const places = new Map((whole === undefined ? all : [whole]).map((place) => [placeKey(place), place]));
@@ -29,12 +30,14 @@ export async function narrowFreeze(deps: Deps, stored: StoredFreeze, change: Ask
   return {
     ...freeze,
     reason: `${freeze.reason}. ${explain(verdicts)}`,
-    narrow: (asked) => asked.filter((place) => !free.has(placeKey(place))),
+    narrow: (asked) => asked.filter((place) => !isBystander(place) && !free.has(placeKey(place))),
   };
 }
 
-const placeKey = ({ cluster, system, namespace, kind, name }: Place): string =>
-  JSON.stringify([cluster, system, namespace, kind, name]);
+/** Without a name, what the place stands for depends on how it was found. */
+function placeKey({ cluster, system, namespace, kind, name, isRelated, sharesRules }: AskedPlace): string {
+  return JSON.stringify([cluster, system, namespace, kind, name || [isRelated, sharesRules]]);
+}
 
 /** Only saves reads. A place that is not judged is never free. */
 function mayBeIn({ cluster, namespace, name, system }: Place, { clusters, namespaces }: FreezeScope): boolean {

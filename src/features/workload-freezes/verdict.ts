@@ -1,10 +1,14 @@
 // Defines what the bot finds out about one place of a change, and what it needs for that.
 
-import type { Question } from "../../core/policy/policy.ts";
+import type { AffectedPlace } from "../../core/policy/affected.ts";
+import type { Place, Question } from "../../core/policy/policy.ts";
 import type { StoredFreeze } from "../../core/records/freezes.ts";
 import type { PlannedChange } from "../../core/records/plan.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { ObjectReader } from "./read-objects.ts";
+
+/** A written object, or one that is affected. */
+export type AskedPlace = Place & Pick<AffectedPlace, "isRelated" | "sharesRules">;
 
 /** Only `free` lets the change through. `part` and `why` complete a sentence, and name no object. */
 export type Verdict =

@@ -63,7 +63,11 @@ export async function readDestination(
 }
 
 /** An app's list has no labels, and may name objects that are gone. */
-export async function readListed(reader: Reader, cluster: string, listed: readonly Deployed[]): Promise<readonly Found[]> {
+export async function readListed(
+  reader: Reader,
+  cluster: string,
+  listed: readonly Deployed[],
+): Promise<readonly Found[]> {
   const kinds = await reader.kinds(cluster);
   const groups = [...Map.groupBy(listed, ({ kind, namespace }) => `${kind} ${namespace}`).values()];
   const found = await mapConcurrently(groups, maxConcurrentLists, async (group): Promise<readonly Found[]> => {

@@ -7,7 +7,14 @@ import { escapesPruning, prunes } from "../gitops/cascade.ts";
 import { childAppNames } from "../gitops/deployed.ts";
 import { inventory, kindWord } from "../gitops/inventory.ts";
 import { asksController, startsPruningSync, startsSync } from "../gitops/sync-start.ts";
-import { contentsOf, deployingResources, listSourceUsers, readDestination, readListed, sourceResources } from "./apps.ts";
+import {
+  contentsOf,
+  deployingResources,
+  listSourceUsers,
+  readDestination,
+  readListed,
+  sourceResources,
+} from "./apps.ts";
 import type { Affected, Found, Reader } from "./reader.ts";
 
 interface SyncedApp {

@@ -6,6 +6,7 @@ import { at, type Kube, mapAt, textAt } from "../../core/kube/fields.ts";
 import { type Locator, labelsOf, resourceName } from "../../core/kube/kube.ts";
 import type { AnyWorkload } from "../../core/kube/shapes.ts";
 import { podWorkloadKey } from "../pod-workload.ts";
+import { accountOf } from "../relations/references.ts";
 import { selectorMatches } from "../selectors/matches.ts";
 import type { Affected, Found, Reader } from "./reader.ts";
 
@@ -20,7 +21,7 @@ type PodTest = (pod: Kube<V1PodTemplateSpec>) => boolean;
 export const runsAs =
   (account: string): PodTest =>
   (pod) =>
-    (textAt(pod, "spec", "serviceAccountName") || textAt(pod, "spec", "serviceAccount") || "default") === account;
+    accountOf(pod) === account;
 
 export const isSelectedBy =
   (policies: readonly Kube<V1NetworkPolicy>[]): PodTest =>

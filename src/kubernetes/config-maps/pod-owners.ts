@@ -33,7 +33,7 @@ export async function listPodOwners(
 ): Promise<readonly PodOwner[] | Refusal> {
   const list = await createLister(cluster, namespace);
   if (isRefusal(list)) return list;
-  const keepPod = (pod: JsonObject) => (isListedElsewhere(pod) || hasEnded(pod) ? {} : pod);
+  const keepPod = (pod: JsonObject) => (standsForItself(pod) ? pod : {});
   // The core group's name is empty.
   const lists = await Promise.all([
     ...[...templateKinds, "jobs.batch"].map((kind) => list(kind)),
@@ -46,8 +46,7 @@ export async function listPodOwners(
       `The bot can't tell who uses the ConfigMaps of ${namespace}. Not read: ${gap}`,
       "You must be able to list the namespace's workloads, CronJobs, Jobs and pods. Your access: `/ops whoami`",
     );
-  const all = lists.flatMap(({ items }) => items);
-  const owners: readonly WithObject<PodOwner, ArgoRollout>[] = all.flatMap((live) => toPodOwner(live, all) ?? []);
+  const owners: readonly WithObject<PodOwner, ArgoRollout>[] = toPodOwners(lists.flatMap(({ items }) => items));
   for (const rollout of owners.filter(({ ref, object }) => isRollout(ref) && at(object, "spec", "workloadRef")))
     if (rollout.holder === undefined && textAt(rollout.object, "spec", "workloadRef", "kind") !== "Deployment")
       return refuse(
@@ -58,6 +57,11 @@ export async function listPodOwners(
   return owners;
 }
 
+/** `all` are the workloads, CronJobs, Jobs and pods of a namespace. */
+export function toPodOwners(all: readonly Live[]): readonly PodOwner[] {
+  return all.flatMap((live) => toPodOwner(live, all) ?? []);
+}
+
 function toPodOwner(
   live: WithObject<Live, AnyWorkload>,
   all: readonly WithObject<Live, AnyWorkload>[],
@@ -65,7 +69,7 @@ function toPodOwner(
   const { object, ref } = live;
   switch (ref.kind.kind) {
     case "Pod":
-      return object.spec === undefined ? null : { ...live, template: object };
+      return object.spec === undefined || !standsForItself(object) ? null : { ...live, template: object };
     case "CronJob":
       return { ...live, template: mapAt(object, "spec", "jobTemplate", "spec", "template") };
     case "Job":
@@ -81,8 +85,10 @@ function toPodOwner(
   }
 }
 
+const standsForItself = (pod: JsonObject): boolean => !isListedElsewhere(pod) && !hasEnded(pod);
+
 /** Whether a workload, a CronJob or a Job stands for the pod. */
-export function isListedElsewhere(pod: JsonObject): boolean {
+function isListedElsewhere(pod: JsonObject): boolean {
   const controller = controllerReference(pod);
   const kind = `${textAt(controller, "apiVersion").split("/")[0]}/${textAt(controller, "kind")}`;
   if (kind !== "apps/ReplicaSet") return ["apps/StatefulSet", "apps/DaemonSet", "batch/Job"].includes(kind);

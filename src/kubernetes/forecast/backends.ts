@@ -1,50 +1,19 @@
 // Works out which pods a Service selects now, and which it will select once the controllers have settled.
 
-import type { V1Deployment, V1Service } from "@kubernetes/client-node";
-import { at, type Kube, mapAt, textAt } from "../../core/kube/fields.ts";
+import type { V1Deployment } from "@kubernetes/client-node";
+import { at, type Kube } from "../../core/kube/fields.ts";
 import { type KubeObject, labelsOf, resourceName } from "../../core/kube/kube.ts";
 import type { Found } from "../affected/reader.ts";
-import { rolloutHash } from "../argo-rollout.ts";
 import { podWorkloadKey } from "../pod-workload.ts";
+import { podName, selectorOf, selects, selectsTemplate } from "../relations/service-pods.ts";
+import { ordinalIn } from "../relations/stateful-names.ts";
 import { selectorMatches } from "../selectors/matches.ts";
-import { hasOrdinal, ordinalIn } from "./claims.ts";
+import { hasOrdinal } from "./claims.ts";
 import type { Known, Write } from "./finding.ts";
 import { hasNode } from "./placement.ts";
 import { findKeeper, formatSelector, isActive, workloadKey } from "./pods.ts";
 import type { Outlook } from "./rollouts.ts";
 import type { Scope, Surroundings } from "./surroundings.ts";
-
-const podName = "statefulset.kubernetes.io/pod-name";
-
-/** Controllers add these to pods, so no template has them. */
-const podLabels = [
-  podName,
-  "pod-template-hash",
-  rolloutHash,
-  "controller-revision-hash",
-  "apps.kubernetes.io/pod-index",
-];
-
-/** Empty for a Service whose endpoints no selector decides. */
-export function selectorOf(service: Kube<V1Service> | null): KubeObject {
-  return textAt(service, "spec", "type") === "ExternalName" ? {} : mapAt(service, "spec", "selector");
-}
-
-export function selects(service: KubeObject | null, pod: KubeObject): boolean {
-  const matchLabels = selectorOf(service);
-  return Object.keys(matchLabels).length > 0 && selectorMatches({ matchLabels }, labelsOf(pod));
-}
-
-/** For the template of a workload with this name. A hash is not known ahead, so any fits. */
-export function selectsTemplate(service: KubeObject | null, template: KubeObject, name: string): boolean {
-  const wanted = Object.entries(selectorOf(service));
-  const labels = labelsOf(template);
-  const fits = wanted.every(([key, value]) => {
-    if (key === podName) return ordinalIn(String(value), name) !== null;
-    return podLabels.includes(key) || labels[key] === value;
-  });
-  return wanted.length > 0 && fits;
-}
 
 export async function listSelected(
   around: Surroundings,

@@ -1,9 +1,10 @@
 // Finds the claims that a StatefulSet's retention policy deletes, and the volume that goes with a claim.
 
 import type { V1PersistentVolume, V1PersistentVolumeClaim, V1StatefulSet } from "@kubernetes/client-node";
-import { type Kube, listAt, numberAt, textAt } from "../../core/kube/fields.ts";
+import { type Kube, numberAt, textAt } from "../../core/kube/fields.ts";
 import { resourceName } from "../../core/kube/kube.ts";
 import { counted } from "../../core/text/plural.ts";
+import { claimPrefixes, ordinalIn } from "../relations/stateful-names.ts";
 import { keepsDependents } from "./dependents.ts";
 import { type Finding, noRemoval, type Removal, risk, type Write } from "./finding.ts";
 import { readNamed } from "./scaling.ts";
@@ -20,22 +21,15 @@ export function hasOrdinal(set: StatefulSet, ordinal: number): boolean {
   return set !== null && ordinal >= start && ordinal < start + numberAt(set, 1, "spec", "replicas");
 }
 
-/** The number of the pod that a claim or a pod of this name is for, or null. `prefix` ends before its hyphen. */
-export function ordinalIn(name: string, prefix: string): number | null {
-  const [, start, ordinal] = /^(.*)-(\d+)$/.exec(name) ?? [];
-  return start === prefix ? Number(ordinal) : null;
-}
-
 export async function findLostClaims(around: Surroundings, write: Write): Promise<Removal> {
   const before: StatefulSet = write.before;
   const after: StatefulSet = write.after;
-  const templates = listAt(before, "spec", "volumeClaimTemplates");
-  if (resourceName(write.object) !== "statefulsets.apps" || templates.length === 0) return noRemoval;
+  const prefixes = claimPrefixes(before);
+  if (resourceName(write.object) !== "statefulsets.apps" || prefixes.length === 0) return noRemoval;
 
   const warnings = warnOfRetention(around, write);
   if (!losesClaims(write)) return { deleted: [], findings: warnings };
 
-  const prefixes = templates.map((template) => `${textAt(template, "metadata", "name")}-${write.object.name}`);
   const isLost = (ordinal: number | null): boolean =>
     ordinal !== null && hasOrdinal(before, ordinal) && !hasOrdinal(after, ordinal);
   const { items, gaps } = await around.now(write.object, ["persistentvolumeclaims"]);

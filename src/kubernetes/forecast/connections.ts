@@ -10,7 +10,7 @@ import { podAddresses } from "../network/addresses.ts";
 import { isMiss, matchPeer } from "../network/peers.ts";
 import { allowsTraffic, type Direction, isolatingPolicies } from "../network/policies.ts";
 import { containerPorts, type Port, podPort, portProtocol } from "../network/ports.ts";
-import { selectsTemplate } from "./backends.ts";
+import { selectsTemplate } from "../relations/service-pods.ts";
 import { differs, type Finding, type Known, risk, touched, unknown, unlisted, type Write } from "./finding.ts";
 import { readNamed } from "./scaling.ts";
 import type { Surroundings } from "./surroundings.ts";

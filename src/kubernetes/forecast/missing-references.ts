@@ -6,8 +6,8 @@ import { resourceName } from "../../core/kube/kube.ts";
 import { distinct } from "../../core/lists.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { podOf } from "../affected/workloads.ts";
+import { isRecreated, listReferences, type Reference, referredKinds } from "../relations/references.ts";
 import { differs, type Finding, type Known, risk, unknown, type Write } from "./finding.ts";
-import { isRecreated, listReferences, type Reference, referredKinds } from "./references.ts";
 import { asKnown, type Surroundings } from "./surroundings.ts";
 
 export async function checkNewReferences(around: Surroundings, write: Write): Promise<readonly Finding[]> {

@@ -4,8 +4,8 @@ import type { V1Service, V1ServicePort } from "@kubernetes/client-node";
 import { at, type Kube, type KubeValue, listAt, textAt } from "../../core/kube/fields.ts";
 import { resourceName } from "../../core/kube/kube.ts";
 import { formatList } from "../../core/text/format-list.ts";
+import { covers, formatEntry, listRouteEntries, type RouteEntry, routeResources } from "../relations/route-entries.ts";
 import { type Finding, type Known, outage, risk, touched, unlisted, type Write } from "./finding.ts";
-import { covers, formatEntry, listRouteEntries, type RouteEntry, routeResources } from "./route-entries.ts";
 import { capitalize, type Surroundings } from "./surroundings.ts";
 
 const formatEntries = (entries: readonly RouteEntry[]): string => formatList([...new Set(entries.map(formatEntry))], 4);

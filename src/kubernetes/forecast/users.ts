@@ -1,22 +1,21 @@
 // Finds who uses a ConfigMap, a Secret, a claim or an account that changes or goes, and who can't start without it.
 
 import type { V1ConfigMap } from "@kubernetes/client-node";
-import { at, type Kube, mapAt, textAt } from "../../core/kube/fields.ts";
+import { type Kube, mapAt } from "../../core/kube/fields.ts";
 import { type KubeObject, resourceName } from "../../core/kube/kube.ts";
-import type { ArgoRollout } from "../../core/kube/shapes.ts";
 import { formatList } from "../../core/text/format-list.ts";
 import { plural } from "../../core/text/plural.ts";
-import { podOf, workloadResources } from "../affected/workloads.ts";
+import { workloadResources } from "../affected/workloads.ts";
 import { changedKeys } from "../changed-keys.ts";
-import { hasEnded, isListedElsewhere } from "../config-maps/pod-owners.ts";
-import { controllerReference } from "../gitops/claimed-owners.ts";
-import { willReload } from "../reloader.ts";
+import { hasEnded, type PodOwner, toPodOwners } from "../config-maps/pod-owners.ts";
+import { isRecreated, isReferred, listReferences, type Reference, readsAnyKey } from "../relations/references.ts";
+import { isReloadedFor } from "../reloader.ts";
 import { type Finding, type Known, risk, touched, unlisted, type Write } from "./finding.ts";
-import { isRecreated, isReferred, listReferences, type Reference, readsAnyKey } from "./references.ts";
 import { asKnown, capitalize, type Listing, type Scope, type Surroundings } from "./surroundings.ts";
 
 interface User {
   readonly found: Known;
+  readonly owner: PodOwner;
   readonly pod: KubeObject;
 }
 
@@ -36,8 +35,10 @@ export async function checkUsers(around: Surroundings, write: Write): Promise<re
   if (write.after === null ? isRecreated(named) : keys.length === 0) return [];
 
   const { users, gaps } = await listUsers(around, write.object);
-  const affected = write.after === null ? usersOfDeleted(write, users, named) : usersOfKeys(around, write, users, keys);
-  return [...sayWhoCannotStart(around, write, users, named), ...affected, ...unlisted(write, gaps)];
+  const running = users.filter((user) => !isEndedJob(user));
+  const affected =
+    write.after === null ? usersOfDeleted(write, running, named) : usersOfKeys(around, write, users, keys);
+  return [...sayWhoCannotStart(around, write, running, named), ...affected, ...unlisted(write, gaps)];
 }
 
 /** All that runs pods after the plan. A pod counts only if nothing else stands for it. */
@@ -47,20 +48,17 @@ async function listUsers(
 ): Promise<{ users: readonly User[] } & Pick<Listing, "gaps">> {
   const { cluster, namespace } = scope;
   const { items, gaps } = await around.next({ cluster, namespace }, [...workloadResources, "jobs.batch", "pods"]);
-  const deployments = new Map(items.filter(({ kind }) => kind.kind === "Deployment").map((one) => [one.name, one]));
+  const byRef = new Map(items.map((found) => [found.live.ref, found]));
 
-  const users = items.filter(standsForPods).map((found) => {
-    const rollout: Kube<ArgoRollout> = found.live.object;
-    const holder = deployments.get(textAt(rollout, "spec", "workloadRef", "name")) ?? found;
-    return { found, pod: podOf(holder.live.object) };
+  const users = toPodOwners(items.map(({ live }) => live)).flatMap((owner): readonly User[] => {
+    const found = byRef.get(owner.ref);
+    return found === undefined ? [] : [{ found, owner, pod: owner.template }];
   });
   return { users, gaps };
 }
 
-function standsForPods({ kind, live: { object } }: Known): boolean {
-  if (kind.kind === "Pod") return !isListedElsewhere(object) && !hasEnded(object);
-  return kind.kind !== "Job" || (!hasEnded(object) && at(controllerReference(object), "kind") !== "CronJob");
-}
+/** Only Reloader runs such a Job again. */
+const isEndedJob = ({ found }: User): boolean => found.kind.kind === "Job" && hasEnded(found.live.object);
 
 const referencesTo = ({ pod }: User, { resource, name }: Named): readonly Reference[] =>
   listReferences(pod).filter((reference) => reference.resource === resource && reference.name === name);
@@ -81,10 +79,9 @@ function usersOfKeys(
   const named: Named = { resource: isSecret ? "secrets" : "configmaps", name: write.object.name };
 
   return users.flatMap((user): readonly Finding[] => {
-    const { found, pod } = user;
-    const candidate = { object: found.live.object, template: pod, isUser: referencesTo(user, named).length > 0 };
-    const isReloaded = !isSecret && found.kind.kind !== "Pod" && willReload(candidate, write.after ?? {});
-    if (!isReloaded) return readsAnyKey(pod, named, keys) ? [touched(write, found)] : [];
+    const { found, owner, pod } = user;
+    const isReloaded = !isSecret && isReloadedFor(owner, write.after ?? {});
+    if (!isReloaded) return !isEndedJob(user) && readsAnyKey(pod, named, keys) ? [touched(write, found)] : [];
     if (found.kind.group === "batch") return [touched(write, found, { countsAs: [{ verb: "run" }] })];
 
     const says = `Reloader replaces every pod of ${around.title(found)}.`;

@@ -5,7 +5,7 @@ import { listContainers } from "../../core/kube/containers.ts";
 import { type Kube, type KubeValue, listAt, mapAt, textAt } from "../../core/kube/fields.ts";
 import { isSecretName } from "../../core/secrets/secret-names.ts";
 import { maskText } from "../../core/secrets/secrets.ts";
-import { type PodDependency, podDependencies } from "../config-maps/pod-dependencies.ts";
+import { type PodDependency, podDependencies } from "../relations/pod-dependencies.ts";
 
 export interface Address {
   /** The Service need not exist: `host.example` may also be a host outside the cluster. */

@@ -8,11 +8,11 @@ import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
 import type { ChangedObject } from "../../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Target } from "../../../core/verbs/params.ts";
-import { settingsUsedBy } from "../../../kubernetes/config-maps/pod-dependencies.ts";
 import { clusterFor } from "../../../kubernetes/live/cluster-scope.ts";
 import { refuseGone, requireCluster } from "../../../kubernetes/live/live.ts";
 import { readReferred } from "../../../kubernetes/live/rollouts.ts";
 import { rolloutsRunning } from "../../../kubernetes/live/with-rollouts.ts";
+import { settingsUsedBy } from "../../../kubernetes/relations/pod-dependencies.ts";
 
 export interface ChangesScope {
   readonly cluster: Cluster;

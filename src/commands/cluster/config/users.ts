@@ -6,12 +6,12 @@ import { fullName } from "../../../core/kube/kube.ts";
 import type { UserEffect } from "../../../core/records/config-users.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { hasEnded, type PodOwner } from "../../../kubernetes/config-maps/pod-owners.ts";
-import { findUses, readsKey, type Use } from "../../../kubernetes/config-maps/uses.ts";
 import { editsByManifest } from "../../../kubernetes/edits.ts";
 import { controllerReference } from "../../../kubernetes/gitops/claimed-owners.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { hasOwnPods } from "../../../kubernetes/live/workload-ref.ts";
-import { willReload } from "../../../kubernetes/reloader.ts";
+import { findUses, readsKey, type Use } from "../../../kubernetes/relations/config-map-uses.ts";
+import { isReloadedFor } from "../../../kubernetes/reloader.ts";
 import type { RestartChoice } from "./restart-choice.ts";
 
 export interface ConfigChange {
@@ -52,7 +52,7 @@ export function findUsers(owners: readonly PodOwner[], change: ConfigChange): re
 function toUser(owner: PodOwner, change: ConfigChange, isHolder: boolean): FoundUser | null {
   const uses = findOwnUses(owner, change.configMap);
   const ways = [...new Set(uses.filter((use) => change.keys.some((key) => readsKey(use, key))).map(({ way }) => way))];
-  const cause = findOtherCause(owner, change, uses.length > 0);
+  const cause = findOtherCause(owner, change);
   const { kind } = owner.ref.kind;
   if (kind === "Job" && cause !== "reloader" && hasEnded(owner.object)) return null;
   if (ways.length === 0 && (cause === null || (kind === "CronJob" && cause === "owner"))) return null;
@@ -64,15 +64,15 @@ function toUser(owner: PodOwner, change: ConfigChange, isHolder: boolean): Found
 }
 
 /** Who changes its pod template, apart from the bot. A checksum changes only where the chart is rendered again. */
-function findOtherCause(owner: PodOwner, change: ConfigChange, isUser: boolean): "owner" | "reloader" | null {
-  const { ref, object } = owner.holder ?? owner;
+function findOtherCause(owner: PodOwner, change: ConfigChange): "owner" | "reloader" | null {
+  const { ref } = owner.holder ?? owner;
   if (ref.kind.kind === "Pod") return null;
   const planned = change.byOwner.find((other) => fullName(other.object) === fullName(ref));
   const path = ref.kind.kind === "CronJob" ? ["spec", "jobTemplate"] : ["spec", "template"];
   const edits = planned && editsByManifest(at(planned.before, ...path), at(planned.after, ...path), []);
   const isByOwner = edits !== undefined && edits.length > 0 && planned?.runsAlready !== true;
   const isUpdated = change.keys.length > 0 && !change.isRenamed;
-  const reloads = isUpdated && willReload({ object, template: owner.template, isUser }, change.configMap.object);
+  const reloads = isUpdated && isReloadedFor(owner, change.configMap.object);
   // A run that Reloader starts must be decided, whatever else changes.
   if (reloads && (!isByOwner || ref.kind.group === "batch")) return "reloader";
   return isByOwner && ref.kind.kind !== "Job" ? "owner" : null;

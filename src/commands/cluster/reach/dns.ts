@@ -1,4 +1,5 @@
 // Judges whether the callers can ask their name server: its settings, their egress, and the ingress of the DNS pods.
+
 import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isRefusal } from "../../../core/refusal.ts";
@@ -6,6 +7,7 @@ import { isInCidr } from "../../../kubernetes/network/ip.ts";
 import { needsNamespaceLabels, podAddress } from "../../../kubernetes/network/peers.ts";
 import { allowsPort, isolatingPolicies, listRules, restricts } from "../../../kubernetes/network/policies.ts";
 import { podPort, portProtocol, targetPort } from "../../../kubernetes/network/ports.ts";
+import { selectorOf } from "../../../kubernetes/relations/service-pods.ts";
 import { selectorText } from "../../../kubernetes/selectors/text.ts";
 import type { Backend } from "./backends.ts";
 import { type Connection, isBlocked, judgeConnections, type Side } from "./connections.ts";
@@ -80,8 +82,7 @@ async function judgeClusterDns(reader: Reader, callers: Callers): Promise<Step> 
       ? step("DNS", "unknown", "The NetworkPolicies on the way to the cluster's DNS could not be read.")
       : step("DNS", "yes", "No NetworkPolicy restricts queries to the cluster's DNS.");
   const service = await findDnsService(reader);
-  const selector =
-    selectorText({ matchLabels: mapAt(service, "spec", "selector") }) || selectorText({ matchLabels: labels });
+  const selector = selectorText({ matchLabels: selectorOf(service ?? null) }) || selectorText({ matchLabels: labels });
   const found = (await listPods(reader, namespace, selector)) ?? [];
   const namespaceLabels = await readLabelsIfSelected(reader, callers, namespace);
   const judge = (protocol: string) => {

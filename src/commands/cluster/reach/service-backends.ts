@@ -1,12 +1,13 @@
 // Follows a Service's port to its endpoints, and to the port of each.
 
-import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
+import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { metadataName } from "../../../core/kube/object-fields.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { isTrue } from "../../../kubernetes/find-condition.ts";
 import { podAddress } from "../../../kubernetes/network/peers.ts";
 import { formatPort, portProtocol, targetPort } from "../../../kubernetes/network/ports.ts";
+import { selectorOf } from "../../../kubernetes/relations/service-pods.ts";
 import { selectorText } from "../../../kubernetes/selectors/text.ts";
 import { type Backend, type Backends, findUndeclaredPort } from "./backends.ts";
 import type { WantedPort } from "./destination.ts";
@@ -43,7 +44,7 @@ export async function serviceBackends(reader: Reader, callee: ServiceCallee, wan
     };
   const withPort = endpoints.filter((endpoint) => endpoint.port.number !== 0);
   const ready = withPort.filter(({ isReady }) => isReady);
-  const hasSelector = Object.keys(mapAt(service, "spec", "selector")).length > 0;
+  const hasSelector = Object.keys(selectorOf(service)).length > 0;
   const message = "The Service has no selector, so its endpoints were judged as addresses outside the cluster.";
   return {
     // While none is ready, the policies are still worth knowing.
@@ -83,7 +84,7 @@ function describeMissingPort(entries: readonly Json[], { port, protocol }: Wante
 async function readEndpoints(reader: Reader, callee: ServiceCallee, entry: Json): Promise<readonly Endpoint[] | null> {
   const { service, hostname = "", address: serviceAddress = textAt(service, "spec", "clusterIP") } = callee;
   const namespace = objectNamespace(service);
-  const selector = selectorText({ matchLabels: mapAt(service, "spec", "selector") });
+  const selector = selectorText({ matchLabels: selectorOf(service) });
   const [allSlices, pods] = await Promise.all([
     reader.list("endpointslices.discovery.k8s.io", namespace, `kubernetes.io/service-name=${metadataName(service)}`),
     selector === "" ? [] : listPods(reader, namespace, selector),
@@ -145,7 +146,7 @@ function describePort(service: KubeObject, entry: Json, endpoints: readonly Endp
 }
 
 function describeEndpoints({ service, hostname = "" }: ServiceCallee, endpoints: readonly Endpoint[]): Step {
-  const selector = selectorText({ matchLabels: mapAt(service, "spec", "selector") });
+  const selector = selectorText({ matchLabels: selectorOf(service) });
   const hasPort = endpoints.some(({ port }) => port.number !== 0);
   const ready = endpoints.filter(({ isReady, port }) => isReady && (port.number !== 0 || !hasPort)).length;
   if (endpoints.length > 0)

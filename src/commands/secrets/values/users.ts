@@ -1,23 +1,14 @@
 // Finds out whether a pod mounts or reads a Secret, and whether it started before the Secret was last written.
-import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
-import { listContainers } from "../../../core/kube/containers.ts";
+
+import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { listReferences } from "../../../kubernetes/relations/references.ts";
 import { createdAt } from "../../../kubernetes/revisions/last-write.ts";
 
 /** Pull secrets do not count: the kubelet reads them at each pull. */
 export function usesSecret(podSpec: Json | undefined, name: string): boolean {
-  const containers = listContainers(podSpec, "all");
-  return [
-    ...containers.flatMap((container) => listAt(container, "envFrom")).map((source) => at(source, "secretRef", "name")),
-    ...containers
-      .flatMap((container) => listAt(container, "env"))
-      .map((variable) => at(variable, "valueFrom", "secretKeyRef", "name")),
-    ...listAt(podSpec, "volumes").flatMap((volume) => [
-      at(volume, "secret", "secretName"),
-      at(volume, "csi", "nodePublishSecretRef", "name"),
-      ...listAt(volume, "projected", "sources").map((source) => at(source, "secret", "name")),
-    ]),
-  ].includes(name);
+  const references = listReferences({ spec: { ...mapAt(podSpec), imagePullSecrets: [] } });
+  return references.some((reference) => reference.resource === "secrets" && reference.name === name);
 }
 
 /** Returns when a field manager last wrote the Secret's values, in ms, or null if the Secret has no such record. */

@@ -11,7 +11,7 @@ import type { Plan } from "../../../core/records/plan.ts";
 import type { OldPods, TimedEdit } from "../../../core/records/timed-edit.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { listPodOwners, type PodOwner } from "../../../kubernetes/config-maps/pod-owners.ts";
-import { findUses, readsKey } from "../../../kubernetes/config-maps/uses.ts";
+import { findUses, readsKey } from "../../../kubernetes/relations/config-map-uses.ts";
 import { hasReloaded, willReload } from "../../../kubernetes/reloader.ts";
 import { explainOldPods, hasOnlyNewPods, listPods } from "./list.ts";
 

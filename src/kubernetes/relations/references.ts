@@ -1,9 +1,9 @@
 // Lists what a pod refers to by name, and what of that it needs in order to start.
 
-import type { V1Pod, V1PodSpec, V1VolumeProjection } from "@kubernetes/client-node";
+import type { V1Container, V1Pod, V1PodSpec, V1VolumeProjection } from "@kubernetes/client-node";
 import { listContainers } from "../../core/kube/containers.ts";
 import { at, type Kube, type KubeValue, listAt, textAt } from "../../core/kube/fields.ts";
-import { findUses, readsKey } from "../config-maps/uses.ts";
+import { findUses, readsKey } from "./config-map-uses.ts";
 
 export const referredKinds = {
   configmaps: "ConfigMap",
@@ -43,31 +43,39 @@ function toReference(resource: ReferredResource, source: KubeValue<Source> | und
   };
 }
 
+export const accountOf = (pod: Kube<V1Pod>): string =>
+  textAt(pod, "spec", "serviceAccountName") || textAt(pod, "spec", "serviceAccount") || "default";
+
 export function listReferences(pod: Kube<V1Pod>): readonly Reference[] {
   const spec = at(pod, "spec");
-  const account = textAt(spec, "serviceAccountName") || textAt(spec, "serviceAccount") || "default";
   const all: readonly Reference[] = [
-    ...inVariables(spec),
+    ...inVariables(listContainers(spec, "init-first")),
     ...inVolumes(spec),
+    // The pod runs already, and its replacement has no such container.
+    ...inVariables(listAt(spec, "ephemeralContainers")).map((one) => ({ ...one, isRequired: false })),
     // A node may have the image, or credentials of its own.
     ...listAt(spec, "imagePullSecrets").map((one) => ({ ...toReference("secrets", one), isRequired: false })),
-    { resource: "serviceaccounts", name: account, isRequired: true, keys: [] },
+    { resource: "serviceaccounts", name: accountOf(pod), isRequired: true, keys: [] },
   ];
   return all.filter(({ name }) => name !== "");
 }
 
-function inVariables(spec: KubeValue<V1PodSpec> | undefined): readonly Reference[] {
-  return listContainers(spec, "init-first").flatMap((container) => [
-    ...listAt(container, "env").flatMap((variable) => [
-      toReference("configmaps", at(variable, "valueFrom", "configMapKeyRef")),
-      toReference("secrets", at(variable, "valueFrom", "secretKeyRef")),
-    ]),
-    ...listAt(container, "envFrom").flatMap((source) => [
+function inVariables(containers: readonly KubeValue<V1Container>[]): readonly Reference[] {
+  const sources = containers.flatMap((container) => listAt(container, "envFrom"));
+  const variables = containers.flatMap((container) => listAt(container, "env"));
+  return [
+    ...sources.flatMap((source) => [
       toReference("configmaps", at(source, "configMapRef")),
       toReference("secrets", at(source, "secretRef")),
     ]),
-  ]);
+    ...variables.flatMap((variable) => [
+      toReference("configmaps", at(variable, "valueFrom", "configMapKeyRef")),
+      toReference("secrets", at(variable, "valueFrom", "secretKeyRef")),
+    ]),
+  ];
 }
+
+const driversWithSecret = ["cephfs", "cinder", "flexVolume", "iscsi", "rbd", "scaleIO", "storageos"] as const;
 
 /** The kubelet skips a volume that no container mounts. The scheduler waits for each claim all the same. */
 function inVolumes(spec: KubeValue<V1PodSpec> | undefined): readonly Reference[] {
@@ -81,6 +89,7 @@ function inVolumes(spec: KubeValue<V1PodSpec> | undefined): readonly Reference[]
       toReference("secrets", at(volume, "secret")),
       toReference("secrets", at(volume, "csi", "nodePublishSecretRef")),
       toReference("secrets", at(volume, "azureFile")),
+      ...driversWithSecret.map((driver) => toReference("secrets", at(volume, driver, "secretRef"))),
       ...projected.map((source) => toReference("configmaps", at(source, "configMap"))),
       ...projected.map((source) => toReference("secrets", at(source, "secret"))),
     ];

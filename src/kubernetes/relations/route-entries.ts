@@ -1,8 +1,9 @@
 // Lists what an Ingress or an HTTPRoute routes: each host and path, with the Service behind it.
 
-import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { routeRules, ruleBackends, serviceOfHost } from "../routes.ts";
+import { backendsOfPath } from "./route-backends.ts";
 
 export const routeResources = [
   "ingresses.networking.k8s.io",
@@ -28,24 +29,31 @@ export function listRouteEntries(route: KubeObject | null): readonly RouteEntry[
 }
 
 function ingressEntries(ingress: KubeObject): readonly RouteEntry[] {
-  const toBackend = (backend: Json | undefined): Pick<RouteEntry, "service" | "port"> => ({
-    service: textAt(backend, "service", "name") || null,
-    port: textAt(backend, "service", "port", "name") || numberAt(backend, 0, "service", "port", "number"),
-  });
+  const toEntries = (
+    target: Omit<RouteEntry, "service" | "port">,
+    backend: Json | undefined,
+  ): readonly RouteEntry[] => {
+    const backends = backendsOfPath(ingress, backend);
+    if (backends.length === 0) return [{ ...target, service: null, port: "" }];
+    return backends.map(({ name, port }) => ({ ...target, service: name, port: toPort(port) }));
+  };
   const entries = listAt(ingress, "spec", "rules").flatMap((rule) =>
-    listAt(rule, "http", "paths").map((path) => ({
-      host: textAt(rule, "host"),
-      path: textAt(path, "path") || "/",
-      isPrefix: textAt(path, "pathType") !== "Exact",
-      ...toBackend(at(path, "backend")),
-    })),
+    listAt(rule, "http", "paths").flatMap((path) => {
+      const isPrefix = textAt(path, "pathType") !== "Exact";
+      return toEntries(
+        { host: textAt(rule, "host"), path: textAt(path, "path") || "/", isPrefix },
+        at(path, "backend"),
+      );
+    }),
   );
 
   const fallback = at(ingress, "spec", "defaultBackend");
   return fallback === undefined
     ? entries
-    : [...entries, { host: "", path: "/", isPrefix: true, ...toBackend(fallback) }];
+    : [...entries, ...toEntries({ host: "", path: "/", isPrefix: true }, fallback)];
 }
+
+const toPort = (port: Json | undefined): RouteEntry["port"] => (typeof port === "number" ? port : textAt(port));
 
 function weightedEntries(route: KubeObject): readonly RouteEntry[] {
   const named = [...listAt(route, "spec", "hostnames"), ...listAt(route, "spec", "hosts")].map(String);

@@ -1,0 +1,43 @@
+// Tells which pods a Service selects.
+
+import type { V1Service } from "@kubernetes/client-node";
+import { type Kube, mapAt, textAt } from "../../core/kube/fields.ts";
+import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
+import { rolloutHash } from "../argo-rollout.ts";
+import { selectorMatches } from "../selectors/matches.ts";
+import { ordinalIn } from "./stateful-names.ts";
+
+export const podName = "statefulset.kubernetes.io/pod-name";
+
+/** Controllers add these to pods, so no template has them. */
+const podLabels = [
+  podName,
+  "pod-template-hash",
+  rolloutHash,
+  "controller-revision-hash",
+  "apps.kubernetes.io/pod-index",
+];
+
+/** Empty for a Service whose endpoints no selector decides. */
+export function selectorOf(service: Kube<V1Service> | null): KubeObject {
+  return textAt(service, "spec", "type") === "ExternalName" ? {} : mapAt(service, "spec", "selector");
+}
+
+/** A Service without a selector selects nothing. */
+export function selectsLabels(service: KubeObject | null, labels: KubeObject): boolean {
+  const matchLabels = selectorOf(service);
+  return Object.keys(matchLabels).length > 0 && selectorMatches({ matchLabels }, labels);
+}
+
+export const selects = (service: KubeObject | null, pod: KubeObject): boolean => selectsLabels(service, labelsOf(pod));
+
+/** For the template of a workload with this name. A hash is not known ahead, so any fits. */
+export function selectsTemplate(service: KubeObject | null, template: KubeObject, name: string): boolean {
+  const wanted = Object.entries(selectorOf(service));
+  const labels = labelsOf(template);
+  const fits = wanted.every(([key, value]) => {
+    if (key === podName) return ordinalIn(String(value), name) !== null;
+    return podLabels.includes(key) || labels[key] === value;
+  });
+  return wanted.length > 0 && fits;
+}
