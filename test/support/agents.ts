@@ -38,6 +38,8 @@ const users = [ana, ben, chloe, dev, eve, finn];
 export interface AgentTestEnvOptions extends Pick<TestEnvOptions, "config" | "podReadyMs" | "program"> {
   /** Member ids of those who have not typed `/ops login`. */
   readonly unlinked?: readonly string[];
+  /** Starts the cluster and Slack, for a test that needs more beside them. */
+  readonly start?: typeof startTestEnv;
   /** Runs before the bot's first start. */
   readonly seed?: (testEnv: TestEnv) => Promise<void>;
   /** For each start of the bot, such as its clock. */
@@ -77,8 +79,8 @@ export async function startAgentTestEnv(t: Teardown, options: AgentTestEnvOption
   const addresses = { botPort: await freePort(), idpPort: await freePort() };
   const { idp, slack, secrets, stop } = await startDemoSignIn(addresses);
   t.after(stop);
-  const { config = (text: string) => text, unlinked = [], bot = {} } = options;
-  const testEnv = await startTestEnv(t, {
+  const { config = (text: string) => text, unlinked = [], bot = {}, start = startTestEnv } = options;
+  const testEnv = await start(t, {
     ...options,
     config: (text) => config(withAgents(text, addresses)),
     slack: { signIn: slack },

@@ -129,6 +129,14 @@ test("Guarantee (approvals): The deletion of an app names what goes with it, and
   assert.match(orphan.highlights[0], /^What it deploys is not deleted/);
 });
 
+test("a fetch counts as deploying anywhere if a kind of app can't be listed", async () => {
+  const manifest = source("https://git.example/a");
+  manifest.metadata.annotations = { "reconcile.fluxcd.io/requestedAt": "now" };
+  assert.equal(await affectedBy(manifest), "~argocd/pruning ~bank/* ~bank/kept ~bank/worker");
+  harness.sample.failNext({ path: /\/helmreleases$/ }, { status: 403 });
+  assert.match(await affectedBy(manifest), /~\?:\/\*/);
+});
+
 test("the notes name what the card only counts", async () => {
   const { highlights, notes } = await plan("delete namespace/shop");
   assert.match(highlights[0], /deployments checkout, payments, recommendations and 1 more; .* more kinds\.$/);

@@ -215,3 +215,20 @@ test("a stored freeze is read back whole, and one with half a workload is unread
   assert.equal(readStoredFreezes([{ ...stored, workload: { name: "db" } }]), null);
   assert.equal(readStoredFreezes([{ ...stored, scope: { ...stored.scope, namespaces: [] } }]), null);
 });
+
+test("what the forecast can't list is held only if it may be deleted, and may be the workload's", async () => {
+  const beside = { place: { isRelated: true, sharesRules: true, operation: "update" } };
+  const parts = { place: { isRelated: true, sharesRules: true, operation: "delete" } };
+  await assertAll("free", ["service/", `${httpRoute}/`, "pod/", "/"], beside);
+  await assertAll("free", ["pod/", "replicaset.apps/", "role.rbac.authorization.k8s.io/"], parts);
+  await assertAll("unknown", ["persistentvolumeclaim/", "secret/", "service/", "/"], parts);
+  await assertAll("free", ["persistentvolumeclaim/", "secret/"], { ...parts, freeze: ofDeployment });
+  await assertAll("unknown", ["pod/"], { place: { isRelated: true, operation: "delete", namespace: null } });
+});
+
+test("an object that the forecast finds beside a change counts only if it is the workload or its pod", async () => {
+  const beside = { place: { isRelated: true, operation: "update" } };
+  await assertAll("free", ["service/db", `${httpRoute}/to-db`], beside);
+  await assertAll("held", ["statefulset.apps/db", "pod/orphan"], beside);
+  await assertAll("held", ["service/db"], { place: { isRelated: true, operation: "delete" } });
+});
