@@ -91,7 +91,7 @@ test("Guarantee (delivery): A fetch by any verb meets the rules and freezes of t
     await sendCommand(env, ana, "freeze production/blog --verbs sync --name sale because of the sale"),
   );
   await env.slack.waitForMessage(saysOf(id, "is done and verified"), 60_000);
-  await assertEachFetch("pages", /freeze.*the sale/s);
+  await assertEachFetch("pages", /Freeze sale stops it now/);
   const end = requestIn(await sendCommand(env, ana, "unfreeze sale because it is over"));
   await env.slack.waitForMessage(saysOf(end, "is done and verified"), 60_000);
 });

@@ -12,7 +12,7 @@ import type { OldPods, TimedEdit } from "../../../core/records/timed-edit.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { listPodOwners, type PodOwner } from "../../../kubernetes/config-maps/pod-owners.ts";
 import { findUses, readsKey } from "../../../kubernetes/relations/config-map-uses.ts";
-import { hasReloaded, willReload } from "../../../kubernetes/reloader.ts";
+import { hasReloaded, isReloadedFor } from "../../../kubernetes/reloader.ts";
 import { explainOldPods, hasOnlyNewPods, listPods } from "./list.ts";
 
 export interface Changed {
@@ -74,12 +74,12 @@ function mayHaveRead(changed: Changed, user: PodOwner, pod: KubeObject): boolean
 }
 
 function judgeUser(changed: Changed, user: PodOwner): Pick<StalePods, "needs" | "why"> | null {
-  const { ref, object, template, holder = user } = user;
+  const { ref, object } = user;
   if (isRestarted(changed, user)) return hasOnlyNewPods(object) ? null : explainOldPods(object);
   const blocker = ref.kind.kind === "Pod" ? "The bot restarts only workloads." : rolloutBlocker(object);
   if (blocker !== null) return { needs: "person", why: blocker };
   const byHand = `To restart it: \`/ops restart ${typedName(ref)}\``;
-  if (willReload({ object: holder.object, template, isUser: true }, changed.live ?? {}))
+  if (isReloadedFor(user, changed.live ?? {}))
     return { needs: "rollout", why: `Reloader has not restarted it. ${byHand}` };
   return findApproved(changed, user)?.restarts === true
     ? { needs: "restart", why: byHand }
