@@ -15,7 +15,11 @@ import { makeBotAdmin } from "./ways/stage.ts";
 const rules = [
   { name: "all", when: { actions: ["read", "own", "change"] }, allow: true },
   { name: "ledger", when: { actions: "change", namespaces: "ledger" }, deny: "Only finance changes the ledger." },
-  { name: "payroll", when: { verbs: "sync", args: { target: "production:argocd/*/payroll" } }, deny: "Payroll is synced by hand." },
+  {
+    name: "payroll",
+    when: { verbs: "sync", args: { target: "production:argocd/*/payroll" } },
+    deny: "Payroll is synced by hand.",
+  },
 ];
 const env = await sharedTestEnv({ config: withFreeCommands(rules) });
 const { slack } = env;

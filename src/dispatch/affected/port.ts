@@ -1,7 +1,7 @@
 // Adds its forecast to a plan: the affected objects as places for the policy, the harms as risks, and lines for people.
 
 import { objectPlace } from "../../changes/object-places.ts";
-import { exactName, labelsOf, resourceName } from "../../core/kube/kube.ts";
+import { exactName, fullName, labelsOf, resourceName } from "../../core/kube/kube.ts";
 import { distinct } from "../../core/lists.ts";
 import { type AffectedPlace, placeKey } from "../../core/policy/affected.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
@@ -29,7 +29,7 @@ export function affectedPort(clusters: Clusters, mayName: MayName, run?: string)
     const findings = Map.groupBy(await forecast(reader, changes.filter(isForecast), isShown), ({ cause }) => cause);
 
     const affects: Record<string, readonly AffectedPlace[]> = {};
-    const harms = [...findings.values()].flat().flatMap((finding) => (finding.kind === "risk" ? finding.risk : []));
+    const harms = listHarms([...findings.values()].flat(), plan);
     const ofDeleted: RiskFact[] = [];
     const isWritten = writtenTest(plan);
     for (const change of changes) {
@@ -51,6 +51,16 @@ export function affectedPort(clusters: Clusters, mayName: MayName, run?: string)
 
 /** A verb that lists what its app deploys writes only a request to the app's controller. */
 const isForecast = ({ deploys }: PreviewedChange): boolean => deploys === undefined;
+
+/** `set config` plans each restart itself, with its risks. */
+function listHarms(findings: readonly Finding[], { risks }: Plan): readonly RiskFact[] {
+  const restarted = new Set(risks.flatMap(({ kind, object }) => (kind === "all-pods-restart" ? [object] : [])));
+  return findings.flatMap((finding) => {
+    if (finding.kind !== "risk") return [];
+    const workload = finding.risk.kind === "all-pods-restart" ? finding.subject?.live : undefined;
+    return workload !== undefined && restarted.has(fullName(workload.ref)) ? [] : [finding.risk];
+  });
+}
 
 function listAffected(findings: readonly Finding[] = []): readonly Affected[] {
   return findings.flatMap((finding) => (finding.kind === "affected" ? finding.affected : []));
