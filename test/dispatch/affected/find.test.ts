@@ -153,7 +153,7 @@ test("a finalizer that is added later changes the digest, unless an older versio
   const second = boundToDeleted(approved, fresh);
   assert.notEqual(second.digest, approved.digest);
   assert.equal(boundToDeleted(second, fresh).digest, second.digest);
-  const { affects: _, ...older } = approved;
+  const { affects: _, hasForecast: __, ...older } = approved;
   assert.equal(boundToDeleted(older, fresh).digest, approved.digest);
   assert.match(affectedUpdate(fresh).highlights[0], /It also deletes.*worker/);
 });
