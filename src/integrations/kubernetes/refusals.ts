@@ -144,11 +144,13 @@ function rejectionRefusal(
 const isAboutSecret = (path: string): boolean => /\/secrets(\/|$)/.test(path);
 
 /**
- * Recognizes the 500s that store nothing: a failing admission webhook, an apply with a field that is not in the schema,
- * and the eviction of a pod with two budgets.
+ * Recognizes the 500s that store nothing: a failing admission webhook, an apply with a field that is not in the schema
+ * or bytes that are no base64, and the eviction of a pod with two budgets.
  */
 export function isRejection(answer: Answer): boolean {
   const message = textAt(answer.body, "message");
+  if (answer.status === 500 && /^(Internal error occurred: )?failed to .*illegal base64 data/.test(message))
+    return true;
   return (
     answer.status === 500 &&
     /^(Internal error occurred: )?(failed (calling webhook|to create typed patch object)|This pod has more than one PodDisruptionBudget)/.test(

@@ -22,6 +22,7 @@ import { withoutFields } from "../../../kubernetes/field-path.ts";
 import { noNeighbours, readNeighbours } from "../../../kubernetes/live/neighbours.ts";
 import { isSameNormalized, normalizeObject } from "../../../kubernetes/normalise.ts";
 import type { Neighbours } from "../../../kubernetes/ownership.ts";
+import { checkBase64 } from "./base64.ts";
 
 export interface PreparedDocument {
   readonly index: number;
@@ -94,6 +95,8 @@ export async function prepareDocument(
       "Remove the document from the manifest.",
     );
   }
+  const notBase64 = checkBase64(place, document.content);
+  if (notBase64 !== null) return notBase64;
   const live = await cluster.read(place);
   if (isRefusal(live)) return live;
   const ref: ObjectRef = { ...place, uid: textAt(live ?? undefined, "metadata", "uid") };
