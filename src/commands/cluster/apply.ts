@@ -3,6 +3,7 @@
 import { draft } from "../../changes/drafts/change.ts";
 import { fullName, kindTitle } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -26,6 +27,7 @@ interface Facts {
   /** The manifests that can't be dry-run until `objects` exist, or null. */
   readonly later: string | null;
   readonly laterCount: number;
+  readonly hide: Cluster["hide"];
 }
 
 const conflictsParam = {
@@ -79,9 +81,17 @@ export const apply = defineChange({
     const objects = await prepareAll(cluster, parsedManifest, options);
     if (isRefusal(objects)) return objects;
     const readAs = stages.now.flatMap(yamlCoercionNotes);
-    return { cluster: cluster.info.name, objects, readAs, later: stages.laterText, laterCount: stages.laterCount };
+    const hide: Cluster["hide"] = (value) => cluster.hide(value);
+    return {
+      cluster: cluster.info.name,
+      objects,
+      readAs,
+      later: stages.laterText,
+      laterCount: stages.laterCount,
+      hide,
+    };
   },
-  decide: ({ cluster, objects, readAs, later, laterCount }, args): Draft | Refusal => {
+  decide: ({ cluster, objects, readAs, later, laterCount, hide }, args): Draft | Refusal => {
     const changed = objects.filter((object) => !object.unchanged);
     const kept = objects.flatMap((object) => checkNoKeptFinalizers(object) ?? []);
     if (changed.length === 0) return kept[0] ?? refuseUnchanged(cluster, objects.length, laterCount);
@@ -105,7 +115,7 @@ export const apply = defineChange({
         .join(", ")}${changed.length > 3 ? ` and ${changed.length - 3} more` : ""} on ${cluster}`,
       changes,
       goals: verification.flatMap((part) => part.goals),
-      undo: applyUndo(changed),
+      undo: applyUndo(changed, hide),
       risks: changed.flatMap(applyRisks),
       notes,
       ...(kept.length > 0 && { highlights: kept.map(({ message }) => message) }),

@@ -1,25 +1,30 @@
 // `delete`: deletes objects, each with its uid as a precondition.
 
 import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
-import { listAt, textAt } from "../../core/json/json.ts";
+import { listAt } from "../../core/json/json.ts";
 import { fullName, kindTitle, type ObjectRef, pathOf, resourceName } from "../../core/kube/kube.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { moreTargets } from "../../core/verbs/more-targets.ts";
 import { flag, onOff, parsedFlag, target } from "../../core/verbs/params.ts";
 import { deployingResources } from "../../kubernetes/affected/apps.ts";
 import { deletesDeployed } from "../../kubernetes/gitops/cascade.ts";
-import { controllerReference } from "../../kubernetes/gitops/claimed-owners.ts";
-import type { Live } from "../../kubernetes/live/live.ts";
+import { type Live, requireCluster } from "../../kubernetes/live/live.ts";
 import { noNeighbours } from "../../kubernetes/live/neighbours.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { ownershipFacts } from "../../kubernetes/ownership.ts";
 import { selectorParams } from "../../kubernetes/selectors/typed.ts";
 import { checkNotDeleting, readObjects } from "./deletion/objects.ts";
+import { deletionUndo } from "./deletion/undo.ts";
 
-const containerKinds = ["Namespace", "CustomResourceDefinition"];
+interface Facts {
+  readonly objects: readonly Live[];
+  readonly hide: Cluster["hide"];
+}
+
 const maxDeleted = 50;
 const deletionWithinMs = 10 * minuteMs;
 
@@ -50,8 +55,14 @@ export const deleteObject = defineChange({
     cascade: parsedFlag({ usage: "background|orphan", summary: "orphan keeps a workload's pods" }, readCascade),
   },
   needs: ["clusters"],
-  observe: async ({ clusters }, args) => checkGracePeriod(args) ?? readObjects(clusters, args),
-  decide: (objects, args) => {
+  observe: async ({ clusters }, args): Promise<Facts | Refusal> => {
+    const objects = checkGracePeriod(args) ?? (await readObjects(clusters, args));
+    if (isRefusal(objects)) return objects;
+
+    const cluster = requireCluster(clusters, args.target.cluster);
+    return isRefusal(cluster) ? cluster : { objects, hide: (value) => cluster.hide(value) };
+  },
+  decide: ({ objects, hide }, args) => {
     const undeletable = objects.find(({ ref }) => !ref.kind.verbs.includes("delete"));
     if (undeletable !== undefined) {
       const message = `${fullName(undeletable.ref)} can't be deleted: the API server does not support it for this kind.`;
@@ -69,25 +80,20 @@ export const deleteObject = defineChange({
     const left = objects.filter((live) => checkNotDeleting(live, args) === null);
     if (left.length === 0 && skipped[0] !== undefined) return skipped[0];
     const about = ({ ref }: Live, line: string) => (left.length === 1 ? line : `${ref.name}: ${line}`);
-    const keptApps = left.filter((live) => isApp(live) && !takesOthers(live));
+    const keptApps = left.filter((live) => isApp(live) && !deletesDeployed(live.object));
     const highlights = keptApps.map((live) =>
       about(live, "What it deploys is not deleted, and stops following its source."),
     );
     if (keepsOwned) highlights.push("Pods and other owned objects stay, without their owner.");
     const waits = left.flatMap((live) => finalizerNotes(live).map((note) => about(live, note)));
     if (args.force) highlights.push(...waits);
-    const hasOwned = !keepsOwned && left.some((live) => !isApp(live) && !takesOthers(live));
     return draft({
       title: `${args.force ? "Force-delete" : "Delete"} ${formatObjects(left.map(({ ref }) => ref))}`,
       changes: left.map((live) => deleteChange(live, args)),
       goals: left.map(({ ref }) => ({ kind: "gone", object: ref })),
-      undo: { kind: "none", because: formatWaysBack(left) },
+      undo: deletionUndo(left, hide),
       risks: left.flatMap(({ object, ref }) => ownershipFacts(object, fullName(ref), noNeighbours)),
-      notes: [
-        ...(hasOwned ? [`Objects that ${left.length === 1 ? "it owns" : "they own"} are deleted too.`] : []),
-        ...(args.force ? [] : waits),
-        ...skipped.map(({ message }) => `Left out: ${message}`),
-      ],
+      notes: [...(args.force ? [] : waits), ...skipped.map(({ message }) => `Left out: ${message}`)],
       ...(highlights.length > 0 && { highlights }),
       verifyWithinMs: deletionWithinMs,
     });
@@ -136,33 +142,12 @@ function deleteChange({ object, ref }: Live, { force, cascade }: Options): Objec
 
 const isApp = ({ ref }: Live): boolean => deployingResources.includes(resourceName(ref));
 
-const takesOthers = (live: Live): boolean =>
-  isApp(live) ? deletesDeployed(live.object) : containerKinds.includes(live.ref.kind.kind);
-
 function formatObjects([first, ...others]: readonly ObjectRef[]): string {
   if (first === undefined) return "nothing";
   if (others.length === 0) return `${kindTitle(first.kind)} ${formatObjectInProse(first)}`;
   const what = others.every((ref) => resourceName(ref) === resourceName(first)) ? first.kind.resource : "objects";
   const namespace = others.every((ref) => ref.namespace === first.namespace) ? first.namespace : null;
   return formatObjectInProse({ ...first, namespace, name: `${others.length + 1} ${what}` });
-}
-
-function formatWaysBack(objects: readonly Live[]): string {
-  const ways = objects.map((live) => formatWayBack(live));
-  if (ways.length === 1) return ways.join();
-  return objects.every(isReplaced)
-    ? "not needed. Their controllers replace the pods that they lack."
-    : "create the objects, and what was deleted with them, again. That restores no data.";
-}
-
-const ownerKind = ({ object }: Live): string => textAt(controllerReference(object), "kind");
-const isReplaced = (live: Live): boolean => live.object.kind === "Pod" && ownerKind(live).endsWith("Set");
-
-function formatWayBack(live: Live): string {
-  if (isReplaced(live)) return `not needed. Its ${ownerKind(live)} replaces the pods that it lacks.`;
-  if (containerKinds.includes(live.ref.kind.kind))
-    return "create it, and each object that was deleted with it, again. That restores no data.";
-  return `apply the object's manifest again.${takesOthers(live) ? " That restores no data." : ""}`;
 }
 
 function finalizerNotes({ object }: Live): readonly string[] {

@@ -9,7 +9,7 @@ import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { findCommit } from "../../core/records/git.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { allObjectChanges, changedObjects, type Plan, type Undo } from "../../core/records/plan.ts";
+import { allObjectChanges, changedObjects, type Plan } from "../../core/records/plan.ts";
 import { runLabel } from "../../core/records/planned-runbook.ts";
 import { deployingResources } from "../../kubernetes/affected/apps.ts";
 import { findAffected } from "../../kubernetes/affected/find.ts";
@@ -44,7 +44,7 @@ export function affectedPort(clusters: Clusters, mayName: MayName, run?: string)
     }
 
     const risks = withForecastRisks(plan.risks, [...harms, ...ofDeleted]);
-    const forecasted: Plan = { ...plan, risks, undo: withoutLostData(plan.undo, affects), hasForecast: true };
+    const forecasted: Plan = { ...plan, risks, hasForecast: true };
     return Object.keys(affects).length === 0 ? forecasted : withLines({ ...forecasted, affects });
   };
 }
@@ -97,13 +97,6 @@ function withLines(plan: Plan): Plan {
 
   const { highlights, notes } = affectedLines(unsaid, plan);
   return { ...plan, highlights: [...(plan.highlights ?? []), ...highlights], notes: [...notes, ...plan.notes] };
-}
-
-function withoutLostData(undo: Undo, affects: NonNullable<Plan["affects"]>): Undo {
-  const losesClaims = Object.values(affects)
-    .flat()
-    .some(({ operation, resource }) => operation === "delete" && resource === "persistentvolumeclaims");
-  return losesClaims && undo.kind === "command" ? { ...undo, says: `${undo.says}. That restores no data` } : undo;
 }
 
 function writesOf({ changes, access }: Plan): readonly PreviewedChange[] {

@@ -23,6 +23,7 @@ import { planSchema } from "../known-version.ts";
 import { checkVia } from "./check-via.ts";
 import { withInheritedRisks } from "./inherited-risks.ts";
 import { keptPodNotes, withoutPodCounts, withoutSparedBudgets } from "./kept-pods.ts";
+import { limitUndo } from "./limit-undo.ts";
 import { markCopies } from "./mark-copies.ts";
 import { askOwners } from "./owners.ts";
 import { planDigest } from "./plan-digest.ts";
@@ -126,7 +127,7 @@ async function buildPlan(deps: PlanContext, ports: Ports, input: PlanInput): Pro
   const ownRoles = await ports.checkOwnRoles?.(whole);
   if (ownRoles) return ownRoles;
   const forecast = await ports.withAffected(withEffectRisks(whole, action), ports.clusters);
-  const plan = await withRestoration(ports.clusters, forecast, restores);
+  const plan = await withRestoration(ports.clusters, limitUndo(forecast), restores);
   const typed = await readTypedObjects(ports.clusters, input, plan);
   const lines = owners.highlights.length > 0 && { highlights: [...(plan.highlights ?? []), ...owners.highlights] };
   const notes = [...plan.notes, ...owners.notes];

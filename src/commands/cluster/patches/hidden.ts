@@ -15,6 +15,17 @@ import { listEdits } from "./edits.ts";
 /** The object as `describe` shows it. Its tags are only compared, so they need no key. */
 export const asShown = (object: JsonObject): JsonObject => redactObject(object, new Uint8Array(32));
 
+/** Whether the diff hides a value that the change replaces or removes. `withoutCopies` is `before` after `cluster.hide`. */
+export function hidesOldValues(
+  { before, after }: Record<"before" | "after", JsonObject>,
+  withoutCopies: JsonObject,
+): boolean {
+  const shown = asShown(normalizeObject(withoutCopies));
+  return listEdits(normalizeObject(before), normalizeObject(after)).some(
+    (edit) => edit.before !== undefined && !sameJson(edit.before, valueAt(shown, edit.path)),
+  );
+}
+
 /** Source: RFC 6901. */
 export const readPointer = (pointer: string): readonly string[] =>
   pointer

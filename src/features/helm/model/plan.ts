@@ -12,6 +12,7 @@ import type { Draft, Goal, Undo } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AccessRule } from "../../../core/verbs/action.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
+import { formatDoubt } from "../../../kubernetes/reversal.ts";
 import { previewChange, previewTouchedObjects, type TouchedObject, toObjectRef } from "./objects.ts";
 import { checkNotOwnedByFlux, checkNotPending } from "./obstacles.ts";
 import { type FoundRelease, findRelease, type HelmPorts, type ReleaseArgs, releaseSecretRef } from "./release.ts";
@@ -144,12 +145,12 @@ function hookRisk({ object, events }: Hooks[number]): RiskFact {
   return { kind: "runs-code", level: "medium", says: message, object: fullName(object) };
 }
 
-function buildUndo({ action, name, namespace, cluster, from }: ReleaseChange): Undo {
+function buildUndo({ action, name, namespace, cluster, from, objects }: ReleaseChange): Undo {
   if (action === "test") return { kind: "none", because: "a test makes no new revision." };
   const args = { release: name, revision: String(from.revision), cluster, namespace };
   return {
     kind: "command",
     invocation: { verb: "helm rollback", args },
-    says: `Roll back to revision ${from.revision}`,
+    says: `Roll back to revision ${from.revision}${formatDoubt(objects)}`,
   };
 }
