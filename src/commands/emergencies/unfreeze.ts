@@ -2,6 +2,8 @@
 
 import { draft } from "../../changes/drafts/change.ts";
 import type { Json } from "../../core/json/json.ts";
+import type { Person } from "../../core/person.ts";
+import type { Ports } from "../../core/ports/index.ts";
 import {
   formatFreezeScope,
   formatFrozenScope,
@@ -14,6 +16,7 @@ import { nearest } from "../../core/text/nearest.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { parsedWord } from "../../core/verbs/params.ts";
+import { checkNoOverlap, findPlaceFreeze } from "./restrictions/frozen-place.ts";
 import { findWorkloadFreeze } from "./restrictions/frozen-workload.ts";
 
 interface Facts {
@@ -34,7 +37,7 @@ export const unfreeze = defineChange({
   examples: ["unfreeze fz-4k7m because the migration is done", "unfreeze deploy/checkout"],
   params: {
     name: parsedWord(
-      { usage: "NAME", summary: "the freeze's name, such as fz-4k7m, or its workload", hasExample: true },
+      { usage: "NAME", summary: "the freeze's name, such as fz-4k7m, or its place or workload", hasExample: true },
       (text) => text,
     ),
   },
@@ -48,8 +51,8 @@ export const unfreeze = defineChange({
     const all = named === null ? await freezes.overview(clock.now()) : [];
     const configured = !isRefusal(all) && all.some((freeze) => freeze.name === args.name && freeze.by === null);
     const current = storedFreezes.filter(({ until }) => until > clock.now());
-    const mayBeWorkload = named === null && !configured && approved === undefined;
-    const found = mayBeWorkload ? await findWorkloadFreeze({ freezes, clusters }, current, { name, person }) : named;
+    const mayBeSubject = named === null && !configured && approved === undefined;
+    const found = mayBeSubject ? await findBySubject({ freezes, clusters }, current, { name, person }) : named;
     if (isRefusal(found)) return found;
     const isHidden = found !== null && !(await freezes.maySee(person, found));
     return { found, known: storedFreezes.map((freeze) => freeze.name), configured, isHidden };
@@ -82,6 +85,19 @@ export const unfreeze = defineChange({
     });
   },
 });
+
+/** As for `freeze`, a word means a place before it means a workload. */
+async function findBySubject(
+  ports: Pick<Ports, "freezes" | "clusters">,
+  current: readonly StoredFreeze[],
+  typed: { readonly name: string; readonly person: Person },
+): Promise<StoredFreeze | Refusal | null> {
+  const found = findPlaceFreeze(current, typed.name) ?? (await findWorkloadFreeze(ports, current, typed));
+  if (found !== null) return found;
+
+  const ofClusters = ports.clusters.all().flatMap(({ name, environment }) => [name, environment]);
+  return checkNoOverlap(current, typed.name, [...ofClusters, ...ports.freezes.databaseEnvironments()]);
+}
 
 function refuseUnknownFreeze(name: string, facts: Pick<Facts, "known" | "configured">): Refusal {
   if (facts.configured)

@@ -42,7 +42,7 @@ export async function readScope(
   return isRefusal(where) ? where : { ...where, kinds, verbs };
 }
 
-const everythingWords = ["everything", "all", "*"];
+export const everythingWords = ["everything", "all", "*"];
 
 /** Parses an environment or a cluster with an optional namespace: `production`, `production/payments`, `production:payments`. */
 async function readPlace(clusters: Clusters, word: string, args: FreezeScopeArgs): Promise<Place | Refusal> {
