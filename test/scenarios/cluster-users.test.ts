@@ -82,6 +82,15 @@ test("grants to mapped cluster users", async (t) => {
     },
   );
 
+  await t.test("can-i says no, and why, where the grant itself would be refused", async () => {
+    assert.match(await say(eve, "can-i grant on shop me"), /No: The bot doesn't know your user name.*clusterUsers/s);
+    assert.match(await say(ana, `can-i grant <@${eve}> read-logs on shop`), /No: .*the user name of/);
+    assert.match(await say(dev, "can-i grant me read-logs on shop --as token"), /No: .*a token needs a sign-in/);
+    assert.match(await say(dev, "can-i grant me read-logs on shop for 30d"), /No: .*is too long/);
+    assert.match(await say(dev, "can-i grant me no-such on shop"), /No: There is no role/);
+    assert.match(await say(dev, "can-i grant me read-logs on shop for 1h"), /Yes, after approval/);
+  });
+
   await t.test("Guarantee (access): Only the approved map names a cluster user, and it gives no token", async () => {
     await offerMap({ ...first, [eve]: "eve" });
     assert.match(await say(ana, grant.replace(dev, eve)), /add U0EVE0001 to access.clusterUsers/);

@@ -18,6 +18,7 @@ import { flag, scope, type Target, targetCluster, withKeyword, word } from "../.
 import { resolveVerbName as withoutAlias } from "../../core/verbs/verb-aliases.ts";
 import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import { canIExtraArgs, canIExtraParams, isPersonFirst } from "../../features/access/model/can-i-args.ts";
+import { checkMayReceive } from "../../features/access/model/may-receive.ts";
 import { canIDatabaseArgs, canIDatabaseParams } from "./can-i-database.ts";
 
 const verbParam = { usage: "VERB", summary: "the command, with - for a space: set-image", hasExample: true };
@@ -30,6 +31,8 @@ interface Facts {
   readonly eligible: ApprovalStatus["eligible"];
   /** The decision for the most common kind, if only some kinds in the place are refused; otherwise null. */
   readonly ofCommonKind: Decision | null;
+  /** What refuses the command although the policy allows it. */
+  readonly obstacle: Refusal | null;
 }
 
 const commonKind = "deployments";
@@ -64,7 +67,7 @@ export const canI = defineRead({
     waiting: flag({ usage: "VERB", summary: "for breakglass: the command of the waiting request" }),
     agent: flag({ usage: "CLIENT", summary: "ask as your agent with this client id" }),
   },
-  needs: ["policy", "catalogue"],
+  needs: ["policy", "catalogue", "grants", "people"],
   settle({ target, person, ...typed }) {
     if (isDatabaseFirst(typed.waiting ?? typed.verb) && target !== undefined && typed.database === undefined)
       return { ...typed, database: target, ...(person === undefined ? {} : { person }) };
@@ -72,7 +75,7 @@ export const canI = defineRead({
       return { ...typed, ...(target === undefined ? {} : { target }), ...(person === undefined ? {} : { person }) };
     return { ...typed, person: target ?? "", ...(person === undefined ? {} : { role: person }) };
   },
-  observe: async ({ policy, catalogue }, args, commandContext): Promise<Facts | Refusal> => {
+  observe: async ({ policy, catalogue, ...ports }, args, commandContext): Promise<Facts | Refusal> => {
     const verb = findVerb(catalogue, isPromotion(args) ? promotionVerb : args.verb);
     if (isRefusal(verb)) return verb;
     const waiting = args.waiting === undefined ? null : findVerb(catalogue, args.waiting);
@@ -105,6 +108,10 @@ export const canI = defineRead({
     if (isRefusal(question)) return question;
     const decision = await policy.decide(question);
     if (isRefusal(decision)) return decision;
+    const asksForGrant = verb.name === "grant" && decision.kind !== "deny";
+    const obstacle = asksForGrant
+      ? await checkMayReceive(ports, { ...command, places: question.places }, commandContext)
+      : null;
     const parties = {
       asker: commandContext.person,
       gains: question.beneficiary?.userId ?? null,
@@ -130,9 +137,12 @@ export const canI = defineRead({
       opens: policy.opens(question),
       eligible,
       ofCommonKind: commonKindDecision,
+      obstacle,
     };
   },
-  answer: ({ verb, decision, lines, opens, eligible, ofCommonKind }, { target }) => {
+  answer: ({ verb, decision, lines, opens, eligible, ofCommonKind, obstacle }, { target }) => {
+    if (obstacle !== null) return message(`can-i ${verb}`, obstacleParts(obstacle));
+
     // Only the headline is left for somebody who may not see the rules.
     const conditions = lines.length > 1 ? listExplained(decision.because) : [];
     const parts: Part[] = [
@@ -184,6 +194,11 @@ export const canI = defineRead({
 function isPromotion({ verb, target, to }: { verb: string; target: Target; to: string | undefined }): boolean {
   const isWorkload = target.kind === "object" && target.object.kind.group === "apps";
   return verb.toLowerCase() === "promote" && (to !== undefined || isWorkload);
+}
+
+function obstacleParts({ message: why, hint }: Refusal): readonly Part[] {
+  const answer: Part = { kind: "text", icon: "stop", text: sentence(`No: ${why}`) };
+  return hint === "" ? [answer] : [answer, { kind: "text", text: sentence(hint) }];
 }
 
 function byKindParts(
