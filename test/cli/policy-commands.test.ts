@@ -31,7 +31,9 @@ test("a target is read as in Slack", () => {
     ["delete ns/shop", "production:/namespace/shop", "#shop"],
     ["status shop", "staging:shop//"],
     ["status production", "production://"],
-    ["get pods -n shop --cluster production", "production:shop//"],
+    ["get pods -n shop --cluster production", "production:shop/pod/"],
+    ["get deploy,secrets -n shop --cluster production", "production:shop/deployment.apps/ production:shop/secret/"],
+    ["get all -n shop --cluster production", "production:shop//"],
     ["grant me read-logs on production:shop/ for 1h30m", "production:shop//"],
   ])
     assert.equal(placeOf({ command, ...(channel && { channel }) }), place, command);

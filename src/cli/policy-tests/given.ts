@@ -1,10 +1,12 @@
 // Parses the `given` section of a policy test case into a simulated question, and lists its problems.
 
+import { canonicalKind } from "../../approvals/lint/kinds.ts";
 import { exactlyOne } from "../../config/checks.ts";
 import type { Path, Problem } from "../../config/problem.ts";
 import { checkKnownName, unknownNameProblem } from "../../config/suggestion.ts";
 import type { Place } from "../../core/policy/policy.ts";
 import type { SimulatedIncident, SimulatedPerson, SimulatedRequest } from "../../core/policy/policy-case.ts";
+import { isBuiltInKind } from "../../dispatch/resolve/kind-names.ts";
 import { type PlaceContext, readPlace } from "./place.ts";
 import type { Given, GivenPerson, GivenPlace } from "./schema.ts";
 import { parseCommandTarget, type Scope, type TargetContext } from "./typed-place.ts";
@@ -54,7 +56,7 @@ export function readGiven(given: Given, path: Path, context: GivenContext): Pars
       who: toSimulatedPerson(given.who ?? {}),
       ...(given.agent === undefined ? {} : { agent: given.agent }),
       ...(beneficiary === undefined ? {} : { beneficiary: toSimulatedPerson(beneficiary) }),
-      places: places.flatMap((place) => ("message" in place ? [] : [place])),
+      places: places.flatMap((place) => ("message" in place ? [] : withListedKinds(place, parsedCommand))),
       ...(incident === null || "message" in incident ? {} : { incident }),
       ...(given.ci === undefined ? {} : { ci: given.ci }),
       ...(given.quality === undefined ? {} : { gates: given.quality }),
@@ -84,6 +86,14 @@ export function readGiven(given: Given, path: Path, context: GivenContext): Pars
     ],
     warnings,
   };
+}
+
+/** `get` is decided by each kind that it lists. Without a cluster, an unknown word may be a category of any kinds. */
+function withListedKinds(place: Place, { verb, args }: ParsedCaseCommand): readonly Place[] {
+  if (verb !== "get" || place.kind !== "" || args.kind === undefined) return [place];
+
+  const words = args.kind.split(",").map((item) => item.toLowerCase().split("/")[0] ?? "");
+  return words.map((word) => (isBuiltInKind(word) ? { ...place, kind: canonicalKind(word) } : place));
 }
 
 const noScope: Scope = { cluster: null, namespace: null };

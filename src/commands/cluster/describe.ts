@@ -46,8 +46,8 @@ export const describe = defineRead({
     }),
     yaml: onOff("the whole object as YAML, also for kinds with a summary of their own"),
   },
-  needs: ["clusters"],
-  observe: async ({ clusters }, args, { isFiltered, requestedAt }): Promise<Facts | Refusal> => {
+  needs: ["clusters", "checks"],
+  observe: async ({ clusters, checks }, args, { isFiltered, requestedAt }): Promise<Facts | Refusal> => {
     const live = await readLive(clusters, args.target);
     if (isRefusal(live)) return live;
     const cluster = requireCluster(clusters, args.target.cluster);
@@ -58,12 +58,13 @@ export const describe = defineRead({
     // The key is random, so a tag in this answer reveals nothing about the value.
     const object = redactObject(withoutManagedFields(cluster.hide(live.object)), randomBytes(32));
     const page = args.yaml ? null : await renderPage(cluster, live.ref, object);
+    const readers = { cluster, checks };
     const text =
       isFiltered && !args.yaml
-        ? await describeOne(cluster, createRedactor().object(object), describeEvents({ ...events, lines }, requestedAt))
+        ? await describeOne(readers, createRedactor().object(object), describeEvents({ ...events, lines }, requestedAt))
         : null;
     const showsUsers = live.ref.kind.kind === "PersistentVolumeClaim" && !isFiltered && !args.yaml;
-    const usedBy = showsUsers ? await readUsedBy(object, cluster) : null;
+    const usedBy = showsUsers ? await readUsedBy(object, readers) : null;
     return { text, usedBy, live: { ...live, object }, events: { ...events, lines }, page };
   },
   answer: ({ live, events, page, text, usedBy }, { yaml }, { isForProgram = false, isFiltered }) => {

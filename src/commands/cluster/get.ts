@@ -4,7 +4,7 @@ import type { Message } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { checkNamespace, clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
+import { checkNamespace, clusterFor, listIn } from "../../kubernetes/live/cluster-scope.ts";
 import { buildAnswer, maxTableRows } from "./get/answer.ts";
 import { collect } from "./get/collect.ts";
 import { answerDiscovery, isDiscovery } from "./get/discovery.ts";
@@ -32,7 +32,7 @@ export const get = defineRead({
   looksAt: async ({ clusters }, args) => {
     const cluster = clusterFor(clusters, args.cluster);
     if (isRefusal(cluster)) return cluster;
-    if (isDiscovery(args)) return [scopeIn(cluster, args.namespace ?? null)];
+    if (isDiscovery(args)) return [listIn(cluster, args.namespace ?? null, args.kind)];
     const wanted = await resolveWanted(cluster, args);
     return isRefusal(wanted) ? wanted : wanted.map((one) => placeOf({ cluster, args }, one));
   },

@@ -92,9 +92,12 @@ export interface TargetSpec {
 /** What a resolved target is: one object, or for reads a scope. */
 export type Target =
   | { readonly kind: "object"; readonly object: ObjectRef }
-  | { readonly kind: "namespace"; readonly cluster: string; readonly namespace: string }
-  | { readonly kind: "cluster"; readonly cluster: string }
+  | { readonly kind: "namespace"; readonly cluster: string; readonly namespace: string; readonly listed?: ListedKind }
+  | { readonly kind: "cluster"; readonly cluster: string; readonly listed?: ListedKind }
   | { readonly kind: "everything" };
+
+/** The only kind that a read lists in its scope, as rules name it: `deployment.apps`. */
+type ListedKind = string;
 
 /** Returns the target's cluster, or null if the target is everything. */
 export function targetCluster(target: Target): string | null {

@@ -14,7 +14,7 @@ import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.t
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
-import { resolvePlaces } from "../../kubernetes/live/places.ts";
+import { policyKind, resolvePlaces } from "../../kubernetes/live/places.ts";
 import type { Deps } from "../deps.ts";
 import { fitsWithKind } from "../resolve/resolve.ts";
 import { simulateQuestion } from "./simulate.ts";
@@ -65,11 +65,10 @@ async function placesOfKind(
         `${action?.name} does not work on ${kind.resource}.`,
         `See \`/ops help ${action?.name}\``,
       );
-    // For a list, as in `get`, the policy's question has no kind.
-    const isListed = action?.kind === "read" && spec === undefined;
+    // Of the reads without a target, only `get` is decided by a kind.
+    const hasNoKind = action?.kind === "read" && spec === undefined && action.params.kind === undefined;
     const namespace = kind.namespaced || kind.kind === "Namespace" ? place.namespace : null;
-    const name = kind.group === "" ? kind.singular : `${kind.singular}.${kind.group}`;
-    places.push({ ...place, namespace, kind: isListed ? "" : name });
+    places.push({ ...place, namespace, kind: hasNoKind ? "" : policyKind(kind) });
   }
   return places.length === 0 && unknown !== null ? unknown : () => places;
 }

@@ -45,3 +45,10 @@ export function scopeIn(cluster: Cluster, namespace: string | null): Target {
   const { name } = cluster.info;
   return namespace === null ? { kind: "cluster", cluster: name } : { kind: "namespace", cluster: name, namespace };
 }
+
+/** The scope of a list of one kind, which rules about other kinds don't match. `listed` is as rules name it. */
+export function listIn(cluster: Cluster, namespace: string | null, listed: string): Target {
+  const { name } = cluster.info;
+  if (namespace === null) return { kind: "cluster", cluster: name, listed };
+  return { kind: "namespace", cluster: name, namespace, listed };
+}

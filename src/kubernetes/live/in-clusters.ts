@@ -4,13 +4,13 @@ import { yieldToEventLoop } from "../../core/async/event-loop.ts";
 import { trackWait } from "../../core/async/waiting.ts";
 import type { Gaps } from "../../core/gaps.ts";
 import { listAt, mapAt } from "../../core/json/json.ts";
-import type { KubeObject } from "../../core/kube/kube.ts";
+import { type KubeObject, singularOf } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Check, CheckContext, Problem, Verdict } from "../../core/verbs/check.ts";
 import { type Target, targetCluster } from "../../core/verbs/params.ts";
 import { rolloutResource } from "../argo-rollout.ts";
-import { scopeIn } from "./cluster-scope.ts";
+import { listIn, scopeIn } from "./cluster-scope.ts";
 import { hasRollouts } from "./find-rollouts.ts";
 import { createLister, type Listed, type ListFilter } from "./list.ts";
 import { type Live, requireCluster } from "./live.ts";
@@ -108,7 +108,8 @@ export async function listReadable(
   const [kind = "", group] = resource.split(".");
   // A rule that denies Rollouts leaves no gap in a cluster that has none.
   if (resource === rolloutResource && !(await hasRollouts(here.cluster))) return { items: [], gaps: [] };
-  const denied = checks.denies("get", [here.scope], { ...formatFlags(here), kind });
+  const place = listIn(here.cluster, here.namespace, singularOf(resource));
+  const denied = checks.denies("get", [place], { ...formatFlags(here), kind });
   if (denied !== null) return { items: [], gaps: [`${kind}: ${denied}`] };
   const list = await createLister(here.cluster, here.namespace, { maxPages, keep: kind === "pods" ? slimPod : slim });
   if (isRefusal(list)) return { items: [], gaps: [list.message] };

@@ -7,7 +7,7 @@ import { objectChanges } from "../../../core/records/plan.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { toComparable } from "../../../kubernetes/drifted.ts";
 import { applyManager } from "../../../kubernetes/field-managers.ts";
-import { scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
+import { listIn } from "../../../kubernetes/live/cluster-scope.ts";
 import type { ClusterCheckContext } from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { lastAppliedAnnotation } from "../../../kubernetes/normalise.ts";
@@ -87,7 +87,7 @@ async function readRelease(
 ): Promise<Release> {
   if (![namespace, name].every((word) => /^[a-z0-9][a-z0-9.-]{0,62}$/.test(word))) return "Its name is not valid.";
   const place = { cluster: cluster.info.name, namespace };
-  const listDenial = ports.checks.denies("get", [scopeIn(cluster, namespace)], { ...place, kind: "secrets" });
+  const listDenial = ports.checks.denies("get", [listIn(cluster, namespace, "secret")], { ...place, kind: "secrets" });
   if (listDenial !== null) return listDenial;
   const kind = await cluster.kindOfManifest("v1", "Secret");
   if (isRefusal(kind)) return kind.message;

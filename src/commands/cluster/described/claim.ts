@@ -2,13 +2,13 @@
 
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { metadataName } from "../../../core/kube/object-fields.ts";
-import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { readPages } from "../get/pages.ts";
 import { maxObjects } from "../get/params.ts";
 import { allFields, conditions, field, type Lines, labelsAndAnnotations, list } from "./fields.ts";
+import { formatLeftOut, keepNameable, type Readers } from "./may-name.ts";
 
-export async function describeClaim(claim: JsonObject, cluster: Cluster): Promise<Lines> {
+export async function describeClaim(claim: JsonObject, readers: Readers): Promise<Lines> {
   const { storageClassName, volumeName, volumeMode, accessModes, ...others } = mapAt(claim, "spec");
   const isDeleting = textAt(claim, "metadata", "deletionTimestamp") !== "";
   const modes = listAt(accessModes).map((mode) => textAt(mode).replace("Many", "X").replaceAll(/[a-z]/g, ""));
@@ -22,7 +22,7 @@ export async function describeClaim(claim: JsonObject, cluster: Cluster): Promis
     ...field("Access Modes", modes.join(",")),
     ...field("VolumeMode", volumeMode),
     ...allFields(others),
-    ...list("Used By", await readUsedBy(claim, cluster)),
+    ...list("Used By", await readUsedBy(claim, readers)),
     ...conditions(claim, ["type", "status", "lastTransitionTime", "reason", "message"]),
   ];
 }
@@ -31,20 +31,22 @@ const unknown = "unknown: the pods could not all be listed";
 const pageSize = 250;
 
 /** People delete a claim that no pod uses, so a partial list never passes for a whole one. */
-export async function readUsedBy(claim: JsonObject, cluster: Cluster): Promise<Lines> {
+export async function readUsedBy(claim: JsonObject, readers: Readers): Promise<Lines> {
+  const { cluster } = readers;
   const kind = await cluster.kindOfManifest("v1", "Pod");
   if (isRefusal(kind)) return [unknown];
   const namespace = textAt(claim, "metadata", "namespace");
-  const names: string[] = [];
+  const users: JsonObject[] = [];
   let count = 0;
   for await (const page of readPages(cluster, { kind, namespace, limit: pageSize, form: "objects" })) {
     if (isRefusal(page) || count >= maxObjects) return [unknown];
     count += page.rows.length;
-    names.push(
-      ...page.rows.filter(({ object = {} }) => claimsOf(object).includes(metadataName(claim))).map(({ name }) => name),
-    );
+    const pods = page.rows.map(({ object = {} }) => object);
+    users.push(...pods.filter((pod) => claimsOf(pod).includes(metadataName(claim))));
   }
-  return names.sort();
+
+  const named = await keepNameable(readers, users);
+  return [...named.map(metadataName).sort(), ...formatLeftOut(users.length - named.length)];
 }
 
 function claimsOf(pod: JsonObject): readonly string[] {

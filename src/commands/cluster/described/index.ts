@@ -2,7 +2,6 @@
 
 import { timeSlices } from "../../../core/async/event-loop.ts";
 import { at, type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
-import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { createRedactor, hideAlone } from "../../../kubernetes/print/redact.ts";
 import { type EventLine, type Events, formatSeen, listEvents } from "../workloads/events.ts";
@@ -18,6 +17,7 @@ import {
   section,
   table,
 } from "./fields.ts";
+import type { Readers } from "./may-name.ts";
 import { describeNode } from "./node.ts";
 import { describePod, describeWorkload } from "./pod.ts";
 import { describeService } from "./service.ts";
@@ -25,7 +25,7 @@ import { describeService } from "./service.ts";
 export const describeGaps =
   "hidden values, and some lines that kubectl adds or words differently. For all fields, use get with -o yaml";
 
-type Describer = (object: JsonObject, cluster: Cluster) => Lines | Promise<Lines>;
+type Describer = (object: JsonObject, readers: Readers) => Lines | Promise<Lines>;
 
 const workloads = [
   "apps/v1 Deployment",
@@ -60,12 +60,12 @@ function describeAny(object: JsonObject): Lines {
   ];
 }
 
-export async function describeOne(cluster: Cluster, object: JsonObject, events: Lines): Promise<string> {
+export async function describeOne(readers: Readers, object: JsonObject, events: Lines): Promise<string> {
   const describer = describers.get(`${object.apiVersion} ${object.kind}`) ?? describeAny;
   return aligned([
     ...field("Name", at(object, "metadata", "name")),
     ...field("Namespace", at(object, "metadata", "namespace")),
-    ...(await describer(object, cluster)),
+    ...(await describer(object, readers)),
     ...events,
   ]).join("\n");
 }
@@ -89,7 +89,7 @@ interface Described {
 }
 
 export async function describeAll(
-  cluster: Cluster,
+  readers: Readers,
   items: readonly Described[],
   now: number,
 ): Promise<string | Refusal> {
@@ -101,7 +101,7 @@ export async function describeAll(
     );
   const [texts, pause] = [new Map<Described, string>(), timeSlices()];
   for (const [namespace, group] of Map.groupBy(items, (item) => item.namespace)) {
-    const found = await listEvents(cluster, { namespace });
+    const found = await listEvents(readers.cluster, { namespace });
     const byObject = Map.groupBy(isRefusal(found) ? [] : found.lines, ({ object }) => object);
     for (const item of group) {
       const named = byObject.get(`${textAt(item.object, "kind").toLowerCase()}/${item.name}`) ?? [];
@@ -112,7 +112,7 @@ export async function describeAll(
       const events = isRefusal(found)
         ? field("Events", `not read. ${found.message}`)
         : describeEvents({ ...found, lines }, now);
-      texts.set(item, await describeOne(cluster, item.object, events));
+      texts.set(item, await describeOne(readers, item.object, events));
       await pause();
     }
   }

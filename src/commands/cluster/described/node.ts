@@ -2,7 +2,6 @@
 
 import { at, type Json, type JsonObject, listAt, mapAt, mapValues, textAt } from "../../../core/json/json.ts";
 import { metadataName } from "../../../core/kube/object-fields.ts";
-import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isFinished } from "../../../kubernetes/drain.ts";
 import { podRequestTotal } from "../../../kubernetes/pod-requests.ts";
 import { parseQuantity } from "../../../kubernetes/quantity.ts";
@@ -19,10 +18,11 @@ import {
   section,
   table,
 } from "./fields.ts";
+import { formatLeftOut, keepNameable, type Readers } from "./may-name.ts";
 import { formatTaint } from "./pod.ts";
 
-export async function describeNode(node: JsonObject, cluster: Cluster): Promise<Lines> {
-  const pods = await listRelated(cluster, "Pod", {
+export async function describeNode(node: JsonObject, readers: Readers): Promise<Lines> {
+  const pods = await listRelated(readers.cluster, "Pod", {
     namespace: null,
     fieldSelector: `spec.nodeName=${metadataName(node)}`,
   });
@@ -52,11 +52,12 @@ export async function describeNode(node: JsonObject, cluster: Cluster): Promise<
     ...field("ProviderID", spec.providerID),
     ...(running === undefined
       ? field("Allocated resources", "unknown: the pods could not be listed")
-      : describeLoad(node, running)),
+      : describeLoad(node, running, await keepNameable(readers, running))),
   ];
 }
 
-function describeLoad(node: JsonObject, pods: readonly JsonObject[]): Lines {
+/** The totals count all pods, as the scheduler does. */
+function describeLoad(node: JsonObject, pods: readonly JsonObject[], named: readonly JsonObject[]): Lines {
   const shares = (some: readonly JsonObject[], resource: string): Lines =>
     [some, some.map(limitsAsRequests)].map((all) => {
       const sum = all.reduce((total, pod) => total + podRequestTotal(pod, resource), 0);
@@ -70,7 +71,7 @@ function describeLoad(node: JsonObject, pods: readonly JsonObject[]): Lines {
     ...Object.keys(mapAt(node, "status", "allocatable")),
   ]);
   resources.delete("pods");
-  const podRows = pods.map((pod) => [
+  const podRows = named.map((pod) => [
     textAt(pod, "metadata", "namespace"),
     metadataName(pod),
     ...shares([pod], "cpu"),
@@ -82,6 +83,7 @@ function describeLoad(node: JsonObject, pods: readonly JsonObject[]): Lines {
     ...table(["Namespace", "Name", "CPU Requests", "CPU Limits", "Memory Requests", "Memory Limits"], podRows).map(
       (line) => `  ${line}`,
     ),
+    ...formatLeftOut(pods.length - named.length).map((line) => `  ${line}`),
     ...section("Allocated resources", [
       "(Total limits may be over 100 percent, i.e., overcommitted.)",
       ...table(["Resource", "Requests", "Limits"], totals),

@@ -2,12 +2,12 @@
 
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { metadataName } from "../../../core/kube/object-fields.ts";
-import type { Cluster } from "../../../core/ports/clusters.ts";
 import { listRelated } from "../pages/related.ts";
 import { externalAddress } from "../pages/service.ts";
 import { allFields, field, type Lines, labelsAndAnnotations, pairs } from "./fields.ts";
+import type { Readers } from "./may-name.ts";
 
-export async function describeService(service: JsonObject, cluster: Cluster): Promise<Lines> {
+export async function describeService(service: JsonObject, { cluster }: Readers): Promise<Lines> {
   const slices = await listRelated(cluster, "EndpointSlice", {
     namespace: textAt(service, "metadata", "namespace"),
     labelSelector: `kubernetes.io/service-name=${metadataName(service)}`,

@@ -1,11 +1,11 @@
 // Lists the ResourceQuotas whose figures a card may show, and works out their room.
 
 import type { JsonObject } from "../../../core/json/json.ts";
-import type { ObjectRef } from "../../../core/kube/kube.ts";
+import { type ObjectRef, singularOf } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
+import { listIn } from "../../../kubernetes/live/cluster-scope.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { amountAt } from "../resources/pod.ts";
 import { listBeside } from "./list-beside.ts";
@@ -18,7 +18,7 @@ export interface Readers extends Pick<Ports, "checks"> {
 export function mayGet({ cluster, checks }: Readers, resource: string, namespace: string | null): boolean {
   const place = namespace === null ? { allNamespaces: "" } : { namespace };
   const args = { kind: resource, cluster: cluster.info.name, ...place };
-  return checks.denies("get", [scopeIn(cluster, namespace)], args) === null;
+  return checks.denies("get", [listIn(cluster, namespace, singularOf(resource))], args) === null;
 }
 
 /** Empty if the person may not read them. */

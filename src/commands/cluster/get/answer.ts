@@ -76,11 +76,11 @@ async function tableAnswer(found: Found, context: CommandContext): Promise<Messa
 }
 
 async function textAnswer(found: Found, context: CommandContext): Promise<Message | Refusal> {
-  const { listing, wanted, args, cluster } = found;
+  const { listing, wanted, args } = found;
   const format = args.output?.format;
   const title = `${listing.items.length} ${formatSubject(found)}`;
   const text = await (format === "describe"
-    ? describeAll(cluster, listing.items, context.requestedAt)
+    ? describeAll(found, listing.items, context.requestedAt)
     : printObjects(listing.items, wanted, args));
   if (isRefusal(text)) return text;
   if (text.trim() === "")

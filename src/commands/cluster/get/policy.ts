@@ -1,11 +1,14 @@
 // Asks the policy about each kind and name of a `get`, so that no list, category or format is a way around a rule.
 
+import { type Kind, singularOf } from "../../../core/kube/kube.ts";
+import { isMetricsGroup } from "../../../core/policy/built-in-groups.ts";
 import type { Checks } from "../../../core/ports/checks.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { TypedArgs } from "../../../core/verbs/context.ts";
 import type { Target } from "../../../core/verbs/params.ts";
-import { scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
+import { listIn, scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
+import { policyKind } from "../../../kubernetes/live/places.ts";
 import { type GetArgs, isWide, printsFields } from "./params.ts";
 import type { Wanted } from "./wanted.ts";
 
@@ -25,13 +28,13 @@ const objectTarget = ({ info }: Cluster, { kind, namespace, name }: Named): Targ
 /** The fields of a named object are decided on that object, as for `describe`. All else is a list of its place. */
 export function placeOf({ cluster, args }: Omit<Reading, "checks">, { kind, namespace, name }: Wanted): Target {
   const isOne = name !== undefined && printsFields(args) && (namespace !== null || !kind.namespaced);
-  return isOne ? objectTarget(cluster, { kind, namespace, name }) : scopeIn(cluster, namespace);
+  return isOne ? objectTarget(cluster, { kind, namespace, name }) : listIn(cluster, namespace, policyKind(kind));
 }
 
 /** It must be allowed as if it were typed alone, and denied under none of the kind's names. */
 export function checkWanted(reading: Reading, wanted: Wanted): Refusal | null {
-  const { checks, args } = reading;
-  const { kind, word, name } = wanted;
+  const { cluster, checks, args } = reading;
+  const { kind, word, name, namespace } = wanted;
   const places = [placeOf(reading, wanted)];
   const flags = typedFlags(args);
   const apart = (spelling: string): TypedArgs => ({ ...flags, kind: spelling, ...(name && { name }) });
@@ -43,7 +46,11 @@ export function checkWanted(reading: Reading, wanted: Wanted): Refusal | null {
     ...spellings
       .flatMap((one) => [apart(one), joined(one)])
       .map((typed) => checks.denies("get", places, typed, "by-rule")),
-    kind.kind === "Event" ? checks.denies("events", places, {}, "by-rule") : null,
+    ...sameObjects(kind).map((other) =>
+      checks.denies("get", [listIn(cluster, namespace, other)], apart(word), "by-rule"),
+    ),
+    // Events are about objects of any kind.
+    kind.kind === "Event" ? checks.denies("events", [scopeIn(cluster, namespace)], {}, "by-rule") : null,
   ];
   const denial = denials.find((sentence) => sentence !== null);
   if (denial === undefined) return null;
@@ -52,6 +59,12 @@ export function checkWanted(reading: Reading, wanted: Wanted): Refusal | null {
     `You may not get ${kind.resource}${name ? ` ${name}` : ""} there. ${denial}`,
     "Details: `/ops can-i get`",
   );
+}
+
+/** The kinds whose objects this one lists too, under another API group. */
+function sameObjects({ kind, group, resource }: Kind): readonly string[] {
+  if (kind === "Event") return ["event", "event.events.k8s.io"];
+  return isMetricsGroup(group) ? [singularOf(resource)] : [];
 }
 
 /** As `checkWanted`, for a command that was not typed, so that dispatch has not decided it. */

@@ -38,7 +38,8 @@ export async function readWorkloadAddresses(
 
 async function listPods(ports: PodPorts, name: string, namespace: string): Promise<readonly KubeObject[]> {
   const cluster = ports.clusters.get(name);
-  const denied = ports.checks.denies("get", [{ kind: "namespace", cluster: name, namespace }], { kind: "pods" });
+  const place = { kind: "namespace", cluster: name, namespace, listed: "pod" } as const;
+  const denied = ports.checks.denies("get", [place], { kind: "pods" });
   if (cluster === null || denied !== null) return [];
   const kind = await cluster.kindOfManifest("v1", "Pod");
   const pods = isRefusal(kind) ? kind : await cluster.shared.list({ kind, namespace, limit: maxPods });

@@ -18,8 +18,9 @@ import {
   syncsByItself,
 } from "../../../kubernetes/gitops/app.ts";
 import { argoSources } from "../../../kubernetes/gitops/argo-history.ts";
-import { scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
+import { listIn } from "../../../kubernetes/live/cluster-scope.ts";
 import { createLister } from "../../../kubernetes/live/list.ts";
+import { policyKind } from "../../../kubernetes/live/places.ts";
 
 const resourcesByKind: ReadonlyMap<string, readonly string[]> = new Map([
   ["argocd", [`${appKinds.argo.resource}.${appKinds.argo.group}`]],
@@ -72,7 +73,8 @@ async function listRows(
   const kind = kinds.find((served) => `${served.resource}.${served.group}` === resource);
   if (kind === undefined) return { rows: [], gaps: [] };
   const [denied] = [resource, kind.resource, kind.singular, ...kind.shortNames].flatMap(
-    (spelling) => checks.denies("get", [scopeIn(cluster, namespace)], { kind: spelling }, "by-rule") ?? [],
+    (spelling) =>
+      checks.denies("get", [listIn(cluster, namespace, policyKind(kind))], { kind: spelling }, "by-rule") ?? [],
   );
   if (denied !== undefined) return { rows: [], gaps: [`${resource}: ${denied}`] };
   const keep = (object: JsonObject) => ({ cells: isArgo(object) ? argoCells(object) : fluxCells(object) });

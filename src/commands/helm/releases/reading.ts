@@ -14,13 +14,13 @@ import {
   type ReleaseArgs,
   releaseSecretRef,
 } from "../../../features/helm/model/release.ts";
-import { clusterFor, scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
+import { clusterFor, listIn, scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
 
 export const readNeeds = ["clusters", "manifests", "checks"] as const;
 type ReadPorts = HelmPorts & Pick<Ports, "checks">;
 
 export function checkSecretAccess({ checks }: ReadPorts, cluster: Cluster, namespace: string | null): Refusal | null {
-  return toPolicyRefusal(checks.denies("get", [scopeIn(cluster, namespace)], { kind: "secrets" }));
+  return toPolicyRefusal(checks.denies("get", [listIn(cluster, namespace, "secret")], { kind: "secrets" }));
 }
 
 function toPolicyRefusal(why: string | null): Refusal | null {
