@@ -1,7 +1,7 @@
 // Reports risks from an object's other controllers: GitOps, Helm, kubectl apply, autoscalers, disruption budgets.
 
 import type { V1PodDisruptionBudget, V2HorizontalPodAutoscaler } from "@kubernetes/client-node";
-import type { JsonObject } from "../core/json/json.ts";
+import { isJsonObject, type JsonObject } from "../core/json/json.ts";
 import { tryJson } from "../core/json/read-json.ts";
 import {
   at,
@@ -18,6 +18,7 @@ import type { AppsWorkload } from "../core/kube/shapes.ts";
 import type { RiskFact } from "../core/policy/risk.ts";
 import { controllerReference, isAppliedByArgo } from "./gitops/claimed-owners.ts";
 import { lastAppliedAnnotation } from "./normalise.ts";
+import { onlyOwned } from "./owned-fields.ts";
 import { selectorMatches } from "./selectors/matches.ts";
 
 /** Objects in the same namespace that may affect the object. */
@@ -47,6 +48,15 @@ function onlyInheritsLabels(object: JsonObject): boolean {
 
   const managers = listAt(object, "metadata", "managedFields").map((entry) => textAt(entry, "manager"));
   return !isAppliedByArgo(object) && !managers.some((manager) => deployingManagers.includes(manager));
+}
+
+/** The parts of a live object that Argo CD, Flux, Helm or `kubectl apply` have set, one for each. */
+export function listDeployedFields(object: JsonObject): readonly JsonObject[] {
+  const isDeployer = (manager: string): boolean => deployingManagers.includes(manager) || manager.startsWith("argocd");
+  const owned = listAt(object, "metadata", "managedFields")
+    .filter((entry) => isDeployer(textAt(entry, "manager")))
+    .map((entry) => onlyOwned(object, mapAt(entry, "fieldsV1")));
+  return [...owned, tryJson(annotation(object, lastAppliedAnnotation))].filter(isJsonObject);
 }
 
 const annotation = (object: JsonObject, key: string): string => textAt(object, "metadata", "annotations", key);

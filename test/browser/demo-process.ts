@@ -1,5 +1,7 @@
 // Starts the demo as a child process and waits until it prints the page's address.
 import { type ChildProcess, spawn } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { nodeArgs } from "../support/from-sources.ts";
 import { installedPackage } from "../support/installed.ts";
 
 export interface DemoProcess {
@@ -22,6 +24,12 @@ export interface DemoCommand {
 /** The demo of the installed package, with its data in `directory`. */
 export async function startInstalledDemo(directory: string, nodeFlags: readonly string[] = []): Promise<DemoProcess> {
   const args = [...nodeFlags, (await installedPackage()).cli, "demo", "--port", "0"];
+  return startDemoProcess({ command: process.execPath, args, directory, env: process.env, withinMs: 60_000 });
+}
+
+/** For a test of what the bot shows, which needs no package to be built. */
+export function startDemoFromSources(directory: string): Promise<DemoProcess> {
+  const args = nodeArgs(fileURLToPath(new URL("../../src/cli.ts", import.meta.url)), "demo", "--port", "0");
   return startDemoProcess({ command: process.execPath, args, directory, env: process.env, withinMs: 60_000 });
 }
 

@@ -1,8 +1,11 @@
 // Tests planning `apply` on the sample cluster: what is sent, what is skipped, and what is refused and why.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { planParts } from "../../src/changes/render/request.ts";
+import { wholePlan } from "../../src/changes/render/whole-plan.ts";
 import type { Plan } from "../../src/core/records/plan.ts";
 import { detailOf, isRefusal, type Refusal } from "../../src/core/refusal.ts";
+import { cardChangeParts } from "../../src/dispatch/render/card-plan.ts";
 import { writesOf } from "../support/test-env.ts";
 import { openVerbHarness, type VerbHarness } from "./harness.ts";
 import { plainTextOf } from "./make.ts";
@@ -55,6 +58,28 @@ const operations = (plan: Plan) =>
     change.kind === "object" ? `${change.operation} ${change.object.kind.kind} ${change.object.name}` : "",
   );
 
+test("what exists comes first in the title, on the card and in the form, and the calls keep their order", async () => {
+  const metadata = { name: "in-use", namespace: "shop" };
+  bench.sample.objects.put({ apiVersion: "v1", kind: "ConfigMap", metadata, data: { other: "one" } });
+  const names = ["new-a", "new-b", "new-c", "in-use"];
+  const plan = planned(await bench.plan("apply", names.map((name) => settings(name, "two")).join("---\n")));
+
+  assert.equal(plan.title, "Apply ConfigMap in-use, ConfigMap new-a, ConfigMap new-b and 1 more in shop on production");
+  assert.equal(operations(plan).at(-1), "update ConfigMap in-use");
+  for (const parts of [cardChangeParts(plan), wholePlan(plan, []).parts, planParts(plan)])
+    assert.equal(/in-use|new-a/.exec(JSON.stringify(parts))?.[0], "in-use");
+});
+
+test("a title names every namespace", async () => {
+  const documents = ["shop", "data", "shop", "default"].map((namespace, index) =>
+    settings(`spread-${index}`, "one").replace("shop", namespace),
+  );
+  assert.equal(
+    planned(await bench.plan("apply", documents.join("---\n"))).title,
+    "Apply ConfigMap spread-0 in shop, ConfigMap spread-1 in data, ConfigMap spread-2 in shop and 1 more (also in default) on production",
+  );
+});
+
 test("new objects are created, those that are already so are left alone, and the card says how many", async () => {
   bench.sample.objects.put({
     apiVersion: "v1",
@@ -65,7 +90,7 @@ test("new objects are created, those that are already so are left alone, and the
   const text = [settings("same", "one"), settings("fresh", "two"), deployment("fresh", whole("x:1"))].join("---\n");
   const plan = planned(await bench.plan("apply", text));
   assert.deepEqual(operations(plan), ["create ConfigMap fresh", "create Deployment fresh"]);
-  assert.equal(plan.title, "Apply ConfigMap fresh, Deployment fresh on production");
+  assert.equal(plan.title, "Apply ConfigMap fresh, Deployment fresh in shop on production");
   assert.deepEqual(plan.notes, ["Unchanged: 1 of 3 objects."]);
   assert.deepEqual(
     plan.goals.map((goal) => goal.kind),

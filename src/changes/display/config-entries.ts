@@ -25,6 +25,8 @@ const nouns: Readonly<Record<string, string>> = {
   accounts: "account",
   runbooks: "runbook",
   databases: "database",
+  namedQueries: "query",
+  podCommands: "pod command",
   "access.roles": "access role",
   "access.targets": "access target",
 };

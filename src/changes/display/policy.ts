@@ -9,6 +9,7 @@ import { formatList } from "../../core/text/format-list.ts";
 import { visible } from "../../core/text/visible.ts";
 import { withoutRunbookSecrets } from "../../kubernetes/redact-diff.ts";
 import { type ConfigEntry, changedEntries, entryLines, entryTitle } from "./config-entries.ts";
+import { isReworded, judgeEntries } from "./harmless-entries.ts";
 
 type PolicyChange = Pick<SettingChange, "before" | "after" | "effects">;
 
@@ -74,13 +75,13 @@ export function policyText(change: PolicyChange): string {
   ]);
   const plugins = trustWarning(mapAt(change.before, "source"), mapAt(change.after, "source"));
   return [
-    ...[...plugins, ...effects, ...(change.effects ? [compared] : [])].map((line) => `# ${line}`),
+    ...[...plugins, ...effects, ...(change.effects && effects.length > 0 ? [compared] : [])].map((line) => `# ${line}`),
     ...entries.flatMap((entry) => ["", `@@ ${entryTitle(entry)} @@`, ...entryLines(entry)]),
     "",
   ].join("\n");
 }
 
-function listEntries({ before, after }: PolicyChange): readonly ConfigEntry[] {
+export function listEntries({ before, after }: PolicyChange): readonly ConfigEntry[] {
   const sections = (side: Json): JsonObject => {
     const clusterUids = at(side, "clusterUids");
     return { ...withoutRunbookSecrets(mapAt(side, "source")), ...(clusterUids !== undefined && { clusterUids }) };
@@ -90,21 +91,28 @@ function listEntries({ before, after }: PolicyChange): readonly ConfigEntry[] {
 
 /** Only rules are compared in full, and nothing in a request that an earlier version planned. */
 function listTopics({ effects }: PolicyChange, entries: readonly ConfigEntry[]): readonly Topic[] {
+  const harmless = judgeEntries(entries);
+  if (harmless === "wording") return [];
+
   const { easier = [], other = [], unknown = [], harder = [] } = effects ?? {};
-  const names = entries.filter(({ path }) => effects === undefined || path !== "policy.rules").map(({ name }) => name);
+  const names = entries
+    .filter((entry) => !isReworded(entry) && (effects === undefined || entry.path !== "policy.rules"))
+    .map(({ name }) => name);
+  const mayGet = harmless === "stricter" ? "can only get harder" : "may get easier";
   const start = easier.length + other.length + harder.length > 0 ? "Further effects" : "The effects";
   const rest = names.length === 0 ? [] : [[`${start} of ${formatList(names, card.names)}`]];
   const topics = [
     { title: "Gets easier", lines: easier },
     { title: "May get easier", lines: other },
-    { title: "Can't be computed, and may get easier", lines: [...unknown, ...rest] },
+    { title: `Can't be computed, and ${mayGet}`, lines: [...unknown, ...rest] },
     { title: "Gets harder", lines: harder },
   ].filter(({ lines }) => lines.length > 0);
   return topics.length > 0 ? topics : [{ title: "None of the compared requests gets easier or harder", lines: [] }];
 }
 
 function effectParts({ effects }: PolicyChange, topics: readonly Topic[]): readonly Piece[] {
-  return [...topics.flatMap(topicParts), ...(effects ? [{ kind: "small", text: [compared] } as const] : [])];
+  const isCompared = effects !== undefined && topics.length > 0;
+  return [...topics.flatMap(topicParts), ...(isCompared ? [{ kind: "small", text: [compared] } as const] : [])];
 }
 
 /** Keeps a part within one block of Slack. A new part starts between two effects where it can. */

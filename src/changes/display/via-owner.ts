@@ -12,14 +12,16 @@ import { diffMask } from "../../kubernetes/redact-diff.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 import { commitLines, commitMeaning, commitTitle, commitView, fileLines } from "../commit.ts";
 import { chartAndHookLines, chartLines, releaseMeaning, releaseView } from "../release.ts";
+import { existingFirst } from "../render/existing-first.ts";
 import { namedLines, objectDisplay } from "./object.ts";
 import { wholeObject } from "./whole-object.ts";
 import { titledCode, wholeValue, yamlLines } from "./whole-values.ts";
 
 export function releaseDisplay(change: ReleaseChange): ChangeDisplay {
   const { objects, hooks } = change;
+  const shown = existingFirst(objects);
   const { exactName } = releaseView(change);
-  const lines = () => [...chartAndHookLines(change), ...objects.flatMap(namedLines)];
+  const lines = () => [...chartAndHookLines(change), ...shown.flatMap(namedLines)];
   const diff = () => [...objects, ...hooks].map((obj) => objectDisplay(obj).diff()).join("\n");
   return {
     diff,
@@ -30,7 +32,7 @@ export function releaseDisplay(change: ReleaseChange): ChangeDisplay {
         ...chartAndHookLines(change),
         ...valueLines(change),
       ]),
-      ...[...objects, ...hooks].map(wholeObject),
+      ...[...shown, ...hooks].map(wholeObject),
     ],
     text: () => [exactName, ...chartLines(change), diff()].join("\n"),
     json: () => ({
@@ -85,9 +87,9 @@ export function commitDisplay(change: CommitChange): ChangeDisplay {
     card: () => ({ kind: "lines", title, lines: commitView(change).lines() }),
     whole: () => [
       titledCode(title, change.files.flatMap(fileLines)),
-      ...change.objects.map(wholeObject),
+      ...existingFirst(change.objects).map(wholeObject),
       ...(change.waiting.objects.length === 0 ? [] : [titledCode("The sync also deploys:", commitLines(change))]),
-      ...change.waiting.objects.map(wholeObject),
+      ...existingFirst(change.waiting.objects).map(wholeObject),
     ],
     text: () => [title, diff()].join("\n"),
     json: () => ({ ...commitMeaning(change), objects: all.map((obj) => objectDisplay(obj).json()) }),

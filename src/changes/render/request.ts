@@ -42,19 +42,23 @@ import { startsUnwatchedRun } from "../unwatched-run.ts";
 import { changeView } from "../view.ts";
 import { plannedUndoParts } from "./auto-undo.ts";
 import { cardEssentialParts } from "./essentials.ts";
+import { existingFirst } from "./existing-first.ts";
 import { groupedParts, maxListedObjects } from "./grouped-changes.ts";
-import { findCommonRisks, riskParts } from "./risks.ts";
+import { findCommonRisks, riskParts, riskPartsAround } from "./risks.ts";
+import { shownRisks } from "./shown-risks.ts";
 import { commandStateLabels, stateLabels } from "./state-labels.ts";
 import { plannedReturnParts } from "./timed-edit.ts";
 
 /** How many changed fields the card shows. The rest are in the attached diff, and the card says so. */
 const maxFieldsShown = 12;
 
-export function planParts(plan: Plan): readonly Piece[] {
+/** `introduction`, such as who asks and why, follows the harms. */
+export function planParts(plan: Plan, introduction: readonly Piece[] = []): readonly Piece[] {
   const preexisting = plan.risks.filter((risk) => risk.isKnown === true);
   const common = findCommonRisks(plan);
+  const open = shownRisks(plan).filter((risk) => risk.isKnown !== true && !common.has(risk));
   const parts: Piece[] = [
-    ...riskParts(plan.risks.filter((risk) => risk.isKnown !== true && !common.has(risk))),
+    ...riskPartsAround(open, introduction),
     ...accessParts(plan),
     ...changeParts(plan.changes),
     ...cardEssentialParts(plan),
@@ -145,7 +149,7 @@ export function accessParts({ access }: Plan, maxGains = maxGainsShown): readonl
 export function changeParts(changes: readonly PlannedChange[]): readonly Piece[] {
   const objects = objectChanges(changes);
   const isMany = objects.length > maxListedObjects;
-  const shown = changes
+  const shown = existingFirst(changes)
     .filter((change) => !isMany || change.kind !== "object")
     .map((change) => changeDisplay(change).card());
   const lines = [

@@ -7,6 +7,7 @@ import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
 import { withoutRepeats } from "./distinct-risks.ts";
+import { splitHarms } from "./shown-risks.ts";
 
 const levelIcons = { high: "high", medium: "medium", low: "low" } as const satisfies Record<RiskFact["level"], Icon>;
 
@@ -40,6 +41,12 @@ export function riskParts(risks: readonly RiskFact[]): readonly Piece[] {
       { kind: "text", icon: levelIcons[first.level], text: [bold(first.kind), ...commands(` ${message}${more}`)] },
     ];
   });
+}
+
+/** The harms come first, so that no reason, diagnosis or other `introduction` pushes them off a phone's first screen. */
+export function riskPartsAround(risks: readonly RiskFact[], introduction: readonly Piece[]): readonly Piece[] {
+  const { harms, others } = splitHarms(risks);
+  return [...riskParts(harms), ...introduction, ...riskParts(others)];
 }
 
 /** A workload that leaves the restricted level, or moves to `latest`, has a higher level and is not among them. */

@@ -14,6 +14,7 @@ import { changeDisplay } from "../display/index.ts";
 import { titledCode } from "../display/whole-values.ts";
 import { changeView } from "../view.ts";
 import { essentialParts } from "./essentials.ts";
+import { existingFirst, isCreation } from "./existing-first.ts";
 import { groupedCode } from "./grouped-changes.ts";
 import { accessParts } from "./request.ts";
 
@@ -29,22 +30,29 @@ const maxObjectsWithoutSummary = 3;
 
 /** The pages depend on nothing but the arguments, so a vote or a lookup moves no line to a page that was read. */
 export function wholePlan(plan: Plan, appendix: readonly Piece[]): PagedParts {
-  const changes = plan.changes.toSorted((a, b) => Number(isPodCommand(b)) - Number(isPodCommand(a)));
+  const changes = existingFirst(plan.changes).toSorted((a, b) => Number(isPodCommand(b)) - Number(isPodCommand(a)));
   const redacted = (pieces: readonly Piece[]) => pieces.map((piece) => mapPiece(piece, redact));
   const content = [...redacted(accessParts(plan, Infinity)), ...changes.flatMap(taggedParts), ...redacted(appendix)];
   const all = paginate(content);
   const isLarge = all.length > 1 || countLines(content) > maxLinesWithoutSummary;
-  const objects = allObjectChanges(changes);
-  const summary = [
-    ...essentialParts(plan, { objects: isLarge ? "all" : "new", maxLines: 10 }),
-    ...(isLarge && objects.length > maxObjectsWithoutSummary && !plan.access ? [groupedCode(objects)] : []),
-  ];
+  const summary = isLarge ? largeSummary(plan) : essentialParts(plan, { objects: "new", maxLines: 10 });
   // The summary tells more than the first of many objects would. Other kinds of change begin with what matters most.
   const isSummaryOnly = all.length > 1 && summary.length > 0 && changes.every(({ kind }) => kind === "object");
   const [first = [], ...pages] = isSummaryOnly ? [[], ...all] : all;
   const heading: readonly Piece[] =
     summary.length > 0 && !isSummaryOnly ? [{ kind: "text", text: [bold("In full")] }] : [];
   return { parts: [...summary, ...hiddenParts(content), ...followingParts(pages), ...heading, ...first], pages };
+}
+
+function largeSummary(plan: Plan): readonly Piece[] {
+  const objects = allObjectChanges(plan.changes);
+  const essentials = essentialParts(plan, { objects: "all", maxLines: 10 });
+  // A deletion has only its name to show, so a summary would repeat the list.
+  const isOnlyNames =
+    objects.length === plan.changes.length && objects.every(({ operation }) => operation === "delete");
+  if (objects.length <= maxObjectsWithoutSummary || plan.access !== undefined || isOnlyNames) return essentials;
+
+  return objects.every(isCreation) ? [...essentials, groupedCode(objects)] : [groupedCode(objects), ...essentials];
 }
 
 /** What would be redacted on the way out gets a tag, which still tells one value from another. */

@@ -1,7 +1,7 @@
 // `apply`: plans a server-side apply of manifests of any kind, with a diff for each object.
 
 import { draft } from "../../changes/drafts/change.ts";
-import { fullName, kindTitle } from "../../core/kube/kube.ts";
+import { fullName } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
@@ -16,6 +16,7 @@ import { applyGoals } from "./manifests/goals.ts";
 import { checkNoKeptFinalizers } from "./manifests/kept-finalizers.ts";
 import { prepareAll } from "./manifests/prepare-all.ts";
 import { checkDuplicates, splitStages } from "./manifests/stages.ts";
+import { applyTitle } from "./manifests/title.ts";
 import { applyUndo } from "./manifests/undo.ts";
 import { yamlCoercionNotes } from "./rights/read-as.ts";
 
@@ -109,10 +110,7 @@ export const apply = defineChange({
           ]),
     ];
     return draft({
-      title: `Apply ${changed
-        .map((object) => `${kindTitle(object.ref.kind)} ${object.ref.name}`)
-        .slice(0, 3)
-        .join(", ")}${changed.length > 3 ? ` and ${changed.length - 3} more` : ""} on ${cluster}`,
+      title: applyTitle(changes, cluster),
       changes,
       goals: verification.flatMap((part) => part.goals),
       undo: applyUndo(changed, hide),

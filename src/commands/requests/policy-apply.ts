@@ -1,11 +1,15 @@
 // `policy apply`: accepts the configuration file, and another cluster under a known name, after approval under the current policy.
 
+import { type Harmless, judgeEntries } from "../../changes/display/harmless-entries.ts";
+import { listEntries } from "../../changes/display/policy.ts";
+import { summarizeEntries } from "../../changes/display/policy-summary.ts";
 import { draft } from "../../changes/drafts/change.ts";
 import { digestOf, shortDigest } from "../../core/json/digest.ts";
 import { type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { oldCodeNotes, trustWarning } from "../../core/policy/plugin-warnings.ts";
 import { differingSections, pickStartupSettings } from "../../core/policy/policy-sections.ts";
 import { formatReplaced } from "../../core/policy/replaced-cluster.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
 import type { ClusterChangeText, PolicyFile, PolicyInForce, PolicyText } from "../../core/ports/policy-file.ts";
 import type { ReplacedCluster } from "../../core/records/cluster-identity.ts";
 import type { Change, SettingChange } from "../../core/records/plan.ts";
@@ -69,9 +73,7 @@ export const policyApply = defineChange({
         kind: "none",
         because: `put the old ${replaced.length === 0 ? "policy into the file" : "settings back"} and apply it the same way.`,
       },
-      risks: listRisks(facts).map(
-        (message) => ({ kind: "policy-change", level: "high", says: message, object: "" }) as const,
-      ),
+      risks: listRisks(facts),
       notes: offered.digest === inForce.digest ? [] : listNotes(facts),
     });
   },
@@ -127,14 +129,32 @@ function settingChange({ inForce, offered, replaced, endingFreezes, effects }: F
   };
 }
 
-function formatTitle({ inForce, offered, replaced }: Facts): string {
-  const policy = `Apply policy ${shortDigest(offered.digest)} in place of ${shortDigest(inForce.digest)}`;
+const entriesOf = ({ inForce, offered }: Facts) =>
+  listEntries({ before: { source: inForce.source }, after: { source: offered.source } });
+
+function formatTitle(facts: Facts): string {
+  const { inForce, offered, replaced } = facts;
+  const summary = summarizeEntries(entriesOf(facts));
+  const policy = summary === "" ? `Apply policy ${shortDigest(offered.digest)}` : `Apply policy: ${summary}`;
   if (replaced.length === 0) return policy;
   const clusters = `another cluster as ${replaced.map(({ cluster }) => cluster).join(" and as ")}`;
   return offered.digest === inForce.digest ? `Accept ${clusters}` : `${policy}, and accept ${clusters}`;
 }
 
-function listRisks({ inForce, offered, replaced, clusterChanges }: Facts): readonly string[] {
+const harmlessRisks = {
+  wording: { level: "low", says: "Only texts that people read change. Who may do or approve what stays the same." },
+  stricter: { level: "medium", says: "More is refused or frozen. Nothing gets easier." },
+} as const satisfies Record<Harmless, Pick<RiskFact, "level" | "says">>;
+
+function listRisks(facts: Facts): readonly RiskFact[] {
+  const touchesClusters = facts.replaced.length > 0 || facts.clusterChanges.length > 0;
+  const harmless = touchesClusters ? null : judgeEntries(entriesOf(facts));
+  if (harmless !== null) return [{ kind: "policy-change", ...harmlessRisks[harmless], object: "" }];
+
+  return listWarnings(facts).map((says) => ({ kind: "policy-change", level: "high", says, object: "" }));
+}
+
+function listWarnings({ inForce, offered, replaced, clusterChanges }: Facts): readonly string[] {
   // A card shows only three risks of a kind, so the cluster risks are joined into at most two.
   const clusterRisks = [
     replaced.map((entry) => `${formatReplaced(entry)} The rules for ${entry.cluster} then hold for it.`),
@@ -150,7 +170,7 @@ function listNotes({ inForce, offered }: Facts): readonly string[] {
   const startupSections = differingSections(pickStartupSettings(inForce.source), pickStartupSettings(offered.source));
   const restart = `The bot restarts to apply ${startupSections.join(" and ")}. For some seconds, changes are refused.`;
   return [
-    "Open requests must then satisfy both policies.",
+    `Policy ${shortDigest(offered.digest)} replaces ${shortDigest(inForce.digest)}. Open requests must then satisfy both policies.`,
     ...(startupSections.length === 0 ? [] : [restart]),
     ...oldCodeNotes(inForce.source, offered.source),
     "To see which past requests it would decide differently: “countersign policy replay”",

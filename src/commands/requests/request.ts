@@ -77,8 +77,7 @@ export const request = defineRead({
       },
       ...(verdict === null ? [] : [{ kind: "text", text: [verdict] } as const]),
       ...(cardHold === null ? waitingParts(found, approvalStatus, context) : [heldCardPart(found, cardHold)]),
-      requestFields(found),
-      ...planParts(found.plan),
+      ...planParts(found.plan, [requestFields(found)]),
       ...voteParts(found),
     ];
     if (approvalStatus !== null)

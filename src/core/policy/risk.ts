@@ -94,6 +94,8 @@ export interface RiskFact {
   readonly says: string;
   /** Full name of the object that it is about, or "". */
   readonly object: string;
+  /** For `deletion`: what follows “3 pods are deleted.” where several objects share one line. */
+  readonly ofSeveral?: string;
   /** The risk existed before this change. Absent: the change brings it, or nothing can be compared. */
   readonly isKnown?: boolean;
   /** With `isKnown`: people see it as known, but rules about new risks still match it. */

@@ -21,6 +21,8 @@ import { withEffectRisks } from "../affected/effect-risks.ts";
 import type { Deps } from "../deps.ts";
 import { planSchema } from "../known-version.ts";
 import { checkVia } from "./check-via.ts";
+import { lowerHarmlessDeletions } from "./harmless-deletions.ts";
+import { lowerHarmlessRestarts } from "./harmless-restarts.ts";
 import { withInheritedRisks } from "./inherited-risks.ts";
 import { keptPodNotes, withoutPodCounts, withoutSparedBudgets } from "./kept-pods.ts";
 import { limitUndo } from "./limit-undo.ts";
@@ -127,7 +129,12 @@ async function buildPlan(deps: PlanContext, ports: Ports, input: PlanInput): Pro
   const ownRoles = await ports.checkOwnRoles?.(whole);
   if (ownRoles) return ownRoles;
   const forecast = await ports.withAffected(withEffectRisks(whole, action), ports.clusters);
-  const plan = await withRestoration(ports.clusters, limitUndo(forecast), restores);
+  const lowered = await lowerHarmlessRestarts(ports.clusters, await lowerHarmlessDeletions(ports.clusters, forecast));
+  const plan = await withRestoration(
+    ports.clusters,
+    limitUndo({ ...lowered, risks: byLevel(lowered.risks) }),
+    restores,
+  );
   const typed = await readTypedObjects(ports.clusters, input, plan);
   const lines = owners.highlights.length > 0 && { highlights: [...(plan.highlights ?? []), ...owners.highlights] };
   const notes = [...plan.notes, ...owners.notes];
@@ -171,8 +178,10 @@ const levels = { high: 0, medium: 1, low: 2 } as const;
 
 function sortRisks(risks: readonly RiskFact[]): readonly RiskFact[] {
   const scoped = new Map(risks.map((risk) => [`${risk.kind} ${risk.object} ${risk.says} ${risk.isKnown}`, risk]));
-  return [...scoped.values()].sort((a, b) => levels[a.level] - levels[b.level]);
+  return byLevel([...scoped.values()]);
 }
+
+const byLevel = (risks: readonly RiskFact[]) => risks.toSorted((a, b) => levels[a.level] - levels[b.level]);
 
 /** Returns only the ports that the verb declares, so it can reach nothing else. */
 export function pickPorts(ports: Ports, needs: readonly (keyof Ports)[]): Partial<Ports> {

@@ -15,7 +15,7 @@ import { formPlan } from "./form-plan.ts";
 export function offerMessage(request: Request, missing: string): Message {
   const { plan } = request;
   const risks = sortRisks(plan, () => false);
-  const { parts, pages } = formPlan(plan, risks);
+  const { parts, pages } = formPlan(plan, risks, []);
   const body = message(`Break-glass on ${request.id}`, [
     {
       kind: "text",
@@ -49,8 +49,7 @@ export function alarmMessage(request: Request, review: Review, notNotified: read
       ],
     },
     { kind: "quote", by: review.by.userId, text: review.reason },
-    requestFields(request),
-    ...planParts(request.plan),
+    ...planParts(request.plan, [requestFields(request)]),
     {
       kind: "text",
       icon: "stop",

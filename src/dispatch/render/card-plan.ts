@@ -7,11 +7,14 @@ import { changeDisplay } from "../../changes/display/index.ts";
 import { variableLines } from "../../changes/display/variables.ts";
 import { shortImages } from "../../changes/display/whole-object.ts";
 import { indented } from "../../changes/display/whole-values.ts";
+import { isRestartField } from "../../changes/drafts/restart.ts";
 import { moreInDiffNote, operationLabel, operationLine, valueText } from "../../changes/format.ts";
 import { cardEssentialParts } from "../../changes/render/essentials.ts";
+import { existingFirst } from "../../changes/render/existing-first.ts";
 import { groupedParts } from "../../changes/render/grouped-changes.ts";
 import { accessParts, highlightParts, linesParts } from "../../changes/render/request.ts";
 import { findCommonRisks, riskParts } from "../../changes/render/risks.ts";
+import { shownRisks } from "../../changes/render/shown-risks.ts";
 import { isSmallPlan } from "../../changes/render/small-plan.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { foldParts } from "../../core/messages/folded.ts";
@@ -36,7 +39,7 @@ export function cardChangeParts(plan: Plan): readonly Piece[] {
   const committed = (findCommit(plan.changes)?.objects ?? []).filter(
     ({ object }) => !direct.some((change) => fullName(change.object) === fullName(object)),
   );
-  const objects = [...direct, ...committed];
+  const objects = existingFirst([...direct, ...committed]);
   const others = plan.changes
     .filter(({ kind }) => kind !== "object")
     .map((change) => (change.kind === "commit" ? commitSummary(change) : changeDisplay(change).card()));
@@ -65,7 +68,7 @@ export function isWholeOnCard(plan: Plan): boolean {
     isSmallPlan(plan) &&
     objectChanges(plan.changes).every((change) => {
       const { before, after } = changeSides(change);
-      return !fieldDifferences(before, after).some(({ path }) => kubectlAnnotation.test(path));
+      return !fieldDifferences(before, after).some(isSaidByTitle);
     })
   );
 }
@@ -79,7 +82,7 @@ export type SortedRisks = Readonly<Record<"open" | "common" | "folded", readonly
 
 /** A risk that was there before is folded, and a common one only named, unless a rule matched it. New risks come first. */
 export function sortRisks(plan: Plan, isMatched: IsMatched): SortedRisks {
-  const { risks } = plan;
+  const risks = shownRisks(plan);
   const common = new Set([...findCommonRisks(plan)].filter((risk) => !isMatched(risk)));
   const known = risks.filter(({ isKnown }) => isKnown === true);
   const matched = known.filter(isMatched).map((risk) => ({ ...risk, says: `Not new: ${risk.says}` }));
@@ -119,7 +122,7 @@ function listDifferences(change: PreviewedChange): readonly string[] {
   if (change.operation !== "update") return [];
   const { before, after } = changeSides(change);
   // Facts about the object come after what the change does.
-  const fields = fieldDifferences(before, after).filter(({ path }) => !kubectlAnnotation.test(path));
+  const fields = fieldDifferences(before, after).filter((field) => !isSaidByTitle(field));
   return fields
     .toSorted((a, b) => Number(isMetadata(a)) - Number(isMetadata(b)))
     .flatMap(
@@ -130,6 +133,9 @@ function listDifferences(change: PreviewedChange): readonly string[] {
 
 /** These kubectl annotations are left out, because the title already says that it is a restart or a rollback. */
 const kubectlAnnotation = /annotations\["(?:kubernetes\.io\/change-cause|kubectl\.kubernetes\.io\/restartedAt)"\]$/;
+
+const isSaidByTitle = (field: FieldDifference): boolean =>
+  kubectlAnnotation.test(field.path) || (isRestartField(field) && field.path.endsWith(".annotations"));
 
 const isMetadata = ({ path }: FieldDifference): boolean => path.startsWith("metadata.");
 

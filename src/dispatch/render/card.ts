@@ -18,7 +18,8 @@ import {
   voteParts,
 } from "../../changes/render/request.ts";
 import { calledText, remindButtons, voteButtons } from "../../changes/render/review.ts";
-import { commonRiskParts, riskParts } from "../../changes/render/risks.ts";
+import { commonRiskParts, riskPartsAround } from "../../changes/render/risks.ts";
+import { shownRisks } from "../../changes/render/shown-risks.ts";
 import { leftCommitParts } from "../../changes/render/stopped-commit.ts";
 import { timedEditParts } from "../../changes/render/timed-edit.ts";
 import { fullName } from "../../core/kube/kube.ts";
@@ -29,6 +30,7 @@ import {
   type Message,
   message,
   type Part,
+  type Piece,
   person,
   type Text,
 } from "../../core/messages/message.ts";
@@ -61,6 +63,7 @@ import { drainStepParts } from "./drain-steps.ts";
 import { maintenanceButtons } from "./maintenance-buttons.ts";
 import { endButtons, offerButtons, reminderParts } from "./next-buttons.ts";
 import { accessText, denialText, outcomeText, unusualStepParts } from "./outcome.ts";
+import { wholeReasonParts } from "./reason.ts";
 
 export interface CardFacts {
   readonly request: Request;
@@ -99,7 +102,7 @@ function needsDiff({ state, postedAt, moves, diffInForm, undoes, plan }: Request
   return isFirst && diffInForm !== true && undoes === undefined && !isWholeOnCard(plan);
 }
 
-/** While the request waits, the card shows who, why and what first, and the missing approvers next to the buttons. */
+/** While the request waits, the card shows the harms, who, why and what first, and the missing approvers next to the buttons. */
 function openParts(facts: CardFacts): readonly Part[] {
   const { request } = facts;
   const { plan } = request;
@@ -114,9 +117,7 @@ function openParts(facts: CardFacts): readonly Part[] {
     ...verdictParts(request),
     ...(request.undoes === undefined ? [] : autoUndoParts(request)),
     ...drainStepParts(request),
-    ...whyParts(request, context),
-    ...runParts(request),
-    ...riskParts(open),
+    ...riskPartsAround(open, [...whyParts(request, context), ...runParts(request)]),
     ...cardChangeParts(plan),
     ...commonRiskParts(common),
     ...notRestoredParts(plan),
@@ -124,6 +125,7 @@ function openParts(facts: CardFacts): readonly Part[] {
     ...joinSmallPrint([...lookupParts(cardLookups(context), "card"), ...undoParts(request)]),
     ...(request.undoes === undefined ? autoUndoParts(request) : []),
     ...timedEditParts(request),
+    ...wholeReasonParts(request, "card"),
     ...foldedRiskParts(plan, folded),
     ...voteParts(request),
     ...stepParts(request),
@@ -144,20 +146,24 @@ function finishedParts(facts: CardFacts): readonly Part[] {
   const isDenied = denialText(request) !== null;
   const votes = isDenied ? request.votes.filter(({ choice }) => choice === "approve") : request.votes;
   const hasRun = request.execution !== null && !isUnmerged(request);
+  const why = [...whyParts(request, contextOnCard(request)), ...runParts(request)];
   return [
     { kind: "text", text: stateText(facts) },
     ...commitStepParts(request),
     ...verdictParts(request),
     ...autoUndoParts(request),
     ...timedEditParts(request),
-    ...whyParts(request, contextOnCard(request)),
-    ...runParts(request),
     ...(accessText(request) === null
-      ? [...riskParts(sortRisks(plan, facts.isMatched).open), ...cardChangeParts(plan), ...diffInFormParts(request)]
-      : []),
+      ? [
+          ...riskPartsAround(sortRisks(plan, facts.isMatched).open, why),
+          ...cardChangeParts(plan),
+          ...diffInFormParts(request),
+        ]
+      : why),
     // Once it is done, its result names what was found.
     ...(request.state === "done" ? [] : notRestoredParts(plan)),
     ...(hasRun ? undoParts(request) : []),
+    ...wholeReasonParts(request, "card"),
     ...incidentParts(request),
     ...voteParts({ ...request, votes }),
     ...unusualStepParts(request),
@@ -191,18 +197,18 @@ function diffInFormParts({ diffInForm, state, id }: Request): readonly Part[] {
 /** Renders the card of an earlier version: it has no buttons, and shows what changed since. */
 export function replacedCard(request: Request, changed: readonly string[]): Message {
   const text = "The plan changed, so votes on this card no longer count. Vote on its new card below.";
+  const risks = shownRisks(request.plan).filter(({ isKnown }) => isKnown !== true);
   return message(`${request.plan.title}: version ${request.version} is replaced (${request.id})`, [
     { kind: "heading", icon: "undo", text: request.plan.title },
     { kind: "text", text: [bold("Replaced."), ` ${text}`] },
     { kind: "code", text: changed.join("\n") },
-    ...whyParts(request, contextOnCard(request)),
-    ...riskParts(request.plan.risks.filter(({ isKnown }) => isKnown !== true)),
+    ...riskPartsAround(risks, whyParts(request, contextOnCard(request))),
     ...cardChangeParts(request.plan),
     { kind: "small", text: [code(request.id), ` version ${request.version}`] },
   ]);
 }
 
-function runParts({ under, plan, state, askedIn, restoredAt }: Request): readonly Part[] {
+function runParts({ under, plan, state, askedIn, restoredAt }: Request): readonly Piece[] {
   const restored = "This request is from a restored backup. Its earlier card shows whether it has run or ended since.";
   if (restoredAt !== undefined && (state === "planned" || state === "pending"))
     return [{ kind: "text", icon: "warn", text: [restored] }];

@@ -6,6 +6,7 @@ import { isOldHealthLine } from "../../core/records/old-sentences.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { IncidentBrief, Lookups } from "../../core/records/request-context.ts";
 import { visible } from "../../core/text/visible.ts";
+import { shortReason } from "./reason.ts";
 
 /** The context that the readers of one card or form may see. */
 export interface ShownContext {
@@ -69,7 +70,7 @@ function whoText(request: Request): Text {
     ),
     ...(version > 1 ? [` · version ${version}, since the plan changed`] : []),
     ...(times > 1 ? [` · proposed ${times} times`] : []),
-    reason === null ? noReason : `${requester.agent ? ". The agent wrote" : ""}: “${visible(reason)}”`,
+    reason === null ? noReason : `${requester.agent ? ". The agent wrote" : ""}: “${shortReason(reason)}”`,
   ];
 }
 

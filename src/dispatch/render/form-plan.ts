@@ -2,7 +2,7 @@
 
 import { plannedUndoParts } from "../../changes/render/auto-undo.ts";
 import { highlightParts, notRestoredParts } from "../../changes/render/request.ts";
-import { commonRiskParts, riskParts, shortenedRisks } from "../../changes/render/risks.ts";
+import { commonRiskParts, riskPartsAround, shortenedRisks } from "../../changes/render/risks.ts";
 import { plannedReturnParts } from "../../changes/render/timed-edit.ts";
 import { type PagedParts, wholePlan } from "../../changes/render/whole-plan.ts";
 import { bold, type Piece, time } from "../../core/messages/message.ts";
@@ -15,7 +15,8 @@ import { canaryParts, type SortedRisks } from "./card-plan.ts";
 /** Longer remarks are paged with the changes. */
 const maxRemarkLength = 3_000;
 
-export function formPlan(plan: Plan, { open, common }: SortedRisks): PagedParts {
+/** `introduction`, such as who asks and why, follows the harms. */
+export function formPlan(plan: Plan, { open, common }: SortedRisks, introduction: readonly Piece[]): PagedParts {
   const notes = plan.notes.length === 0 ? [] : [{ kind: "small", text: sentence(plan.notes.join(" ")) } as const];
   const remarks = [...notRestoredParts(plan), ...highlightParts(plan), ...notes];
   const paged = remarks.filter((piece) => pieceText(piece).length > maxRemarkLength);
@@ -23,7 +24,7 @@ export function formPlan(plan: Plan, { open, common }: SortedRisks): PagedParts 
   const start = plan.notBefore === undefined ? [] : ["Planned start: ", time(plan.notBefore)];
   return {
     parts: [
-      ...riskParts(open),
+      ...riskPartsAround(open, introduction),
       ...(start.length === 0 ? [] : [{ kind: "text", text: start } as const]),
       ...canaryParts(plan),
       ...parts,

@@ -3,7 +3,7 @@
 import { formatRuleNames } from "../../approvals/policy/explain.ts";
 import { diffAttachment, planParts, sentenceText } from "../../changes/render/request.ts";
 import { isSmallPlan } from "../../changes/render/small-plan.ts";
-import { code, type Message, message, type Part } from "../../core/messages/message.ts";
+import { code, type Message, message, type Part, type Piece } from "../../core/messages/message.ts";
 import type { Decision, Freeze } from "../../core/policy/policy.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { checkNoRollback } from "../../core/records/sql.ts";
@@ -26,13 +26,15 @@ export function dryRunMessage(plan: Plan, decision: Decision, facts: DryRunFacts
   const what = leftOutFlags ? "it without that" : "it";
   const rollback = checkNoRollback(plan.changes);
   const isOffered = command !== null && frozen === null && halted === null && rollback === null;
-  const parts: Part[] = [
-    { kind: "heading", icon: "info", text: `Dry run: ${plan.title}` },
+  const outcome: readonly Piece[] = [
     ...(rollback === null ? [] : [{ kind: "text", text: [`${rollback.message} ${rollback.hint}`] } as const]),
     { kind: "text", icon: decision.kind === "deny" ? "stop" : "info", text: [formatDecision(decision, facts)] },
     ...frozenParts(frozen),
     ...(halted === null ? [] : [{ kind: "text", icon: "stop", text: sentenceText(halted) } as const]),
-    ...planParts(plan),
+  ];
+  const parts: Part[] = [
+    { kind: "heading", icon: "info", text: `Dry run: ${plan.title}` },
+    ...planParts(plan, outcome),
     { kind: "small", text: ["Nothing was changed."] },
     ...(leftOutFlags ? [leftOutPart(leftOutFlags)] : []),
     ...(isOffered ? requestParts(decision, command, what) : []),
@@ -53,7 +55,7 @@ function requestParts(decision: Decision, command: string, what: string): readon
   ];
 }
 
-function frozenParts(frozen: Freeze | null): readonly Part[] {
+function frozenParts(frozen: Freeze | null): readonly Piece[] {
   if (frozen === null) return [];
   return [{ kind: "text", icon: "stop", text: [`Freeze ${frozen.name} stops it now: ${frozen.reason}`] }];
 }

@@ -1,4 +1,4 @@
-// Renders the body of the vote form from the stored request: who, why, what and the new risks, then the details.
+// Renders the body of the vote form from the stored request: the harms, who, why and what, then the details.
 
 import type { IsMatched } from "../../approvals/policy/matched-risks.ts";
 import { formatApprovalDemands } from "../../approvals/quorum/format-demands.ts";
@@ -15,6 +15,7 @@ import { incidentParts } from "./card-incident.ts";
 import { sortRisks } from "./card-plan.ts";
 import { lookupParts, type ShownContext, whyParts } from "./context.ts";
 import { formPlan } from "./form-plan.ts";
+import { wholeReasonParts } from "./reason.ts";
 
 export interface FormFacts extends ShownContext {
   readonly isMatched: IsMatched;
@@ -25,20 +26,22 @@ export function formBody(request: Request, choice: "approve" | "deny", facts: Fo
   const { plan, requester } = request;
   const risks = sortRisks(plan, facts.isMatched);
   const { common, folded } = risks;
-  const content = formPlan(plan, risks);
   const kinds = new Set(folded.map(({ kind }) => kind));
   const client = requester.agent === undefined ? [] : ["The agent's client: ", code(visible(requester.agent.client))];
-  const parts: Piece[] = [
-    { kind: "text", text: [bold(plan.title)] },
+  const content = formPlan(plan, risks, [
     ...whyParts(request, facts),
     ...(client.length === 0 ? [] : [{ kind: "small", text: client } as const]),
     ...freezeParts(facts),
+  ]);
+  const parts: Piece[] = [
+    { kind: "text", text: [bold(plan.title)] },
     ...content.parts,
     ...lookupParts(facts.lookups, "form"),
     ...incidentParts(request),
     ...voteParts(request),
     ...demandParts(request, choice),
     { kind: "small", text: undoText(plan) },
+    ...wholeReasonParts(request, "form"),
     {
       kind: "details",
       title: folded.length === 0 ? "Details" : `Details, with ${counted(kinds.size, "known risk")}`,
