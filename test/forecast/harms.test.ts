@@ -87,7 +87,7 @@ for (const [text, ...expected] of [
     }),
     "high outage: Service stock would select 0 pods, now 2.",
     "high outage: Ingress door routes to Service stock.",
-    "high cannot-start: No node takes the new pods of Deployment stock: none has the labels or only the taints that they ask for.",
+    "high cannot-start: No node takes the new pods of Deployment stock: each lacks a label that they ask for, or is tainted or cordoned.",
   ],
   [
     patch("configmap/spare", staleOwner),
@@ -147,7 +147,8 @@ test("harmless changes get no risk from the forecast", async () => {
 test("a NetworkPolicy names the connections that it cuts, and first those that a caller is set up to use", async () => {
   const spec = { podSelector: { matchLabels: { app: "stock" } }, policyTypes: ["Ingress"] };
   const planned = await plan("apply", object("networking.k8s.io/v1", "NetworkPolicy", at("wall"), { spec }));
-  assert.deepEqual(harmsOf(planned).slice(0, 2), [
+  assert.deepEqual(harmsOf(planned).slice(0, 3), [
+    "high connection-cut: No other pod can reach Deployment stock any more.",
     "high connection-cut: It cuts 1 connection that the caller is set up to use: till → stock.",
     "medium connection-cut: It cuts 2 connections that may be in use: ledger → stock and report → stock.",
   ]);

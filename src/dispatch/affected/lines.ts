@@ -17,12 +17,15 @@ interface Limits {
 const onCard: Limits = { places: 3, kinds: 6, names: 3 };
 const inNotes: Limits = { places: 20, kinds: 200, names: 20 };
 
+/** Controllers keep these for a Service or a workload, and nobody misses them once that is gone. */
+const records = /^(?:endpoints|endpointslices\..*|controllerrevisions\.apps)$/;
+
 export function affectedLines(affected: readonly AffectedPlace[], { changes }: Pick<Plan, "changes">) {
   const written = new Set(changedObjects(changes).map((object) => placeKey(objectPlace(object))));
   // A risk names what happens to such an object, if anything does.
   const isSaid = ({ sharesRules, operation, name }: AffectedPlace): boolean =>
     sharesRules === true && operation === "update" && name !== "";
-  const others = affected.filter((place) => !isSaid(place));
+  const others = affected.filter((place) => !isSaid(place) && !(place.isRelated && records.test(place.resource)));
   const places = [...Map.groupBy(others, placeKey)].flatMap(([key, same]) =>
     written.has(key) ? [] : (same.find(({ operation }) => operation === "delete") ?? same.slice(0, 1)),
   );

@@ -8,7 +8,7 @@ import { counted } from "../../core/text/plural.ts";
 import { podOf, workloadResources } from "../affected/workloads.ts";
 import { podAddresses } from "../network/addresses.ts";
 import { isMiss, matchPeer } from "../network/peers.ts";
-import { allowsTraffic, type Direction, isolatingPolicies } from "../network/policies.ts";
+import { allowsTraffic, type Direction, isolatingPolicies, listRules } from "../network/policies.ts";
 import { containerPorts, type Port, podPort, portProtocol } from "../network/ports.ts";
 import { selectsTemplate } from "../relations/service-pods.ts";
 import { differs, type Finding, type Known, risk, touched, unknown, unlisted, type Write } from "./finding.ts";
@@ -57,7 +57,11 @@ async function checkNamespace(around: Surroundings, write: Write): Promise<reado
     .flatMap((from) => ends.map((to) => ({ from, to })))
     .filter((connection) => connection.from !== connection.to && isCut(connection, namespaceLabels));
 
-  const findings = [...unlisted(write, workloads.gaps), ...(await sayCut(around, write, cut))];
+  const findings = [
+    ...unlisted(write, workloads.gaps),
+    ...sayClosed(around, write, ends),
+    ...(await sayCut(around, write, cut)),
+  ];
   const isIsolated = ends.some((end) => end.next.Ingress.length + end.next.Egress.length > 0);
   const caveat = `Connections that cross the border of ${write.object.namespace} may be cut too. They were not checked.`;
   return isIsolated ? [...findings, unknown(write, caveat)] : findings;
@@ -99,6 +103,19 @@ function isCut({ from, to }: Connection, namespaceLabels: KubeObject | null): bo
   return containerPorts(to.pod)
     .map((declared) => podPort(to.pod, numberAt(declared, 0, "containerPort"), portProtocol(declared)))
     .some((port) => isAllowed("now", port) && !isAllowed("next", port));
+}
+
+/** With no rule at all, it does not matter who calls. */
+function sayClosed(around: Surroundings, write: Write, ends: readonly End[]): readonly Finding[] {
+  const isClosed = ({ Ingress }: End["now"]): boolean =>
+    Ingress.length > 0 && listRules(Ingress, "Ingress").length === 0;
+  const closed = ends.filter(
+    ({ pod, now, next }) => containerPorts(pod).length > 0 && isClosed(next) && !isClosed(now),
+  );
+  if (closed.length === 0) return [];
+
+  const says = `No other pod can reach ${around.titles(closed.map(({ found }) => found))} any more.`;
+  return [risk(write, { kind: "connection-cut", level: "high", says })];
 }
 
 /** A connection is known to be in use if the caller's variables or command name a Service of the other workload. */

@@ -33,7 +33,7 @@ export async function checkPlacement(around: Surroundings, write: Write): Promis
   if (isPlaced === null) return [unknown(write, `The nodes can't be listed, so none may take the pods of ${title}.`)];
   if (isPlaced) return [];
 
-  const says = `No node takes the new pods of ${title}: none has the labels or only the taints that they ask for.`;
+  const says = `No node takes the new pods of ${title}: each lacks a label that they ask for, or is tainted or cordoned.`;
   return [risk(write, { kind: "cannot-start", level: "high", says })];
 }
 
