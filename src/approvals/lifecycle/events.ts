@@ -115,7 +115,7 @@ export type ExecutorEvent =
       /** The changes that were just decided, where the same digest may stand for another pod or state. They replace the stored ones. */
       readonly changes?: Plan["changes"];
       /** What the writes affect now. It replaces what is stored. */
-      readonly affected?: Partial<Pick<Plan, "affects" | "risks" | "highlights" | "notes">>;
+      readonly affected?: Partial<Pick<Plan, "affects" | "risks" | "highlights" | "notes" | "services">>;
       /** For a plan with an undo: the workload as the change will leave it, by the plan that was just made. */
       readonly left?: WorkloadState;
     }

@@ -44,7 +44,8 @@ export function affectedPort(clusters: Clusters, mayName: MayName, run?: string)
     }
 
     const risks = withForecastRisks(plan.risks, [...harms, ...ofDeleted]);
-    const forecasted: Plan = { ...plan, risks, hasForecast: true };
+    const verified = withServices(plan, [...findings.values()].flat());
+    const forecasted: Plan = { ...verified, risks, hasForecast: true };
     return Object.keys(affects).length === 0 ? forecasted : withLines({ ...forecasted, affects });
   };
 }
@@ -60,6 +61,11 @@ function listHarms(findings: readonly Finding[], { risks }: Plan): readonly Risk
     const workload = finding.risk.kind === "all-pods-restart" ? finding.subject?.live : undefined;
     return workload !== undefined && restarted.has(fullName(workload.ref)) ? [] : [finding.risk];
   });
+}
+
+function withServices(plan: Plan, findings: readonly Finding[]): Plan {
+  const services = findings.flatMap((finding) => (finding.kind === "service" ? finding.service : []));
+  return services.length === 0 ? plan : { ...plan, services };
 }
 
 function listAffected(findings: readonly Finding[] = []): readonly Affected[] {

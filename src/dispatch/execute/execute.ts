@@ -180,7 +180,7 @@ async function replanAndClaim(
       ...(breakGlass === undefined ? {} : { breakGlass }),
       ...(afterChange && { afterChange }),
       ...(dependsOnMoreThanDigest(plan) && { changes: plan.changes }),
-      ...(plan.affects && { affected: affectedUpdate(plan) }),
+      ...((plan.affects ?? plan.services) && { affected: affectedUpdate(plan) }),
       ...(plannedSync(plan) === null && findPodCommand(plan.changes)?.mode !== "job" ? {} : { as: requester }),
       ...(plan.undoIfWorse === undefined ? {} : { left: plan.undoIfWorse.left }),
     },

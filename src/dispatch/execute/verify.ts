@@ -24,6 +24,7 @@ import { scheduleMark } from "./schedule-mark.ts";
 import { findEntry } from "./setting-entry.ts";
 import { transition } from "./transition.ts";
 import { verifyFields } from "./verify-fields.ts";
+import { verifyServices } from "./verify-services.ts";
 import { watchDrain } from "./watch-drain.ts";
 import { watchStatus } from "./watch-status.ts";
 import { isTemplateGoal, watchTemplate } from "./watch-template.ts";
@@ -190,7 +191,8 @@ async function watchGoals(
       }),
     ),
   );
-  return execution.pods.stayUp(execution, outcomes, { ...watch, progress: report });
+  const withPods = await execution.pods.stayUp(execution, outcomes, { ...watch, progress: report });
+  return verifyServices(execution, withPods, { plan: request.plan, signal: watch.signal, progress: report });
 }
 
 interface GoalWatch {

@@ -8,6 +8,7 @@ import { lacksReadinessProbe } from "../../kubernetes/health/readiness-probes.ts
 import { cachedOverview } from "../after-change/pods.ts";
 import { findReached } from "../after-change/reached.ts";
 import type { Deps } from "../deps.ts";
+import { withFullStop } from "../execute/verify-services.ts";
 import type { PodWatches } from "../handling.ts";
 import { podTemplate } from "./read.ts";
 import { type PodsState, watchWorkload } from "./watch-workload.ts";
@@ -52,12 +53,6 @@ function countUsualExits({ afterChange }: Request, object: ObjectRef): number {
   const before = afterChange?.workloads.find((workload) => fullName(workload.object) === fullName(object))?.before;
   return before && before.ready > 0 ? (before.startRestarts ?? 0) : 0;
 }
-
-/** kubectl's sentences have none. */
-const withFullStop = (outcome: GoalOutcome): GoalOutcome => ({
-  ...outcome,
-  message: outcome.message.replace(/\w$/, "$&."),
-});
 
 // Says on the card that new pods must stay up, and whether they did.
 

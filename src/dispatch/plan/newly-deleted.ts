@@ -43,6 +43,7 @@ export function boundToDeleted(approved: Plan, fresh: Plan): Plan | Refusal {
 }
 
 /** Freezes are checked on the stored plan before each write, and a further approver must see what is affected now. */
-export function affectedUpdate({ affects = {}, risks, highlights = [], notes }: Plan) {
-  return { affects, risks, highlights, notes };
+export function affectedUpdate({ affects = {}, risks, highlights = [], notes, services }: Plan) {
+  const update = { affects, risks, highlights, notes };
+  return services === undefined ? update : { ...update, services };
 }

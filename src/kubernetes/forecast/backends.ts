@@ -4,6 +4,7 @@ import type { V1Deployment } from "@kubernetes/client-node";
 import { at, type Kube } from "../../core/kube/fields.ts";
 import { type KubeObject, labelsOf, resourceName } from "../../core/kube/kube.ts";
 import type { Found } from "../affected/reader.ts";
+import { podOf } from "../affected/workloads.ts";
 import { podWorkloadKey } from "../pod-workload.ts";
 import { podName, selectorOf, selects, selectsTemplate } from "../relations/service-pods.ts";
 import { ordinalIn } from "../relations/stateful-names.ts";
@@ -14,6 +15,11 @@ import { hasNode } from "./placement.ts";
 import { findKeeper, formatSelector, isActive, workloadKey } from "./pods.ts";
 import type { Outlook } from "./rollouts.ts";
 import type { Scope, Surroundings } from "./surroundings.ts";
+
+export function isBackendOf(service: KubeObject, { object, before }: Write): boolean {
+  const pod = podOf(before ?? {});
+  return resourceName(object) === "pods" ? selects(service, pod) : selectsTemplate(service, pod, object.name);
+}
 
 export async function listSelected(
   around: Surroundings,

@@ -6,6 +6,7 @@ import { fullName, type Kind, type KubeObject, type ObjectRef } from "../../core
 import type { SameEffect } from "../../core/policy/edited.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
+import type { PlannedService } from "../../core/records/plan.ts";
 import type { Affected, Found, Relation } from "../affected/reader.ts";
 import type { Live } from "../live/live.ts";
 
@@ -32,6 +33,7 @@ export type Finding = { readonly cause: PreviewedChange } & (
   | { readonly kind: "risk"; readonly risk: RiskFact; readonly subject?: Found }
   /** The workload's own controller replaces or removes pods of it. That is no deletion to the policy. */
   | { readonly kind: "replaced"; readonly workload: ObjectRef }
+  | { readonly kind: "service"; readonly service: PlannedService }
 );
 
 export interface Outcome {

@@ -8,12 +8,13 @@ import { counted } from "../../core/text/plural.ts";
 import { podOf } from "../affected/workloads.ts";
 import { containerPorts, portProtocol, targetPort } from "../network/ports.ts";
 import { podWorkloadKey } from "../pod-workload.ts";
-import { selectorOf, selects, selectsTemplate } from "../relations/service-pods.ts";
-import { listNextBackends, listSelected } from "./backends.ts";
+import { selectorOf } from "../relations/service-pods.ts";
+import { isBackendOf, listNextBackends, listSelected } from "./backends.ts";
 import { differs, type Finding, type Known, outage, touched, unknown, unlisted, type Write } from "./finding.ts";
 import { findKeeper } from "./pods.ts";
 import type { Outlook } from "./rollouts.ts";
 import { sayCutRoutes } from "./routes.ts";
+import { noteService } from "./services-to-verify.ts";
 import { asKnown, capitalize, type Surroundings } from "./surroundings.ts";
 
 /** A Service that a write may cut off. */
@@ -44,7 +45,8 @@ export async function checkServices(around: Surroundings, outlooks: readonly Out
     const near = outlooks.filter(
       ({ write: { object } }) => object.cluster === cluster && object.namespace === namespace,
     );
-    findings.push(...(await checkService(around, candidate, near)));
+    const found = await checkService(around, candidate, near);
+    findings.push(...found, ...(await noteService(around, { ...candidate, outlooks: near, found })));
   }
   return findings;
 }
@@ -73,11 +75,6 @@ function movesPod(around: Surroundings): (write: Write) => boolean {
     if (write.after !== null) return differs(write, "metadata", "labels");
     return losesNode || /^(?:$|Job\/)/.test(podWorkloadKey(write.before));
   };
-}
-
-function isBackendOf(service: KubeObject, { object, before }: Write): boolean {
-  const pod = podOf(before ?? {});
-  return resourceName(object) === "pods" ? selects(service, pod) : selectsTemplate(service, pod, object.name);
 }
 
 async function checkService(

@@ -226,6 +226,20 @@ export interface TypedObject {
   readonly runBy?: string;
 }
 
+/** A Service whose endpoints the plan may change. They are read back after its goals are reached. */
+export interface PlannedService {
+  readonly object: ObjectRef;
+  /** "Service cart", or "a Service" if the requester may not read it. */
+  readonly title: string;
+  /** It had ready endpoints, or that is unknown. */
+  readonly wasServing: boolean;
+  /** Its ports that had ready endpoints, as `80/TCP`. */
+  readonly ports: readonly string[];
+  readonly isOutageExpected: boolean;
+  /** The written object that concerns it, and the digest of its selector, labels and ports as they are written. */
+  readonly by: { readonly object: ObjectRef; readonly routing: Digest };
+}
+
 /** A draft whose changes were dry-run. */
 export interface Plan extends Omit<Draft, "changes" | "restores">, Restoration {
   readonly verb: string;
@@ -242,6 +256,8 @@ export interface Plan extends Omit<Draft, "changes" | "restores">, Restoration {
   readonly timesGrown?: number;
   /** Absent in the plans of 0.3.0 and earlier, which followed no relations. */
   readonly hasForecast?: true;
+  /** They follow from the changes, and are outside the digest. */
+  readonly services?: readonly PlannedService[];
   /** The approvals cover this undo too, and so does the digest. */
   readonly undoIfWorse?: PlannedUndo;
   readonly timed?: PlannedTiming;

@@ -1,0 +1,129 @@
+// Verifies that the Services which a change concerns still have ready endpoints, once its goals are reached.
+
+import { textAt } from "../../core/kube/fields.ts";
+import { typedName } from "../../core/kube/kube.ts";
+import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
+import type { Plan, PlannedService } from "../../core/records/plan.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { capitalize } from "../../core/text/capitalize.ts";
+import { counted } from "../../core/text/plural.ts";
+import { listEndpoints } from "../../kubernetes/endpoints.ts";
+import { selectorOf } from "../../kubernetes/relations/service-pods.ts";
+import { listSlices } from "../../kubernetes/live/backends.ts";
+import { readServing, type ServingNow } from "../../kubernetes/live/serving.ts";
+import type { ExecutionContext } from "../handling.ts";
+
+const pollIntervalMs = 1_000;
+
+interface Watch {
+  readonly plan: Plan;
+  readonly signal: AbortSignal;
+  readonly progress: (step: Progress) => void;
+}
+
+/** `outcome` applies if the wait ends now. */
+interface Reading {
+  readonly outcome: GoalOutcome;
+  readonly isFinal: boolean;
+}
+
+const final = (kind: GoalOutcome["kind"], message: string): Reading => ({ outcome: { kind, message }, isFinal: true });
+const waiting = (message: string): Reading => ({ outcome: { kind: "aborted", message }, isFinal: false });
+
+/** Returns the outcomes with those of the Services. A plan that concerns none costs no call. */
+export async function verifyServices(
+  execution: ExecutionContext,
+  outcomes: readonly GoalOutcome[],
+  watch: Watch,
+): Promise<readonly GoalOutcome[]> {
+  const { services = [], goals } = watch.plan;
+  if (services.length === 0 || outcomes.some(({ kind }) => kind !== "reached")) return outcomes;
+
+  const ofServices = await Promise.all(services.map((service) => watchService(execution, service, watch)));
+  const problems = ofServices.filter(({ kind }) => kind !== "reached");
+  if (problems.length > 0) return problems;
+
+  // That goal has counted the endpoints already.
+  const isSaid = goals.some(({ kind }) => kind === "endpoints");
+  return isSaid ? outcomes : [...outcomes.map(withFullStop), ...ofServices];
+}
+
+/** kubectl's sentences have none. */
+export function withFullStop(outcome: GoalOutcome): GoalOutcome {
+  return { ...outcome, message: outcome.message.replace(/\w$/, "$&.") };
+}
+
+async function watchService(
+  { deps, clusters }: ExecutionContext,
+  service: PlannedService,
+  { signal, progress }: Watch,
+): Promise<GoalOutcome> {
+  const cluster = clusters.get(service.object.cluster);
+  if (cluster === null)
+    return { kind: "aborted", message: `Cluster ${service.object.cluster} is no longer configured.` };
+
+  let shown = "";
+  for (;;) {
+    const { outcome, isFinal } = await readService(cluster, service);
+    if (isFinal) return outcome;
+
+    if (outcome.message !== shown) progress({ done: 0, total: 1, message: outcome.message });
+    shown = outcome.message;
+    await deps.clock.wait(pollIntervalMs, signal);
+    if (signal.aborted) return outcome;
+  }
+}
+
+async function readService(cluster: Cluster, service: PlannedService): Promise<Reading> {
+  const title = capitalize(service.title);
+  const object = await cluster.read(service.object);
+  if (isRefusal(object)) return unread(service, object);
+  if (object === null) return final("failed", `${title} was deleted.`);
+  if (Object.keys(selectorOf(object)).length === 0) return final("aborted", `${title} has lost its selector.`);
+
+  const serving = await readServing(cluster, { ref: service.object, object });
+  if (isRefusal(serving)) return unread(service, serving);
+
+  const lost = describeLoss(service, serving);
+  if (lost === null) return countEndpoints(cluster, service, serving);
+  if (!service.wasServing) return final("reached", `${title} has no ready endpoint, as before.`);
+
+  // Pods that the forecast did not miss may still be starting.
+  const problem = `${title} ${lost}. The change is still in place.${diagnoseHint(service)}`;
+  return service.isOutageExpected ? final("failed", problem) : waiting(problem);
+}
+
+/** The cluster's own words would name a Service that the requester may not read. */
+function unread({ title }: PlannedService, { code }: Refusal): Reading {
+  if (code === "cluster-forbids")
+    return final("aborted", `The requester may not read the endpoints of ${title}, so they were not checked.`);
+  return waiting(`The endpoints of ${title} could not be read.`);
+}
+
+function describeLoss({ ports }: PlannedService, serving: ServingNow): string | null {
+  const { pods, selected, hasReadyPod, unserved } = serving;
+  if (selected === 0) return "has no endpoints: its selector matches no pod";
+  if (!hasReadyPod) return "has no ready endpoint: none of the pods that it selects is ready";
+  if (pods.length === 0) return "has no endpoints: none of its pods has the port that it names";
+
+  const lost = unserved.filter((port) => ports.includes(port));
+  return lost.length === 0 ? null : `has no ready endpoint on port ${lost.join(", ")}`;
+}
+
+function diagnoseHint({ object, title }: PlannedService): string {
+  const isNamed = title === `${object.kind.kind} ${object.name}`;
+  return isNamed ? ` To see why: \`/ops diagnose ${typedName(object)}\`` : "";
+}
+
+/** Without the right to list EndpointSlices, the pods alone decide. */
+async function countEndpoints(cluster: Cluster, service: PlannedService, { pods }: ServingNow): Promise<Reading> {
+  const title = capitalize(service.title);
+  const slices = await listSlices(cluster, service.object);
+  if (isRefusal(slices)) return final("reached", `${title} selects ${counted(pods.length, "ready pod")}.`);
+
+  const endpoints = slices.flatMap((slice) => listEndpoints(slice.object));
+  const ready = new Set(endpoints.filter(({ isReady }) => isReady).map(({ pod }) => pod));
+  const listed = pods.filter((pod) => ready.has(textAt(pod, "metadata", "name")));
+  if (listed.length === 0) return waiting(`The EndpointSlices of ${service.title} list none of its ready pods.`);
+  return final("reached", `${title} has ${counted(listed.length, "ready endpoint")}.`);
+}
