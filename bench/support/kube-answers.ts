@@ -1,5 +1,14 @@
 // Precomputes the responses of the benchmarks' Kubernetes API: discovery, paged lists and tables.
-import { deployment, type GeneratedPod, namespaceName, node, podsOf, type Shape, workloadName } from "./pods.ts";
+import {
+  deployment,
+  type GeneratedPod,
+  namespaceName,
+  node,
+  podsOf,
+  type Shape,
+  service,
+  workloadName,
+} from "./pods.ts";
 
 export interface Wanted {
   readonly path: string;
@@ -36,6 +45,7 @@ export function collectionsOf(shape: Shape): Collections {
     ["/apis/apps/v1/deployments", deploymentsOf(shape)],
     ["/apis/apps/v1/statefulsets", []],
     ["/apis/apps/v1/daemonsets", []],
+    ...servicesOf(shape),
   ]);
   const make = (wanted: Wanted): Ready | null => {
     const discovered = discovery(wanted.path);
@@ -129,6 +139,14 @@ function deploymentsOf(shape: Shape): readonly object[] {
   ).flat();
 }
 
+/** One for each workload, by the path of its namespace. */
+function servicesOf(shape: Shape): readonly (readonly [string, readonly object[]])[] {
+  return Array.from({ length: shape.namespaces }, (_, space) => [
+    `/api/v1/namespaces/${namespaceName(space)}/services`,
+    Array.from({ length: shape.workloads }, (_, work) => service(namespaceName(space), workloadName(work))),
+  ]);
+}
+
 function discovery(path: string): object | null {
   if (path !== "/api" && path !== "/apis") return null;
   const resource = (kind: string, group: string, scope: "Namespaced" | "Cluster", shortNames: readonly string[]) => ({
@@ -149,6 +167,7 @@ function discovery(path: string): object | null {
       ? [
           group("", [
             resource("Pod", "", "Namespaced", ["po"]),
+            resource("Service", "", "Namespaced", ["svc"]),
             resource("Node", "", "Cluster", ["no"]),
             resource("Namespace", "", "Cluster", ["ns"]),
           ]),

@@ -205,7 +205,7 @@ export function deployment(namespace: string, name: string, replicas: number): R
     spec: {
       replicas,
       selector: { matchLabels: { "app.kubernetes.io/name": name } },
-      template: { spec: { containers: [containerOf(name)] } },
+      template: { metadata: { labels: { "app.kubernetes.io/name": name } }, spec: { containers: [containerOf(name)] } },
     },
     status: {
       observedGeneration: 3,
@@ -215,6 +215,21 @@ export function deployment(namespace: string, name: string, replicas: number): R
       availableReplicas: replicas,
       conditions: [{ type: "Progressing", status: "True", reason: "NewReplicaSetAvailable", lastUpdateTime: since }],
     },
+  };
+}
+
+export function service(namespace: string, name: string): Record<string, unknown> {
+  return {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: {
+      name,
+      namespace,
+      uid: uidOf(`service/${namespace}/${name}`),
+      resourceVersion: "1000",
+      creationTimestamp: since,
+    },
+    spec: { selector: { "app.kubernetes.io/name": name }, ports: [{ port: 80, protocol: "TCP", targetPort: 8080 }] },
   };
 }
 

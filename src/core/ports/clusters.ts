@@ -302,6 +302,8 @@ export interface Overview {
   readonly pasts?: readonly PodHistory[];
   /** All pods of a workload. */
   readonly eachPod?: readonly PodSummary[];
+  /** The labels and named ports of a workload's pod template. Never shown. */
+  readonly template?: KubeObject;
   /** The namespaces in which Argo Rollouts runs pods. Never shown: the caller may not see them all. */
   readonly rolloutNamespaces?: readonly string[];
   /** The certificates that expire, the soonest first. It is absent if the caller may list none. */
@@ -316,7 +318,7 @@ export interface WorkloadRow {
   readonly available: number;
   readonly paused: boolean;
   readonly images: readonly string[];
-  /** `healthy`, `progressing`, `degraded`, `stuck`, `paused`, `scaled-to-zero`. */
+  /** `healthy`, `progressing`, `degraded`, `stuck`, `paused`, `scaled-to-zero`. Only `status` finds `no-endpoints`. */
   readonly health: WorkloadHealth;
   readonly statusText: string;
   /** Its rollout has exceeded the progress deadline. */
@@ -325,7 +327,14 @@ export interface WorkloadRow {
   readonly pause?: { readonly weight: number; readonly isPlanned: boolean };
 }
 
-export type WorkloadHealth = "healthy" | "progressing" | "degraded" | "stuck" | "paused" | "scaled-to-zero";
+export type WorkloadHealth =
+  | "healthy"
+  | "progressing"
+  | "degraded"
+  | "stuck"
+  | "paused"
+  | "scaled-to-zero"
+  | "no-endpoints";
 
 export interface PodCounts {
   readonly total: number;

@@ -1,14 +1,25 @@
 // Finds services whose selector matches no pod. A service without a selector, or for a workload scaled to 0, is healthy.
 
-import { numberAt } from "../../core/json/json.ts";
+import { at, numberAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { momentAt } from "../../kubernetes/health/times.ts";
 import { selectorOf, selectsLabels } from "../../kubernetes/relations/service-pods.ts";
+import { managedWrites } from "../../kubernetes/writers.ts";
 import { endpointsChangedAt, namespaceWorkloads, serviceEndpoints } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import type { NextStep } from "../finding.ts";
 import { guessIntendedWorkload } from "../network/unserved.ts";
 import { nameOf } from "../object-names.ts";
 import { recentChangeEvidence } from "../recent-change.ts";
-import { templateLabels } from "../snapshot.ts";
+import { type Snapshot, templateLabels } from "../snapshot.ts";
+
+/** A write that only removes endpoints leaves the times of an EndpointSlice as they were, so the selector's counts too. */
+function emptySince(snapshot: Snapshot, service: KubeObject): number | null {
+  const writes = managedWrites(service).filter((entry) => at(entry, "fieldsV1", "f:spec", "f:selector") !== undefined);
+  const times = [endpointsChangedAt(snapshot, service), ...writes.map((entry) => momentAt(entry, "time"))];
+  const known = times.filter((time) => time !== null);
+  return known.length === 0 ? null : Math.max(...known);
+}
 
 export const serviceSelectsNothing: Cause = {
   slug: "service-selects-nothing",
@@ -26,7 +37,7 @@ export const serviceSelectsNothing: Cause = {
       const intended = guessIntendedWorkload(snapshot, service, workloads);
       if (intended === undefined || numberAt(intended.workload, 1, "spec", "replicas") === 0) return [];
       const { workload, before } = intended;
-      const since = intended.since ?? endpointsChangedAt(snapshot, service);
+      const since = intended.since ?? emptySince(snapshot, service);
       const labels = templateLabels(workload);
       const differing = Object.entries(selector).filter(([key, value]) => labels[key] !== value);
       const selectorText = differing.map(([key, value]) => `${key}=${value}`).join(", ");

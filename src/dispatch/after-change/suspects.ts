@@ -70,7 +70,11 @@ export async function listSuspects(
 }
 
 /** An `apply` of several objects has an undo for each of them. */
-function findUndo(deps: Deps, request: Request, { object }: Write): Pick<Suspect, "undoCommand" | "isPartialUndo"> {
+export function findUndo(
+  deps: Deps,
+  request: Request,
+  { object }: Pick<Write, "object">,
+): Pick<Suspect, "undoCommand" | "isPartialUndo"> {
   const index = request.plan.changes.findIndex(
     (change) => change.kind === "object" && isSameObject(toChangedObject(change.object), object),
   );

@@ -8,9 +8,9 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { capitalize } from "../../core/text/capitalize.ts";
 import { counted } from "../../core/text/plural.ts";
 import { listEndpoints } from "../../kubernetes/endpoints.ts";
-import { selectorOf } from "../../kubernetes/relations/service-pods.ts";
 import { listSlices } from "../../kubernetes/live/backends.ts";
 import { readServing, type ServingNow } from "../../kubernetes/live/serving.ts";
+import { selectorOf } from "../../kubernetes/relations/service-pods.ts";
 import type { ExecutionContext } from "../handling.ts";
 
 const pollIntervalMs = 1_000;

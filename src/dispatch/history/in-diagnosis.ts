@@ -1,5 +1,6 @@
 // Adds to a diagnosis the changes that the failing workload's history blames, so that it agrees with their cards.
 
+import { isDeepStrictEqual } from "node:util";
 import { findStanding, isSameObject, toChangedObject } from "../../changes/history/fields.ts";
 import { judgeHistory } from "../../changes/history/judge.ts";
 import { withTimeout } from "../../core/async/timeout.ts";
@@ -7,12 +8,14 @@ import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { DiagnosedProblem, Message, Part } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
 import type { Person } from "../../core/person.ts";
+import type { Suspect } from "../../core/records/after-change.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { hourMs } from "../../core/time/duration.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { listSuspects, maySee } from "../after-change/suspects.ts";
 import type { Deps } from "../deps.ts";
 import { anonymous, suspectButtons, suspectParts } from "../render/suspects.ts";
+import { findCuttingRequest } from "./cut-services.ts";
 import { readHarms } from "./harms.ts";
 import { readHistory } from "./read.ts";
 import { locate, workloadKinds } from "./related.ts";
@@ -35,28 +38,50 @@ async function addSuspects(
   answer: Message,
   { person, target }: Parameters<typeof withSuspects>[2],
 ): Promise<Message> {
-  const { gist, parts } = answer;
+  const { gist } = answer;
   if (gist?.problems === undefined) return answer;
+  const first = gist.problems.slice(0, maxProblems);
+  const cuts = await Promise.all(first.map((problem) => findCuttingRequest(deps, person, problem)));
   const added = await Promise.all(
-    gist.problems.slice(0, maxProblems).map(async (problem) => {
-      const object = await findWorkload(deps, problem);
+    first.map(async (problem, index) => {
+      const object = cuts[index] === null ? await findWorkload(deps, problem) : null;
       return object === null ? [] : describeBlame(deps, person, { ...problem, object });
     }),
   );
   // Errors alone are no problem for a watch.
   const ofTarget = async () =>
-    target?.kind === "object" ? describeBlame(deps, person, { object: target.object, since: gist.since }) : [];
+    target?.kind === "object" ? describeTarget(deps, person, { object: target.object, since: gist.since }) : [];
   const shown = added[0] ?? (await ofTarget());
-  const problems = gist.problems.map((problem, index) => ({
-    ...problem,
-    steps: [...(added[index] ?? []), ...problem.steps],
-  }));
+  let { parts } = answer;
+  const problems = gist.problems.map((problem, index) => {
+    const cut = cuts[index];
+    if (!cut) return { ...problem, steps: [...(added[index] ?? []), ...problem.steps] };
+
+    const steps = stepsAfterCut(problem.steps, cut);
+    parts = replaceParts(parts, problem.steps, steps);
+    return { ...problem, steps };
+  });
   const buttons = parts.findIndex(({ kind }) => kind === "buttons");
   return {
     ...answer,
     gist: { ...gist, problems },
     parts: parts.toSpliced(buttons === -1 ? parts.length : buttons, 0, ...shown),
   };
+}
+
+/** The request's undo replaces the advice to edit by hand. */
+function stepsAfterCut(steps: readonly Part[], cut: Suspect): readonly Part[] {
+  const named = suspectParts([cut], "left out");
+  if (cut.undoCommand === undefined) return [...named, ...steps];
+
+  const others = steps.flatMap((step) => (step.kind === "buttons" ? step.buttons : []));
+  return [...named, ...buttonRow([...suspectButtons([cut]), ...others])];
+}
+
+/** A long answer leaves out its later causes, and so their steps. */
+function replaceParts(parts: readonly Part[], old: readonly Part[], fresh: readonly Part[]): readonly Part[] {
+  const start = parts.findIndex((_, index) => isDeepStrictEqual(parts.slice(index, index + old.length), old));
+  return start === -1 || old.length === 0 ? parts : parts.toSpliced(start, old.length, ...fresh);
 }
 
 async function findWorkload({ clusters }: Deps, { object, workloads }: DiagnosedProblem): Promise<ObjectRef | null> {
@@ -67,6 +92,13 @@ async function findWorkload({ clusters }: Deps, { object, workloads }: Diagnosed
 }
 
 type Failing = Pick<DiagnosedProblem, "since" | "release"> & { readonly object: ObjectRef };
+
+/** A Service whose workload is unknown is no problem for a watch either. */
+async function describeTarget(deps: Deps, person: Person, target: Failing): Promise<readonly Part[]> {
+  const object = { ...toChangedObject(target.object), cluster: target.object.cluster };
+  const cut = await findCuttingRequest(deps, person, { object, workloads: [], since: target.since });
+  return cut === null ? describeBlame(deps, person, target) : stepsAfterCut([], cut);
+}
 
 async function describeBlame(
   deps: Deps,

@@ -22,6 +22,7 @@ const healthLabels: Readonly<Record<WorkloadHealth, string>> = {
   stuck: "stuck",
   paused: "paused",
   "scaled-to-zero": "scaled to 0",
+  "no-endpoints": "no endpoints",
 };
 
 /** Throws if the cache is cold or its watch is broken, so that old rows are not shown as current. */

@@ -4,7 +4,9 @@ import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { Kind, KubeObject, ObjectRef } from "../../core/kube/kube.ts";
 import type { PodHistory } from "../../core/kube/pod-past.ts";
 import type { Overview, OverviewScope, PodCounts, WorkloadRow } from "../../core/ports/clusters.ts";
+import { podOf } from "../../kubernetes/affected/workloads.ts";
 import { workloadState } from "../../kubernetes/health/workload-status.ts";
+import { trimTemplate } from "../../kubernetes/network/serving.ts";
 import { isNodeReady, trimNode } from "../../kubernetes/nodes.ts";
 import { NamespaceRows } from "./namespace-rows.ts";
 import {
@@ -82,6 +84,11 @@ export class WorkloadCache {
     this.#isAnswering = isAnswering;
   }
 
+  /** Callers cache further reads by overview. After a change, those must be made anew. */
+  forgetOverviews(): void {
+    this.#overviews.clear();
+  }
+
   podSink(): Sink {
     return this.#sink({
       put: (pod, mark) => {
@@ -115,7 +122,8 @@ export class WorkloadCache {
     return this.#sink({
       put: (object, mark) => {
         const row = this.#row(kind, object);
-        this.#namespace(object).putWorkload(keyOf(object), { row, mark });
+        const template = trimTemplate(podOf(object));
+        this.#namespace(object).putWorkload(keyOf(object), { row, template, mark });
       },
       remove: (object) => this.#namespace(object).removeWorkload(keyOf(object)),
       sweep: (mark) => {
@@ -237,6 +245,7 @@ export class WorkloadCache {
     return {
       ...this.#buildOverview(cached === undefined ? [] : [cached.row], counter.counts(), troubles.sort(worstFirst)),
       eachPod,
+      ...(cached && { template: cached.template }),
     };
   }
 

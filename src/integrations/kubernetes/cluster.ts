@@ -215,9 +215,10 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
     follow: async (goal, signal, progress, onObject) => {
       const seen = (object: KubeObject) => onObject?.(shown({ apiVersion: apiVersionOf(goal.object.kind), ...object }));
       const backOff = new BackOff(api.timing, parts.random);
-      return await watchGoal({ api: writer, clock, backOff, signal, progress, seen }, goal).finally(() =>
-        shared.reads.forget(),
-      );
+      return await watchGoal({ api: writer, clock, backOff, signal, progress, seen }, goal).finally(() => {
+        shared.reads.forget();
+        shared.cache.forgetOverviews();
+      });
     },
     identity: (age) => (age === "fresh" ? identity.refresh() : identity.uid()),
     botNames: async () => (await import("./inspect.ts")).readOwnNames(api),

@@ -1,10 +1,12 @@
 // Holds the cached pods, workloads, pod counts and pod problems of one namespace.
+import type { KubeObject } from "../../core/kube/kube.ts";
 import type { PodCounts, WorkloadRow } from "../../core/ports/clusters.ts";
 import { PodHistories } from "./pod-histories.ts";
 import { PodCounter, type PodProblem, type PodRow, worstFirst } from "./pod-rows.ts";
 
 export interface CachedWorkload {
   readonly row: WorkloadRow;
+  readonly template: KubeObject;
   mark: number;
 }
 

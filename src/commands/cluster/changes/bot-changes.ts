@@ -1,6 +1,8 @@
 // Lists the bot's requests that wrote to a cluster, as far as the person may see them.
 
-import type { ObjectRef } from "../../../core/kube/kube.ts";
+import { objectPlace } from "../../../changes/object-places.ts";
+import { type ObjectRef, resourceName } from "../../../core/kube/kube.ts";
+import { placeKey } from "../../../core/policy/affected.ts";
 import type { Caller, Cluster } from "../../../core/ports/clusters.ts";
 import type { ChangesQuery } from "../../../core/ports/recent-changes.ts";
 import type { Requests } from "../../../core/ports/requests.ts";
@@ -48,7 +50,9 @@ export async function listBotChanges(
   const found = listed.flatMap((request) => {
     const at = changeStartedAt(request) ?? 0;
     const hasWritten = request.execution?.steps.some(({ state }) => writtenStates.has(state)) === true;
-    const objects = changedObjectRefs(request, cluster.info.name).filter((object) => matchesQuery(object, query));
+    const objects = changedObjectRefs(request, cluster.info.name).filter(
+      (object) => matchesQuery(object, query) || cutsOff(request, object, query),
+    );
     return at < query.since || !hasWritten || objects.length === 0 ? [] : [{ request, at, objects }];
   });
   const shown = await Promise.all(
@@ -74,6 +78,18 @@ const matchesQuery = ({ kind, namespace, name }: ObjectRef, query: ChangesQuery)
     query.about.some(
       (object) => object.kind === kind.kind && object.name === name && object.namespace === (namespace ?? ""),
     ));
+
+/** A Service that was deleted or given another selector may show nothing of its workload. The plan has recorded that. */
+function cutsOff({ plan }: Request, object: ObjectRef, { about = [] }: ChangesQuery): boolean {
+  if (resourceName(object) !== "services") return false;
+
+  const places = plan.affects?.[placeKey(objectPlace(object))] ?? [];
+  return places.some(({ namespace, kind, name }) =>
+    about.some(
+      (one) => one.namespace === namespace && one.name === name && kind.startsWith(`${one.kind.toLowerCase()}.`),
+    ),
+  );
+}
 
 interface VisibilityQuery {
   readonly request: Request;

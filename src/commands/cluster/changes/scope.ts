@@ -1,6 +1,6 @@
 // Resolves the target of `changes` to the cluster, namespace and objects to search.
-// A workload includes the ConfigMaps, Secrets and Helm release that it names. A Rollout and the Deployment
-// in its workloadRef include each other.
+// A workload includes its Services, and the ConfigMaps, Secrets and Helm release that it names. A Rollout and the
+// Deployment in its workloadRef include each other.
 
 import { at, isJsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
@@ -8,8 +8,10 @@ import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
 import type { ChangedObject } from "../../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Target } from "../../../core/verbs/params.ts";
+import { podOf } from "../../../kubernetes/affected/workloads.ts";
 import { clusterFor } from "../../../kubernetes/live/cluster-scope.ts";
 import { refuseGone, requireCluster } from "../../../kubernetes/live/live.ts";
+import { listOwnServices } from "../../../kubernetes/live/own-services.ts";
 import { readReferred } from "../../../kubernetes/live/rollouts.ts";
 import { rolloutsRunning } from "../../../kubernetes/live/with-rollouts.ts";
 import { settingsUsedBy } from "../../../kubernetes/relations/pod-dependencies.ts";
@@ -53,8 +55,11 @@ async function listRelatedObjects(
   const referred = await readReferred(clusters, { ref: object, object: live });
   const templateHolder = isRefusal(referred) ? null : referred;
   const related = [...(templateHolder === null ? [] : [templateHolder]), ...(await rolloutsRunning(cluster, object))];
+  const template = podOf(templateHolder?.object ?? live);
+  const services = object.namespace === null ? null : await listOwnServices(cluster, object, template);
+  const refs = [object, ...[...related, ...(services ?? [])].map(({ ref }) => ref)];
   return [
-    ...[object, ...related.map(({ ref }) => ref)].map(({ kind, name }) => ({ kind: kind.kind, namespace, name })),
+    ...refs.map(({ kind, name }) => ({ kind: kind.kind, namespace, name })),
     ...settingsUsedBy({ metadata: { namespace }, spec: podSpecOf(templateHolder?.object ?? live) }),
     ...(release === "" ? [] : [{ kind: "HelmRelease", namespace, name: release }]),
   ];

@@ -120,7 +120,9 @@ function observedPods([status]: readonly ClusterStatus[]): PodStatus | undefined
     return undefined;
   const [row] = status.overview.workloads;
   if (row === undefined) return undefined;
-  const { ready, desired, health } = row;
+  const { ready, desired } = row;
+  // The pods behind a Service without endpoints are ready all the same.
+  const health = row.health === "no-endpoints" ? "healthy" : row.health;
   const { troubled } = status.overview;
   const isSlow = (pod: UnhealthyPod) => transientReasons.includes(pod.reason) && pod.sinceMs < slowStartMs;
   // If the workload is healthy, an unhealthy pod is a leftover that has ended.

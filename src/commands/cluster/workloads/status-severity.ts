@@ -18,7 +18,7 @@ export const isHealthy = ({ health }: WorkloadRow): boolean => health === "healt
 
 export function workloadSeverity(row: WorkloadRow, pods: readonly UnhealthyPod[]): Severity {
   if (isHealthy(row)) return "none";
-  if (row.ready === 0 && row.desired > 0) return "outage";
+  if (row.health === "no-endpoints" || (row.ready === 0 && row.desired > 0)) return "outage";
   const isWaiting = row.health === "paused" && row.pause?.isPlanned !== false && row.ready >= row.desired;
   return isWaiting && !pods.some((pod) => belongsTo(pod, row.object)) ? "waiting" : "trouble";
 }

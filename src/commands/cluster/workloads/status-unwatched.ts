@@ -1,4 +1,4 @@
-// Reads the kinds that `status` needs and the watch caches do not hold: Jobs, CronJobs, Spark applications and Rollouts.
+// Reads the kinds that `status` needs and the watch caches do not hold: Jobs, Spark applications, Rollouts and Services.
 
 import type { Cluster, Overview, OverviewScope } from "../../../core/ports/clusters.ts";
 import type { Ports } from "../../../core/ports/index.ts";
@@ -9,6 +9,7 @@ import { createLister } from "../../../kubernetes/live/list.ts";
 import { applications } from "../../../kubernetes/spark/application.ts";
 import { rolloutRow, rowsToCheck, withRollouts } from "./status-rollouts.ts";
 import { type FailedRun, failedJobs, failedSparkRuns } from "./status-runs.ts";
+import { rowToCheckServices, withServices } from "./status-services.ts";
 
 export interface CompletedStatus {
   readonly overview: Overview;
@@ -44,7 +45,9 @@ const readerKey = ({ person, stepOf }: CommandContext): string => JSON.stringify
 /** Returns null if completing the status needs a call to the cluster. */
 export function completeFromCache({ scope, overview, context }: StatusQuery): CompletedStatus | null {
   const isWatched = scope.kind === "workload" && scope.object.kind.kind !== "Rollout";
-  const isComplete = !overview.live || (isWatched && rowsToCheck(overview, scope).length === 0);
+  const needsCalls = (): boolean =>
+    rowToCheckServices(overview, scope) !== undefined || rowsToCheck(overview, scope).length > 0;
+  const isComplete = !overview.live || (isWatched && !needsCalls());
   return isComplete
     ? { overview, notes: [], failed: [], unread: [] }
     : (cache.get(overview)?.get(readerKey(context)) ?? null);
@@ -54,17 +57,21 @@ export async function completeStatus(
   ports: Pick<Ports, "clock" | "checks">,
   statusQuery: StatusQuery,
 ): Promise<CompletedStatus> {
-  const { overview, context } = statusQuery;
+  const { overview, scope, context } = statusQuery;
   const cached = completeFromCache(statusQuery);
   if (cached !== null) return cached;
   const controller = new AbortController();
   const timeout = ports.clock.wait(timeoutMs, controller.signal).then(() => null);
-  const found = await Promise.race([readUnwatchedKinds(ports, statusQuery), timeout]).finally(() =>
-    controller.abort("over"),
-  );
-  if (found === null) return { overview, notes: [], failed: [], unread: ["Jobs", "Rollouts"] };
+  const found = await Promise.race([readAll(ports, statusQuery), timeout]).finally(() => controller.abort("over"));
+  if (found === null)
+    return { overview, notes: [], failed: [], unread: [scope.kind === "workload" ? "Services" : "Jobs", "Rollouts"] };
   cache.set(overview, (cache.get(overview) ?? new Map()).set(readerKey(context), found));
   return found;
+}
+
+async function readAll(ports: Pick<Ports, "checks">, statusQuery: StatusQuery): Promise<CompletedStatus | null> {
+  const status = await readUnwatchedKinds(ports, statusQuery);
+  return status && withServices(status, { ...statusQuery, checks: ports.checks });
 }
 
 async function readUnwatchedKinds(

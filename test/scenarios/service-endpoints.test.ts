@@ -1,0 +1,190 @@
+// Tests that "verified" and "healthy" include a Service's endpoints, and that the request which cut them is named.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { deployment } from "../../demo/cluster/seed/workload.ts";
+import { hourMs } from "../../src/core/time/duration.ts";
+import { approve, cardOf, messageText, requestIn, waitForCardText } from "../support/chat.ts";
+import { oneLead, startWithRules } from "../support/own-rules.ts";
+import { pause } from "../support/pause.ts";
+import { advanceTime } from "../support/scenario-steps.ts";
+import { ana, ben } from "../support/test-env.ts";
+
+const { testEnv, clock, say } = await startWithRules([
+  { name: "shop", when: { actions: "change", namespaces: "shop" }, approvals: oneLead },
+]);
+const { cluster, slack } = testEnv;
+
+const web = { name: "web", port: 80, targetPort: "http" };
+
+/** A workload with one ready pod, whose Service selects it by the label `role`. */
+async function seed(name: string, { service = name, ports = [web] } = {}): Promise<void> {
+  const labels = { role: `${name}-server` };
+  const image = "registry.acme.example/shop/web:v1";
+  cluster.objects.put(deployment({ namespace: "shop", name, image, replicas: 1, labels }));
+  cluster.objects.put({
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name: service, namespace: "shop" },
+    spec: { selector: labels, ports },
+  });
+
+  const endpoints = () => cluster.objects.get({ kind: "Endpoints", namespace: "shop", name: service });
+  while (!JSON.stringify(endpoints() ?? {}).includes('"addresses"')) await pause();
+}
+
+async function carryOut(command: string): Promise<{ readonly id: string; readonly result: string }> {
+  const id = requestIn(await say(command));
+  const card = await cardOf(testEnv, id);
+  await approve(testEnv, ben, card);
+  return { id, result: await waitForCardText(testEnv, card, /done and verified|failed|not confirmed/) };
+}
+
+const patch = (target: string, spec: object): string => `patch ${target} -n shop -p '${JSON.stringify({ spec })}'`;
+
+/** The command of the button that the last answer offers for undoing a request. */
+function offeredUndo(id: string): string | undefined {
+  const buttons = slack
+    .ephemerals(ana)
+    .at(-1)
+    ?.blocks.flatMap((block) => block.elements ?? []);
+  return buttons?.find((button) => button.text?.text === `Undo ${id}`)?.value;
+}
+
+test("Guarantee (execution): A selector that leaves a Service without endpoints is not verified", async () => {
+  await seed("ledger");
+  assert.match(await say("status ledger"), /^healthy$/m);
+
+  const { id, result } = await carryOut(patch("svc/ledger", { selector: { role: "ledger-sever" } }));
+  assert.match(result, /failed.*Service ledger has no endpoints: its selector matches no pod/s);
+
+  assert.match(await say("status ledger"), /no-endpoints.*1 of 1 pod ready.*Service ledger has no ready endpoint/s);
+  assert.match(await say("changes ledger"), new RegExp(`Patch Service ledger.*${id}`, "s"));
+
+  const diagnosis = await say("diagnose ledger");
+  assert.match(diagnosis, new RegExp(`The trouble began after:.*Patch Service ledger.*${id}`, "s"));
+  assert.doesNotMatch(diagnosis, /kubectl/);
+
+  const undone = await carryOut(offeredUndo(id) ?? assert.fail("no undo"));
+  assert.match(undone.result, /done and verified.*Service ledger has 1 ready endpoint\./s);
+  assert.match(await say("status ledger"), /^healthy$/m);
+});
+
+test("a target port that no pod names is not verified, and its request is named", async () => {
+  await seed("quotes", { service: "pricing" });
+
+  const { id, result } = await carryOut(patch("svc/pricing", { ports: [{ ...web, targetPort: "https" }] }));
+  assert.match(result, /failed.*Service pricing has no endpoints: none of its pods has the port that it names/s);
+
+  assert.match(await say("status quotes"), /no-endpoints.*Service pricing has no ready endpoint/s);
+  assert.match(await say("diagnose quotes"), new RegExp(`The trouble began after:.*${id}`, "s"));
+  assert.ok(offeredUndo(id));
+});
+
+test("one port that loses its endpoints is enough", async () => {
+  const admin = { name: "admin", port: 81, targetPort: "http" };
+  await seed("stock", { ports: [web, admin] });
+
+  const { result } = await carryOut(patch("svc/stock", { ports: [web, { ...admin, targetPort: "admin" }] }));
+  assert.match(result, /failed.*Service stock has no ready endpoint on port 81\/TCP/s);
+});
+
+test("Guarantee (execution): A template whose labels leave its Service is not verified", async () => {
+  await seed("invoices");
+
+  const labels = { role: "billing" };
+  const { id, result } = await carryOut(patch("deploy/invoices", { template: { metadata: { labels } } }));
+  assert.match(result, /failed.*Service invoices has no endpoints/s);
+
+  assert.match(await say("status invoices"), /no-endpoints/);
+  assert.match(await say("diagnose invoices"), new RegExp(`The trouble began after:.*${id}`, "s"));
+});
+
+test("a Service that shows nothing of its workload any more is still traced to the request", async () => {
+  await seed("mailer", { service: "outbox" });
+
+  const { id } = await carryOut(patch("svc/outbox", { selector: { role: "zzz" } }));
+  assert.match(await say("changes mailer"), new RegExp(`Patch Service outbox.*${id}`, "s"));
+  assert.match(await say("diagnose shop/service/outbox"), new RegExp(`The trouble began after:.*${id}`, "s"));
+});
+
+test("a request is not blamed for a selector that somebody else has written since", async () => {
+  await seed("labels");
+  const { id } = await carryOut(patch("svc/labels", { selector: { role: "labels-sever" } }));
+
+  const service = { kind: "Service", namespace: "shop", name: "labels" };
+  cluster.objects.edit(service, { spec: { selector: { role: "labels-servers" } } });
+  const diagnosis = await say("diagnose labels");
+  assert.match(diagnosis, /finds no pod.*kubectl patch service labels/s);
+  assert.ok(!diagnosis.includes(id));
+
+  const { result } = await carryOut(patch("svc/labels", { selector: { role: "label" } }));
+  assert.match(result, /Service labels has no ready endpoint, as before/);
+});
+
+test("a selector that leads to pods which never get ready is not confirmed", async () => {
+  await seed("maps");
+  cluster.objects.put({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name: "maps-next", namespace: "shop", labels: { role: "maps-next" } },
+    spec: {
+      nodeSelector: { disk: "none" },
+      containers: [{ name: "web", image: "web:v2", ports: [{ name: "http", containerPort: 8080 }] }],
+    },
+  });
+
+  const card = await cardOf(testEnv, requestIn(await say(patch("svc/maps", { selector: { role: "maps-next" } }))));
+  await approve(testEnv, ben, card);
+  const shown = () => slack.messages(card.channel).find(({ ts }) => ts === card.ts) ?? card;
+  await slack.waitUntil(() => messageText(shown()).match(/none of the pods/) ?? undefined, "the wait for endpoints");
+
+  await advanceTime({ testEnv, clock }, hourMs);
+  const result = await waitForCardText(testEnv, card, /done and verified|failed|not confirmed/);
+  assert.match(result, /not confirmed.*none of the pods that it selects is ready/s);
+});
+
+test("a restart, a scale to zero and a deletion are verified, and read no endpoints", async () => {
+  await seed("drafts");
+  await seed("notes");
+  cluster.forgetRequests();
+
+  for (const command of ["restart shop/drafts", "scale shop/drafts 0", "delete shop/deployment/notes"])
+    assert.match((await carryOut(command)).result, /done and verified/, command);
+  const reads = cluster.requests().filter(({ path }) => /services\/(drafts|notes)$/.test(path));
+  assert.deepEqual(reads, []);
+});
+
+test("without the right to list EndpointSlices or Services, the answers say what was read", async (t) => {
+  await seed("reviews");
+  t.after(() => cluster.clearFaults());
+
+  cluster.failNext({ path: /endpointslices$/ }, { status: 403, times: 100 });
+  const { result } = await carryOut(patch("svc/reviews", { ports: [{ ...web, targetPort: 8080 }] }));
+  assert.match(result, /done and verified.*Service reviews selects 1 ready pod\./s);
+
+  cluster.failNext({ path: /services$/ }, { status: 403, times: 100 });
+  assert.match(await say("status reviews"), /^healthy$.*Its Services were not checked/ms);
+});
+
+test("the status of a healthy workload costs one list of Services", async () => {
+  await say("status payments");
+  cluster.forgetRequests();
+
+  await say("status payments");
+  const paths = cluster.requests().map(({ path, query }) => `${path}${query.get("labelSelector") ?? ""}`);
+  assert.deepEqual(
+    paths.filter((path) => /services$|endpointslices|payments/.test(path)),
+    ["/api/v1/namespaces/shop/services"],
+  );
+});
+
+test("a diagnosis dates the failure by the write of the selector, and not by the older endpoints", async () => {
+  await carryOut(patch("svc/payments", { selector: { "app.kubernetes.io/name": "paymnts" } }));
+  const { metadata } = cluster.objects.get({ kind: "Service", namespace: "shop", name: "payments" });
+  const written = metadata.managedFields.find(({ manager }) => manager === "countersign");
+
+  await say("diagnose payments");
+  const blocks = JSON.stringify(slack.ephemerals(ana).at(-1)?.blocks);
+  const since = /failing.*?(?:"timestamp":|<!date\^)(\d+)/.exec(blocks)?.[1];
+  assert.ok(Number(since) * 1_000 >= Date.parse(written.time), `${since} is before ${written.time}`);
+});
