@@ -54,7 +54,8 @@ export function placeValue(place: Place): Record<string, CelInput> {
   const value: Record<string, CelInput> = Object.fromEntries(
     Object.entries(fields).filter(([, text]) => !isOpen || text !== ""),
   );
-  if (!isOpen || place.namespace !== null) value.namespace = place.namespace ?? "";
+  const isNamespaceOpen = place.namespace === null && (isOpen || place.isInEveryNamespace === true);
+  if (!isNamespaceOpen) value.namespace = place.namespace ?? "";
   value.sql = place.sql?.kind ?? "";
   if (isScope) return value;
   value.name = place.name;

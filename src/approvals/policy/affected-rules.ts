@@ -21,8 +21,18 @@ export function policyAt(policy: Policy, written: Question): (asked: Question, p
       sharesRules: place.sharesRules === true,
       spares: asked.verb === "delete" ? findSpared(place) : "none",
     };
-    return getOrCompute(known, JSON.stringify(situation), () => narrowPolicy(policy, written, situation));
+    const narrowed = getOrCompute(known, JSON.stringify(situation), () => narrowPolicy(policy, written, situation));
+    return place.original === undefined ? narrowed : withoutDecided(narrowed, { ...asked, places: [place.original] });
   };
+}
+
+/** A rule that matches `decided` demands nothing more, and still replaces what it names. */
+function withoutDecided(policy: Policy, decided: Question): Policy {
+  const rules = policy.rules.map((rule): Rule => {
+    const isDecided = matchRule(rule, policy, decided).places.size > 0;
+    return isDecided ? { ...rule, effect: { kind: "allow" } } : rule;
+  });
+  return { ...policy, rules };
 }
 
 function findSpared({ operation, kind, namespace, isRelated }: AffectedPlace): Situation["spares"] {

@@ -2,20 +2,14 @@
 
 import { getOwn } from "../../core/get-own.ts";
 import { type AffectedPlace, placeKey } from "../../core/policy/affected.ts";
-import type { Place, Policy, Question } from "../../core/policy/policy.ts";
+import type { Policy, Question } from "../../core/policy/policy.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
+import { placeInNamespaces } from "./in-namespaces.ts";
 
 export function affectedPlaces({ verbKind, places, affects }: Question): readonly AffectedPlace[] {
   if (verbKind !== "change") return [];
   const listed = affects === undefined ? [] : [...new Set(places.map(placeKey))].flatMap((key) => affects[key] ?? []);
-  return [...[...places, ...listed].flatMap(asInOwnNamespace), ...listed];
-}
-
-/** A Namespace is in no namespace. Rules on `namespaces` must hold for its deletion even if nobody has listed its contents. */
-function asInOwnNamespace(place: Place): readonly AffectedPlace[] {
-  const { kind, operation, name, system } = place;
-  if (kind !== "namespace" || operation !== "delete" || system !== undefined) return [];
-  return [{ ...place, operation, namespace: name, resource: "namespaces" }];
+  return [...[...places, ...listed].flatMap(placeInNamespaces), ...listed];
 }
 
 /** The command as if it had been typed for that one object, so that nothing else in the plan relaxes it. */

@@ -12,6 +12,8 @@ import { matchesAnyWildcard, matchesWildcard } from "../../core/text/glob.ts";
 import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
 import { databaseConditions, namesDatabases } from "./match-sql.ts";
 
+const roleBinding = "rolebinding.rbac.authorization.k8s.io";
+
 export function placeConditions(match: Match, place: Place): readonly Condition[] {
   const conditions: Condition[] = [];
   const isScope = place.name === "";
@@ -27,8 +29,14 @@ export function placeConditions(match: Match, place: Place): readonly Condition[
   conditions.push(...databaseConditions(match, place));
   check("cluster", match.clusters, place.cluster);
   check("environment", match.environments, place.environment);
-  check("namespace", match.namespaces, place.namespace ?? "");
-  check("kind", match.kinds, place.kind);
+  if (place.isInEveryNamespace && match.namespaces.length > 0 && !match.namespaces.includes("*")) {
+    conditions.push(makeCondition("namespace", "all", match.namespaces, "open"));
+    // In each of them it does what a RoleBinding does.
+    check("kind", match.kinds, matchesAnyWildcard(match.kinds, roleBinding) ? roleBinding : place.kind);
+  } else {
+    check("namespace", match.namespaces, place.namespace ?? "");
+    check("kind", match.kinds, place.kind);
+  }
   check("name", match.names, place.name);
   for (const [label, value] of Object.entries(match.labels)) {
     const actual = getOwn(place.labels, label);

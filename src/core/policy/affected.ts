@@ -15,9 +15,11 @@ export function mergeAffects(all: readonly (Affects | undefined)[]): { readonly 
   return Object.keys(affects).length === 0 ? {} : { affects };
 }
 
-export function describeAffected({ cluster, namespace, kind, name, resource, isHidden }: AffectedPlace): string {
+export function describeAffected(place: AffectedPlace): string {
+  const { cluster, namespace, kind, name, resource, isHidden } = place;
   if (isHidden) return `${resource || "objects"} that the requester may not read`;
   const where = `${namespace === null ? "" : `in ${namespace} `}on ${cluster || "an unknown cluster"}`;
+  if (place.isInEveryNamespace) return `rights in every namespace ${where}`;
   if (kind === "namespace" && namespace !== null) return `everything ${where}`;
   if (kind === "") return `any object ${where}`;
   return name === "" ? `any ${resource} ${where}, which can't be listed` : `${kind.split(".")[0]}/${name} ${where}`;

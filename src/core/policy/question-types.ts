@@ -125,6 +125,8 @@ export interface Place {
   readonly sql?: SqlFacts;
   /** The further sessions that a cancel or a kill stops there. Each counts as an object. */
   readonly moreSessions?: number;
+  /** For a ClusterRoleBinding as an affected object. Each rule on `namespaces` restricts it, and none permits it. */
+  readonly isInEveryNamespace?: true;
 }
 
 /** An object that a write affects besides its own. Without a name it stands for any object of its kind and namespace. */
@@ -146,6 +148,8 @@ export interface AffectedPlace extends Place {
    * the written object too is decided there, with what replaces it.
    */
   readonly sharesRules?: true;
+  /** The same object as the cluster has it, in no namespace. A rule that matches that too is decided there. */
+  readonly original?: Place;
   /** What happens to it under other verbs, such as the `delete` of a claim that a `scale` causes. */
   readonly countsAs?: readonly SameEffect[];
   /** It is scaled to its `replicas`, so limits hold for it. */

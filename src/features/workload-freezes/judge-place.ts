@@ -14,8 +14,9 @@ import { type AskedPlace, free, heldIf, type Subject, strictest, unknown, type V
 export async function judgePlace(subject: Subject, place: AskedPlace): Promise<Verdict> {
   if (place.system !== undefined) return judgeSystem(subject, place);
   const roles = subject.questions.filter(({ verb }) => verb === "grant").map(({ args }) => args.role);
-  if (roles.length > 0 && place.kind === "rolebinding.rbac.authorization.k8s.io")
+  if (roles.length > 0 && (place.kind === "rolebinding.rbac.authorization.k8s.io" || place.isInEveryNamespace))
     return strictest(await Promise.all([...new Set(roles)].map((role) => judgeGrant(subject, place, role))));
+  if (place.isInEveryNamespace) return unknown("it changes rights in every namespace");
   // Somebody who changes a NetworkPolicy may be unable to list these, and they are no frozen workload's.
   if (place.name === "" && ["job.batch", "cronjob.batch"].includes(place.kind)) return free;
   if (place.name === "" && place.isRelated === true) return judgeUnlisted(subject, place);

@@ -40,8 +40,10 @@ function placeKey({ cluster, system, namespace, kind, name, isRelated, sharesRul
 }
 
 /** Only saves reads. A place that is not judged is never free. */
-function mayBeIn({ cluster, namespace, name, system }: Place, { clusters, namespaces }: FreezeScope): boolean {
+function mayBeIn(place: Place, { clusters, namespaces }: FreezeScope): boolean {
+  const { cluster, namespace, name, system } = place;
   if (cluster !== "" && !clusters.includes(cluster)) return false;
+  if (place.isInEveryNamespace) return true;
   return namespace === null ? name === "" || system !== undefined : namespaces.includes(namespace);
 }
 
