@@ -10,7 +10,8 @@ import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Effect } from "./catalogue/controller.ts";
 import { catalogueEffects, isCustomKind } from "./catalogue/index.ts";
 import { nameOf, type RiskFamily, riskFact } from "./fact.ts";
-import { formatHosts } from "./hosts.ts";
+import { listHosts } from "./hosts.ts";
+import { describeOpening, describeRerouting } from "./openings.ts";
 
 interface EffectRisk {
   readonly kind: RiskKind;
@@ -64,8 +65,8 @@ export const cataloguedRisks: RiskFamily = (change) => {
 function toRiskFacts(effect: Exclude<Effect, "nothing">, change: PreviewedChange): readonly RiskFact[] {
   const { kind, level, text, on } = effectFacts[effect];
   if (!on.includes(change.operation)) return [];
-  const hosts = effect === "entrance" ? formatHosts(change.after) : "";
-  const effectText = hosts === "" ? text : `opens ${hosts} to the outside`;
+  const namesHosts = effect === "entrance" && listHosts(change.after).length > 0;
+  const effectText = namesHosts ? (describeOpening(change) ?? describeRerouting(change)) : text;
   // A suspension deploys nothing, so it should not look alarming. A rule on this risk still stops it.
   const isKnown = effect === "elsewhere" && onlyStopsSyncing(change.before, change.after);
   const knownFields = isKnown ? ({ isKnown, countsAsNew: true } as const) : {};

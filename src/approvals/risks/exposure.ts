@@ -1,11 +1,16 @@
 // Finds network exposure risks in changes to Services, ingresses, routes and network policies.
 
 import type { V1Ingress, V1NetworkPolicy, V1Service } from "@kubernetes/client-node";
-import { at, type Kube, listAt, textAt } from "../../core/kube/fields.ts";
+import { routesOnlyToServices } from "../../changes/opened-routes.ts";
+import { sameJson } from "../../core/json/digest.ts";
+import type { Json } from "../../core/json/json.ts";
+import { type Kube, listAt, mapAt, textAt } from "../../core/kube/fields.ts";
+import { resourceName } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { catalogueEffects } from "./catalogue/index.ts";
 import { changesField, isKind, type KubeChange, nameOf, type RiskFamily, readStrings, riskFact } from "./fact.ts";
-import { formatHosts } from "./hosts.ts";
+import { describeOpening, describeRerouting } from "./openings.ts";
 
 export const exposureRisks: RiskFamily = (change) => {
   if (isKind(change, "", "Service")) return serviceRisks(change);
@@ -13,11 +18,31 @@ export const exposureRisks: RiskFamily = (change) => {
   return isIngressOrRoute(change) ? ingressRisks(change) : [];
 };
 
+/** Whether traffic from outside comes in by this object after the change. */
+export function isEntrance(change: PreviewedChange): boolean {
+  if (isKind(change, "", "Service")) return describeExposure(change.after) !== null;
+  return isIngressOrRoute(change) || catalogueEffects(change.object.kind)?.includes("entrance") === true;
+}
+
+/** Rules match any change of its `spec`, also one that opens nothing. */
 function ingressRisks(change: KubeChange<V1Ingress>): readonly RiskFact[] {
   if (change.operation === "delete" || !changesField(change, "spec")) return [];
-  const hasDefault = at(change.after, "spec", "defaultBackend") !== undefined;
-  const hosts = (hasDefault ? "" : formatHosts(change.after)) || "every host";
-  return [riskFact("network-exposure", "high", `${nameOf(change)} opens ${hosts} to the outside.`, change)];
+
+  const opening = describeOpening(change);
+  if (opening === null && changesOnlyPaths(change))
+    return [riskFact("network-exposure", "medium", `${nameOf(change)} changes its paths, and opens none.`, change)];
+
+  return [riskFact("network-exposure", "high", `${nameOf(change)} ${opening ?? describeRerouting(change)}.`, change)];
+}
+
+/** Any other field may open more, such as the class, TLS or a route's filters. */
+function changesOnlyPaths(change: KubeChange<V1Ingress>): boolean {
+  const { before, after } = change;
+  // An embedded Ingress has the resource of the object around it. Its risk must stay high to stay in the digest.
+  if (after === null || resourceName(change.object) !== "ingresses.networking.k8s.io") return false;
+
+  const withoutRules = (ingress: Kube<V1Ingress> | null): Json => ({ ...mapAt(ingress, "spec"), rules: null });
+  return sameJson(withoutRules(before), withoutRules(after)) && routesOnlyToServices(after);
 }
 
 /** A Service that is already exposed is reported only if its exposure or its target changes. */

@@ -40,13 +40,14 @@ const hostFields: readonly DottedPath<V1IngressSpec | RouteSpec>[] = [
   "routes.match",
 ];
 
-/** Returns "every host", a comma-separated list, or "" if the object names no host. */
-export function formatHosts(object: Kube<CustomResource> | null): string {
-  const hosts = [
-    ...new Set(hostFields.flatMap((path) => textsAt(object?.spec ?? null, path.split("."))).flatMap(parseHosts)),
-  ];
-  return hosts.includes("*") ? "every host" : hosts.join(", ");
+/** `*` stands for every host. */
+export function listHosts(object: Kube<CustomResource> | null): readonly string[] {
+  const texts = hostFields.flatMap((path) => textsAt(object?.spec ?? null, path.split(".")));
+  return [...new Set(texts.flatMap(parseHosts))];
 }
+
+export const formatHosts = (hosts: readonly string[]): string =>
+  hosts.includes("*") ? "every host" : hosts.join(", ");
 
 /** Descends into every list along the path. */
 function textsAt(value: Json, [field, ...others]: readonly string[]): readonly string[] {

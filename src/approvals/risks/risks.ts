@@ -7,6 +7,7 @@ import { committedObjects } from "../../core/records/git.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type PlannedChange } from "../../core/records/plan.ts";
 import { accessRisks } from "./access.ts";
+import { annotationRisks } from "./annotations.ts";
 import { availabilityRisks, outOfServiceRisks } from "./availability.ts";
 import { cataloguedRisks } from "./catalogued.ts";
 import { controlRisks } from "./control.ts";
@@ -56,13 +57,14 @@ function objectRisks(change: PreviewedChange): readonly RiskFact[] {
   const directRisks = withSparkRisks([...facts, ...catalogueFacts, ...customPodRisks(change)], change);
   // An own finalizer needs less than an embedded object's, so it can't stand for that one.
   const isCovered = ({ kind }: RiskFact) => directRisks.some((risk) => risk.kind === kind && !risk.isOwnFinalizer);
-  return [...directRisks, ...embeddedRisks(change).filter((fact) => !isCovered(fact))];
+  // The risk of annotations enters no digest, so it must not stand for another of its kind.
+  return [...directRisks, ...embeddedRisks(change).filter((fact) => !isCovered(fact)), ...annotationRisks(change)];
 }
 
 /** Risks of the objects embedded in a custom resource. They were not read, so any of them may be in deletion. */
 function embeddedRisks(change: PreviewedChange): readonly RiskFact[] {
   return findEmbedded(change).flatMap((inner) =>
-    [...families, cataloguedRisks].flatMap((family) =>
+    [...families, cataloguedRisks, annotationRisks].flatMap((family) =>
       family(inner).map(({ isOwnFinalizer: _, ...fact }): RiskFact => {
         const message = `Within ${nameOf(change)}: ${fact.says}`;
         return { ...fact, says: message, object: fullName(change.object), catalogued: true };
