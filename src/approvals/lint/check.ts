@@ -59,6 +59,7 @@ function ruleProblems(rule: Rule, index: number, facts: PolicyFacts): readonly P
     ...matchProblems(rule.match, [...path, "when"], facts),
     ...limitProblems(rule, path),
     ...undoProblems(rule, path),
+    ...onlyRestrictsProblems(rule, [...path, "onlyRestricts"]),
     ...slackGroupProblems(rule, path, facts.policy.groups),
     ...incidentProblems(rule, index, facts),
     ...ciProblems(rule, index, facts),
@@ -86,6 +87,12 @@ function ruleProblems(rule: Rule, index: number, facts: PolicyFacts): readonly P
     ...notifyGroupProblems(requirement, approvalsPath, facts.policy.groups),
     ...(requirement.tickets ?? []).flatMap((ticket) => ticketProblems(ticket, [...approvalsPath, "ticket"])),
   ];
+}
+
+function onlyRestrictsProblems(rule: Rule, path: readonly (string | number)[]): readonly PolicyProblem[] {
+  if (rule.onlyRestricts !== true) return [];
+  if (rule.effect.kind !== "approvals") return [{ path, message: "This is only for a rule with “approvals”" }];
+  return rule.replaces === null ? [] : [{ path, message: "A rule that only restricts can't replace another" }];
 }
 
 function freezeProblems(freeze: Freeze, index: number, facts: PolicyFacts): readonly PolicyProblem[] {

@@ -33,6 +33,7 @@ export function matchProblems(match: Match, path: Path, facts: PolicyFacts): rea
     ...sqlMatchProblems(match, path),
     ...checkNames("risk", match.risks, "risks", "exact"),
     ...checkNames("risk", match.newRisks ?? [], "newRisks", "exact"),
+    ...checkNames("risk", match.newRisksExcept ?? [], "newRisksExcept", "exact"),
     ...match.kinds.flatMap((kind, index) => kindProblems(kind, [...path, "kinds", index])),
     ...(match.beneficiary === undefined ? [] : personProblems(match.beneficiary, [...path, "beneficiary"], facts)),
     ...argNameProblems(match, [...path, "args"], facts),

@@ -51,6 +51,7 @@ const exactConditions = [
   "assurance",
   "onCall",
   "repositories",
+  "newRisksExcept",
   "agent",
   "beneficiary",
   "withoutLabels",

@@ -72,7 +72,9 @@ function parseLengthMs(text: string | undefined): number {
  * all of them.
  */
 function trimMatch(match: Match, { waiting, places, risks, beneficiary }: Question): Match {
-  const { if: condition, labels, withoutLabels, system, databases, beneficiary: beneficiaryMatch, ...rest } = match;
+  const { if: condition, labels, withoutLabels, system, databases, beneficiary: beneficiaryMatch, ...others } = match;
+  const { newRisksExcept: _, ...withoutExcept } = others;
+  const rest = risks.length === 0 ? withoutExcept : others;
   const isComplete = waiting !== undefined && places.length > 0;
   return {
     ...rest,

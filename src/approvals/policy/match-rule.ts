@@ -1,6 +1,7 @@
 // Matches a whole rule, with the conditions that depend on its effect or on other rules.
 
 import type { Policy, Question, Rule } from "../../core/policy/policy.ts";
+import type { Condition } from "./condition.ts";
 import { type MatchResult, matchQuestion, withRollouts } from "./match.ts";
 import { ciConditions } from "./match-ci.ts";
 import { gateConditions } from "./match-gate.ts";
@@ -9,6 +10,9 @@ import { incidentConditions, relaxesReplacedRule } from "./match-incident.ts";
 import { findRunsText, findUnnamed, withAnyName, withPodsOfWorkload } from "./runs-text.ts";
 
 const stances = { allow: "permits", deny: "denies", approvals: "restricts" } as const;
+
+/** A rule that never matches surely permits nothing, and keeps its approvals. */
+const permitsNothing: Condition = { description: "it permits nothing", holds: "open" };
 
 export function matchRule(rule: Rule, policy: Policy, question: Question): MatchResult {
   const { rules } = policy;
@@ -21,6 +25,7 @@ export function matchRule(rule: Rule, policy: Policy, question: Question): Match
   const incidentsAt = incidentConditions(rule, rules, question);
   const own = matchQuestion(rule.name, match, stance, question, (place) => [
     ...(unnamed === null ? [] : [{ description: `only a rule with “${unnamed}” permits it`, holds } as const]),
+    ...(rule.onlyRestricts ? [permitsNothing] : []),
     ...incidentsAt(place),
     ...ciConditions(rule.match, question),
     ...gateConditions(rule.match, question),

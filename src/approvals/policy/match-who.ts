@@ -23,11 +23,7 @@ export function commandConditions(match: Match, question: Question): readonly Co
     conditions.push(makeCondition("verb", question.verb, match.verbs, verbResult(match.verbs, question)));
   if (match.verbKinds.length > 0)
     add("action", question.verbKind, match.verbKinds, match.verbKinds.includes(question.verbKind));
-  if (match.risks.length > 0)
-    add("risks", namesOrNone(question.risks), match.risks, overlap(match.risks, question.risks));
-  const { newRisks = [] } = match;
-  const added = question.risks.filter((risk) => question.newRisks?.includes(risk) !== false);
-  if (newRisks.length > 0) add("new risks", namesOrNone(added), newRisks, overlap(newRisks, added));
+  conditions.push(...riskConditions(match, question));
   const { repositories } = match;
   if (repositories !== undefined) {
     // Git hosts ignore the case of repository names.
@@ -50,6 +46,21 @@ export function commandConditions(match: Match, question: Question): readonly Co
         actual !== undefined && matchesArgument(argument, values, actual),
       );
   }
+  return conditions;
+}
+
+function riskConditions({ risks, newRisks = [], newRisksExcept }: Match, question: Question): readonly Condition[] {
+  const conditions: Condition[] = [];
+  const add = (label: string, actual: readonly string[], expected: readonly string[], holds: boolean) =>
+    conditions.push(makeCondition(label, namesOrNone(actual), expected, yesOrNo(holds)));
+  if (risks.length > 0) add("risks", question.risks, risks, overlap(risks, question.risks));
+
+  const added = question.risks.filter((risk) => question.newRisks?.includes(risk) !== false);
+  if (newRisks.length > 0) add("new risks", added, newRisks, overlap(newRisks, added));
+  if (newRisksExcept === undefined) return conditions;
+
+  const unlisted = added.filter((risk) => !newRisksExcept.includes(risk));
+  add("new risks without an exception", unlisted, ["any"], unlisted.length > 0);
   return conditions;
 }
 

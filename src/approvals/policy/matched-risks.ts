@@ -21,6 +21,7 @@ function ruleTestsRisk({ match }: Rule, { kind, isKnown, countsAsNew }: RiskFact
   return (
     match.risks.includes(kind) ||
     (isNew && match.newRisks?.includes(kind) === true) ||
+    (isNew && match.newRisksExcept?.includes(kind) === false) ||
     /\brisks\b/.test(match.if?.expression ?? "")
   );
 }

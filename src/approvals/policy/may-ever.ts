@@ -84,7 +84,9 @@ function denyingRules(policy: Policy, verb: string, verbKind: Question["verbKind
     .filter(({ effect, name }) => effect.kind === "deny" && !policy.rules.some((rule) => replacesRule(rule, name)));
 }
 
-function allows({ effect }: Rule, verb: string, verbKind: Question["verbKind"]): boolean {
+function allows({ effect, onlyRestricts }: Rule, verb: string, verbKind: Question["verbKind"]): boolean {
+  if (onlyRestricts) return false;
+
   const canWait = verbKind === "change" || onlyExplainsRules(verb);
   return effect.kind === "allow" || (effect.kind === "approvals" && canWait);
 }
@@ -154,6 +156,7 @@ function hasNoOtherConditions(match: Match): boolean {
   const times = [match.hours, match.outside, match.calendars, match.outsideCalendars];
   const others = [
     match.newRisks,
+    match.newRisksExcept,
     match.withoutLabels,
     match.onCall,
     match.system,

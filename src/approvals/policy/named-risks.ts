@@ -20,5 +20,6 @@ export function dropsOwnFinalizers({ verb, onlyOwnFinalizers }: Pick<Question, "
 
 /** An expression that reads the risks may be about this one. */
 export function isAboutFinalizers({ match }: Rule): boolean {
+  if (match.newRisksExcept?.includes("finalizer-removal") === false) return true;
   return listsRisk(match, "finalizer-removal") || /\brisks\b/.test(match.if?.expression ?? "");
 }

@@ -30,6 +30,7 @@ function formatRuleStatus(
     return matched.ifLinked.size > 0 ? "matches only people who are signed in" : "does not match";
   if (!stands) return "matches, but is replaced";
   if (measured !== undefined && measured.exceeded !== null) return `matches, but denies: ${measured.exceeded}`;
+  if (rule.onlyRestricts) return "adds its approvals to what other rules permit";
   if (rule.effect.kind === "approvals" && matched.surely.size === 0)
     return "may match: asks for approvals, lets nothing";
   if (rule.effect.kind === "allow" && matched.surely.size === 0)

@@ -46,6 +46,7 @@ const planKeys = {
   }),
   risks: risks("Risk facts. The plan must have one of these.", { default: [] }),
   newRisks: risks("Risk facts. The change must bring one of these: what the object had before does not count."),
+  newRisksExcept: risks("Harmless risk facts. The change must bring one that is not among these."),
   subjects: s.names(
     "People: `issuer#sub` of a sign-in, or a Slack member id; or `account:NAME`. One of them must be the requester. For a rule with `deny` and for a freeze, the person who gains access also counts.",
   ),

@@ -44,6 +44,7 @@ const rule = s.object(
     allow: s.flag("Allow it, unless another rule is stricter.", { enum: [true] }),
     deny: s.text("Refuse it. The text is the reason that people see."),
     approvals,
+    onlyRestricts: s.flag("With `approvals`: add them to what other rules permit, and permit nothing."),
     limits: ruleLimits,
     undoIfWorse: s.flag(
       "Add `--undo-if-worse` to each change that matches, and refuse one that has no exact undo. `when` must name verbs.",
@@ -175,7 +176,7 @@ function withExplicitDefaults(policyRule: Rule, defaults: Policy["defaults"]): o
 type RuleContext = ConditionContext & ApprovalsContext & { readonly assurance: Assurance };
 
 function toRule(read: s.ValueOf<typeof rule>, context: RuleContext): Rule {
-  const { name: entryName, when, replaces = null, limits, undoIfWorse } = read;
+  const { name: entryName, when, replaces = null, limits, undoIfWorse, onlyRestricts } = read;
   const match = toMatch(when, context);
   const effect = toEffect(read, context);
   // A rule that allows something without naming an assurance requires the configured one.
@@ -187,6 +188,7 @@ function toRule(read: s.ValueOf<typeof rule>, context: RuleContext): Rule {
     match: needsNoAssurance ? match : { assurance: context.assurance, ...match },
     ...(limits && { limits }),
     ...(undoIfWorse === true && { undoIfWorse }),
+    ...(onlyRestricts === true && { onlyRestricts }),
   };
 }
 

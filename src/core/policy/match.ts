@@ -48,6 +48,8 @@ export interface Match {
   readonly risks: readonly RiskKind[];
   /** The change itself introduces at least one of these risks. */
   readonly newRisks?: readonly RiskKind[];
+  /** The change itself introduces a risk that is not among these, also one of a kind that a later version adds. */
+  readonly newRisksExcept?: readonly RiskKind[];
   /** The change is a commit to one of these. */
   readonly repositories?: readonly string[];
   /** Argument → values, any of which matches. */

@@ -213,6 +213,8 @@ export interface Rule {
   readonly limits?: Limits;
   /** Where the rule matches, a change is approved only together with its undo. */
   readonly undoIfWorse?: true;
+  /** Its approvals are added to what other rules permit. It permits nothing itself. */
+  readonly onlyRestricts?: true;
 }
 
 /** The limits of one request, counted over the objects that the rule matches. */

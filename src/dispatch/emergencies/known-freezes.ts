@@ -67,6 +67,7 @@ function formatMatch(match: Match): string {
     ...Object.entries(match.labels).map(([label, value]) => `${label}=${value}`),
     ...(match.risks.length === 0 ? [] : [`with ${match.risks.join(" or ")}`]),
     ...(match.newRisks === undefined ? [] : [`with new ${match.newRisks.join(" or ")}`]),
+    ...(match.newRisksExcept === undefined ? [] : [`with a new risk other than ${match.newRisksExcept.join(", ")}`]),
   ];
   return [scope, ...more].join("; ");
 }
