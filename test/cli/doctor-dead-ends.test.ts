@@ -35,8 +35,9 @@ async function examine(t: TestContext, parts: Partial<ConfigParts>, leads: reado
 test("the checks that need the bot's own machine can be left out, and one line says so", async (t) => {
   const clusters = "  - { name: far, environment: test, kubeconfig: /nowhere/kubeconfig }";
   const { out, ok, warnings, failed } = await examine(t, { clusters, dataDirectory: "/nowhere/data" });
-  assert.deepEqual([ok, warnings, failed], [out.match(/^ok/gm)?.length, 1, 0]);
+  assert.deepEqual([ok, warnings, failed], [out.match(/^ok/gm)?.length, 2, 0]);
   assert.match(out, /^warn {2}protected namespaces in far: One person can use apply, delete/m);
+  assert.match(out, /^warn {2}harmful changes in far: One person can make a change with outage, data-loss/m);
   assert.match(out, /^skip {2}clusters, systems, directories, store: .* where the bot runs\.$/m);
   assert.doesNotMatch(out, /cluster far|data directory|audit log/);
 });

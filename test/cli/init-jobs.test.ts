@@ -5,11 +5,12 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { promisify } from "node:util";
 import { parseAllDocuments } from "yaml";
+import { namedRisks, riskKinds } from "../../src/core/policy/risk.ts";
 import { programOf } from "../released/program.ts";
 import { releaseIn } from "../released/releases.ts";
 import { ana, ben } from "../support/test-env.ts";
 import { runCli } from "./capture.ts";
-import { inCluster, onMachine, startInitEnv } from "./init-env.ts";
+import { inCluster, onMachine, service, startInitEnv } from "./init-env.ts";
 
 type Env = Awaited<ReturnType<typeof startInitEnv>>;
 type Row = readonly [verb: string, place: string, expect: string | object, more?: object];
@@ -116,18 +117,54 @@ test("one flag sets up apply, delete and grant", async (t) => {
 });
 
 test("an installation in staging, with Argo CD, adds the jobs later", async (t) => {
-  const env = await startInitEnv(t);
+  const server = service("gitops", "cd-server", {
+    selector: { "app.kubernetes.io/name": "argocd-server" },
+    ports: [{ port: 80 }],
+  });
+  const env = await startInitEnv(t, {
+    seed: [{ apiVersion: "v1", kind: "Namespace", metadata: { name: "gitops" } }, server],
+  });
   const out = await init(env, "--namespace ops --environment staging --with argo-cd", inCluster);
 
   await t.test("doctor warns until the namespaces are protected, which takes no further right", async () => {
     assert.match(
       out,
-      /^warn {2}protected namespaces in production: .*set image.* in kube-system, ops.* countersign-grants/m,
+      /^warn {2}protected namespaces in production: .*set image.* in kube-system, ops.* countersign-grants, argocd/m,
     );
+    assert.match(out, /^warn {2}harmful changes in production: .*outage, data-loss.*\n.*--add jobs --jobs none/m);
     const rights = rightsIn(env, "production");
     assert.match(await init(env, "--add jobs --jobs none"), / 0 warnings/);
     assert.deepEqual(rightsIn(env, "production"), rights);
   });
+
+  await t.test("each risk that is not listed as harmless needs approval, and permits nothing", async () => {
+    const { newRisksExcept } = env
+      .yaml("countersign.yaml")
+      .policy.rules.find(({ name }) => name === "production-harm").when;
+    const harms = Object.keys(riskKinds).filter((risk) => !newRisksExcept.includes(risk) && !namedRisks.includes(risk));
+    for (const risk of ["outage", "data-loss", "network-exposure", "rbac-change"])
+      assert.ok(harms.includes(risk), risk);
+
+    await assertDecisions(env, "production", [
+      ...harms.map((risk): Row => ["scale", `shop/${workload}`, approved, { risks: [risk] }]),
+      ["restart", `shop/${workload}`, "allow", { risks: ["pod-privileged"], newRisks: [] }],
+      ["rollback", `shop/${workload}`, "allow", { risks: ["gitops-owns", "service-account-power", "mutable-tag"] }],
+      ["helm rollback", `shop/${workload}`, "deny", { risks: ["outage"] }],
+      ["delete", `shop/${workload}`, { deny: "no-rule" }, { risks: ["deletion", "outage"] }],
+      ["delete", `argocd/${workload}`, { deny: "no-rule" }],
+    ]);
+  });
+
+  await t.test("a change needs approval where a tool was found or named, but the sync of an app does not", () =>
+    assertDecisions(env, "production", [
+      ...["gitops", "argocd", "monitoring"].flatMap((namespace): Row[] => [
+        ["set config", `${namespace}/configmap/settings`, approved],
+        ["set image", `${namespace}/${workload}`, approved],
+        ["sync", `${namespace}/application.argoproj.io/web`, "allow", { risks: ["runs-code"] }],
+      ]),
+      ["sync", "gitops/application.argoproj.io/web", approved, { risks: ["deletion"] }],
+    ]),
+  );
 
   await t.test("without apply, manifests still come from Git", async () => {
     await init(env, "--add jobs --jobs delete");
@@ -140,7 +177,10 @@ test("an installation in staging, with Argo CD, adds the jobs later", async (t) 
     assert.ok(rightsIn(env, "production").includes("create pods/exec"));
     await assertDecisions(env, "production", [
       ["apply", `shop/${workload}`, "allow"],
-      ["delete", "shop/pod/a", "allow"],
+      ["delete", "shop/pod/a", "allow", { risks: ["deletion"] }],
+      ["delete", "shop/pod/a", approved, { risks: ["deletion", "outage"] }],
+      ["apply", "gitops/job.batch/a", approved],
+      ["apply", "shop/secret/a", "deny", { risks: ["outage"] }],
       ["apply", "argocd/application.argoproj.io/a", { deny: "production-manifests" }],
       ...["pod-privileged", "host-path", "service-account-power"].flatMap((risk) =>
         ["apply", "set image", "set env", "patch"].map(

@@ -19,6 +19,7 @@ import { checkEnforcement } from "./enforcement.ts";
 import type { Check } from "./finding.ts";
 import { checkGrantEnds } from "./grant-ends.ts";
 import { checkGroups } from "./groups.ts";
+import { checkHarm } from "./harm.ts";
 import { checkHelm } from "./helm.ts";
 import { checkIdentity } from "./identity.ts";
 import { checkImpersonation } from "./impersonation.ts";
@@ -56,6 +57,7 @@ export const checks: readonly (readonly [what: string, check: Check, ...parts: D
   ["groups", checkGroups],
   ["who can act", checkDeadEnds],
   ["protected namespaces", checkProtectedNamespaces],
+  ["harmful changes", checkHarm],
   ["commands in pods", checkPodCommands],
   ["named queries", checkNamedQueries],
   ["sign-in", checkIdentity, "systems"],
@@ -114,6 +116,7 @@ export const fileChecks: ReadonlySet<Check> = new Set([
   checkGroups,
   checkDeadEnds,
   checkProtectedNamespaces,
+  checkHarm,
   checkPodCommands,
   checkSystemRules,
   checkOfferedPlugins,

@@ -10,6 +10,7 @@ const { risk } = execTraits.runsText;
 const page = "docs/policy/edits.md#rules-for-commands-in-pods";
 
 const permitsFree = ({ match }: Rule): boolean => [...match.risks, ...(match.newRisks ?? [])].includes(risk);
+const mayPermit = ({ effect, onlyRestricts }: Rule): boolean => effect.kind !== "deny" && onlyRestricts !== true;
 
 export async function checkPodCommands({ config }: { readonly config: Config }): Promise<readonly Finding[]> {
   const { policy, clusters } = config;
@@ -17,7 +18,7 @@ export async function checkPodCommands({ config }: { readonly config: Config }):
     execRules(policy, cluster).filter((rule) => cluster.podCommands?.free === true || !permitsFree(rule)),
   );
   const unused = policy.rules.filter(
-    (rule) => rule.effect.kind !== "deny" && rule.match.verbs.includes(execVerb) && !usedRules.includes(rule),
+    (rule) => mayPermit(rule) && rule.match.verbs.includes(execVerb) && !usedRules.includes(rule),
   );
   return [
     ...clusters.flatMap((cluster) => clusterFindings(policy, cluster)),

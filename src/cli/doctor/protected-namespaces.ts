@@ -1,43 +1,26 @@
-// Warns if one person can write in kube-system or the bot's namespaces, and so get around every approval.
+// Warns if one person can write in kube-system or the namespaces of the bot or a tool, and so get around every approval.
 
-import { allowingRules } from "../../approvals/policy/may-ever.ts";
-import { decidePolicy } from "../../approvals/policy/policy.ts";
-import { knownRequesters, matchingRequesters, timesToTry } from "../../approvals/simulate/who-could-act.ts";
-import { policyVerbs } from "../../commands/index.ts";
-import type { ClusterConfig, Config } from "../../core/config/config.ts";
+import { knownRequesters } from "../../approvals/simulate/who-could-act.ts";
 import { botNamespaceName } from "../../core/kube/installation.ts";
-import type { Place, PolicyRequester, Question, Rule } from "../../core/policy/policy.ts";
 import { formatList } from "../../core/text/format-list.ts";
-import { systemClock } from "../../core/time/system-clock.ts";
-import { simulateQuestion } from "../../dispatch/plan/simulate.ts";
+import { configuredToolNamespaces } from "../tool-namespaces.ts";
 import { readMembers } from "./dead-ends.ts";
 import { type Check, warn } from "./finding.ts";
-
-const workloads = ["deployment.apps", "daemonset.apps"];
-const anyKind = [...workloads, "pod", "configmap", "secret"];
-const workloadVerbs = ["exec", "set image", "set env", "set resources", "rollback", "scale", "restart", "pause"];
-
-/** The verbs that are tried, each with the kinds that it writes. A grant is about the whole namespace. */
-const triedKinds: ReadonlyMap<string, readonly string[]> = new Map([
-  ["apply", anyKind],
-  ["delete", anyKind],
-  ["patch", anyKind],
-  ["grant", [""]],
-  ...workloadVerbs.map((verb): [string, string[]] => [verb, workloads]),
-  ["set config", ["configmap"]],
-  ["run", ["cronjob.batch"]],
-]);
+import { findOpenRules, triedVerbs } from "./runs-at-once.ts";
 
 export const checkProtectedNamespaces: Check = async (context) => {
   const { config, botNamespaces } = context;
   const people = knownRequesters(config, (await readMembers(context)) ?? new Map());
   return config.clusters.flatMap((cluster) => {
     const own = botNamespaces?.get(cluster.name) ?? botNamespaceName(config.installation);
-    const open = ["kube-system", own, config.access.namespace].flatMap((namespace) =>
-      [...triedKinds.keys()].flatMap((verb) =>
-        allowingRules(config.policy, { name: verb, kind: "change" }, cluster)
-          .filter((rule) => runsAtOnce(config, people, { cluster, namespace, verb, rule }))
-          .map((rule) => ({ namespace, verb, rule: rule.name })),
+    const ofTools = configuredToolNamespaces(config.file, cluster.name);
+    const open = ["kube-system", own, config.access.namespace, ...ofTools].flatMap((namespace) =>
+      triedVerbs.flatMap((verb) =>
+        findOpenRules(config, people, { cluster, namespace, verb, risks: [] }).map((rule) => ({
+          namespace,
+          verb,
+          rule,
+        })),
       ),
     );
     if (open.length === 0) return [];
@@ -45,67 +28,7 @@ export const checkProtectedNamespaces: Check = async (context) => {
     return warn(
       `protected namespaces in ${cluster.name}`,
       `One person can use ${list("verb")} in ${list("namespace")} without an approval (allowed by ${list("rule")}).`,
-      "Whoever writes there can stop or take over the bot or the cluster. Deny it, or ask for approvals. To get a rule for that: countersign init --add jobs --jobs none",
+      "Whoever writes there can stop or take over the bot, a tool or the cluster. Deny it, or ask for approvals. To get a rule for that: countersign init --add jobs --jobs none",
     );
   });
 };
-
-interface Attempt {
-  readonly cluster: ClusterConfig;
-  readonly namespace: string;
-  readonly verb: string;
-  readonly rule: Rule;
-}
-
-/** Asks the whole policy about commands that fit the rule, since another rule may deny them or add approvals. */
-function runsAtOnce(config: Config, people: readonly PolicyRequester[], attempt: Attempt): boolean {
-  const { cluster, verb, rule } = attempt;
-  if (rule.effect.kind !== "allow") return false;
-  const deps = { verbs: policyVerbs, access: config.access, environmentOf: () => cluster.environment };
-  const times = timesToTry(config, systemClock.now());
-  const commands = triedPlaces(attempt).flatMap((place) =>
-    verb === "grant" ? triedGrants(config, place) : [{ args: {}, places: [place] }],
-  );
-  return matchingRequesters(rule.match, people).some((who) =>
-    commands.some((command) => {
-      const question = simulateQuestion(deps, {
-        ...command,
-        verb,
-        risks: [],
-        dryRun: false,
-        who,
-        beneficiary: null,
-        now: 0,
-      });
-      return times.some((now) => {
-        const decision = decidePolicy(config.policy, { ...question, now });
-        return decision.kind === "allow" && decision.rules.includes(rule.name);
-      });
-    }),
-  );
-}
-
-/** A role for the whole cluster gives its rights in the namespace too. */
-function triedGrants({ access }: Config, place: Place): readonly Pick<Question, "args" | "places">[] {
-  return access.roles
-    .filter(({ bound }) => bound.kind !== "membership")
-    .map(({ name, scope }) => ({
-      args: { role: name },
-      places: [scope === "cluster" ? { ...place, namespace: null } : place],
-    }));
-}
-
-/** The author of a manifest chooses its name and labels. Other verbs need an object that exists. */
-function triedPlaces({ cluster, namespace, verb, rule: { match } }: Attempt): readonly Place[] {
-  const kinds = triedKinds.get(verb) ?? [];
-  const existing = namespace === "kube-system" ? "coredns" : "countersign";
-  const [name, labels] = verb === "apply" ? [match.names[0] ?? existing, match.labels] : [existing, {}];
-  return [...new Set([...kinds, ...(kinds === anyKind ? match.kinds : [])])].map((kind) => ({
-    cluster: cluster.name,
-    environment: cluster.environment,
-    namespace,
-    kind,
-    name: kind === "" ? "" : name,
-    labels,
-  }));
-}

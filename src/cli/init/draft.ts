@@ -129,6 +129,8 @@ export interface KnownCluster {
   readonly admin: AdminContext | null;
   /** The contexts that lead to the cluster. */
   readonly contexts: readonly string[];
+  /** For a cluster that this run adds: its Services, as the picked context lists them. */
+  readonly services?: readonly Json[] | null;
 }
 
 export interface Draft {

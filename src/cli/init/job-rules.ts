@@ -28,8 +28,12 @@ export const jobResources = [
 /** The rules name the kinds too: the bot has rights on others, such as RoleBindings for grants. */
 const kinds = jobResources.map(singularOf);
 
-/** With these, a pod or a Service reaches beyond its namespace, and so into the protected ones. */
-const escapeRisks = ["pod-privileged", "host-path", "host-namespace", "service-account-power", "network-exposure"];
+/** `set env` and the other edits count as `apply`. */
+const jobVerbs = ["apply", "delete", "grant", "exec", "set image"];
+export const protectedVerbs = [...jobVerbs, "restart", "rollback", "scale", "pause", "resume", "run"];
+
+/** An object of an outside system has no namespace, which a restricting rule would take for any. */
+export const inClusterOnly = 'place.namespace != "" || place.name == ""';
 
 export function jobRules(job: Job, { cluster, count, isOpenToAll, manifestsRule }: JobScope): readonly NamedEntry[] {
   const [approved, allowed] = [{ approvals: { count, from: "approvers" } }, { allow: true }];
@@ -39,12 +43,14 @@ export function jobRules(job: Job, { cluster, count, isOpenToAll, manifestsRule 
     ...effect,
   });
   const replaces = manifestsRule === null ? {} : { replaces: manifestsRule };
+  // New code under a service account gets that account's rights, which may reach beyond its namespace.
+  const underAccount = { verbs: ["apply", "set image"], kinds, newRisks: "service-account-power" };
   switch (job) {
     case "apply":
-      // Unlike the other edits, a patch reaches any field. So it comes with these kinds and the rule on risks.
+      // Unlike the other edits, a patch reaches any field. So it comes with these kinds.
       return [
         rule("apply", { verbs: ["apply", "patch"], kinds }, { ...(isOpenToAll ? allowed : approved), ...replaces }),
-        ...(isOpenToAll ? [rule("risky", { verbs: ["apply", "set image"], kinds, newRisks: escapeRisks })] : []),
+        ...(isOpenToAll ? [rule("risky", underAccount)] : []),
       ];
     case "delete":
       return [
@@ -58,23 +64,21 @@ export function jobRules(job: Job, { cluster, count, isOpenToAll, manifestsRule 
   }
 }
 
-/** `set env` and the other edits count as `apply`. Where nobody would approve them, the remaining verbs are denied too. */
+/** Where nobody would approve them, the remaining verbs are denied too. */
 export function protectionRule({ cluster, isRelaxed }: JobScope, namespaces: readonly string[]): NamedEntry {
-  const unapproved = isRelaxed ? ["restart", "rollback", "scale", "pause", "resume", "run"] : [];
   return {
     name: `${cluster}-protected`,
     when: {
       clusters: cluster,
       namespaces,
-      verbs: ["apply", "delete", "grant", "exec", "set image", ...unapproved],
-      // An object of an outside system has no namespace, which a denial would take for any.
-      if: 'place.namespace != "" || place.name == ""',
+      verbs: isRelaxed ? protectedVerbs : jobVerbs,
+      if: inClusterOnly,
     },
     deny: "This could reach kube-system or the bot's own namespaces. Ask the cluster's admin.",
   };
 }
 
-/** A ClusterRoleBinding is in no namespace, but gives its rights in the protected ones too. */
+/** The protected namespaces refuse such a grant too. This rule says what to ask for instead. */
 export function wideGrantsRule({ cluster }: JobScope): NamedEntry {
   return {
     name: `${cluster}-wide-grants`,

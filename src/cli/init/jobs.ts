@@ -1,12 +1,15 @@
 // Sets up apply, delete, grant and exec in a cluster: names the rights that each gives the bot, and writes its rules.
 import { isDeepStrictEqual } from "node:util";
 import { at, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { formatList } from "../../core/text/format-list.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { UsageError } from "../args.ts";
 import { accountNamespace } from "../bot-namespace.ts";
+import { configuredToolNamespaces, foundToolNamespaces } from "../tool-namespaces.ts";
 import { addViewRole } from "./access.ts";
 import { clusterRbacFile, clusterSetup } from "./cluster-setup.ts";
 import type { Draft } from "./draft.ts";
+import { harmCase, harmRules, toolNamespacesRuleName } from "./harm-rules.ts";
 import {
   type Job,
   type JobScope,
@@ -49,7 +52,7 @@ async function askJobs(questions: Questions): Promise<readonly Job[]> {
   return jobs;
 }
 
-/** A script gets further rights only if it passes a flag for them. */
+/** A script gets further rights and rules only if it passes a flag for them. */
 export async function offerJobs(run: InitContext, cluster: string, approvals: Approvals): Promise<void> {
   const { questions, draft } = run;
   const hasFlag = questions.has("jobs") || (draft.config.isNew && questions.has("cluster-users"));
@@ -92,7 +95,8 @@ function jobScope({ config }: Draft, cluster: string, approvals: Approvals): Job
   };
 }
 
-function writeJobs({ questions, draft }: InitContext, jobs: readonly Job[], scope: JobScope): void {
+function writeJobs(run: InitContext, jobs: readonly Job[], scope: JobScope): void {
+  const { questions, draft } = run;
   const { config, cases } = draft;
   const { cluster } = scope;
   const protection = protectionRule(scope, protectedNamespaces(draft, cluster));
@@ -106,6 +110,7 @@ function writeJobs({ questions, draft }: InitContext, jobs: readonly Job[], scop
     questions.warn(
       `${clusterRbacFile(draft, cluster)} does not name the bot's namespace. Check that the rule ${protection.name} lists it.`,
     );
+  if (scope.isRelaxed) writeHarmRules(run, scope);
   for (const job of jobs) {
     for (const rule of jobRules(job, scope)) config.addNamed(rulesPath, rule);
     for (const testCase of jobCases(job, scope)) cases.addNamed(["cases"], testCase);
@@ -115,6 +120,31 @@ function writeJobs({ questions, draft }: InitContext, jobs: readonly Job[], scop
   if (jobs.includes("grant")) addViewRole(draft, cluster);
   if (jobs.includes("exec")) config.set([...(config.find(["clusters"], cluster) ?? []), "podCommands", "free"], true);
   if (at(config.json, "identity") !== undefined) requireSignedInApprovers(draft);
+}
+
+/** A rule that exists keeps its conditions, and only gains the namespaces of further tools. */
+function writeHarmRules({ questions, draft }: InitContext, scope: JobScope): void {
+  const { config, cases } = draft;
+  const { cluster } = scope;
+  const namespaces = toolNamespaces(draft, cluster);
+  const rules = harmRules(scope, namespaces);
+
+  if (rules.some(({ name }) => config.find(rulesPath, name) === null)) {
+    const inTools = namespaces.length === 0 ? "" : ` So does a change in ${formatList(namespaces)}, where tools run.`;
+    questions.say(`In ${cluster}, an outage, lost data or any other new harm needs approval.${inTools}`);
+  }
+  for (const rule of rules) config.addNamed(rulesPath, rule);
+  if (scope.isOpenToAll) cases.addNamed(["cases"], harmCase(scope));
+
+  const ofTools = config.find(rulesPath, toolNamespacesRuleName(cluster));
+  if (ofTools === null) return;
+  for (const namespace of namespaces) config.addOnce([...ofTools, "when", "namespaces"], namespace);
+}
+
+function toolNamespaces({ config, knownClusters }: Draft, cluster: string): readonly string[] {
+  const known = knownClusters.get(cluster);
+  const services = known?.admin?.survey.services ?? known?.services ?? [];
+  return [...new Set([...foundToolNamespaces(services), ...configuredToolNamespaces(config.json, cluster)])];
 }
 
 /** The wildcard covers the default namespaces of grants, reapers and further bots. */
@@ -147,6 +177,7 @@ function formatOwnRules(draft: Draft, jobs: readonly Job[], clusters: readonly s
     return [
       protectionRule(scope, protectedNamespaces(draft, cluster)),
       wideGrantsRule(scope),
+      ...harmRules(scope, toolNamespaces(draft, cluster)),
       ...jobs.flatMap((job) => jobRules(job, scope)),
     ];
   });
