@@ -35,12 +35,15 @@ test("a Namespace and a grant on the whole cluster", async (t) => {
   await t.test("a workload's freeze holds its Namespace, and lets a role pass that only reads", async () => {
     await freeze("deploy/checkout -n shop for 1h because of the sale");
     assert.match(await label("shop"), /One workload is frozen, and this changes its namespace/);
-    assert.match(await grant(), /1 approval from security/);
+
+    const answer = await grant();
+    assert.match(answer, /1 approval from security/);
+    assert.doesNotMatch(answer, /the sale/);
   });
 
   await t.test("a namespace's freeze holds both", async () => {
     await freeze("production/data for 1h because of the audit");
     assert.match(await label("data"), /the audit/);
-    assert.match(await grant(), /the audit.*rights in every namespace/s);
+    assert.match(await grant(), /stops it now: the audit/);
   });
 });

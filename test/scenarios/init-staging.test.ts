@@ -84,6 +84,6 @@ test("the starting policy for staging", async (t) => {
     ["set config argocd-cm -n argocd admin.enabled=true", "tool-namespaces"],
   ])
     await t.test(`${command} needs approval`, async () => {
-      assert.match(await dryRun(command), new RegExp(`1 approval from approvers \\(rule staging-${rule}\\)`));
+      assert.match(await dryRun(command), new RegExp(`1 approval from approvers \\(rules? staging-${rule}`));
     });
 });
