@@ -1,7 +1,7 @@
 // Compares what an Ingress or a route leads to before and after a change.
 
 import type { KubeObject } from "../core/kube/kube.ts";
-import { covers, formatEntry, listRouteEntries, type RouteEntry } from "../kubernetes/forecast/route-entries.ts";
+import { covers, formatEntry, listRouteEntries, type RouteEntry } from "../kubernetes/relations/route-entries.ts";
 
 /** The kinds whose paths and backends the bot can read. */
 const routeKinds = ["Ingress", "HTTPRoute", "VirtualService"];
