@@ -1,38 +1,34 @@
 // Says which rules hold for an object that a change affects.
 
 import { getOrCompute } from "../../core/async/memoize.ts";
-import type { AffectedPlace } from "../../core/policy/affected.ts";
+import { type AffectedPlace, placeKey } from "../../core/policy/affected.ts";
 import type { Policy, Question, Rule } from "../../core/policy/policy.ts";
 import { matchRule } from "./match-rule.ts";
 
 interface Situation {
   readonly keepsLimits: boolean;
-  readonly sharesRules: boolean;
   /** Which rules about the deletion of a kind are left out, because no such object is deleted here. */
   readonly spares: "namespaces" | "all" | "none";
+  /** The `placeKey` of the written object whose rules it shares. */
+  readonly sharesWith: string | undefined;
 }
 
 /** `written` is the question about the written objects. */
 export function policyAt(policy: Policy, written: Question): (asked: Question, place: AffectedPlace) => Policy {
   const known = new Map<string, Policy>();
+  const causes = new Map(
+    Object.entries(written.affects ?? {}).flatMap(([key, places]) => places.map((place) => [place, key] as const)),
+  );
+
   return (asked, place) => {
     const situation: Situation = {
       keepsLimits: place.isScaled === true,
-      sharesRules: place.sharesRules === true,
       spares: asked.verb === "delete" ? findSpared(place) : "none",
+      sharesWith: place.sharesRules === true ? causes.get(place) : undefined,
     };
     const narrowed = getOrCompute(known, JSON.stringify(situation), () => narrowPolicy(policy, written, situation));
     return place.original === undefined ? narrowed : withoutDecided(narrowed, { ...asked, places: [place.original] });
   };
-}
-
-/** A rule that matches `decided` demands nothing more, and still replaces what it names. */
-function withoutDecided(policy: Policy, decided: Question): Policy {
-  const rules = policy.rules.map((rule): Rule => {
-    const isDecided = matchRule(rule, policy, decided).places.size > 0;
-    return isDecided ? { ...rule, effect: { kind: "allow" } } : rule;
-  });
-  return { ...policy, rules };
 }
 
 function findSpared({ operation, kind, namespace, isRelated }: AffectedPlace): Situation["spares"] {
@@ -41,20 +37,28 @@ function findSpared({ operation, kind, namespace, isRelated }: AffectedPlace): S
   return kind === "" && namespace !== null ? "namespaces" : "none";
 }
 
-function narrowPolicy(policy: Policy, written: Question, { keepsLimits, sharesRules, spares }: Situation): Policy {
+function narrowPolicy(policy: Policy, written: Question, { keepsLimits, spares, sharesWith }: Situation): Policy {
   const isSpared = ({ match: { verbs, kinds } }: Rule): boolean => {
     if (spares === "none") return false;
     return kinds.join() === "namespace" || (spares === "all" && verbs.length > 0 && kinds.length > 0);
   };
-  const isDecided = (rule: Rule): boolean => sharesRules && matchRule(rule, policy, written).places.size > 0;
-
   const rules = policy.rules
     .filter((rule) => !isSpared(rule))
-    .map((rule): Rule => {
-      const { limits: _, ...unlimited } = rule;
-      // It demands nothing here, and still replaces what it names.
-      if (isDecided(rule)) return { ...unlimited, effect: { kind: "allow" } };
-      return keepsLimits ? rule : unlimited;
-    });
+    .map((rule) => (keepsLimits ? rule : withoutLimits(rule)));
+
+  const places = written.places.filter((place) => placeKey(place) === sharesWith);
+  return places.length === 0 ? { ...policy, rules } : withoutDecided({ ...policy, rules }, { ...written, places });
+}
+
+function withoutLimits({ limits: _, ...rule }: Rule): Rule {
+  return rule;
+}
+
+/** A rule that matches `decided` demands nothing more, and still replaces what it names. */
+function withoutDecided(policy: Policy, decided: Question): Policy {
+  const rules = policy.rules.map((rule): Rule => {
+    const isDecided = matchRule(rule, policy, decided).places.size > 0;
+    return isDecided ? { ...rule, effect: { kind: "allow" } } : rule;
+  });
   return { ...policy, rules };
 }
