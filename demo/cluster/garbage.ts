@@ -1,8 +1,9 @@
 // Garbage collection in the sample cluster: handles the dependents of deleted objects and namespaces.
-import { asObjects, asString, clone } from "./json.ts";
+import { asObjects, asString, clone, equal } from "./json.ts";
 import type { Kind } from "./kinds.ts";
 import { type KubeObject, keyOf } from "./object.ts";
 import type { Registry } from "./registry.ts";
+import type { StoreEvent } from "./storage.ts";
 import type { DeleteOptions } from "./write-rules.ts";
 
 function* dependents(registry: Registry, uid: string): Generator<{ kind: Kind; object: KubeObject }> {
@@ -23,9 +24,35 @@ export function collectDependents(
   const uid = owner.metadata.uid ?? "";
   registry.timeline.after(0, () => {
     for (const { kind, object } of [...dependents(registry, uid)]) {
-      if (propagation === "Orphan") orphan(registry, kind, object, uid);
+      if (propagation === "Orphan" || hasOwner(registry, object)) orphan(registry, kind, object, uid);
       else registry.delete(kind, keyOf(object), {});
     }
+  });
+}
+
+/** Deletes an object that an update has left with missing owners only. A new one stays: tests make up owners. */
+export function noticeOwners(registry: Registry, { resource, object, previous }: StoreEvent): void {
+  const owners = object.metadata.ownerReferences;
+  if (asObjects(owners).length === 0 || equal(owners, previous?.metadata.ownerReferences)) return;
+
+  registry.timeline.after(0, () => {
+    const kind = registry.kinds.storedAs(resource);
+    const current = registry.storage.get(resource, keyOf(object));
+    const isSame = current !== undefined && equal(current.metadata.ownerReferences, owners);
+    if (kind !== undefined && isSame && !hasOwner(registry, current)) registry.delete(kind, keyOf(current), {});
+  });
+}
+
+/** The collector keeps an object whose owner it can't look up: one of an unknown kind, or in no known namespace. */
+function hasOwner(registry: Registry, object: KubeObject): boolean {
+  const { namespace = "" } = object.metadata;
+  return asObjects(object.metadata.ownerReferences).some((owner) => {
+    const kind = registry.kinds.ofManifest(asString(owner.apiVersion), asString(owner.kind));
+    if (kind === undefined || (kind.namespaced && namespace === "")) return true;
+
+    const key = { namespace: kind.namespaced ? namespace : "", name: asString(owner.name) };
+    const found = registry.storage.get(kind.storedAs, key);
+    return found !== undefined && found.metadata.uid === owner.uid;
   });
 }
 

@@ -1,8 +1,10 @@
 // The DaemonSet controller: one pod on every node that takes it, updated maxUnavailable at a time.
 import { asNumber, asObject, asObjects, asString, asStrings, at, type JsonObject } from "../json.ts";
 import type { KubeObject } from "../object.ts";
+import { findToleration } from "../pods/scheduler.ts";
 import { type ControllerContext, condition, isPodActive, isPodReady, owned, setStatus, specOf } from "./context.ts";
 import { portion } from "./deployment.ts";
+import { evictingTaints } from "./node-loss.ts";
 import { deletePod, makePod } from "./pod-maker.ts";
 import { currentRevision, trimRevisions } from "./revisions.ts";
 
@@ -25,8 +27,12 @@ const TOLERATIONS = [
 
 function nodesFor(context: ControllerContext, set: KubeObject): readonly KubeObject[] {
   const selector = Object.entries(asStrings(at(set, "spec", "template", "spec", "nodeSelector")));
+  const pod = {
+    spec: { tolerations: [...asObjects(at(set, "spec", "template", "spec", "tolerations")), ...TOLERATIONS] },
+  };
   return context.registry.storage
     .list("/nodes")
+    .filter((node) => evictingTaints(node).every((taint) => findToleration(pod, taint) !== undefined))
     .filter((node) => selector.every(([key, value]) => node.metadata.labels?.[key] === value))
     .filter((node) => condition(node, "Ready")?.status === "True");
 }

@@ -1,7 +1,7 @@
 // Runs the controllers: each change queues the object and its owner, and the cluster's clock drains the queue.
 
 import { fakeScheduler } from "../../spark/job.ts";
-import { finishDeletion } from "../garbage.ts";
+import { finishDeletion, noticeOwners } from "../garbage.ts";
 import { asObjects, asString, at } from "../json.ts";
 import { controllerOf, type KubeObject, keyOf, type ObjectKey } from "../object.ts";
 import { Kubelet } from "../pods/kubelet.ts";
@@ -19,6 +19,7 @@ import { reconcileBudget } from "./disruption-budget.ts";
 import { reconcileJob } from "./job.ts";
 import { reconcileScaledObject, SCALED_OBJECTS } from "./keda.ts";
 import { initializeNamespace } from "./namespace.ts";
+import { noticeNode } from "./node-loss.ts";
 import { reconcileReplicaSet } from "./replica-set.ts";
 import { CLAIMS, reconcileClaim } from "./resizer.ts";
 import { reconcileService } from "./service.ts";
@@ -84,6 +85,8 @@ export class ControllerLoop {
     if (event.resource === "/events") return;
     if (event.resource === "apiextensions.k8s.io/customresourcedefinitions") this.#serveDefinitions();
     if (event.resource === "/pods" && event.type === "DELETED") this.#kubelet.forget(event.object.metadata.uid ?? "");
+    if (event.resource === "/nodes") noticeNode(this.#context, event);
+    if (event.type === "MODIFIED") noticeOwners(this.#context.registry, event);
     this.#enqueueFor(event.resource, event.object);
   }
 

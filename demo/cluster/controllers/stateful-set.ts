@@ -1,6 +1,7 @@
 // The StatefulSet controller: pods with fixed names, made and updated one after another.
 import { asNumber, asObject, asObjects, asString, at, clone, type JsonObject } from "../json.ts";
 import { type KubeObject, keyOf } from "../object.ts";
+import { ownClaims } from "./claim-retention.ts";
 import {
   availableInMs,
   type ControllerContext,
@@ -40,7 +41,10 @@ export function reconcileStatefulSet(context: ControllerContext, set: KubeObject
   const current = revisionsOf(context, set).find((one) => one.metadata.name === currentName) ?? update;
   const partition = numberAt(set, "spec", "updateStrategy", "rollingUpdate", "partition");
   const turn: Turn = { context, set, wanted: numberAt(set, "spec", "replicas"), current, update, partition };
-  if (set.metadata.deletionTimestamp === undefined) step(turn);
+  if (set.metadata.deletionTimestamp === undefined) {
+    for (const pod of pods(turn)) ownClaims(context, set, pod, isSurplus(turn, pod) ? "surplus" : "kept");
+    step(turn);
+  }
   writeStatus(turn);
 }
 
@@ -48,18 +52,24 @@ function pods(turn: Turn): readonly KubeObject[] {
   return [...owned(turn.context, "/pods", turn.set)].sort((left, right) => ordinalOf(left) - ordinalOf(right));
 }
 
+function isSurplus({ set, wanted }: Turn, pod: KubeObject): boolean {
+  const first = numberAt(set, "spec", "ordinals", "start");
+  return ordinalOf(pod) < first || ordinalOf(pod) >= first + wanted;
+}
+
 /** The first thing that is not as it should be; the next waits for it unless pods are managed in parallel. */
 function step(turn: Turn): void {
   const parallel = specOf(turn.set).podManagementPolicy === "Parallel";
   const byOrdinal = new Map(pods(turn).map((pod) => [ordinalOf(pod), pod]));
-  for (let ordinal = 0; ordinal < turn.wanted; ordinal += 1) {
+  const first = numberAt(turn.set, "spec", "ordinals", "start");
+  for (let ordinal = first; ordinal < first + turn.wanted; ordinal += 1) {
     const pod = byOrdinal.get(ordinal);
     if (pod === undefined) make(turn, ordinal);
     const isFinished = pod !== undefined && ["Failed", "Succeeded"].includes(asString(at(pod, "status", "phase")));
     if (isFinished) turn.context.registry.delete(kindOf(turn.context, "/pods"), keyOf(pod), {});
     if (!parallel && !isHealthy(pod)) return;
   }
-  const surplus = [...byOrdinal.values()].filter((pod) => ordinalOf(pod) >= turn.wanted).reverse();
+  const surplus = [...byOrdinal.values()].filter((pod) => isSurplus(turn, pod)).reverse();
   for (const pod of surplus) {
     if (pod.metadata.deletionTimestamp === undefined) deletePod(turn.context, turn.set, pod, COMPONENT);
     if (!parallel) return;
@@ -107,7 +117,7 @@ function make(turn: Turn, ordinal: number): void {
   });
 }
 
-/** Makes the pod's claim if it is missing. It gets the labels of the selector, and no owner. */
+/** Makes the pod's claim if it is missing. It gets the labels of the selector. */
 function claimVolume({ context, set }: Turn, template: JsonObject, pod: string): JsonObject {
   const name = asString(at(template, "metadata", "name"));
   const key = { namespace: set.metadata.namespace ?? "", name: `${name}-${pod}` };

@@ -10,7 +10,7 @@ import {
   specOf,
 } from "../controllers/context.ts";
 import { asObjects, asString, at } from "../json.ts";
-import { type KubeObject, keyOf } from "../object.ts";
+import { controllerOf, type KubeObject, keyOf } from "../object.ts";
 import { Container, type ContainerHost } from "./container.ts";
 import { checkVolumes } from "./missing-config.ts";
 import { type PodFacts, podStatus } from "./pod-status.ts";
@@ -131,7 +131,9 @@ export class PodWorker implements ContainerHost {
     registry.timeline.after(Math.min(graceMs, pace.podReadyMs * 0.5), () => {
       const pod = this.#stored();
       if (pod === undefined) return;
-      if ((pod.metadata.finalizers ?? []).length === 0) registry.storage.remove(RESOURCE, keyOf(pod));
+      // To look for dependents reads every object, and only a StatefulSet's pod gets some: its claims.
+      const mayOwn = controllerOf(pod)?.kind === "StatefulSet";
+      if ((pod.metadata.finalizers ?? []).length === 0 && !mayOwn) registry.storage.remove(RESOURCE, keyOf(pod));
       else registry.delete(kindOf(this.context, RESOURCE), keyOf(pod), { gracePeriodSeconds: 0 });
     });
   }

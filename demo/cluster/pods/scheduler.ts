@@ -1,6 +1,6 @@
 // The sample cluster's scheduler: assigns a node to each pod, or records why none fits.
 import { type ControllerContext, condition, kindOf, now, record, specOf } from "../controllers/context.ts";
-import { asObjects, asStrings, at, clone, ensureObject } from "../json.ts";
+import { asObjects, asStrings, at, clone, ensureObject, type JsonObject } from "../json.ts";
 import { type KubeObject, keyOf } from "../object.ts";
 
 const COMPONENT = "default-scheduler";
@@ -9,8 +9,11 @@ function podsOn(context: ControllerContext, node: string): number {
   return context.registry.storage.list("/pods").filter((pod) => specOf(pod).nodeName === node).length;
 }
 
-function tolerates(pod: KubeObject, taint: { readonly [name: string]: unknown }): boolean {
-  return asObjects(specOf(pod).tolerations).some((one) => {
+const tolerates = (pod: JsonObject, taint: JsonObject): boolean => findToleration(pod, taint) !== undefined;
+
+/** For a pod or a pod's template. */
+export function findToleration(pod: JsonObject, taint: JsonObject): JsonObject | undefined {
+  return asObjects(at(pod, "spec", "tolerations")).find((one) => {
     if (one.key !== undefined && one.key !== taint.key) return false;
     if (one.effect !== undefined && one.effect !== taint.effect) return false;
     return one.operator === "Exists" || one.value === taint.value;
