@@ -22,6 +22,7 @@ export const shortRun: Readonly<Record<string, readonly string[]>> = {
   ],
   real: [
     "test/features/access/reaper/reaper.real.ts",
+    "test/forecast/judge/controllers.real.ts",
     "test/released/helm.real.ts",
     "test/scenarios/enforced.real.ts",
     "test/scenarios/git.real.ts",
