@@ -170,6 +170,7 @@ export const slowFiles: readonly string[] = [
   "test/language/values.test.ts",
   "test/dispatch/whole-form.test.ts",
   "test/forecast/harms.test.ts",
+  "test/forecast/learned.test.ts",
   "test/features/access/hand-over.test.ts",
   "test/features/access/streams.test.ts",
   "test/features/agents/mcp/answers.test.ts",

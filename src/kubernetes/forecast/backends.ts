@@ -14,7 +14,7 @@ import type { Known, Write } from "./finding.ts";
 import { hasNode } from "./placement.ts";
 import { findKeeper, formatSelector, isActive, workloadKey } from "./pods.ts";
 import type { Outlook } from "./rollouts.ts";
-import type { Scope, Surroundings } from "./surroundings.ts";
+import { asKnown, type Scope, type Surroundings } from "./surroundings.ts";
 
 export function isBackendOf(service: KubeObject, { object, before }: Write): boolean {
   const pod = podOf(before ?? {});
@@ -50,13 +50,15 @@ export async function listNextBackends(
     if (write === undefined || (await isReplacedAlike(around, pod, write))) next.push(pod.live.object);
   }
 
-  const written = around.writes.flatMap(({ object, after }) => {
+  // A controller may delete what the plan has written.
+  const isLast = (write: Write): boolean => around.writeOf(asKnown(write)) === write;
+  const written = around.writes.filter(isLast).flatMap(({ object, after }) => {
     const isHere = object.cluster === live.ref.cluster && object.namespace === live.ref.namespace;
     return isHere && resourceName(object) === "pods" && after !== null && selects(service, after) ? [after] : [];
   });
   const started = outlooks.flatMap((outlook) => {
     const { newPod } = outlook;
-    return newPod !== null && selectsNewPod(service, outlook, newPod) ? [newPod] : [];
+    return newPod !== null && isLast(outlook.write) && selectsNewPod(service, outlook, newPod) ? [newPod] : [];
   });
   return [...next, ...written, ...started];
 }
@@ -81,7 +83,9 @@ async function isReplacedAlike(around: Surroundings, pod: Known, write: Write): 
   const [keeper] = (await findKeeper(around, pod)).items;
   if (write.after !== null) {
     const workload: Kube<V1Deployment> | undefined = keeper?.live.object;
-    return workload !== undefined && !selectorMatches(at(workload, "spec", "selector"), labelsOf(write.after));
+    // A pod that leaves a StatefulSet keeps the name that its replacement would need.
+    if (workload === undefined || key.startsWith("StatefulSet/")) return false;
+    return !selectorMatches(at(workload, "spec", "selector"), labelsOf(write.after));
   }
   if (key === "" || key.startsWith("Job/")) return false;
 

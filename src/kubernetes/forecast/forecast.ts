@@ -4,10 +4,12 @@
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Found, Reader } from "../affected/reader.ts";
 import { checkConnections } from "./connections.ts";
+import { checkEditedRevision } from "./edited-revision.ts";
 import type { Finding, Write } from "./finding.ts";
 import { checkKnown } from "./known-fields.ts";
 import { checkLostPods } from "./lost-pods.ts";
 import { checkNodeLoss } from "./placement.ts";
+import { checkPodLabels } from "./pod-labels.ts";
 import { findRemovals } from "./removals.ts";
 import { followRollout, type Outlook } from "./rollouts.ts";
 import { checkRoute } from "./routes.ts";
@@ -55,6 +57,8 @@ async function checkWrite(around: Surroundings, write: Write): Promise<readonly 
     ...(await checkRoute(around, write)),
     ...(await checkUsers(around, write)),
     ...(await checkNodeLoss(around, write)),
+    ...(await checkPodLabels(around, write)),
+    ...(await checkEditedRevision(around, write)),
     ...checkSchedule(write),
     ...checkSafeguards(write),
     ...checkKnown(write),

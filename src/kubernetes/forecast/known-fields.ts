@@ -6,6 +6,7 @@ import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import { formatList } from "../../core/text/format-list.ts";
 import { fieldDifferences } from "../diff.ts";
 import { controllerReference } from "../gitops/claimed-owners.ts";
+import { editsRunningRevision } from "./edited-revision.ts";
 import { type Finding, unknown, type Write } from "./finding.ts";
 
 /** Paths as `fieldDifferences` spells them, without the keys of lists. Each covers all below it. */
@@ -103,11 +104,19 @@ export function checkKnown(write: Write): readonly Finding[] {
     return [unknown(write, `The bot can't tell what the cluster does after this change of ${title}.`)];
   if (known === "all" || before === null || after === null) return [];
 
-  const isGenerated = object.kind.kind === "ReplicaSet" && controllerReference(before) !== undefined;
-  const paths = findUnknownPaths(write, isGenerated ? ["metadata.annotations", "metadata.finalizers"] : known);
+  const paths = findUnknownPaths(write, listRevisionFields(write) ?? known);
   return paths.length === 0
     ? []
     : [unknown(write, `The bot can't tell what ${formatList(paths, 3)} of ${title} will do.`)];
+}
+
+/** A controller reads nearly all of a revision that it made. */
+function listRevisionFields(write: Write): Fields | undefined {
+  const isRevision = ["ReplicaSet", "ControllerRevision"].includes(write.object.kind.kind);
+  if (!isRevision || controllerReference(write.before ?? {}) === undefined) return undefined;
+
+  const fields = ["metadata.annotations", "metadata.finalizers"];
+  return editsRunningRevision(write) ? [...fields, "spec.template"] : fields;
 }
 
 /** A part that is added or removed whole, such as a container, is judged by the fields in it. */

@@ -6,34 +6,65 @@ import { type KubeObject, resourceName } from "../../core/kube/kube.ts";
 import { podOf } from "../affected/workloads.ts";
 import { isCordoned, selectsNode, untoleratedTaints } from "../node-rules.ts";
 import { takesPods } from "../nodes.ts";
+import { podRequestTotal } from "../pod-requests.ts";
 import { podWorkloadKey } from "../pod-workload.ts";
+import { parseQuantity } from "../quantity.ts";
 import { listPodsOn } from "./evictions.ts";
 import { differs, type Finding, type Known, risk, unknown, type Write } from "./finding.ts";
 import { findKeeper, isActive } from "./pods.ts";
 import { asKnown, type Surroundings } from "./surroundings.ts";
 
+const measured = ["cpu", "memory"];
+
 const fits = (pod: KubeObject, node: KubeObject): boolean =>
   selectsNode(pod, node) && untoleratedTaints(pod, node).length === 0;
 
-/** Whether some node takes such a pod after the plan. null if the nodes can't be listed. Free room is not checked. */
-export async function hasNode(around: Surroundings, cluster: string, pod: KubeObject): Promise<boolean | null> {
-  const { items, gaps } = await around.next({ cluster, namespace: null }, ["nodes"]);
-  return gaps.length > 0 ? null : items.some(({ live }) => !isCordoned(live.object) && fits(pod, live.object));
+/** What other pods take of the node is not checked. */
+function isLargeEnough(pod: KubeObject, node: Kube<V1Node>): boolean {
+  return measured.every((resource) => {
+    const allocatable = parseQuantity(textAt(node, "status", "allocatable", resource));
+    return allocatable === null || podRequestTotal(pod, resource) <= allocatable;
+  });
 }
 
-/** For a workload whose template chooses other nodes. */
+/** The nodes that accept such a pod after the plan. null if the nodes can't be listed. */
+async function listNodesFor(around: Surroundings, cluster: string, pod: KubeObject): Promise<readonly Known[] | null> {
+  const { items, gaps } = await around.next({ cluster, namespace: null }, ["nodes"]);
+  return gaps.length > 0 ? null : items.filter(({ live }) => !isCordoned(live.object) && fits(pod, live.object));
+}
+
+export async function hasNode(around: Surroundings, cluster: string, pod: KubeObject): Promise<boolean | null> {
+  const nodes = await listNodesFor(around, cluster, pod);
+  return nodes === null ? null : nodes.length > 0;
+}
+
+export function choosesOtherNodes({ before, after }: Write): boolean {
+  if (before === null || after === null) return false;
+
+  const pods = { before: podOf(before), after: podOf(after) };
+  return ["nodeSelector", "affinity", "tolerations"].some((field) => differs(pods, "spec", field));
+}
+
+/** For a workload whose template chooses other nodes, or asks for more of a node. */
 export async function checkPlacement(around: Surroundings, write: Write): Promise<readonly Finding[]> {
   if (write.before === null || write.after === null || resourceName(write.object) === "pods") return [];
 
   const pods = { before: podOf(write.before), after: podOf(write.after) };
-  if (!["nodeSelector", "affinity", "tolerations"].some((field) => differs(pods, "spec", field))) return [];
+  const isMoved = choosesOtherNodes(write);
+  const grows = measured.some((one) => podRequestTotal(pods.after, one) > podRequestTotal(pods.before, one));
+  if (!isMoved && !grows) return [];
 
   const title = around.title(asKnown(write));
-  const isPlaced = await hasNode(around, write.object.cluster, pods.after);
-  if (isPlaced === null) return [unknown(write, `The nodes can't be listed, so none may take the pods of ${title}.`)];
-  if (isPlaced) return [];
+  const nodes = await listNodesFor(around, write.object.cluster, pods.after);
+  if (nodes === null)
+    return isMoved ? [unknown(write, `The nodes can't be listed, so none may take the pods of ${title}.`)] : [];
+  if (nodes.some(({ live }) => isLargeEnough(pods.after, live.object))) return [];
 
-  const says = `No node takes the new pods of ${title}: each lacks a label that they ask for, or is tainted or cordoned.`;
+  const reason =
+    nodes.length === 0
+      ? "each lacks a label that they ask for, or is tainted or cordoned"
+      : "none has the CPU and memory that they ask for";
+  const says = `No node takes the new pods of ${title}: ${reason}.`;
   return [risk(write, { kind: "cannot-start", level: "high", says })];
 }
 

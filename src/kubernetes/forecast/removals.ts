@@ -1,9 +1,9 @@
 // Finds all that the cluster deletes after a plan, by following each deletion to its end.
 
 import { exactName, type Locator, resourceName } from "../../core/kube/kube.ts";
-import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import { formatList } from "../../core/text/format-list.ts";
 import { deployingResources } from "../affected/apps.ts";
+import { findAffected } from "../affected/find.ts";
 import type { Found, Relation } from "../affected/reader.ts";
 import { controllerReference } from "../gitops/claimed-owners.ts";
 import { findLostClaims, findLostVolume } from "./claims.ts";
@@ -50,8 +50,9 @@ function createCollector(
 
   return async (_around, write) => {
     const { object } = write;
-    const isFollowed = write.after === null && !keepsDependents(write) && !containers.includes(resourceName(object));
-    if (!isFollowed) return noRemoval;
+    if (write.after !== null) return noRemoval;
+    if (containers.includes(resourceName(object))) return findContents(around, write);
+    if (keepsDependents(write)) return noRemoval;
 
     const hasNoOtherOwner = (found: Known): boolean => {
       const owners = ownerKeys(found);
@@ -68,9 +69,24 @@ function createCollector(
   };
 }
 
+/** For one that a controller deletes. The contents of one that the plan deletes are listed with the plan. */
+async function findContents(around: Surroundings, write: Write): Promise<Removal> {
+  if (write.found === undefined) return noRemoval;
+
+  const deletion = {
+    ...write.cause,
+    object: write.object,
+    operation: "delete",
+    before: write.before,
+    after: null,
+  } as const;
+  const affected = (await findAffected(around.reader, deletion)) ?? [];
+  return { deleted: [], findings: affected.map((one) => ({ kind: "affected", cause: write.cause, affected: one })) };
+}
+
 function sayUnsearched(around: Surroundings, write: Write, gaps: readonly Found[]): readonly Finding[] {
   const title = around.title(asKnown(write));
-  if (write.object.namespace === null && !isBuiltInGroup(write.object.kind.group))
+  if (write.object.namespace === null)
     return [unknown(write, `What ${title} owns is deleted too. The bot does not search all namespaces for it.`)];
   if (gaps.length === 0) return [];
 

@@ -54,6 +54,8 @@ export async function readNamed(
 ): Promise<Found | null | "unknown-kind"> {
   const kind = await reader.clusters.get(beside.cluster)?.kindOfManifest(named.apiVersion, named.kind);
   if (kind === undefined || isRefusal(kind)) return "unknown-kind";
+  // Nor can the garbage collector look up a namespaced owner for an object without a namespace.
+  if (kind.namespaced && beside.namespace === null) return "unknown-kind";
   return readOne(reader, { ...beside, kind, namespace: kind.namespaced ? beside.namespace : null, name: named.name });
 }
 

@@ -1,0 +1,157 @@
+// Holds the forecast, on the sample cluster, to what the real controllers do in the cases that are easy to get wrong.
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { namespace } from "../../demo/cluster/seed/workload.ts";
+import type { Json } from "../../src/core/json/json.ts";
+import { openVerbHarness } from "../commands/harness.ts";
+import { object } from "../dispatch/affected/objects.ts";
+import { preview, takeForecast, toForecast } from "./judge/plan.ts";
+import { app, at, service } from "./objects.ts";
+
+const harness = await openVerbHarness({}, [
+  namespace("lab", {}),
+  namespace("spare", {}),
+  app("till", { replicas: 1, spec: { strategy: { type: "Recreate" } } }),
+  app("stock"),
+  app("idle"),
+  app("unplaced", { pod: { nodeSelector: { gpu: "yes" } } }),
+  app("halfway", { labels: { tier: "front" } }),
+  app("ledger", { kind: "StatefulSet", replicas: 1 }),
+  app("held", { kind: "StatefulSet", spec: { updateStrategy: { rollingUpdate: { partition: 2 } } } }),
+  app("agent", { kind: "DaemonSet", spec: { updateStrategy: { type: "OnDelete" } } }),
+  ...["till", "stock", "ledger", "agent"].map((name) => service(name)),
+  object("v1", "Pod", at("stray"), { spec: { containers: [{ name: "stray", image: "stray:1" }] } }),
+  object("v1", "Pod", at("lone"), { spec: { containers: [{ name: "lone", image: "lone:1" }] } }),
+  service("lone"),
+  service("halfway", { tier: "front" }),
+  object("batch/v1", "Job", at("done"), {
+    spec: { template: { spec: { restartPolicy: "Never", containers: [{ name: "done", image: "done:1" }] } } },
+  }),
+]);
+after(() => harness.close());
+
+const { objects } = harness.sample;
+const where = (kind: string, name: string) => ({
+  kind,
+  name,
+  namespace: /^(?:Node|Namespace)$/.test(kind) ? "" : "lab",
+});
+objects.edit(where("Pod", "lone"), { metadata: { labels: { app: "lone" } } });
+objects.edit(where("Deployment", "idle"), { spec: { paused: true } });
+objects.edit(where("Deployment", "halfway"), {
+  spec: { paused: true, template: { metadata: { labels: { tier: "back" } } } },
+});
+harness.sample.advance(1000);
+
+async function listLosses(title: string, path?: string, value?: Json): Promise<readonly string[]> {
+  const [kind, name] = title.split("/");
+  const target = objects.get(where(kind, name)) ?? {};
+  const steps = path?.split(".").map((step) => (/^\d+$/.test(step) ? Number(step) : step));
+  const { clusters } = harness.ports;
+  const planned = await preview(
+    clusters,
+    steps
+      ? { kind: "edit", target, edit: { path: steps, value } }
+      : { kind: "delete", target, propagation: "Background" },
+  );
+  assert.ok(planned, "the cluster takes the change");
+
+  const { deleted, replaced, emptied, unknowns } = toForecast(await takeForecast(clusters, planned));
+  const titles = Object.entries({ deleted, replaced, emptied }).flatMap(([what, all]) =>
+    all.map((one) => `${one} ${what}`),
+  );
+  return [...new Set(titles), ...unknowns];
+}
+
+const stockSet = objects.list("ReplicaSet", "lab").find(({ metadata }) => metadata.labels?.app === "stock")
+  ?.metadata.name;
+const pod = "spec.template.spec";
+const owner = (kind: string) => [{ apiVersion: "v1", kind, name: "gone", uid: "gone" }];
+
+const cases: readonly (readonly [string, readonly [string, string, Json?], ...string[]])[] = [
+  [
+    "a DaemonSet leaves the nodes that it no longer selects, whatever its strategy",
+    ["DaemonSet/agent", `${pod}.nodeSelector`, { gpu: "yes" }],
+    "DaemonSet/agent replaced",
+    "Service/agent emptied",
+  ],
+  [
+    "a pod that is larger than each node does not start",
+    ["Deployment/till", `${pod}.containers.0.resources`, { requests: { cpu: "1000" } }],
+    "Deployment/till replaced",
+    "Service/till emptied",
+  ],
+  [
+    "a rollout that can't place its first pod removes none",
+    ["Deployment/stock", `${pod}.nodeSelector`, { gpu: "yes" }],
+  ],
+  ["a partition above all pods holds them all", ["StatefulSet/held", `${pod}.containers.0.image`, "held:2"]],
+  ["to resume a rollout that has nothing to do replaces nothing", ["Deployment/idle", "spec.paused", false]],
+  [
+    "a resumed rollout brings what was changed during the pause",
+    ["Deployment/halfway", "spec.paused", false],
+    "Deployment/halfway replaced",
+    "Service/halfway emptied",
+  ],
+  ["a Job that has ended has no pod to stop", ["Job/done", "spec.parallelism", 0]],
+  [
+    "a Service without a selector keeps its endpoints",
+    ["Service/stock", "spec.selector"],
+    "Service stock no longer follows any pods.",
+  ],
+  [
+    "a Service that selects only pods that are not ready has no endpoint",
+    ["Service/stock", "spec.selector.app", "unplaced"],
+    "Service/stock emptied",
+  ],
+  [
+    "a Deployment replaces a ReplicaSet whose template is edited",
+    [`ReplicaSet/${stockSet}`, `${pod}.hostIPC`, true],
+    "Deployment/stock replaced",
+  ],
+  [
+    "a Service whose only port leads to an unknown name has no endpoint",
+    ["Service/stock", "spec.ports.0.targetPort", "other"],
+    "Service/stock emptied",
+  ],
+  [
+    "a StatefulSet replaces a pod with the label of another revision",
+    ["Pod/ledger-0", "metadata.labels.controller-revision-hash", "other"],
+    "StatefulSet/ledger replaced",
+  ],
+  [
+    "a workload adopts a pod that gets its labels",
+    ["Pod/stray", "metadata.labels", { app: "agent" }],
+    "DaemonSet agent may adopt Pod stray, and then deletes it or another pod.",
+  ],
+  [
+    "a pod that leaves its StatefulSet is not replaced",
+    ["Pod/ledger-0", "metadata.labels.app", "other"],
+    "Service/ledger emptied",
+  ],
+  [
+    "an object without a namespace outlives an owner that has one",
+    ["Node/node-1", "metadata.ownerReferences", owner("Secret")],
+  ],
+  [
+    "a pod with a missing owner leaves its Service",
+    ["Pod/lone", "metadata.ownerReferences", owner("Secret")],
+    "Pod/lone deleted",
+    "Service/lone emptied",
+  ],
+  [
+    "a Namespace with a missing owner takes its contents along",
+    ["Namespace/spare", "metadata.ownerReferences", owner("Node")],
+    "Namespace/spare deleted",
+    "ConfigMap/kube-root-ca.crt deleted",
+    "ServiceAccount/default deleted",
+  ],
+];
+
+for (const [rule, change, ...expected] of cases)
+  test(rule, async () => assert.deepEqual((await listLosses(...change)).toSorted(), expected.toSorted()));
+
+test("a deleted node may own objects in any namespace", async () => {
+  const says = "What Node node-1 owns is deleted too. The bot does not search all namespaces for it.";
+  assert.ok((await listLosses("Node/node-1")).includes(says));
+});
