@@ -7,7 +7,10 @@ import type { Place } from "../core/policy/policy.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
 import { executorsAskedBy } from "../kubernetes/spark/executor-count.ts";
 
-type PlacedChange = Pick<PreviewedChange, "object" | "operation" | "before" | "after" | "labels" | "deploys">;
+type PlacedChange = Pick<
+  PreviewedChange,
+  "object" | "operation" | "before" | "after" | "labels" | "liveLabels" | "deploys"
+>;
 
 export function placesOfChange(change: PlacedChange, environment: string): readonly Place[] {
   const { object, operation } = change;
@@ -50,9 +53,9 @@ function requestedPodCount(object: KubeObject | null): number | null {
  * The labels before and after both count, even if empty, so relabelling can neither escape nor gain a rule. A
  * subresource such as scale has no labels, so the change supplies those of the object.
  */
-function labelSets({ labels, before, after }: PlacedChange): readonly Record<string, string>[] {
+function labelSets({ labels, liveLabels, before, after }: PlacedChange): readonly Record<string, string>[] {
   if (labels !== undefined) return [{ ...labels }];
   const states = [before, after].filter((object) => object !== null);
   const sets = states.length === 0 ? [{}] : states.map(labelsOf);
-  return distinctBy(sets, canonicalJson);
+  return distinctBy(liveLabels === undefined ? sets : [...sets, { ...liveLabels }], canonicalJson);
 }

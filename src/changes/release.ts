@@ -49,9 +49,9 @@ export function objectLines(change: PreviewedChange): readonly string[] {
 }
 
 export function shownObjectChange(change: PreviewedChange): PreviewedChange {
-  const { kind, object, operation, call, declaredFinalizers } = change;
+  const { kind, object, operation, call, declaredFinalizers, liveLabels } = change;
   const { before, after } = displayedChange(change);
-  const shown = { kind, object, operation, call, before, after };
+  const shown = { kind, object, operation, call, before, after, ...(liveLabels && { liveLabels }) };
   return declaredFinalizers === undefined ? shown : { ...shown, declaredFinalizers };
 }
 

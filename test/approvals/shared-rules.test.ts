@@ -31,3 +31,20 @@ test("Guarantee (policy): An exception for one written object covers its own par
   assert.equal(decideWithPodOf(scratch), "allow");
   assert.equal(decideWithPodOf(other), "deny");
 });
+
+test("a route or a volume that few may read meets the rules on its kind, and not those on any name", () => {
+  const rules = loadRules([
+    "{ name: all, when: { actions: change }, allow: true }",
+    "{ name: api, when: { actions: change, names: api }, deny: Ask its team. }",
+    "{ name: volumes, when: { verbs: delete, kinds: persistentvolume }, deny: Volumes stay. }",
+  ]).policy;
+  const decideWith = (kind, fields) => {
+    const unread = { ...goldPod, kind, name: "", labels: {}, labelsKnown: false, ...fields };
+    const question = makeQuestion({ verb: "delete", places: [other], affects: { [placeKey(other)]: [unread] } });
+    return decidePolicy(rules, question).rule ?? "allowed";
+  };
+
+  assert.equal(decideWith("virtualservice.networking.istio.io", {}), "api");
+  assert.equal(decideWith("virtualservice.networking.istio.io", { onlyByKind: true }), "allowed");
+  assert.equal(decideWith("persistentvolume", { onlyByKind: true, namespace: null }), "volumes");
+});

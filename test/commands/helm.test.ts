@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { impliedByPlan } from "../../src/changes/implied-verbs.ts";
 import { helmSample, revisionSecret, type SampleRevision } from "../../demo/cluster/seed/helm.ts";
 import { deployment } from "../../demo/cluster/seed/workload.ts";
 import { changeView } from "../../src/changes/view.ts";
@@ -215,12 +216,18 @@ test("Guarantee (delivery): The policy checks each object, hook and risk of a He
   );
 });
 
+test("Guarantee (policy): The verbs that a Helm change amounts to meet the rules on labels that were added by hand", async () => {
+  const { plan } = await planned("wide");
+  const implied = impliedByPlan(plan, { verb: helmRollback.name, args: {}, intent: "rollback" }, () => "");
+  assert.ok(implied.flatMap(({ places }) => places).some(({ labels }) => labels.tier === "gold"));
+});
+
 test("a Helm change locks the objects of its release", async () => {
   assert.ok(lockKeys((await planned("blog")).plan).includes("production:web/deployment/blog"));
 });
 
 test("a rule on the images of `set image` sees those of an upgrade", async () => {
-  const touched = (await planned("blog")).change.objects.map((change) => ({ change, liveLabels: null }));
+  const touched = (await planned("blog")).change.objects;
   assert.deepEqual(equivalentHelmCommands("upgrade", touched, "").find(({ verb }) => verb === "set image")?.args, {
     target: "production:web/deployments.apps/blog",
     images: "blog=registry.example/blog:v1",

@@ -5,7 +5,7 @@ import { withInheritedRisks } from "../../src/dispatch/plan/inherited-risks.ts";
 import { boundToDeleted } from "../../src/dispatch/plan/newly-deleted.ts";
 import { openVerbHarness } from "../commands/harness.ts";
 import { object } from "../dispatch/affected/objects.ts";
-import { at, lab, patch, route } from "./objects.ts";
+import { app, at, lab, patch, route } from "./objects.ts";
 
 const harness = await openVerbHarness({}, lab);
 after(() => harness.close());
@@ -158,6 +158,39 @@ test("a NetworkPolicy names the connections that it cuts, and first those that a
       .toSorted(),
     ["stock", "till"],
   );
+});
+
+test("a new ConfigMap affects the workloads that already refer to it", async () => {
+  harness.sample.objects.put(app("waiting", { container: { envFrom: [{ configMapRef: { name: "extra", optional: true } }] } }));
+  const planned = await plan("apply", object("v1", "ConfigMap", at("extra"), { data: { URL: "elsewhere" } }));
+  assert.deepEqual(placesOf(planned).map(({ name }) => name), ["waiting"]);
+});
+
+test("a Secret that another object of the change may create is an unknown, and no harm", async () => {
+  const reader = app("stock", { container: { envFrom: [{ secretRef: { name: "stock-db" } }] } });
+  const maker = object("external-secrets.io/v1", "ExternalSecret", at("db"), { spec: { target: { name: "stock-db" } } });
+  const harmsWith = async (...items) => harmsOf(await plan("apply --force-conflicts", { apiVersion: "v1", kind: "List", items }));
+
+  assert.match(String(await harmsWith(reader)), /^high cannot-start/);
+  assert.deepEqual(await harmsWith(maker, reader), [
+    "low unknown-effect: Deployment stock needs Secret stock-db, which does not exist yet. Another object of this change may create it.",
+  ]);
+});
+
+test("to delete all pods that an operator runs is an outage of its resource, and one of two is not", async () => {
+  const { objects } = harness.sample;
+  objects.put(object("external-secrets.io/v1", "ExternalSecret", at("db"), { spec: {} }));
+  const [{ apiVersion, kind, metadata }] = objects.list("ExternalSecret", "lab");
+  const ownerReferences = [{ apiVersion, kind, name: "db", uid: metadata.uid, controller: true }];
+  for (const name of ["db-1", "db-2"])
+    objects.put({
+      ...object("v1", "Pod", at(name), { spec: { containers: [{ name: "db", image: "db:1" }] } }),
+      metadata: { name, namespace: "lab", ownerReferences },
+      status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] },
+    });
+
+  assert.deepEqual(harmsOf(await plan(`delete ${at("pod/db-1")}`)), []);
+  assert.match(harmsOf(await plan(`delete ${at("pod/db-1")} ${at("pod/db-2")}`))[0], /^high outage: No pod of ExternalSecret db is left/);
 });
 
 test("each way to lose a StatefulSet's claims lists them, and no undo promises their data", async () => {

@@ -23,6 +23,7 @@ const rules = [
     replaces: "two-people",
   },
   { name: "not-two", when: { verbs: "scale", names: "denied", args: { replicas: "2" } }, deny: "Two are too few." },
+  { name: "outages", when: { names: "idle", newRisks: "outage" }, approvals: { count: 1, from: "security" } },
 ];
 const limits = "limits: { commandsPerMinute: 1000, votesPerMinute: 1000 }\n";
 const testEnv = await startTestEnv({ after }, { config: (text) => withRules(oneApproval(text), ...rules) + limits });
@@ -76,6 +77,18 @@ test("Guarantee (execution): A timed change is returned once when its time is ov
   await soon(card, /Returned and verified by r-/);
   assert.deepEqual(writtenTo(testEnv, "plain"), ["3", "2"]);
   assert.doesNotMatch(await say("temporary"), /plain/);
+});
+
+test("a workload that was started for a time stops again, although its Service then has no pods", async () => {
+  testEnv.cluster.objects.put(deployment({ namespace: "shop", name: "idle", image: imageOf("v1"), replicas: 0 }));
+  const selector = at(testEnv.cluster.objects.get(shop("idle")), "spec", "selector", "matchLabels");
+  const metadata = { name: "idle", namespace: "shop" };
+  testEnv.cluster.objects.put({ apiVersion: "v1", kind: "Service", metadata, spec: { selector, ports: [{ port: 80 }] } });
+
+  const card = await run("scale shop/idle 2 for 1m");
+  await pass(2 * minuteMs);
+  await soon(card, /Returned and verified/);
+  assert.equal(replicas("idle"), 0);
 });
 
 test("Guarantee (policy): A permission for an hour gives nothing that lasts: cancel returns the value, and keeping it is decided as a lasting change", async () => {

@@ -7,6 +7,7 @@ import { matchRule } from "./match-rule.ts";
 
 interface Situation {
   readonly keepsLimits: boolean;
+  readonly onlyByKind: boolean;
   /** Which rules about the deletion of a kind are left out, because no such object is deleted here. */
   readonly spares: "namespaces" | "all" | "none";
   /** The `placeKey` of the written object whose rules it shares. */
@@ -23,6 +24,7 @@ export function policyAt(policy: Policy, written: Question): (asked: Question, p
   return (asked, place) => {
     const situation: Situation = {
       keepsLimits: place.isScaled === true,
+      onlyByKind: place.onlyByKind === true,
       spares: asked.verb === "delete" ? findSpared(place) : "none",
       sharesWith: place.sharesRules === true ? causes.get(place) : undefined,
     };
@@ -37,7 +39,10 @@ function findSpared({ operation, kind, namespace, isRelated }: AffectedPlace): S
   return kind === "" && namespace !== null ? "namespaces" : "none";
 }
 
-function narrowPolicy(policy: Policy, written: Question, { keepsLimits, spares, sharesWith }: Situation): Policy {
+function narrowPolicy(whole: Policy, written: Question, situation: Situation): Policy {
+  const { keepsLimits, onlyByKind, spares, sharesWith } = situation;
+  const policy = onlyByKind ? aboutKinds(whole) : whole;
+
   const isSpared = ({ match: { verbs, kinds } }: Rule): boolean => {
     if (spares === "none") return false;
     return kinds.join() === "namespace" || (spares === "all" && verbs.length > 0 && kinds.length > 0);
@@ -50,15 +55,23 @@ function narrowPolicy(policy: Policy, written: Question, { keepsLimits, spares, 
   return places.length === 0 ? { ...policy, rules } : withoutDecided({ ...policy, rules }, { ...written, places });
 }
 
+function aboutKinds(policy: Policy): Policy {
+  const namesKinds = ({ match }: Pick<Rule, "match">): boolean => match.kinds.length > 0;
+  const rules = policy.rules.map((rule) => (namesKinds(rule) ? rule : asMet(rule)));
+  return { ...policy, rules, freezes: policy.freezes.filter(namesKinds) };
+}
+
+/** It demands nothing more, and still replaces what it names. */
+const asMet = (rule: Rule): Rule => ({ ...rule, effect: { kind: "allow" } });
+
 function withoutLimits({ limits: _, ...rule }: Rule): Rule {
   return rule;
 }
 
-/** A rule that matches `decided` demands nothing more, and still replaces what it names. */
 function withoutDecided(policy: Policy, decided: Question): Policy {
   const rules = policy.rules.map((rule): Rule => {
     const isDecided = matchRule(rule, policy, decided).places.size > 0;
-    return isDecided ? { ...rule, effect: { kind: "allow" } } : rule;
+    return isDecided ? asMet(rule) : rule;
   });
   return { ...policy, rules };
 }

@@ -148,6 +148,8 @@ export interface AffectedPlace extends Place {
    * the written object too is decided there, with what replaces it.
    */
   readonly sharesRules?: true;
+  /** It could not be read, and most people may not read its kind. Only the rules and freezes that name kinds hold. */
+  readonly onlyByKind?: true;
   /** The same object as the cluster has it, in no namespace. A rule that matches that too is decided there. */
   readonly original?: Place;
   /** What happens to it under other verbs, such as the `delete` of a claim that a `scale` causes. */

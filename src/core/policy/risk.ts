@@ -110,3 +110,14 @@ export interface RiskFact {
   /** For `finalizer-removal`: a manifest drops its own from an object that stays and holds no data. No rule must name it. */
   readonly isOwnFinalizer?: true;
 }
+
+/**
+ * For a step that runs later than it is approved, such as a return or an undo. Its forecast was made before the earlier
+ * steps had started their pods, so the approval of `approved` also covers minor forecasts, and the outage that it implies.
+ */
+export function isCoveredForecast({ kind, level, isIndirect }: RiskFact, approved: readonly RiskKind[]): boolean {
+  if (isIndirect !== true) return false;
+
+  const stopsPods = approved.includes("scale-to-zero") || approved.includes("deletion");
+  return level !== "high" || (kind === "outage" && stopsPods);
+}

@@ -49,6 +49,8 @@ export interface PreviewedChange extends ObjectChange {
   readonly runsAlready?: true;
   /** For Helm and Git: the finalizers of the old manifest, unless the object is being deleted. It is outside the digest. */
   readonly declaredFinalizers?: readonly string[];
+  /** For Helm: `before` lacks the labels that were added by hand, and rules on them hold too. It is outside the digest. */
+  readonly liveLabels?: Readonly<Record<string, string>>;
   /** The secrets that are new in `after` come from a revision or a template, not from the requester. It is outside the digest. */
   readonly isCopy?: true;
   /** Redacted `before` and `after`, if they contain Secret values outside a Secret's own fields. */

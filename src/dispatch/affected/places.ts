@@ -24,11 +24,17 @@ function withHidden(places: readonly AffectedPlace[], mayName: MayName): readonl
   const closed = new Set(named.flatMap(({ kind, name, isHidden }) => (kind === "namespace" && isHidden ? name : [])));
 
   // Whoever may read an object knows its namespace. A hidden pod of a node may be in any.
-  const isInClosed = ({ namespace, name, isHidden, countsAs }: AffectedPlace): boolean =>
-    (closed.has(namespace ?? "") && (name === "" || isHidden === true)) ||
-    (isHidden === true && countsAs?.some(({ verb }) => verb === "drain") === true);
+  const known = new Set(named.flatMap(({ namespace, name, isHidden }) => (name === "" || isHidden ? [] : [namespace])));
+  for (const { namespace } of named.filter(isHiddenOnNode))
+    if (namespace !== null && !known.has(namespace)) closed.add(namespace);
+
+  const isInClosed = (place: AffectedPlace): boolean =>
+    (closed.has(place.namespace ?? "") && (place.name === "" || place.isHidden === true)) || isHiddenOnNode(place);
   return named.map((place) => (isInClosed(place) ? { ...hide(place), isNamespaceHidden: true } : place));
 }
+
+const isHiddenOnNode = ({ isHidden, countsAs }: AffectedPlace): boolean =>
+  isHidden === true && countsAs?.some(({ verb }) => verb === "drain") === true;
 
 const mainResources = [...workloadResources, "persistentvolumeclaims", "namespaces", ...deployingResources];
 

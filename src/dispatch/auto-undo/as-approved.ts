@@ -2,7 +2,7 @@
 
 import { differenceFromInverse, invertChange, otherFieldsText, ownerUndoDigest } from "../../changes/inverse.ts";
 import { writesSameFields } from "../../changes/undo-fields.ts";
-import type { RiskFact } from "../../core/policy/risk.ts";
+import { isCoveredForecast, type RiskFact } from "../../core/policy/risk.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import type { PlannedUndo } from "../../core/records/auto-undo.ts";
 import { findCommit } from "../../core/records/git.ts";
@@ -73,7 +73,9 @@ const followsFromPods = ({ kind, level }: RiskFact): boolean =>
 /** The card lists once what the change and its undo both risk. */
 function findNewRisk(change: Plan, approved: PlannedUndo, undo: Plan): string | null {
   const shown = [...approved.risks, ...change.risks].filter((risk) => !followsFromPods(risk)).map(riskContent);
-  const added = undo.risks.find((risk) => !followsFromPods(risk) && !shown.includes(riskContent(risk)));
+  const kinds = approved.risks.map(({ kind }) => kind);
+  const unforeseen = undo.risks.filter((risk) => !followsFromPods(risk) && !isCoveredForecast(risk, kinds));
+  const added = unforeseen.find((risk) => !shown.includes(riskContent(risk)));
   // The risk's own sentence may quote a change that the card's readers may not see.
   return added === undefined ? null : `The undo now has a risk that was not approved (${added.kind}).`;
 }

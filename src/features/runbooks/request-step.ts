@@ -10,7 +10,7 @@ import { newRequestId, type RequestId } from "../../core/ids.ts";
 import { numberAt } from "../../core/json/json.ts";
 import { fullName, labelsOf } from "../../core/kube/kube.ts";
 import type { Question, Requirement } from "../../core/policy/policy.ts";
-import type { RiskKind } from "../../core/policy/risk.ts";
+import { isCoveredForecast, type RiskFact } from "../../core/policy/risk.ts";
 import { findCommit } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import type { Plan } from "../../core/records/plan.ts";
@@ -196,9 +196,9 @@ async function findApprovalExcess(
   // A service must not stay down because restoring its earlier state has a minor risk. The policy is still asked. The
   // undo of a rollback always goes to a revision that was rolled back. A commit gets here only in a run that needs no approval,
   // and a mark in its file must not stop such a run.
-  const risk = risks.find(
-    ({ kind, level, isIndirect }) =>
-      !(isIndirect && (level !== "high" || isForecastApproved(step, kind))) &&
+  const unforeseen = risks.filter((one) => !isForecastApproved(step, one));
+  const risk = unforeseen.find(
+    ({ kind, level }) =>
       kind !== "tool-owns-file" &&
       !step.risks.includes(kind) &&
       (undone === undefined || (level === "high" && kind !== "bad-revision")),
@@ -206,11 +206,10 @@ async function findApprovalExcess(
   return risk === undefined ? null : `It has the risk ${risk.kind}, which was not approved.`;
 }
 
-function isForecastApproved({ affects, asks, risks }: ApprovedStep, kind: RiskKind): boolean {
+function isForecastApproved({ affects, asks, risks }: ApprovedStep, risk: RiskFact): boolean {
+  if (risk.isIndirect !== true) return false;
   // Steps that an older version approved list no affected objects, and go on.
-  if (affects === undefined || asks?.risks.includes(kind) === true) return true;
-  // What such a step stops may not have run when it was approved.
-  return kind === "outage" && (risks.includes("scale-to-zero") || risks.includes("deletion"));
+  return affects === undefined || asks?.risks.includes(risk.kind) === true || isCoveredForecast(risk, risks);
 }
 
 /** The request and the run's reference to it are stored in one transaction, so no step is requested twice. */

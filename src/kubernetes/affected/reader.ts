@@ -34,6 +34,7 @@ export interface Affected extends Found {
 /** See `AffectedPlace`. */
 export interface Relation {
   readonly sharesRules?: true;
+  readonly onlyByKind?: true;
   readonly countsAs?: readonly SameEffect[];
   readonly scalesTo?: number;
 }

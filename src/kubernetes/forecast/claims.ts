@@ -4,6 +4,7 @@ import type { V1PersistentVolume, V1PersistentVolumeClaim, V1StatefulSet } from 
 import { type Kube, numberAt, textAt } from "../../core/kube/fields.ts";
 import { resourceName } from "../../core/kube/kube.ts";
 import { counted } from "../../core/text/plural.ts";
+import type { Found } from "../affected/reader.ts";
 import { claimPrefixes, ordinalIn } from "../relations/stateful-names.ts";
 import { keepsDependents } from "./dependents.ts";
 import { type Finding, noRemoval, type Removal, risk, type Write } from "./finding.ts";
@@ -66,16 +67,23 @@ function warnOfRetention(around: Surroundings, write: Write): readonly Finding[]
   return [risk(write, { kind: "data-loss", level: "medium", says })];
 }
 
-/** Few people may read volumes. The claim's own risk says that its volume may go. */
 export async function findLostVolume(around: Surroundings, write: Write): Promise<Removal> {
   const claim: Kube<V1PersistentVolumeClaim> | null = write.before;
   const name = textAt(claim, "spec", "volumeName");
   if (write.after !== null || resourceName(write.object) !== "persistentvolumeclaims" || name === "") return noRemoval;
 
   const found = await readNamed(around.reader, write.object, { apiVersion: "v1", kind: "PersistentVolume", name });
-  if (found === null || found === "unknown-kind" || !isKnown(found)) return noRemoval;
+  if (found === null || found === "unknown-kind") return noRemoval;
+  if (!isKnown(found)) return { deleted: [], findings: [mayLoseVolume(write, found)] };
 
   const volume: Kube<V1PersistentVolume> = found.live.object;
   const isDeleted = textAt(volume, "spec", "persistentVolumeReclaimPolicy") === "Delete";
   return isDeleted ? { deleted: [found], findings: [] } : noRemoval;
+}
+
+/** Few people may read volumes, and its reclaim policy is not known. */
+function mayLoseVolume({ cause }: Write, { cluster, kind }: Found): Finding {
+  const relation = { onlyByKind: true, countsAs: [{ verb: "delete" }] } as const;
+  const affected = { cluster, namespace: null, kind, name: "", effect: "delete", relation } as const;
+  return { kind: "affected", cause, affected };
 }

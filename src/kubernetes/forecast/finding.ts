@@ -71,8 +71,8 @@ export function touched({ cause }: Write, found: Found, relation: Relation = {})
 }
 
 /** A kind that can't be listed counts as any object of it. */
-export function unlisted(write: Write, gaps: readonly Found[]): readonly Finding[] {
-  return gaps.map((gap) => touched(write, gap, { sharesRules: true }));
+export function unlisted(write: Write, gaps: readonly Found[], relation: Relation = {}): readonly Finding[] {
+  return gaps.map((gap) => touched(write, gap, { sharesRules: true, ...relation }));
 }
 
 export function differs({ before, after }: Pick<Write, "before" | "after">, ...path: Path): boolean {

@@ -1,15 +1,18 @@
 // Finds what it means for a workload that pods of it are deleted: its rules hold, and it may have none left.
 
-import type { V1PodDisruptionBudget } from "@kubernetes/client-node";
+import type { V1Pod, V1PodDisruptionBudget } from "@kubernetes/client-node";
 import { at, type Kube, numberAt, textAt } from "../../core/kube/fields.ts";
 import { exactName, isEviction, labelsOf, resourceName } from "../../core/kube/kube.ts";
+import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import { counted } from "../../core/text/plural.ts";
+import type { Found, Relation } from "../affected/reader.ts";
 import { controllerReference } from "../gitops/claimed-owners.ts";
 import { podWorkloadKey } from "../pod-workload.ts";
 import { selectorMatches } from "../selectors/matches.ts";
 import { type Finding, type Known, outage, risk, touched, unlisted, type Write } from "./finding.ts";
 import { findKeeper, isActive, isReady, keepers, listPodsOf } from "./pods.ts";
-import { asKnown, type Surroundings } from "./surroundings.ts";
+import { readNamed } from "./scaling.ts";
+import { asKnown, isKnown, type Listing, type Surroundings } from "./surroundings.ts";
 
 export async function checkLostPods(around: Surroundings): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
@@ -40,20 +43,21 @@ async function checkWorkload(around: Surroundings, writes: readonly Write[]): Pr
   const [first] = writes;
   if (first === undefined) return [];
 
-  const [workload] = (await findKeeper(around, asKnown(first))).items;
-  if (workload === undefined || around.writeOf(workload)?.after === null) return [];
+  const workload = await findWorkload(around, first);
+  if (workload === null || (isKnown(workload) && around.writeOf(workload)?.after === null)) return [];
 
   const names = new Set(writes.map(({ object }) => exactName(object)));
   const isLost = ({ live }: Known): boolean => names.has(exactName(live.ref));
-  const { items, gaps } = await listPodsOf(around, workload);
+  const { items, gaps } = await listSiblings(around, first, workload);
   const active = items.filter(isActive);
   const lost = active.filter(isLost);
 
-  const findings = [touched(first, workload, { sharesRules: true }), ...unlisted(first, gaps)];
+  const relation: Relation = isKnown(workload) ? { sharesRules: true } : { sharesRules: true, onlyByKind: true };
+  const findings = [touched(first, workload, relation), ...unlisted(first, gaps)];
   const [sample] = lost.filter(isReady);
   if (sample === undefined) return findings;
 
-  const budgets = await around.now(workload.live.ref, ["poddisruptionbudgets.policy"]);
+  const budgets = await around.now(first.object, ["poddisruptionbudgets.policy"]);
   const own = budgets.items.filter(({ live }) => covers(live.object, sample));
   // The API server makes evictions wait for the budget.
   const isEvicted = writes.every(({ cause }) => isEviction(cause.call));
@@ -61,13 +65,37 @@ async function checkWorkload(around: Surroundings, writes: readonly Write[]): Pr
 
   const loss = { write: first, workload, count: lost.filter(isReady).length };
   if (!active.some((pod) => isReady(pod) && !isLost(pod))) findings.push(sayNoneLeft(around, loss));
-  if (!isEvicted && lost.length === active.length) findings.push(...countAsRestart(around, loss));
+  if (!isEvicted && lost.length === active.length && isKnown(workload)) findings.push(...countAsRestart(around, loss));
   return [...findings, ...own.flatMap((budget) => checkBudget(around, loss, budget)), ...unlisted(first, budgets.gaps)];
+}
+
+/** For a pod that an operator keeps running, such as a database's, it is the custom resource. That may be unreadable. */
+async function findWorkload(around: Surroundings, write: Write): Promise<Found | null> {
+  const [keeper] = (await findKeeper(around, asKnown(write))).items;
+  if (keeper !== undefined) return keeper;
+
+  const pod: Kube<V1Pod> = write.before ?? {};
+  const owner = controllerReference(pod);
+  const named = { apiVersion: textAt(owner, "apiVersion"), kind: textAt(owner, "kind"), name: textAt(owner, "name") };
+  const group = named.apiVersion.split("/").at(-2) ?? "";
+  const runsToEnd = ["Never", "OnFailure"].includes(textAt(pod, "spec", "restartPolicy"));
+  if (isBuiltInGroup(group) || runsToEnd) return null;
+
+  const found = await readNamed(around.reader, write.object, named);
+  return found === "unknown-kind" ? null : found;
+}
+
+/** An operator's resource has no selector that the bot knows. */
+async function listSiblings(around: Surroundings, { object, before }: Write, workload: Found): Promise<Listing> {
+  if (isKnown(workload) && keepers.has(workload.kind.kind)) return listPodsOf(around, workload);
+
+  const { items, gaps } = await around.now(object, ["pods"]);
+  return { items: items.filter(({ live }) => podWorkloadKey(live.object) === podWorkloadKey(before ?? {})), gaps };
 }
 
 interface Loss {
   readonly write: Write;
-  readonly workload: Known;
+  readonly workload: Found;
   /** Of ready pods. */
   readonly count: number;
 }

@@ -4,10 +4,12 @@ import type { V1ConfigMap } from "@kubernetes/client-node";
 import { type Kube, mapAt } from "../../core/kube/fields.ts";
 import { resourceName } from "../../core/kube/kube.ts";
 import { distinct } from "../../core/lists.ts";
+import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { podOf } from "../affected/workloads.ts";
 import { isRecreated, listReferences, type Reference, referredKinds } from "../relations/references.ts";
 import { differs, type Finding, type Known, risk, unknown, type Write } from "./finding.ts";
+import { keeperResources } from "./pods.ts";
 import { asKnown, type Surroundings } from "./surroundings.ts";
 
 export async function checkNewReferences(around: Surroundings, write: Write): Promise<readonly Finding[]> {
@@ -36,6 +38,10 @@ async function checkExists(around: Surroundings, write: Write, reference: Refere
   const found = items.find((one) => one.name === name);
   if (found === undefined && gaps.length > 0)
     return [unknown(write, `${user} needs ${what}. The bot can't see whether it exists.`)];
+  if (found === undefined && around.writes.some((other) => mayCreate(other, write, name)))
+    return [
+      unknown(write, `${user} needs ${what}, which does not exist yet. Another object of this change may create it.`),
+    ];
 
   const key = found && (await findMissingKey(around, found, reference));
   if (found !== undefined && key === undefined) return [];
@@ -43,6 +49,17 @@ async function checkExists(around: Surroundings, write: Write, reference: Refere
   const lack = key === undefined ? "does not exist" : `has no key ${key}`;
   const says = `${what} ${lack}, so the new pods of ${user} can't start.`;
   return [risk(write, { kind: "cannot-start", level: "high", says })];
+}
+
+/** An ExternalSecret or a Certificate names its Secret, an operator names it after its resource, and a hook may do anything. */
+function mayCreate({ object, before, after }: Write, user: Write, name: string): boolean {
+  const resource = resourceName(object);
+  const isNear = object.cluster === user.object.cluster && object.namespace === user.object.namespace;
+  if (after === null || !isNear || keeperResources.includes(resource)) return false;
+  if (resource === "jobs.batch") return before === null;
+
+  const isNamed = (before === null && name.startsWith(object.name)) || JSON.stringify(after).includes(`"${name}"`);
+  return isNamed && !isBuiltInGroup(object.kind.group);
 }
 
 /** Lists hold no data, and no Secret is read for its keys. */

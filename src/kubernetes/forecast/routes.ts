@@ -3,7 +3,9 @@
 import type { V1Service, V1ServicePort } from "@kubernetes/client-node";
 import { at, type Kube, type KubeValue, listAt, textAt } from "../../core/kube/fields.ts";
 import { resourceName } from "../../core/kube/kube.ts";
+import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import { formatList } from "../../core/text/format-list.ts";
+import type { Found } from "../affected/reader.ts";
 import { covers, formatEntry, listRouteEntries, type RouteEntry, routeResources } from "../relations/route-entries.ts";
 import { type Finding, type Known, outage, risk, touched, unlisted, type Write } from "./finding.ts";
 import { capitalize, type Surroundings } from "./surroundings.ts";
@@ -12,6 +14,14 @@ const formatEntries = (entries: readonly RouteEntry[]): string => formatList([..
 
 const isPort = (port: KubeValue<V1ServicePort>, entry: RouteEntry): boolean =>
   entry.port === "" || at(port, "port") === entry.port || at(port, "name") === entry.port;
+
+/** The role `view` lists no custom routes, so a rule on any name would otherwise refuse each scale to zero. */
+function unlistedRoutes(write: Write, gaps: readonly Found[]): readonly Finding[] {
+  return gaps.flatMap((gap) => {
+    const isCustom = gap.kind !== null && !isBuiltInGroup(gap.kind.group);
+    return unlisted(write, [gap], isCustom ? { onlyByKind: true } : {});
+  });
+}
 
 interface CutService {
   readonly service: Known;
@@ -27,11 +37,11 @@ export async function sayCutRoutes(around: Surroundings, write: Write, cut: CutS
 
   const { items, gaps } = await around.next(service.live.ref, routeResources);
   const routes = items.filter(({ live }) => listRouteEntries(live.object).some(isCut));
-  if (routes.length === 0) return unlisted(write, gaps);
+  if (routes.length === 0) return unlistedRoutes(write, gaps);
 
   const says = `${capitalize(around.titles(routes))} ${routes.length === 1 ? "routes" : "route"} to ${around.title(service)}.`;
   const affected = routes.map((route) => touched(write, route, { sharesRules: true }));
-  return [outage(write, says), ...affected, ...unlisted(write, gaps)];
+  return [outage(write, says), ...affected, ...unlistedRoutes(write, gaps)];
 }
 
 /** For a route that changes or goes. Other weights cost no call. */
@@ -68,7 +78,7 @@ async function checkDropped(
     (old) => !lost.includes(old) && !left.some((entry) => covers(entry, old) && entry.service === old.service),
   );
 
-  const findings = [...unlisted(write, gaps)];
+  const findings = [...unlistedRoutes(write, gaps)];
   if (lost.length > 0) {
     const verb = new Set(lost.map(formatEntry)).size === 1 ? "is" : "are";
     findings.push(outage(write, `${formatEntries(lost)} ${verb} no longer routed.`));

@@ -1,4 +1,4 @@
-// Finds who uses a ConfigMap, a Secret, a claim or an account that changes or goes, and who can't start without it.
+// Finds who uses a ConfigMap, a Secret, a claim or an account that comes, changes or goes, and who can't start without it.
 
 import type { V1ConfigMap } from "@kubernetes/client-node";
 import { type Kube, mapAt } from "../../core/kube/fields.ts";
@@ -28,13 +28,15 @@ const valuesOf = (object: Kube<V1ConfigMap> | null): KubeObject => ({
 
 export async function checkUsers(around: Surroundings, write: Write): Promise<readonly Finding[]> {
   const resource = resourceName(write.object);
-  if (!isReferred(resource) || write.before === null) return [];
+  if (!isReferred(resource)) return [];
 
   const named = { resource, name: write.object.name };
   const keys = changedKeys(valuesOf(write.before), valuesOf(write.after));
   if (write.after === null ? isRecreated(named) : keys.length === 0) return [];
 
   const { users, gaps } = await listUsers(around, write.object);
+  if (write.before === null) return usersOfCreated(write, users, keys);
+
   const running = users.filter((user) => !isEndedJob(user));
   const affected =
     write.after === null ? usersOfDeleted(write, running, named) : usersOfKeys(around, write, users, keys);
@@ -69,18 +71,27 @@ function usersOfDeleted(write: Write, users: readonly User[], named: Named): rea
   return users.filter((user) => referencesTo(user, named).length > 0).map(({ found }) => touched(write, found));
 }
 
+/** Those that refer to it already, as optional or in vain. Reloader restarts nothing for a new object. */
+function usersOfCreated(write: Write, users: readonly User[], keys: readonly string[]): readonly Finding[] {
+  const readers = users.filter((user) => !isEndedJob(user) && readsAnyKey(user.pod, namedByKeys(write), keys));
+  return readers.map(({ found }) => touched(write, found));
+}
+
+function namedByKeys({ object }: Write): Named {
+  return { resource: resourceName(object) === "secrets" ? "secrets" : "configmaps", name: object.name };
+}
+
 function usersOfKeys(
   around: Surroundings,
   write: Write,
   users: readonly User[],
   keys: readonly string[],
 ): readonly Finding[] {
-  const isSecret = resourceName(write.object) === "secrets";
-  const named: Named = { resource: isSecret ? "secrets" : "configmaps", name: write.object.name };
+  const named = namedByKeys(write);
 
   return users.flatMap((user): readonly Finding[] => {
     const { found, owner, pod } = user;
-    const isReloaded = !isSecret && isReloadedFor(owner, write.after ?? {});
+    const isReloaded = named.resource === "configmaps" && isReloadedFor(owner, write.after ?? {});
     if (!isReloaded) return !isEndedJob(user) && readsAnyKey(pod, named, keys) ? [touched(write, found)] : [];
     if (found.kind.group === "batch") return [touched(write, found, { countsAs: [{ verb: "run" }] })];
 

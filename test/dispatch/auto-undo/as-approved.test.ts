@@ -76,3 +76,15 @@ test("Guarantee (approvals): The votes for a change don't cover an undo that has
 test("an undo that an earlier version planned runs only with its digest", async () => {
   assert.equal(await compare(setA, besideB, { isBoundToFields: false }), notAsApproved.message);
 });
+
+test("an undo that was approved as a scale to zero may empty a Service, and may not lose data", async () => {
+  const approved = { digest: "another", risks: [{ kind: "scale-to-zero" }], isBoundToFields: true };
+  const request = { plan: { changes: [toChange(setA)], risks: [], undoIfWorse: approved } };
+  const checkWith = (kind) => {
+    const risks = [{ kind, level: "high", isIndirect: true }];
+    return checkAsApproved({}, request, { ...makePlan("undo"), changes: [toChange(besideB)], risks });
+  };
+
+  assert.equal(await checkWith("outage"), null);
+  assert.match((await checkWith("data-loss")).message, /not approved \(data-loss\)/);
+});

@@ -26,7 +26,7 @@ async function risksWith(finalizers: readonly string[], { metadata = {}, kind = 
     next: { objects: [service(finalizers)], isServerSide: false },
   });
   assert.ok(!isRefusal(touched));
-  const risks = riskFactsOf(touched.map(({ change }) => shownObjectChange(change)));
+  const risks = riskFactsOf(touched.map(shownObjectChange));
   return risks.filter(({ kind }) => kind === "finalizer-removal");
 }
 

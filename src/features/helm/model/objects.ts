@@ -11,12 +11,6 @@ import { withDeclaredFinalizers } from "../../../kubernetes/declared-finalizers.
 import { mergedValues } from "../../../kubernetes/merge-patch.ts";
 import type { FoundRelease } from "./release.ts";
 
-export interface TouchedObject {
-  readonly change: PreviewedChange;
-  /** The live object's labels, so that rules on labels added by hand apply too. */
-  readonly liveLabels: Readonly<Record<string, string>> | null;
-}
-
 interface ManifestPair {
   readonly object: ObjectRef;
   readonly old?: KubeObject;
@@ -28,7 +22,7 @@ type OldAndNext = Readonly<Record<"old" | "next", Pick<ReleaseContent, "objects"
 export async function previewTouchedObjects(
   found: FoundRelease,
   sides: OldAndNext,
-): Promise<readonly TouchedObject[] | Refusal> {
+): Promise<readonly PreviewedChange[] | Refusal> {
   const pairs = new Map<string, ManifestPair>();
   for (const side of ["old", "next"] as const)
     for (const content of sides[side].objects) {
@@ -39,7 +33,7 @@ export async function previewTouchedObjects(
   const all = await mapConcurrently([...pairs.values()], 8, (pair) =>
     previewObject(found, pair, sides.next.isServerSide),
   );
-  return all.find(isRefusal) ?? all.filter((result): result is TouchedObject => result !== null);
+  return all.find(isRefusal) ?? all.filter((result): result is PreviewedChange => result !== null);
 }
 
 export async function toObjectRef(
@@ -56,10 +50,10 @@ async function previewObject(
   { cluster }: FoundRelease,
   { object, old, next }: ManifestPair,
   isServerSide: boolean,
-): Promise<TouchedObject | null | Refusal> {
+): Promise<PreviewedChange | null | Refusal> {
   const live = await cluster.read(object);
   if (isRefusal(live)) return live;
-  if (live === null) return next === undefined ? null : { change: previewChange(object, null, next), liveLabels: null };
+  if (live === null) return next === undefined ? null : previewChange(object, null, next);
   if (next === undefined && textAt(live, "metadata", "annotations", "helm.sh/resource-policy") === "keep") return null;
   // The server keeps `stringData` as `data`, and both have the same tags.
   const comparable = object.kind.kind === "Secret" ? { ...live, stringData: mapAt(live, "data") } : live;
@@ -72,7 +66,7 @@ async function previewObject(
     : declared;
   const ref = { ...object, uid: textAt(live, "metadata", "uid") };
   const change = withDeclaredFinalizers(previewChange(ref, before, next ?? null), { live, oldManifest: old });
-  return { change: withReplicas(change, isServerSide && sharesReplicas(live)), liveLabels: labelsOf(live) };
+  return { ...withReplicas(change, isServerSide && sharesReplicas(live)), liveLabels: labelsOf(live) };
 }
 
 /** Helm leaves the finalizers that controllers have added. */

@@ -2,6 +2,7 @@
 
 import { draft } from "../../../changes/drafts/change.ts";
 import { rolloutGoalsAndNotes } from "../../../changes/drafts/rollout.ts";
+import { placesOfChange } from "../../../changes/object-places.ts";
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
@@ -13,10 +14,10 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AccessRule } from "../../../core/verbs/action.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
 import { formatDoubt } from "../../../kubernetes/reversal.ts";
-import { previewChange, previewTouchedObjects, type TouchedObject, toObjectRef } from "./objects.ts";
+import { previewChange, previewTouchedObjects, toObjectRef } from "./objects.ts";
 import { checkNotOwnedByFlux, checkNotPending } from "./obstacles.ts";
 import { type FoundRelease, findRelease, type HelmPorts, type ReleaseArgs, releaseSecretRef } from "./release.ts";
-import { equivalentHelmCommands, placesTouched } from "./same-as.ts";
+import { equivalentHelmCommands } from "./same-as.ts";
 
 /** A chart may hold any kind, so the admin lists the allowed kinds. Secrets are allowed only if they are listed. */
 export const helmAccess: readonly AccessRule[] = [
@@ -48,14 +49,13 @@ interface ReleaseSpec extends Pick<ReleaseChange, "action" | "base" | "set" | "a
 
 export async function planRelease(found: ChangeableRelease, spec: ReleaseSpec): Promise<Draft | Refusal> {
   const { action, next, title } = spec;
-  const all = action === "test" ? [] : await previewTouchedObjects(found, { old: found.current, next });
-  if (isRefusal(all)) return all;
+  const objects = action === "test" ? [] : await previewTouchedObjects(found, { old: found.current, next });
+  if (isRefusal(objects)) return objects;
   const hooks = await releaseHooks(found, spec);
   if (isRefusal(hooks)) return hooks;
-  const change = releaseChange(found, spec, { all, hooks });
+  const change = releaseChange(found, spec, { all: objects, hooks });
   const secret = await releaseSecretRef(found.cluster, { ...change, revision: revisionAfter(change) });
   if (isRefusal(secret)) return secret;
-  const objects = all.map((touched) => touched.change);
   const missingRight = await checkRights(found, { secret, objects, hooks });
   if (missingRight !== null) return missingRight;
   const rollouts = objects.flatMap(({ object, after }) =>
@@ -96,13 +96,12 @@ async function releaseHooks(found: FoundRelease, { action, next }: ReleaseSpec):
 function releaseChange(
   { cluster: { info }, newest, helm }: FoundRelease,
   { next, title: _, ...spec }: ReleaseSpec,
-  { all, hooks }: { readonly all: readonly TouchedObject[]; readonly hooks: Hooks },
+  { all, hooks }: { readonly all: readonly PreviewedChange[]; readonly hooks: Hooks },
 ): ReleaseChange {
   const { name, namespace, revision, uid } = newest;
   const { name: cluster, environment } = info;
-  const changed = all.filter(({ change }) => fieldDifferences(change.before, change.after).length > 0);
-  const hookObjects = hooks.map((change) => ({ change, liveLabels: null }));
-  const places = [...all, ...hookObjects].flatMap((touched) => placesTouched(touched, environment));
+  const changed = all.filter(({ before, after }) => fieldDifferences(before, after).length > 0);
+  const places = [...all, ...hooks].flatMap((change) => placesOfChange(change, environment));
   // The revision is stored in the release's namespace, wherever its objects are.
   const secretPlace = { cluster, environment, namespace, kind: "secret", name, labels: {} };
   const withShown = <C extends PreviewedChange>(change: C): C => ({
@@ -117,11 +116,11 @@ function releaseChange(
     ...spec,
     from: { revision, uid },
     fingerprint: next.fingerprint,
-    objects: changed.map(({ change }) => withShown(change)),
+    objects: changed.map(withShown),
     hooks: hooks.map(withShown),
-    unchanged: all.filter((touched) => !changed.includes(touched)).map(({ change }) => change.object),
+    unchanged: all.filter((change) => !changed.includes(change)).map(({ object }) => object),
     places: places.some((place) => place.namespace === namespace) ? places : [...places, secretPlace],
-    sameAs: equivalentHelmCommands(spec.action, [...changed, ...hookObjects], environment),
+    sameAs: equivalentHelmCommands(spec.action, [...changed, ...hooks], environment),
   };
 }
 

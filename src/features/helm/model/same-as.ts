@@ -4,27 +4,20 @@ import { placesOfChange } from "../../../changes/object-places.ts";
 import { at, type Json, numberAt, textAt } from "../../../core/json/json.ts";
 import { listContainers } from "../../../core/kube/containers.ts";
 import { exactName } from "../../../core/kube/kube.ts";
-import type { Place } from "../../../core/policy/policy.ts";
 import type { ReleaseChange, SameAs } from "../../../core/records/helm.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
-import type { TouchedObject } from "./objects.ts";
-
-export function placesTouched({ change, liveLabels }: TouchedObject, environment: string): readonly Place[] {
-  const states = liveLabels === null ? [change] : [change, { ...change, labels: liveLabels }];
-  return states.flatMap((state) => placesOfChange(state, environment));
-}
 
 export function equivalentHelmCommands(
   action: ReleaseChange["action"],
-  changed: readonly TouchedObject[],
+  changed: readonly PreviewedChange[],
   environment: string,
 ): readonly SameAs[] {
-  return changed.flatMap((touched) => {
-    const places = placesTouched(touched, environment);
-    return equivalentVerbs(action, touched.change).map((verb) => ({
+  return changed.flatMap((change) => {
+    const places = placesOfChange(change, environment);
+    return equivalentVerbs(action, change).map((verb) => ({
       verb,
-      args: equivalentArgs(verb, touched.change),
+      args: equivalentArgs(verb, change),
       places,
     }));
   });

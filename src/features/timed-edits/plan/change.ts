@@ -159,7 +159,9 @@ function withTiming(
     return `${held}. ${effect}`;
   });
   const values = (wayBack?.fields ?? []).map(({ path, before, after }): Json => [path, before ?? null, after ?? null]);
-  const risks = (wayBack?.risks ?? []).filter(({ level }) => level === "high").map(({ kind }) => kind);
+  const risks = (wayBack?.risks ?? []).flatMap(({ kind, level, isIndirect }) =>
+    level === "high" && !isIndirect ? kind : [],
+  );
   return {
     ...(wayBack === undefined ? plan : withoutOffer),
     title: wayBack === undefined ? plan.title : `${plan.title}, for ${formatDuration(wayBack.lengthMs)}`,

@@ -12,6 +12,7 @@ import {
 import type { RequestId } from "../../../core/ids.ts";
 import { digestOf } from "../../../core/json/digest.ts";
 import { fullName } from "../../../core/kube/kube.ts";
+import { isCoveredForecast } from "../../../core/policy/risk.ts";
 import { type Edit, invertEdits, startsWith } from "../../../core/records/edit.ts";
 import { findCommit } from "../../../core/records/git.ts";
 import type { Plan } from "../../../core/records/plan.ts";
@@ -115,7 +116,8 @@ function asReturn(edit: TimedEdit, { offer: _, ...plan }: Plan, leftAlone: reado
     ...(leftAlone.length === 0 ? [] : [formatLeftAlone(leftAlone, edit.owner)]),
     ...(excess === null ? [] : [`${excess} The approvals of ${edit.id} don't cover that.`]),
   ];
-  const hasNewRisks = scope.risks.some((kind) => !edit.scope.risks.includes(kind));
+  const approved = edit.scope.risks;
+  const hasNewRisks = plan.risks.some((risk) => !approved.includes(risk.kind) && !isCoveredForecast(risk, approved));
   return {
     ...plan,
     ...(edit.sets && { sets: edit.sets }),
