@@ -256,3 +256,23 @@ test("the forecast of a restart, a new image or more replicas lists nothing", as
     assert.deepEqual(listed, [], text);
   }
 });
+
+test("all nodes are listed only if none of the first twenty takes the pods", async () => {
+  const { objects } = harness.sample;
+  const { status } = objects.get({ kind: "Node", name: "node-1" });
+  for (let index = 10; index < 40; index += 1) objects.put(object("v1", "Node", `spare-${index}`, { status }));
+  objects.put(object("v1", "Node", "tail", { status }, { labels: { pool: "tail" } }));
+
+  await plan(`patch node/node-1 -p '{"spec":{"taints":[{"key":"disk","effect":"NoExecute"}]}}'`);
+  // The forecast starts after the dry run.
+  const requests = harness.sample.requests();
+  const ofForecast = requests.slice(requests.findLastIndex(({ method }) => method === "PATCH"));
+  const lists = ofForecast.filter(({ path, query }) => path.endsWith("/nodes") && !query.has("watch"));
+  assert.deepEqual(
+    lists.map(({ query }) => query.get("limit")),
+    ["20"],
+  );
+
+  const moved = await plan(patch("deployment/stock", template({ spec: { nodeSelector: { pool: "tail" } } })));
+  assert.deepEqual(harmsOf(moved), []);
+});

@@ -12,6 +12,7 @@ import { parseQuantity } from "../quantity.ts";
 import { listPodsOn } from "./evictions.ts";
 import { differs, type Finding, type Known, risk, unknown, type Write } from "./finding.ts";
 import { findKeeper, isActive } from "./pods.ts";
+import { someNode } from "./some-node.ts";
 import { asKnown, type Surroundings } from "./surroundings.ts";
 
 const measured = ["cpu", "memory"];
@@ -27,15 +28,11 @@ function isLargeEnough(pod: KubeObject, node: Kube<V1Node>): boolean {
   });
 }
 
-/** The nodes that accept such a pod after the plan. null if the nodes can't be listed. */
-async function listNodesFor(around: Surroundings, cluster: string, pod: KubeObject): Promise<readonly Known[] | null> {
-  const { items, gaps } = await around.next({ cluster, namespace: null }, ["nodes"]);
-  return gaps.length > 0 ? null : items.filter(({ live }) => !isCordoned(live.object) && fits(pod, live.object));
-}
+const accepts = (pod: KubeObject, node: KubeObject): boolean => !isCordoned(node) && fits(pod, node);
 
-export async function hasNode(around: Surroundings, cluster: string, pod: KubeObject): Promise<boolean | null> {
-  const nodes = await listNodesFor(around, cluster, pod);
-  return nodes === null ? null : nodes.length > 0;
+/** Whether some node accepts such a pod after the plan. null if the nodes can't be listed. */
+export function hasNode(around: Surroundings, cluster: string, pod: KubeObject): Promise<boolean | null> {
+  return someNode(around, cluster, ({ live }) => accepts(pod, live.object));
 }
 
 export function choosesOtherNodes({ before, after }: Write): boolean {
@@ -55,15 +52,17 @@ export async function checkPlacement(around: Surroundings, write: Write): Promis
   if (!isMoved && !grows) return [];
 
   const title = around.title(asKnown(write));
-  const nodes = await listNodesFor(around, write.object.cluster, pods.after);
-  if (nodes === null)
+  const canRunPod = ({ live }: Known): boolean =>
+    accepts(pods.after, live.object) && isLargeEnough(pods.after, live.object);
+  const isPlaced = await someNode(around, write.object.cluster, canRunPod);
+  if (isPlaced === null)
     return isMoved ? [unknown(write, `The nodes can't be listed, so none may take the pods of ${title}.`)] : [];
-  if (nodes.some(({ live }) => isLargeEnough(pods.after, live.object))) return [];
+  if (isPlaced) return [];
 
-  const reason =
-    nodes.length === 0
-      ? "each lacks a label that they ask for, or is tainted or cordoned"
-      : "none has the CPU and memory that they ask for";
+  const isAccepted = await hasNode(around, write.object.cluster, pods.after);
+  const reason = isAccepted
+    ? "none has the CPU and memory that they ask for"
+    : "each lacks a label that they ask for, or is tainted or cordoned";
   const says = `No node takes the new pods of ${title}: ${reason}.`;
   return [risk(write, { kind: "cannot-start", level: "high", says })];
 }
@@ -82,10 +81,10 @@ export async function checkNodeLoss(around: Surroundings, write: Write): Promise
     findings.push(risk(write, { kind: "fewer-nodes", level: "medium", says }));
   }
 
-  const { items, gaps } = await around.next({ cluster: object.cluster, namespace: null }, ["nodes"]);
-  if (gaps.length > 0) return [...findings, unknown(write, "The other nodes can't be listed.")];
-  if (!closes || items.some(({ name, live }) => name !== object.name && takesPods(live.object)))
-    return [...findings, ...(await checkBoundWorkloads(around, write, before))];
+  const isOtherOpenNode = ({ name, live }: Known): boolean => name !== object.name && takesPods(live.object);
+  const hasOther = await someNode(around, object.cluster, isOtherOpenNode);
+  if (hasOther === null) return [...findings, unknown(write, "The other nodes can't be listed.")];
+  if (!closes || hasOther) return [...findings, ...(await checkBoundWorkloads(around, write, before))];
 
   const says = "No other node accepts new pods, so restarted pods will stay pending.";
   return [...findings, risk(write, { kind: "no-nodes-left", level: "high", says })];
