@@ -75,6 +75,19 @@ export const benchmarks: readonly Benchmark[] = [
     load: async () => (await import("./affected.ts")).measure,
   },
   {
+    name: "forecast",
+    guards: [
+      "forecast.deletion.calls.more-objects",
+      "forecast.deletion.calls.larger-cluster",
+      "forecast.selector.calls.more-objects",
+      "forecast.selector.calls.larger-cluster",
+      "forecast.taint.calls.more-objects",
+      "forecast.taint.calls.larger-cluster",
+    ],
+    summary: "planning with 5,000 pods against release 3770f88; a forecast of ten times the pods, and in a tenth",
+    load: async () => (await import("./forecast.ts")).measure,
+  },
+  {
     name: "after-change",
     summary: "500 workloads against 50, unchanged and under check: calls, queries, statements, rows and CPU",
     load: async () => (await import("./after-change.ts")).measure,

@@ -1,8 +1,10 @@
 // Benchmark process that serves a sample cluster with 5,000 pods on 500 nodes.
 // The controllers build one team's namespace, which is then copied: building all of them would take minutes.
+import { setTimeout as sleep } from "node:timers/promises";
 import { type SampleCluster, startSampleCluster } from "../../demo/cluster/cluster.ts";
-import type { JsonObject } from "../../demo/cluster/json.ts";
+import { at, type JsonObject } from "../../demo/cluster/json.ts";
 import type { ObjectAccess } from "../../demo/cluster/objects.ts";
+import { mergePatch } from "../../demo/cluster/patch/merge-patch.ts";
 import type { SavedCluster } from "../../demo/cluster/persistence.ts";
 import { deployment, namespace, service } from "../../demo/cluster/seed/workload.ts";
 import { issue, newAuthority, validAround } from "../../test/cluster/certificates.ts";
@@ -11,6 +13,12 @@ import { detailOf, servePart } from "./serve-part.ts";
 export interface BigClusterOptions {
   readonly kubeconfig: string;
   readonly teams: number;
+}
+
+/** A Deployment with two revisions and a Service. Its namespace and its node have the same name, and nothing else. */
+export interface AddedWorkload {
+  readonly name: string;
+  readonly pods: number;
 }
 
 /** The group that may read everything. */
@@ -40,6 +48,7 @@ await servePart(async () => {
             { metadata: { annotations } },
           );
       },
+      addWorkload: (detail) => addWorkload(cluster.objects, detail as AddedWorkload),
       /** How many calls came since it was last asked, but for the bot's watches and its pulse. */
       calls() {
         const calls = cluster.requests().filter(({ query, path }) => !query.has("watch") && path !== "/version");
@@ -50,6 +59,25 @@ await servePart(async () => {
     stop: () => cluster.stop(),
   };
 });
+
+/** Resolves when all of its pods are ready. */
+async function addWorkload(objects: ObjectAccess, { name, pods }: AddedWorkload): Promise<void> {
+  const status = objects.get({ kind: "Node", name: "team-00-node-0" })?.status as JsonObject;
+  objects.put({ apiVersion: "v1", kind: "Node", metadata: { name }, status });
+  objects.put(namespace(name, {}));
+  objects.put(service({ namespace: name, name }));
+
+  const release = (tag: number, replicas: number): void => {
+    const manifest = deployment({ namespace: name, name, image: `registry.example/shop/${name}:${tag}`, replicas });
+    objects.put(mergePatch(manifest, { spec: { template: { spec: { nodeName: name } } } }));
+  };
+  release(1, 0);
+  while (objects.list("ReplicaSet", name).length === 0) await sleep(100);
+
+  release(2, pods);
+  const where = { kind: "Deployment", namespace: name, name };
+  while (at(objects.get(where), "status", "availableReplicas") !== pods) await sleep(100);
+}
 
 /** kubectl sends no token without TLS. */
 function certified(): { readonly key: string; readonly cert: string; readonly ca: string } {
