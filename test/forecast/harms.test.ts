@@ -241,9 +241,10 @@ test("a patch that 0.3.0 stored keeps the risks that were in its digest", () => 
   assert.deepEqual(withInheritedRisks(draft, [{ ...stored, isIndirect: true }]).risks, []);
 });
 
-test("the forecast of a restart, a new image or more replicas lists nothing", async () => {
+test("the forecast of a restart, a rollback, a new image or more replicas lists nothing", async () => {
   for (const text of [
     `restart ${at("till")}`,
+    "rollback shop/checkout",
     `set image ${at("till")} till=registry.example/till:2`,
     `scale ${at("till")} 5`,
   ]) {

@@ -1,5 +1,6 @@
 // Finds the Services that stop answering: they go, or lose their pods or a port.
 
+import { sameJson } from "../../core/json/digest.ts";
 import { exactName, type KubeObject, resourceName } from "../../core/kube/kube.ts";
 import { distinctBy } from "../../core/lists.ts";
 import { podOf } from "../affected/workloads.ts";
@@ -61,10 +62,10 @@ function mayLoseBackends({ write, keepsOldPods, newPod, isResumed }: Outlook): b
   if (resourceName(write.object) === "statefulsets.apps" && differs(write, "spec", "ordinals")) return true;
   if (keepsOldPods) return false;
   if (isResumed) return true;
+  if (newPod === null) return true;
 
-  const ports = (pod: KubeObject): string => JSON.stringify(containerPorts(pod));
   const pods = { before: podOf(write.before), after: newPod };
-  return newPod === null || differs(pods, "metadata", "labels") || ports(pods.before) !== ports(newPod);
+  return differs(pods, "metadata", "labels") || !sameJson(containerPorts(pods.before), containerPorts(newPod));
 }
 
 /** A workload replaces a deleted pod, unless a node goes too. */
