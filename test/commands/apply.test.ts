@@ -251,7 +251,7 @@ test("planning writes nothing", () => assert.deepEqual(writesOf(bench.sample), [
 const deletions: readonly (readonly [string, RegExp])[] = [
   ["delete cm/checkout-settings", /^Delete ConfigMap checkout-settings in shop on production deletion$/],
   ["delete ns/shop", /^Delete Namespace shop on production data-loss,deletion,rbac-change$/],
-  ["delete deploy search", /^Delete Deployment search in shop on production deletion,helm-owns$/],
+  ["delete deploy search", /^Delete Deployment search in shop on production outage,deletion,helm-owns$/],
 ];
 
 for (const [text, says] of deletions) {
@@ -278,7 +278,7 @@ test("a DaemonSet and a StatefulSet scale to zero only with the risk fact on the
   const plan = planned(await bench.plan("scale cart 0"));
   assert.deepEqual(
     plan.risks.map((risk) => risk.kind),
-    ["scale-to-zero"],
+    ["outage", "scale-to-zero"],
   );
   assert.match(
     plainTextOf((await bench.plan("scale node-agent 2")) as Refusal),

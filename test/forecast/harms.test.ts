@@ -7,7 +7,23 @@ import { openVerbHarness } from "../commands/harness.ts";
 import { object } from "../dispatch/affected/objects.ts";
 import { app, at, lab, patch, route } from "./objects.ts";
 
-const harness = await openVerbHarness({}, lab);
+const databases = object("apiextensions.k8s.io/v1", "CustomResourceDefinition", "databases.db.example", {
+  spec: {
+    group: "db.example",
+    scope: "Namespaced",
+    names: { kind: "Database", plural: "databases", singular: "database" },
+    versions: [
+      {
+        name: "v1",
+        served: true,
+        storage: true,
+        schema: { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } },
+      },
+    ],
+  },
+});
+
+const harness = await openVerbHarness({}, [databases, ...lab]);
 after(() => harness.close());
 
 const tillPods = harness.sample.objects
@@ -161,15 +177,23 @@ test("a NetworkPolicy names the connections that it cuts, and first those that a
 });
 
 test("a new ConfigMap affects the workloads that already refer to it", async () => {
-  harness.sample.objects.put(app("waiting", { container: { envFrom: [{ configMapRef: { name: "extra", optional: true } }] } }));
+  harness.sample.objects.put(
+    app("waiting", { container: { envFrom: [{ configMapRef: { name: "extra", optional: true } }] } }),
+  );
   const planned = await plan("apply", object("v1", "ConfigMap", at("extra"), { data: { URL: "elsewhere" } }));
-  assert.deepEqual(placesOf(planned).map(({ name }) => name), ["waiting"]);
+  assert.deepEqual(
+    placesOf(planned).map(({ name }) => name),
+    ["waiting"],
+  );
 });
 
 test("a Secret that another object of the change may create is an unknown, and no harm", async () => {
   const reader = app("stock", { container: { envFrom: [{ secretRef: { name: "stock-db" } }] } });
-  const maker = object("external-secrets.io/v1", "ExternalSecret", at("db"), { spec: { target: { name: "stock-db" } } });
-  const harmsWith = async (...items) => harmsOf(await plan("apply --force-conflicts", { apiVersion: "v1", kind: "List", items }));
+  const maker = object("db.example/v1", "Database", at("db"), {
+    spec: { target: { name: "stock-db" } },
+  });
+  const harmsWith = async (...items) =>
+    harmsOf(await plan("apply --force-conflicts", { apiVersion: "v1", kind: "List", items }));
 
   assert.match(String(await harmsWith(reader)), /^high cannot-start/);
   assert.deepEqual(await harmsWith(maker, reader), [
@@ -179,8 +203,8 @@ test("a Secret that another object of the change may create is an unknown, and n
 
 test("to delete all pods that an operator runs is an outage of its resource, and one of two is not", async () => {
   const { objects } = harness.sample;
-  objects.put(object("external-secrets.io/v1", "ExternalSecret", at("db"), { spec: {} }));
-  const [{ apiVersion, kind, metadata }] = objects.list("ExternalSecret", "lab");
+  objects.put(object("db.example/v1", "Database", at("db"), { spec: {} }));
+  const [{ apiVersion, kind, metadata }] = objects.list("Database", "lab");
   const ownerReferences = [{ apiVersion, kind, name: "db", uid: metadata.uid, controller: true }];
   for (const name of ["db-1", "db-2"])
     objects.put({
@@ -190,7 +214,10 @@ test("to delete all pods that an operator runs is an outage of its resource, and
     });
 
   assert.deepEqual(harmsOf(await plan(`delete ${at("pod/db-1")}`)), []);
-  assert.match(harmsOf(await plan(`delete ${at("pod/db-1")} ${at("pod/db-2")}`))[0], /^high outage: No pod of ExternalSecret db is left/);
+  assert.match(
+    harmsOf(await plan(`delete ${at("pod/db-1")} ${at("pod/db-2")}`))[0],
+    /^high outage: No pod of Database db is left/,
+  );
 });
 
 test("each way to lose a StatefulSet's claims lists them, and no undo promises their data", async () => {

@@ -83,7 +83,12 @@ test("a workload that was started for a time stops again, although its Service t
   testEnv.cluster.objects.put(deployment({ namespace: "shop", name: "idle", image: imageOf("v1"), replicas: 0 }));
   const selector = at(testEnv.cluster.objects.get(shop("idle")), "spec", "selector", "matchLabels");
   const metadata = { name: "idle", namespace: "shop" };
-  testEnv.cluster.objects.put({ apiVersion: "v1", kind: "Service", metadata, spec: { selector, ports: [{ port: 80 }] } });
+  testEnv.cluster.objects.put({
+    apiVersion: "v1",
+    kind: "Service",
+    metadata,
+    spec: { selector, ports: [{ port: 80 }] },
+  });
 
   const card = await run("scale shop/idle 2 for 1m");
   await pass(2 * minuteMs);

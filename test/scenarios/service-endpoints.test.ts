@@ -6,8 +6,9 @@ import { hourMs } from "../../src/core/time/duration.ts";
 import { approve, cardOf, messageText, requestIn, waitForCardText } from "../support/chat.ts";
 import { oneLead, startWithRules } from "../support/own-rules.ts";
 import { pause } from "../support/pause.ts";
-import { advanceTime } from "../support/scenario-steps.ts";
+import { advanceTime, holdDuring, isWriteTo } from "../support/scenario-steps.ts";
 import { ana, ben } from "../support/test-env.ts";
+import { podsOf } from "../support/undo-if-worse.ts";
 
 const { testEnv, clock, say } = await startWithRules([
   { name: "shop", when: { actions: "change", namespaces: "shop" }, approvals: oneLead },
@@ -58,7 +59,7 @@ test("Guarantee (execution): A selector that leaves a Service without endpoints 
   assert.match(result, /failed.*Service ledger has no endpoints: its selector matches no pod/s);
 
   assert.match(await say("status ledger"), /no-endpoints.*1 of 1 pod ready.*Service ledger has no ready endpoint/s);
-  assert.match(await say("changes ledger"), new RegExp(`Patch Service ledger.*${id}`, "s"));
+  assert.match(await say("changes ledger"), new RegExp(`Patch Service ledger.*${id}.*undo ${id}`, "s"));
 
   const diagnosis = await say("diagnose ledger");
   assert.match(diagnosis, new RegExp(`The trouble began after:.*Patch Service ledger.*${id}`, "s"));
@@ -78,6 +79,16 @@ test("a target port that no pod names is not verified, and its request is named"
   assert.match(await say("status quotes"), /no-endpoints.*Service pricing has no ready endpoint/s);
   assert.match(await say("diagnose quotes"), new RegExp(`The trouble began after:.*${id}`, "s"));
   assert.ok(offeredUndo(id));
+});
+
+test("a target port by number that no pod declares is not confirmed, although it has endpoints", async () => {
+  await seed("rates");
+
+  const { result } = await carryOut(patch("svc/rates", { ports: [{ ...web, targetPort: 9090 }] }));
+  assert.match(
+    result,
+    /not confirmed.*Service rates has endpoints, but none of its pods declares the target of port 80/s,
+  );
 });
 
 test("one port that loses its endpoints is enough", async () => {
@@ -121,20 +132,27 @@ test("a request is not blamed for a selector that somebody else has written sinc
   assert.match(result, /Service labels has no ready endpoint, as before/);
 });
 
-test("a selector that leads to pods which never get ready is not confirmed", async () => {
+test("a selector whose pods stop being ready as it is written is not confirmed", async () => {
   await seed("maps");
-  cluster.objects.put({
+  await seed("atlas");
+  const unready = {
     apiVersion: "v1",
     kind: "Pod",
-    metadata: { name: "maps-next", namespace: "shop", labels: { role: "maps-next" } },
+    metadata: { name: "atlas-next", namespace: "shop", labels: { role: "atlas-server" } },
     spec: {
       nodeSelector: { disk: "none" },
       containers: [{ name: "web", image: "web:v2", ports: [{ name: "http", containerPort: 8080 }] }],
     },
-  });
+  };
 
-  const card = await cardOf(testEnv, requestIn(await say(patch("svc/maps", { selector: { role: "maps-next" } }))));
+  const card = await cardOf(testEnv, requestIn(await say(patch("svc/maps", { selector: { role: "atlas-server" } }))));
+  const lost = holdDuring({ cluster, clock }, isWriteTo("maps"), async () => {
+    cluster.objects.put(unready);
+    cluster.objects.edit({ kind: "Deployment", namespace: "shop", name: "atlas" }, { spec: { replicas: 0 } });
+    while (podsOf(testEnv, "atlas").length > 1) await pause();
+  });
   await approve(testEnv, ben, card);
+  await lost;
   const shown = () => slack.messages(card.channel).find(({ ts }) => ts === card.ts) ?? card;
   await slack.waitUntil(() => messageText(shown()).match(/none of the pods/) ?? undefined, "the wait for endpoints");
 

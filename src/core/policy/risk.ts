@@ -40,7 +40,7 @@ export const riskKinds = {
     "A finalizer is removed, so its clean-up is skipped. Only a rule that names this permits it, unless a manifest drops one of your own domain from an object that stays and holds no data.",
   "data-loss": "Deleting it deletes data (volumes, claims, namespaces, custom resource definitions, tables).",
   outage:
-    "Something stops answering: a Service loses its pods or a port, a workload all its pods, or a path its route.",
+    "Something stops answering: a Service loses its pods or a port, all pods of a workload are deleted, or a path loses its route.",
   "cannot-start": "New pods can't start: something that they need is missing, or no node takes them.",
   "connection-cut": "A NetworkPolicy blocks a connection between workloads that is allowed now.",
   "safeguard-removal": "A container loses a probe or a limit.",

@@ -1,6 +1,7 @@
 // Verifies that the Services which a change concerns still have ready endpoints, once its goals are reached.
 
-import { textAt } from "../../core/kube/fields.ts";
+import type { V1Service } from "@kubernetes/client-node";
+import { type Kube, listAt, numberAt, textAt } from "../../core/kube/fields.ts";
 import { typedName } from "../../core/kube/kube.ts";
 import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import type { Plan, PlannedService } from "../../core/records/plan.ts";
@@ -10,6 +11,7 @@ import { counted } from "../../core/text/plural.ts";
 import { listEndpoints } from "../../kubernetes/endpoints.ts";
 import { listSlices } from "../../kubernetes/live/backends.ts";
 import { readServing, type ServingNow } from "../../kubernetes/live/serving.ts";
+import { mayListen } from "../../kubernetes/network/ports.ts";
 import { selectorOf } from "../../kubernetes/relations/service-pods.ts";
 import type { ExecutionContext } from "../handling.ts";
 
@@ -85,7 +87,7 @@ async function readService(cluster: Cluster, service: PlannedService): Promise<R
   if (isRefusal(serving)) return unread(service, serving);
 
   const lost = describeLoss(service, serving);
-  if (lost === null) return countEndpoints(cluster, service, serving);
+  if (lost === null) return doubtPorts(service, object, serving) ?? countEndpoints(cluster, service, serving);
   if (!service.wasServing) return final("reached", `${title} has no ready endpoint, as before.`);
 
   // Pods that the forecast did not miss may still be starting.
@@ -108,6 +110,16 @@ function describeLoss({ ports }: PlannedService, serving: ServingNow): string | 
 
   const lost = unserved.filter((port) => ports.includes(port));
   return lost.length === 0 ? null : `has no ready endpoint on port ${lost.join(", ")}`;
+}
+
+/** A target port that is a number always has endpoints. So they can't disprove the outage of which the card warned. */
+function doubtPorts(service: PlannedService, object: Kube<V1Service>, { pods }: ServingNow): Reading | null {
+  const port = listAt(object, "spec", "ports").find((one) => !pods.some((pod) => mayListen(pod, one)));
+  if (!service.isOutageExpected || port === undefined) return null;
+
+  const doubt = `none of its pods declares the target of port ${numberAt(port, 0, "port")}, so it may not answer`;
+  const message = `${capitalize(service.title)} has endpoints, but ${doubt}. The change is still in place.`;
+  return final("aborted", `${message}${diagnoseHint(service)}`);
 }
 
 function diagnoseHint({ object, title }: PlannedService): string {

@@ -55,6 +55,8 @@ function limitAdvice(undo: Extract<Undo, { kind: "none" }>, effects: Effects): U
   const sentences = [isAllGone ? "not possible." : undo.because, ...gone.slice(0, 3).map(sayDeleted)];
   if (losesClaims(effects)) sentences.push("The bot can't restore the data of the deleted claims.");
   else if (losesOthers(effects)) sentences.push("The bot can't restore the other objects that are deleted.");
+  else if (losesPodsOfNode(effects) && changes.some(({ operation }) => operation === "update"))
+    sentences.push("That brings no deleted pod back.");
 
   const because = sentences.join(" ");
   if (undo.offers === undefined) return { ...undo, because };
@@ -75,6 +77,9 @@ const sayDeleted = ({ object }: PreviewedChange): string =>
 
 const losesClaims = ({ deleted }: Effects): boolean =>
   deleted.some(({ resource }) => resource === "persistentvolumeclaims");
+
+const losesPodsOfNode = ({ deleted }: Effects): boolean =>
+  deleted.some(({ countsAs = [] }) => countsAs.some(({ verb }) => verb === "drain"));
 
 /** What a controller made, it makes again. */
 function losesOthers({ changes, deleted }: Effects): boolean {

@@ -5,7 +5,7 @@ import { at, type Kube, type KubeValue, listAt, numberAt, textAt } from "../../c
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { counted } from "../../core/text/plural.ts";
 import { isTrue } from "../find-condition.ts";
-import { containerPorts, portProtocol, targetPort } from "../network/ports.ts";
+import { mayListen, portProtocol, targetPort } from "../network/ports.ts";
 import { selectorOf } from "../relations/service-pods.ts";
 import { listNextBackends } from "./backends.ts";
 import type { Known } from "./finding.ts";
@@ -101,10 +101,4 @@ function checkPort(
 
   const says = `Port ${number} of ${title} would lead to port ${textAt(kept, "targetPort") || String(target)}, which none of its pods declares.`;
   return [{ says, port }];
-}
-
-function mayListen(pod: KubeObject, port: KubeValue<V1ServicePort>): boolean {
-  const { number } = targetPort(pod, port);
-  const declared = containerPorts(pod);
-  return number !== 0 && (declared.length === 0 || declared.some((one) => at(one, "containerPort") === number));
 }

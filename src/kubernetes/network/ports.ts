@@ -35,6 +35,13 @@ export function targetPort(pod: Kube<V1Pod>, servicePort: KubeValue<V1ServicePor
   return podPort(pod, target || numberAt(servicePort, 0, "port"), portProtocol(servicePort));
 }
 
+/** A pod that declares no port at all may listen on any. */
+export function mayListen(pod: Kube<V1Pod>, servicePort: KubeValue<V1ServicePort>): boolean {
+  const { number } = targetPort(pod, servicePort);
+  const declared = containerPorts(pod);
+  return number !== 0 && (declared.length === 0 || declared.some((one) => at(one, "containerPort") === number));
+}
+
 /** Tests one entry of a rule's `ports`. An entry without `port` covers its whole protocol. */
 export function matchesPort(entry: KubeValue<V1NetworkPolicyPort>, { number, names, protocol }: Port): boolean {
   const first = at(entry, "port") ?? null;

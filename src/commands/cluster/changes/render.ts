@@ -145,7 +145,13 @@ function requestText({ request }: BotChange, changes: readonly RecentChange[]): 
     " ",
     code(request.id),
     ...(request.state === "done" ? [] : [`. It ${formatState(request)}.`]),
+    ...(hasCutService(request) ? [" Its card warned of an outage. To undo it: ", code(`/ops undo ${request.id}`)] : []),
   ];
+}
+
+function hasCutService({ state, plan }: BotChange["request"]): boolean {
+  const isWarned = plan.services?.some(({ isOutageExpected }) => isOutageExpected) === true;
+  return isWarned && (state === "failed" || state === "unconfirmed") && plan.undo.kind === "command";
 }
 
 /** A shorter delay needs no warning, because a reopened watch delivers what was missed. */
