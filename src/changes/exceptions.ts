@@ -21,11 +21,16 @@ const specificIntents: readonly Intent[] = [
 
 export const countsAsApply = (intent: Intent): boolean => !specificIntents.includes(intent);
 
+const submitsAgain = ["spark rerun", "run", "delete"];
+
 const exempted: Readonly<Partial<Record<NonNullable<Intent>, readonly string[]>>> = {
   // It restores what ran before, so a freeze of releases or of settings must not block it.
   rollback: ["restart", "set image", "set env", "set resources", "set config"],
   // Policies give releases and restarts to different approvers.
   "set image": ["restart"],
+  // Any other change of a Spark application's `spec` submits it again.
+  pause: submitsAgain,
+  resume: submitsAgain,
 };
 
 export function isExempt(intent: Intent, verb: string): boolean {

@@ -43,6 +43,13 @@ const admissionPolicies = ["validatingadmissionpolicies", "validatingadmissionpo
   (resource) => `${resource}.admissionregistration.k8s.io`,
 );
 const backends = ["services", "endpointslices.discovery.k8s.io"];
+/** A forecast reads these to say what stops answering when pods go or change their labels or ports. */
+const waysToPods = [
+  "services",
+  "ingresses.networking.k8s.io",
+  "httproutes.gateway.networking.k8s.io",
+  "virtualservices.networking.istio.io",
+];
 const mesh = [...backends, "destinationrules.networking.istio.io", "peerauthentications.security.istio.io"];
 const backups = [
   ...jobs,
@@ -101,7 +108,10 @@ const extraReads: Readonly<Record<string, readonly Resource[]>> = {
   diff: commonResources,
   logs: [log],
   events: commonResources,
-  changes: ["configmaps"],
+  changes: ["configmaps", "services"],
+  scale: waysToPods,
+  rollback: waysToPods,
+  "drill start": waysToPods,
   top: usage,
   "set resources": [
     "resourcequotas",
@@ -113,15 +123,16 @@ const extraReads: Readonly<Record<string, readonly Resource[]>> = {
   autoscale: ["resourcequotas"],
   expand: ["resourcequotas", "storageclasses.storage.k8s.io"],
   "set env": ["configmaps"],
-  drain: jobs,
+  drain: [...jobs, ...waysToPods],
   "set config": jobs,
-  patch: jobs,
+  patch: [...jobs, ...waysToPods],
+  delete: waysToPods,
   watch: ["cronjobs.batch"],
   rollouts,
   promote: rollouts,
   abort: rollouts,
   retry: rollouts,
-  undo: rollouts,
+  undo: [...rollouts, ...waysToPods],
   owner: [...owners, ...rollouts, ...commonResources],
   apps: [...owners, "appprojects.argoproj.io"],
   sync: rollouts,

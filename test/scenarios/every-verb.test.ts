@@ -377,8 +377,16 @@ test("`policy why` and `policy test` refuse what the command is refused, without
       });
     });
   // Without a plan, a ConfigMap is taken to have a user that restarts. The demo's has none.
+  // Only a plan shows that a pinned sync or a quarantine suspends its object, which counts as the verbs for that.
+  const onlyByPlan = (name, ...others) =>
+    others.map((other) => `${name}: {"verbs":["${other}"]} gives deny, and allow without a plan`);
   assert.deepEqual(
-    [...new Set(differ.map((line) => line.replace(/^(set config).*?: \{/, "$1: {")))],
-    ['set config: {"verbs":["restart"]} gives allow, and deny without a plan'],
+    [...new Set(differ.map((line) => line.replace(/^(set config|sync|quarantine|unquarantine).*?: \{/, "$1: {")))],
+    [
+      'set config: {"verbs":["restart"]} gives allow, and deny without a plan',
+      ...onlyByPlan("sync", "pause", "resume", "suspend", "unsuspend"),
+      ...onlyByPlan("quarantine", "pause"),
+      ...onlyByPlan("unquarantine", "resume"),
+    ],
   );
 });

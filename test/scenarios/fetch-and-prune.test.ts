@@ -14,7 +14,12 @@ import { makeBotAdmin } from "./ways/stage.ts";
 
 const rules = [
   { name: "all", when: { actions: ["read", "own", "change"] }, allow: true },
-  { name: "ledger", when: { actions: "change", namespaces: "ledger" }, deny: "Only finance changes the ledger." },
+  // Without `kinds` it would hold for the Namespace itself, which these apps deploy.
+  {
+    name: "ledger",
+    when: { actions: "change", namespaces: "ledger", kinds: "configmap" },
+    deny: "Only finance changes the ledger.",
+  },
   {
     name: "payroll",
     when: { verbs: "sync", args: { target: "production:argocd/*/payroll" } },

@@ -38,7 +38,7 @@ function resourceOf({ path }: RequestEntry): string | null {
 }
 
 /** These say that they may not read Secrets, unless the admin lists them. */
-const withoutSecrets = ["get", "diagnose", "checks"];
+const withoutSecrets = ["get", "diagnose", "checks", "set env"];
 /** These take a file, or have rights of their own in each scope, which test/cli/rbac.test.ts holds. */
 const untried = ["apply", "diff", "grant", "extend"];
 /** These list only pods, as every verb may. Without a database they are refused, and the search for a phrase lists names. */

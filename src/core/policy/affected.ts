@@ -20,7 +20,8 @@ export function describeAffected(place: AffectedPlace): string {
   if (isHidden) return `${resource || "objects"} that the requester may not read`;
   const where = `${namespace === null ? "" : `in ${namespace} `}on ${cluster || "an unknown cluster"}`;
   if (place.isInEveryNamespace) return `rights in every namespace ${where}`;
-  if (kind === "namespace" && namespace !== null) return `everything ${where}`;
+  if (kind === "namespace" && namespace !== null)
+    return place.operation === "delete" ? `everything ${where}` : `the Namespace ${name} on ${cluster}`;
   if (kind === "") return `any object ${where}`;
   return name === "" ? `any ${resource} ${where}, which can't be listed` : `${kind.split(".")[0]}/${name} ${where}`;
 }

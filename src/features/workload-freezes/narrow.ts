@@ -21,7 +21,7 @@ export async function narrowFreeze(deps: Deps, stored: StoredFreeze, change: Ask
   if (workload === undefined || until <= change.question.now) return freeze;
   const questions = expandQuestion(deps.policy(), change.question);
   const all = questions.flatMap(({ places }) => places).filter((place) => mayBeIn(place, scope) && !isBystander(place));
-  // The deletion of its namespace is held whatever is in it.
+  // A change or the deletion of its namespace is held whatever is in it.
   const whole = all.find(({ kind, name }) => kind === "namespace" && name !== "");
   const places = new Map((whole === undefined ? all : [whole]).map((place) => [placeKey(place), place]));
   const subject = { deps, workload, questions, changes: change.changes ?? [], reader: objectReader(deps, change) };

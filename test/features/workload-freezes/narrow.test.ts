@@ -181,11 +181,11 @@ test("a deleted workload stays frozen under its name, and other workloads stay f
   assert.equal(await verdictOn("deployment.apps/web", gone), "free");
 });
 
-test("its namespace can't be deleted, its database not written, and only a role that reads is granted", async () => {
+test("its namespace can't be changed, its database not written, and only a role that reads is granted", async () => {
   const [deleted, labelled] = ["delete", "update"].map((operation) => ({ place: { namespace: null, operation } }));
   assert.equal(await verdictOn("namespace/shop", deleted), "held");
   await assertAll("free", ["namespace/blog"], deleted);
-  await assertAll("free", ["namespace/shop"], labelled);
+  assert.equal(await verdictOn("namespace/shop", labelled), "held");
   const inDatabase = (name) => verdictOn(`database/${name}`, { place: { system: "postgres" } });
   assert.deepEqual(await Promise.all(["orders", "pages", "other"].map(inDatabase)), ["held", "free", "unknown"]);
   const grant = (role) =>

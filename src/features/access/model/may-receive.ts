@@ -41,8 +41,9 @@ async function checkRole(
   if (isRefusal(credential)) return credential;
 
   const lengthMs = parseDuration(args.for ?? "");
+  const place = role.bound.kind === "membership" ? "" : " on PLACE";
   const commandFor = (ms: number): string =>
-    `can-i grant ${gains === null ? "me" : `@${gains}`} ${role.name} for ${formatDurationArg(ms)}`;
+    `grant ${gains === null ? "me" : `@${gains}`} ${role.name}${place} for ${formatDurationArg(ms)}`;
   const badLength = lengthMs === null ? null : checkGrantLength(role, { credential, lengthMs, commandFor });
   if (badLength !== null || role.bound.kind === "membership") return badLength;
 
