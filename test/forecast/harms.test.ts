@@ -3,9 +3,10 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { withInheritedRisks } from "../../src/dispatch/plan/inherited-risks.ts";
 import { boundToDeleted } from "../../src/dispatch/plan/newly-deleted.ts";
+import { controllerNotes } from "../../src/kubernetes/gitops/claimed-owners.ts";
 import { openVerbHarness } from "../commands/harness.ts";
 import { object } from "../dispatch/affected/objects.ts";
-import { app, at, lab, patch, route } from "./objects.ts";
+import { app, at, lab, patch, route, service } from "./objects.ts";
 
 const databases = object("apiextensions.k8s.io/v1", "CustomResourceDefinition", "databases.db.example", {
   spec: {
@@ -23,12 +24,30 @@ const databases = object("apiextensions.k8s.io/v1", "CustomResourceDefinition", 
   },
 });
 
-const harness = await openVerbHarness({}, [databases, ...lab]);
+const gate = (backend) => ({
+  tls: [{ hosts: ["*.lab.example"], secretName: "gate-tls" }],
+  rules: [{ host: "gate.lab.example", http: { paths: [route("/", backend)] } }],
+});
+
+const further = [
+  app("solo", { kind: "StatefulSet", replicas: 1, container: { envFrom: [{ configMapRef: { name: "flags" } }] } }),
+  app("agent", { kind: "DaemonSet" }),
+  service("solo"),
+  object("v1", "ConfigMap", at("flags"), { data: { FAST: "1", SAFE: "1" } }),
+  object("v1", "Secret", at("gate-tls"), { data: { "tls.crt": "eA==", "tls.key": "eA==" } }),
+  object("networking.k8s.io/v1", "Ingress", at("gate"), { spec: gate("solo") }),
+];
+
+const harness = await openVerbHarness({}, [databases, ...lab, ...further]);
 after(() => harness.close());
 
 const tillPods = harness.sample.objects
   .list("Pod", "lab")
   .flatMap(({ metadata }) => (metadata.labels.app === "till" ? metadata.name : []));
+
+const agents = harness.sample.objects
+  .list("Pod", "lab")
+  .filter(({ metadata }) => metadata.labels.app === "agent").length;
 
 async function plan(text, manifest) {
   const planned = await harness.plan(text, manifest && JSON.stringify(manifest));
@@ -41,6 +60,7 @@ const harmsOf = ({ risks }) =>
 const placesOf = ({ affects = {} }) => Object.values(affects).flat();
 const template = (spec) => ({ spec: { template: spec } });
 const container = (name, fields) => template({ spec: { containers: [{ name, ...fields }] } });
+const newPods = template({ metadata: { annotations: { note: "new" } } });
 const servicePort = (fields) => ({ spec: { ports: [{ name: "http", port: 80, ...fields }] } });
 const paths = (...all) => ({ spec: { rules: [{ host: "lab.example", http: { paths: all } }] } });
 const staleOwner = {
@@ -115,6 +135,61 @@ for (const [text, ...expected] of [
     "high deletion: This change of StatefulSet ledger deletes persistentvolumeclaims.",
   ],
   [
+    patch("deployment/stock", { spec: { strategy: { type: "Recreate", rollingUpdate: null }, ...newPods.spec } }),
+    "medium outage: No pod of Deployment stock is left until new ones are ready: its strategy is Recreate.",
+  ],
+  [
+    patch("deployment/stock", { spec: { strategy: { rollingUpdate: { maxUnavailable: 2 } }, ...newPods.spec } }),
+    "medium outage: No pod of Deployment stock is left until new ones are ready: its strategy lets all go at once.",
+  ],
+  [
+    `restart ${at("solo")}`,
+    "medium outage: No pod of StatefulSet solo is left until new ones are ready: it has one replica.",
+  ],
+  [
+    patch("daemonset/agent", template({ spec: { nodeSelector: { "kubernetes.io/hostname": "node-1" } } })),
+    `medium scale-down: DaemonSet agent leaves ${agents - 1} of its ${agents} nodes, and deletes ${agents - 1} pods there.`,
+  ],
+  [
+    patch("deployment/stock", container("stock", { readinessProbe: { tcpSocket: { port: 8081 } } }), "strategic"),
+    "medium cannot-start: The readiness probe of container stock asks port 8081, which its pod does not declare. New pods fail unless something listens there.",
+  ],
+  [
+    patch("deployment/stock", container("stock", { readinessProbe: { tcpSocket: { port: "web" } } }), "strategic"),
+    "high cannot-start: The readiness probe of container stock asks port web, which it lacks, so new pods never get ready.",
+  ],
+  [
+    patch("pdb/till", { spec: { minAvailable: "70%" } }),
+    "medium pdb-blocks: PodDisruptionBudget till lets no pod go. No node that runs its 3 pods can be drained.",
+  ],
+  [`delete ${at("secret/gate-tls")}`, "high outage: Ingress gate loses its certificate with Secret gate-tls."],
+  [
+    patch("ingress/gate", { spec: { tls: null } }),
+    "high outage: Ingress gate no longer has a certificate for gate.lab.example.",
+  ],
+  [
+    patch("ingress/gate", { spec: { tls: [{ hosts: ["gate.lab.example"], secretName: "other" }] } }),
+    "low unknown-effect: The bot can't tell whether Ingress gate gets a valid certificate for gate.lab.example.",
+  ],
+  [
+    patch("configmap/flags", { data: null }),
+    "medium setting-removal: New pods of StatefulSet solo start without the keys FAST and SAFE of ConfigMap flags.",
+  ],
+  [
+    `delete ${at("pvc/data-ledger-0")}`,
+    "medium deletion: Pod ledger-0 uses PersistentVolumeClaim data-ledger-0, which stays until no pod uses it. The next pod of StatefulSet ledger gets a new claim.",
+  ],
+  [
+    patch("pod/solo-0", { metadata: { labels: { app: null } } }),
+    "high outage: Service solo would select 0 pods, now 1.",
+    "high outage: Ingress gate routes to Service solo.",
+    "high cannot-start: Pod solo-0 leaves StatefulSet solo, which can't replace it while its name is taken.",
+  ],
+  [
+    patch("cronjob/report", { spec: { suspend: true } }),
+    "low schedule-change: report starts no Job until it is resumed.",
+  ],
+  [
     patch("cronjob/report", { spec: { schedule: "* 2 * * *" } }),
     "high schedule-change: report runs 60 times a day, now once.",
   ],
@@ -154,6 +229,10 @@ test("harmless changes get no risk from the forecast", async () => {
     patch("service/till", { spec: { selector: { tier: null } } }),
     patch("service/till", servicePort({ targetPort: 8080 })),
     patch("ingress/door", paths(route("/pay", "till"), route("/", "stock"))),
+    patch("pdb/till", { spec: { minAvailable: "60%" } }),
+    patch("configmap/flags", { data: { FAST: "0" } }),
+    patch("deployment/stock", container("stock", { readinessProbe: { tcpSocket: { port: "http" } } }), "strategic"),
+    `restart ${at("ledger")}`,
     patch("cronjob/report", { spec: { schedule: "30 3 * * *" } }),
     patch("deployment/till", { metadata: { labels: { team: "a" } }, spec: { minReadySeconds: 5 } }),
   ])
@@ -166,13 +245,35 @@ test("a NetworkPolicy names the connections that it cuts, and first those that a
   assert.deepEqual(harmsOf(planned).slice(0, 3), [
     "high connection-cut: No other pod can reach Deployment stock any more.",
     "high connection-cut: It cuts 1 connection that the caller is set up to use: till → stock.",
-    "medium connection-cut: It cuts 2 connections that may be in use: ledger → stock and report → stock.",
+    "medium connection-cut: It cuts 4 connections that may be in use: ledger → stock, solo → stock, agent → stock and report → stock.",
   ]);
   assert.deepEqual(
     placesOf(planned)
       .map(({ name }) => name)
       .toSorted(),
     ["stock", "till"],
+  );
+});
+
+test("a rollout that can't finish is not said to replace every pod", async () => {
+  const { risks } = await plan(patch("daemonset/agent", template({ spec: { nodeSelector: { gpu: "yes" } } })));
+  const says = (wanted) => risks.find(({ kind }) => kind === wanted).says;
+  assert.equal(says("outage"), `DaemonSet agent leaves each node that it runs on, and deletes its ${agents} pods.`);
+  assert.equal(says("all-pods-restart"), "Its controller tries to replace every pod.");
+});
+
+test("the card of a pod's change does not say that its workload may overwrite it", async () => {
+  const [pod] = harness.sample.objects.list("Pod", "lab").filter(({ metadata }) => metadata.name === "solo-0");
+  assert.deepEqual(controllerNotes(pod, "update"), [
+    "StatefulSet solo controls solo-0. A pod that replaces it lacks this change.",
+  ]);
+});
+
+test("a Service whose last route goes to another backend is affected", async () => {
+  const planned = await plan(patch("ingress/gate", { spec: gate("stock") }));
+  assert.deepEqual(
+    placesOf(planned).map(({ kind, name }) => `${kind}/${name}`),
+    ["service/solo"],
   );
 });
 

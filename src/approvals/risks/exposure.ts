@@ -8,6 +8,7 @@ import { type Kube, listAt, mapAt, textAt } from "../../core/kube/fields.ts";
 import { resourceName } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { formatList } from "../../core/text/format-list.ts";
 import { catalogueEffects } from "./catalogue/index.ts";
 import { changesField, isKind, type KubeChange, nameOf, type RiskFamily, readStrings, riskFact } from "./fact.ts";
 import { describeOpening, describeRerouting } from "./openings.ts";
@@ -52,7 +53,15 @@ function serviceRisks(change: KubeChange<V1Service>): readonly RiskFact[] {
     (field) => !changesField(change, "spec", field),
   );
   if (exposure === null || isSame) return [];
-  return [riskFact("network-exposure", "high", `${nameOf(change)} ${exposure}.`, change)];
+  return [riskFact("network-exposure", "high", `${nameOf(change)} ${exposure}.${describeSources(change)}`, change)];
+}
+
+function describeSources(change: KubeChange<V1Service>): string {
+  if (change.before === null || !changesField(change, "spec", "loadBalancerSourceRanges")) return "";
+
+  const format = (service: Kube<V1Service> | null): string =>
+    formatList(readStrings(listAt(service, "spec", "loadBalancerSourceRanges")), 4) || "every address";
+  return ` Its load balancer would admit ${format(change.after)}, now ${format(change.before)}.`;
 }
 
 function describeExposure(service: Kube<V1Service> | null): string | null {

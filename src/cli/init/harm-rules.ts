@@ -11,6 +11,8 @@ const harmlessRisks: readonly RiskKind[] = [
   ...(["autoscaler-owns", "gitops-owns", "helm-owns", "kubectl-owns", "tool-owns-file", "takes-fields"] as const),
   // These name no harm.
   ...(["large-change", "incomplete-dry-run", "not-classified", "unknown-effect", "safeguard-removal"] as const),
+  // Any other value of a setting may do as much.
+  "setting-removal",
   // Each sync of an app has this one.
   "runs-code",
   // A rollback may have the first, and the deletion of a pod has the second. Each has a narrower rule.

@@ -40,11 +40,13 @@ export const riskKinds = {
     "A finalizer is removed, so its clean-up is skipped. Only a rule that names this permits it, unless a manifest drops one of your own domain from an object that stays and holds no data.",
   "data-loss": "Deleting it deletes data (volumes, claims, namespaces, custom resource definitions, tables).",
   outage:
-    "Something stops answering: a Service loses its pods or a port, all pods of a workload are deleted, or a path loses its route.",
-  "cannot-start": "New pods can't start: something that they need is missing, or no node takes them.",
+    "Something stops answering: a Service loses its pods or a port, all pods of a workload are deleted, a path loses its route, or a host its certificate.",
+  "cannot-start":
+    "New pods can't start: something that they need is missing, no node takes them, or a probe asks a port that they lack.",
   "connection-cut": "A NetworkPolicy blocks a connection between workloads that is allowed now.",
   "safeguard-removal": "A container loses a probe or a limit.",
-  "schedule-change": "A CronJob runs more or less often.",
+  "setting-removal": "A workload loses a key of a ConfigMap or a Secret that it reads, and starts without it.",
+  "schedule-change": "A CronJob runs more or less often, or is suspended.",
   "unknown-effect": "The bot can't tell what the cluster does after a part of the change.",
   "scale-to-zero": "Nothing is left running.",
   "scale-down": "Fewer replicas run than now.",
@@ -67,7 +69,7 @@ export const riskKinds = {
   "kubectl-owns": "The object carries kubectl's last-applied annotation; the next kubectl apply undoes the change.",
   "tool-owns-file":
     "A commit changes a file that another tool writes, such as Kargo; its next run may undo the change.",
-  "pdb-blocks": "A PodDisruptionBudget allows no disruption now.",
+  "pdb-blocks": "A PodDisruptionBudget allows no disruption, now or after the change.",
   "takes-fields": "Fields are taken over from other field managers.",
   "incomplete-dry-run": "A part could not be dry-run.",
   "stops-execution": "All execution by the bot stops.",

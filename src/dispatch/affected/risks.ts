@@ -73,6 +73,16 @@ export function withForecastRisks(own: readonly RiskFact[], found: readonly Risk
     )
     .map((risk): RiskFact => ({ ...risk, catalogued: true, isIndirect: true }));
 
-  const all = [...added, ...own];
+  const all = [...added, ...own.map((risk) => withStuckRollout(risk, added))];
   return ["high", "medium", "low"].flatMap((level) => all.filter((risk) => risk.level === level));
+}
+
+/** The kind stays, since rules and the digest read it. */
+function withStuckRollout(risk: RiskFact, forecast: readonly RiskFact[]): RiskFact {
+  if (risk.kind !== "all-pods-restart" || risk.isKnown === true) return risk;
+
+  const isStuck = forecast.some(
+    ({ kind, level, object }) => kind === "cannot-start" && level === "high" && object === risk.object,
+  );
+  return isStuck ? { ...risk, says: "Its controller tries to replace every pod." } : risk;
 }

@@ -3,6 +3,9 @@
 
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Found, Reader } from "../affected/reader.ts";
+import { checkBudget } from "./budgets.ts";
+import { checkCertificates } from "./certificates.ts";
+import { checkClaimUsers } from "./claim-users.ts";
 import { checkConnections } from "./connections.ts";
 import { checkEditedRevision } from "./edited-revision.ts";
 import type { Finding, Write } from "./finding.ts";
@@ -55,7 +58,10 @@ export async function forecast(
 async function checkWrite(around: Surroundings, write: Write): Promise<readonly Finding[]> {
   return [
     ...(await checkRoute(around, write)),
+    ...(await checkCertificates(around, write)),
     ...(await checkUsers(around, write)),
+    ...(await checkClaimUsers(around, write)),
+    ...(await checkBudget(around, write)),
     ...(await checkNodeLoss(around, write)),
     ...(await checkPodLabels(around, write)),
     ...(await checkEditedRevision(around, write)),

@@ -78,7 +78,7 @@ const knownFields: Readonly<Record<string, Fields | "all">> = {
       publishNotReadyAddresses trafficDistribution allocateLoadBalancerNodePorts healthCheckNodePort`,
     ),
   ],
-  "ingresses.networking.k8s.io": [...metadata, ...under("spec", "rules defaultBackend")],
+  "ingresses.networking.k8s.io": [...metadata, ...under("spec", "rules defaultBackend tls")],
   persistentvolumeclaims: [...under("metadata", "labels finalizers ownerReferences"), "spec.resources"],
   configmaps: "all",
   secrets: "all",

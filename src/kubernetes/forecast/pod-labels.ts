@@ -1,10 +1,11 @@
 // Finds what workloads do about a pod whose labels change: they replace it, or adopt it.
 
-import type { V1DaemonSet } from "@kubernetes/client-node";
+import type { V1DaemonSet, V1StatefulSet } from "@kubernetes/client-node";
 import { at, type Kube } from "../../core/kube/fields.ts";
 import { labelsOf, resourceName } from "../../core/kube/kube.ts";
+import { podWorkloadKey } from "../pod-workload.ts";
 import { selectorMatches } from "../selectors/matches.ts";
-import { differs, type Finding, unknown, unlisted, type Write } from "./finding.ts";
+import { differs, type Finding, risk, unknown, unlisted, type Write } from "./finding.ts";
 import { findKeeper } from "./pods.ts";
 import { asKnown, capitalize, type Surroundings } from "./surroundings.ts";
 
@@ -28,9 +29,24 @@ export async function checkPodLabels(around: Surroundings, write: Write): Promis
     const selector = at(workload, "spec", "selector");
     return selectorMatches(selector, labelsOf(after)) && !selectorMatches(selector, labelsOf(before));
   });
-  const findings = [...replaced, ...unlisted(write, gaps)];
+  const findings = [...replaced, ...(await checkLeftStatefulSet(around, write)), ...unlisted(write, gaps)];
   if (adopting.length === 0) return findings;
 
   const says = `${capitalize(around.titles(adopting))} may adopt Pod ${object.name}, and then deletes it or another pod.`;
   return [...findings, unknown(write, says)];
+}
+
+/** Other workloads replace a pod that leaves their selector. A StatefulSet would need its name. */
+async function checkLeftStatefulSet(around: Surroundings, write: Write): Promise<readonly Finding[]> {
+  if (!podWorkloadKey(write.before ?? {}).startsWith("StatefulSet/")) return [];
+
+  const { items } = await findKeeper(around, asKnown(write));
+  const left = items.filter(({ live }) => {
+    const set: Kube<V1StatefulSet> = live.object;
+    return !selectorMatches(at(set, "spec", "selector"), labelsOf(write.after ?? {}));
+  });
+  return left.map((set) => {
+    const says = `Pod ${write.object.name} leaves ${around.title(set)}, which can't replace it while its name is taken.`;
+    return risk(write, { kind: "cannot-start", level: "high", says });
+  });
 }

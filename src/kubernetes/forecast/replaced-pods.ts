@@ -20,6 +20,18 @@ export function countHeld(workload: Workload): number {
     : numberAt(workload, 0, "spec", "updateStrategy", "rollingUpdate", "partition");
 }
 
+/** How many pods a Deployment deletes before a new one is ready. Source: ResolveFenceposts in deployment_util.go. */
+export function countUnavailable(deployment: Workload): number {
+  const replicas = replicasOf(deployment);
+  if (textAt(deployment, "spec", "strategy", "type") === "Recreate") return replicas;
+
+  const read = (field: "maxSurge" | "maxUnavailable"): number => {
+    const amount = at(deployment, "spec", "strategy", "rollingUpdate", field) ?? "25%";
+    return typeof amount === "number" ? amount : (Number.parseInt(String(amount), 10) * replicas) / 100;
+  };
+  return Math.max(Math.floor(read("maxUnavailable")), read("maxSurge") === 0 ? 1 : 0);
+}
+
 /** For a new template. It costs no call. */
 export function rollsOut(write: Write): boolean {
   const hasRevisions = !["replicasets.apps", "replicationcontrollers"].includes(resourceName(write.object));

@@ -1,23 +1,25 @@
 // Says which pods a changed workload has once its controller has settled: the old ones, new ones, both or none.
 
-import { at, textAt } from "../../core/kube/fields.ts";
+import { textAt } from "../../core/kube/fields.ts";
 import { type KubeObject, resourceName } from "../../core/kube/kube.ts";
 import { podOf } from "../affected/workloads.ts";
 import { rolloutsRunning } from "../live/with-rollouts.ts";
 import { countDaemons, type Daemons } from "./daemons.ts";
 import { keepsDependents } from "./dependents.ts";
+import { sayGap, sayLeavingDaemons } from "./downtime.ts";
 import { differs, type Finding, touched, type Write } from "./finding.ts";
 import { checkNewReferences } from "./missing-references.ts";
 import { checkPlacement } from "./placement.ts";
 import { keeperResources } from "./pods.ts";
+import { checkProbes } from "./probes.ts";
 import {
   countHeld,
+  countUnavailable,
   removesReplicas,
   replicasOf,
   resumesRollout,
   rollsOut,
   stopsJobPods,
-  type Workload,
 } from "./replaced-pods.ts";
 import type { Surroundings } from "./surroundings.ts";
 
@@ -47,11 +49,13 @@ interface Course {
 }
 
 const allowStart = (obstacles: readonly Finding[]): boolean =>
-  !obstacles.some((found) => found.kind === "risk" && found.risk.kind === "cannot-start");
+  !obstacles.some(
+    (found) => found.kind === "risk" && found.risk.kind === "cannot-start" && found.risk.level === "high",
+  );
 
 export async function followRollout(around: Surroundings, write: Write): Promise<Rollout> {
   const placement = await checkPlacement(around, write);
-  const obstacles = [...(await checkNewReferences(around, write)), ...placement];
+  const obstacles = [...(await checkNewReferences(around, write)), ...placement, ...checkProbes(write)];
   const findings = [...obstacles, ...(await findRollouts(around, write))];
   const replaced: Finding = { kind: "replaced", cause: write.cause, workload: write.object };
 
@@ -68,6 +72,9 @@ export async function followRollout(around: Surroundings, write: Write): Promise
     daemons: await countDaemons(around, write),
   };
   if (replacesPods(course)) findings.push(replaced);
+  if (course.isRolling && course.canStart) findings.push(...sayGap(around, write));
+  if (course.daemons !== null) findings.push(...sayLeavingDaemons(around, write, course.daemons));
+
   return textAt(write.after, "kind") === "Scale"
     ? { findings }
     : { findings, outlook: { ...settle(course), isResumed } };
@@ -102,18 +109,6 @@ function outlastsStuckRollout({ write: { object, after }, hasNode }: Course): bo
     default:
       return true;
   }
-}
-
-/** How many pods a Deployment deletes before a new one is ready. Source: ResolveFenceposts in deployment_util.go. */
-function countUnavailable(deployment: Workload): number {
-  const replicas = replicasOf(deployment);
-  if (textAt(deployment, "spec", "strategy", "type") === "Recreate") return replicas;
-
-  const read = (field: "maxSurge" | "maxUnavailable"): number => {
-    const amount = at(deployment, "spec", "strategy", "rollingUpdate", field) ?? "25%";
-    return typeof amount === "number" ? amount : (Number.parseInt(String(amount), 10) * replicas) / 100;
-  };
-  return Math.max(Math.floor(read("maxUnavailable")), read("maxSurge") === 0 ? 1 : 0);
 }
 
 function replacesPods({ write, isRolling, hasNode, daemons }: Course): boolean {

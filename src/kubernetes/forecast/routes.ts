@@ -58,8 +58,10 @@ export async function checkRoute(around: Surroundings, write: Write): Promise<re
   const dropped = onlyIn(before, after).filter(
     (old) => !after.some((entry) => formatEntry(entry) === formatEntry(old)),
   );
+  const moved = onlyIn(before, after).filter((old) => !dropped.includes(old));
   return [
     ...(await checkDropped(around, write, dropped)),
+    ...(await findUnrouted(around, write, moved)),
     ...(await checkBackends(around, write, onlyIn(after, before))),
   ];
 }
@@ -92,6 +94,23 @@ async function checkDropped(
   const services = names.size === 0 ? [] : (await around.next(write.object, ["services"])).items;
   const cutOff = services.filter(({ name }) => names.has(name));
   return [...findings, ...cutOff.map((service) => touched(write, service, { sharesRules: true }))];
+}
+
+/** The Services whose last route goes to another backend. The route's own risk says where to. */
+async function findUnrouted(
+  around: Surroundings,
+  write: Write,
+  moved: readonly RouteEntry[],
+): Promise<readonly Finding[]> {
+  const names = new Set(moved.map(({ service }) => service));
+  for (const { service } of listRouteEntries(write.after)) names.delete(service);
+  if (names.size === 0) return [];
+
+  const routes = await around.next(write.object, routeResources);
+  for (const { service } of routes.items.flatMap(({ live }) => listRouteEntries(live.object))) names.delete(service);
+
+  const { items } = await around.next(write.object, ["services"]);
+  return items.filter(({ name }) => names.has(name)).map((service) => touched(write, service, { sharesRules: true }));
 }
 
 async function checkBackends(

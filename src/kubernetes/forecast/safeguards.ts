@@ -5,14 +5,9 @@ import { at, type KubeValue, mapAt } from "../../core/kube/fields.ts";
 import { formatList } from "../../core/text/format-list.ts";
 import { listTemplateContainers } from "../template-containers.ts";
 import { type Finding, risk, type Write } from "./finding.ts";
+import { probes } from "./probes.ts";
 
 type Container = KubeValue<V1Container>;
-
-const probes = [
-  ["readinessProbe", "readiness"],
-  ["livenessProbe", "liveness"],
-  ["startupProbe", "startup"],
-] as const;
 
 export function checkSafeguards(write: Write): readonly Finding[] {
   const old = new Map(listTemplateContainers(write.before ?? {}).map(({ name, container }) => [name, container]));

@@ -1,7 +1,7 @@
-// Says how often a CronJob runs under its new schedule.
+// Says how often a CronJob runs under its new schedule, or that it is suspended.
 
 import type { V1CronJob } from "@kubernetes/client-node";
-import { type Kube, textAt } from "../../core/kube/fields.ts";
+import { at, type Kube, textAt } from "../../core/kube/fields.ts";
 import { resourceName } from "../../core/kube/kube.ts";
 import { countStarts, sampleDays } from "../cron.ts";
 import { descriptors, splitZone } from "../cron-in-zone.ts";
@@ -19,8 +19,17 @@ const periods = [
 export function checkSchedule(write: Write): readonly Finding[] {
   const { object, before, after } = write;
   if (resourceName(object) !== "cronjobs.batch" || before === null || after === null) return [];
-  if (!differs(write, "spec", "schedule")) return [];
 
+  const isPaused = isSuspended(after) && !isSuspended(before);
+  const says = `${object.name} starts no Job until it is resumed.`;
+  const ofPause = isPaused ? [risk(write, { kind: "schedule-change", level: "low", says })] : [];
+  return differs(write, "spec", "schedule") ? [...ofPause, ...compareRuns(write, before, after)] : ofPause;
+}
+
+const isSuspended = (cronJob: Kube<V1CronJob>): boolean => at(cronJob, "spec", "suspend") === true;
+
+function compareRuns(write: Write, before: Kube<V1CronJob>, after: Kube<V1CronJob>): readonly Finding[] {
+  const { object } = write;
   const now = countRuns(before);
   const next = countRuns(after);
   if (now === null || next === null) return [unknown(write, `The bot can't tell how often ${object.name} will run.`)];

@@ -1,30 +1,22 @@
-// Finds who uses a ConfigMap, a Secret, a claim or an account that comes, changes or goes, and who can't start without it.
+// Finds who uses a ConfigMap, a Secret, a claim or an account that comes, changes or goes.
 
-import type { V1ConfigMap } from "@kubernetes/client-node";
-import { type Kube, mapAt } from "../../core/kube/fields.ts";
-import { type KubeObject, resourceName } from "../../core/kube/kube.ts";
-import { formatList } from "../../core/text/format-list.ts";
-import { plural } from "../../core/text/plural.ts";
+import { resourceName } from "../../core/kube/kube.ts";
 import { workloadResources } from "../affected/workloads.ts";
 import { changedKeys } from "../changed-keys.ts";
-import { hasEnded, type PodOwner, toPodOwners } from "../config-maps/pod-owners.ts";
-import { isRecreated, isReferred, listReferences, type Reference, readsAnyKey } from "../relations/references.ts";
+import { hasEnded, toPodOwners } from "../config-maps/pod-owners.ts";
+import { isRecreated, isReferred, readsAnyKey } from "../relations/references.ts";
 import { isReloadedFor } from "../reloader.ts";
-import { type Finding, type Known, risk, touched, unlisted, type Write } from "./finding.ts";
-import { asKnown, capitalize, type Listing, type Scope, type Surroundings } from "./surroundings.ts";
-
-interface User {
-  readonly found: Known;
-  readonly owner: PodOwner;
-  readonly pod: KubeObject;
-}
-
-type Named = Pick<Reference, "resource" | "name">;
-
-const valuesOf = (object: Kube<V1ConfigMap> | null): KubeObject => ({
-  ...mapAt(object, "data"),
-  ...mapAt(object, "binaryData"),
-});
+import { type Finding, risk, touched, unlisted, type Write } from "./finding.ts";
+import type { Listing, Scope, Surroundings } from "./surroundings.ts";
+import {
+  type Named,
+  namedByKeys,
+  referencesTo,
+  sayLostSettings,
+  sayWhoCannotStart,
+  type User,
+  valuesOf,
+} from "./user-harms.ts";
 
 export async function checkUsers(around: Surroundings, write: Write): Promise<readonly Finding[]> {
   const resource = resourceName(write.object);
@@ -40,7 +32,8 @@ export async function checkUsers(around: Surroundings, write: Write): Promise<re
   const running = users.filter((user) => !isEndedJob(user));
   const affected =
     write.after === null ? usersOfDeleted(write, running, named) : usersOfKeys(around, write, users, keys);
-  return [...sayWhoCannotStart(around, write, running, named), ...affected, ...unlisted(write, gaps)];
+  const harms = [...sayWhoCannotStart(around, write, running, named), ...sayLostSettings(around, write, running)];
+  return [...harms, ...affected, ...unlisted(write, gaps)];
 }
 
 /** All that runs pods after the plan. A pod counts only if nothing else stands for it. */
@@ -62,9 +55,6 @@ async function listUsers(
 /** Only Reloader runs such a Job again. */
 const isEndedJob = ({ found }: User): boolean => found.kind.kind === "Job" && hasEnded(found.live.object);
 
-const referencesTo = ({ pod }: User, { resource, name }: Named): readonly Reference[] =>
-  listReferences(pod).filter((reference) => reference.resource === resource && reference.name === name);
-
 function usersOfDeleted(write: Write, users: readonly User[], named: Named): readonly Finding[] {
   // `kubernetes/affected/` lists who runs as an account.
   if (named.resource === "serviceaccounts") return [];
@@ -75,10 +65,6 @@ function usersOfDeleted(write: Write, users: readonly User[], named: Named): rea
 function usersOfCreated(write: Write, users: readonly User[], keys: readonly string[]): readonly Finding[] {
   const readers = users.filter((user) => !isEndedJob(user) && readsAnyKey(user.pod, namedByKeys(write), keys));
   return readers.map(({ found }) => touched(write, found));
-}
-
-function namedByKeys({ object }: Write): Named {
-  return { resource: resourceName(object) === "secrets" ? "secrets" : "configmaps", name: object.name };
 }
 
 function usersOfKeys(
@@ -101,30 +87,4 @@ function usersOfKeys(
       risk(write, { kind: "all-pods-restart", level: "low", says }, found),
     ];
   });
-}
-
-function sayWhoCannotStart(
-  around: Surroundings,
-  write: Write,
-  users: readonly User[],
-  named: Named,
-): readonly Finding[] {
-  const left = valuesOf(write.after);
-  const removed = Object.keys(valuesOf(write.before)).filter((key) => !Object.hasOwn(left, key));
-  const neededKeys = (user: User): readonly string[] =>
-    referencesTo(user, named).flatMap(({ isRequired, keys }) =>
-      isRequired ? keys.filter((key) => removed.includes(key)) : [],
-    );
-  const isHarmed = (user: User): boolean =>
-    write.after === null ? referencesTo(user, named).some(({ isRequired }) => isRequired) : neededKeys(user).length > 0;
-
-  const harmed = users.filter(isHarmed);
-  if (harmed.length === 0) return [];
-
-  const keys = [...new Set(harmed.flatMap(neededKeys))];
-  const part = write.after === null ? "" : `the ${plural(keys.length, "key")} ${formatList(keys, 4)} of `;
-  const who = capitalize(around.titles(harmed.map(({ found }) => found)));
-  const needs = harmed.length === 1 ? "needs" : "need";
-  const says = `${who} ${needs} ${part}${around.title(asKnown(write))}, so new pods can't start.`;
-  return [risk(write, { kind: "cannot-start", level: "high", says })];
 }

@@ -77,7 +77,15 @@ export const controllerReference = (object: JsonObject): KubeValue<V1OwnerRefere
 export function controllerNotes(object: JsonObject, operation: "update" | "delete"): readonly string[] {
   const parent = controllerReference(object);
   if (parent === undefined) return [];
-  const effect = operation === "delete" ? "create it again" : "overwrite this change";
-  const name = textAt(object, "metadata", "name");
-  return [`${textAt(parent, "kind")} ${textAt(parent, "name")} controls ${name} and may ${effect}.`];
+
+  const controls = `${textAt(parent, "kind")} ${textAt(parent, "name")} controls ${textAt(object, "metadata", "name")}`;
+  if (operation === "delete") return [`${controls} and may create it again.`];
+
+  // Kubernetes' own controllers replace a pod, and never write it back.
+  const isOfWorkload = textAt(object, "kind") === "Pod" && /^(?:apps|batch)\//.test(textAt(parent, "apiVersion"));
+  return [
+    isOfWorkload
+      ? `${controls}. A pod that replaces it lacks this change.`
+      : `${controls} and may overwrite this change.`,
+  ];
 }

@@ -120,3 +120,12 @@ test("an embedded Ingress that loses a path keeps its risk in the digest", () =>
   const holder = (manifest: Manifest): Manifest => ({ apiVersion: "example.com/v1", kind: "Box", spec: { manifest } });
   assert.notEqual(digestOf(risksOf(holder(wiki), holder(ingress(["wiki.example/read pages"])))), digestOf([]));
 });
+
+test("a load balancer says whom it would admit, and whom it admits now", () => {
+  const balancer = (...loadBalancerSourceRanges) => service({ type: "LoadBalancer", loadBalancerSourceRanges });
+  const [opened] = said(balancer("192.0.2.0/24"), balancer());
+  assert.match(opened, /would admit every address, now 192\.0\.2\.0\/24\.$/);
+
+  const [narrowed] = said(balancer("192.0.2.0/24"), balancer("192.0.2.8/32"));
+  assert.match(narrowed, /would admit 192\.0\.2\.8\/32, now 192\.0\.2\.0\/24\.$/);
+});

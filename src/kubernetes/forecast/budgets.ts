@@ -1,0 +1,46 @@
+// Finds a disruption budget that comes to block every eviction, even while all its pods are ready.
+
+import type { V1PodDisruptionBudget } from "@kubernetes/client-node";
+import type { Json } from "../../core/json/json.ts";
+import { at, type Kube, mapAt } from "../../core/kube/fields.ts";
+import { labelsOf, resourceName } from "../../core/kube/kube.ts";
+import { counted } from "../../core/text/plural.ts";
+import { selectorMatches } from "../selectors/matches.ts";
+import { differs, type Finding, type Known, risk, unknown, type Write } from "./finding.ts";
+import { formatSelector, isActive } from "./pods.ts";
+import { asKnown, type Surroundings } from "./surroundings.ts";
+
+type Budget = Kube<V1PodDisruptionBudget> | null;
+
+export async function checkBudget(around: Surroundings, write: Write): Promise<readonly Finding[]> {
+  const isBudget = resourceName(write.object) === "poddisruptionbudgets.policy";
+  if (!isBudget || write.after === null || !differs(write, "spec")) return [];
+
+  const { cluster, namespace } = write.object;
+  const budget: Budget = write.after;
+  const title = around.title(asKnown(write));
+  const labelSelector = formatSelector(mapAt(budget, "spec", "selector", "matchLabels"));
+  const { items, gaps } = await around.now({ cluster, namespace, labelSelector }, ["pods"]);
+  if (gaps.length > 0) return [unknown(write, `The pods can't be listed, so ${title} may block drains.`)];
+
+  const blocked = countBlocked(budget, items);
+  if (blocked <= countBlocked(write.before, items)) return [];
+
+  const says = `${title} lets no pod go. No node that runs its ${counted(blocked, "pod")} can be drained.`;
+  return [risk(write, { kind: "pdb-blocks", level: "medium", says })];
+}
+
+function countBlocked(budget: Budget, pods: readonly Known[]): number {
+  const selector = at(budget, "spec", "selector");
+  const covered = pods.filter((pod) => isActive(pod) && selectorMatches(selector, labelsOf(pod.live.object))).length;
+
+  const maxUnavailable = toCount(at(budget, "spec", "maxUnavailable"), covered);
+  const minAvailable = toCount(at(budget, "spec", "minAvailable"), covered) ?? 0;
+  return maxUnavailable === 0 || minAvailable >= covered ? covered : 0;
+}
+
+/** The controller rounds both shares up. Source: getExpectedPodCount in disruption.go. */
+function toCount(amount: Json | undefined, pods: number): number | undefined {
+  if (typeof amount === "string") return Math.ceil((Number.parseInt(amount, 10) * pods) / 100);
+  return typeof amount === "number" ? amount : undefined;
+}
