@@ -3,10 +3,13 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { namespace } from "../../demo/cluster/seed/workload.ts";
 import type { Json } from "../../src/core/json/json.ts";
+import { isRefusal } from "../../src/core/refusal.ts";
 import { openVerbHarness } from "../commands/harness.ts";
 import { object } from "../dispatch/affected/objects.ts";
 import { preview, takeForecast, toForecast } from "./judge/plan.ts";
 import { app, at, service } from "./objects.ts";
+
+const onDelete = (revisionHistoryLimit: number) => ({ updateStrategy: { type: "OnDelete" }, revisionHistoryLimit });
 
 const harness = await openVerbHarness({}, [
   namespace("lab", {}),
@@ -19,6 +22,9 @@ const harness = await openVerbHarness({}, [
   app("ledger", { kind: "StatefulSet", replicas: 1 }),
   app("held", { kind: "StatefulSet", spec: { updateStrategy: { rollingUpdate: { partition: 2 } } } }),
   app("agent", { kind: "DaemonSet", spec: { updateStrategy: { type: "OnDelete" } } }),
+  app("meter", { kind: "DaemonSet", spec: onDelete(0) }),
+  app("tracer", { kind: "DaemonSet", spec: onDelete(2) }),
+  app("queue", { kind: "StatefulSet", replicas: 4, spec: onDelete(0) }),
   ...["till", "stock", "ledger", "agent"].map((name) => service(name)),
   object("v1", "Pod", at("stray"), { spec: { containers: [{ name: "stray", image: "stray:1" }] } }),
   object("v1", "Pod", at("lone"), { spec: { containers: [{ name: "lone", image: "lone:1" }] } }),
@@ -65,10 +71,33 @@ async function listLosses(title: string, path?: string, value?: Json): Promise<r
 
 const stockSet = objects.list("ReplicaSet", "lab").find(({ metadata }) => metadata.labels?.app === "stock")
   ?.metadata.name;
+
+const listOf = (kind: string, name: string) =>
+  objects.list(kind, "lab").filter(({ metadata }) => metadata.labels?.app === name);
+
+/** Gives a workload another template, and moves these pods to it. Returns the title of the revision before. */
+function revise(kind: string, name: string, moved: readonly string[]): string {
+  const [present] = listOf("ControllerRevision", name).toSorted((a, b) => b.revision - a.revision);
+  const annotations = { follows: present.metadata.name };
+  objects.edit(where(kind, name), { spec: { template: { metadata: { annotations } } } });
+  harness.sample.advance(1000);
+
+  for (const one of moved) objects.delete(where("Pod", one));
+  harness.sample.advance(120_000);
+  return `ControllerRevision/${present.metadata.name}`;
+}
+
+const [lastMeter, ...otherMeters] = listOf("Pod", "meter").map(({ metadata }) => metadata.name);
+const meterRevision = revise("DaemonSet", "meter", otherMeters);
+const [, unusedTracerRevision] = [revise("DaemonSet", "tracer", []), revise("DaemonSet", "tracer", [])];
+revise("StatefulSet", "queue", ["queue-1"]);
+const queueRevision = revise("StatefulSet", "queue", ["queue-2", "queue-3"]);
+revise("StatefulSet", "queue", []);
+
 const pod = "spec.template.spec";
 const owner = (kind: string) => [{ apiVersion: "v1", kind, name: "gone", uid: "gone" }];
 
-const cases: readonly (readonly [string, readonly [string, string, Json?], ...string[]])[] = [
+const cases: readonly (readonly [string, readonly [string, string?, Json?], ...string[]])[] = [
   [
     "a DaemonSet leaves the nodes that it no longer selects, whatever its strategy",
     ["DaemonSet/agent", `${pod}.nodeSelector`, { gpu: "yes" }],
@@ -146,6 +175,20 @@ const cases: readonly (readonly [string, readonly [string, string, Json?], ...st
     "ConfigMap/kube-root-ca.crt deleted",
     "ServiceAccount/default deleted",
   ],
+  ["a revision beyond a DaemonSet's limit goes with its last pod", [`Pod/${lastMeter}`], `${meterRevision} deleted`],
+  [
+    "a revision goes too when its last pod leaves the workload",
+    [`Pod/${lastMeter}`, "metadata.labels.app", "other"],
+    `${meterRevision} deleted`,
+  ],
+  ["a revision beyond a StatefulSet's limit goes with its last pod", ["Pod/queue-1"], `${queueRevision} deleted`],
+  ["a revision stays while another pod runs it", ["Pod/queue-2"]],
+  ["a StatefulSet keeps the revision that its update began at", ["Pod/queue-0"]],
+  [
+    "a lower limit spares the revision that pods run, and takes a newer one",
+    ["DaemonSet/tracer", "spec.revisionHistoryLimit", 1],
+    `${unusedTracerRevision} deleted`,
+  ],
 ];
 
 for (const [rule, change, ...expected] of cases)
@@ -154,4 +197,16 @@ for (const [rule, change, ...expected] of cases)
 test("a deleted node may own objects in any namespace", async () => {
   const says = "What Node node-1 owns is deleted too. The bot does not search all namespaces for it.";
   assert.ok((await listLosses("Node/node-1")).includes(says));
+});
+
+test("a revision that goes with a node's pod is not on the card, voids no vote, and meets only rules on its kind", async () => {
+  const node = objects.get(where("Pod", lastMeter))?.spec.nodeName;
+  const taint = { spec: { taints: [{ key: "repair", effect: "NoExecute" }] } };
+  const plan = await harness.plan(`patch node/${node} --type merge -p '${JSON.stringify(taint)}'`);
+  assert.ok(!isRefusal(plan));
+
+  const places = Object.values(plan.affects ?? {}).flat();
+  const revision = places.find(({ name }) => `ControllerRevision/${name}` === meterRevision);
+  assert.partialDeepStrictEqual(revision, { operation: "delete", isTransient: true, onlyByKind: true });
+  assert.doesNotMatch(JSON.stringify([plan.highlights, plan.notes, plan.risks, plan.undo]), /revision/i);
 });

@@ -148,7 +148,10 @@ export interface AffectedPlace extends Place {
    * the written object too is decided there, with what replaces it.
    */
   readonly sharesRules?: true;
-  /** It could not be read, and most people may not read its kind. Only the rules and freezes that name kinds hold. */
+  /**
+   * Only the rules and freezes that name kinds hold: it could not be read, and most people may not read its kind, or it is
+   * an old revision that goes with its last pod.
+   */
   readonly onlyByKind?: true;
   /** The same object as the cluster has it, in no namespace. A rule that matches that too is decided there. */
   readonly original?: Place;

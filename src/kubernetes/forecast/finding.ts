@@ -48,6 +48,8 @@ export interface Removal {
   readonly findings: readonly Finding[];
   /** The other verbs that would delete them. */
   readonly countsAs?: readonly SameEffect[];
+  /** Present if fewer rules hold for them than for other deleted objects. */
+  readonly relation?: Relation;
 }
 
 export const noRemoval: Removal = { deleted: [], findings: [] };

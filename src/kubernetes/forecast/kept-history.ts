@@ -1,4 +1,4 @@
-// Finds the old revisions and finished Jobs that a controller deletes once it may keep fewer.
+// Finds the old ReplicaSets and finished Jobs that a controller deletes once it may keep fewer.
 
 import type { V1CronJob, V1Deployment, V1Job, V1ReplicaSet, V1StatefulSet } from "@kubernetes/client-node";
 import { type Kube, numberAt, textAt } from "../../core/kube/fields.ts";
@@ -10,36 +10,29 @@ import { workloadKey } from "./pods.ts";
 import type { Surroundings } from "./surroundings.ts";
 
 interface History {
-  readonly of: readonly string[];
+  readonly of: string;
   readonly resource: string;
   readonly limit: (owner: Kube<V1Deployment | V1StatefulSet | V1CronJob> | null) => number;
   readonly isOld: (item: KubeObject) => boolean;
 }
 
-const revisionLimit: History["limit"] = (owner) => numberAt(owner, 10, "spec", "revisionHistoryLimit");
+export const revisionLimit: History["limit"] = (owner) => numberAt(owner, 10, "spec", "revisionHistoryLimit");
 
 const histories: readonly History[] = [
   {
-    of: ["deployments.apps"],
+    of: "deployments.apps",
     resource: "replicasets.apps",
     limit: revisionLimit,
     isOld: (set: Kube<V1ReplicaSet>) => numberAt(set, 1, "spec", "replicas") === 0,
   },
   {
-    of: ["statefulsets.apps", "daemonsets.apps"],
-    resource: "controllerrevisions.apps",
-    // The present revision is kept beside the old ones.
-    limit: (owner) => revisionLimit(owner) + 1,
-    isOld: () => true,
-  },
-  {
-    of: ["cronjobs.batch"],
+    of: "cronjobs.batch",
     resource: "jobs.batch",
     limit: (owner) => numberAt(owner, 3, "spec", "successfulJobsHistoryLimit"),
     isOld: (job: Kube<V1Job>) => isTrue(job, "Complete"),
   },
   {
-    of: ["cronjobs.batch"],
+    of: "cronjobs.batch",
     resource: "jobs.batch",
     limit: (owner) => numberAt(owner, 1, "spec", "failedJobsHistoryLimit"),
     isOld: (job: Kube<V1Job>) => isTrue(job, "Failed"),
@@ -49,9 +42,7 @@ const histories: readonly History[] = [
 export async function findTrimmed(around: Surroundings, { object, before, after }: Write): Promise<Removal> {
   if (before === null || after === null) return noRemoval;
 
-  const shortened = histories.filter(
-    ({ of, limit }) => of.includes(resourceName(object)) && limit(after) < limit(before),
-  );
+  const shortened = histories.filter(({ of, limit }) => of === resourceName(object) && limit(after) < limit(before));
   const isOwn = ({ live }: Known): boolean => {
     const owner = controllerReference(live.object);
     return `${textAt(owner, "kind")}/${textAt(owner, "name")}` === workloadKey(object);

@@ -11,6 +11,7 @@ import { createDependentFinder, isExpected, keepsDependents, ownerKeys } from ".
 import { findEvicted } from "./evictions.ts";
 import { type Finding, type Known, noRemoval, type Outcome, type Removal, unknown, type Write } from "./finding.ts";
 import { findTrimmed } from "./kept-history.ts";
+import { findTrimmedRevisions } from "./kept-revisions.ts";
 import { findOwnDeletion } from "./own-deletion.ts";
 import { workloadKey } from "./pods.ts";
 import { asKnown, isKnown, type Surroundings } from "./surroundings.ts";
@@ -23,12 +24,14 @@ export async function findRemovals(around: Surroundings): Promise<Outcome> {
   const queue = [...around.writes];
   const gone = new Set(queue.filter(({ after }) => after === null).map(({ object }) => goneKey(object)));
   const collect = createCollector(around, gone);
+  const isGone = ({ live }: Known): boolean => gone.has(goneKey(live.ref));
+  const trim = (_around: Surroundings, write: Write): Promise<Removal> => findTrimmedRevisions(around, write, isGone);
 
   // The queue grows while it is read.
   for (const write of queue) {
-    const steps = [findOwnDeletion, findEvicted, findLostClaims, findLostVolume, findTrimmed, collect];
+    const steps = [findOwnDeletion, findEvicted, findLostClaims, findLostVolume, findTrimmed, trim, collect];
     for (const removal of await Promise.all(steps.map((step) => step(around, write)))) {
-      const deleted = removal.deleted.filter((found) => !isKnown(found) || !gone.has(goneKey(found.live.ref)));
+      const deleted = removal.deleted.filter((found) => !isKnown(found) || !isGone(found));
       findings.push(...removal.findings, ...deleted.map((found) => toFinding(write, found, removal)));
 
       for (const found of deleted.filter(isKnown)) {
@@ -95,11 +98,11 @@ function sayUnsearched(around: Surroundings, write: Write, gaps: readonly Found[
 }
 
 /** A rule about `delete` holds for it, whichever verb leads there. */
-function toFinding(write: Write, found: Found, { countsAs = [] }: Removal): Finding {
+function toFinding(write: Write, found: Found, { countsAs = [], relation: given = {} }: Removal): Finding {
   const { cause } = write;
   const verbs = cause.operation === "delete" ? countsAs : [{ verb: "delete" }, ...countsAs];
 
-  let relation: Relation = verbs.length === 0 ? {} : { countsAs: verbs };
+  let relation: Relation = verbs.length === 0 ? given : { ...given, countsAs: verbs };
   if (isPart(write, found)) relation = { ...relation, sharesRules: true };
   return { kind: "affected", cause, affected: { ...found, effect: "delete", relation } };
 }
