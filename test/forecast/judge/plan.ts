@@ -33,7 +33,7 @@ export function openAdapter(cluster: TestCluster): Promise<OpenClusters> {
   });
 }
 
-function toCall(change: Change): Call {
+export function toCall(change: Change): Call {
   const shared = { path: pathTo(change.target), query: {} };
   if (change.kind === "delete") {
     const body = { apiVersion: "v1", kind: "DeleteOptions", propagationPolicy: change.propagation };
