@@ -20,11 +20,18 @@ function toChange(target: JsonObject, [, path, value]: Case["change"]): Change {
   return { kind: "edit", target, edit: { path: steps, value } };
 }
 
-/** Any other risk stays in the list, so that a harmless change must have none. */
+/** Each unknown and each other high risk stays in the list, so that a harmless change must have none. */
 function listForecast(findings: readonly Finding[]): readonly string[] {
-  const harms: Readonly<Record<string, Harm>> = { "cannot-start": "stuck", outage: "cut" };
   const risks = findings.flatMap((finding) => (finding.kind === "risk" ? finding.risk : []));
-  return [...new Set(risks.map(({ kind, says }) => harms[kind] ?? says))].toSorted();
+  const isStuck = risks.some(({ kind }) => kind === "cannot-start");
+
+  const harms = risks.flatMap(({ kind, level, says }) => {
+    if (kind === "cannot-start") return "stuck";
+    // A lesser outage lasts until new pods are ready.
+    if (kind === "outage") return level === "high" || isStuck ? "cut" : [];
+    return level === "high" || kind === "unknown-effect" ? says : [];
+  });
+  return [...new Set(harms)].toSorted();
 }
 
 async function listObserved(place: Place, kind: string): Promise<readonly Harm[]> {

@@ -29,7 +29,7 @@ const mount = (volume: JsonObject): Case["change"] => ["Deployment", `${pod}.vol
 const leadTo = (port: Json): Case["change"] => ["Service", "spec.ports.0.targetPort", port];
 const renamePort: Case["change"] = ["Deployment", `${pod}.containers.0.ports.0.name`, "web"];
 
-function probe(port: number): Case["change"] {
+function probe(port: Json): Case["change"] {
   return ["Deployment", `${pod}.containers.0.readinessProbe.httpGet.port`, port];
 }
 
@@ -67,6 +67,11 @@ export const cases: Readonly<Record<string, Case>> = {
   "a port is renamed that the Service has by number": row({ targetPort: 8080 }, renamePort),
 
   "a readiness probe asks a closed port": row({}, probe(8008), "stuck"),
-  "Recreate with a readiness probe on a closed port": row(recreated, probe(8008), "stuck", "cut"),
   "a readiness probe asks another open port": row({}, probe(8081)),
+
+  "a readiness probe asks an unknown name": row({}, probe("htpp"), "stuck"),
+  "a readiness probe asks the name of its port": row({}, probe("http")),
+
+  "Recreate probes a closed port": row(recreated, probe(8008), "stuck", "cut"),
+  "Recreate probes another open port": row(recreated, probe(8081)),
 };

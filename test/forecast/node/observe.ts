@@ -45,8 +45,8 @@ export function waitForPods(place: Place): Promise<"ready" | "stuck"> {
 
 /** A busy kubelet also fails to mount what exists, and a first probe may come before the server listens. */
 function isLasting(event: JsonObject): boolean {
-  const cause = /^MountVolume.* "files".*(?:not found|non-existent)|^Readiness probe failed.*connection refused/;
-  return cause.test(textAt(event, "message")) && numberAt(event, 1, "count") >= 5;
+  const causes = [/^MountVolume.* "files".*(?:not found|non-existent)/, /^Readiness probe.*(?:refused|errored)/];
+  return causes.some((cause) => cause.test(textAt(event, "message"))) && numberAt(event, 1, "count") >= 5;
 }
 
 /** Services don't route on the node, so this asks each ready endpoint, as kube-proxy would. */
