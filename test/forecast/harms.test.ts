@@ -61,6 +61,8 @@ const placesOf = ({ affects = {} }) => Object.values(affects).flat();
 const template = (spec) => ({ spec: { template: spec } });
 const container = (name, fields) => template({ spec: { containers: [{ name, ...fields }] } });
 const newPods = template({ metadata: { annotations: { note: "new" } } });
+const firstContainer = "/spec/template/spec/containers/0";
+const secretKeyRef = { name: "gate-tls", key: "ca.crt" };
 const servicePort = (fields) => ({ spec: { ports: [{ name: "http", port: 80, ...fields }] } });
 const paths = (...all) => ({ spec: { rules: [{ host: "lab.example", http: { paths: all } }] } });
 const staleOwner = {
@@ -157,6 +159,19 @@ for (const [text, ...expected] of [
   [
     patch("deployment/stock", container("stock", { readinessProbe: { tcpSocket: { port: "web" } } }), "strategic"),
     "high cannot-start: The readiness probe of container stock asks port web, which it lacks, so new pods never get ready.",
+  ],
+  [
+    patch(
+      "deployment/stock",
+      [{ op: "replace", path: `${firstContainer}/ports/0/containerPort`, value: 8008 }],
+      "json",
+    ),
+    "medium unknown-effect: Port http of container stock would be 8008, now 8080. The bot can't tell whether its program listens there.",
+  ],
+  [
+    patch("deployment/stock", container("stock", { env: [{ name: "CA", valueFrom: { secretKeyRef } }] }), "strategic"),
+    "high secret-reference: A secret goes into CA (from Secret gate-tls, key ca.crt).",
+    "low unknown-effect: New pods of Deployment stock start only if Secret gate-tls has ca.crt.",
   ],
   [
     patch("pdb/till", { spec: { minAvailable: "70%" } }),

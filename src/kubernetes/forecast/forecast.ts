@@ -11,6 +11,7 @@ import { checkEditedRevision } from "./edited-revision.ts";
 import type { Finding, Write } from "./finding.ts";
 import { checkKnown } from "./known-fields.ts";
 import { checkLostPods } from "./lost-pods.ts";
+import { checkNamedPorts } from "./named-ports.ts";
 import { checkNodeLoss } from "./placement.ts";
 import { checkPodLabels } from "./pod-labels.ts";
 import { findRemovals } from "./removals.ts";
@@ -67,6 +68,7 @@ async function checkWrite(around: Surroundings, write: Write): Promise<readonly 
     ...(await checkEditedRevision(around, write)),
     ...checkSchedule(write),
     ...checkSafeguards(write),
+    ...checkNamedPorts(write),
     ...checkKnown(write),
   ];
 }

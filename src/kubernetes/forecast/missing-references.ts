@@ -1,16 +1,16 @@
 // Finds out whether what a changed pod template newly refers to exists.
 
-import type { V1ConfigMap } from "@kubernetes/client-node";
-import { type Kube, mapAt } from "../../core/kube/fields.ts";
 import { resourceName } from "../../core/kube/kube.ts";
 import { distinct } from "../../core/lists.ts";
 import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { formatList } from "../../core/text/format-list.ts";
 import { podOf } from "../affected/workloads.ts";
 import { isRecreated, listReferences, type Reference, referredKinds } from "../relations/references.ts";
 import { differs, type Finding, type Known, risk, unknown, type Write } from "./finding.ts";
 import { keeperResources } from "./pods.ts";
 import { asKnown, type Surroundings } from "./surroundings.ts";
+import { valuesOf } from "./user-harms.ts";
 
 export async function checkNewReferences(around: Surroundings, write: Write): Promise<readonly Finding[]> {
   const { object, before, after } = write;
@@ -43,6 +43,8 @@ async function checkExists(around: Surroundings, write: Write, reference: Refere
       unknown(write, `${user} needs ${what}, which does not exist yet. Another object of this change may create it.`),
     ];
 
+  if (found !== undefined && resource === "secrets") return checkSecretKeys(around, write, found, reference);
+
   const key = found && (await findMissingKey(around, found, reference));
   if (found !== undefined && key === undefined) return [];
 
@@ -62,7 +64,22 @@ function mayCreate({ object, before, after }: Write, user: Write, name: string):
   return isNamed && !isBuiltInGroup(object.kind.group);
 }
 
-/** Lists hold no data, and no Secret is read for its keys. */
+/** The forecast reads no Secret for its keys. They are known only if the plan writes it. */
+function checkSecretKeys(
+  around: Surroundings,
+  write: Write,
+  found: Known,
+  { name, keys }: Reference,
+): readonly Finding[] {
+  const written = valuesOf(around.writeOf(found)?.after ?? null);
+  const unseen = keys.filter((key) => !Object.hasOwn(written, key));
+  if (unseen.length === 0) return [];
+
+  const user = around.title(asKnown(write));
+  return [unknown(write, `New pods of ${user} start only if Secret ${name} has ${formatList(unseen, 4)}.`)];
+}
+
+/** Lists hold no data. */
 async function findMissingKey(
   around: Surroundings,
   found: Known,
@@ -73,7 +90,6 @@ async function findMissingKey(
   const read = around.writeOf(found)?.after ?? (await around.reader.clusters.get(found.cluster)?.read(found.live.ref));
   if (read === undefined || read === null || isRefusal(read)) return undefined;
 
-  const configMap: Kube<V1ConfigMap> = read;
-  const values = { ...mapAt(configMap, "data"), ...mapAt(configMap, "binaryData") };
+  const values = valuesOf(read);
   return keys.find((key) => !Object.hasOwn(values, key));
 }
