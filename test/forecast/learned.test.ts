@@ -194,11 +194,6 @@ const cases: readonly (readonly [string, readonly [string, string?, Json?], ...s
 for (const [rule, change, ...expected] of cases)
   test(rule, async () => assert.deepEqual((await listLosses(...change)).toSorted(), expected.toSorted()));
 
-test("a deleted node may own objects in any namespace", async () => {
-  const says = "What Node node-1 owns is deleted too. The bot does not search all namespaces for it.";
-  assert.ok((await listLosses("Node/node-1")).includes(says));
-});
-
 test("a revision that goes with a node's pod is not on the card, voids no vote, and meets only rules on its kind", async () => {
   const node = objects.get(where("Pod", lastMeter))?.spec.nodeName;
   const taint = { spec: { taints: [{ key: "repair", effect: "NoExecute" }] } };
@@ -209,4 +204,18 @@ test("a revision that goes with a node's pod is not on the card, voids no vote, 
   const revision = places.find(({ name }) => `ControllerRevision/${name}` === meterRevision);
   assert.partialDeepStrictEqual(revision, { operation: "delete", isTransient: true, onlyByKind: true });
   assert.doesNotMatch(JSON.stringify([plan.highlights, plan.notes, plan.risks, plan.undo]), /revision/i);
+});
+
+test("what a deleted node owns is found in any namespace, by one call for each kind", async () => {
+  const { uid } = objects.get({ kind: "Node", name: "node-1" }).metadata;
+  const ownerReferences = [{ apiVersion: "v1", kind: "Node", name: "node-1", uid }];
+  objects.put(object("v1", "ConfigMap", "spare/of-node", {}, { ownerReferences }));
+
+  const found = await listLosses("Node/node-1");
+  assert.ok(found.includes("ConfigMap/of-node deleted"));
+  assert.ok(!found.some((loss) => loss.includes("owns")));
+
+  for (let index = 0; index < 500; index += 1) objects.put(object("v1", "ServiceAccount", `spare/s${index}`));
+  const says = "If Node node-1 owns serviceaccounts, they are deleted too. They can't all be listed.";
+  assert.ok((await listLosses("Node/node-1")).includes(says));
 });

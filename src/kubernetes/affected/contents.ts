@@ -5,8 +5,10 @@ import { type Kind, type Locator, resourceName } from "../../core/kube/kube.ts";
 import { type Affected, maxConcurrentLists, type Reader } from "./reader.ts";
 
 /** Events expire by themselves. What can't be deleted, such as metrics, is not stored. */
-export const isContent = ({ namespaced, verbs, kind, group }: Kind): boolean =>
-  namespaced && verbs.includes("delete") && !(kind === "Event" && ["", "events.k8s.io"].includes(group));
+export const isStored = ({ verbs, kind, group }: Kind): boolean =>
+  verbs.includes("delete") && !(kind === "Event" && ["", "events.k8s.io"].includes(group));
+
+export const isContent = (kind: Kind): boolean => kind.namespaced && isStored(kind);
 
 export async function namespaceContents(reader: Reader, { cluster, name }: Locator): Promise<readonly Affected[]> {
   const kinds = (await reader.kinds(cluster))?.filter(isContent);

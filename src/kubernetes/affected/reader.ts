@@ -46,6 +46,8 @@ export interface Reader {
   kinds(cluster: string): Promise<readonly Kind[] | null>;
   /** A kind that can't be listed whole gives one entry without a name. */
   list(cluster: string, kind: Kind, namespace: string | null, only?: Selectors): Promise<readonly Found[]>;
+  /** In all namespaces, by one call with the requester's rights. A kind with more objects than that can't be listed. */
+  listFew(cluster: string, kind: Kind): Promise<readonly Found[]>;
 }
 
 /** A kind with more than 20,000 objects in one list counts as one that can't be listed. */
@@ -81,6 +83,11 @@ export function createReader(clusters: Clusters, cached: Clusters = clusters): R
       cache.set(key, found);
       return found;
     },
+    async listFew(cluster, kind) {
+      const items = await listWhole(clusters.get(cluster), { kind, namespace: null }, 1);
+      if (typeof items === "string") return [{ cluster, namespace: null, kind, name: "" }];
+      return items.map((live) => ({ ...live.ref, live }));
+    },
   };
 }
 
@@ -92,6 +99,7 @@ const toFailure = (answer: unknown): Failure =>
 async function listWhole(
   cluster: Cluster | null,
   query: Selectors & { readonly kind: Kind; readonly namespace: string | null },
+  maxPages = paging.maxPages,
 ): Promise<readonly Live[] | Failure> {
   const { kind, namespace } = query;
   if (cluster === null) return "refused";
@@ -99,7 +107,13 @@ async function listWhole(
   // A denied read of Secrets would alarm the cluster's auditors.
   const mayList = !isSecret || (await cluster.mayRead({ verb: "list", group: "", resource: "secrets", namespace }));
   if (mayList !== true) return toFailure(mayList);
-  const listed = await readPages(cluster, { ...query, ...paging, keep, ...(isSecret && { outline: "names" }) });
+  const listed = await readPages(cluster, {
+    ...query,
+    ...paging,
+    maxPages,
+    keep,
+    ...(isSecret && { outline: "names" }),
+  });
   return isRefusal(listed) || listed.gaps.length > 0 ? toFailure(listed) : listed.items;
 }
 

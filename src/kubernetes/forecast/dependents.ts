@@ -4,15 +4,15 @@ import type { V1DeleteOptions, V1Pod } from "@kubernetes/client-node";
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { getOrCompute } from "../../core/async/memoize.ts";
 import { at, type Kube, type KubeValue, listAt, textAt } from "../../core/kube/fields.ts";
-import { type Locator, resourceName } from "../../core/kube/kube.ts";
+import { exactName, type Locator, resourceName } from "../../core/kube/kube.ts";
 import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
-import { isContent } from "../affected/contents.ts";
+import { isContent, isStored } from "../affected/contents.ts";
 import { type Found, maxConcurrentLists } from "../affected/reader.ts";
 import { controllerReference } from "../gitops/claimed-owners.ts";
 import { podWorkloadKey } from "../pod-workload.ts";
 import type { Known, Write } from "./finding.ts";
 import { workloadKey } from "./pods.ts";
-import type { Listing, Surroundings } from "./surroundings.ts";
+import { isKnown, type Listing, type Surroundings } from "./surroundings.ts";
 
 /** What Kubernetes' own controllers make for an object of each kind. */
 const generated: Readonly<Record<string, readonly string[]>> = {
@@ -31,8 +31,9 @@ export function keepsDependents({ cause, found }: Write): boolean {
   return found === undefined && at(options, "propagationPolicy") === "Orphan";
 }
 
-/** Whether such an object is likely to own objects of a kind that can't be listed. An operator's may own any. */
+/** Whether such an object is likely to own objects of a kind that can't be listed. An operator's may own any of its namespace. */
 export function isExpected(owner: Locator, { kind }: Found): boolean {
+  if (owner.namespace === null) return false;
   if (kind === null || !isBuiltInGroup(owner.kind.group)) return true;
   return generated[resourceName(owner)]?.includes(resourceName({ kind })) === true;
 }
@@ -48,7 +49,7 @@ export function createDependentFinder(around: Surroundings): (deleted: Write) =>
 
   return async (deleted) => {
     const { cluster, namespace, uid } = deleted.object;
-    if (namespace === null || !mayOwn(deleted)) return { items: [], gaps: [] };
+    if (!mayOwn(deleted)) return { items: [], gaps: [] };
 
     const index = await getOrCompute(indexes, `${cluster}/${namespace}`, () => readIndex(around, deleted.object));
     const isOfNamesake = ({ live }: Known): boolean =>
@@ -61,8 +62,10 @@ export function createDependentFinder(around: Surroundings): (deleted: Write) =>
 }
 
 /** To list every kind costs a call for each. A workload's pod owns only the claims of its ephemeral volumes. */
-function mayOwn({ object, before }: Write): boolean {
+function mayOwn({ object, before, cause }: Write): boolean {
   const pod: Kube<V1Pod> = before ?? {};
+  // The volume of a deleted claim is not worth a search of the whole cluster.
+  if (object.namespace === null) return exactName(object) === exactName(cause.object);
   if (resourceName(object) !== "pods") return true;
 
   const isOfWorkload = /^(?:apps|batch)\//.test(textAt(controllerReference(pod), "apiVersion"));
@@ -78,12 +81,23 @@ export function ownerKeys({ live }: Known): readonly string[] {
   return listAt(live.object, "metadata", "ownerReferences").map(ownerKey);
 }
 
-async function readIndex(around: Surroundings, { cluster, namespace }: Locator): Promise<Index> {
+async function listNamespace(around: Surroundings, { cluster, namespace }: Locator): Promise<readonly Listing[]> {
   const kinds = (await around.reader.kinds(cluster))?.filter(isContent) ?? [];
   const resources = kinds.length === 0 ? ["pods"] : kinds.map((kind) => resourceName({ kind }));
-  const lists = await mapConcurrently(resources, maxConcurrentLists, (one) =>
-    around.now({ cluster, namespace }, [one]),
-  );
+  return mapConcurrently(resources, maxConcurrentLists, (one) => around.now({ cluster, namespace }, [one]));
+}
+
+/** One call for each kind, so that the cost does not grow with the cluster. */
+async function listCluster({ reader }: Surroundings, { cluster }: Locator): Promise<readonly Listing[]> {
+  const kinds = (await reader.kinds(cluster))?.filter(isStored);
+  if (kinds === undefined) return [{ items: [], gaps: [{ cluster, namespace: null, kind: null, name: "" }] }];
+
+  const lists = await mapConcurrently(kinds, maxConcurrentLists, (kind) => reader.listFew(cluster, kind));
+  return lists.map((all) => ({ items: all.filter(isKnown), gaps: all.filter((found) => !isKnown(found)) }));
+}
+
+async function readIndex(around: Surroundings, owner: Locator): Promise<Index> {
+  const lists = await (owner.namespace === null ? listCluster(around, owner) : listNamespace(around, owner));
 
   const byOwner = new Map<string, Known[]>();
   for (const found of lists.flatMap(({ items }) => items)) {

@@ -59,7 +59,9 @@ function createCollector(
 
     const hasNoOtherOwner = (found: Known): boolean => {
       const owners = ownerKeys(found);
-      return owners.length === 1 || owners.every((key) => gone.has(`${object.cluster}/${object.namespace}/${key}`));
+      const isGone = (key: string): boolean =>
+        [found.namespace, null].some((namespace) => gone.has(`${object.cluster}/${namespace}/${key}`));
+      return owners.length === 1 || owners.every(isGone);
     };
     const { items, gaps } = await findDependents(write);
     const deleted = items.filter(hasNoOtherOwner);
@@ -89,12 +91,10 @@ async function findContents(around: Surroundings, write: Write): Promise<Removal
 
 function sayUnsearched(around: Surroundings, write: Write, gaps: readonly Found[]): readonly Finding[] {
   const title = around.title(asKnown(write));
-  if (write.object.namespace === null)
-    return [unknown(write, `What ${title} owns is deleted too. The bot does not search all namespaces for it.`)];
   if (gaps.length === 0) return [];
 
   const kinds = gaps.map(({ kind }) => kind?.resource ?? "objects");
-  return [unknown(write, `If ${title} owns ${formatList(kinds, 3)}, they are deleted too. They can't be listed.`)];
+  return [unknown(write, `If ${title} owns ${formatList(kinds, 3)}, they are deleted too. They can't all be listed.`)];
 }
 
 /** A rule about `delete` holds for it, whichever verb leads there. */

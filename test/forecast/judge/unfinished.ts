@@ -68,14 +68,18 @@ function isPodBusy(pod: JsonObject, state: State, before: State): boolean {
   const finalizers = listAt(pod, "metadata", "finalizers");
   if (isTerminating(pod)) return finalizers.every((finalizer) => finalizer === jobFinalizer);
   if (hasEnded(pod) && finalizers.includes(jobFinalizer)) return true;
-  if (nodeOf(pod) === "")
-    return at(pod, "spec", "schedulerName") === "default-scheduler" && conditionOf(pod, "PodScheduled") === "";
+  if (nodeOf(pod) === "") return isQueued(pod) && conditionOf(pod, "PodScheduled") === "";
 
   // The pods of a deleted node are collected after 40 to 60 seconds.
   if (node === undefined) return ofKind(before, "Node").some(isOnNode);
 
   const isStarting = at(pod, "status", "phase") === "Pending" && !isWaiting(pod);
   return isStarting || toleratesForAWhile(pod, node);
+}
+
+/** No application has a ResourceClaim, and the scheduler says nothing about a pod that waits for one. */
+function isQueued(pod: JsonObject): boolean {
+  return at(pod, "spec", "schedulerName") === "default-scheduler" && listAt(pod, "spec", "resourceClaims").length === 0;
 }
 
 export function isWaiting(pod: JsonObject): boolean {
