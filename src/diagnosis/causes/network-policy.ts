@@ -3,7 +3,7 @@ import { at, listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { isActivePod } from "../../kubernetes/health/containers.ts";
 import { allowsTraffic, type Direction, type PeerTest } from "../../kubernetes/network/policies.ts";
-import { findIngressesAndRoutes, intendedPort, servicePods } from "../backends.ts";
+import { findIngressesAndRoutes, servicePods } from "../backends.ts";
 import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import type { NextStep } from "../finding.ts";
@@ -18,6 +18,7 @@ import {
   policiesSelecting,
   policyChangedAt,
 } from "../network/policies.ts";
+import { portsToAllow } from "../network/service-ports.ts";
 import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, problemSince, workloadFindingFields } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
@@ -43,7 +44,9 @@ function findBlockedCallers(snapshot: Snapshot, service: KubeObject) {
   if (pod === undefined || textAt(service, "spec", "clusterIP") === "None") return null;
   const policies = policiesSelecting(snapshot, pod, "Ingress");
   const policy = likeliestPolicy(policies, "Ingress");
-  const ports = listAt(service, "spec", "ports").map((port) => intendedPort(pod, port));
+  const ports = listAt(service, "spec", "ports").flatMap((servicePort) =>
+    portsToAllow({ service, servicePort, pod }, policies),
+  );
   if (policy === undefined || !policies.some((candidate) => isNewPolicy(candidate, snapshot.at)) || ports.length === 0)
     return null;
   const blockage = { pod, policy, policies, ports };
@@ -100,15 +103,17 @@ function findBlockingPolicies(snapshot: Snapshot, { callee, pod, port }: Call) {
   const [first] = backends;
   const servicePorts = listAt(callee, "spec", "ports");
   const calledPorts = servicePorts.filter((entry) => at(entry, "port") === port);
-  if (first === undefined || servicePorts.length === 0) return null;
-  const portsOf = (target: KubeObject) =>
-    (calledPorts.length > 0 ? calledPorts : servicePorts).map((entry) => intendedPort(target, entry));
+  if (callee === undefined || first === undefined || servicePorts.length === 0) return null;
+  const portsOf = (target: KubeObject, policies: readonly KubeObject[]) =>
+    (calledPorts.length > 0 ? calledPorts : servicePorts).flatMap((servicePort) =>
+      portsToAllow({ service: callee, servicePort, pod: target }, policies),
+    );
   const isBlocked = (direction: Direction, target: KubeObject): boolean => {
     const [selectedPod, peer] = direction === "Egress" ? [pod, target] : [target, pod];
     const policies = policiesSelecting(snapshot, selectedPod, direction);
     return (
       policies.length > 0 &&
-      !portsOf(target).some((entry) => allowsTraffic(policies, direction, entry, matchesPod(snapshot, peer)))
+      !portsOf(target, policies).some((entry) => allowsTraffic(policies, direction, entry, matchesPod(snapshot, peer)))
     );
   };
   const direction = (["Egress", "Ingress"] as const).find((candidate) =>
@@ -117,7 +122,7 @@ function findBlockingPolicies(snapshot: Snapshot, { callee, pod, port }: Call) {
   if (direction === undefined || at(pod, "spec", "hostNetwork") === true || at(first, "spec", "hostNetwork") === true)
     return null;
   const policies = policiesSelecting(snapshot, direction === "Egress" ? pod : first, direction);
-  return { direction, policies, target: first, port: portsOf(first)[0] };
+  return { direction, policies, target: first, port: portsOf(first, policies)[0] };
 }
 
 const blocksCall: Cause = {

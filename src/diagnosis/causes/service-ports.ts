@@ -1,13 +1,14 @@
 // Finds services whose target port or protocol does not fit the containers behind them.
 import { memoizeWeak } from "../../core/async/memoize.ts";
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
-import { listContainers } from "../../core/kube/containers.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
+import { expectsMentionedPort, mentionedPorts } from "../../kubernetes/network/likely-ports.ts";
 import { containerPorts, portProtocol } from "../../kubernetes/network/ports.ts";
 import { intendedPort, servicePods } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { isRoute, routeBackendRefs } from "../custom/references.ts";
 import { callsOf } from "../network/calls.ts";
+import { portsDifferSince } from "../network/service-ports.ts";
 import { nameOf, objectKey } from "../object-names.ts";
 import { isReady } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
@@ -42,7 +43,7 @@ function unmatchedPorts(snapshot: Snapshot, service: KubeObject, isWrong: (port:
 
 const serviceFindingFields = (snapshot: Snapshot, service: KubeObject, pod: KubeObject) => ({
   object: nameOf(service),
-  since: null,
+  since: portsDifferSince(service, servicePods(snapshot, service)),
   harmed: [nameOf(snapshot.workload(pod)), nameOf(service)],
 });
 
@@ -86,21 +87,7 @@ const declaredPorts = (pod: KubeObject): readonly number[] =>
   containerPorts(pod).map((port) => numberAt(port, 0, "containerPort"));
 
 /** A port need not be declared. A probe, an argument or a variable that names it also shows that the program listens on it. */
-const mayListen = (pod: KubeObject, port: number): boolean =>
-  new RegExp(`(?<![\\d.])${port}(?![\\d.])`).test(
-    JSON.stringify(
-      listContainers(pod.spec, "app-first").map((container) => [
-        listAt(container, "ports").map((declared) => at(declared, "containerPort")),
-        listAt(container, "env").map((variable) => textAt(variable, "value").replace(/[a-z][\w.-]*:\d+/g, "")),
-        ...["command", "args"].map((field) => at(container, field)),
-        ...["readiness", "liveness", "startup"].flatMap((probe) =>
-          ["httpGet", "tcpSocket", "grpc"].map((handler) => at(container, `${probe}Probe`, handler, "port")),
-        ),
-      ]),
-    ),
-  );
-
-const monitoringPort = /metric|prom|health|admin|debug|status|stats|monitor|manage|telemetry|jmx|pprof|probe/;
+const mayListen = (pod: KubeObject, port: number): boolean => mentionedPorts(pod).includes(port);
 
 /** `isConfident` means that the main container declares a port that is not for monitoring, so its list is probably complete. */
 const undeclaredPortFinder =
@@ -116,13 +103,7 @@ const undeclaredPortFinder =
           ? []
           : unmatchedPorts(snapshot, service, isWrong).map((port) => intendedPort(pod, port).number);
       const [main] = listAt(pod, "spec", "containers");
-      const declaresAppPort = listAt(main, "ports").some((port) => !monitoringPort.test(textAt(port, "name")));
-      // Callers of a headless service choose the port themselves.
-      if (
-        undeclaredPorts.length === 0 ||
-        (declaresAppPort && textAt(service, "spec", "clusterIP") !== "None") !== isConfident
-      )
-        return [];
+      if (undeclaredPorts.length === 0 || expectsMentionedPort(service, pod) !== isConfident) return [];
       const passesProbe = at(main, "readinessProbe") !== undefined && isReady(pod);
       return [
         {
@@ -226,6 +207,8 @@ const selectsTooMuch: Cause = {
       return [
         {
           ...serviceFindingFields(snapshot, service, right),
+          // It began with the selector or with those pods, and not with the ports.
+          since: null,
           message: `The service ${name} also leads to the pods of ${otherName}, which don't have port ${intendedPort(right, port).number}`,
           evidence: [{ message: `Its selector matches both ${intendedName} and ${otherName}.`, weight: 70 }],
           next: [
