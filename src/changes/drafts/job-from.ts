@@ -24,7 +24,10 @@ export function jobDraft(cronJob: Origin, commandContext: CommandContext): Draft
     title: `Run CronJob ${formatObjectInProse(ref)} once, as Job ${change.object.name}`,
     changes: [change],
     goals: [{ kind: "complete", object: change.object }],
-    undo: { kind: "none", because: `not possible. To stop the job: \`/ops delete ${fullName(change.object)}\`` },
+    undo: {
+      kind: "none",
+      because: `not possible, what a Job did can't be taken back. To stop the job: \`/ops delete ${fullName(change.object)}\``,
+    },
     notes:
       running.length === 0
         ? []

@@ -72,7 +72,7 @@ export const restart = defineChange({
       title: `Restart ${formatObjectInProse(live.ref)}`,
       changes: [restartChange(live, restartedAt)],
       goals: [{ kind: "rollout", object: live.ref }],
-      undo: { kind: "none", because: "not possible." },
+      undo: { kind: "none", because: "not possible, replaced pods don't come back." },
       ...facts,
       notes: [...rolloutGoalsAndNotes(live.object, live.ref).notes, ...facts.notes],
     });

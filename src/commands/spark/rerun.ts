@@ -74,7 +74,10 @@ export const sparkRerun = defineChange({
     return draft({
       ...parts,
       goals: [runGoal(ref, { until: isEndless ? "running" : "completed", from })],
-      undo: { kind: "none", because: `not possible. To stop the run: \`/ops spark suspend ${typedName(ref)}\`` },
+      undo: {
+        kind: "none",
+        because: `not possible, what a run did can't be taken back. To stop the run: \`/ops spark suspend ${typedName(ref)}\``,
+      },
       highlights: sizeLines(before, after, prices),
       verifyWithinMs: isEndless ? rolloutTimeoutMs : runsWithinMs,
     });

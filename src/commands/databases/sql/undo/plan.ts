@@ -87,7 +87,7 @@ async function planUndo(
       `If one of these rows has changed since ${id}, it is rolled back.`,
       ...formatNotRestored(listNotRestored(tables)),
     ],
-    undo: { kind: "none", because: "not possible. Request the first write again instead." },
+    undo: { kind: "none", because: "not possible, an undo saves no rows. Request the first write again instead." },
   };
 }
 
