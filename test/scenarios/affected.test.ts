@@ -87,6 +87,8 @@ test("affected objects on one bot", async (t) => {
       await done(requestIn(await say("freeze deploy/site -n web for 1h because I am migrating")));
       for (const target of ["serviceaccount/site -n web", "networkpolicy/site -n web", "namespace/web"])
         assert.match(await say(`delete ${target}`), /blocked by a freeze: I am migrating/, target);
+      const [effect] = /This also [^.]+/.exec(await say("delete application/web -n argocd")) ?? assert.fail("no place");
+      assert.match(await say("delete application/web -n argocd --dry-run"), new RegExp(`stops it now: .*${effect}`));
       for (const target of ["serviceaccount/default", "networkpolicy/other"])
         assert.match(await say(`delete ${target} -n web --dry-run`), /^(?!.*migrating).*deployment other/s, target);
       await approve(testEnv, ben, early);

@@ -13,7 +13,7 @@ export interface DryRunFacts {
   /** The approvals that are needed, in words. */
   readonly missing: string;
   /** The freeze that would block a real run now. */
-  readonly frozen: Freeze | null;
+  readonly frozen: Pick<Freeze, "name" | "reason"> | null;
   /** Why nothing starts now; null where nothing is halted. */
   readonly halted: string | null;
   /** The command without `--dry-run`; null if it is not to be offered. */
@@ -55,7 +55,7 @@ function requestParts(decision: Decision, command: string, what: string): readon
   ];
 }
 
-function frozenParts(frozen: Freeze | null): readonly Piece[] {
+function frozenParts(frozen: DryRunFacts["frozen"]): readonly Piece[] {
   if (frozen === null) return [];
   return [{ kind: "text", icon: "stop", text: [`Freeze ${frozen.name} stops it now: ${frozen.reason}`] }];
 }

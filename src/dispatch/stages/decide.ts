@@ -34,7 +34,7 @@ export interface DryRun {
   readonly kind: "dry-run";
   /** What the request would get. */
   readonly decision: Decision;
-  readonly frozen: Freeze | null;
+  readonly frozen: Pick<Freeze, "name" | "reason"> | null;
 }
 
 type Refused = { readonly kind: "refused"; readonly refusal: Refusal; readonly question?: Question };
@@ -61,7 +61,7 @@ export async function decideChange(commandDeps: CommandDeps, planned: Planned): 
   if (undoRule !== null) return demandUndo(planned, undoRule);
 
   if (command.parsed.dryRun && maySeeDryRun(decision, facts))
-    return { kind: "dry-run", decision, frozen: findBlockingFreeze(policy, question) };
+    return { kind: "dry-run", decision, frozen: describeFreeze(policy, question) };
 
   if (decision.kind === "deny")
     return { kind: "refused", refusal: await explainDenial(commandDeps, planned, decision), question };
@@ -112,6 +112,15 @@ function demandUndo({ command, invoked, plan }: Planned, rule: string): NeedsUnd
   if (mayAddUndo) return { kind: "needs-undo", rule };
 
   return refused(lacksUndo(rule, plan, noUndoOfVerb(invoked.action).message));
+}
+
+/** Takes the words of the refusal, which name the affected object through which a freeze holds. */
+function describeFreeze(policy: Policy, question: Question): DryRun["frozen"] {
+  const freeze = findBlockingFreeze(policy, question);
+  if (freeze === null) return null;
+
+  const real = decidePolicy(policy, { ...question, dryRun: false });
+  return real.kind === "deny" && real.code === "frozen" ? { name: real.rule, reason: real.reason } : freeze;
 }
 
 /** A dry run shows the differences, so a denied person sees it only where the policy lets them read those. */
