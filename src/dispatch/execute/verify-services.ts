@@ -14,6 +14,7 @@ import { readServing, type ServingNow } from "../../kubernetes/live/serving.ts";
 import { mayListen } from "../../kubernetes/network/ports.ts";
 import { selectorOf } from "../../kubernetes/relations/service-pods.ts";
 import type { ExecutionContext } from "../handling.ts";
+import { sayUncheckedServices } from "./unchecked-services.ts";
 
 const pollIntervalMs = 1_000;
 
@@ -39,7 +40,8 @@ export async function verifyServices(
   watch: Watch,
 ): Promise<readonly GoalOutcome[]> {
   const { services = [], goals } = watch.plan;
-  if (services.length === 0 || outcomes.some(({ kind }) => kind !== "reached")) return outcomes;
+  if (outcomes.some(({ kind }) => kind !== "reached")) return outcomes;
+  if (services.length === 0) return [...outcomes, ...sayUncheckedServices(watch.plan)];
 
   const ofServices = await Promise.all(services.map((service) => watchService(execution, service, watch)));
   const problems = ofServices.filter(({ kind }) => kind !== "reached");

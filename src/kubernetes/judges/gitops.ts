@@ -32,7 +32,7 @@ export const argoSync: Judge = {
       return { ...status("running", message), waitLimit: { ms: degradedWithinMs, message, fails: true } };
     }
     return health === "Healthy"
-      ? status("succeeded", "Argo CD has synced it, and it is healthy.")
+      ? status("succeeded", "Argo CD has synced it, and reports it healthy.")
       : status("running", `Argo CD has synced it. Its health is ${health}.`);
   },
 };
