@@ -99,7 +99,7 @@ export const watchReadResources: readonly Resource[] = [...diagnosisResources, .
 
 /** The resources that a verb reads in addition to its targets, the kinds that it shows and those that it writes. */
 const extraReads: Readonly<Record<string, readonly Resource[]>> = {
-  status: [...rollouts, ...jobs, ...spark],
+  status: [...rollouts, ...jobs, ...spark, ...backends],
   diagnose: diagnosisResources,
   reach: [...backends, ...jobs, "networkpolicies.networking.k8s.io"],
   exec: [...jobs, log, "services", "persistentvolumeclaims"],

@@ -10,10 +10,20 @@ import { advanceTime, holdDuring, isWriteTo } from "../support/scenario-steps.ts
 import { ana, ben } from "../support/test-env.ts";
 import { podsOf } from "../support/undo-if-worse.ts";
 
-const { testEnv, clock, say } = await startWithRules([
-  { name: "shop", when: { actions: "change", namespaces: "shop" }, approvals: oneLead },
-]);
+const {
+  testEnv,
+  clock,
+  say: sayOnce,
+} = await startWithRules([{ name: "shop", when: { actions: "change", namespaces: "shop" }, approvals: oneLead }]);
 const { cluster, slack } = testEnv;
+
+/** The jumps of the clock end the bot's watches now and then. Until they are back, `status` reads no Services. */
+async function say(text: string): Promise<string> {
+  for (;;) {
+    const answer = await sayOnce(text);
+    if (!text.startsWith("status") || !answer.includes("Out of date:")) return answer;
+  }
+}
 
 const web = { name: "web", port: 80, targetPort: "http" };
 
@@ -51,6 +61,16 @@ function offeredUndo(id: string): string | undefined {
   return buttons?.find((button) => button.text?.text === `Undo ${id}`)?.value;
 }
 
+/** The last answer is a diagnosis. */
+function assertDatedByWrite(service: string): void {
+  const { metadata } = cluster.objects.get({ kind: "Service", namespace: "shop", name: service });
+  const written = metadata.managedFields.find(({ manager }) => manager === "countersign");
+
+  const blocks = JSON.stringify(slack.ephemerals(ana).at(-1)?.blocks);
+  const since = /failing.*?(?:"timestamp":|<!date\^)(\d+)/.exec(blocks)?.[1];
+  assert.ok(Number(since) * 1_000 >= Date.parse(written.time), `${since} is before ${written.time}`);
+}
+
 test("Guarantee (execution): A selector that leaves a Service without endpoints is not verified", async () => {
   await seed("ledger");
   assert.match(await say("status ledger"), /^healthy$/m);
@@ -59,6 +79,8 @@ test("Guarantee (execution): A selector that leaves a Service without endpoints 
   assert.match(result, /failed.*Service ledger has no endpoints: its selector matches no pod/s);
 
   assert.match(await say("status ledger"), /no-endpoints.*1 of 1 pod ready.*Service ledger has no ready endpoint/s);
+  for (const place of ["shop", "production:"])
+    assert.match(await say(`status ${place}`), /shop\/ledger\s+down\s+· its Service has no endpoints/, place);
   assert.match(await say("changes ledger"), new RegExp(`Patch Service ledger.*${id}.*undo ${id}`, "s"));
 
   const diagnosis = await say("diagnose ledger");
@@ -84,11 +106,52 @@ test("a target port that no pod names is not verified, and its request is named"
 test("a target port by number that no pod declares is not confirmed, although it has endpoints", async () => {
   await seed("rates");
 
-  const { result } = await carryOut(patch("svc/rates", { ports: [{ ...web, targetPort: 9090 }] }));
+  const { id, result } = await carryOut(patch("svc/rates", { ports: [{ ...web, targetPort: 9090 }] }));
   assert.match(
     result,
     /not confirmed.*Service rates has endpoints, but none of its pods declares the target of port 80/s,
   );
+
+  assert.match(await say("status rates"), /⚠️.*port-mismatch.*Service rates leads to port 9090, which its pods don't/s);
+  assert.match(await say("status shop"), /shop\/rates\s+port-mismatch/);
+  assert.match(await say("diagnose rates"), new RegExp(`leads to port 9090.*The trouble began after:.*${id}`, "s"));
+
+  await carryOut(offeredUndo(id) ?? assert.fail("no undo"));
+  assert.match(await say("status rates"), /^healthy$/m);
+});
+
+test("an undeclared port is no fault if the pods declare none, only one for metrics, or name it elsewhere", async () => {
+  const containers = {
+    bare: {},
+    metered: { ports: [{ name: "metrics", containerPort: 9100 }] },
+    flagged: { ports: [{ name: "http", containerPort: 8080 }], args: ["--listen=:7000"] },
+  };
+  for (const [name, fields] of Object.entries(containers)) {
+    const labels = { role: name };
+    const metadata = { name, namespace: "shop" };
+    const template = { metadata: { labels }, spec: { containers: [{ name, image: "web:v1", ...fields }] } };
+    const spec = { replicas: 1, selector: { matchLabels: labels }, template };
+    cluster.objects.put({ apiVersion: "apps/v1", kind: "Deployment", metadata, spec });
+    const ports = [{ port: 80, targetPort: 7000 }];
+    cluster.objects.put({ apiVersion: "v1", kind: "Service", metadata, spec: { selector: labels, ports } });
+    while (cluster.objects.get({ kind: "Deployment", ...metadata }).status?.availableReplicas !== 1) await pause();
+
+    const status = await say(`status shop/${name}`);
+    assert.match(status, /✅.*^healthy$/ms, name);
+    assert.equal(status.includes("leads to port 7000"), name === "metered", name);
+  }
+});
+
+test("a wrong target port is blamed on its request, and not on the policy that allows the right port", async () => {
+  const ports = [{ name: "http", port: 80, targetPort: 9191 }];
+  const { id } = await carryOut(patch("svc/payments", { ports }));
+
+  const diagnosis = await say("diagnose payments");
+  assert.match(diagnosis, new RegExp(`^1\\. \\s*The service payments leads to port 9191.*${id}`, "ms"));
+  assert.doesNotMatch(diagnosis, /network policy/);
+  assertDatedByWrite("payments");
+
+  await carryOut(offeredUndo(id) ?? assert.fail("no undo"));
 });
 
 test("one port that loses its endpoints is enough", async () => {
@@ -172,6 +235,23 @@ test("a restart, a scale to zero and a deletion are verified, and read no endpoi
   assert.deepEqual(reads, []);
 });
 
+test("a scale to zero is no fault, and status says that its Service has no pod", async () => {
+  await seed("archive");
+  await carryOut("scale shop/archive 0");
+  while (podsOf(testEnv, "archive").length > 0) await pause();
+
+  const status = await say("status archive");
+  assert.match(status, /No unhealthy workloads.*ℹ️.*scaled-to-zero.*Service archive has no ready endpoint/s);
+  assert.match(await say("status shop"), /Scaled to 0, with a Service that has no ready endpoint:.*shop\/archive/);
+
+  await carryOut("delete shop/service/archive");
+  assert.match(await say("status archive"), /✅.*scaled-to-zero/s);
+});
+
+test("the card of a restart says why it has no undo", async () => {
+  assert.match(await say("restart shop/search --dry-run"), /Undo: not possible, replaced pods don't come back\./);
+});
+
 test("without the right to list EndpointSlices or Services, the answers say what was read", async (t) => {
   await seed("reviews");
   t.after(() => cluster.clearFaults());
@@ -182,6 +262,7 @@ test("without the right to list EndpointSlices or Services, the answers say what
 
   cluster.failNext({ path: /services$/ }, { status: 403, times: 100 });
   assert.match(await say("status reviews"), /^healthy$.*Its Services were not checked/ms);
+  assert.match(await say("status shop | grep reviews"), /healthy/);
 });
 
 test("the status of a healthy workload costs one list of Services", async () => {
@@ -198,11 +279,22 @@ test("the status of a healthy workload costs one list of Services", async () => 
 
 test("a diagnosis dates the failure by the write of the selector, and not by the older endpoints", async () => {
   await carryOut(patch("svc/payments", { selector: { "app.kubernetes.io/name": "paymnts" } }));
-  const { metadata } = cluster.objects.get({ kind: "Service", namespace: "shop", name: "payments" });
-  const written = metadata.managedFields.find(({ manager }) => manager === "countersign");
 
   await say("diagnose payments");
-  const blocks = JSON.stringify(slack.ephemerals(ana).at(-1)?.blocks);
-  const since = /failing.*?(?:"timestamp":|<!date\^)(\d+)/.exec(blocks)?.[1];
-  assert.ok(Number(since) * 1_000 >= Date.parse(written.time), `${since} is before ${written.time}`);
+  assertDatedByWrite("payments");
+});
+
+test("with many Services in doubt, the status of a cluster lists Services and EndpointSlices once, and no pods", async () => {
+  const names = ["north", "south", "east", "west", "upper", "lower"];
+  for (const name of names) {
+    await seed(name);
+    cluster.objects.edit({ kind: "Service", namespace: "shop", name }, { spec: { selector: { role: "nobody" } } });
+  }
+  await say("status production:");
+  cluster.forgetRequests();
+
+  const status = await say("status production: | grep no-endpoints");
+  for (const name of names) assert.match(status, new RegExp(`deploy/${name}`));
+  const paths = cluster.requests().map(({ path, query }) => `${path}${query.get("labelSelector") ?? ""}`);
+  assert.equal(paths.filter((path) => /services$|endpointslices|role=/.test(path)).length, 2);
 });

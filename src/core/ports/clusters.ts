@@ -302,8 +302,8 @@ export interface Overview {
   readonly pasts?: readonly PodHistory[];
   /** All pods of a workload. */
   readonly eachPod?: readonly PodSummary[];
-  /** The labels and named ports of a workload's pod template. Never shown. */
-  readonly template?: KubeObject;
+  /** Returns the labels and ports of a watched workload's pod template. Never shown. */
+  readonly templateOf?: (workload: ObjectRef) => KubeObject | undefined;
   /** The namespaces in which Argo Rollouts runs pods. Never shown: the caller may not see them all. */
   readonly rolloutNamespaces?: readonly string[];
   /** The certificates that expire, the soonest first. It is absent if the caller may list none. */
@@ -318,7 +318,7 @@ export interface WorkloadRow {
   readonly available: number;
   readonly paused: boolean;
   readonly images: readonly string[];
-  /** `healthy`, `progressing`, `degraded`, `stuck`, `paused`, `scaled-to-zero`. Only `status` finds `no-endpoints`. */
+  /** Only `status` finds `no-endpoints` and `port-mismatch`. */
   readonly health: WorkloadHealth;
   readonly statusText: string;
   /** Its rollout has exceeded the progress deadline. */
@@ -334,7 +334,8 @@ export type WorkloadHealth =
   | "stuck"
   | "paused"
   | "scaled-to-zero"
-  | "no-endpoints";
+  | "no-endpoints"
+  | "port-mismatch";
 
 export interface PodCounts {
   readonly total: number;

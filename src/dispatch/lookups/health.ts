@@ -23,6 +23,7 @@ const healthLabels: Readonly<Record<WorkloadHealth, string>> = {
   paused: "paused",
   "scaled-to-zero": "scaled to 0",
   "no-endpoints": "no endpoints",
+  "port-mismatch": "port mismatch",
 };
 
 /** Throws if the cache is cold or its watch is broken, so that old rows are not shown as current. */

@@ -57,6 +57,8 @@ export class WorkloadCache {
   /** The overviews computed in this second. Any event from the server clears them. */
   readonly #overviews = new Map<string, Overview>();
   #overviewsSecond = 0;
+  readonly #templateOf = ({ namespace, kind, name }: ObjectRef): KubeObject | undefined =>
+    this.#namespaces.get(namespace ?? "")?.workloads.get(`${kind.kind}/${name}`)?.template;
 
   constructor(cluster: ClusterName, now: () => number) {
     this.#cluster = cluster;
@@ -223,6 +225,7 @@ export class WorkloadCache {
       isPartial: false,
       nodes: this.#countNodes(),
       workloads,
+      templateOf: this.#templateOf,
       pods,
       troubled: listUnhealthyPods(troubles, this.#now()),
       ...nextGraceEnd(troubles, this.#now()),
@@ -245,7 +248,6 @@ export class WorkloadCache {
     return {
       ...this.#buildOverview(cached === undefined ? [] : [cached.row], counter.counts(), troubles.sort(worstFirst)),
       eachPod,
-      ...(cached && { template: cached.template }),
     };
   }
 

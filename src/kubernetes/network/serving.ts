@@ -1,12 +1,13 @@
 // Works out which pods are the ready endpoints of a Service, as the EndpointSlice controller does.
 
-import type { V1Service, V1ServicePort } from "@kubernetes/client-node";
+import type { V1Pod, V1Service, V1ServicePort } from "@kubernetes/client-node";
 import { type Digest, digestOf } from "../../core/json/digest.ts";
 import { at, type Kube, type KubeValue, listAt, mapAt, numberAt } from "../../core/kube/fields.ts";
 import { type KubeObject, type Locator, labelsOf, resourceName } from "../../core/kube/kube.ts";
 import { podOf } from "../affected/workloads.ts";
 import { hasEnded } from "../config-maps/pod-owners.ts";
 import { isTrue } from "../find-condition.ts";
+import { mentionedPorts } from "./likely-ports.ts";
 import { containerPorts, portProtocol, targetPort } from "./ports.ts";
 
 export interface Serving {
@@ -41,10 +42,15 @@ export function findServing(service: Kube<V1Service>, selected: readonly KubeObj
   };
 }
 
-/** Keeps what a Service's selector and named ports are compared with. */
-export function trimTemplate(template: KubeObject): KubeObject {
-  const ports = containerPorts(template).filter((port) => at(port, "name") !== undefined);
-  return { metadata: { labels: labelsOf(template) }, spec: { containers: [{ ports }] } };
+/** Keeps what a Service's selector and ports are compared with. Of arguments, variables and probes it keeps only numbers. */
+export function trimTemplate(template: Kube<V1Pod>): KubeObject {
+  const [main] = listAt(template, "spec", "containers");
+  const ports = listAt(main, "ports");
+  const rest = {
+    ports: containerPorts(template).filter((port) => !ports.includes(port)),
+    args: mentionedPorts(template),
+  };
+  return { metadata: { labels: labelsOf(template) }, spec: { containers: [{ ports }, rest] } };
 }
 
 /** Covers the fields of a Service, a workload or a pod that decide endpoints. It is the same with and without defaults. */

@@ -3,6 +3,7 @@ import { foldParts } from "../../../core/messages/folded.ts";
 import {
   bold,
   code,
+  type Icon,
   type Message,
   message,
   type Part,
@@ -94,6 +95,7 @@ function isSame(status: ClusterStatus, other: ClusterStatus | undefined): boolea
     other.cluster === cluster &&
     other.isLoading === isLoading &&
     (other.notes ?? []).join() === (status.notes ?? []).join() &&
+    other.idle === status.idle &&
     other.remarks?.join() === status.remarks?.join() &&
     (other.unread ?? []).join() === (status.unread ?? []).join() &&
     (other.failed === status.failed || (other.failed?.length === 0 && status.failed?.length === 0))
@@ -121,8 +123,8 @@ function observedPods([status]: readonly ClusterStatus[]): PodStatus | undefined
   const [row] = status.overview.workloads;
   if (row === undefined) return undefined;
   const { ready, desired } = row;
-  // The pods behind a Service without endpoints are ready all the same.
-  const health = row.health === "no-endpoints" ? "healthy" : row.health;
+  // The pods behind a wrong Service are ready all the same.
+  const health = row.health === "no-endpoints" || row.health === "port-mismatch" ? "healthy" : row.health;
   const { troubled } = status.overview;
   const isSlow = (pod: UnhealthyPod) => transientReasons.includes(pod.reason) && pod.sinceMs < slowStartMs;
   // If the workload is healthy, an unhealthy pod is a leftover that has ended.
@@ -203,12 +205,10 @@ function renderUnknown(status: ClusterStatus): readonly Part[] {
 }
 
 function renderKnown(status: ClusterStatus, overview: Overview, isForProgram: boolean): readonly Part[] {
-  const { cluster, scope, failed = [], unread = [], notes = [] } = status;
+  const { cluster, scope, failed = [], unread = [], notes = [], idle } = status;
   const bad = unhealthyWorkloads(overview);
   const severity = worstSeverity(status, overview, bad);
   const isUnwell = severity !== "none";
-  // What was not read may be worse than anything but an outage.
-  const isCertain = overview.live && (severity === "outage" || (!overview.isPartial && unread.length === 0));
   const [singleWorkload] = scope.kind === "workload" ? overview.workloads : [];
   const smallText = (text: Text): Piece => ({ kind: "small", text });
   const remarks = (status.remarks ?? []).slice(0, maxExplained).map((remark) => smallText([remark]));
@@ -216,13 +216,14 @@ function renderKnown(status: ClusterStatus, overview: Overview, isForProgram: bo
   return [
     {
       kind: "heading",
-      icon: isCertain ? severityIcons[severity] : "warn",
+      icon: headingIcon(status, overview, severity),
       text: `${formatTitle(status)}${formatEnvironment(status)}`,
     },
     ...staleWarningParts(status, overview),
     { kind: "text", text: renderCounts(scope, overview, singleWorkload) },
     ...(isForProgram ? programTable(scope, overview, bad) : []),
     ...problemParts({ cluster, scope, bad, failed, pods: overview.troubled, isUnwell, remarks }),
+    ...(idle === undefined ? [] : [{ kind: "text", text: [idle] } as const]),
     ...(singleWorkload === undefined && !isForProgram
       ? otherWorkloadParts(status, overview.workloads, { bad, isUnwell })
       : []),
@@ -234,6 +235,16 @@ function renderKnown(status: ClusterStatus, overview: Overview, isForProgram: bo
     ...(overview.isPartial ? [smallText(["You see only what you may list on this cluster."])] : []),
     ...(overview.live ? [smallText(["As of ", time(overview.asOf)])] : []),
   ];
+}
+
+function headingIcon({ scope, idle, unread = [] }: ClusterStatus, overview: Overview, severity: Severity): Icon {
+  // What was not read may be worse than anything but an outage.
+  const isCertain = overview.live && (severity === "outage" || (!overview.isPartial && unread.length === 0));
+  if (!isCertain) return "warn";
+
+  // A scale to 0 is no fault, but a Service without pods is not green either.
+  const isIdle = scope.kind === "workload" && idle !== undefined && severity === "none";
+  return isIdle ? "info" : severityIcons[severity];
 }
 
 /** Counts a workload's ready pods against its desired replicas, as kubectl does. */

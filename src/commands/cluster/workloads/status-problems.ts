@@ -71,7 +71,8 @@ const formatReady = ({ ready, desired }: WorkloadRow): string => `${ready} of ${
 function workloadLine(row: WorkloadRow, pods: readonly UnhealthyPod[]): Piece {
   const { object, pause } = row;
   const severity = workloadSeverity(row, pods);
-  const fact = severity === "waiting" && pause !== undefined ? ` at ${pause.weight}%` : ` · ${formatReady(row)}`;
+  const state = row.health === "no-endpoints" ? "its Service has no endpoints" : formatReady(row);
+  const fact = severity === "waiting" && pause !== undefined ? ` at ${pause.weight}%` : ` · ${state}`;
   return {
     kind: "text",
     icon: severityIcons[severity],

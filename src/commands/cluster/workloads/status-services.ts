@@ -1,94 +1,162 @@
-// Keeps `status` from calling a workload healthy while one of its Services has no endpoints.
-// It costs one list of Services, which all who ask about the namespace share for a second. Only a doubt costs more.
+// Keeps `status` from calling a workload healthy while one of its Services does not lead to it.
+// It costs one list of Services, which all who ask about the same place share for a second. Only a doubt costs more.
 
 import { mapAt } from "../../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
 import type { Checks } from "../../../core/ports/checks.ts";
 import type { Cluster, Overview, OverviewScope, WorkloadRow } from "../../../core/ports/clusters.ts";
-import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { isRefusal } from "../../../core/refusal.ts";
 import { podOf } from "../../../kubernetes/affected/workloads.ts";
+import type { Lister } from "../../../kubernetes/live/list.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { listOwnServices } from "../../../kubernetes/live/own-services.ts";
-import { readServing, type ServingNow } from "../../../kubernetes/live/serving.ts";
 import { isSpare } from "../../../kubernetes/network/own-services.ts";
-import { hasTargetPort } from "../../../kubernetes/network/serving.ts";
-import { selects } from "../../../kubernetes/relations/service-pods.ts";
+import { readEmptiness } from "./status-empty-services.ts";
+import { type Doubt, findDoubts, isOwnedBy, isRunningWell, type Workload } from "./status-service-fit.ts";
+import { sayEmpty, sayIdleWorkload, sayIdleWorkloads, sayOtherPorts } from "./status-service-words.ts";
 
-interface Status {
+interface ServiceQuery {
+  readonly cluster: Cluster;
+  readonly scope: OverviewScope;
+  readonly overview: Overview;
+  readonly checks: Checks;
+  /** Lists in the scope. */
+  readonly list: Lister;
+  /** No watch holds their templates. */
+  readonly rollouts: readonly Live[];
+}
+
+interface CheckedServices {
   readonly overview: Overview;
   readonly notes: readonly string[];
+  /** Says which Services are empty because their workload is scaled to 0. That is no fault. */
+  readonly idle?: string;
 }
 
-/** A StatefulSet may have a Service for each pod. */
-const maxDoubts = 5;
-
-const unreadNote = "Its Services were not checked: they could not be read.";
-
-/** Returns the row of a single workload that would be called healthy. */
-export function rowToCheckServices({ workloads }: Overview, scope: OverviewScope): WorkloadRow | undefined {
-  const [row] = workloads;
-  return scope.kind === "workload" && row?.health === "healthy" && row.ready > 0 ? row : undefined;
+/** What was read about the Services of the scope. */
+interface Findings {
+  readonly services: readonly Live[];
+  /** The workloads with which they were compared. */
+  readonly rows: readonly WorkloadRow[];
+  readonly doubts: readonly Doubt[];
+  readonly empty: ReadonlySet<Live>;
+  readonly isWhole: boolean;
 }
 
-export async function withServices<S extends Status>(
-  status: S,
-  { cluster, scope, checks }: { readonly cluster: Cluster; readonly scope: OverviewScope; readonly checks: Checks },
-): Promise<S> {
-  const row = rowToCheckServices(status.overview, scope);
-  if (row === undefined) return status;
+/** Any other row shows its trouble already. */
+export const needsServiceCheck = (row: WorkloadRow): boolean => isRunningWell(row) || row.health === "scaled-to-zero";
 
-  const shared = { ...cluster, list: cluster.shared.list };
-  const template = status.overview.template ?? (await readTemplate(cluster, row.object));
-  const empty = template === null ? null : await findEmptyServices(shared, row.object, template);
-  if (empty === null) return { ...status, notes: [...status.notes, unreadNote] };
-  if (empty.length === 0) return status;
+export async function checkServices(query: ServiceQuery): Promise<CheckedServices> {
+  const { overview, scope, checks } = query;
+  if (!overview.workloads.some(needsServiceCheck)) return { overview, notes: [] };
 
-  const sentences = empty.map(({ ref }) => `${titleOf(checks, ref)} has no ready endpoint.`);
-  const cutOff: WorkloadRow = { ...row, health: "no-endpoints", statusText: sentences.join(" ") };
-  return { ...status, overview: { ...status.overview, workloads: [cutOff] } };
+  const findings = await readFindings(query);
+  const isSingle = scope.kind === "workload";
+  const notes: string[] = [];
+  const changed = new Map<string, WorkloadRow>();
+  const idle = new Map<WorkloadRow, readonly Live[]>();
+  for (const [workload, doubts] of groupByOwner(findings.doubts, overview)) {
+    const { row } = workload;
+    const empty = listEmpty(workload, doubts, findings);
+    const otherPorts = doubts.filter((doubt) => doubt.kind === "other-ports");
+    const fault = otherPorts.find(({ isLikelyFault }) => isLikelyFault);
+
+    if (empty.length > 0 && row.health === "scaled-to-zero") idle.set(row, empty);
+    else if (empty.length > 0)
+      changed.set(row.object.uid, { ...row, health: "no-endpoints", statusText: sayEmpty(checks, empty) });
+    else if (fault !== undefined)
+      changed.set(row.object.uid, { ...row, health: "port-mismatch", statusText: sayOtherPorts(checks, fault) });
+    else if (isSingle) notes.push(...otherPorts.map((doubt) => sayOtherPorts(checks, doubt)));
+  }
+  if (!findings.isWhole) notes.unshift(...(await sayUnread(query, findings)));
+
+  const workloads = overview.workloads.map((row) => changed.get(row.object.uid) ?? row);
+  const checked = { overview: changed.size === 0 ? overview : { ...overview, workloads }, notes };
+  if (idle.size === 0) return checked;
+  const emptied = [...idle.values()].flat();
+  return { ...checked, idle: isSingle ? sayIdleWorkload(checks, emptied) : sayIdleWorkloads([...idle.keys()]) };
 }
 
-/** For a Rollout, which no watch holds. One with a `workloadRef` has only its selector. */
-async function readTemplate(cluster: Cluster, object: ObjectRef): Promise<KubeObject | null> {
-  const live = await cluster.shared.read(object);
-  if (live === null || isRefusal(live)) return null;
+async function readFindings(query: ServiceQuery): Promise<Findings> {
+  const { cluster, overview, list } = query;
+  const { items: services, gaps } = await list("services.");
 
-  const template = podOf(live);
+  let rows = overview.workloads;
+  let doubts = findOwnDoubts(query, services, rows);
+  if (query.scope.kind === "workload" && doubts.length > 0) {
+    rows = await withNeighbours(query, query.scope.object);
+    doubts = findOwnDoubts(query, services, rows);
+  }
+
+  const unsure = doubts.filter(({ kind }) => kind === "may-be-empty").map(({ service }) => service);
+  const emptiness = await readEmptiness({ ...cluster, list: cluster.shared.list }, list, unsure);
+  const empty = new Set(unsure.filter((service) => emptiness.get(service) === true));
+  return { services, rows, doubts, empty, isWhole: gaps.length === 0 && emptiness.size === unsure.length };
+}
+
+const uidsToCheck = ({ workloads }: Overview): ReadonlySet<string> =>
+  new Set(workloads.filter(needsServiceCheck).map(({ object }) => object.uid));
+
+/** A single workload is judged among its neighbours, as it is in the status of its namespace. */
+async function withNeighbours({ cluster, overview }: ServiceQuery, object: ObjectRef): Promise<readonly WorkloadRow[]> {
+  const around = await cluster.loadOverview({ kind: "namespace", namespace: object.namespace ?? "" });
+  const all = around === null || isRefusal(around) ? [] : around.workloads;
+  const own = uidsToCheck(overview);
+  return [...overview.workloads, ...all.filter((row) => !own.has(row.object.uid))];
+}
+
+/** Returns the doubts that concern a workload of the overview. */
+function findOwnDoubts(query: ServiceQuery, services: readonly Live[], rows: readonly WorkloadRow[]): readonly Doubt[] {
+  const { overview, rollouts } = query;
+  const ofRollouts = new Map(rollouts.map(({ ref, object }) => [ref.uid, rolloutTemplate(object)]));
+  const workloads = rows.flatMap((row) => {
+    const template = ofRollouts.get(row.object.uid) ?? overview.templateOf?.(row.object);
+    return template === undefined ? [] : [{ row, template }];
+  });
+
+  const byNamespace = Map.groupBy(workloads, ({ row }) => row.object.namespace);
+  const doubts = [...Map.groupBy(services, ({ ref }) => ref.namespace)].flatMap(([namespace, ofNamespace]) =>
+    findDoubts(ofNamespace, byNamespace.get(namespace) ?? []),
+  );
+  const checked = uidsToCheck(overview);
+  return doubts.filter(({ owners }) => owners.some(({ row }) => checked.has(row.object.uid)));
+}
+
+/** A Rollout with a `workloadRef` has only its selector. */
+function rolloutTemplate(rollout: KubeObject): KubeObject {
+  const template = podOf(rollout);
   if (Object.keys(template).length > 0) return template;
-  return { metadata: { labels: mapAt(live, "spec", "selector", "matchLabels") } };
+  return { metadata: { labels: mapAt(rollout, "spec", "selector", "matchLabels") } };
 }
 
-/** Returns null if that is unknown. */
-async function findEmptyServices(
-  cluster: Cluster,
-  object: ObjectRef,
-  template: KubeObject,
-): Promise<readonly Live[] | null> {
-  const services = await listOwnServices(cluster, object, template);
-  if (services === null) return null;
-
-  // The workload has ready pods, so a Service that fits their template has endpoints.
-  const fits = ({ object: service }: Live): boolean => selects(service, template) && hasTargetPort(service, template);
-  const doubtful = services.filter((service) => !fits(service));
-  const isNamesake = ({ ref }: Live): number => Number(ref.name === object.name);
-  const checked = doubtful.toSorted((a, b) => isNamesake(b) - isNamesake(a)).slice(0, maxDoubts);
-
-  const readings = await Promise.all(checked.map((service) => readServing(cluster, service)));
-  if (readings.some(isRefusal)) return null;
-
-  const empty = checked.filter((_, index) => hasNoPods(readings[index]));
-  const working = services.filter((service) => !empty.includes(service)).map((service) => service.object);
-  return empty.filter((service) => !isSpare(service.object, working, object.name));
+function groupByOwner(doubts: readonly Doubt[], overview: Overview): ReadonlyMap<Workload, readonly Doubt[]> {
+  const checked = uidsToCheck(overview);
+  const groups = new Map<Workload, readonly Doubt[]>();
+  for (const doubt of doubts)
+    for (const owner of doubt.owners.filter(({ row }) => checked.has(row.object.uid)))
+      groups.set(owner, [...(groups.get(owner) ?? []), doubt]);
+  return groups;
 }
 
-function hasNoPods(reading: ServingNow | Refusal | undefined): boolean {
-  return reading !== undefined && !isRefusal(reading) && reading.pods.length === 0;
+/** Leaves out a spare Service. */
+function listEmpty(workload: Workload, doubts: readonly Doubt[], findings: Findings): readonly Live[] {
+  const empty = doubts.map(({ service }) => service).filter((service) => findings.empty.has(service));
+  if (empty.length === 0 || workload.row.health === "scaled-to-zero") return empty;
+
+  const { name, namespace } = workload.row.object;
+  const neighbours = findings.rows.filter(({ object }) => object.namespace === namespace);
+  const names = new Set(neighbours.map(({ object }) => object.name));
+  const working = findings.services
+    .filter((service) => service.ref.namespace === namespace && !findings.empty.has(service))
+    .filter((service) => isOwnedBy(service, workload, names))
+    .map(({ object }) => object);
+  return empty.filter(({ object }) => !isSpare(object, working, name));
 }
 
-/** A rule may hide a Service by its kind or its name. */
-function titleOf(checks: Checks, object: ObjectRef): string {
-  const places = [{ kind: "object", object } as const];
-  const args = { kind: object.kind.resource, cluster: object.cluster, namespace: object.namespace ?? "" };
-  const isHidden = (checks.denies("status", places) ?? checks.denies("get", places, args)) !== null;
-  return isHidden ? "One of its Services" : `Service ${object.name}`;
+/** Who may not list Services is not told so in every status of a namespace or a cluster. */
+async function sayUnread({ cluster, scope }: ServiceQuery, { doubts }: Findings): Promise<readonly string[]> {
+  if (scope.kind === "workload") return ["Its Services were not checked: they could not be read."];
+
+  const namespace = scope.kind === "namespace" ? scope.namespace : null;
+  const mayList = await cluster.mayRead({ verb: "list", group: "", resource: "services", namespace });
+  return mayList === false && doubts.length === 0 ? [] : ["Not all Services were checked: some could not be read."];
 }

@@ -5,17 +5,20 @@ import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
-import { createLister } from "../../../kubernetes/live/list.ts";
+import { createLister, type Lister } from "../../../kubernetes/live/list.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
 import { applications } from "../../../kubernetes/spark/application.ts";
 import { rolloutRow, rowsToCheck, withRollouts } from "./status-rollouts.ts";
 import { type FailedRun, failedJobs, failedSparkRuns } from "./status-runs.ts";
-import { rowToCheckServices, withServices } from "./status-services.ts";
+import { checkServices, needsServiceCheck } from "./status-services.ts";
 
 export interface CompletedStatus {
   readonly overview: Overview;
   readonly notes: readonly string[];
   /** Background that is no warning. */
   readonly remarks?: readonly string[];
+  /** Says which Services are empty because their workload is scaled to 0. */
+  readonly idle?: string;
   readonly failed: readonly FailedRun[];
   /** The kinds that were not read, or only in part. */
   readonly unread: readonly string[];
@@ -46,7 +49,7 @@ const readerKey = ({ person, stepOf }: CommandContext): string => JSON.stringify
 export function completeFromCache({ scope, overview, context }: StatusQuery): CompletedStatus | null {
   const isWatched = scope.kind === "workload" && scope.object.kind.kind !== "Rollout";
   const needsCalls = (): boolean =>
-    rowToCheckServices(overview, scope) !== undefined || rowsToCheck(overview, scope).length > 0;
+    overview.workloads.some(needsServiceCheck) || rowsToCheck(overview, scope).length > 0;
   const isComplete = !overview.live || (isWatched && !needsCalls());
   return isComplete
     ? { overview, notes: [], failed: [], unread: [] }
@@ -70,20 +73,29 @@ export async function completeStatus(
 }
 
 async function readAll(ports: Pick<Ports, "checks">, statusQuery: StatusQuery): Promise<CompletedStatus | null> {
-  const status = await readUnwatchedKinds(ports, statusQuery);
-  return status && withServices(status, { ...statusQuery, checks: ports.checks });
+  const { cluster, scope } = statusQuery;
+  const list = await createLister({ ...cluster, list: cluster.shared.list }, namespaceOf(scope));
+  if (isRefusal(list)) return null;
+
+  const { rollouts, ...status } = await readUnwatchedKinds(ports, statusQuery, list);
+  const { overview } = status;
+  const checked = await checkServices({ cluster, scope, overview, checks: ports.checks, list, rollouts });
+  return { ...status, ...checked, notes: [...status.notes, ...checked.notes] };
+}
+
+function namespaceOf(scope: OverviewScope): string | null {
+  if (scope.kind === "cluster") return null;
+  return scope.kind === "namespace" ? scope.namespace : scope.object.namespace;
 }
 
 async function readUnwatchedKinds(
   { checks }: Pick<Ports, "checks">,
   { cluster, scope, overview }: StatusQuery,
-): Promise<CompletedStatus | null> {
+  list: Lister,
+): Promise<CompletedStatus & { readonly rollouts: readonly Live[] }> {
   const singleWorkload = scope.kind === "workload" ? scope.object : null;
   if (singleWorkload !== null && singleWorkload.kind.kind !== "Rollout")
-    return { ...(await withRollouts(cluster, overview, scope)), failed: [], unread: [] };
-  const namespace = scope.kind === "namespace" ? scope.namespace : (singleWorkload?.namespace ?? null);
-  const list = await createLister({ ...cluster, list: cluster.shared.list }, namespace);
-  if (isRefusal(list)) return null;
+    return { ...(await withRollouts(cluster, overview, scope)), failed: [], unread: [], rollouts: [] };
   const unread: string[] = [];
   const listKind = async (label: keyof typeof kinds) => {
     if (singleWorkload !== null && label !== "Rollouts") return [];
@@ -114,6 +126,7 @@ async function readUnwatchedKinds(
     notes: corrected.notes,
     remarks: corrected.remarks,
     failed: shownRuns,
+    rollouts,
     unread: [...unread.sort(), ...(isHidden ? ["what a policy rule hides from you"] : [])],
   };
 }
