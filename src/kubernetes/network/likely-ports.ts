@@ -1,11 +1,11 @@
 // Tells on which ports a pod probably listens. A program may listen on a port that its pod does not declare.
 
 import type { V1Pod, V1Service } from "@kubernetes/client-node";
-import { at as jsonAt } from "../../core/json/json.ts";
 import { listContainers } from "../../core/kube/containers.ts";
 import { at, type Kube, listAt, textAt } from "../../core/kube/fields.ts";
 
 const monitoringPort = /metric|prom|health|admin|debug|status|stats|monitor|manage|telemetry|jmx|pprof|probe/;
+const probes = ["readinessProbe", "livenessProbe", "startupProbe"] as const;
 const maxPort = 65_535;
 
 /** The numbers in its ports, probes, arguments and variables. The port of another host's address does not count. */
@@ -15,9 +15,11 @@ export function mentionedPorts(pod: Kube<V1Pod>): readonly number[] {
     listAt(container, "env").map((variable) => textAt(variable, "value").replace(/[a-z][\w.-]*:\d+/g, "")),
     at(container, "command"),
     at(container, "args"),
-    ["readiness", "liveness", "startup"].flatMap((probe) =>
-      ["httpGet", "tcpSocket", "grpc"].map((handler) => jsonAt(container, `${probe}Probe`, handler, "port")),
-    ),
+    probes.map((probe) => [
+      at(container, probe, "httpGet", "port"),
+      at(container, probe, "tcpSocket", "port"),
+      at(container, probe, "grpc", "port"),
+    ]),
   ]);
 
   const numbers = JSON.stringify(fields).match(/(?<![\d.])[1-9]\d{0,4}(?![\d.])/g) ?? [];
