@@ -1,7 +1,7 @@
 // Holds every way in which the typed verb changes what a difference counts as. All else follows from the objects alone.
 
 import type { SameEffect } from "../core/policy/edited.ts";
-import type { PreviewedChange } from "../core/records/object-change.ts";
+import type { Difference } from "../core/records/object-change.ts";
 import type { VerbTraits } from "../core/verbs/verb-traits.ts";
 import { sameEffects } from "./same-effects.ts";
 
@@ -46,10 +46,17 @@ export interface Typed {
 }
 
 /** Leaves out what the typed verb names itself: the policy is asked about that with its own arguments. */
-export function furtherEffects(change: PreviewedChange, { verbs, intent, text }: Typed): readonly SameEffect[] {
+export function furtherEffects(change: Difference, { verbs, intent, text }: Typed): readonly SameEffect[] {
   const isNamed = ({ verb }: SameEffect): boolean => verbs.includes(verb) || verb === intent;
   return sameEffects(change, text)
     .filter((synonyms) => !synonyms.some(isNamed))
     .flat()
-    .filter(({ verb }) => !isExempt(intent, verb));
+    .filter(({ verb }) => !isExempt(intent, verb))
+    .map((effect) => (verbs.includes("set config") ? withTypedKeys(effect) : effect));
+}
+
+/** A generated ConfigMap gets a new name with each value. The keys that its users then get are the typed ones. */
+function withTypedKeys(effect: SameEffect): SameEffect {
+  const { sets, unknownArgs: _, ...rest } = effect;
+  return sets?.length === 0 ? rest : effect;
 }

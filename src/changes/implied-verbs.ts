@@ -4,6 +4,7 @@
 import { at, type Json } from "../core/json/json.ts";
 import { exactName, fullName } from "../core/kube/kube.ts";
 import { distinct } from "../core/lists.ts";
+import type { SameEffect } from "../core/policy/edited.ts";
 import type { ImpliedQuestion, Place } from "../core/policy/policy.ts";
 import { findCommit } from "../core/records/git.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
@@ -29,8 +30,7 @@ export function impliedByPlan(
   const { changes, typedObjects = [] } = plan;
   const asTyped = describeTyped(plan, command);
   const commandsOf = (change: PreviewedChange): readonly ImpliedCommand[] => {
-    const target = exactName(change.object);
-    const further = furtherEffects(change, asTyped).map((effect) => ({ ...effect, args: { target, ...effect.args } }));
+    const further = furtherEffects(change, asTyped).map((effect) => withTarget(change, effect));
     return distinct([...equivalentCommands(change, command.intent, typed), ...further]);
   };
   // Waiting commits are not part of what the verb does. They have their own questions.
@@ -50,9 +50,8 @@ export function impliedByPlan(
     );
     const places = placesOfChange(change, environmentOf(change.object.cluster));
     return others.map((other) => ({
-      ...other,
+      ...atPlaces(other, places),
       args: other.verb === command.verb ? { ...command.args, ...other.args } : other.args,
-      places,
     }));
   });
   // What happens to a Rollout's pods counts as happening to the Deployment in its workloadRef.
@@ -60,17 +59,35 @@ export function impliedByPlan(
     const change = objects.find(({ object }) => fullName(object) === deployment.runBy);
     if (change === undefined) return [];
     const places = placesOfChange(change, "").map((place) => ({ ...place, ...placeOfTyped(deployment) }));
-    return [{ verb: command.verb, args: command.args }, ...commandsOf(change)].map(({ args, ...other }) => ({
-      ...other,
-      args: args.target === undefined ? args : { ...args, target: exactName(deployment.object) },
-      places,
+    return [{ verb: command.verb, args: command.args }, ...commandsOf(change)].map((other) => ({
+      ...atPlaces(other, places),
+      args: other.args.target === undefined ? other.args : { ...other.args, target: exactName(deployment.object) },
     }));
   });
   const unchanged = [...typed, ...(commit?.hubApps ?? [])].map(placeOfTyped);
   return [...addTypedObjectQuestions(callQuestions, command, unchanged), ...deploymentQuestions];
 }
 
-type ImpliedCommand = Omit<ImpliedQuestion, "places">;
+type ImpliedCommand = Omit<ImpliedQuestion, "places"> & Pick<SameEffect, "configMap">;
+
+/** Asks about an effect of a change that has these places. */
+export function effectQuestion(change: PreviewedChange, effect: SameEffect, places: readonly Place[]): ImpliedQuestion {
+  return atPlaces(withTarget(change, effect), places);
+}
+
+function withTarget({ object }: PreviewedChange, effect: SameEffect): ImpliedCommand {
+  const { configMap: name } = effect;
+  const target = name === undefined ? exactName(object) : `${object.cluster}:${object.namespace}/configmaps/${name}`;
+  return { ...effect, args: { target, ...effect.args } };
+}
+
+/** The ConfigMap is not read, and may not exist yet. It counts with the labels of its user. */
+function atPlaces({ configMap: name, ...command }: ImpliedCommand, places: readonly Place[]): ImpliedQuestion {
+  if (name === undefined) return { ...command, places };
+
+  const ofConfigMap = places.map(({ replicas: _, ...place }) => ({ ...place, kind: "configmap", name }));
+  return { ...command, places: [...ofConfigMap, ...places] };
+}
 
 function describeTyped({ typedAs, sets = [] }: Pick<Plan, "typedAs" | "sets">, command: InvocationWithIntent): Typed {
   const verbs = typedAs === undefined ? [command.verb] : [command.verb, typedAs.verb];

@@ -4,7 +4,7 @@ import { sameJson } from "../core/json/digest.ts";
 import { at, type Json, mapAt, textAt } from "../core/json/json.ts";
 import { resourceName } from "../core/kube/kube.ts";
 import type { Assignment, SameEffect } from "../core/policy/edited.ts";
-import type { PreviewedChange } from "../core/records/object-change.ts";
+import type { Difference } from "../core/records/object-change.ts";
 import { isHiddenValue } from "../core/secrets/hidden-value.ts";
 import { formatKeyValues, hasMask } from "../core/verbs/key-values.ts";
 import { hpaResource, readBounds, scaledObjectResource } from "../kubernetes/autoscalers/bounds.ts";
@@ -12,6 +12,7 @@ import { changedKeys } from "../kubernetes/changed-keys.ts";
 import { isScalar, valueAt } from "../kubernetes/edits.ts";
 import { type EnvChange, listEnvChanges } from "../kubernetes/env/changes.ts";
 import { variableText, withName } from "../kubernetes/env/variables.ts";
+import { configSourceEffects } from "./config-sources.ts";
 
 /** A longer value is a file, which no rule spells out. */
 const maxUntypedLength = 200;
@@ -19,20 +20,42 @@ const maxUntypedLength = 200;
 type Assign = (key: string, value: Json | undefined) => Assignment;
 
 /** `typed` holds the values that somebody typed. */
-export function keyEffects(change: PreviewedChange, typed: string): readonly SameEffect[] {
+export function keyEffects(change: Difference, typed: string): readonly SameEffect[] {
   const assign: Assign = (key, value) => toAssignment({ key, value }, typed, change);
-  const effects = [
-    ...listEnvChanges(change).flatMap((container) => containerEffects(change, container, assign)),
+  const containers = listEnvChanges(change);
+  const withRemoved = [...containers, ...listRemovedContainers(change)];
+
+  const known = [
+    ...withRemoved.map((env) => inContainer(env, variableEffect(env, assign))),
+    ...containers.flatMap((env) => resourceEffects(change, env).map((effect) => inContainer(env, effect))),
     ...objectEffects(change, assign),
   ];
-  return effects.filter(({ sets }) => sets?.length !== 0);
+  const unknown = withRemoved
+    .filter((env) => changesEnvFrom(change, env))
+    .map((env) => inContainer(env, { verb: "set env", sets: [], unknownArgs: ["variables"] }));
+  return [...known.filter(({ sets }) => sets?.length !== 0), ...unknown, ...configSourceEffects(change)];
+}
+
+/** Otherwise a container under a new name could go without any variable. */
+function listRemovedContainers({ before, after }: Difference): readonly EnvChange[] {
+  return listEnvChanges({ before: null, after: before })
+    .filter(({ path }) => valueAt(after, path) === undefined)
+    .map((old) => ({ ...old, container: {}, before: old.after, after: [] }));
+}
+
+function changesEnvFrom({ before }: Difference, { path, container }: EnvChange): boolean {
+  return !sameJson(at(valueAt(before, path), "envFrom"), at(container, "envFrom"));
+}
+
+function inContainer({ name }: EnvChange, effect: SameEffect): SameEffect {
+  return { ...effect, args: { container: name, ...effect.args } };
 }
 
 /** A rule sees a value of a manifest as it sees a typed one, unless it may be a secret. */
 function toAssignment(
   { key, value }: { readonly key: string; readonly value: Json | undefined },
   typed: string,
-  { shown }: PreviewedChange,
+  { shown }: Difference,
 ): Assignment {
   if (value === undefined) return { key, value: null };
   if (!isScalar(value)) return { key };
@@ -55,29 +78,26 @@ function withPairs(verb: string, argument: string, sets: readonly Assignment[]):
   return sets.some(({ isUntyped }) => isUntyped) ? { ...effect, unknownArgs: [argument] } : effect;
 }
 
-function containerEffects(change: PreviewedChange, env: EnvChange, assign: Assign): readonly SameEffect[] {
-  const { name, path, container, after, changed } = env;
-  const old = valueAt(change.before, path);
-
+function variableEffect({ after, changed }: EnvChange, assign: Assign): SameEffect {
   const variables = changed.map((key) => {
     const variable = withName(after, key).at(-1);
     return assign(key, variable && (variableText(variable) ?? variable));
   });
-  const effects = [withPairs("set env", "variables", variables)];
+  return withPairs("set env", "variables", variables);
+}
 
-  // The keys of `envFrom` are not known.
-  if (!sameJson(at(old, "envFrom"), at(container, "envFrom"))) effects.push({ verb: "set env" });
+function resourceEffects({ before }: Difference, { path, container }: EnvChange): readonly SameEffect[] {
+  const old = valueAt(before, path);
 
-  for (const side of ["requests", "limits"]) {
+  return ["requests", "limits"].map((side) => {
     const amounts = at(container, "resources", side);
     const own = changedKeys(at(old, "resources", side), amounts).map((key) => toQuantity(key, at(amounts, key)));
     const args = { [side]: own.map(({ key, value }) => `${key}=${value ?? 0}`).join() };
-    effects.push({ verb: "set resources", args, sets: own.map((one) => ({ ...one, key: `${side}.${one.key}` })) });
-  }
-  return effects.map((effect) => ({ ...effect, args: { container: name, ...effect.args } }));
+    return { verb: "set resources", args, sets: own.map((one) => ({ ...one, key: `${side}.${one.key}` })) };
+  });
 }
 
-function objectEffects({ object, before, after }: PreviewedChange, assign: Assign): readonly SameEffect[] {
+function objectEffects({ object, before, after }: Difference, assign: Assign): readonly SameEffect[] {
   switch (resourceName(object)) {
     case "configmaps": {
       const texts = changedKeys(at(before, "data"), at(after, "data")).map((key) =>

@@ -4,7 +4,7 @@ import { sameJson } from "../core/json/digest.ts";
 import { at, type Json, textAt } from "../core/json/json.ts";
 import { resourceName } from "../core/kube/kube.ts";
 import type { SameEffect } from "../core/policy/edited.ts";
-import type { PreviewedChange } from "../core/records/object-change.ts";
+import type { Difference } from "../core/records/object-change.ts";
 import { quarantinedAnnotation } from "../core/records/quality.ts";
 import { changedKeys } from "../kubernetes/changed-keys.ts";
 import { mayDelete } from "../kubernetes/may-delete.ts";
@@ -66,11 +66,11 @@ const unknownArgs: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** `typed` holds the values that somebody typed. Images, replicas and the like are in `equivalentCommands`. */
-export function sameEffects(change: PreviewedChange, typed: string): readonly Synonyms[] {
+export function sameEffects(change: Difference, typed: string): readonly Synonyms[] {
   const { object, before, after } = change;
-  if (before === null) return [];
-
   const resource = resourceName(object);
+  // Workloads may refer to a new ConfigMap already, as to one that was deleted a moment ago.
+  if (before === null) return resource === "configmaps" ? keyEffects(change, typed).map((effect) => [effect]) : [];
   if (after === null) return resource === "nodes" ? [[toEffect("cordon"), toEffect("drain")]] : [];
 
   const ofFields = fields
@@ -87,7 +87,7 @@ function toEffect(verb: string): SameEffect {
 }
 
 /** A rule may restrict these verbs only with certain arguments. */
-function withArguments(verb: string, { before, after }: PreviewedChange): readonly SameEffect[] {
+function withArguments(verb: string, { before, after }: Difference): readonly SameEffect[] {
   const changed = (field: string): readonly string[] =>
     changedKeys(at(before, "spec", field), at(after, "spec", field));
   if (verb === "switch")
@@ -98,7 +98,7 @@ function withArguments(verb: string, { before, after }: PreviewedChange): readon
   return verb === "promote" && changed("strategy").length > 0 ? [{ verb, args: { full: "" } }] : [];
 }
 
-function taintVerbs({ before, after }: PreviewedChange): readonly string[] {
+function taintVerbs({ before, after }: Difference): readonly string[] {
   const has = (taints: readonly Json[], effect: RegExp): boolean =>
     taints.some((taint) => effect.test(textAt(taint, "effect")));
 

@@ -123,7 +123,7 @@ export function labelsOf(object: KubeObject): Record<string, string> {
 }
 
 /** `deployments.apps`, `pods`: as kubectl prints resources. */
-export function resourceName(object: Pick<ObjectRef, "kind">): string {
+export function resourceName(object: { readonly kind: Pick<Kind, "group" | "resource"> }): string {
   return object.kind.group === "" ? object.kind.resource : `${object.kind.resource}.${object.kind.group}`;
 }
 

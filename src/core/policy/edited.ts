@@ -36,8 +36,10 @@ export interface SameEffect {
   readonly verb: string;
   readonly args?: Readonly<Record<string, string>>;
   readonly unknownArgs?: readonly string[];
-  /** Absent: its keys are not known. */
+  /** Empty: its keys are not known. Absent: it has those of the typed command, if any. */
   readonly sets?: readonly Assignment[];
+  /** The name of the ConfigMap that it would be typed for. The changed object is then a user of that. */
+  readonly configMap?: string;
 }
 
 /** Quantities or durations, as a rule spells them. `min` and `max` include their value; `above` and `below` don't. */

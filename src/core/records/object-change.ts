@@ -1,7 +1,7 @@
 // Defines a planned change of one Kubernetes object, before and after its dry run.
 import type { JsonObject } from "../json/json.ts";
 import type { Deployed } from "../kube/gitops-app.ts";
-import type { Call, KubeObject, ObjectRef } from "../kube/kube.ts";
+import type { Call, Kind, KubeObject, ObjectRef } from "../kube/kube.ts";
 
 /** One change of one Kubernetes object. */
 export interface ObjectChange {
@@ -25,6 +25,8 @@ export interface ObjectChange {
   readonly overwrites?: string;
   /** The plan's next change is sent only after this judge has seen this one succeed. Only `flux-fetch` is known. */
   readonly awaits?: { readonly judge: string; readonly expected: JsonObject };
+  /** The policy keeps the object from the requester, so no message names it. It is outside the digest. */
+  readonly isHidden?: true;
   /** The live object, without status, managedFields and version fields; null before a creation, unless an app runs a Job anew. */
   readonly before: KubeObject | null;
 }
@@ -55,6 +57,11 @@ export interface PreviewedChange extends ObjectChange {
   readonly isCopy?: true;
   /** Redacted `before` and `after`, if they contain Secret values outside a Secret's own fields. */
   readonly shown?: RedactedChange;
+}
+
+/** All that tells which verbs a change amounts to. */
+export interface Difference extends Pick<PreviewedChange, "before" | "after" | "shown"> {
+  readonly object: { readonly kind: Pick<Kind, "group" | "resource"> };
 }
 
 export interface RedactedChange {

@@ -1,10 +1,12 @@
 // Builds the policy questions about what a plan changes besides what was asked for. Each is asked as if it had been typed.
 // They are derived from the stored plan, so they also hold at execution, at the merge, and for requests of older versions.
 
-import { equivalentCommands, isCoveredByCommand } from "../../changes/implied-verbs.ts";
+import { effectQuestion, equivalentCommands, isCoveredByCommand } from "../../changes/implied-verbs.ts";
 import { placesOfChange } from "../../changes/object-places.ts";
 import { isReleaseField } from "../../changes/release-fields.ts";
+import { sameEffects } from "../../changes/same-effects.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
+import type { SameEffect } from "../../core/policy/edited.ts";
 import type { StepQuestion } from "../../core/policy/policy.ts";
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
 import { type CommitChange, findCommit } from "../../core/records/git.ts";
@@ -78,9 +80,26 @@ function waitingQuestions(context: Context, commit: CommitChange, change: Previe
     if (images?.length === 0 || (verb === "scale" && overwritten.includes("spec.replicas"))) return [];
     const left = images === undefined ? args : { ...args, images: images.join(" ") };
     const step = typedStep(context, change, { verb, args: left, cause: waitingCause });
-    const isBySync = verb === "apply" && fields.length > 0 && fields.every(isReleaseField);
-    return [isBySync ? { ...step, typed: "sync" } : step];
+    if (verb !== "apply") return [step];
+
+    const implied = waitingEffects(change, own).map((effect) => effectQuestion(change, effect, step.places));
+    const isBySync = fields.length > 0 && fields.every(isReleaseField);
+    return [{ ...step, implied, typed: isBySync ? "sync" : verb }];
   });
+}
+
+/** What the same `apply` would count as. No exception of the typed verb reaches somebody else's commit. */
+function waitingEffects(change: PreviewedChange, own: PreviewedChange | undefined): readonly SameEffect[] {
+  const overwriting = own === undefined ? [] : sameEffects(own, "").flat();
+
+  const isOverwritten = ({ verb, args, sets = [] }: SameEffect): boolean => {
+    const alike = overwriting.filter((other) => other.verb === verb && other.args?.container === args?.container);
+    const keys = alike.flatMap((other) => other.sets ?? []).map(({ key }) => key);
+    return sets.length > 0 && sets.every(({ key }) => keys.includes(key));
+  };
+  return sameEffects(change, "")
+    .flat()
+    .filter((effect) => !isOverwritten(effect));
 }
 
 /** The questions that a typed `sync` of the app raises. */
