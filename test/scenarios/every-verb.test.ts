@@ -360,7 +360,8 @@ test("`policy why` and `policy test` refuse what the command is refused, without
         who: { groups: ["engineers"], assurance: "linked" },
       });
       // Only a plan tells which further verbs it needs, and what an app deploys.
-      const declared = question.steps?.filter((step) => verb.alsoDecidedAs?.includes(step.verb)) ?? [];
+      const further = [verb.alsoDecidedAs, verb.typicalPlan?.(question.args).alsoDecidedAs].flat();
+      const declared = question.steps?.filter((step) => further.includes(step.verb)) ?? [];
       const known = { ...question, steps: declared };
       const isUnlabelled = question.places.some(({ labelsKnown, system }) => labelsKnown === false && !system);
       const byVerb = changing.map(({ name }) => ({ verbs: [name] }));
@@ -377,16 +378,8 @@ test("`policy why` and `policy test` refuse what the command is refused, without
       });
     });
   // Without a plan, a ConfigMap is taken to have a user that restarts. The demo's has none.
-  // Only a plan shows that a pinned sync or a quarantine suspends its object, which counts as the verbs for that.
-  const onlyByPlan = (name, ...others) =>
-    others.map((other) => `${name}: {"verbs":["${other}"]} gives deny, and allow without a plan`);
   assert.deepEqual(
-    [...new Set(differ.map((line) => line.replace(/^(set config|sync|quarantine|unquarantine).*?: \{/, "$1: {")))],
-    [
-      'set config: {"verbs":["restart"]} gives allow, and deny without a plan',
-      ...onlyByPlan("sync", "pause", "resume", "suspend", "unsuspend"),
-      ...onlyByPlan("quarantine", "pause"),
-      ...onlyByPlan("unquarantine", "resume"),
-    ],
+    [...new Set(differ.map((line) => line.replace(/^set config.*?: \{/, "set config: {")))],
+    ['set config: {"verbs":["restart"]} gives allow, and deny without a plan'],
   );
 });

@@ -10,7 +10,7 @@ import { requireCluster } from "../../kubernetes/live/live.ts";
 import { readWindows } from "../../kubernetes/live/sync-windows.ts";
 import { appAccessRules, appParam, readApp, readSuspensionLength } from "./apps/app-change.ts";
 import { checkSyncedSince, withBadRevisionRisk } from "./apps/argo-revisions.ts";
-import { argoDraft } from "./apps/argo-sync.ts";
+import { argoDraft, typicalSync } from "./apps/argo-sync.ts";
 import { checkTerminable, terminationDraft } from "./apps/argo-terminate.ts";
 import { sourceAccessRules } from "./apps/flux-fetch.ts";
 import { fluxDraft, readFetch } from "./apps/flux-sync.ts";
@@ -46,6 +46,7 @@ export const sync = defineChange({
     ),
     noFetch: onOff("Flux: apply the revision that it has last fetched"),
   },
+  typicalPlan: typicalSync,
   needs: ["clusters", "clock", "pastChanges"],
   async observe({ clusters, clock, pastChanges }, { target, noFetch, to, for: length }, commandContext) {
     const [app, cluster] = [await readApp(clusters, target), requireCluster(clusters, target.cluster)];

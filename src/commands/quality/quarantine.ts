@@ -12,6 +12,7 @@ import type { CommandContext } from "../../core/verbs/context.ts";
 import { consumerLabel, type DatasetConsumers, readConsumers } from "../../features/quality/model/consumers.ts";
 import { datasetTarget, isQuarantined, readDataset, shortName } from "../../features/quality/model/dataset.ts";
 import {
+  cronJobs,
   type Edit,
   editsDraft,
   heldByAnnotation,
@@ -34,6 +35,7 @@ export const quarantine = defineChange({
   summary: "Close a dataset's gate and hold the CronJobs that read it",
   examples: ["quarantine orders", "quarantine reporting/orders because half of the rows are missing"],
   params: { target: datasetTarget },
+  typicalPlan: () => ({ write: { object: { kind: cronJobs }, before: {}, after: { spec: { suspend: true } } } }),
   needs: ["clusters"],
   async observe({ clusters }, { target }) {
     const dataset = await readDataset(clusters, target);

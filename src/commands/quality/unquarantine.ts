@@ -9,6 +9,7 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { readConsumers, readHeldCronJobs } from "../../features/quality/model/consumers.ts";
 import { datasetAnnotation, datasetTarget, isQuarantined, shortName } from "../../features/quality/model/dataset.ts";
 import {
+  cronJobs,
   type Edit,
   editsDraft,
   heldByAnnotation,
@@ -29,6 +30,7 @@ export const unquarantine = defineChange({
   summary: "Release a dataset from quarantine",
   examples: ["unquarantine orders", "unquarantine reporting/orders because the rows are back"],
   params: { target: datasetTarget },
+  typicalPlan: () => ({ write: { object: { kind: cronJobs }, before: { spec: { suspend: true } }, after: {} } }),
   needs: ["clusters"],
   async observe({ clusters }, { target }) {
     // A CronJob that has lost its label is not a dataset, but it may still hold other CronJobs.

@@ -6,6 +6,7 @@ import type { Ports } from "../ports/index.ts";
 import type { CompletedDraft, DryRunDraft } from "../ports/owner.ts";
 import type { FieldOption, Form } from "../ports/surface.ts";
 import type { FieldPath } from "../records/edit.ts";
+import type { Difference } from "../records/object-change.ts";
 import type { Draft } from "../records/plan.ts";
 import type { Refusal } from "../refusal.ts";
 import type { CommandContext, SystemPlace, TypedArgs } from "./context.ts";
@@ -92,6 +93,8 @@ export interface ChangeAction<P extends Params, N extends PortName, F> extends A
    * `can-i` may leave out any argument. Targets, documents and a form's fields are always left out.
    */
   readonly sets?: (args: Partial<ArgsOf<P>>) => readonly Assignment[] | null;
+  /** Pure. For `policy why` and its kin, which have no plan: what a plan with these arguments does under other verbs. */
+  readonly typicalPlan?: (args: TypedArgs) => TypicalPlan;
   readonly observe: (ports: Pick<Ports, N>, args: ArgsOf<P>, context: CommandContext) => Promise<F | Refusal>;
   /**
    * Pure: the same facts, arguments and request time give the same draft. No verb writes by itself. Dispatch sends the
@@ -115,6 +118,13 @@ export interface ChangeAction<P extends Params, N extends PortName, F> extends A
   readonly form?: OwnAction<P, N>["form"];
   /** Fills in the verb's form with the target's values. The form opens where `observe` refuses with `missing-argument`. */
   readonly present?: PresentValues;
+}
+
+export interface TypicalPlan {
+  /** The fields that it writes. The verbs that they amount to follow as they do for a real plan. */
+  readonly write?: Difference;
+  /** The verbs that a rule must allow as well. */
+  readonly alsoDecidedAs?: readonly string[];
 }
 
 export interface AttachedValue {
@@ -202,6 +212,7 @@ export interface AnyAction extends VerbTraits {
   readonly asksAboutVerb?: true;
   readonly documentForm?: Omit<OwnForm, "text">;
   sets?(args: unknown): readonly Assignment[] | null;
+  readonly typicalPlan?: (args: TypedArgs) => TypicalPlan;
   readonly attachment?: AttachedValue;
   looksAt?(ports: Partial<Ports>, args: unknown): Promise<readonly (Target | SystemPlace)[] | Refusal>;
   observe?(ports: Partial<Ports>, args: unknown, context: CommandContext): Promise<unknown>;

@@ -1,12 +1,13 @@
 // Simulates the policy question of a change from the verb's definition alone, without a plan.
 
-import { countsAsApply } from "../../changes/exceptions.ts";
+import { countsAsApply, furtherEffects } from "../../changes/exceptions.ts";
 import { addTypedObjectQuestions } from "../../changes/implied-verbs.ts";
 import { singularOf } from "../../core/kube/kube.ts";
+import type { SameEffect } from "../../core/policy/edited.ts";
 import type { ImpliedQuestion, Place, Question } from "../../core/policy/policy.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 
-type Definition = Pick<AnyAction, "name" | "intent" | "access">;
+type Definition = Pick<AnyAction, "name" | "intent" | "access" | "typicalPlan">;
 
 export function simulateChange(
   action: Definition,
@@ -54,7 +55,13 @@ function evictedPlaces({ access = [] }: Definition, places: readonly Place[]): r
   }));
 }
 
-function impliedAt({ intent, access }: Definition, place: Place, args: Question["args"]): readonly ImpliedQuestion[] {
+function typicalEffects({ name, intent, typicalPlan }: Definition, args: Question["args"]): readonly SameEffect[] {
+  const write = typicalPlan?.(args).write;
+  return write === undefined ? [] : furtherEffects(write, { verbs: [name], intent, text: "" });
+}
+
+function impliedAt(action: Definition, place: Place, args: Question["args"]): readonly ImpliedQuestion[] {
+  const { intent, access } = action;
   const { cluster, namespace, operation, replicas } = place;
   const target = `${cluster}:${namespace === null ? "" : `${namespace}/`}${place.kind}/${place.name}`;
   const as = (verb: string, given: Question["args"]): readonly ImpliedQuestion[] => [
@@ -67,5 +74,6 @@ function impliedAt({ intent, access }: Definition, place: Place, args: Question[
     ...(countsAsApply(intent) ? as("apply", { cluster, ...(namespace === null ? {} : { namespace }) }) : []),
     ...(isScaled ? as("scale", { target, replicas: String(replicas.after) }) : []),
     ...(args.image === undefined ? [] : as("set image", { target, images: `*=${args.image}` })),
+    ...typicalEffects(action, args).map((effect) => ({ ...effect, args: { target, ...effect.args }, places: [place] })),
   ];
 }

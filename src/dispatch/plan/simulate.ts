@@ -20,7 +20,7 @@ import { simulatePodCommand } from "./simulate-pod-command.ts";
 
 type SimulatedVerb = Pick<
   AnyAction,
-  "name" | "kind" | "params" | "system" | "asks" | "intent" | "alsoDecidedAs" | "access" | "sets"
+  "name" | "kind" | "params" | "system" | "asks" | "intent" | "alsoDecidedAs" | "access" | "sets" | "typicalPlan"
 >;
 
 export interface SimulationDeps {
@@ -82,7 +82,9 @@ function simulateVerb(
     return toQuestion({ ...input, ...placesFor(action, input), verb: "schedule", typed: "schedule" });
   const scope = { ...placesFor(action, input), risks: input.risks };
   const { implied: _, ...shared } = scope;
-  const others = otherVerbQuestions({ action, invocation: input }, { changes: [], risks: [] }, shared);
+  const alsoDecidedAs = [...(action.alsoDecidedAs ?? []), ...(action.typicalPlan?.(input.args).alsoDecidedAs ?? [])];
+  const invoked = { action: { ...action, alsoDecidedAs }, invocation: input };
+  const others = otherVerbQuestions(invoked, { changes: [], risks: [] }, shared);
   const steps = others.map((step) => ({ ...step, typed: verb, args: { ...windowArgs(input), ...step.args } }));
   return simulateEdits(action, toQuestion({ ...input, ...scope, ...(steps.length === 0 ? {} : { steps }) }));
 }

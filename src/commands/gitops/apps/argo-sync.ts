@@ -2,12 +2,14 @@
 // A patch skips the checks of Argo CD's own server, so they are repeated here.
 
 import { draft } from "../../../changes/drafts/change.ts";
-import { listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { appKinds } from "../../../core/kube/gitops-app.ts";
 import { exactName, fullName } from "../../../core/kube/kube.ts";
 import type { Draft, Invocation, Undo } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
 import { formatDuration, hourMs } from "../../../core/time/duration.ts";
-import type { CommandContext } from "../../../core/verbs/context.ts";
+import type { TypicalPlan } from "../../../core/verbs/action.ts";
+import type { CommandContext, TypedArgs } from "../../../core/verbs/context.ts";
 import { appTitle, isSyncing, safeLine, shortRevision, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import {
   argoSources,
@@ -99,6 +101,20 @@ export function argoDraft(
     risks: isOtherRevision ? [{ kind: "gitops-owns", level: "high", says: message, object: name }] : [],
     ...(end && { end }),
   });
+}
+
+/** Without the app, `--to` is taken to name another revision than its source does. */
+export function typicalSync({ to, for: length }: TypedArgs): TypicalPlan {
+  const rollbacks = to === undefined ? [] : ["rollback"];
+  if (length === undefined) return { alsoDecidedAs: rollbacks };
+
+  const withAutomated = (automated: JsonObject): JsonObject => ({ spec: { syncPolicy: { automated } } });
+  const write = {
+    object: { kind: appKinds.argo },
+    before: withAutomated({}),
+    after: withAutomated({ enabled: false }),
+  };
+  return { write, alsoDecidedAs: [...rollbacks, "suspend"] };
 }
 
 function refuseAlreadySyncing({ object, ref }: App): Refusal {

@@ -18,7 +18,8 @@ export const holdsAnnotation = "countersign.dev/holds";
 /** On a consumer: the datasets that hold it. It was running before the first of them suspended it. */
 export const heldByAnnotation = "countersign.dev/held-by";
 
-export const patchCronJobs: readonly AccessRule[] = [{ group: "batch", resource: "cronjobs", verbs: ["patch"] }];
+export const cronJobs = { group: "batch", resource: "cronjobs" } as const;
+export const patchCronJobs: readonly AccessRule[] = [{ ...cronJobs, verbs: ["patch"] }];
 
 /** Somebody who may annotate must not be able to put a flag or a path into another person's command. */
 const plainName = /^[a-z0-9][a-z0-9-]{0,62}\/[a-z0-9][a-z0-9.-]{0,62}$/;
