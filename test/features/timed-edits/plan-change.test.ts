@@ -206,3 +206,11 @@ test("a value that somebody has set since is the original one for the next chang
   const { holders, fields } = findTakeOver(workload({ LEVEL: "warn" }), [next], [timedEdit()]);
   assert.deepEqual([holders, fields], [[], [next]]);
 });
+
+test("Guarantee (approvals): What the forecast says of a return enters no digest, so a waiting edit keeps its votes", async () => {
+  const digestWith = async (...risksOfReturn: readonly object[]) => (await accepted({ risksOfReturn })).digest;
+  const outage = { kind: "outage", level: "high", says: "No pod is left.", object: "checkout" };
+
+  assert.equal(await digestWith({ ...outage, isIndirect: true }), await digestWith());
+  assert.notEqual(await digestWith(outage), await digestWith());
+});
