@@ -15,6 +15,7 @@ import type { PolicyView, Requests } from "../core/ports/requests.ts";
 import { isApprovedWithRun, isOver, type Request } from "../core/records/request.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { nameCheck } from "../dispatch/affected/may-name.ts";
+import { objectCheck } from "../dispatch/affected/places.ts";
 import { affectedPort } from "../dispatch/affected/port.ts";
 import { verdictTextFor } from "../dispatch/after-change/readers.ts";
 import { callOffUndo } from "../dispatch/auto-undo/call-off.ts";
@@ -77,6 +78,7 @@ export function actionPorts(commandDeps: CommandDeps): PortsFor {
     const clusters = limitedClusters(deps, deps.clusters.as(caller), person);
     const ports: Partial<Ports> = {
       ...shared,
+      nameCheck: () => objectCheck(clusters, nameCheck(deps, person)),
       withAffected: (plan, cached) => affectedPort(clusters, nameCheck(deps, person), person.runsAs?.run)(plan, cached),
       checkOwnRoles: (plan) => checkOwnRoles(deps, plan, caller),
       systems: readableSystems(deps, person, { kind, name }),

@@ -9,12 +9,13 @@ import { executorsAskedBy } from "../kubernetes/spark/executor-count.ts";
 
 type PlacedChange = Pick<
   PreviewedChange,
-  "object" | "operation" | "before" | "after" | "labels" | "liveLabels" | "deploys"
+  "object" | "operation" | "before" | "after" | "labels" | "liveLabels" | "deploys" | "isHidden"
 >;
 
 export function placesOfChange(change: PlacedChange, environment: string): readonly Place[] {
   const { object, operation } = change;
-  const base = { ...objectPlace(object), environment, operation, ...replicaCounts(change) };
+  const hidden = change.isHidden && { isHidden: change.isHidden };
+  const base = { ...objectPlace(object), environment, operation, ...replicaCounts(change), ...hidden };
   const deployed = (change.deploys ?? []).map(
     ({ isRemote, ...place }): Place => ({
       ...(isRemote ? { cluster: "", environment: "" } : { cluster: object.cluster, environment }),

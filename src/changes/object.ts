@@ -6,21 +6,25 @@ import { changeSides } from "../kubernetes/omitted-zeros.ts";
 import type { ChangeView } from "./change-view.ts";
 import { changedLines } from "./changed-lines.ts";
 import { briefValue, operationLine, valueText } from "./format.ts";
+import { displayedObject, displayedPath } from "./hidden-change.ts";
 import { holdsSecrets, objectContent } from "./object-content.ts";
 import { placesOfChange } from "./object-places.ts";
 
 export function objectView(change: PreviewedChange): ChangeView {
   const { object, call } = change;
-  const name = fullName(object);
+  const name = fullName(displayedObject(change));
   const exactName = `${name}${object.uid === "" ? "" : ` (uid ${object.uid.slice(0, 8)})`}`;
   return {
     name,
     exactName,
-    recorded: name,
-    lock: name,
-    typed: object.name,
+    recorded: fullName(object),
+    lock: fullName(object),
+    typed: displayedObject(change).name,
     lines: () => changedFields(change).map((f) => `${f.path}: ${briefValue(f.before)} → ${briefValue(f.after)}`),
-    call: () => ({ content: { ...call, query: { ...call.query } }, summary: `${call.method} ${call.path}` }),
+    call: () => ({
+      content: { ...call, query: { ...call.query } },
+      summary: `${call.method} ${displayedPath(change)}`,
+    }),
     places: ({ environmentOf, namespace = object.namespace }) =>
       placesOfChange({ ...change, object: { ...object, namespace } }, environmentOf(object.cluster)),
     content: (context) => objectContent(change, context),

@@ -74,6 +74,7 @@ export async function makePlan(config: Config, input: PlanInput): Promise<PlanRe
         manifests,
         systems,
         namedCommands,
+        nameCheck: () => () => true,
         pastChanges: noPastChanges,
         withAffected: affectedPort(clusters, () => true),
       };

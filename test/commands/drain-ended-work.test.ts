@@ -17,7 +17,7 @@ function risksOf(job, ...pods) {
   const risks = evictionRisks(
     pods.map((before) => ({ before })),
     "node-1",
-    findEndedWork(pods, new Map([["shop/load", job]])),
+    findEndedWork(pods, new Map([["shop/load", job]]), () => false),
   );
   // Another kind would change the digest of a request that waits.
   assert.ok(risks.every(({ kind }) => kind === "deletion"));

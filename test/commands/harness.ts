@@ -86,6 +86,7 @@ export async function openVerbHarness(
     drills: { config: () => ({ defaultForMs: 1_800_000, maxForMs: 7_200_000 }), checkAllowed: async () => null },
     canaries: { checkRouteFree: async () => null, serverFor: () => "prometheus" },
     prices: () => null,
+    nameCheck: () => () => true,
     namedCommands: () => [],
     namedQueries: () => [],
     shortCommands: () => [],

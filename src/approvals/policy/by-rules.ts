@@ -37,10 +37,13 @@ export function decideByRules(policy: Policy, question: Question, origin?: Quest
 
   const freeze = findFreeze(policy, [question]);
   const matches = matchRules(policy, question, origin);
-  const because = listReasons(
+  const reasons = listReasons(
     matches,
     policy.freezes.filter((candidate) => candidate === freeze),
   );
+  // A rule's conditions spell the name, the namespace and the labels of each place.
+  const hasHidden = question.places.some(({ isHidden }) => isHidden === true);
+  const because = hasHidden ? reasons.map((reason) => ({ ...reason, of: [] })) : reasons;
   const facts: Facts = { policy, question, origin, matches, shared: { because, policy: policy.digest } };
 
   return (

@@ -105,6 +105,7 @@ function matchWithoutRewrite({ name, match, stance, more }: Matching, original: 
 const noPlace: Place = { cluster: "", environment: "", namespace: null, kind: "", name: "-", labels: {} };
 
 export function describePlace(place: Place): string {
+  if (place.isHidden === true) return `a ${place.kind} on ${place.cluster} that the requester may not read`;
   if (place.system !== undefined && place.kind === "database") return `database ${place.name}`;
   if (place.cluster === "") return place.name === "-" ? "no cluster" : "all clusters";
   if (place.system !== undefined) return place.cluster === "" ? place.system : `${place.system} of ${place.cluster}`;

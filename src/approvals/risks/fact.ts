@@ -1,5 +1,6 @@
 // Shared functions for building risk facts and comparing an object before and after a change.
 
+import { displayedObject } from "../../changes/hidden-change.ts";
 import { sameJson } from "../../core/json/digest.ts";
 import type { Json } from "../../core/json/json.ts";
 import { atDynamicPath, type CheckedPath, type Path, type Shape, type WithStates } from "../../core/kube/fields.ts";
@@ -17,8 +18,9 @@ export function riskFact(kind: RiskKind, level: RiskFact["level"], message: stri
   return { kind, level, says: message, object: fullName(change.object) };
 }
 
-export function nameOf({ object }: PreviewedChange): string {
-  return `${object.kind.kind} ${object.name}`;
+export function nameOf(change: PreviewedChange): string {
+  const { kind, name } = displayedObject(change);
+  return `${kind.kind} ${name}`;
 }
 
 export function isKind(change: PreviewedChange, group: string, ...kinds: readonly string[]): boolean {

@@ -5,12 +5,14 @@ import { changeSides } from "../../kubernetes/omitted-zeros.ts";
 import { exactDiff } from "../../kubernetes/text-diff.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 import { operationLabel } from "../format.ts";
+import { displayedObject, displayedPath } from "../hidden-change.ts";
 import { changedFields, fieldLines, objectView } from "../object.ts";
 import { variableLines } from "./variables.ts";
 import { wholeObject } from "./whole-object.ts";
 
 export function objectDisplay(change: PreviewedChange): ChangeDisplay {
-  const { object, operation, call } = change;
+  const { operation, call } = change;
+  const object = displayedObject(change);
   const { name, exactName } = objectView(change);
   const diff = () => {
     const { before, after } = changeSides(change);
@@ -33,7 +35,7 @@ export function objectDisplay(change: PreviewedChange): ChangeDisplay {
         uid: object.uid,
       },
       // The body is left out, because it may hold Secret values, and the fields below describe its effect.
-      call: { method: call.method, path: call.path, query: call.query },
+      call: { method: call.method, path: displayedPath(change), query: call.query },
       fields: changedFields(change).map(({ path, before, after }) => ({
         path,
         before: before ?? null,

@@ -10,11 +10,12 @@ import { lastAppliedAnnotation } from "../../kubernetes/normalise.ts";
 import { changeSides } from "../../kubernetes/omitted-zeros.ts";
 import { diffMask } from "../../kubernetes/redact-diff.ts";
 import { operationLabel, operationLine } from "../format.ts";
+import { displayedObject } from "../hidden-change.ts";
 import { variableLines } from "./variables.ts";
 import { differenceLines, indented, titledCode, wholeValue, yamlLines } from "./whole-values.ts";
 
 export function wholeObject(change: PreviewedChange): Piece {
-  const title = visible(`${operationLabel(change)} ${fullName(change.object)}`);
+  const title = visible(`${operationLabel(change)} ${fullName(displayedObject(change))}`);
   return titledCode(title, [...wholeLines(change), ...lastAppliedLines(change)]);
 }
 

@@ -4,6 +4,7 @@ import { isEviction, kindTitle } from "../../core/kube/kube.ts";
 import type { Piece } from "../../core/messages/message.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { operationLabel } from "../format.ts";
+import { displayedObject } from "../hidden-change.ts";
 
 /** Up to this many objects are listed one by one. */
 export const maxListedObjects = 20;
@@ -33,6 +34,6 @@ function formatNames(changes: readonly PreviewedChange[]): string {
   // The approver of a drain decides about its pods, so more of them are named.
   const max = changes.some(({ call }) => isEviction(call)) ? maxListedObjects : maxNamesShown;
   const rest = changes.length - max;
-  const shown = changes.slice(0, max).map(({ object }) => object.name);
+  const shown = changes.slice(0, max).map((change) => displayedObject(change).name);
   return rest > 0 ? `${shown.join(", ")} and ${rest} more` : shown.join(", ");
 }

@@ -3,6 +3,7 @@
 import { draft, formatObjectInProse, patchChange } from "../../changes/drafts/change.ts";
 import { at, numberAt, textAt } from "../../core/json/json.ts";
 import { fullName, isEviction, type KubeObject } from "../../core/kube/kube.ts";
+import type { ObjectChange } from "../../core/records/object-change.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
@@ -22,6 +23,7 @@ import {
 } from "./nodes/evictions.ts";
 import { gracePeriodFlag, gracePeriodLine } from "./nodes/grace-period.ts";
 import { countOtherSchedulableNodes, noNodesLeftRisks, otherNodesNotes } from "./nodes/other-nodes.ts";
+import { type IsHidden, podRef } from "./nodes/pod-names.ts";
 import { listBudgets, namespacedName, type PodsOnNode, podsOnNode } from "./nodes/pods-on-node.ts";
 
 interface Facts extends PodsOnNode {
@@ -29,6 +31,8 @@ interface Facts extends PodsOnNode {
   readonly others: number;
   readonly jobs: Jobs;
   readonly budgets: readonly KubeObject[];
+  /** The pods that the policy keeps from the requester, as `namespace/name`. */
+  readonly hidden: ReadonlySet<string>;
 }
 
 /** How long to wait for evicted pods to go, on top of their own grace period. */
@@ -55,8 +59,8 @@ export const drain = defineChange({
     gracePeriod: gracePeriodFlag,
     ignoreDaemonsets: onOff("always so: pods of DaemonSets stay"),
   },
-  needs: ["clusters"],
-  observe: async ({ clusters }, args): Promise<Facts | Refusal> => {
+  needs: ["clusters", "nameCheck"],
+  observe: async ({ clusters, nameCheck }, args): Promise<Facts | Refusal> => {
     const live = await readLive(clusters, args.target);
     if (isRefusal(live)) return live;
     const cluster = requireCluster(clusters, args.target.cluster);
@@ -66,12 +70,19 @@ export const drain = defineChange({
     const pods = await podsOnNode(cluster, live.ref.name);
     if (isRefusal(pods)) return pods;
     const budgets = await listBudgets(cluster);
-    return isRefusal(budgets) ? budgets : { ...pods, live, others, budgets, jobs: await readJobs(cluster, pods.pods) };
+    if (isRefusal(budgets)) return budgets;
+
+    const mayName = nameCheck();
+    const where = { cluster: live.ref.cluster, kind: pods.kind };
+    const hidden = new Set(pods.pods.filter((pod) => !mayName(podRef(pod, where), pod)).map(namespacedName));
+    return { ...pods, live, others, budgets, hidden, jobs: await readJobs(cluster, pods.pods) };
   },
-  decide: ({ live, others, budgets, kind, pods, missingSets, jobs }, args, { approved }) => {
+  decide: ({ live, others, budgets, kind, pods, missingSets, jobs, hidden }, args, { approved }) => {
     const name = fullName(live.ref);
+    const isHidden: IsHidden = (pod) => hidden.has(namespacedName(pod));
     const outcomes = pods.map((pod) => ({
       pod,
+      isHidden: isHidden(pod),
       outcome: classifyForDrain(pod, (namespace, set) => !missingSets.has(`${namespace}/${set}`)),
     }));
     const toEvict = sortGuardedLast(
@@ -101,6 +112,7 @@ export const drain = defineChange({
     const ended = findEndedWork(
       pods.filter((pod) => uids.has(textAt(pod, "metadata", "uid"))),
       jobs,
+      isHidden,
     );
     const maxGraceSeconds = Math.max(
       0,
@@ -117,6 +129,7 @@ export const drain = defineChange({
         ...blockedRisks(toEvict, budgets),
       ],
       notes: [
+        ...hiddenPodNotes(evictions),
         ...keptPodNotes(outcomes.map(({ outcome }) => outcome)),
         ...otherNodesNotes(others),
         `If a PodDisruptionBudget blocks an eviction, it is tried again for ${evictionWithinMs / minuteMs} minutes.`,
@@ -165,9 +178,16 @@ const formatLosses = ({ loses }: Drained): string => ` (${loses.join(", ")})`;
 const maxNamesShown = 10;
 
 function formatPods(toEvict: readonly PodToEvict[], suffix: (outcome: Drained) => string): string {
-  const names = toEvict.slice(0, maxNamesShown).map(({ pod, outcome }) => `${namespacedName(pod)}${suffix(outcome)}`);
+  const named = toEvict.filter(({ isHidden }) => !isHidden);
+  const names = named.slice(0, maxNamesShown).map(({ pod, outcome }) => `${namespacedName(pod)}${suffix(outcome)}`);
   const rest = toEvict.length - names.length;
+  if (names.length === 0) return `${rest} that the requester may not read`;
   return `${names.join(", ")}${rest > 0 ? ` and ${rest} more` : ""}`;
+}
+
+function hiddenPodNotes(evictions: readonly ObjectChange[]): readonly string[] {
+  const count = evictions.filter(({ isHidden }) => isHidden).length;
+  return count === 0 ? [] : [`Pods that are hidden, since the requester may not read them: ${count}.`];
 }
 
 const stayReasons = { leaving: "being deleted already", daemon: "of DaemonSets", static: "static" } as const;

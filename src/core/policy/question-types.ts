@@ -115,6 +115,8 @@ export interface Place {
   readonly labels: Readonly<Record<string, string>>;
   /** false: the object was not read, so it may have any labels. Absent: they are known, except for a scope. */
   readonly labelsKnown?: false;
+  /** The requester may not read it, so no message names it. The audit log does only if the bot writes it. */
+  readonly isHidden?: true;
   /** The plan's operation on the object. Absent for reads. */
   readonly operation?: "create" | "update" | "delete";
   /** The object's replicas before and after. Absent for kinds without replicas. */
@@ -136,8 +138,6 @@ export interface AffectedPlace extends Place {
   readonly resource: string;
   /** A controller creates and removes such objects by itself, so a new one voids no vote. */
   readonly isTransient?: true;
-  /** The requester may not read it. No message and no audit record names it. */
-  readonly isHidden?: true;
   readonly isNamespaceHidden?: true;
   /** Its list failed for a reason that may pass. */
   readonly isUnanswered?: true;

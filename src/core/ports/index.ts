@@ -1,6 +1,7 @@
 // Lists, by name, the ports that a verb can declare in `needs`.
 
 import type { PriceList } from "../config/prices.ts";
+import type { KubeObject, ObjectRef } from "../kube/kube.ts";
 import type { NamedCommand } from "../named/command.ts";
 import type { NamedQuery } from "../named/query.ts";
 import type { Plan } from "../records/plan.ts";
@@ -49,6 +50,8 @@ export interface Ports {
   /** Those of the accepted configuration. */
   readonly namedCommands: () => readonly NamedCommand[];
   readonly namedQueries: () => readonly NamedQuery[];
+  /** Returns a test of whether the policy lets the requester read an object. Take one for each plan: it caches. */
+  readonly nameCheck: () => (ref: ObjectRef, object: KubeObject) => boolean;
   /** The planner uses this, not verbs. It adds the plan's forecast. `cached` answers with what the planning has read. */
   readonly withAffected: (plan: Plan, cached?: Clusters) => Promise<Plan>;
   /** Refuses a plan that writes the bot's own RBAC. Absent where a plan is only shown. */

@@ -10,7 +10,7 @@ export type * from "./types/plan.ts";
 
 /** Returns the `before` and `after` that people may see. */
 export function displayedChange(change: PreviewedChange): RedactedChange {
-  return change.shown ?? change;
+  return change.isHidden === true ? { before: {}, after: null } : (change.shown ?? change);
 }
 
 type OfKind<C extends Change | PlannedChange, K extends C["kind"]> = Extract<C, { readonly kind: K }>;

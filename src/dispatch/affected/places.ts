@@ -6,6 +6,7 @@ import { at, type Kube, listAt, numberAt, textAt } from "../../core/kube/fields.
 import { resourceName } from "../../core/kube/kube.ts";
 import type { AffectedPlace } from "../../core/policy/affected.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
+import type { Ports } from "../../core/ports/index.ts";
 import { deployingResources } from "../../kubernetes/affected/apps.ts";
 import type { Affected } from "../../kubernetes/affected/reader.ts";
 import { workloadResources } from "../../kubernetes/affected/workloads.ts";
@@ -16,6 +17,12 @@ export type MayName = (place: AffectedPlace) => boolean;
 export function toPlaces(clusters: Clusters, all: readonly Affected[], mayName: MayName): readonly AffectedPlace[] {
   const places = all.toSorted((a, b) => rank(a) - rank(b)).map((one) => toPlace(clusters, one));
   return withHidden(places, mayName);
+}
+
+/** What can't be named beside a hidden object must not give its namespace away. */
+export function besideHidden(place: AffectedPlace): AffectedPlace {
+  const isNamed = place.name !== "" && place.isHidden !== true;
+  return isNamed ? place : { ...place, isHidden: true, isNamespaceHidden: true };
 }
 
 function withHidden(places: readonly AffectedPlace[], mayName: MayName): readonly AffectedPlace[] {
@@ -74,6 +81,10 @@ export function toPlace(clusters: Clusters, found: Affected): AffectedPlace {
     ...(found.isHidden === true && { isHidden: true }),
     ...relationFields(found),
   };
+}
+
+export function objectCheck(clusters: Clusters, mayName: MayName): ReturnType<Ports["nameCheck"]> {
+  return (ref, object) => mayName(toPlace(clusters, { ...ref, live: { ref, object }, effect: "touch" }));
 }
 
 function relationFields({ relation, live }: Affected): Partial<AffectedPlace> {

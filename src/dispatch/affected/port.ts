@@ -17,8 +17,8 @@ import { type Affected, createReader, type Found, type Reader } from "../../kube
 import type { Finding } from "../../kubernetes/forecast/finding.ts";
 import { forecast } from "../../kubernetes/forecast/forecast.ts";
 import { affectedLines } from "./lines.ts";
-import { type MayName, toPlace, toPlaces } from "./places.ts";
-import { indirectRisks, ownDeletionRisks, withForecastRisks } from "./risks.ts";
+import { besideHidden, type MayName, toPlace, toPlaces } from "./places.ts";
+import { indirectRisks, ownDeletionRisks, withForecastRisks, withHiddenObjects } from "./risks.ts";
 
 /** `clusters` act as the requester. `mayName` says whether the policy lets them read an object. `run` is a step's. */
 export function affectedPort(clusters: Clusters, mayName: MayName, run?: string): Ports["withAffected"] {
@@ -39,11 +39,12 @@ export function affectedPort(clusters: Clusters, mayName: MayName, run?: string)
       if (contained === null && related.length === 0) continue;
 
       const all = [...(contained ?? []), ...related];
-      affects[placeKey(objectPlace(change.object))] = distinct(toPlaces(clusters, all, mayName));
+      const places = toPlaces(clusters, all, mayName);
+      affects[placeKey(objectPlace(change.object))] = distinct(change.isHidden ? places.map(besideHidden) : places);
       ofDeleted.push(...indirectRisks(change, all, [...plan.risks, ...harms]));
     }
 
-    const risks = withForecastRisks(plan.risks, [...harms, ...ofDeleted]);
+    const risks = withHiddenObjects(withForecastRisks(plan.risks, [...harms, ...ofDeleted]), changes);
     const verified = withServices(plan, [...findings.values()].flat());
     const forecasted: Plan = { ...verified, risks, hasForecast: true };
     return Object.keys(affects).length === 0 ? forecasted : withLines({ ...forecasted, affects });

@@ -2,6 +2,7 @@
 
 import { nameOf, riskFact } from "../../approvals/risks/fact.ts";
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
+import { displayedObject } from "../../changes/hidden-change.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { distinctBy } from "../../core/lists.ts";
 import { type RiskFact, type RiskKind, riskKinds } from "../../core/policy/risk.ts";
@@ -85,4 +86,16 @@ function withStuckRollout(risk: RiskFact, forecast: readonly RiskFact[]): RiskFa
     ({ kind, level, object }) => kind === "cannot-start" && level === "high" && object === risk.object,
   );
   return isStuck ? { ...risk, says: "Its controller tries to replace every pod." } : risk;
+}
+
+/** A card lists the objects of risks that are alike. */
+export function withHiddenObjects(
+  risks: readonly RiskFact[],
+  changes: readonly PreviewedChange[],
+): readonly RiskFact[] {
+  const hidden = changes.filter(({ isHidden }) => isHidden === true);
+  if (hidden.length === 0) return risks;
+
+  const names = new Map(hidden.map((change) => [fullName(change.object), fullName(displayedObject(change))]));
+  return risks.map((risk) => ({ ...risk, object: names.get(risk.object) ?? risk.object }));
 }

@@ -35,7 +35,8 @@ export const allGoals = (goals: readonly Goal[]): readonly Goal[] =>
 
 /** Those that it writes come first. It uses only the caches of `clusters`. */
 export async function findReached(clusters: Clusters, plan: Plan): Promise<readonly ReachedWorkload[]> {
-  const changes = allObjectChanges(plan.changes);
+  // A verdict would name the workload of a hidden pod.
+  const changes = allObjectChanges(plan.changes).filter(({ isHidden }) => isHidden !== true);
   const indirect = (plan.verb === "suspend" ? [] : changes).map(async (change) => {
     const found = await Promise.all([
       findDeployed(clusters, change),

@@ -1,5 +1,6 @@
 // Applies one change of an object. It tries again after throttling, a conflict, or a call that surely did not land.
 
+import { displayedObject } from "../../changes/hidden-change.ts";
 import { fullName, isEviction } from "../../core/kube/kube.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges } from "../../core/records/plan.ts";
@@ -51,7 +52,7 @@ export async function applyObjectChange(
     attempt = outcome.next;
   }
 
-  const message = `${fullName(attempt.change.object)} kept changing at the same time. Nothing was written after ${maxAttempts} attempts.`;
+  const message = `${fullName(displayedObject(attempt.change))} kept changing at the same time. Nothing was written after ${maxAttempts} attempts.`;
   return handleRefusal(execution, attempt.request, task, message);
 }
 

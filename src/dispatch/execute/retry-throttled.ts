@@ -1,5 +1,6 @@
 // Retries a write that the API server rejected for overload or a disruption budget, within fixed limits.
 // After a 401 the executor, not the adapter, repeats the call, because a halt or a freeze may begin during the renewal.
+import { displayedObject } from "../../changes/hidden-change.ts";
 import { isEviction } from "../../core/kube/kube.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -63,7 +64,7 @@ export function throttleRetriesFor(change: PreviewedChange): {
         kind: "heartbeat",
         ...context.holder,
         leaseMs: leaseMs + afterMs,
-        ...(says === undefined ? {} : { message: `waiting to evict ${change.object.name}: ${says}` }),
+        ...(says === undefined ? {} : { message: `waiting to evict ${displayedObject(change).name}: ${says}` }),
       });
       if (isRefusal(alive)) return { kind: "lost", message: alive.message };
       await deps.clock.wait(afterMs);

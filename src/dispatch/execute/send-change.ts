@@ -1,5 +1,6 @@
 // Records the intent to write one object, and then sends its call once.
 
+import { displayedPath } from "../../changes/hidden-change.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -28,7 +29,7 @@ export async function send(
   const renewing = { ...task, followedBy: [heartbeat] };
   const intended = await recordChangeStep(execution, request, renewing, {
     state: "intended",
-    says: `${change.call.method} ${change.call.path}`,
+    says: `${change.call.method} ${displayedPath(change)}`,
   });
   if (isRefusal(intended) && intended.code === "halted") return stopBeforeSend(execution, request, task, intended);
 

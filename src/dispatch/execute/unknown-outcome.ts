@@ -178,6 +178,12 @@ function unknownOutcome(
   { id }: Request,
   why: string,
 ): Extract<ApplyOutcome, { kind: "stopped" }> {
+  if (change.isHidden === true) {
+    const message =
+      "Outcome unknown for a pod that the requester may not read. Check first what still runs on the node.";
+    return { kind: "stopped", outcome: "unknown", message };
+  }
+
   const proof = patchesStatus(change)
     ? ""
     : ` If its annotation ${requestAnnotation} is ${id}, the change was applied.`;

@@ -25,7 +25,7 @@ import { findEntry } from "./setting-entry.ts";
 import { transition } from "./transition.ts";
 import { verifyFields } from "./verify-fields.ts";
 import { verifyServices } from "./verify-services.ts";
-import { watchDrain } from "./watch-drain.ts";
+import { requesterNameCheck, watchDrain } from "./watch-drain.ts";
 import { watchStatus } from "./watch-status.ts";
 import { isTemplateGoal, watchTemplate } from "./watch-template.ts";
 
@@ -221,8 +221,10 @@ async function watchGoal(execution: ExecutionContext, goal: Goal, options: GoalW
   const cluster = clusters.get(goal.object.cluster);
   if (cluster === null) return { kind: "aborted", message: `Cluster ${goal.object.cluster} is no longer configured.` };
   if (goal.kind === "endpoints") return goalWatcher(deps, goal.kind)(execution, { goal, cluster }, options);
-  if (goal.kind === "drained")
-    return watchDrain(cluster, request.plan, { node: goal.object.name, clock: deps.clock, signal, progress });
+  if (goal.kind === "drained") {
+    const mayName = requesterNameCheck(execution);
+    return watchDrain(cluster, request.plan, { node: goal.object.name, mayName, clock: deps.clock, signal, progress });
+  }
   if (goal.kind === "status")
     return (isTemplateGoal(goal) ? watchTemplate : watchStatus)(cluster, goal, {
       clock: deps.clock,

@@ -3,6 +3,7 @@
 import type { V1DeleteOptions } from "@kubernetes/client-node";
 import { dropsOnlyOwnFinalizers } from "../../approvals/risks/finalizers.ts";
 import { boundContent } from "../../changes/bound-fields.ts";
+import { hiddenRefusal } from "../../changes/hidden-change.ts";
 import { approvedFields } from "../../changes/object-content.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import { at, type Kube, type KubeValue, mapAt, textAt } from "../../core/kube/fields.ts";
@@ -59,6 +60,11 @@ export interface WriteInput {
  * its lease is over. One that stalled after it is stopped by the versions that guard the call.
  */
 export async function writeChange(input: WriteInput): Promise<WriteResult> {
+  const result = await readAndWrite(input);
+  return input.change.isHidden === true ? hiddenResult(result) : result;
+}
+
+async function readAndWrite(input: WriteInput): Promise<WriteResult> {
   const { cluster, change } = input;
   const fresh = await readFresh(cluster, change);
   if (isRefusal(fresh)) return { kind: "refused", refusal: fresh };
@@ -83,6 +89,28 @@ export async function writeChange(input: WriteInput): Promise<WriteResult> {
   if (outcome.takeoverVersion !== undefined) stamps.push(outcome.takeoverVersion);
   const stored = { resourceVersion, auditId: outcome.auditId, stamps };
   return paths.length === 0 ? { kind: "written", ...stored } : { kind: "changed", paths, ...stored };
+}
+
+/** The API server names the object, its namespace or its budget. */
+function hiddenResult(result: WriteResult): WriteResult {
+  switch (result.kind) {
+    case "refused":
+      return { ...result, refusal: hiddenRefusal(result.refusal) };
+    case "turned-away":
+      if (result.says === undefined) return result;
+      return { ...result, says: "Its disruption budget or the deletion of its namespace blocks that." };
+    case "stale":
+      return { ...result, says: "It has changed in the meantime." };
+    case "unknown":
+      return { ...result, says: "The cluster's answer is missing or unclear." };
+    // The bot's own checks give these.
+    case "forbidden":
+    case "late":
+    case "gone":
+    case "written":
+    case "changed":
+      return result;
+  }
 }
 
 function notSent(why: Refusal | "late"): WriteResult {

@@ -1,5 +1,6 @@
 // Dry-runs the calls of a draft, to learn what the server would store.
 
+import { hiddenRefusal } from "../../changes/hidden-change.ts";
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
@@ -26,9 +27,11 @@ export async function previewAll(
   context: PreviewContext,
   changes: readonly Change[],
 ): Promise<readonly PlannedChange[] | Refusal> {
-  const planned = await mapConcurrently(changes, concurrency, async (change) =>
-    change.kind === "object" ? preview(context, change) : change,
-  );
+  const planned = await mapConcurrently(changes, concurrency, async (change) => {
+    if (change.kind !== "object") return change;
+    const previewed = await preview(context, change);
+    return isRefusal(previewed) && change.isHidden === true ? hiddenRefusal(previewed) : previewed;
+  });
   const refusal = planned.find(isRefusal);
   return refusal ?? planned.filter((change): change is PlannedChange => !isRefusal(change));
 }

@@ -9,6 +9,7 @@ import { shortImages } from "../../changes/display/whole-object.ts";
 import { indented } from "../../changes/display/whole-values.ts";
 import { isRestartField } from "../../changes/drafts/restart.ts";
 import { moreInDiffNote, operationLabel, operationLine, valueText } from "../../changes/format.ts";
+import { displayedObject } from "../../changes/hidden-change.ts";
 import { cardEssentialParts } from "../../changes/render/essentials.ts";
 import { existingFirst } from "../../changes/render/existing-first.ts";
 import { groupedParts } from "../../changes/render/grouped-changes.ts";
@@ -110,7 +111,9 @@ function changeLines(objects: readonly PreviewedChange[], isAccess: boolean): re
   const isOne = objects.length === 1 && only?.operation === "update";
   const lines = objects.flatMap((change) => {
     const differences = listDifferences(change);
-    return isOne ? differences : [`${operationLabel(change)} ${fullName(change.object)}`, ...differences.map(indented)];
+    return isOne
+      ? differences
+      : [`${operationLabel(change)} ${fullName(displayedObject(change))}`, ...differences.map(indented)];
   });
   if (lines.length === 0) return [];
   const hidden = lines.length - linesShown;

@@ -1,5 +1,6 @@
 // Finds the work that a drain ends for good: approved commands, and Jobs that have no try left.
 
+import { hiddenName } from "../../../changes/hidden-change.ts";
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import {
   commandContainerPattern,
@@ -12,6 +13,7 @@ import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { isFinished } from "../../../kubernetes/drain.ts";
 import { controllerReference } from "../../../kubernetes/gitops/claimed-owners.ts";
+import { type IsHidden, podTitle } from "./pod-names.ts";
 import { namespacedName } from "./pods-on-node.ts";
 
 /** By `namespace/name`. A Job that could not be read is null. */
@@ -42,20 +44,21 @@ export async function readJobs(cluster: Cluster, pods: readonly KubeObject[]): P
   return jobs;
 }
 
-export function findEndedWork(evicted: readonly KubeObject[], jobs: Jobs): EndedWork {
+export function findEndedWork(evicted: readonly KubeObject[], jobs: Jobs, isHidden: IsHidden): EndedWork {
   const commands = evicted.flatMap((pod) =>
     runningRequests(pod).map(
       (id) =>
-        `Pod ${namespacedName(pod)} runs the command of ${id}. The eviction ends it, and it is not started again.`,
+        `Pod ${podTitle(pod, isHidden)} runs the command of ${id}. The eviction ends it, and it is not started again.`,
     ),
   );
   const failing = [...jobs].flatMap(([name, job]) => {
     const pods = evicted.filter((pod) => jobOf(pod) === name && !isCommandPod(pod));
     if (pods.length === 0 || (job !== null && hasTriesLeft(job, pods))) return [];
     const why = job === null ? "could not be read, and may have no try left" : "has no try left";
+    const title = pods.every(isHidden) ? hiddenName : name;
     return {
       pods,
-      message: `Job ${name} ${why} after this eviction. Work that it has not finished then stays undone.`,
+      message: `Job ${title} ${why} after this eviction. Work that it has not finished then stays undone.`,
     };
   });
   const last = [

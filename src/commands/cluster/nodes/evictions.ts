@@ -1,4 +1,5 @@
 // Builds the pod evictions of a drain plan, with the risks that approvers must know.
+import { hiddenName } from "../../../changes/hidden-change.ts";
 import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, type ObjectRef, pathOf } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
@@ -8,11 +9,14 @@ import { counted } from "../../../core/text/plural.ts";
 import { type Drained, isFinished } from "../../../kubernetes/drain.ts";
 import { selectorMatches } from "../../../kubernetes/selectors/matches.ts";
 import type { EndedWork } from "./ended-work.ts";
+import { podRef } from "./pod-names.ts";
 import { namespacedName } from "./pods-on-node.ts";
 
 export interface PodToEvict {
   readonly pod: KubeObject;
   readonly outcome: Drained;
+  /** The policy keeps it from the requester. Its volumes and its budgets are not named either. */
+  readonly isHidden: boolean;
 }
 
 /**
@@ -20,17 +24,18 @@ export interface PodToEvict {
  * it) and its emptyDir volumes.
  */
 export function planEviction(
-  { pod, outcome }: PodToEvict,
-  { cluster, kind }: Pick<ObjectRef, "cluster" | "kind">,
+  { pod, outcome, isHidden }: PodToEvict,
+  where: Pick<ObjectRef, "cluster" | "kind">,
   gracePeriodSeconds?: number,
 ): ObjectChange {
-  const { name = "", namespace = "", uid = "", labels = {}, ownerReferences = [] } = mapAt(pod, "metadata");
-  const object: ObjectRef = { cluster, kind, name: String(name), namespace: String(namespace), uid: String(uid) };
+  const { name = "", namespace = "", labels = {}, ownerReferences = [] } = mapAt(pod, "metadata");
+  const object = podRef(pod, where);
   const volumes = outcome.loses.map((volume) => ({ name: volume, emptyDir: {} }));
   return {
     kind: "object",
     object,
     operation: "delete",
+    ...(isHidden && { isHidden }),
     call: {
       method: "POST",
       path: pathOf(object, "eviction"),
@@ -57,14 +62,13 @@ export function planEviction(
 export function evictionRisks(evictions: readonly ObjectChange[], node: string, ended: EndedWork): readonly RiskFact[] {
   if (evictions.length === 0) return [];
   const count = counted(evictions.length, "pod is", "pods are");
-  const risks = evictions.flatMap(({ before }): readonly RiskFact[] => {
-    const name = `Pod ${namespacedName(before ?? {})}`;
+  const risks = evictions.flatMap(({ before, isHidden }): readonly RiskFact[] => {
+    const name = `Pod ${isHidden ? hiddenName : namespacedName(before ?? {})}`;
     const lostVolumes = listAt(before ?? {}, "spec", "volumes").map((volume) => textAt(volume, "name"));
+    const lost = isHidden ? "" : `: ${lostVolumes.join(", ")}`;
     const isUnmanaged = at(before ?? {}, "metadata", "ownerReferences") === undefined;
     return [
-      ...(lostVolumes.length === 0
-        ? []
-        : [highRisk("data-loss", `${name} loses its emptyDir data: ${lostVolumes.join(", ")}.`)]),
+      ...(lostVolumes.length === 0 ? [] : [highRisk("data-loss", `${name} loses its emptyDir data${lost}.`)]),
       ...(isUnmanaged ? [highRisk("deletion", `${name} has no controller, so nothing creates it again.`)] : []),
     ];
   });
@@ -93,13 +97,13 @@ export function blockedRisks(toEvict: readonly PodToEvict[], budgets: readonly K
   return budgets
     .filter((budget) => at(budget, "status", "disruptionsAllowed") === 0)
     .flatMap((budget) => {
-      const pods = toEvict
-        .filter(({ pod }) => budgetCovers(budget, pod))
-        .map(({ pod }) => textAt(pod, "metadata", "name"));
-      const message = `PodDisruptionBudget ${namespacedName(budget)} allows no disruption now. It blocks ${pods.join(", ")}.`;
-      return pods.length === 0
-        ? []
-        : [{ kind: "pdb-blocks", level: "medium", says: message, object: namespacedName(budget) } as const];
+      const covered = toEvict.filter(({ pod }) => budgetCovers(budget, pod));
+      if (covered.length === 0) return [];
+
+      const name = covered.every(({ isHidden }) => isHidden) ? hiddenName : namespacedName(budget);
+      const pods = covered.map(({ pod, isHidden }) => (isHidden ? hiddenName : textAt(pod, "metadata", "name")));
+      const message = `PodDisruptionBudget ${name} allows no disruption now. It blocks ${pods.join(", ")}.`;
+      return [{ kind: "pdb-blocks", level: "medium", says: message, object: name } as const];
     });
 }
 
@@ -114,14 +118,16 @@ export function checkOverlappingBudgets(
   toEvict: readonly PodToEvict[],
   budgets: readonly KubeObject[],
 ): Refusal | null {
-  for (const { pod } of toEvict) {
+  for (const { pod, isHidden } of toEvict) {
     const covering = budgets.filter((budget) => budgetCovers(budget, pod));
     if (covering.length < 2) continue;
     const names = covering.map((budget) => textAt(budget, "metadata", "name")).join(" and ");
     const count = covering.length === 2 ? "two" : covering.length;
     return refuse(
       "cluster-rejects",
-      `Pod ${namespacedName(pod)} can't be evicted: it has ${count} PodDisruptionBudgets, ${names}.`,
+      isHidden
+        ? `A pod that the requester may not read can't be evicted: it has ${count} PodDisruptionBudgets.`
+        : `Pod ${namespacedName(pod)} can't be evicted: it has ${count} PodDisruptionBudgets, ${names}.`,
       covering.length === 2
         ? "Delete one of them first, or change its selector."
         : "Delete all but one first, or change their selectors.",
