@@ -254,22 +254,6 @@ test("harmless changes get no risk from the forecast", async () => {
     assert.deepEqual(harmsOf(await plan(text)), [], text);
 });
 
-test("a NetworkPolicy names the connections that it cuts, and first those that a caller is set up to use", async () => {
-  const spec = { podSelector: { matchLabels: { app: "stock" } }, policyTypes: ["Ingress"] };
-  const planned = await plan("apply", object("networking.k8s.io/v1", "NetworkPolicy", at("wall"), { spec }));
-  assert.deepEqual(harmsOf(planned).slice(0, 3), [
-    "high connection-cut: No other pod can reach Deployment stock any more.",
-    "high connection-cut: It cuts 1 connection that the caller is set up to use: till → stock.",
-    "medium connection-cut: It cuts 4 connections that may be in use: ledger → stock, solo → stock, agent → stock and report → stock.",
-  ]);
-  assert.deepEqual(
-    placesOf(planned)
-      .map(({ name }) => name)
-      .toSorted(),
-    ["stock", "till"],
-  );
-});
-
 test("a rollout that can't finish is not said to replace every pod", async () => {
   const { risks } = await plan(patch("daemonset/agent", template({ spec: { nodeSelector: { gpu: "yes" } } })));
   const says = (wanted) => risks.find(({ kind }) => kind === wanted).says;

@@ -46,7 +46,8 @@ export function affectedPort(clusters: Clusters, mayName: MayName, run?: string)
 
     const risks = withHiddenObjects(withForecastRisks(plan.risks, [...harms, ...ofDeleted]), changes);
     const verified = withServices(plan, [...findings.values()].flat());
-    const forecasted: Plan = { ...verified, risks, hasForecast: true };
+    const notes = [...listNotes([...findings.values()].flat()), ...plan.notes];
+    const forecasted: Plan = { ...verified, risks, notes, hasForecast: true };
     return Object.keys(affects).length === 0 ? forecasted : withLines({ ...forecasted, affects });
   };
 }
@@ -67,6 +68,10 @@ function listHarms(findings: readonly Finding[], { risks }: Plan): readonly Risk
 function withServices(plan: Plan, findings: readonly Finding[]): Plan {
   const services = findings.flatMap((finding) => (finding.kind === "service" ? finding.service : []));
   return services.length === 0 ? plan : { ...plan, services };
+}
+
+function listNotes(findings: readonly Finding[]): readonly string[] {
+  return findings.flatMap((finding) => (finding.kind === "note" ? finding.note : []));
 }
 
 function listAffected(findings: readonly Finding[] = []): readonly Affected[] {

@@ -1,37 +1,19 @@
-// Finds the connections between the workloads of a namespace that its NetworkPolicies allow now, and no longer after the plan.
+// Finds the connections that NetworkPolicies allow now, and no longer after the plan: between workloads, and to DNS.
 
-import type { V1Namespace } from "@kubernetes/client-node";
-import { type Kube, mapAt, numberAt } from "../../core/kube/fields.ts";
-import { type KubeObject, resourceName } from "../../core/kube/kube.ts";
-import { formatList } from "../../core/text/format-list.ts";
-import { counted } from "../../core/text/plural.ts";
-import { podOf, workloadResources } from "../affected/workloads.ts";
-import { podAddresses } from "../network/addresses.ts";
-import { isMiss, matchPeer } from "../network/peers.ts";
-import { allowsTraffic, type Direction, isolatingPolicies, listRules } from "../network/policies.ts";
-import { containerPorts, type Port, podPort, portProtocol } from "../network/ports.ts";
-import { selectsTemplate } from "../relations/service-pods.ts";
-import { differs, type Finding, type Known, risk, touched, unknown, unlisted, type Write } from "./finding.ts";
-import { readNamed } from "./scaling.ts";
+import { getOrCompute } from "../../core/async/memoize.ts";
+import { at } from "../../core/kube/fields.ts";
+import { type ObjectRef, resourceName } from "../../core/kube/kube.ts";
+import type { Found } from "../affected/reader.ts";
+import { workloadResources } from "../affected/workloads.ts";
+import { findCalls, type Pairs } from "./connections/configured.ts";
+import { type Cuts, findCuts } from "./connections/cuts.ts";
+import { judgeDns } from "./connections/dns.ts";
+import { policyResource, readLabels, readPolicies, spelledNamespaces } from "./connections/namespaces.ts";
+import { readNeighbours } from "./connections/neighbours.ts";
+import { isTightened, listLostPeers, type Peer, toWorkload, type Workload } from "./connections/parties.ts";
+import { sayClosed, sayCuts, sayDns, sayGaps, type Viewer } from "./connections/sentences.ts";
+import { differs, type Finding, touched, unknown, unlisted, type Write } from "./finding.ts";
 import type { Surroundings } from "./surroundings.ts";
-
-const policyResource = "networkpolicies.networking.k8s.io";
-
-/** Each pair is compared, so the work grows with the square of this. */
-const maxWorkloads = 300;
-
-interface End {
-  readonly found: Known;
-  readonly pod: KubeObject;
-  /** The policies that isolate it. */
-  readonly now: Readonly<Record<Direction, readonly KubeObject[]>>;
-  readonly next: End["now"];
-}
-
-interface Connection {
-  readonly from: End;
-  readonly to: End;
-}
 
 /** A namespace is checked once, for the first of its policies that changes. */
 export async function checkConnections(around: Surroundings): Promise<readonly Finding[]> {
@@ -45,110 +27,75 @@ export async function checkConnections(around: Surroundings): Promise<readonly F
 }
 
 async function checkNamespace(around: Surroundings, write: Write): Promise<readonly Finding[]> {
-  const now = await around.now(write.object, [policyResource]);
-  const next = await around.next(write.object, [policyResource]);
-  const workloads = await around.next(write.object, workloadResources);
-  if (now.gaps.length > 0 || workloads.items.length > maxWorkloads)
-    return [unknown(write, `The bot can't tell which connections in ${write.object.namespace} are cut.`)];
+  const home = write.object;
+  const policies = await readPolicies(around, home);
+  if (policies.gaps.length > 0)
+    return [unknown(write, `The bot can't tell which connections in ${home.namespace} are cut.`)];
 
-  const ends = workloads.items.map((found) => toEnd(found, now.items, next.items));
-  const namespaceLabels = await readNamespaceLabels(around, write);
-  const cut = ends
-    .flatMap((from) => ends.map((to) => ({ from, to })))
-    .filter((connection) => connection.from !== connection.to && isCut(connection, namespaceLabels));
+  const listed = await around.next(home, workloadResources);
+  const unlabelled = listed.items.map((found) => toWorkload(found, policies, null));
+  const lost = unlabelled.flatMap((one) => [...listLostPeers(one, "Ingress"), ...listLostPeers(one, "Egress")]);
+  if (lost.length === 0) return unlisted(write, listed.gaps);
 
-  const findings = [
-    ...unlisted(write, workloads.gaps),
-    ...sayClosed(around, write, ends),
-    ...(await sayCut(around, write, cut)),
-  ];
-  const isIsolated = ends.some((end) => end.next.Ingress.length + end.next.Egress.length > 0);
-  const caveat = `Connections that cross the border of ${write.object.namespace} may be cut too. They were not checked.`;
-  return isIsolated ? [...findings, unknown(write, caveat)] : findings;
-}
-
-function toEnd(found: Known, now: readonly Known[], next: readonly Known[]): End {
-  const template = podOf(found.live.object);
-  const pod = { ...template, metadata: { ...mapAt(template, "metadata"), namespace: found.namespace } };
-  const isolating = (all: readonly Known[]): End["now"] => {
-    const policies = all.map(({ live }) => live.object);
-    return { Ingress: isolatingPolicies(policies, pod, "Ingress"), Egress: isolatingPolicies(policies, pod, "Egress") };
-  };
-  return { found, pod, now: isolating(now), next: isolating(next) };
-}
-
-async function readNamespaceLabels(around: Surroundings, { object }: Write): Promise<KubeObject | null> {
-  const found = await readNamed(around.reader, object, {
-    apiVersion: "v1",
-    kind: "Namespace",
-    name: object.namespace ?? "",
-  });
-  const namespace: Kube<V1Namespace> | undefined = found === "unknown-kind" ? undefined : found?.live?.object;
-  return namespace === undefined ? null : mapAt(namespace, "metadata", "labels");
-}
-
-/** Only declared ports count. What depends on the network plugin counts as allowed. */
-function isCut({ from, to }: Connection, namespaceLabels: KubeObject | null): boolean {
-  const lets = (policies: readonly KubeObject[], direction: Direction, { pod }: End, port: Port): boolean =>
-    policies.length === 0 ||
-    allowsTraffic(
-      policies,
-      direction,
-      port,
-      (peer, policy) => !isMiss(matchPeer(peer, policy, { pod, address: "", namespaceLabels })),
-    );
-  const isAllowed = (when: "now" | "next", port: Port): boolean =>
-    lets(from[when].Egress, "Egress", to, port) && lets(to[when].Ingress, "Ingress", from, port);
-
-  return containerPorts(to.pod)
-    .map((declared) => podPort(to.pod, numberAt(declared, 0, "containerPort"), portProtocol(declared)))
-    .some((port) => isAllowed("now", port) && !isAllowed("next", port));
-}
-
-/** With no rule at all, it does not matter who calls. */
-function sayClosed(around: Surroundings, write: Write, ends: readonly End[]): readonly Finding[] {
-  const isClosed = ({ Ingress }: End["now"]): boolean =>
-    Ingress.length > 0 && listRules(Ingress, "Ingress").length === 0;
-  const closed = ends.filter(
-    ({ pod, now, next }) => containerPorts(pod).length > 0 && isClosed(next) && !isClosed(now),
+  const neighbours = await readNeighbours(around, home, { lost, own: unlabelled });
+  const labelsOf = await readLabels(around, home, [policies, ...neighbours.all]);
+  const own = unlabelled.map((one) => ({ ...one, namespaceLabels: labelsOf(one.namespace) }));
+  const foreign = neighbours.all.flatMap((neighbour) =>
+    neighbour.workloads.map((found) => toWorkload(found, neighbour, labelsOf(neighbour.namespace))),
   );
-  if (closed.length === 0) return [];
+  const all = [...own, ...foreign];
 
-  const says = `No other pod can reach ${around.titles(closed.map(({ found }) => found))} any more.`;
-  return [risk(write, { kind: "connection-cut", level: "high", says })];
+  const judged = await judgePairs(around, home, [
+    { callers: all, targets: own.filter((one) => isTightened(one, "Ingress")) },
+    { callers: own.filter((one) => isTightened(one, "Egress")), targets: all },
+  ]);
+  const dns = await judgeDns(around, home, { all, labelsOf });
+
+  const viewer = createViewer(around, home);
+  const gaps = [...neighbours.gaps, ...judged.gaps];
+  const callers = judged.cuts.filter(({ isConfigured }) => isConfigured).map(({ from }) => from);
+  return [
+    ...unlisted(write, listed.gaps),
+    ...[...new Set([...callers, ...(dns.cut ?? [])])].map(({ found }) => touched(write, found)),
+    ...sayDns(write, viewer, dns),
+    ...sayCuts(write, viewer, judged.cuts),
+    ...sayClosed(write, viewer, own),
+    ...sayGaps(write, gaps, listKnownNamespaces(viewer, lost, gaps.length > 0 ? all : [])),
+    ...listDoubts(judged, lost).map((doubt) => unknown(write, doubt)),
+  ];
 }
 
-/** A connection is known to be in use if the caller's variables or command name a Service of the other workload. */
-async function sayCut(around: Surroundings, write: Write, cut: readonly Connection[]): Promise<readonly Finding[]> {
-  if (cut.length === 0) return [];
+async function judgePairs(
+  around: Surroundings,
+  { cluster }: ObjectRef,
+  all: readonly Pairs[],
+): Promise<Cuts & { readonly gaps: readonly Found[] }> {
+  const found = await Promise.all(all.map((pairs) => findCalls(around, cluster, pairs)));
+  const calls = found.flatMap((one) => one.calls);
+  return { ...findCuts(all, calls), gaps: found.flatMap(({ gaps }) => gaps) };
+}
 
-  const services = (await around.next(write.object, ["services"])).items;
-  const used = [...Map.groupBy(cut, ({ from }) => from)].flatMap(([from, connections]) => {
-    const addresses = podAddresses({ get: () => undefined, log: () => "" }, from.pod).map(({ service }) => service);
-    const called = services.filter(({ name, namespace }) =>
-      addresses.some((one) => one.name === name && one.namespace === namespace),
-    );
-    return connections.filter(({ to }) =>
-      called.some(({ live }) => selectsTemplate(live.object, to.pod, to.found.name)),
-    );
-  });
+function createViewer(around: Surroundings, home: ObjectRef): Viewer {
+  // Each answer is a decision of the policy.
+  const answers = new Map<Workload, boolean>();
+  return {
+    home: home.namespace ?? "",
+    isShown: (one) => getOrCompute(answers, one, () => around.isShown(one.found)),
+  };
+}
 
-  const nameOf = ({ found }: End): string => around.title(found).replace(`${found.kind.kind} `, "");
-  const format = (some: readonly Connection[]): string =>
-    formatList(
-      some.map(({ from, to }) => `${nameOf(from)} → ${nameOf(to)}`),
-      5,
-    );
-  const others = cut.filter((connection) => !used.includes(connection));
+/** The requester knows a namespace from the changed policy, or from a workload that they may read. */
+function listKnownNamespaces(viewer: Viewer, lost: readonly Peer[], all: readonly Workload[]): ReadonlySet<string> {
+  const ofWorkloads = all.filter(viewer.isShown).map(({ namespace }) => namespace);
+  return new Set([viewer.home, ...lost.flatMap(spelledNamespaces), ...ofWorkloads]);
+}
 
-  const findings = used.map(({ from }) => touched(write, from.found));
-  if (used.length > 0) {
-    const says = `It cuts ${counted(used.length, "connection")} that the caller is set up to use: ${format(used)}.`;
-    findings.push(risk(write, { kind: "connection-cut", level: "high", says }));
-  }
-  if (others.length > 0) {
-    const says = `It cuts ${counted(others.length, "connection")} that may be in use: ${format(others)}.`;
-    findings.push(risk(write, { kind: "connection-cut", level: "medium", says }));
-  }
-  return findings;
+function listDoubts({ isTooLarge, isUnsure }: Cuts, lost: readonly Peer[]): readonly string[] {
+  const doubts: string[] = [];
+  if (isTooLarge) doubts.push("There are too many workloads to compare, so only configured connections were checked.");
+  if (isUnsure)
+    doubts.push("More may be cut: that depends on the network plugin, or on namespace labels that were not read.");
+  if (lost.some((peer) => peer === null || at(peer, "ipBlock") !== undefined))
+    doubts.push("Connections with addresses outside the cluster may be cut. They were not checked.");
+  return doubts;
 }

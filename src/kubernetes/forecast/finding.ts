@@ -33,6 +33,8 @@ export type Finding = { readonly cause: PreviewedChange } & (
   | { readonly kind: "risk"; readonly risk: RiskFact; readonly subject?: Found }
   /** The workload's own controller replaces or removes pods of it. That is no deletion to the policy. */
   | { readonly kind: "replaced"; readonly workload: ObjectRef }
+  /** What a risk has no room for. The form and the request's details show it. */
+  | { readonly kind: "note"; readonly note: string }
   | { readonly kind: "service"; readonly service: PlannedService }
 );
 

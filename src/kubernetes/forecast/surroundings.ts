@@ -27,6 +27,8 @@ export interface Surroundings {
   /** An object that is written comes whatever the selectors say. */
   next(scope: Scope, resources: readonly string[]): Promise<Listing>;
   writeOf(found: Known): Write | undefined;
+  /** Whether the requester may learn its name. */
+  isShown(found: Found): boolean;
   /** "Service cart", or "a Service" if the requester may not read it. */
   title(found: Found): string;
   /** The same for several, of which the first few are named. */
@@ -59,6 +61,7 @@ export function createSurroundings(
     reader,
     writes,
     writeOf,
+    isShown,
     title,
     titles: (all) => formatList(all.map(title), maxNamed),
     now: (scope, resources) => list(reader, scope, resources),

@@ -1,12 +1,18 @@
 // Judges whether the callers can ask their name server: its settings, their egress, and the ingress of the DNS pods.
 
-import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { isInCidr } from "../../../kubernetes/network/ip.ts";
+import {
+  allowsNodeCache,
+  dnsPort,
+  findClusterDns,
+  findNameServer,
+  servesDns,
+  usualDnsPod,
+} from "../../../kubernetes/network/name-server.ts";
 import { needsNamespaceLabels, podAddress } from "../../../kubernetes/network/peers.ts";
-import { allowsPort, isolatingPolicies, listRules, restricts } from "../../../kubernetes/network/policies.ts";
-import { podPort, portProtocol, targetPort } from "../../../kubernetes/network/ports.ts";
+import { isolatingPolicies, listRules, restricts } from "../../../kubernetes/network/policies.ts";
 import { selectorOf } from "../../../kubernetes/relations/service-pods.ts";
 import { selectorText } from "../../../kubernetes/selectors/text.ts";
 import type { Backend } from "./backends.ts";
@@ -15,14 +21,9 @@ import { explainDirection } from "./explain.ts";
 import { listPods } from "./pods.ts";
 import { networkPolicies, type Reader, services } from "./reader.ts";
 import { type Step, step, worstVerdict } from "./report.ts";
-import { findNameServer } from "./resolver.ts";
 import { smallestRule } from "./smallest-rule.ts";
 
 type Callers = Side<KubeObject>;
-
-/** CoreDNS keeps the label of its predecessor, kube-dns. */
-const usualDns = { namespace: "kube-system", labels: { "k8s-app": "kube-dns" } };
-const openShiftDns = { namespace: "openshift-dns", labels: { "dns.operator.openshift.io/daemonset-dns": "default" } };
 
 /** All callers have the same DNS settings. `lookup` says whether only the cluster's DNS knows the name. */
 export async function judgeDns(reader: Reader, callers: Callers, lookup: "cluster" | "outside"): Promise<Step> {
@@ -41,20 +42,10 @@ export async function judgeDns(reader: Reader, callers: Callers, lookup: "cluste
   return step("DNS", "unknown", `The pod has dnsPolicy None and asks ${address}, which may not know Services.`);
 }
 
-const findDns = ({ kinds }: Reader) =>
-  kinds.some(({ group }) => group === "operator.openshift.io") ? openShiftDns : usualDns;
-
 async function findDnsService(reader: Reader): Promise<KubeObject | undefined> {
-  const dns = findDns(reader);
-  const all = await reader.list(
-    services,
-    dns.namespace,
-    dns === usualDns ? selectorText({ matchLabels: dns.labels }) : "",
-  );
-  return all?.find((service) => listAt(service, "spec", "ports").some(isDnsPort));
+  const { namespace, serviceSelector } = findClusterDns(reader.kinds);
+  return (await reader.list(services, namespace, serviceSelector))?.find(servesDns);
 }
-
-const isDnsPort = (entry: Json): boolean => at(entry, "port") === 53;
 
 function judgeOutsideDns(callers: Callers, address: string): Step {
   const judge = (protocol: string) =>
@@ -71,7 +62,8 @@ function judgeOutsideDns(callers: Callers, address: string): Step {
 }
 
 async function judgeClusterDns(reader: Reader, callers: Callers): Promise<Step> {
-  const { namespace, labels } = findDns(reader);
+  const dns = findClusterDns(reader.kinds);
+  const { namespace, labels } = dns;
   const policies = await reader.list(networkPolicies, namespace);
   const isCallerOpen = callers.ends.every(
     (pod) => isolatingPolicies(callers.policies ?? [], pod, "Egress").length === 0,
@@ -86,9 +78,8 @@ async function judgeClusterDns(reader: Reader, callers: Callers): Promise<Step> 
   const found = (await listPods(reader, namespace, selector)) ?? [];
   const namespaceLabels = await readLabelsIfSelected(reader, callers, namespace);
   const judge = (protocol: string) => {
-    const entry = listAt(service, "spec", "ports").find((item) => isDnsPort(item) && portProtocol(item) === protocol);
-    const ends = (found.length > 0 ? found : [usualPod(namespace, labels)]).map((pod): Backend => {
-      const port = entry === undefined ? podPort(pod, 53, protocol) : targetPort(pod, entry);
+    const ends = (found.length > 0 ? found : [usualDnsPod(dns)]).map((pod): Backend => {
+      const port = dnsPort(pod, service, protocol);
       return { pod, address: podAddress(pod), serviceAddress: textAt(service, "spec", "clusterIP"), port };
     });
     return judgeConnections(callers, { policies, labels: namespaceLabels, ends });
@@ -96,21 +87,13 @@ async function judgeClusterDns(reader: Reader, callers: Callers): Promise<Step> 
   const udp = judge("UDP");
   const judged = explainDns(udp, judge("TCP"), "the cluster's DNS");
   const [first] = udp;
-  if (judged.verdict === "no" && first !== undefined && allowsNodeCache(first))
+  if (judged.verdict === "no" && first !== undefined && mayUseNodeCache(first))
     return step("DNS", "unknown", "A rule allows a DNS cache on the node. The API does not show whether pods use one.");
   const note = "No DNS pod was read, so CoreDNS's usual labels were assumed.";
   if (found.length > 0) return judged;
   const isByLabels = judged.verdict === "no" && first?.Egress.best?.match === "other-pod-labels";
   return { ...judged, verdict: isByLabels ? "unlikely" : judged.verdict, sentences: [...judged.sentences, note] };
 }
-
-const usualPod = (namespace: string, labels: Readonly<Record<string, string>>): KubeObject => {
-  const ports = [
-    { name: "dns", containerPort: 53, protocol: "UDP" },
-    { name: "dns-tcp", containerPort: 53, protocol: "TCP" },
-  ];
-  return { metadata: { namespace, name: "coredns", labels }, spec: { containers: [{ ports }] } };
-};
 
 async function readLabelsIfSelected(reader: Reader, { policies }: Callers, namespace: string) {
   const peers = listRules(policies ?? [], "Egress").flatMap((rule) => rule.peers);
@@ -120,13 +103,8 @@ async function readLabelsIfSelected(reader: Reader, { policies }: Callers, names
   return isRefusal(object) ? null : mapAt(object, "metadata", "labels");
 }
 
-/** NodeLocal DNSCache listens on a link-local address. */
-const isNodeCache = (peer: Json): boolean =>
-  isInCidr(textAt(peer, "ipBlock", "cidr").split("/")[0] ?? "", "169.254.0.0/16");
-
-const allowsNodeCache = ({ Egress, port }: Connection): boolean =>
-  Egress.certainty === "no" &&
-  listRules(Egress.policies, "Egress").some((rule) => allowsPort(rule, port) && rule.peers.some(isNodeCache));
+const mayUseNodeCache = ({ Egress, port }: Connection): boolean =>
+  Egress.certainty === "no" && allowsNodeCache(listRules(Egress.policies, "Egress"), port);
 
 /** Queries go by UDP. Only an answer that is too long for it needs TCP. */
 function explainDns(udp: readonly Connection[], tcp: readonly Connection[], server: string): Step {

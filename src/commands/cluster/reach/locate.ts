@@ -1,9 +1,11 @@
 // Follows a destination as the calling pod would: through its hosts file, its search domains and ExternalName Services.
+
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { metadataName } from "../../../core/kube/object-fields.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { canonicalIp } from "../../../kubernetes/network/ip.ts";
+import { findNameServer } from "../../../kubernetes/network/name-server.ts";
 import type { Place } from "./destination.ts";
 import { locateAddress } from "./locate-address.ts";
 import {
@@ -17,14 +19,7 @@ import {
 import { type Located, unlessOutside, unreadable, withFirstSentence } from "./located.ts";
 import { objectNamespace, type Reader, services } from "./reader.ts";
 import { step } from "./report.ts";
-import {
-  findHostAlias,
-  findNameServer,
-  findPodRecord,
-  listServiceNames,
-  type ServiceName,
-  usualDomain,
-} from "./resolver.ts";
+import { findHostAlias, findPodRecord, listServiceNames, type ServiceName, usualDomain } from "./resolver.ts";
 
 interface Lookup {
   readonly reader: Reader;

@@ -2,27 +2,11 @@
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { canonicalIp } from "../../../kubernetes/network/ip.ts";
-import { usesHostNetwork } from "../../../kubernetes/network/peers.ts";
+import { findNameServer } from "../../../kubernetes/network/name-server.ts";
 import { objectNamespace } from "./reader.ts";
 
 /** The API does not tell a cluster's domain. */
 export const usualDomain = "cluster.local";
-
-type NameServer =
-  | { readonly kind: "cluster" }
-  /** `reason` names the settings that cause it. */
-  | { readonly kind: "node"; readonly reason: string }
-  | { readonly kind: "custom"; readonly addresses: readonly string[] };
-
-export function findNameServer(pod: KubeObject): NameServer {
-  const policy = textAt(pod, "spec", "dnsPolicy") || "ClusterFirst";
-  if (policy === "None")
-    return { kind: "custom", addresses: listAt(pod, "spec", "dnsConfig", "nameservers").map(String) };
-  if (policy === "Default") return { kind: "node", reason: "dnsPolicy Default" };
-  return policy === "ClusterFirst" && usesHostNetwork(pod)
-    ? { kind: "node", reason: "hostNetwork without dnsPolicy ClusterFirstWithHostNet" }
-    : { kind: "cluster" };
-}
 
 /** Returns the address that the pod's hosts file gives the name. */
 export function findHostAlias(pod: KubeObject, host: string): string | null {

@@ -1,0 +1,70 @@
+// Reads the workloads of other namespaces that can lose a connection. It reads none if the rules that end allowed none.
+
+import type { ObjectRef } from "../../../core/kube/kube.ts";
+import type { Found } from "../../affected/reader.ts";
+import { workloadResources } from "../../affected/workloads.ts";
+import type { Known } from "../finding.ts";
+import type { Scope, Surroundings } from "../surroundings.ts";
+import { listAddresses } from "./configured.ts";
+import { findNamespaces, readPolicies } from "./namespaces.ts";
+import { type Peer, type Policies, templateOf, type Workload } from "./parties.ts";
+
+/** The workloads of one namespace, with its policies. */
+export interface Neighbour extends Policies {
+  readonly namespace: string;
+  readonly workloads: readonly Known[];
+}
+
+interface Neighbours {
+  readonly all: readonly Neighbour[];
+  readonly gaps: readonly Found[];
+}
+
+export async function readNeighbours(
+  around: Surroundings,
+  home: ObjectRef,
+  { lost, own }: { readonly lost: readonly Peer[]; readonly own: readonly Workload[] },
+): Promise<Neighbours> {
+  const namespaces = await findNamespaces(around, home.cluster, lost);
+  if (namespaces !== null) return readEach(around, home, namespaces);
+
+  const wide = await read(around, { cluster: home.cluster, namespace: null });
+  const others = wide.all.filter(({ namespace }) => namespace !== home.namespace);
+  const isWhole = wide.gaps.length === 0 && !others.some(({ workloads }) => workloads.some((one) => one.isHidden));
+  if (isWhole) return { all: others, gaps: [] };
+
+  // Somebody who may not list the whole cluster may still read the namespaces that matter most.
+  const called = new Set(own.flatMap(({ pod }) => listAddresses(pod).map(({ service }) => service.namespace)));
+  const callsHome = (found: Known): boolean =>
+    listAddresses(templateOf(found)).some(({ service }) => service.namespace === home.namespace);
+  const linked = others
+    .filter(({ namespace, workloads }) => called.has(namespace) || workloads.some(callsHome))
+    .map(({ namespace }) => namespace);
+
+  const near = await readEach(around, home, linked);
+  const far = others.filter(({ namespace }) => !linked.includes(namespace));
+  return { all: [...near.all, ...far], gaps: wide.gaps };
+}
+
+async function readEach(around: Surroundings, home: ObjectRef, namespaces: readonly string[]): Promise<Neighbours> {
+  const each: Neighbours[] = [];
+  for (const namespace of namespaces)
+    if (namespace !== home.namespace) each.push(await read(around, { cluster: home.cluster, namespace }));
+  return { all: each.flatMap(({ all }) => all), gaps: each.flatMap(({ gaps }) => gaps) };
+}
+
+async function read(around: Surroundings, scope: Scope): Promise<Neighbours> {
+  const { items, gaps } = await around.next(scope, workloadResources);
+  const policies = await readPolicies(around, scope);
+
+  const byNamespace = (some: readonly Known[]) => Map.groupBy(some, ({ namespace }) => namespace ?? "");
+  const now = byNamespace(policies.now);
+  const next = byNamespace(policies.next);
+  const all = [...byNamespace(items)].map(([namespace, workloads]) => ({
+    namespace,
+    workloads,
+    now: now.get(namespace) ?? [],
+    next: next.get(namespace) ?? [],
+  }));
+  return { all, gaps: [...gaps, ...policies.gaps] };
+}
