@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { Locator } from "playwright-core";
+import { isInstalled } from "../ci/debian.ts";
 import { manifestOf } from "../support/manifests.ts";
 import { openCard } from "./approving.ts";
 import { startDemoFromSources } from "./demo-process.ts";
@@ -40,6 +41,11 @@ async function assertOnFirstScreen(whole: Locator, text: string): Promise<void> 
 }
 
 test("the first screen of a card and of its form", async (t) => {
+  assert.ok(
+    isInstalled("fonts-lato"),
+    "This test measures text in Slack's font, Lato, which is missing. Install it: apt-get install fonts-lato",
+  );
+
   const phoneOf = await demoOnPhones(t, "first-screen", startDemoFromSources);
   const ana = await phoneOf("ana", "general");
   const finn = await phoneOf("finn", "platform-approvals");

@@ -113,7 +113,10 @@ test("a tier whose programs can't be had is not run, and fails the run", async (
 
 test("a run of some tiers installs and builds only what those need", async () => {
   const { calls } = await runCi(["browser"], { isInstalled: false });
-  assert.match(calls.join("\n"), /^beside: .*--no-install-recommends chromium\npack\nnpm run test:browser [^\n]+$/);
+  assert.match(
+    calls.join("\n"),
+    /^beside: .*--no-install-recommends chromium fonts-lato\npack\nnpm run test:browser [^\n]+$/,
+  );
   assert.throws(() => planCi(["queues"]), /The short run has no tier "queues"/);
 });
 

@@ -9,6 +9,7 @@ const markers = {
   curl: "curl",
   "docker-registry": "docker-registry",
   faketime: "/usr/lib/*/faketime/libfaketimeMT.so.1",
+  "fonts-lato": "/usr/share/fonts/truetype/lato/Lato-Regular.ttf",
   iproute2: "/{usr/,}sbin/ip",
   maven: "mvn",
   "nats-server": "/usr/sbin/nats-server",

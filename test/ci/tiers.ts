@@ -47,7 +47,12 @@ export const ciTiers: readonly CiTier[] = [
     command: ["run", "test:queues", "--"],
     needs: { packages: ["postgresql", "redis-server", "openssl"] },
   },
-  { name: "browser", command: ["run", "test:browser", "--"], needs: { packages: ["chromium"] }, usesPackage: true },
+  {
+    name: "browser",
+    command: ["run", "test:browser", "--"],
+    needs: { packages: ["chromium", "fonts-lato"] },
+    usesPackage: true,
+  },
   {
     name: "faults",
     command: ["run", "test:faults", "--", "--minutes", "1"],
