@@ -3,6 +3,7 @@
 import { comparePolicies } from "../approvals/compare/compare.ts";
 import type { Ask } from "../approvals/compare/comparison.ts";
 import { describeComparison } from "../approvals/compare/describe.ts";
+import { settleRules } from "../approvals/compare/risk-lines.ts";
 import { policyVerbs } from "../commands/index.ts";
 import type { Config } from "../core/config/config.ts";
 import { pluginOfVerb } from "../core/config/plugins.ts";
@@ -25,7 +26,8 @@ export async function policyEffects(before: Config, after: Config): Promise<Poli
   const askBefore = askWith(withDeclaredVerbs(known, before.file));
   const askAfter = askWith(known);
   const ask: Ask = (config, given) => (config.file === before.file ? askBefore : askAfter)(config, given);
-  return describeComparison(configs, await comparePolicies(configs, verbs, ask));
+  const settled = settleRules(configs);
+  return describeComparison(configs, await comparePolicies(settled.configs, verbs, ask), settled.lines);
 }
 
 function askWith(verbs: Verbs): Ask {

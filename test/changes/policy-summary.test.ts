@@ -16,6 +16,7 @@ policy:
   freezes: [{ name: sale, reason: Busy. }]
 namedQueries: [{ name: open-carts, description: Cuonts carts, sql: SELECT 1 }]
 runbooks: [{ name: load, title: Load, steps: [{ verbs: [old] }] }]
+shortCommands: { up: { command: status, description: Is it up } }
 access:
   roles: [{ name: peek, rules: [{ resources: [pods], verbs: [get] }, { resources: [events], verbs: [get] }] }]
 `;
@@ -50,6 +51,9 @@ const cases: readonly (readonly [from: string | RegExp, to: string, title: strin
   [...addRule("when: { verbs: cordon }, deny: No."), "add rule more", "stricter"],
   ["freezes: [", "freezes: [{ name: audit }, ", "add freeze audit", "stricter"],
   ["Cuonts", "Counts", "reword query open-carts", "wording"],
+  ["description: Cuonts carts, ", "", "reword query open-carts", "wording"],
+  ["Is it up", "Is it up?", "reword section shortCommands", "wording"],
+  ["command: status", "command: restart", "change up.command of section shortCommands", null],
   ["Never.", "Not from chat.", "reword rule kept", "wording"],
   [
     /Never(.*)Busy(.*)\[pods\]/s,

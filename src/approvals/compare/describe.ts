@@ -8,17 +8,26 @@ import { counted } from "../../core/text/plural.ts";
 import type { Comparison } from "./comparison.ts";
 import { commaList, effectLines, type Line } from "./effect-lines.ts";
 import type { Pair } from "./pair.ts";
+import { compareRoles } from "./role-lines.ts";
 import { settingLines } from "./setting-lines.ts";
 
 /** They are stored with the request. */
 const maxLines = 100;
 
-export function describeComparison(configs: Pair<Config>, comparison: Comparison): PolicyEffects {
+/** `ofRules` describe the rules that were not compared. */
+export function describeComparison(
+  configs: Pair<Config>,
+  comparison: Comparison,
+  ofRules: readonly Line[],
+): PolicyEffects {
+  const roles = compareRoles(configs);
   const effects = effectLines(comparison);
   // A card has room for few lines, and one new member can fill them all.
   const lines = [
     ...effects.filter((line) => !line.isPersonal),
+    ...ofRules,
     ...settingLines(configs),
+    ...roles.flatMap((role) => role.lines),
     ...effects.filter((line) => line.isPersonal),
   ];
   const newApprovers = lines.filter((line) => line.addsApprovers).map(({ text }) => text);
@@ -33,6 +42,7 @@ export function describeComparison(configs: Pair<Config>, comparison: Comparison
     unknown: limit(unknownLines(comparison)),
     harder: pick("harder"),
     ...(newApprovers.length > 0 && { newApprovers }),
+    ...(roles.length > 0 && { roles: roles.map(({ effect }) => effect) }),
   };
 }
 

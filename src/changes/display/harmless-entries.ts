@@ -2,19 +2,22 @@
 
 import { getOwn } from "../../core/get-own.ts";
 import { sameJson } from "../../core/json/digest.ts";
-import { at, mapAt } from "../../core/json/json.ts";
+import { at, isJsonObject, type Json, mapAt } from "../../core/json/json.ts";
 import type { ConfigEntry } from "./config-entries.ts";
 
-/** By list, the key that people read and that decides nothing. */
-const wordingKeys: Readonly<Record<string, string>> = {
-  "access.roles": "title",
-  "access.targets": "title",
-  accounts: "title",
-  namedQueries: "description",
-  podCommands: "description",
-  "policy.freezes": "reason",
-  "policy.rules": "deny",
-  runbooks: "title",
+/** By list or section, the keys that people read and that decide nothing. `*` is each key of a map, or each item. */
+const wordingKeys: Readonly<Record<string, readonly string[]>> = {
+  "access.roles": ["title"],
+  "access.targets": ["title"],
+  accounts: ["title"],
+  agents: ["clients.*.title"],
+  identity: ["provider.title"],
+  namedQueries: ["description"],
+  podCommands: ["description"],
+  "policy.freezes": ["reason"],
+  "policy.rules": ["deny"],
+  runbooks: ["title", "parameters.*.description"],
+  shortCommands: ["*.description"],
 };
 
 export type Harmless = "wording" | "stricter";
@@ -26,11 +29,26 @@ export function judgeEntries(entries: readonly ConfigEntry[]): Harmless | null {
   return entries.every((entry) => isReworded(entry) || isNewRefusal(entry)) ? "stricter" : null;
 }
 
-/** The text must be there on both sides, since a rule without `deny` refuses nothing. */
-export function isReworded(entry: ConfigEntry): boolean {
-  const key = getOwn(wordingKeys, entry.path);
-  if (key === undefined || changedKeys(entry).some((changed) => changed !== key)) return false;
-  return [entry.before, entry.after].every((side) => typeof at(side, key) === "string");
+export function isReworded({ path, before, after }: ConfigEntry): boolean {
+  const keys = getOwn(wordingKeys, path);
+  if (keys === undefined || before === undefined || after === undefined) return false;
+  // A rule without `deny` refuses nothing.
+  if (typeof at(before, "deny") !== typeof at(after, "deny")) return false;
+
+  const deciding = (side: Json): Json => keys.reduce((rest, key) => withoutText(rest, key.split(".")), side);
+  return sameJson(deciding(before), deciding(after));
+}
+
+function withoutText(value: Json, [first, ...rest]: readonly string[]): Json {
+  if (Array.isArray(value)) return first === "*" ? value.map((item: Json) => withoutText(item, rest)) : value;
+  if (!isJsonObject(value)) return value;
+
+  const entries = Object.entries(value).flatMap(([key, item]): (readonly [string, Json])[] => {
+    if (first !== "*" && first !== key) return [[key, item]];
+    if (rest.length > 0) return [[key, withoutText(item, rest)]];
+    return typeof item === "string" ? [] : [[key, item]];
+  });
+  return Object.fromEntries(entries);
 }
 
 function isNewRefusal({ path, before, after }: ConfigEntry): boolean {

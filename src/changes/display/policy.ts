@@ -89,15 +89,19 @@ export function listEntries({ before, after }: PolicyChange): readonly ConfigEnt
   return changedEntries(sections(before), sections(after));
 }
 
-/** Only rules are compared in full, and nothing in a request that an earlier version planned. */
+/** Only rules and the rights of roles are compared in full, and nothing in a request that an earlier version planned. */
+function isDescribed({ path, after }: ConfigEntry, effects: PolicyChange["effects"]): boolean {
+  if (effects === undefined) return false;
+  if (path !== "access.roles") return path === "policy.rules";
+  return effects.roles?.some(({ name, isWhole }) => isWhole && name === at(after, "name")) === true;
+}
+
 function listTopics({ effects }: PolicyChange, entries: readonly ConfigEntry[]): readonly Topic[] {
   const harmless = judgeEntries(entries);
   if (harmless === "wording") return [];
 
   const { easier = [], other = [], unknown = [], harder = [] } = effects ?? {};
-  const names = entries
-    .filter((entry) => !isReworded(entry) && (effects === undefined || entry.path !== "policy.rules"))
-    .map(({ name }) => name);
+  const names = entries.filter((entry) => !isReworded(entry) && !isDescribed(entry, effects)).map(({ name }) => name);
   const mayGet = harmless === "stricter" ? "can only get harder" : "may get easier";
   const start = easier.length + other.length + harder.length > 0 ? "Further effects" : "The effects";
   const rest = names.length === 0 ? [] : [[`${start} of ${formatList(names, card.names)}`]];

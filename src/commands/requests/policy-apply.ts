@@ -151,7 +151,22 @@ function listRisks(facts: Facts): readonly RiskFact[] {
   const harmless = touchesClusters ? null : judgeEntries(entriesOf(facts));
   if (harmless !== null) return [{ kind: "policy-change", ...harmlessRisks[harmless], object: "" }];
 
-  return listWarnings(facts).map((says) => ({ kind: "policy-change", level: "high", says, object: "" }));
+  const warnings = listWarnings(facts).map(
+    (says): RiskFact => ({ kind: "policy-change", level: "high", says, object: "" }),
+  );
+  return [...listEscalations(facts), ...warnings];
+}
+
+/** Like a forecast's risks, these permit nothing and enter no digest, so a request that waits keeps its votes. */
+function listEscalations({ effects }: Facts): readonly RiskFact[] {
+  const escalating = effects?.roles?.filter(({ powers }) => powers.length > 0) ?? [];
+  if (escalating.length === 0) return [];
+
+  // A card shows only three risks of a kind.
+  const says = escalating
+    .map(({ name, powers }) => `Access role ${name} lets its holder gain more: ${powers.join("; ")}.`)
+    .join(" ");
+  return [{ kind: "rbac-escalation", level: "high", says, object: "", catalogued: true, isIndirect: true }];
 }
 
 function listWarnings({ inForce, offered, replaced, clusterChanges }: Facts): readonly string[] {
