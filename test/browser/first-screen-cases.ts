@@ -70,7 +70,7 @@ export const harmful: readonly Case[] = [
       }),
     ],
     title: "Apply NetworkPolicy closed in shop",
-    shows: "checkout → cart",
+    shows: "checkout → payments",
   },
   {
     name: "a star in a schedule",

@@ -10,7 +10,7 @@ import { findNamespaces, readPolicies } from "./namespaces.ts";
 import { type Peer, type Policies, templateOf, type Workload } from "./parties.ts";
 
 /** The workloads of one namespace, with its policies. */
-export interface Neighbour extends Policies {
+interface Neighbour extends Policies {
   readonly namespace: string;
   readonly workloads: readonly Known[];
 }
