@@ -43,7 +43,7 @@ export const riskKinds = {
     "Something stops answering: a Service loses its pods or a port, all pods of a workload are deleted, a path loses its route, or a host its certificate.",
   "cannot-start":
     "New pods can't start: something that they need is missing, no node takes them, or a probe asks a port that they lack.",
-  "connection-cut": "A NetworkPolicy blocks a connection between workloads that is allowed now.",
+  "connection-cut": "A NetworkPolicy blocks a connection between workloads, or to DNS, that is allowed now.",
   "safeguard-removal": "A container loses a probe or a limit.",
   "setting-removal": "A workload loses a key of a ConfigMap or a Secret that it reads, and starts without it.",
   "schedule-change": "A CronJob runs more or less often, or is suspended.",
