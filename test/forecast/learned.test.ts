@@ -219,3 +219,29 @@ test("what a deleted node owns is found in any namespace, by one call for each k
   const says = "If Node node-1 owns serviceaccounts, they are deleted too. They can't all be listed.";
   assert.ok((await listLosses("Node/node-1")).includes(says));
 });
+
+test("a Service is emptied with pods that have the labels of an earlier template", async () => {
+  assert.ok((await listLosses("Deployment/halfway")).includes("Service/halfway emptied"));
+  assert.ok((await listLosses("Deployment/halfway", "spec.replicas", 0)).includes("Service/halfway emptied"));
+});
+
+test("two references with one uid are one owner", async () => {
+  objects.put(object("v1", "ConfigMap", at("parent")));
+  const { uid } = objects.get(where("ConfigMap", "parent")).metadata;
+  const ownerReferences = [
+    { apiVersion: "v1", kind: "ConfigMap", name: "parent", uid },
+    { apiVersion: "apps/v1", kind: "Deployment", name: "idle", uid },
+  ];
+  objects.put(object("v1", "ConfigMap", at("child"), {}, { ownerReferences }));
+  assert.deepEqual(await listLosses("ConfigMap/parent"), ["ConfigMap/child deleted"]);
+});
+
+test("nothing replaces the pods of a ReplicaSet that has outlived its Deployment", async () => {
+  const labels = { app: "left", "pod-template-hash": "abc12" };
+  objects.put(app("left-abc12", { kind: "ReplicaSet", labels, spec: { selector: { matchLabels: labels } } }));
+  objects.put(service("left"));
+  harness.sample.advance(60_000);
+
+  assert.ok((await listLosses("ReplicaSet/left-abc12")).includes("Service/left emptied"));
+  assert.ok((await listLosses("ReplicaSet/left-abc12", "spec.replicas", 0)).includes("Service/left emptied"));
+});

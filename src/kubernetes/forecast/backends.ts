@@ -1,10 +1,11 @@
 // Works out which pods a Service selects now, and which it will select once the controllers have settled.
 
 import type { V1Deployment } from "@kubernetes/client-node";
-import { at, type Kube } from "../../core/kube/fields.ts";
+import { at, type Kube, textAt } from "../../core/kube/fields.ts";
 import { type KubeObject, labelsOf, resourceName } from "../../core/kube/kube.ts";
 import type { Found } from "../affected/reader.ts";
 import { podOf } from "../affected/workloads.ts";
+import { controllerReference } from "../gitops/claimed-owners.ts";
 import { podWorkloadKey } from "../pod-workload.ts";
 import { podName, selectorOf, selects, selectsTemplate } from "../relations/service-pods.ts";
 import { ordinalIn } from "../relations/stateful-names.ts";
@@ -44,7 +45,7 @@ export async function listNextBackends(
   const next: KubeObject[] = [];
 
   for (const pod of (await listSelected(around, live.ref, service)).pods) {
-    const outlook = byWorkload.get(podWorkloadKey(pod.live.object));
+    const outlook = byWorkload.get(podWorkloadKey(pod.live.object)) ?? findUnownedSet(byWorkload, pod);
     const write = around.writeOf(pod);
     if (outlook !== undefined && !(outlook.keepsOldPods && keepsNumber(outlook, pod))) continue;
     if (write === undefined || (await isReplacedAlike(around, pod, write))) next.push(pod.live.object);
@@ -61,6 +62,13 @@ export async function listNextBackends(
     return newPod !== null && isLast(outlook.write) && selectsNewPod(service, outlook, newPod) ? [newPod] : [];
   });
   return [...next, ...written, ...started];
+}
+
+/** A ReplicaSet that has outlived its Deployment still has the name that its pods are known by. */
+function findUnownedSet(byWorkload: ReadonlyMap<string, Outlook>, { live }: Known): Outlook | undefined {
+  const owner = controllerReference(live.object);
+  const outlook = byWorkload.get(`${textAt(owner, "kind")}/${textAt(owner, "name")}`);
+  return controllerReference(outlook?.write.before ?? {}) === undefined ? outlook : undefined;
 }
 
 function keepsNumber({ write }: Outlook, { name }: Pick<Known, "name">): boolean {

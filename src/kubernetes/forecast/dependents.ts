@@ -81,6 +81,12 @@ export function ownerKeys({ live }: Known): readonly string[] {
   return listAt(live.object, "metadata", "ownerReferences").map(ownerKey);
 }
 
+/** The garbage collector tells owners apart by their uid, whatever names the references give them. */
+export function hasOneOwner({ live }: Known): boolean {
+  const references = listAt(live.object, "metadata", "ownerReferences");
+  return new Set(references.map((owner) => textAt(owner, "uid") || ownerKey(owner))).size === 1;
+}
+
 async function listNamespace(around: Surroundings, { cluster, namespace }: Locator): Promise<readonly Listing[]> {
   const kinds = (await around.reader.kinds(cluster))?.filter(isContent) ?? [];
   const resources = kinds.length === 0 ? ["pods"] : kinds.map((kind) => resourceName({ kind }));

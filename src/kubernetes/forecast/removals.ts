@@ -7,7 +7,7 @@ import { findAffected } from "../affected/find.ts";
 import type { Found, Relation } from "../affected/reader.ts";
 import { controllerReference } from "../gitops/claimed-owners.ts";
 import { findLostClaims, findLostVolume } from "./claims.ts";
-import { createDependentFinder, isExpected, keepsDependents, ownerKeys } from "./dependents.ts";
+import { createDependentFinder, hasOneOwner, isExpected, keepsDependents, ownerKeys } from "./dependents.ts";
 import { findEvicted } from "./evictions.ts";
 import { type Finding, type Known, noRemoval, type Outcome, type Removal, unknown, type Write } from "./finding.ts";
 import { findTrimmed } from "./kept-history.ts";
@@ -58,10 +58,9 @@ function createCollector(
     if (keepsDependents(write)) return noRemoval;
 
     const hasNoOtherOwner = (found: Known): boolean => {
-      const owners = ownerKeys(found);
       const isGone = (key: string): boolean =>
         [found.namespace, null].some((namespace) => gone.has(`${object.cluster}/${namespace}/${key}`));
-      return owners.length === 1 || owners.every(isGone);
+      return hasOneOwner(found) || ownerKeys(found).every(isGone);
     };
     const { items, gaps } = await findDependents(write);
     const deleted = items.filter(hasNoOtherOwner);

@@ -6,10 +6,10 @@ import { distinctBy } from "../../core/lists.ts";
 import { podOf } from "../affected/workloads.ts";
 import { containerPorts } from "../network/ports.ts";
 import { podWorkloadKey } from "../pod-workload.ts";
-import { selectorOf } from "../relations/service-pods.ts";
+import { selectorOf, selects } from "../relations/service-pods.ts";
 import { isBackendOf, listSelected } from "./backends.ts";
 import { differs, type Finding, type Known, outage, touched, unknown, unlisted, type Write } from "./finding.ts";
-import { findKeeper } from "./pods.ts";
+import { findKeeper, listPodsOf } from "./pods.ts";
 import type { Outlook } from "./rollouts.ts";
 import { sayCutRoutes } from "./routes.ts";
 import { findHarms } from "./service-harms.ts";
@@ -35,7 +35,7 @@ export async function checkServices(around: Surroundings, outlooks: readonly Out
   for (const write of losses) {
     const { items, gaps } = await around.now(write.object, ["services"]);
     const isResumed = outlooks.some((outlook) => outlook.write === write && outlook.isResumed);
-    const serving = items.filter(({ live }) => isResumed || isBackendOf(live.object, write));
+    const serving = isResumed ? items : await findServing(around, write, items);
     candidates.push(...serving.map((service) => ({ write, service })));
     findings.push(...unlisted(write, gaps));
   }
@@ -49,6 +49,16 @@ export async function checkServices(around: Surroundings, outlooks: readonly Out
     findings.push(...found, ...(await noteService(around, { ...candidate, outlooks: near, found })));
   }
   return findings;
+}
+
+/** Pods that a held or stuck rollout has left may have other labels than the template. */
+async function findServing(around: Surroundings, write: Write, services: readonly Known[]): Promise<readonly Known[]> {
+  const isByTemplate = ({ live }: Known): boolean => isBackendOf(live.object, write);
+  if (resourceName(write.object) === "pods" || services.every(isByTemplate)) return services.filter(isByTemplate);
+
+  const { items: pods } = await listPodsOf(around, asKnown(write));
+  const selectsPod = ({ live }: Known): boolean => pods.some((pod) => selects(live.object, pod.live.object));
+  return services.filter((service) => isByTemplate(service) || selectsPod(service));
 }
 
 function changesService(write: Write): boolean {

@@ -20,7 +20,9 @@ export type Change =
 export type Aim = "blind" | "aimed";
 
 /** Returns a function that draws again and again, since the server refuses most of what is drawn. */
-export function createDraw(random: SeededRandom, schemas: Schemas, state: State, aim: Aim): () => Change {
+export function createDraw(random: SeededRandom, schemas: Schemas, all: State, aim: Aim): () => Change {
+  // The copy of a lease is not kept current.
+  const state = all.filter((object) => kindOf(object) !== "Lease");
   const objects = sortStably(state).filter((object) => kindOf(object) !== "EndpointSlice");
   const written = objects.filter((object) => controllersOf(state, object).length === 0);
   const source = createSource(random, written);

@@ -11,9 +11,9 @@ export interface Mirror {
   fault(): string | undefined;
 }
 
-/** An application is a namespace, and the nodes that are named after it. */
+/** An application is a namespace, and the nodes that are named after it, with their leases. */
 function applicationOf(object: JsonObject): string {
-  if (kindOf(object) === "Node") return nameOf(object).replace(/-[a-z]$/, "");
+  if (["Node", "Lease"].includes(kindOf(object))) return nameOf(object).replace(/-[a-z]$/, "");
   return textAt(object, "metadata", "namespace") || nameOf(object);
 }
 
@@ -25,6 +25,9 @@ export function startMirror(api: Api): Mirror {
   };
 
   const notice = (type: string, object: JsonObject): void => {
+    // A node renews its lease all the time.
+    if (type === "MODIFIED" && kindOf(object) === "Lease") return;
+
     const application = applications.get(applicationOf(object)) ?? { version: 0, objects: new Map() };
     applications.set(applicationOf(object), application);
     application.version += 1;

@@ -5,6 +5,7 @@ import { at, type JsonObject, listAt, textAt } from "../../../src/core/json/json
 export const kinds: Readonly<Record<string, readonly [string, string]>> = {
   Namespace: ["api/v1", "namespaces"],
   Node: ["api/v1", "nodes"],
+  Lease: ["apis/coordination.k8s.io/v1", "leases"],
   Pod: ["api/v1", "pods"],
   Service: ["api/v1", "services"],
   ConfigMap: ["api/v1", "configmaps"],

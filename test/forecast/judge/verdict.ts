@@ -69,7 +69,9 @@ export function judge(trial: Trial): Verdict {
   const isRollout = (pod: JsonObject): boolean =>
     !isDeletion && (workloadsOf(pod).includes(titleOf(target)) || kindOf(target) === "HorizontalPodAutoscaler");
   const isHarm = (object: JsonObject): boolean =>
-    kindOf(object) === "Pod" ? !hasEnded(object) && !isRollout(object) : !revisions.includes(kindOf(object));
+    kindOf(object) === "Pod"
+      ? !hasEnded(object) && !isRollout(object)
+      : ![...revisions, "Lease"].includes(kindOf(object));
 
   const unnamed = deleted.filter((object) => !isNamed(object));
   const unnamedServices = emptied.filter((service) => !isEmptyingNamed(service));
