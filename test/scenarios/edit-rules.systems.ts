@@ -21,6 +21,7 @@ const rules = parse(`
 - { name: older, when: { verbs: "set *", names: free }, allow: true, replaces: production }
 - { name: calm, when: { verbs: restart, labels: { calm: "yes" } }, deny: No restarts. }
 - { name: few, when: { verbs: scale, if: "int(args.replicas) > 30" }, deny: Too many. }
+- { name: idle, when: { verbs: autoscale, names: scaled, sets: { min: { above: 3 } } }, deny: Too many idle pods. }
 - { name: preloads, when: { verbs: set env, sets: { "LD_*": "*" } }, deny: No preloads. }
 - { name: freezes, when: { verbs: [freeze, unfreeze] }, allow: true, replaces: production }
 - name: log-level
@@ -123,7 +124,10 @@ for (const [command, expected] of [
   ["set config shop/quiet-flags FEATURE_A=2", /counts as “restart” here\. No restarts/],
   ["autoscale shop/scaled --max 30", one],
   ["autoscale shop/scaled --min 2", two],
-  ["autoscale shop/hpa/scaler --max 31", /counts as “scale” here\. Too many/],
+  ["autoscale shop/hpa/scaler --max 31", /Too many\. This also affects deployment\/scaled.*Rule: few/s],
+  ["autoscale shop/hpa/scaler --min 4", /Too many idle pods/],
+  [`patch shop/hpa/scaler -p '{"spec":{"minReplicas":4}}'`, /Too many idle pods/],
+  [`patch shop/hpa/scaler -p '{"spec":{"minReplicas":3}}'`, two],
   ["set env shop/single LOG_LEVEL=debug --via helm", two],
   ["can-i set-env shop/web --sets LOG_LEVEL=debug for 1h", /runs at once \(rule log-level\)/],
   ["can-i set-resources shop/web --sets limits.memory=4Gi,requests.memory=1Gi", one],

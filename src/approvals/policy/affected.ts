@@ -35,7 +35,7 @@ export function askAsOtherVerbs(
   if (place.countsAs === undefined) return [];
 
   const about = askAbout({ ...question, args: { ...question.args, target: "" } }, place);
-  const { sets: _sets, unknownArgs: _unknownArgs, intent: _intent, isTypedWord: _isTypedWord, ...shared } = about;
+  const { unknownArgs: _unknownArgs, intent: _intent, isTypedWord: _isTypedWord, ...shared } = about;
   const { target, runbook } = about.args;
   const args = { ...(target && { target }), ...(runbook !== undefined && { runbook }) };
 

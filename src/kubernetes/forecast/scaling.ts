@@ -4,9 +4,10 @@ import type { V1Deployment, V1Scale, V2HorizontalPodAutoscaler } from "@kubernet
 import { type Kube, mapAt, numberAt, textAt } from "../../core/kube/fields.ts";
 import { type KubeObject, type Locator, resourceName } from "../../core/kube/kube.ts";
 import type { ArgoRollout } from "../../core/kube/shapes.ts";
+import type { Assignment } from "../../core/policy/edited.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Found, Reader } from "../affected/reader.ts";
+import type { Found, Reader, Relation } from "../affected/reader.ts";
 import { type Bounds, hpaResource, readBounds, scaledObjectResource, scaleTargetRef } from "../autoscalers/bounds.ts";
 import { boundRisks } from "../autoscalers/risks.ts";
 import { normalizeObject } from "../normalise.ts";
@@ -69,16 +70,16 @@ export async function followAutoscaler(reader: Reader, write: Write): Promise<Ou
   const isRetargeted = differs(write, "spec", "scaleTargetRef");
   const next = readNextBounds(write, after);
   const old = before === null ? next : readBounds(before);
-  const counts = (["min", "max"] as const)
-    .filter((bound) => isRetargeted || old[bound] !== next[bound])
-    .map((bound) => next[bound]);
-  if (counts.length === 0) return nothing;
+  const changed = (["min", "max"] as const).filter((bound) => isRetargeted || old[bound] !== next[bound]);
+  if (changed.length === 0) return nothing;
 
   const workload = await readNamed(reader, object, scaleTargetRef(after));
   if (workload === null || workload === "unknown-kind") return nothing;
 
   const scaled = [workload, ...(await readReferred(reader, workload))];
-  const findings = scaled.flatMap((found) => [...new Set(counts)].map((count) => asScale(write, found, count)));
+  const counts = [...new Set(changed.map((bound) => next[bound]))];
+  const sets = changed.map((key): Assignment => ({ key, value: String(next[key]), isQuantity: true }));
+  const findings = scaled.flatMap((found) => counts.map((count) => touched(write, found, asScale(count, sets))));
   if (!isKnown(workload)) return { findings, writes: [] };
 
   const risks = boundRisks({ workload: workload.live }, [old], next);
@@ -107,9 +108,12 @@ async function readReferred(reader: Reader, workload: Found): Promise<readonly F
   return referred === null || referred === "unknown-kind" ? [] : [referred];
 }
 
-function asScale(write: Write, workload: Found, count: number): Finding {
-  const countsAs = [{ verb: "scale", args: { replicas: String(count) } }, { verb: "autoscale" }];
-  return touched(write, workload, { scalesTo: count, countsAs });
+function asScale(count: number, sets: readonly Assignment[]): Relation {
+  const countsAs = [
+    { verb: "scale", args: { replicas: String(count) } },
+    { verb: "autoscale", sets },
+  ];
+  return { scalesTo: count, countsAs };
 }
 
 function scaleWithin({ cause }: Write, found: Known, { min, max }: Bounds): readonly Write[] {
