@@ -245,3 +245,8 @@ test("nothing replaces the pods of a ReplicaSet that has outlived its Deployment
   assert.ok((await listLosses("ReplicaSet/left-abc12")).includes("Service/left emptied"));
   assert.ok((await listLosses("ReplicaSet/left-abc12", "spec.replicas", 0)).includes("Service/left emptied"));
 });
+
+test("a node's lease may go even if its dependents are kept", async () => {
+  const { risks } = await harness.plan("delete node/node-2 --cascade orphan");
+  assert.ok(risks.some(({ says }) => says.startsWith("The Lease of node-2 may be deleted")));
+});

@@ -32,9 +32,10 @@ const rules = `    - name: no-old-stores
 `;
 
 test("upgrades of a chart with subcharts", async (t) => {
+  // A missing registry must fail the test before the cluster starts, which would keep the process alive.
+  const [registry, repository] = await Promise.all([startRegistry(t), serveFiles(t)]);
   const cluster = await startTestCluster();
   const helm = await openRealHelm(t, cluster);
-  const [registry, repository] = await Promise.all([startRegistry(t), serveFiles(t)]);
   await createNamespace(cluster, namespace);
   const there = (...args: readonly string[]) => output(cluster.kubectl("admin", "-n", namespace, ...args));
   const publish = async (chart: ChartSource) => {

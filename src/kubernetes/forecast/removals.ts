@@ -55,7 +55,7 @@ function createCollector(
     const { object } = write;
     if (write.after !== null) return noRemoval;
     if (containers.includes(resourceName(object))) return findContents(around, write);
-    if (keepsDependents(write)) return noRemoval;
+    if (keepsDependents(write)) return { deleted: [], findings: sayKeptLease(write) };
 
     const hasNoOtherOwner = (found: Known): boolean => {
       const isGone = (key: string): boolean =>
@@ -86,6 +86,12 @@ async function findContents(around: Surroundings, write: Write): Promise<Removal
   } as const;
   const affected = (await findAffected(around.reader, deletion)) ?? [];
   return { deleted: [], findings: affected.map((one) => ({ kind: "affected", cause: write.cause, affected: one })) };
+}
+
+/** A kubelet sets the owner of its Lease anew whenever it renews one that has none. */
+function sayKeptLease(write: Write): readonly Finding[] {
+  if (resourceName(write.object) !== "nodes") return [];
+  return [unknown(write, `The Lease of ${write.object.name} may be deleted all the same, if its kubelet still runs.`)];
 }
 
 function sayUnsearched(around: Surroundings, write: Write, gaps: readonly Found[]): readonly Finding[] {
