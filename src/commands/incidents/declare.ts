@@ -71,7 +71,7 @@ export const declare = defineOwn({
     const title = withoutDeclaringWord(args.title) || args.what;
     const forceCommand = `incident "${title.replaceAll(/["`]/g, "'")}"${formatFlags({ ...args, new: true })}`;
     const verbs = catalogue.verbs.map(({ name }) => name);
-    const kind = args.new || args.title === "" ? "title" : classifyTitle(title, verbs);
+    const kind = args.new || withoutDeclaringWord(args.title) === "" ? "title" : classifyTyped(args.title, verbs);
     if (kind !== "title") return askFirst(kind, { typed: args.title, forceCommand });
     const declaration = await incidents.declare(
       { title, on: args.on, severity: args.severity, isPrivate: args.private, isNew: args.new },
@@ -157,8 +157,25 @@ const question =
 const trouble =
   /\b(?:down|fail\w*|broke\w*|break\w*|crash\w*|error\w*|slow\w*|stuck|hang\w*|outage|degraded|time[ds]? ?outs?|timing|un(?:available|reachable|responsive|healthy)|missing|empty|blank|wrong|stale|lost|leak\w*|corrupt\w*|full|high|latency|lag\w*|expired|returns|not|cannot|\w+n't|[45](?:\d\d|xx)s?)\b/;
 
+/** An id as people write it, or the name of its channel. */
+const looseIncidentId = /^\W*inc-?\d+(?:\W|$)/;
+
+/** Classifies the words after `incident`. Those about an incident that exists declare none, whatever trouble they name. */
+export function classifyTyped(typed: string, verbs: readonly string[]): "title" | "command" | "doubtful" {
+  const title = withoutDeclaringWord(typed);
+  const kind = classifyTitle(title, verbs);
+  if (kind !== "title") return kind;
+
+  const words = wordsOf(title.toLowerCase().replaceAll(/[*_]/g, "")).filter((word) => /[\p{L}\d]/u.test(word));
+  const [first = "", ...others] = words.filter((word) => word !== "please" && !fillers.includes(word));
+  const idAt = [first, ...others].findIndex((word) => looseIncidentId.test(word));
+  const beginsAsCommand = commandWords.includes(first.replace(/\W+$/, ""));
+  const isAboutIncident = idAt === 0 || idAt === 1 || (idAt > 1 && beginsAsCommand);
+  return isAboutIncident ? "doubtful" : "title";
+}
+
 /** `command`: it names no trouble at all. `doubtful`: it may be a title, so the person is asked. */
-export function classifyTitle(title: string, verbs: readonly string[]): "title" | "command" | "doubtful" {
+function classifyTitle(title: string, verbs: readonly string[]): "title" | "command" | "doubtful" {
   const words = wordsOf(title.toLowerCase()).map((word) => word.replace(/^[-*_"'(]+|[*_"'),.:!?]+$/g, ""));
   const [first = "", ...others] = words.filter((word) => word !== "" && word !== "please");
   const subcommands = verbs.flatMap((name) => /^incident (\w+)$/.exec(name)?.[1] ?? []);
