@@ -32,7 +32,7 @@ test("Guarantee (phrases): every word of another tool's line is in the command, 
       fc.property(linesOf(start), (line) => {
         const translated = translate(line.split(" "), verbs, 0);
         if (translated === null || translated.isInstead) return;
-        const shown = `${translated.command} ${translated.note}`;
+        const shown = `${translated.command} ${translated.note} ${JSON.stringify(translated.workload)}`;
         for (const word of line.match(/word\d+x/g) ?? []) assert.ok(shown.includes(word), `${word}: ${shown}`);
       }),
       { numRuns: 25 },

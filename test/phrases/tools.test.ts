@@ -39,6 +39,10 @@ const lines = {
   "helm rollback b 1 --wait=false --force=false": "helm rollback b 1",
   "helm rollback b 0": "helm rollback b",
   "kubectl rollout undo deploy/b --to-revision=0": "rollback deploy/b",
+  "kubectl scale sts b --replicas 2 --dry-run=none": "scale sts/b 2 --left-out=--dry-run --dry-run",
+  "argocd app set b --sync-policy none --for 8h": "suspend application/b --for 8h",
+  "argocd app logs b --tail 5 -c d --namespace e": "logs application/b --tail 5 --container d",
+  "argocd app actions run b pause --kind Deployment": "apps --kind argocd",
   "helm version": "helm list",
   "logs b --tial 5": undefined,
   "roll b back": undefined,
@@ -58,4 +62,15 @@ test("Guarantee (phrases): a change from a line with a flag that the bot lacks i
     assert.match(command, / --dry-run$/);
     assert.ok(note.includes(flag), note);
   }
+});
+
+test("a value of --dry-run that asks for none is named as left out", () => {
+  for (const line of ["kubectl delete pod b --dry-run=none", "rollout restart deploy/b --dry-run=false"])
+    assert.match(translate(tokenize(line), verbs).note, /Left out: “--dry-run=(none|false)”.*only a dry run/);
+});
+
+test("a line that suspends for good is told when the suspension ends, and how to ask for longer", () => {
+  for (const line of ["argocd app set b --sync-policy manual", "flux suspend hr b"])
+    assert.match(translate(tokenize(line), verbs).note, /ends by itself after 1h.*--for 8h/);
+  assert.equal(translate(tokenize("argocd app set b --sync-policy auto"), verbs).note, "");
 });

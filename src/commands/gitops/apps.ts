@@ -13,7 +13,8 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { flag, onOff, parsedFlag, scope, type Target } from "../../core/verbs/params.ts";
 import { appTitle, isArgo } from "../../kubernetes/gitops/app.ts";
 import { appRow } from "../../kubernetes/gitops/app-row.ts";
-import { deployedBy } from "../../kubernetes/gitops/deployed.ts";
+import { deployedBy, whereDeployed } from "../../kubernetes/gitops/deployed.ts";
+import { inventory, isRemote } from "../../kubernetes/gitops/inventory.ts";
 import { readChildren } from "../../kubernetes/live/child-apps.ts";
 import { argoResource, otherHubs } from "../../kubernetes/live/hubs.ts";
 import { createLister } from "../../kubernetes/live/list.ts";
@@ -89,6 +90,12 @@ export const apps = defineRead({
     const { object } = facts.app;
     const parts = appParts(facts, objects ? objectParts(object) : []);
     return message(`${appTitle(object)}: ${appRow(object).state}`, parts);
+  },
+  deployedObjects(facts) {
+    if ("lists" in facts || "query" in facts) return [];
+    const { object, ref } = facts.app;
+    const where = isRemote(object) ? whereDeployed(object, facts.destinations) : { cluster: ref.cluster };
+    return inventory(object).map((item) => ({ ...item, ...where }));
   },
 });
 

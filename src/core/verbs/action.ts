@@ -1,5 +1,6 @@
 // Defines a verb as one value (an action). A read returns an answer; a change returns a plan and changes nothing.
 
+import type { Deployed } from "../kube/gitops-app.ts";
 import type { Message } from "../messages/message.ts";
 import type { Assignment } from "../policy/edited.ts";
 import type { Ports } from "../ports/index.ts";
@@ -70,6 +71,8 @@ export interface ReadAction<P extends Params, N extends PortName, F> extends Act
   readonly revisions?: (facts: F, now: number) => readonly FieldOption[];
   /** Pure. For a history: the versions in each revision, newest first. */
   readonly revisionVersions?: (facts: F) => readonly RevisionVersions[];
+  /** Pure. For one GitOps app: the objects that it lists. Those without `cluster` are in one that the bot does not know. */
+  readonly deployedObjects?: (facts: F) => readonly Deployed[];
   /** Its argument `verb` names another verb, so its target is looked for as that verb would. */
   readonly asksAboutVerb?: true;
   /** See `ChangeAction.settle`. */
@@ -220,6 +223,7 @@ export interface AnyAction extends VerbTraits {
   ready?(ports: Partial<Ports>, args: unknown, context: CommandContext): Message | Refusal | null;
   revisions?(facts: unknown, now: number): readonly FieldOption[];
   revisionVersions?(facts: unknown): readonly RevisionVersions[];
+  deployedObjects?(facts: unknown): readonly Deployed[];
   decide?(facts: unknown, args: unknown, context: CommandContext): Draft | Refusal;
   complete?(facts: DryRunDraft, args: unknown, context: CommandContext): Promise<CompletedDraft | Refusal>;
   settle?(typed: TypedArgs, context: SettleContext): TypedArgs | Refusal;

@@ -12,8 +12,10 @@ import { withoutCodeFormat } from "../parse/code-format.ts";
 import { withEscapedValues } from "../parse/escape-values.ts";
 import { wholeText } from "../parse/next-command.ts";
 import { parse } from "../parse/parse.ts";
+import { splitAtBecause } from "../parse/quoted.ts";
 import { tokenize } from "../parse/tokens.ts";
 import { type Translated, translate } from "../parse/tools/translate.ts";
+import { replyForAppWorkload } from "./app-workload.ts";
 import type { Suggestion } from "./candidates/nearest.ts";
 import { rankWithEntries, rankWithNearest } from "./candidates/rank.ts";
 import { prefersPhrase } from "./is-meant.ts";
@@ -36,6 +38,8 @@ export async function replyToToolLine(commandDeps: CommandDeps, failed: FailedCo
   if (form !== null) return form;
   const translated =
     isRefusal(words) || failed.code === null ? null : translate(words, verbs, commandDeps.deps.clock.now());
+  if (translated?.workload !== undefined)
+    return replyForAppWorkload(commandDeps, failed, { ...translated, workload: translated.workload });
   if (translated === null || isSameLine(translated.command, failed, verbs)) return null;
   const { command, note, isInstead } = translated;
   if (isInstead) return refusal(offerNearest(translated));
@@ -112,7 +116,19 @@ async function replyToUnderstood(line: Line, failed: FailedCommand, understood: 
   const isChosen = commands.length === 1 && !isRefusal(parsed) && parsed.action === meant.action && !isQuestion(text);
   const guess: PhraseGuess | null =
     isSure || isChosen ? { commands: [first], isSure, leftOut } : toGuess(rankWithNearest(line, understood));
-  return guess === null ? replyToUnknown(line, failed) : replyWithResolvedGuess(asker, failed, guess);
+  if (guess === null) return replyToUnknown(line, failed);
+  return replyWithResolvedGuess(asker, failed, { ...guess, note: noVoteNote(text, meant.action.name) });
+}
+
+/** Words never cast a vote. Whoever tried must not take the request that is shown for a confirmation. */
+function noVoteNote(text: string, verb: string): string {
+  if (verb !== "request" && verb !== "approvals") return "";
+  const [said = ""] = splitAtBecause(text);
+  if (isQuestion(said) || /\bwho\b/i.test(said)) return "";
+
+  const how = "a vote takes the form that the request's button opens.";
+  if (/\b(?:deny|reject|decline)\b/i.test(said)) return `Nothing was denied: ${how}`;
+  return /\b(?:approve|lgtm|sign off)\b/i.test(said) ? `Nothing was approved: ${how}` : "";
 }
 
 /** Answers a question as the parser read it, and lists the words that it ignored. */

@@ -43,6 +43,8 @@ function checkPluginVerb(words: readonly string[], verbs: Verbs): Refusal | null
 function hintFor(words: readonly string[], verbs: Verbs, asTyped: AsTyped): Hint | null {
   const first = (words[0] ?? "").toLowerCase();
   const translated = translate(words, verbs);
+  if (translated?.workload !== undefined)
+    return "Name the workload itself. An app's objects: `/ops apps APP --objects`";
   if (translated !== null && !translated.command.includes("`"))
     return [translated.note, translated.advice ?? [], retypePart(translated.command)];
   const all = shownVerbWords(verbs.keys());

@@ -71,6 +71,7 @@ function readCommand(spaced: string, context: PhraseContext): Command | null {
 export function parseExact(text: string, { verbs, names }: PhraseContext): Command | null {
   const words = tokenize(text);
   const translated = isRefusal(words) ? null : translate(words, verbs);
+  if (translated?.workload !== undefined) return null;
   // Another tool's line counts only if nothing of it is lost.
   if (translated !== null && (translated.note !== "" || translated.isInstead)) return null;
   const parsed = parse(escapedText(translated?.command ?? text), verbs);

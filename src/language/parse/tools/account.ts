@@ -1,6 +1,7 @@
 // Accounts for every word and flag of a translated line: it is used, or named as left out.
 // A word counts as used only if the command would be another without it, so a translation can't forget one.
 
+import { isDeepStrictEqual } from "node:util";
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import { flagName } from "../../../dispatch/resolve/command-text.ts";
 import { commonFlags } from "../usage.ts";
@@ -39,8 +40,11 @@ export function accountFor(match: Match): Account {
   };
 }
 
-const isSameWith = ({ translation, line, command }: Match, other: Partial<Line>): boolean =>
-  formatCommand(translation, { ...line, ...other }) === command;
+function isSameWith({ translation, line, command }: Match, other: Partial<Line>): boolean {
+  const changed = { ...line, ...other };
+  const isSameWorkload = isDeepStrictEqual(translation.workload?.(changed), translation.workload?.(line));
+  return isSameWorkload && formatCommand(translation, changed) === command;
+}
 
 /** Stands in for a word. No table has it, and no name. */
 const otherWord = "\u0000";
@@ -96,8 +100,9 @@ function spellFlag(action: AnyAction, [name, value]: Flag, rule: FlagRule | unde
   if (words === null || (words.startsWith("--") && !known.has(words.slice(2).split(/[ =]/)[0] ?? ""))) return null;
   if (typeof rule === "function") return words;
   if (words.includes("{}")) return value === null ? null : words.replace("{}", () => quoted(value) || '""');
-  // `--dry-run=client` and `--dry-run=none` both stay a dry run.
-  if (words !== "" && (isOn(value) || name === "dry-run")) return words;
+  // Any other value, such as `none`, is left out. That keeps the change a dry run, and the answer says so.
+  if (name === "dry-run") return isOn(value) || value === "client" || value === "server" ? words : null;
+  if (words !== "" && isOn(value)) return words;
   return words !== "" && value === "false" ? "" : null;
 }
 

@@ -1,6 +1,16 @@
 // Translates the command lines of argocd.
 
-import { alwaysOff, flagValue, harmless, implied, type Line, type Tool, type Translation } from "./line.ts";
+import {
+  alwaysOff,
+  flagValue,
+  harmless,
+  implied,
+  type Line,
+  suspensionNote,
+  type Tool,
+  type Translation,
+  type WorkloadFilter,
+} from "./line.ts";
 
 /** Argo CD writes `NAME` or `NAMESPACE/NAME`. With its kind, the name can't mean a namespace or an app of Flux. */
 const application = (name: string): string => name.replace(/[^/]*$/, "application/$&");
@@ -19,6 +29,14 @@ const verbBySyncPolicy = new Map([
   ["automated", "unsuspend"],
   ["auto", "unsuspend"],
 ]);
+
+/** Here `--namespace` is the workload's, and `--app-namespace` the app's. */
+const workloadFilter = (line: Line, nameFlag: string): WorkloadFilter => ({
+  group: flagValue(line, "group") ?? "",
+  kind: flagValue(line, "kind") ?? "",
+  namespace: flagValue(line, "namespace") ?? "",
+  name: flagValue(line, nameFlag) ?? "",
+});
 
 const reads: readonly Translation[] = [
   { typed: "app|apps list|ls", command: "apps --kind argocd" },
@@ -44,8 +62,11 @@ const reads: readonly Translation[] = [
   },
   {
     typed: "app logs",
-    command: "logs {1}",
-    note: "This is the workload with the app's name. The app may have others.",
+    command: ofApp("logs {}"),
+    workload: (line) => workloadFilter(line, "name"),
+    valueFlags: "name namespace group c container tail since-seconds until-time filter",
+    switches: "p",
+    flags: { namespace: () => null, c: "--container {}", p: "--previous", "since-seconds": "--since {}s" },
   },
   { typed: "proj list", command: "get appprojects.argoproj.io" },
   { typed: "proj get", command: "describe appproject/{1} --yaml" },
@@ -58,15 +79,11 @@ const changes: readonly Translation[] = [
   { typed: "app sync", command: ofApp("sync {}"), flags: { ...alwaysOff("prune force replace"), revision: "--to {}" } },
   {
     typed: "app actions run",
-    command: (line) => {
-      const [app, action] = line.words;
-      const kind = flagValue(line, "kind")?.toLowerCase();
-      return action === "restart"
-        ? `restart ${kind ? `${kind}/` : ""}${flagValue(line, "resource-name") ?? app}`
-        : null;
-    },
-    harmlessWords: [0],
-    note: "It restarts this one workload.",
+    command: ({ words: [name, action] }) => (name && action === "restart" ? `restart ${application(name)}` : null),
+    workload: (line) => workloadFilter(line, "resource-name"),
+    valueFlags: "namespace group",
+    // Several workloads are refused, so `--all` can only mean the one.
+    flags: { ...implied("all"), namespace: () => null },
   },
   { typed: "appset delete", command: "delete applicationsets.argoproj.io/{1}", flags: implied("y yes") },
   { typed: "app terminate-op", command: ofApp("sync {} --terminate") },
@@ -77,10 +94,13 @@ const changes: readonly Translation[] = [
   },
   {
     typed: "app set",
+    valueFlags: "for",
     command: (line) => {
       const verb = verbBySyncPolicy.get(flagValue(line, "sync-policy") ?? "");
       return verb === undefined ? null : ofApp(`${verb} {}`)(line);
     },
+    note: (line) =>
+      verbBySyncPolicy.get(flagValue(line, "sync-policy") ?? "") === "suspend" ? suspensionNote(line) : "",
   },
 ];
 
@@ -104,6 +124,11 @@ export const argocd: Tool = {
       typed: "app sync|wait",
       command: "apps --kind argocd",
       instead: "The bot can't take several apps in one command. Send a line for each.",
+    },
+    {
+      typed: "app actions|logs",
+      command: "apps --kind argocd",
+      instead: "The bot can't do more with an app's workload than restart it or show its log, for one app at a time.",
     },
     {
       typed: "app create|delete|set|unset|edit|patch",

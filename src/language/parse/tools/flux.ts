@@ -4,7 +4,7 @@ import type { Json } from "../../../core/json/json.ts";
 import { fluxResourceByWords } from "../../../core/kube/flux-resources.ts";
 import { appResources } from "../../../core/kube/gitops-app.ts";
 import { escapeValue } from "../../../core/verbs/value-quoting.ts";
-import { flagValue, harmless, implied, type Line, type Tool, type Translation } from "./line.ts";
+import { flagValue, harmless, implied, type Line, suspensionNote, type Tool, type Translation } from "./line.ts";
 
 const table = (typed: string, kind: string): Translation => ({
   typed: `get ${typed}`.trim(),
@@ -50,7 +50,7 @@ const ofApps = ["kustomization|kustomizations|ks", "helmrelease|helmreleases|hr"
   const [kind] = typed.split("|");
   return [
     { typed: `reconcile ${typed}`, command: named(`sync ${kind}`), flags: implied("with-source reset") },
-    { typed: `suspend ${typed}`, command: named(`suspend ${kind}`) },
+    { typed: `suspend ${typed}`, command: named(`suspend ${kind}`), note: suspensionNote },
     { typed: `resume ${typed}`, command: named(`unsuspend ${kind}`) },
     {
       typed: `reconcile|suspend|resume ${typed}`,

@@ -31,6 +31,9 @@ export type FlagRule =
 
 type FlagRules = Readonly<Record<string, FlagRule>>;
 
+/** "" fits anything. */
+export type WorkloadFilter = Readonly<Record<"group" | "kind" | "namespace" | "name", string>>;
+
 export interface Translation {
   /** The words that the line begins with. Choices have `|` between them. */
   readonly typed: string;
@@ -45,7 +48,9 @@ export interface Translation {
   /** The indexes of words without which the change is the same. They are still named as left out. */
   readonly harmlessWords?: readonly number[];
   /** Describes what the command does differently. */
-  readonly note?: string;
+  readonly note?: string | ((line: Line) => string);
+  /** The command's target is an app, and stands for the one of its workloads that fits this. Pure. */
+  readonly workload?: (line: Line) => WorkloadFilter;
   /** The bot can't do this. The sentence says so, and the command is the nearest thing. */
   readonly instead?: string;
   /** Follows `instead`. */
@@ -79,6 +84,12 @@ export const waiting = (names: string): FlagRules => withRule(names, { kind: "wa
 
 /** Switches for what the command never does. With a value other than `false`, they are left out. */
 export const alwaysOff = (names: string): FlagRules => withRule(names, (value) => (value === "false" ? "" : null));
+
+/** The tools suspend for good, and the bot for a time. */
+export function suspensionNote(line: Line): string {
+  if (flagValue(line, "for")) return "The suspension ends by itself after that time.";
+  return "The suspension ends by itself after 1h. For longer, up to 7d, add “--for 8h” to your line.";
+}
 
 /** Spells a word so that the parser reads it as one. */
 export function quoted(word: string): string {

@@ -10,7 +10,7 @@ import { flux } from "./flux.ts";
 import { gh } from "./gh.ts";
 import { helm } from "./helm.ts";
 import { kubectl } from "./kubectl.ts";
-import { firstWord, formatCommand, type Line, readLine } from "./line.ts";
+import { firstWord, formatCommand, type Line, readLine, type WorkloadFilter } from "./line.ts";
 
 export interface Translated {
   readonly command: string;
@@ -20,6 +20,8 @@ export interface Translated {
   readonly isInstead: boolean;
   /** Follows the note if the bot can't do it. */
   readonly advice?: HintPart | undefined;
+  /** The command's target is an app. It must be replaced by the app's workload that fits this. */
+  readonly workload?: WorkloadFilter | undefined;
 }
 
 export const tools = [kubectl, helm, argocd, flux, gh];
@@ -116,13 +118,15 @@ function matchLine(
 
 const isKubectlHabit = ({ kind, text }: LeftOut): boolean =>
   kind === "harmless" ||
-  /^(?:-[fAl]|--(?:follow|field-selector|sort-by|show-labels|timestamps|prefix|all-\w+)|\|)(?![\w-])/.test(text);
+  /^(?:-[fAl]|--(?:follow|dry-run|field-selector|sort-by|show-labels|timestamps|prefix|all-\w+)|\|)(?![\w-])/.test(
+    text,
+  );
 
 /** A value may be secret, and does not belong in a button. */
 const withoutValue = ({ text }: LeftOut): string => /^--?\w[\w-]*(?:=false$)?/.exec(text)?.[0] ?? "...";
 
 export function withAccount(
-  { command, action, translation }: Match,
+  { command, action, translation, line }: Match,
   { flags, leftOut }: Account,
   reason: readonly string[],
 ): Translated {
@@ -136,12 +140,13 @@ export function withAccount(
   const notes = [
     named && `Left out: ${named}.`,
     isDry && "That may make it another change, so this is only a dry run.",
-    translation.note,
+    typeof translation.note === "function" ? translation.note(line) : translation.note,
   ];
   return {
     command: [command, ...flags, ...reminder, ...(isDry ? ["--dry-run"] : []), ...(isChange ? reason : [])].join(" "),
     note: notes.filter((note) => note).join(" "),
     isInstead: false,
+    workload: translation.workload?.(line),
   };
 }
 
