@@ -9,6 +9,7 @@ export const refusalCodes = {
   "unknown-flag": "The command has no such flag.",
   "too-many-words": "The command has more words than it takes.",
   "unclosed-quote": "A quotation mark is not closed.",
+  "cut-code-block": "A code block is not closed, or Slack may have split its message.",
   "needs-modal": "The command needs a form, which can't be opened there.",
   // Finding the target
   "no-such-cluster": "No cluster has that name.",

@@ -74,3 +74,7 @@ export function redactIfStopping(verb: string, input: CommandInput): CommandInpu
   const stops = ["halt", "freeze", "revoke", "cancel"].includes(verb);
   return stops && credentialKinds(text).length === 0 ? { ...input, text, document: null } : null;
 }
+
+/** Whether text that is no command holds neither a credential nor a secret value, as `set env` would refuse it. */
+export const isSafeToRepeat = (slackText: string): boolean =>
+  credentialKinds(slackText).length === 0 && checkLine(withoutMarks(decodeWithMarks(slackText))) === null;

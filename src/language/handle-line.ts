@@ -15,6 +15,7 @@ import { recordedRefusal, refusal } from "../dispatch/refused.ts";
 import { withThreadRequest } from "../dispatch/resolve/default-scope.ts";
 import type { Parsed } from "../dispatch/resolve/parsed.ts";
 import { checkNoCredential, redactIfStopping, withRotationHint } from "./credentials.ts";
+import { checkWholeBlock } from "./cut-block.ts";
 import { converse } from "./guessing/conversation/converse.ts";
 import { reread, wordingCodes } from "./guessing/reread.ts";
 import { readAroundDocument } from "./parse/around-document.ts";
@@ -35,7 +36,10 @@ export async function handle(
   const { deps } = commandDeps;
   const run: TypedLine["run"] = (...line) => handleLine(commandDeps, ...line);
   const reply = firstResult(deps, ({ expand }) => expand?.(deps, { input, parsed, run })) ?? run(input, parsed);
-  return withAgeIfLate(input, await reply);
+  if (input.origin.preface === undefined) return withAgeIfLate(input, await reply);
+
+  const [answer, { withPreface }] = await Promise.all([reply, import("./preface.ts")]);
+  return withAgeIfLate(input, withPreface(answer, input.origin.preface, deps.verbs));
 }
 
 async function handleLine(commandDeps: CommandDeps, input: CommandInput, parsed: Parsed | Refusal): Promise<Reply> {
@@ -67,6 +71,8 @@ async function replyTo(commandDeps: CommandDeps, typed: CommandInput, asTyped: P
     const clean = redactIfStopping(command, input);
     return clean === null ? refused : replyTo(commandDeps, clean, parse(clean.text, deps.verbs));
   }
+  const cut = checkWholeBlock(input, parsed);
+  if (cut !== null) return refusal(cut);
   // From here on the text holds no credential and may be repeated. A form keeps its input and is corrected there.
   const run = (line: CommandInput, command: Parsed | Refusal) => replyWithHints(commandDeps, line, command);
   const text = readAroundDocument(input, deps.verbs);

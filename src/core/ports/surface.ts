@@ -19,9 +19,21 @@ export interface Origin {
    * `view:ID:HASH:TRIGGER`, … A second delivery with the same key does nothing and returns `{ kind: "nothing" }`.
    */
   readonly deliveryKey: string;
-  /** Set for a message that Slack delivered late. It has the `token` of its offer once its author confirms it. */
+  /** Set for a message that Slack delivered late. Any offered message has its offer's `token` once its author confirms it. */
   readonly late?: LateMessage | { readonly token: string };
+  /** Set if more than a greeting stands before the mention. */
+  readonly preface?: Preface;
 }
+
+export interface Preface {
+  /** As Slack sent it, without code blocks. It is "" if there is nothing else. */
+  readonly text: string;
+  /** What the surface needs to read the message again. */
+  readonly messageId: string;
+}
+
+/** `open`: a code block never closes. `at-limit`: it ends a message of the length at which Slack splits one. */
+export type CutBlock = "open" | "at-limit";
 
 interface LateMessage {
   /** When it was sent, or last edited. */
@@ -39,6 +51,8 @@ export interface CommandInput {
   readonly document: Document | null;
   /** The message that a shortcut was used on, or that contains the command. */
   readonly message?: ChatMessage;
+  /** Set if a code block of the message may be only a part of what was pasted. */
+  readonly cutBlock?: CutBlock | undefined;
   /** The name resolver has already rewritten this text, so it is not resolved again. */
   readonly isReread?: true;
   /** A pipe followed this text, so only a read may run. */

@@ -10,6 +10,7 @@ import { firstResult } from "../hooks.ts";
 import { offerIfGuess } from "../inexact-text.ts";
 import { offerIfLate } from "../late-command.ts";
 import { invokeAboutVerb } from "../planned-question.ts";
+import { offerIfPrefaced } from "../prefaced-command.ts";
 import { readDocument } from "../read-document.ts";
 import { refusal } from "../refused.ts";
 import { findDefaultScope } from "../resolve/default-scope.ts";
@@ -79,8 +80,10 @@ async function answerUnresolved(commandDeps: CommandDeps, asSent: Resolved["asSe
   return form ?? refuseSent(commandDeps, asSent, why);
 }
 
-/** Answers a valid command that must not run as it came: before a pipe, by a guess, or too late. Otherwise null. */
+/** Answers a valid command that must not run as it came: before a pipe, by a guess, after other words, or too late. */
 async function holdBack(deps: Deps, { input, parsed }: SentCommand): Promise<Reply | null> {
   if (input.isFiltered && parsed.action.kind !== "read") return refusal(refusePipe(parsed.action));
-  return offerIfGuess(input, parsed) ?? offerIfLate(deps, input, parsed);
+  return (
+    offerIfGuess(input, parsed) ?? (await offerIfPrefaced(deps, input, parsed)) ?? offerIfLate(deps, input, parsed)
+  );
 }

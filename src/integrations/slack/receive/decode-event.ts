@@ -10,12 +10,15 @@ import {
   decodeFile,
   decodeLayout,
   fencedText,
+  findCutBlock,
   hasVerbatimFence,
   hasWordsInFence,
+  takesCodeBlock,
   textOutsideFence,
   threadTsOf,
 } from "./decode-message.ts";
 import type { Incoming } from "./incoming.ts";
+import { findMention, type Mention } from "./mention.ts";
 
 export function decodeEvent(body: Json, home: SlackWorkspace): Incoming {
   const event = at(body, "event") ?? null;
@@ -66,7 +69,7 @@ export function decodeMessage(event: Json, home: SlackWorkspace): Incoming {
   const command = extractCommand(textAt(event, "text"), {
     threadTs,
     isDirect: textAt(event, "channel_type") === "im",
-    botUserId: home.botUserId,
+    mention: findMention(event, home.botUserId),
   });
   if (command === null) return ignored("not a command");
   const isFreeText = freeTextVerb.test(command.text);
@@ -79,11 +82,13 @@ export function decodeMessage(event: Json, home: SlackWorkspace): Incoming {
       threadTs,
       surface: command.surface,
       deliveryKey: `message:${home.teamId}:${channelId}:${ts}`,
+      ...(command.preface !== null && { preface: { text: command.preface, messageId: `${channelId}:${ts}` } }),
     },
     text: usesWholeText ? command.text.trim() : textOutsideFence(command.text),
     message: chatMessage(channelId, event),
     fenced: usesWholeText ? null : fencedText(event),
     ...(!usesWholeText && { layout: decodeLayout(event, command.text) }),
+    cutBlock: findCutBlock(event),
     files: isFreeText ? [] : listAt(event, "files").flatMap(decodeFile),
   };
 }
@@ -91,28 +96,36 @@ export function decodeMessage(event: Json, home: SlackWorkspace): Incoming {
 interface MessageContext {
   readonly threadTs: string | null;
   readonly isDirect: boolean;
-  readonly botUserId: string;
+  readonly mention: Mention;
+}
+
+interface TypedCommand {
+  readonly text: string;
+  readonly surface: "mention" | "thread";
+  /** The words before a mention that does not lead the message. */
+  readonly preface: string | null;
 }
 
 /**
  * Returns the command in a message, or null. The result is the same for the `message` and the `app_mention` event of one
  * message, so it does not matter which arrives first.
  */
-function extractCommand(
-  text: string,
-  context: MessageContext,
-): { readonly text: string; readonly surface: "mention" | "thread" } | null {
+function extractCommand(text: string, { threadTs, isDirect, mention }: MessageContext): TypedCommand | null {
   const trimmed = text.trim();
-  if (trimmed.startsWith("!") && context.threadTs !== null) return { text: trimmed.slice(1).trim(), surface: "thread" };
-  const mention = new RegExp(`<@${context.botUserId}(?:\\|[^<>]*)?>`).exec(trimmed);
-  const isQuoted = trimmed.startsWith("!")
-    ? freeTextVerb.test(trimmed.slice(1))
-    : context.isDirect && freeTextVerb.test(trimmed);
-  if (mention !== null && !isQuoted)
-    return { text: trimmed.slice(mention.index + mention[0].length).trim(), surface: "mention" };
-  if (context.isDirect && trimmed !== "") return { text: trimmed.replace(/^!/, "").trim(), surface: "mention" };
+  const hasBang = trimmed.startsWith("!");
+  if (hasBang && threadTs !== null) return { text: trimmed.slice(1).trim(), surface: "thread", preface: null };
+
+  const isFreeText = hasBang ? freeTextVerb.test(trimmed.slice(1)) : isDirect && freeTextVerb.test(trimmed);
+  if (mention.kind === "addressed" && !isFreeText)
+    return { text: mention.command, surface: "mention", preface: mention.preface };
+
+  // A direct message needs no mention, so one that only shows a command would be taken for it.
+  const onlyShowsCommand = mention.kind === "quoted" && !hasBang && !isFreeText && !takesCodeBlock(trimmed);
+  if (isDirect && trimmed !== "" && !onlyShowsCommand)
+    return { text: trimmed.replace(/^!/, "").trim(), surface: "mention", preface: null };
+
   // This counts as a command only in an incident's channel: see `needsIncidentChannel`.
-  return /^![a-z]/i.test(trimmed) ? { text: trimmed.slice(1), surface: "thread" } : null;
+  return /^![a-z]/i.test(trimmed) ? { text: trimmed.slice(1), surface: "thread", preface: null } : null;
 }
 
 /** `!status` outside of a thread is a command only in an incident's channel. */

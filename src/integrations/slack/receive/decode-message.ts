@@ -1,7 +1,7 @@
 // Extracts the typed text, code blocks and files from a Slack message.
 import type { Json } from "../../../core/json/json.ts";
 import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
-import type { Layout } from "../../../core/ports/surface.ts";
+import type { CutBlock, Layout } from "../../../core/ports/surface.ts";
 import { isShellAlone } from "../../../core/verbs/script.ts";
 import type { FileRef, SourceMessage } from "./incoming.ts";
 
@@ -13,6 +13,7 @@ export function sourceMessage(message: Json): SourceMessage {
     authorUserId: textAt(message, "user") || textAt(message, "bot_id"),
     text: codeBlockText(message) ?? stripFence(unescapeText(textAt(message, "text"))),
     files,
+    cutBlock: files.length > 0 ? undefined : findCutBlock(message),
     hasOtherText: files.length > 0 ? parts.join("") !== "" : parts.length > 1 && outside.join("").trim() !== "",
   };
 }
@@ -129,6 +130,28 @@ function hasScript(text: string): boolean {
 
 /** The verbs for which even one line without keys is a document. */
 const takesDocument = /(?:^|\s)(?:apply|diff|report\s+save)(?:\s|$)/i;
+
+/** Whether the text begins with a verb whose code block may say anything. */
+export const takesCodeBlock = (text: string): boolean =>
+  /^(?:(?:kubectl\s+)?(?:apply|diff)|set\s+config)\b/i.test(text) || takesVerbatimText(text);
+
+/** Slack may split a message at about 4,000 characters, at the end of a line: github.com/slackapi/java-slack-sdk/issues/704 */
+const splitLength = { min: 3_800, max: 4_050 };
+
+/** Tells whether a code block may be only the first or the last part of what was pasted. */
+export function findCutBlock(message: Json): CutBlock | undefined {
+  const text = textAt(message, "text").trimEnd();
+  // Backticks within one of Slack's own code blocks are no fence.
+  const inBlocks = countFences(listCodeBlocks(message).join("\n"));
+  if ((countFences(text) - inBlocks) % 2 === 1) return "open";
+
+  // Slack does not say whether it counts its escapes.
+  const isNearSplit = text.length >= splitLength.min && unescapeText(text).length <= splitLength.max;
+  return isNearSplit && text.endsWith("```") ? "at-limit" : undefined;
+}
+
+/** Three backticks alone in quotes are a value. */
+const countFences = (text: string): number => text.replaceAll(/(?<=[\s=])(["'])```\1/g, "").split("```").length - 1;
 
 /** The manifest in a message's code blocks, or between its fences. */
 export function fencedText(message: Json): string | null {

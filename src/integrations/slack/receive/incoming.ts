@@ -1,7 +1,7 @@
 // The types of decoded Slack payloads. Anything else is `ignored`, with a reason.
 import type { Json } from "../../../core/json/json.ts";
 import type { ChatMessage } from "../../../core/ports/incident-channels.ts";
-import type { CardOrigin, Layout, Origin } from "../../../core/ports/surface.ts";
+import type { CardOrigin, CutBlock, Layout, Origin } from "../../../core/ports/surface.ts";
 
 export interface FileRef {
   readonly id: string;
@@ -20,6 +20,7 @@ export interface SourceMessage {
   /** The text as typed, from Slack's rich text where possible, without entities and code fences. */
   readonly text: string;
   readonly files: readonly FileRef[];
+  readonly cutBlock?: CutBlock | undefined;
 }
 
 export interface Trigger {
@@ -48,6 +49,7 @@ export type Incoming =
       /** A manifest between fences in the message itself. */
       readonly fenced: string | null;
       readonly layout?: Omit<Layout, "hasBlockAndFile">;
+      readonly cutBlock?: CutBlock | undefined;
       readonly files: readonly FileRef[];
     }
   | {

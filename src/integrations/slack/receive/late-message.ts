@@ -1,4 +1,4 @@
-// Handles the button under a command that came late: reads the person's message again, with its code block and files.
+// Handles the button under a command that came late or after other words: reads the person's message again, with its code block and files.
 import { isJsonObject } from "../../../core/json/json.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { makeCalls } from "../channels/calls.ts";

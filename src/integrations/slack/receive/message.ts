@@ -20,7 +20,7 @@ type Message = Extract<Incoming, { kind: "message" }>;
 const noTrigger = { triggerId: "", responseUrl: "" } as const;
 
 export async function handleMessage(slack: SlackContext, incoming: Message): Promise<void> {
-  const { origin, files, message } = incoming;
+  const { origin, files, message, cutBlock } = incoming;
   const { deliveryKey, editedTs } = parseDeliveryKey(origin.deliveryKey);
   const late = origin.late ?? findLateness(slack, incoming, editedTs);
   const { text, fenced } = extractCommand(incoming);
@@ -32,7 +32,13 @@ export async function handleMessage(slack: SlackContext, incoming: Message): Pro
   const layout = { between: [], after: "", ...incoming.layout, hasBlockAndFile };
   const document = read && { ...read, layout };
   const ask = () =>
-    slack.surface.command({ origin: { ...origin, deliveryKey, ...(late && { late }) }, text, document, message });
+    slack.surface.command({
+      origin: { ...origin, deliveryKey, ...(late && { late }) },
+      text,
+      document,
+      message,
+      cutBlock,
+    });
   const reply = await withThreadStatus(slack, origin, askWithTimeout(slack, { origin, trigger: noTrigger }, ask));
   // The command ran under the original message's key, so what it did before the edit is not repeated.
   const wasHandled = editedTs !== null && reply.kind === "nothing" && reply.isAnnounced !== true;
@@ -81,7 +87,7 @@ export async function handleApplyMessage(
   const found = await readDocument(slack, { ...source, text: source.text.trim() === "" ? null : source.text }, "apply");
   const document = found ?? emptyMessageRefusal;
   if (isRefusal(document)) return answer(slack, { kind: "refusal", refusal: document }, origin, trigger);
-  const input: CommandInput = { origin, text: "apply", document };
+  const input: CommandInput = { origin, text: "apply", document, cutBlock: source.cutBlock };
   const reply = await withReplyTimeout(slack, slack.surface.command(input));
   await answer(slack, source.hasOtherText ? withOtherTextNote(reply, source.files) : reply, origin, trigger);
 }

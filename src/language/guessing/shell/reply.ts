@@ -1,13 +1,13 @@
 // Answers a line that was written for a shell as the command in it, and names what was left out.
 
-import { joinLines } from "../../../core/hint.ts";
 import type { Reply } from "../../../core/ports/surface.ts";
-import { hintOf, isRefusal, withHint } from "../../../core/refusal.ts";
+import { isRefusal } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import type { TypedLine } from "../../../dispatch/handling.ts";
 import { checkNoCredential } from "../../credentials.ts";
 import { parse } from "../../parse/parse.ts";
 import { leftOutNote } from "../reply.ts";
+import { withNote } from "../with-note.ts";
 import { readShellLine } from "./read.ts";
 import { beforeDashes } from "./syntax.ts";
 
@@ -36,14 +36,4 @@ export function replyToShellLine({ verbs, clock }: Deps, { input, parsed, run }:
   const needsButton = note !== "" && !isRefusal(meant) && meant.action.kind !== "read";
   const reply = run({ ...input, text: line.text, ...(needsButton && { isGuess: true }) }, meant);
   return reply.then((answer) => withNote(answer, wantsTerminal && answer.kind === "message" ? noTerminal : note));
-}
-
-function withNote(reply: Reply, note: string): Reply {
-  if (note === "") return reply;
-  if (reply.kind === "refusal")
-    return { ...reply, refusal: withHint(joinLines([hintOf(reply.refusal), note]), reply.refusal) };
-  if (reply.kind === "form") return { ...reply, form: { ...reply.form, intro: `${note} ${reply.form.intro}` } };
-  if (reply.kind !== "message") return reply;
-  const parts = reply.message.parts.toSpliced(reply.ran === undefined ? 0 : 1, 0, { kind: "small", text: [note] });
-  return { ...reply, message: { ...reply.message, parts } };
 }
