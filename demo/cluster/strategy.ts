@@ -129,6 +129,15 @@ export function prepareForUpdate(kind: Kind, current: KubeObject, next: KubeObje
   if (subresource === "status") return;
   const isDeleted = next.metadata.deletionTimestamp !== undefined && current.metadata.deletionTimestamp === undefined;
   if (isDeleted || !equal(counted(kind, current), counted(kind, next))) next.metadata.generation += 1;
+  if (kind.storedAs === "apps/daemonsets") countTemplate(current, next);
+}
+
+/** The server sets this annotation itself, whatever was sent (k8s.io/kubernetes pkg/registry/apps/daemonset/strategy.go). */
+function countTemplate(current: KubeObject, next: KubeObject): void {
+  const key = "deprecated.daemonset.template.generation";
+  const generation = Number(at(current, "metadata", "annotations", key) ?? 1);
+  const isNew = !equal(at(current, "spec", "template"), at(next, "spec", "template"));
+  ensureObject(next, "metadata", "annotations")[key] = String(isNew ? generation + 1 : generation);
 }
 
 function keep(current: JsonObject, next: JsonObject, name: string): void {

@@ -7,11 +7,14 @@ import { type Edit, replicasPath, startsWith } from "../core/records/edit.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { editsBetween, isSameValue, valueAt } from "../kubernetes/edits.ts";
+import { isByController } from "../kubernetes/workload-state.ts";
 
 type Sides = Pick<PreviewedChange, "before" | "after">;
 
 export const changedFields = ({ before, after }: Sides): readonly Edit[] =>
-  editsBetween(before, after).flatMap(splitMap);
+  editsBetween(before, after)
+    .flatMap(splitMap)
+    .filter((edit) => !isByController(edit));
 
 /** A change that adds `limits` owns only its keys there. A named item, such as a variable, stays whole. */
 function splitMap(edit: Edit): readonly Edit[] {

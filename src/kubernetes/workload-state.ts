@@ -4,6 +4,7 @@ import { canonicalJson, digestOf } from "../core/json/digest.ts";
 import { isJsonObject, type Json, listAt, mapAt, mapValues, numberAt, textAt } from "../core/json/json.ts";
 import type { KubeObject } from "../core/kube/kube.ts";
 import type { WorkloadState } from "../core/records/auto-undo.ts";
+import { type Edit, startsWith } from "../core/records/edit.ts";
 import { normalizeObject } from "./normalise.ts";
 
 const revisionAnnotation = "deployment.kubernetes.io/revision";
@@ -14,6 +15,10 @@ const byControllers: ReadonlySet<string> = new Set([
   "deprecated.daemonset.template.generation",
   "field.cattle.io/publicEndpoints",
 ]);
+
+/** The API server raises a DaemonSet's annotation with each new template, so no undo restores it. */
+export const isByController = ({ path }: Edit): boolean =>
+  startsWith(path, ["metadata", "annotations"]) && typeof path[2] === "string" && byControllers.has(path[2]);
 
 export function workloadStateOf(workload: KubeObject): WorkloadState {
   const object = normalizeObject(workload);

@@ -16,6 +16,7 @@ import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { editsBetween, valueAt } from "../../kubernetes/edits.ts";
 import { withZeros } from "../../kubernetes/omitted-zeros.ts";
 import { diffMask } from "../../kubernetes/redact-diff.ts";
+import { isByController } from "../../kubernetes/workload-state.ts";
 
 interface OwnedChange {
   readonly plan: Plan;
@@ -64,7 +65,7 @@ const comparableSides = (change: PreviewedChange): RedactedChange =>
 
 /** Whether each field that `undo` changes goes back to its value before `forward`. An empty list or map may be left out. */
 export function onlyReverts(undo: RedactedChange, forward: RedactedChange): boolean {
-  const edits = editsBetween(undo.before, undo.after);
+  const edits = editsBetween(undo.before, undo.after).filter((edit) => !isByController(edit));
   const isSame = (a?: Json, b?: Json) => editsBetween(a, b).length === 0 || editsBetween(a ?? {}, b ?? {}).length === 0;
   const isReverted = edits.every(
     ({ path, before, after }) =>
