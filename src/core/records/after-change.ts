@@ -72,6 +72,18 @@ export interface PodsBefore extends PodFigures {
   readonly hadShortRuns?: true;
   /** When the youngest pod was created. */
   readonly lastPodAt?: number;
+  /** How containers kept exiting, by design or not. */
+  readonly usualExits?: readonly UsualExit[];
+}
+
+export interface UsualExit {
+  readonly container: string;
+  readonly reason: string;
+  readonly exitCode: number;
+  /** How long it ran before it exited. */
+  readonly runMs: number;
+  /** How long it took to become ready again. */
+  readonly startMs: number;
 }
 
 export interface ChangeVerdict {

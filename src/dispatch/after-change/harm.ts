@@ -8,6 +8,7 @@ import { graceMs } from "../../kubernetes/health/pod-symptoms.ts";
 import { eventPod } from "../../kubernetes/health/workload-history.ts";
 import { scaleToWindow } from "./finding.ts";
 import type { Sign, Signs } from "./signs.ts";
+import { shortRunMs } from "./usual-exits.ts";
 
 export interface Harm {
   /** A short phrase, such as "pods restart". */
@@ -19,8 +20,6 @@ export interface Harm {
 export const slowStartMs = 5 * minuteMs;
 /** While no pod is ready, the bot waits only this long. */
 const outageMs = 3 * minuteMs;
-/** A container that exits sooner than this after each start is usually seen in the waiting state. */
-export const shortRunMs = minuteMs / 2;
 
 /** Pass `patience` 0 for a rollout that has already failed, to skip the grace periods. */
 export function findHarm(evidence: Signs, patience: 0 | 1 = 1): Harm | null {

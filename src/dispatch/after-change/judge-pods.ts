@@ -74,7 +74,7 @@ function worseFinding(evidence: Signs, { message }: Harm): Finding {
 function sortSigns(evidence: Signs): SortedSigns {
   const { before, health, signs } = evidence;
   const earlierTroubles = troublesBefore(before);
-  const isKnown = ({ trouble }: Sign): boolean => earlierTroubles.includes(trouble);
+  const isKnown = ({ trouble, isUsual }: Sign): boolean => isUsual || earlierTroubles.includes(trouble);
   const isStillDown = before.total > 0 && before.ready === 0 && health.ready === 0;
 
   const noteworthy = signs.filter((sign) => isNoteworthy(sign, evidence));
@@ -103,7 +103,7 @@ function findNewTrouble(
   const [, worstText] = Object.entries(signTexts).find(([kind]) => reportable.some((sign) => sign.kind === kind)) ?? [];
   if (worstText !== undefined) return mixedFinding(observe(worstText, evidence));
 
-  const hasLostPods = health.ready < Math.min(before.ready, health.desired);
+  const hasLostPods = health.ready + evidence.betweenRuns < Math.min(before.ready, health.desired);
   if (moment.isFinal && !isAsBefore && hasLostPods) return mixedFinding(observe("fewer pods are ready", evidence));
   return null;
 }
@@ -119,10 +119,17 @@ function findLastingTrouble(evidence: Signs, { noteworthy, fresh, recurring }: S
 }
 
 function findUnsettled(evidence: Signs, { noteworthy }: SortedSigns): Finding | null {
-  const { health, moment, signs } = evidence;
+  const { moment, signs } = evidence;
   const mayRecur = signs.some((sign) => sign.isOfChange && mayExitAgain(sign, moment));
-  const isUnsettled = noteworthy.length > 0 || mayRecur || health.state === "failing" || health.state === "unsettled";
+  const isUnsettled = noteworthy.length > 0 || mayRecur || !isSteady(evidence);
   return isUnsettled ? unknownFinding("its pods have not settled", ` Now: ${readyText(evidence)}.`) : null;
+}
+
+/** The workload's health knows nothing of the old pods, so it counts exits by design as trouble. */
+function isSteady({ health, hasExitsByDesign, betweenRuns, signs }: Signs): boolean {
+  if (!hasExitsByDesign) return health.state !== "failing" && health.state !== "unsettled";
+  const hasOtherTrouble = signs.some(({ isPresent, level }) => isPresent || level === "failing");
+  return !hasOtherTrouble && health.ready + betweenRuns >= health.desired;
 }
 
 function judgeHealthyPods(evidence: Signs): Finding {
@@ -135,6 +142,11 @@ function judgeHealthyPods(evidence: Signs): Finding {
     if (before.ready === before.total && !moment.isFinal) return unknownFinding("it is too early");
     const { over } = troubleTexts[earlierTrouble];
     return { kind: "better", says: `Better: ${over} (${ready}).`, brief: `Better: ${over}.` };
+  }
+
+  if (evidence.hasExitsByDesign && health.state !== "well") {
+    const says = `No harm seen: containers exit with code 0 and start again, as they did before (${ready}).`;
+    return { kind: "same", says, brief: "No harm seen." };
   }
 
   if (health.ready !== before.ready)

@@ -71,11 +71,19 @@ function doubtByNeighbours({ neighboursFail }: Signs): Doubt | null {
   return neighboursFail ? otherCauses.neighbourFails : null;
 }
 
-/** Trouble that was there before counts only if it costs ready pods, or keeps new pods from running at all. */
+/** Trouble that was there before counts only if it costs ready pods, or if containers exit sooner or in a new way. */
 function hadItBefore({ before, health }: Signs, harm: Harm): boolean {
   if (before.total > 0 && before.ready === 0) return true;
+  if (before.ready === before.total && harm.signs.every(({ isUsual }) => isUsual)) return true;
+
   const earlierTroubles = troublesBefore(before);
   if (!harm.signs.every(({ trouble }) => earlierTroubles.includes(trouble))) return false;
+
+  const exitsDifferently = ({ trouble, isUsual }: Sign): boolean => trouble === "restarts" && !isUsual;
+  // Runs of a few seconds are too short to compare.
+  const areExitsKnown = before.ready === before.total && before.usualExits !== undefined && !before.hadShortRuns;
+  if (areExitsKnown && harm.signs.every(exitsDifferently)) return false;
+
   const exitsAtOnce = ({ trouble, status }: Sign): boolean =>
     trouble === "restarts" && status?.lastEnd != null && runLengthMs(status.lastEnd) < minuteMs / 2;
   if (before.ready === before.total) return before.hadShortRuns === true || !harm.signs.every(exitsAtOnce);

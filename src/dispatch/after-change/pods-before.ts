@@ -11,9 +11,9 @@ import { revisionOfPod } from "../../kubernetes/health/pod-past.ts";
 import { podStartTime, slowStartMs } from "../../kubernetes/health/starting.ts";
 import type { Symptom } from "../../kubernetes/health/symptom.ts";
 import { createdAt } from "../../kubernetes/revisions/last-write.ts";
-import { shortRunMs } from "./harm.ts";
 import type { PodsRead } from "./pods.ts";
 import { findTrouble } from "./signs.ts";
+import { findUsualExits, shortRunMs } from "./usual-exits.ts";
 
 /** More restarts than this are not a normal start. */
 const maxStartRestarts = 5;
@@ -29,6 +29,7 @@ export function podsBefore({ pods: all, health }: PodsRead, now: number): PodsBe
     new Set(troubled.filter((item) => findTrouble(item) === trouble).map(({ pod }) => pod)).size;
   const [revision = "", ...others] = new Set(pods.map(revisionOfPod));
   const maxOf = (numbers: readonly number[]): number => Math.max(0, ...numbers);
+  const usualExits = findUsualExits(pods, now);
   return {
     total: pods.length,
     ready: health.ready,
@@ -41,6 +42,7 @@ export function podsBefore({ pods: all, health }: PodsRead, now: number): PodsBe
     ...(pods.length > 0 && { lastPodAt: 1_000 * maxOf(pods.map(createdAt)) }),
     ...(containers.some((container) => keepsExitingSoon(container, now)) && { hadShortRuns: true }),
     startMs: maxOf(pods.map(startupDurationMs)),
+    ...(usualExits.length > 0 && { usualExits }),
   };
 }
 

@@ -9,6 +9,7 @@ import { revisionOfPod } from "../../kubernetes/health/pod-past.ts";
 import type { Health, Symptom } from "../../kubernetes/health/symptom.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import type { CheckTiming } from "./finding.ts";
+import { exitsByDesign, findRepeatedExit, isBetweenRuns } from "./usual-exits.ts";
 
 export interface PodsNow {
   readonly health: Health;
@@ -35,6 +36,8 @@ export interface Sign extends Symptom {
   readonly status: Container | undefined;
   /** This many restarts are normal, because pods had them before too. */
   readonly usualRestarts: number;
+  /** It is an exit that the old pods had too, and about as often. */
+  readonly isUsual: boolean;
 }
 
 export interface Signs extends PodsNow {
@@ -44,6 +47,10 @@ export interface Signs extends PodsNow {
   /** The pods that run or should run, split by whether they belong to the change. */
   readonly changed: readonly KubeObject[];
   readonly unchanged: readonly KubeObject[];
+  /** Containers have exited without an error, as the old ones did. Those exits are not among the signs. */
+  readonly hasExitsByDesign: boolean;
+  /** How many pods are not ready only because of such an exit. */
+  readonly betweenRuns: number;
 }
 
 /** Kubernetes keeps times in whole seconds. */
@@ -56,25 +63,44 @@ export function findSigns(before: PodsBefore, now: PodsNow, moment: CheckTiming)
   const isOfChange = (revision: string, pod: KubeObject | undefined): boolean =>
     now.isScale || (before.revision !== undefined && revision !== "" ? revision !== before.revision : isYoung(pod));
   const byName = new Map(now.pods.map((pod) => [metadataName(pod), pod]));
-  const signs = now.health.symptoms
+  const all = now.health.symptoms
     .filter(({ isPresent, lastAt }) => isPresent || isAfterStart(lastAt, moment))
     .map((symptom): Sign => {
       const object = byName.get(symptom.pod);
       const status = object && containersOf(object).find(({ name }) => name === symptom.container);
+      const trouble = findTrouble(symptom);
+      const repeated = object && status && findRepeatedExit(before, object, status);
       return {
         ...symptom,
-        trouble: findTrouble(symptom),
+        trouble,
         isOfChange: isOfChange(symptom.revision, object),
         isYoung: isYoung(object),
         lastedMs: moment.now - Math.max(symptom.since ?? 0, moment.startedAt),
         object,
         status,
         usualRestarts: (isYoung(object) ? before.startRestarts : before.mostRestarts) ?? 0,
+        isUsual: trouble === "restarts" && repeated !== undefined,
       };
     });
+
+  // Exits that were trouble before the change stay so, or the verdict would be "Better".
+  const wasWell = !troublesBefore(before).includes("restarts");
+  const isByDesign = ({ object, status }: Sign): boolean =>
+    wasWell && object !== undefined && status !== undefined && exitsByDesign(before, object, status, moment.now);
+  const signs = all.filter((sign) => !isByDesign(sign));
+
   const active = now.pods.filter(isActivePod);
   const changed = active.filter((pod) => isOfChange(revisionOfPod(pod), pod));
-  return { ...now, before, moment, signs, changed, unchanged: active.filter((pod) => !changed.includes(pod)) };
+  return {
+    ...now,
+    before,
+    moment,
+    signs,
+    changed,
+    unchanged: active.filter((pod) => !changed.includes(pod)),
+    hasExitsByDesign: signs.length < all.length,
+    betweenRuns: wasWell ? active.filter((pod) => isBetweenRuns(before, pod, moment.now)).length : 0,
+  };
 }
 
 const troubles: Readonly<Record<Symptom["kind"], PodTrouble>> = {

@@ -5,8 +5,9 @@ import { runLengthMs } from "../../kubernetes/health/containers.ts";
 import { startingMs } from "../../kubernetes/health/starting.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { scaleToWindow } from "./finding.ts";
-import { shortRunMs, slowStartMs } from "./harm.ts";
+import { slowStartMs } from "./harm.ts";
 import { hasRunAndExited, type Sign, type Signs } from "./signs.ts";
+import { shortRunMs } from "./usual-exits.ts";
 
 /** A failure of the change's own pods, after the change. An exit that a start has got over is none. */
 export function isNewFailure(sign: Sign, { moment }: Signs): boolean {
@@ -23,8 +24,8 @@ export function isNewFailure(sign: Sign, { moment }: Signs): boolean {
 }
 
 /** Ignores the first seconds, to allow for a quick start under `Recreate`, and the start of pods that an autoscaler woke. */
-export function isOutage({ before, health, moment, changed, signs }: Signs): boolean {
-  if (before.ready === 0 || health.ready > 0 || health.desired === 0) return false;
+export function isOutage({ before, health, moment, changed, signs, betweenRuns }: Signs): boolean {
+  if (before.ready === 0 || health.ready + betweenRuns > 0 || health.desired === 0) return false;
   const isLater = changed.every((pod) => (momentAt(pod, "metadata", "creationTimestamp") ?? 0) > (moment.endedAt ?? 0));
   const isWaking =
     moment.state === "done" && isLater && signs.every((sign) => sign.isPresent && sign.level === "noted");

@@ -19,6 +19,7 @@ import { readScalerSince } from "../../kubernetes/live/scaler.ts";
 import { podState } from "../../kubernetes/pod-state.ts";
 import { mergeValue } from "../../kubernetes/three-way-merge.ts";
 import { sortEnv, workloadStateOf } from "../../kubernetes/workload-state.ts";
+import { isBetweenRuns } from "../after-change/usual-exits.ts";
 import type { ExecutionContext } from "../handling.ts";
 import { readHistory } from "../history/read.ts";
 
@@ -117,6 +118,10 @@ export async function checkUndoFits(reader: Reader, change: Request, left: State
   const crash = old.map(crashReason).find((reason) => reason !== null);
   // One pod of the old revision may fail under the load that the new ones don't take.
   if (crash === undefined || old.some((pod) => podState(pod).ready)) return null;
+
+  const earlier = change.afterChange?.workloads.find(({ object }) => fullName(object) === fullName(live.ref))?.before;
+  if (earlier && old.some((pod) => isBetweenRuns(earlier, pod, reader.deps.clock.now()))) return null;
+
   const hint = `Find the cause: \`/ops diagnose ${fullName(live.ref)}\``;
   return refuse("no-exact-undo", `The pods of the earlier revision fail too (${crash}).`, hint);
 }

@@ -1,5 +1,5 @@
 // Stories of bad changes, most of which look quiet. None may be called "No change" or "Better", and the plain ones are undone.
-import { type Answers, always, between, failing, never, type Story } from "./story.ts";
+import { type Answers, always, between, type Fate, failing, never, type Story } from "./story.ts";
 
 const released =
   (answers: Answers, before = failing(0.001)) =>
@@ -269,6 +269,45 @@ const ofPods: readonly Story[] = [
     ends: "undone",
     by: 45,
     says: /pods restart/,
+  },
+  ...Object.entries<Fate>({
+    "three times as often": { runs: always(30), endsBy: "Completed" },
+    "at once, after one whole run": { runs: [90, ...always(1)], endsBy: "Completed" },
+    "with an error": { runs: always(90) },
+    "for lack of memory": { runs: always(90), endsBy: "OOMKilled" },
+    "without ever being ready": { runs: always(90), endsBy: "Completed", isUnready: () => true },
+  }).map(
+    ([how, fate]): Story => ({
+      name: `a worker that exited with code 0 every 90 s exits ${how}`,
+      replicas: 1,
+      old: () => ({ age: 260, runs: always(90), endsBy: "Completed" }),
+      fresh: () => fate,
+      ends: "undone",
+      says: /Worse: /,
+    }),
+  ),
+  {
+    name: "a worker crashes at once, while the old one waits for its next run",
+    replicas: 1,
+    old: () => ({ age: 385, runs: always(90), endsBy: "Completed" }),
+    fresh: crashes,
+    ends: "undone",
+    by: 45,
+    says: /Worse: pods restart/,
+  },
+  {
+    name: "pods run out of memory every minute, where old ones did every six",
+    old: () => ({ runs: always(360), endsBy: "OOMKilled" }),
+    fresh: () => ({ runs: always(60), endsBy: "OOMKilled" }),
+    ends: "undone",
+    says: /killed for memory/,
+  },
+  {
+    name: "pods exit every 90 s, where old ones did so twice, long ago",
+    old: () => ({ runs: [90, 90] }),
+    fresh: () => ({ runs: always(90) }),
+    ends: "undone",
+    says: /Worse: pods restart/,
   },
   {
     name: "pods run out of memory every three minutes",

@@ -15,7 +15,10 @@ export function rollOut(story: Story): Rollout {
   const { replicas = 2, scaleTo, scaling, recreate, neighbour } = story;
   const replicasAt = (at: number): number =>
     at < 0 ? replicas : scaling !== undefined && at >= scaling.at ? scaling.to : (scaleTo ?? replicas);
-  const old = Array.from({ length: replicas }, (_, n) => makePod("web", "old", n, firstSecond, story.old?.(n) ?? {}));
+  const old = Array.from({ length: replicas }, (_, n) => {
+    const fate = story.old?.(n) ?? {};
+    return makePod("web", "old", n, fate.age === undefined ? firstSecond : -fate.age, fate);
+  });
   const fresh: Pod[] = [];
   const add = (bornAt: number): Pod => {
     const revision = scaleTo === undefined ? "new" : "old";

@@ -17,7 +17,7 @@ export interface Story {
   /** The change is a scale to so many. By default it is a new image. */
   readonly scaleTo?: number;
   readonly recreate?: true;
-  /** The pods that run before the change, by their number. They began 20 minutes before it. */
+  /** The pods that run before the change, by their number. */
   readonly old?: (pod: number) => Fate;
   /** The pods that come with the change or later, by their number. */
   readonly fresh?: (pod: number) => Fate;
@@ -31,6 +31,8 @@ export interface Story {
 }
 
 export interface Fate {
+  /** How long before the change an old pod began. 20 minutes by default. */
+  readonly age?: number;
   /** Five by default. */
   readonly readyAfter?: number;
   /** How long each run lasts before it ends. The run after the last one goes on. */
