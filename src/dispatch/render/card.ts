@@ -22,7 +22,6 @@ import { commonRiskParts, riskPartsAround } from "../../changes/render/risks.ts"
 import { shownRisks } from "../../changes/render/shown-risks.ts";
 import { leftCommitParts } from "../../changes/render/stopped-commit.ts";
 import { timedEditParts } from "../../changes/render/timed-edit.ts";
-import { fullName } from "../../core/kube/kube.ts";
 import {
   type Button,
   bold,
@@ -53,6 +52,7 @@ import { isBeforeCommit } from "../../core/sql/write.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
 import { undoButtons, verdictParts } from "./after-change.ts";
+import { brokenPodText, deletionButton } from "./broken-pod.ts";
 import { stopButton } from "./canary-button.ts";
 import { incidentParts } from "./card-incident.ts";
 import { cardChangeParts, foldedRiskParts, isWholeOnCard, sortRisks } from "./card-plan.ts";
@@ -276,8 +276,7 @@ function progressParts(request: Request, progress: Progress | null): readonly Pa
   const { done, total, message, broken } = progress;
   const bar: Part = { kind: "progress", done, total, label: message };
   if (broken === undefined) return [bar];
-  const why = " is broken, and its StatefulSet replaces it only once it is deleted.";
-  return [bar, { kind: "text", icon: "warn", text: ["Pod ", code(broken.name), why] }];
+  return [bar, { kind: "text", icon: "warn", text: brokenPodText(broken) }];
 }
 
 function buttonParts({ request, progress, undoCommand }: CardFacts): readonly Part[] {
@@ -315,12 +314,8 @@ function buttonParts({ request, progress, undoCommand }: CardFacts): readonly Pa
   return [{ kind: "buttons", buttons: [{ action: "run-command", label: "Request it again", value: again }] }];
 }
 
-/** The button creates a separate request for whoever presses it. */
-function deletionButtons({ id }: Request, progress: Progress | null): readonly Button[] {
-  const broken = progress?.broken;
-  if (broken === undefined) return [];
-  const value = `delete ${fullName(broken)} because ${id} waits for it`;
-  return [{ action: "run-command", label: "Plan to delete the broken pod", value }];
+function deletionButtons(request: Request, progress: Progress | null): readonly Button[] {
+  return progress?.broken === undefined ? [] : [deletionButton(request, progress.broken)];
 }
 
 /**

@@ -4,6 +4,7 @@ import type { Progress } from "../../core/ports/clusters.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isApprovedWithRun } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
+import { notifyOfBrokenPod } from "./broken-pod-notice.ts";
 import { cardStatus } from "./card-status.ts";
 import { type DigestDeps, updateDigestsNow } from "./digest.ts";
 import { buildStepCard, type CardDeps } from "./messages.ts";
@@ -15,6 +16,7 @@ export type RefreshCardDeps = Pick<Deps, "store" | "people" | "policy" | "onCall
 /** Until the request starts, this also updates its approvers' direct messages. Each has a transaction of its own. */
 export async function refreshCard(deps: RefreshCardDeps, request: Request, progress: Progress | null): Promise<void> {
   await Promise.all([putCard(deps, request, progress), refreshesDigests(request) && updateDigestsNow(deps, request)]);
+  if (progress?.broken !== undefined) await notifyOfBrokenPod(deps, request, progress.broken);
 }
 
 async function putCard(deps: RefreshCardDeps, request: Request, progress: Progress | null): Promise<void> {
