@@ -1,6 +1,7 @@
 // Helpers for tests of `--undo-if-worse`: healthy workloads, bad images, and what was written to them.
+import assert from "node:assert/strict";
 import { asObjects, at } from "../../demo/cluster/json.ts";
-import { apiTime } from "../../demo/cluster/object.ts";
+import { apiTime, type KubeObject } from "../../demo/cluster/object.ts";
 import { BROKEN_CHECKOUT } from "../../demo/cluster/seed/shop.ts";
 import { deployment } from "../../demo/cluster/seed/workload.ts";
 import type { Message } from "../../demo/slack/records.ts";
@@ -54,6 +55,10 @@ export function crashOnePod(testEnv: TestEnv, name: string, namespace = "shop"):
   if (namespace !== "shop") backdateCheckoutFailure(testEnv);
 
   const pod = podsOf(testEnv, name, namespace).findLast(({ metadata }) => metadata.deletionTimestamp === undefined);
+  crashPod(testEnv, pod ?? assert.fail(`${name} has no pod`));
+}
+
+export function crashPod(testEnv: TestEnv, pod: KubeObject): void {
   const container = textAt(pod, "spec", "containers", 0, "name");
   const crashed = {
     name: container,
@@ -62,7 +67,7 @@ export function crashOnePod(testEnv: TestEnv, name: string, namespace = "shop"):
     state: { waiting: { reason: "CrashLoopBackOff" } },
   };
   testEnv.cluster.objects.editStatus(
-    { kind: "Pod", namespace, name: pod?.metadata.name ?? "" },
+    { kind: "Pod", namespace: textAt(pod, "metadata", "namespace"), name: pod.metadata.name },
     { conditions: [{ type: "Ready", status: "False" }], containerStatuses: [crashed] },
   );
 }

@@ -9,10 +9,9 @@ import { appsNamespace } from "../../../demo/gitops/seed.ts";
 import { pressablesOf } from "../../../demo/slack/block-ids.ts";
 import type { Message } from "../../../demo/slack/records.ts";
 import { verbs } from "../../../src/commands/index.ts";
-import { at, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../../src/core/json/json.ts";
+import { at, numberAt } from "../../../src/core/json/json.ts";
 import { undoIfWorseParam } from "../../../src/core/verbs/undo-if-worse.ts";
 import { viaParam } from "../../../src/core/verbs/via.ts";
-import { parseQuantity } from "../../../src/kubernetes/quantity.ts";
 import { approve, requestChange } from "../../support/chat.ts";
 import { startCommitRuns, waitFor } from "../../support/commit-runs.ts";
 import { installRelease, storedRelease, useFakeHelm } from "../../support/helm-release.ts";
@@ -20,58 +19,35 @@ import { startStaging } from "../../support/promotion.ts";
 import { isFullRun } from "../../support/property-runs.ts";
 import { withFastTime } from "../../support/scenario-steps.ts";
 import { ana, ben } from "../../support/test-env.ts";
-import { cardSaying, crashOnePod } from "../../support/undo-if-worse.ts";
+import { cardSaying, crashOnePod, crashPod, podsOf } from "../../support/undo-if-worse.ts";
 import { makeBotAdmin } from "../ways/stage.ts";
-import { type Beside, type Row, release, rows } from "./rows.ts";
+import { type Beside, type Row, release, rows, type WorkloadKind, workloadKinds } from "./rows.ts";
+import { rowFor, stateIn, type Target, targetOf, workload } from "./workload.ts";
 
-interface Case extends Row {
+interface Case extends Row, Target {
   readonly verb: string;
   readonly owner: "cluster" | "Helm" | "Git";
-  readonly name: string;
 }
 
-function workload({ name, kind }: Case, { tag = "v1", replicas = 2 as Json, more = {} } = {}): JsonObject {
-  const containers = [{ name: "app", image: `registry.example/web:${tag}`, ...more }];
-  const template = { metadata: { labels: { app: name } }, spec: { containers } };
-  return {
-    apiVersion: kind === undefined ? "apps/v1" : "argoproj.io/v1alpha1",
-    kind: kind ?? "Deployment",
-    metadata: { name, namespace: "shop" },
-    spec: { replicas, selector: { matchLabels: { app: name } }, template, ...(kind && { strategy: { canary: {} } }) },
-  };
-}
-
-function stateIn(object: Json | undefined): string {
-  const container = at(object, "spec", "template", "spec", "containers", 0);
-  const variables = listAt(container, "env").flatMap((one) =>
-    at(one, "name") === "LOG_LEVEL" ? textAt(one, "value") : [],
-  );
-  const amounts = ["requests", "limits"].flatMap((bound) =>
-    Object.entries(mapAt(container, "resources", bound))
-      .map(([name, amount]) => `${bound}.${name}=${parseQuantity(String(amount))}`)
-      .toSorted(),
-  );
-  return [
-    /:(v\d)/.exec(textAt(container, "image"))?.[1],
-    `x${at(object, "spec", "replicas")}`,
-    ...variables,
-    ...amounts,
-  ].join(" ");
-}
-
-function typed({ name, kind, owner }: Case, command: string): string {
-  const action = [...verbs.values()].find((one) => command.startsWith(`${one.name} `));
-  const via = owner === "Helm" && viaParam in (action?.params ?? {}) ? " --via helm" : "";
-  return `${command.replace("NAME", `${command.startsWith("promote") ? "" : "production:"}shop/${kind ? "rollout/" : ""}${name}`)}${via}`;
+function typed(one: Case, command: string): string {
+  const action = [...verbs.values()].find(({ name }) => command.startsWith(`${name} `));
+  const via = one.owner === "Helm" && viaParam in (action?.params ?? {}) ? " --via helm" : "";
+  return `${command.replace("NAME", `${command.startsWith("promote") ? "" : "production:"}shop/${targetOf(one)}`)}${via}`;
 }
 
 /** A change through Helm or Git takes seconds, so only a full run tries every verb there. */
 const mainVerbs = ["set image", "set config"];
 for (const verb of mainVerbs) assert.ok(verb in rows, `${verb} has no row`);
 
+/** `kinds.real.ts` tries all kinds. A DaemonSet is tried here too, because the server changes it with each new template. */
+const kindsOf = (verb: string, { kinds = workloadKinds }: Row): readonly WorkloadKind[] =>
+  verb === "set image" ? ["Deployment", "DaemonSet"] : kinds.slice(0, 1);
+
 export async function testEveryVerb(owner: Case["owner"]): Promise<void> {
   const cases = Object.entries(rows)
-    .flatMap(([verb, all]) => all.map((row) => ({ ...row, verb, owner })))
+    .flatMap(([verb, all]) =>
+      all.flatMap((row) => kindsOf(verb, row).map((kind) => ({ ...rowFor(row, kind), verb, owner }))),
+    )
     .map((one, index) => ({ ...one, name: `web${index + 10}` }));
   useFakeHelm({ after });
   const staging = await startStaging({ after });
@@ -106,7 +82,7 @@ export async function testEveryVerb(owner: Case["owner"]): Promise<void> {
       env.cluster.objects.put(applicationOf(name, "automated"));
       await env.settled(name);
     }
-    await waitFor("its pods", () => numberAt(liveOf(one), 0, "status", "availableReplicas") === 2);
+    await waitFor("its pods", () => isRunning(one));
     await env.idle();
   }
 
@@ -121,12 +97,17 @@ export async function testEveryVerb(owner: Case["owner"]): Promise<void> {
       env.cluster.objects.put(applicationOf(name, "automated"));
       await env.settled(name);
     }
-    await waitFor("its pods", () => numberAt(liveOf(one), 0, "status", "availableReplicas") === 2);
+    await waitFor("its pods", () => isRunning(one));
     await env.idle();
   }
 
-  const liveOf = ({ name, kind }: Case) =>
-    env.cluster.objects.get({ kind: kind ?? "Deployment", namespace: "shop", name });
+  const liveOf = ({ name, kind }: Case) => env.cluster.objects.get({ kind, namespace: "shop", name });
+
+  function isRunning(one: Case): boolean {
+    const count = (field: string): number => numberAt(liveOf(one), 0, "status", field);
+    if (one.kind !== "DaemonSet") return count("availableReplicas") === 2;
+    return count("numberAvailable") > 0 && count("numberAvailable") === count("desiredNumberScheduled");
+  }
 
   function statesOf(one: Case) {
     const declared = {
@@ -147,6 +128,12 @@ export async function testEveryVerb(owner: Case["owner"]): Promise<void> {
     return { cluster: stateIn(liveOf(one)), owner: stateIn(declared[owner]()) };
   }
 
+  /** One pod among many that are well is no sure harm. */
+  function crashPods({ name, kind }: Case): void {
+    if (kind !== "DaemonSet") crashOnePod(env, name);
+    else for (const pod of podsOf(env, name)) crashPod(env, pod);
+  }
+
   async function run(command: string): Promise<Message> {
     const card = await requestChange(env, ana, command);
     await approve(env, ben, card);
@@ -155,7 +142,7 @@ export async function testEveryVerb(owner: Case["owner"]): Promise<void> {
   }
 
   for (const one of cases.filter(({ verb }) => isFullRun || owner === "cluster" || mainVerbs.includes(verb)))
-    test(`${one.command}, and its undo, where the owner is ${owner}`, async (t) => {
+    test(`${one.command} on a ${one.kind}, and its undo, where the owner is ${owner}`, async (t) => {
       await install(one);
       // Each app that stays costs the fake Argo CD time in every round.
       if (owner === "Git")
@@ -174,7 +161,7 @@ export async function testEveryVerb(owner: Case["owner"]): Promise<void> {
       await t.test("and with --undo-if-worse", async () => {
         const watched = await run(`${typed(one, one.command)} --undo-if-worse`);
         assert.deepEqual(statesOf(one), { cluster: one.gives, owner: one.gives });
-        crashOnePod(env, one.name);
+        crashPods(one);
         await withFastTime(env.clock, cardSaying(env, watched, /Undone and verified by r-/));
         assert.deepEqual(statesOf(one), before);
       });
