@@ -36,8 +36,6 @@ test("writes in batches", async (t) => {
     slack
       .waitUntil(() => wanted.exec(currentText(testEnv, card)) ?? undefined, `${wanted}`, 60_000)
       .catch(() => assert.match(currentText(testEnv, card), wanted));
-  const untilSent = (wanted: RegExp) =>
-    slack.waitUntil(() => slack.directMessages(ana).find((one) => wanted.test(messageText(one))), `${wanted}`, 60_000);
   const start = async (command: string) => {
     const card = await requestChange(testEnv, ana, command);
     await approve(testEnv, ben, card);
@@ -76,9 +74,13 @@ test("writes in batches", async (t) => {
     assert.match(await say(`${bump}; DELETE FROM flags`), /exactly one UPDATE or DELETE/);
   });
 
-  await t.test("it stops before the batch that would pass the total, and only the requester gets the key", async () => {
-    await expectEnd(await start(bump.replace("50", "29")), 20, twoBatches, /above the bound of 29 rows/);
-    await untilSent(/heron30/);
+  await t.test("it stops before the batch that would pass the total, and offers the rest", async () => {
+    await expectEnd(
+      await start(bump.replace("50", "29")),
+      20,
+      twoBatches,
+      /above the bound of 29 rows.*--continue r-/s,
+    );
   });
 
   await t.test("no row changes twice when a statement, a COMMIT or its answer is lost", async () => {

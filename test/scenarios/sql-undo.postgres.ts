@@ -93,8 +93,9 @@ test("the card says why there will be no undo", async () => {
 test("an undo's errors and notices reach nobody, and it has the settings of its write", async () => {
   const { id, asked } = await run("sql shop --rows 1 -- UPDATE orders SET email = NULL, password = NULL WHERE id = 2");
   assert.match(asked, /not restored: public.orders.updated_at/);
+  const undo = await requestChange(testEnv, ana, `undo ${id}`);
   await sql(shop.appUrl, "UPDATE orders SET email = 'heron2' WHERE id = 3");
-  assert.match((await run(`undo ${id}`)).ended, /Rolled back.*23505.*Nobody gets the database's message/s);
+  assert.match((await finish(undo)).ended, /Rolled back.*23505.*Nobody gets the database's message/s);
   const note = await run("sql shop --rows 1 -- SET LOCAL app.tenant = 'a'; DELETE FROM notes WHERE id = 1");
   assert.match((await run(`undo ${note.id}`)).ended, /is done/);
   assert.match((await run(`sql shop --saved-rows ${note.id}`)).ended, /No saved row can be shown.*public.notes/s);

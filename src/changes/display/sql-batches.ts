@@ -12,11 +12,15 @@ export function batchLines(sql: SqlInput): readonly string[] {
   const ofCode = runsCode
     ? ["Triggers and functions run at each batch's time, and see what earlier batches changed."]
     : [];
+  const range =
+    batches.continues === undefined
+      ? "up to the highest key at the start"
+      : `only for the keys that ${batches.continues.request} has left`;
   return [
     `Bound: ${counted(maxRows ?? 0, "changed row")} in all tables and batches. It stops before the batch that would change more.`,
     ...(hiddenCode.length > 0 ? ["Not counted: whatever else its code does."] : []),
-    `Batches: ${counted(batches.size, "row")} of the table in at most ${formatDuration(timeoutMs)} each, by (${key.join(", ")}), up to the highest key at the start.`,
-    "After a stop, the requester gets the last finished key. Requesting it again starts over.",
+    `Batches: ${counted(batches.size, "row")} of the table in at most ${formatDuration(timeoutMs)} each, by (${key.join(", ")}), ${range}.`,
+    "At the end, the bot counts the rows that still match. After a stop, it offers the rest as a new request.",
     ...[...differences, ...ofCode].map((line) => `Unlike one statement: ${line}`),
   ];
 }

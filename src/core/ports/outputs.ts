@@ -32,6 +32,7 @@ export interface OutputWrites {
 export interface StoredRows extends SavedRows {
   /** Keyed, so that nobody can test a guessed value against it. */
   readonly digest: string;
+  /** For the rest of batches: the last request that has begun to continue them. */
   readonly undoneBy: string | null;
 }
 

@@ -1,4 +1,4 @@
-// Types for what is stored of the progress of a write in batches.
+// What is stored of the progress of a write in batches.
 
 import type { ChangedRows, TransactionId } from "./database-writes.ts";
 
@@ -10,6 +10,10 @@ export interface Batches {
   readonly count: number;
   readonly changed: ChangedRows;
   readonly warnings: number;
+  /** The bot's own warnings, as in `WriteReport`. Older releases stored none. */
+  readonly caveats?: readonly string[];
+  /** The rows that the statement itself changed, also in the requests that this one continues. Older releases stored none. */
+  readonly ownRows?: number;
   /** The upper end of the last range. Null: no range is left. */
   readonly reached: KeyValue | null;
   /** The highest key when the first batch began. */
@@ -22,6 +26,16 @@ export interface Batches {
   readonly transaction: TransactionId;
   /** Set from a takeover until a batch shows that the store was up to date: the last transaction that the store knew. */
   readonly resumedAfter?: string;
+}
+
+export const countOwnRows = ({ ownRows, changed }: Batches): number => ownRows ?? changed.total;
+
+/** What stopped batches have left: the keys above `reached`, up to `last`. */
+export interface BatchRest extends Pick<Batches, "last" | "ordering"> {
+  readonly reached: KeyValue;
+  readonly ownRows: number;
+  /** What the stopped request has used of its bound. */
+  readonly total: number;
 }
 
 /** Stored before each COMMIT. `after` holds if its transaction has committed, and `before` if not. */

@@ -2,7 +2,7 @@
 
 import type { Refusal } from "../refusal.ts";
 import type { BatchPlan } from "./batch-plan.ts";
-import type { Batches, LastBatch } from "./batches.ts";
+import type { Batches, BatchRest, KeyValue, LastBatch } from "./batches.ts";
 import type { RollbackCause, WriteJob } from "./database-writes.ts";
 import type { SqlTable } from "./input.ts";
 import type { SqlSession } from "./session.ts";
@@ -13,9 +13,23 @@ export interface DatabaseBatches {
   plan(statement: SqlStatement, tables: readonly SqlTable[], session?: SqlSession): Promise<BatchPlan | Refusal>;
   /** Runs batches on one connection, each in its own transaction. It never tries one again. */
   run(job: BatchJob): Promise<BatchEnd>;
+  /** Counts the rows that the statement would change now, in a read-only transaction. */
+  countMatching(job: CountJob): Promise<MatchingRows>;
   /** Null if the monitoring login can't see them. */
   readStandbys(signal: AbortSignal): Promise<readonly StandbyLag[] | null>;
 }
+
+export interface CountJob extends Pick<BatchJob, "requestId" | "sql" | "signal" | "plan"> {
+  /** As in `Batches`. */
+  readonly last: KeyValue;
+}
+
+export type MatchingRows =
+  /** `aboveLast` of them have a key that no batch has looked at. */
+  | { readonly kind: "counted"; readonly rows: number; readonly aboveLast: number }
+  /** Its condition may call code, which was approved only for the batches. */
+  | { readonly kind: "runs-code" }
+  | { readonly kind: "no-answer" };
 
 export interface StandbyLag {
   readonly behindBytes: number;
@@ -29,6 +43,8 @@ export interface BatchJob
   readonly rows: number;
   /** What has surely committed. */
   readonly done: Batches | null;
+  /** What the request that it continues has left. Without it, the first batch starts at the lowest key. */
+  readonly rest?: BatchRest | undefined;
   /** Called for each batch, with its locks held. COMMIT is sent only after null. A text says why not. */
   beforeCommit(batch: LastBatch): Promise<string | null>;
   /** Called after each commit, outside any transaction. The next batch waits for it. */

@@ -95,8 +95,11 @@ export type SqlInput = SqlSession & {
   readonly savedRows?: SavedRowsRef;
   /** It is one statement that runs outside a transaction. */
   readonly maintenance?: SqlMaintenance;
-  /** It commits in batches of this many rows. `maxRows` and `timeoutMs` hold for all of them together. */
-  readonly batches?: { readonly size: number; readonly plan?: BatchPlan };
+  /**
+   * It commits in batches of this many rows. `maxRows` and `timeoutMs` hold for all of them together.
+   * With `continues`, it runs only on the range of keys that this stopped request has left.
+   */
+  readonly batches?: { readonly size: number; readonly plan?: BatchPlan; readonly continues?: SavedRowsRef };
   /** The name that the configuration gives it. Absent for free SQL. */
   readonly name?: string;
   /** With `name`: the values of `$1`, `$2` and so on, and its entry's description. */

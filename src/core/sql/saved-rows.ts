@@ -2,8 +2,10 @@
 
 import type { RequestId } from "../ids.ts";
 import type { Refusal } from "../refusal.ts";
+import type { BatchRest } from "./batches.ts";
 import type { SqlInput } from "./input.ts";
 import type { SqlRow } from "./output.ts";
+import type { SqlSession } from "./session.ts";
 import type { SqlStatement } from "./statements.ts";
 
 /** For one write. The bytes are those of all values, before and after. */
@@ -17,16 +19,22 @@ export interface SavedColumn {
   readonly type: string;
   readonly typeOid: number;
   readonly isGenerated: boolean;
+  /** Never stored: the name under which it was saved, if it has been renamed since. */
+  readonly formerName?: string;
 }
 
 export interface TableShape {
   /** As SQL, with its schema. */
   readonly name: string;
+  /** Its oid. Older releases saved none. */
+  readonly id?: string;
   /** Those that the writing login may read. */
   readonly columns: readonly SavedColumn[];
   readonly key: readonly string[];
-  /** The columns that a trigger sets during the undo. */
+  /** The columns that a trigger may set during the undo. */
   readonly notRestored: readonly string[];
+  /** The columns that the write sets. Older releases saved none. */
+  readonly setColumns?: readonly string[] | undefined;
 }
 
 /** Null stands for a row that does not exist. The values are not redacted. */
@@ -46,15 +54,39 @@ export interface SavedRows {
   readonly url: string;
   readonly expiresAt: number;
   readonly tables: readonly ChangedTable[];
+  /** Of a write in batches, which has no `tables`. It holds keys of rows, and so is kept as rows are. */
+  readonly rest?: BatchRest;
 }
 
 /** `why` is a sentence that a channel may see. */
 export type NoUndo = { readonly kind: "none"; readonly why: string };
-type UndoForecast = NoUndo | { readonly kind: "possible"; readonly notRestored: readonly string[] };
+
+interface PossibleUndo {
+  readonly kind: "possible";
+  readonly tables: readonly TableShape[];
+  /** The constraints that are NOT VALID, and may reject an old row. Each as `orders_user_fkey of public.orders`. */
+  readonly unvalidated: readonly string[];
+}
+
+export interface PresentTables {
+  readonly tables: readonly ChangedTable[];
+  /** The saved tables and columns that the bot does not find any more, such as `public.orders.note`. */
+  readonly missing: readonly string[];
+}
+
+/** Why an undo would roll back. `rows` are indexes into the saved rows of the table. */
+export type UndoBlocker = { readonly table: string; readonly rows: readonly number[] } & (
+  | { readonly kind: "changed" }
+  | { readonly kind: "foreign-key" | "check" | "unique"; readonly constraint: string }
+);
 
 export interface DatabaseUndo {
   /** Reads only the catalog. */
-  forecast(sql: SqlInput, statements: readonly SqlStatement[]): Promise<UndoForecast | Refusal>;
+  forecast(sql: SqlInput, statements: readonly SqlStatement[]): Promise<PossibleUndo | NoUndo | Refusal>;
+  /** Gives the saved columns their present names. The other functions take its tables. */
+  followRenames(tables: readonly ChangedTable[], login: "read" | "write"): Promise<PresentTables | Refusal>;
+  /** Reads the rows as the writing login, in the session of their write, and changes nothing. Null if it can't tell. */
+  findBlockers(tables: readonly ChangedTable[], session: SqlSession): Promise<readonly UndoBlocker[] | null>;
   /** The statement that restores the rows, with stand-ins for its values. It needs no connection. */
   statement(tables: readonly ChangedTable[]): Required<Pick<SqlInput, "text" | "values">>;
   /** Refuses if a table has other columns or another key now. */
@@ -76,6 +108,10 @@ export const countRows = (tables: readonly ChangedTable[]): number =>
 /** Each as `public.orders.updated_at`. */
 export const listNotRestored = (tables: readonly TableShape[]): readonly string[] =>
   tables.flatMap(({ name, notRestored }) => notRestored.map((column) => `${name}.${column}`)).toSorted();
+
+/** The only columns that may differ after an undo. What the write itself set must be restored. */
+export const listMayDiffer = ({ notRestored, setColumns = [] }: TableShape): readonly string[] =>
+  notRestored.filter((column) => !setColumns.includes(column));
 
 /** Those that differ in any updated row. */
 export const listUpdatedColumns = ({ columns, rows }: ChangedTable): readonly SavedColumn[] =>

@@ -60,7 +60,7 @@ import { cardTitle, withShortImages } from "./card-title.ts";
 import { commitStepParts } from "./commit-steps.ts";
 import { cardLookups, contextOnCard, lookupParts, whyParts } from "./context.ts";
 import { drainStepParts } from "./drain-steps.ts";
-import { maintenanceButtons } from "./maintenance-buttons.ts";
+import { maintenanceButtons, stepOfferButtons } from "./maintenance-buttons.ts";
 import { endButtons, offerButtons, reminderParts } from "./next-buttons.ts";
 import { accessText, denialText, outcomeText, unusualStepParts } from "./outcome.ts";
 import { wholeReasonParts } from "./reason.ts";
@@ -286,6 +286,7 @@ function buttonParts({ request, progress, undoCommand }: CardFacts): readonly Pa
   if (request.state === "executing" && findSql(request.plan.changes)?.batches !== undefined)
     return [{ kind: "buttons", buttons: [{ action: "cancel-request", label: "Stop the batches", value }] }];
   if (findSql(request.plan.changes)?.maintenance !== undefined) return maintenanceButtons(request, value);
+  if (request.state === "failed" && request.execution?.steps[0]?.offer !== undefined) return stepOfferButtons(request);
   if (isBeforeCommit(request))
     return [{ kind: "buttons", buttons: [{ action: "cancel-request", label: "Cancel and roll back", value }] }];
   if (request.state === "verifying" && findRunbookChange(request.plan) !== undefined)

@@ -18,7 +18,10 @@ const changesOf = (input: object) => [
 ];
 
 function forecast(input: object, context: object = {}) {
-  const database = { entry, undo: async () => ({ forecast: async () => ({ kind: "possible", notRestored: [] }) }) };
+  const database = {
+    entry,
+    undo: async () => ({ forecast: async () => ({ kind: "possible", tables: [], unvalidated: [] }) }),
+  };
   return withUndoForecast({ changes: changesOf(input) }, { database, inspection: {} }, { requestId, ...context });
 }
 

@@ -92,6 +92,8 @@ function hidesWrite({ kind, command, writes }: SqlStatement): boolean {
 function estimateLines({ input, statements, inspection }: ObservedSql): readonly string[] {
   if (inspection === null) return ["The database was not asked about it."];
   if (!statements.some(({ writes }) => writes.some(({ operation }) => operation !== "truncate"))) return [];
+  // The planner would count the finished rows too.
+  if (input.batches?.continues !== undefined) return [];
   const { estimate, effects } = inspection;
   if (estimate === null) return ["Estimate: none. The planner would run code, or gave no answer."];
   const rounded = estimate < 100 ? estimate : Number(estimate.toPrecision(2));

@@ -9,6 +9,7 @@ import { optionalKeyValues } from "../../../core/verbs/key-values.ts";
 import { onOff, optionalWord, parsedFlag, wholeNumber, word } from "../../../core/verbs/params.ts";
 import { readDuration } from "../../../core/verbs/read-args.ts";
 import { plainSpacesFlag } from "../../../core/verbs/script.ts";
+import { readRequestId } from "../../requests/find-request.ts";
 import { attachedSql, sqlScriptParam, statementParam } from "./text.ts";
 import { undoParams } from "./undo/params.ts";
 
@@ -42,16 +43,19 @@ export const sql = defineChange({
       { usage: "ROWS", summary: "commit one UPDATE or DELETE in batches of this size; --max-rows is their total" },
       wholeNumber({ usage: "ROWS", summary: "", min: 1, max: 100_000 }),
     ),
+    continue: parsedFlag({ usage: "REQUEST", summary: "run the rest of these stopped batches" }, readRequestId),
     write: onOff("run a SELECT as a write, because a function in it changes rows"),
     json: onOff("send the rows as a file of JSON lines, with exact values"),
     timeout: parsedFlag({ usage: "DURATION", summary: "the time limit; the database's own if left out" }, readDuration),
     ...undoParams,
   },
   attachment: attachedSql,
-  needs: ["systems", "policy", "checks", "clusters", "clock", "namedQueries", "savedWrites"],
+  needs: ["systems", "policy", "checks", "clusters", "clock", "namedQueries", "savedWrites", "stoppedBatches"],
   observe: async (ports, args, context) => {
     const database = findDatabase(ports.systems, args.database);
     if (isRefusal(database)) return database;
+    if (args.continue !== undefined)
+      return (await import("./continue.ts")).planRest(ports, { database, id: args.continue, args }, context);
     const id = args.undo ?? args.savedRows;
     if (id !== undefined) return (await import("./undo/plan.ts")).planSavedRows(ports, { database, id, args }, context);
     const [{ chooseSql }, { observeSql }, { draftSql }, { withBatchPlan }, { withUndoForecast }] = await Promise.all([

@@ -109,7 +109,7 @@ export interface StepRecord {
   readonly createdId?: string;
   /** In the intent of maintenance. */
   readonly maintenance?: MaintenanceStart;
-  /** A button that requests the clean-up of what it has left. */
+  /** A button that requests the clean-up or the rest of what it has left. */
   readonly offer?: { readonly label: string; readonly command: string };
   /** In the second intent of a write in a database, which precedes its COMMIT. */
   readonly transaction?: SqlTransaction;

@@ -4,20 +4,30 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { Database } from "../../../core/ports/databases.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import type { Batches, LastBatch } from "../../../core/sql/batches.ts";
+import type { Batches, BatchRest, LastBatch } from "../../../core/sql/batches.ts";
 import type { BatchEnd } from "../../../core/sql/database-batches.ts";
 import type { WriteReport } from "../../../core/sql/database-writes.ts";
 import { checkStillAllowed, leaseMs } from "../../../dispatch/api/execution.ts";
 import { readSavedResult } from "../../../dispatch/api/output.ts";
-import { transition } from "../../../dispatch/api/requests.ts";
 import { findApprovedDatabase } from "../approved-database.ts";
 import { readSavedWarning } from "../saved-warning.ts";
 import { checkBeforeCommit } from "../write/before-commit.ts";
 import { findOutcome, type Outcome } from "../write/find-outcome.ts";
 import { emptyReport } from "../write/report.ts";
 import type { Write, WriteResult } from "../write/run.ts";
+import { finish, settle } from "./end.ts";
 import { type Pace, startPace } from "./pace.ts";
-import { finished, inDoubt, stopped, stoppedBy, toProgress, unknown, unreachable } from "./render.ts";
+import {
+  type BatchesResult,
+  inDoubt,
+  stopped,
+  stoppedBy,
+  toProgress,
+  unknown,
+  unreachable,
+  withRestOffer,
+} from "./render.ts";
+import { claimRest } from "./rest.ts";
 
 const resultKinds = ["committed", "partly-committed", "not-committed", "unknown"] as const;
 /** For one range. */
@@ -27,18 +37,15 @@ const passingStates = /^(?:55P03|40P01|40001|25P03|08...)$/;
 
 /** Returns null if this process must leave. The next one continues. */
 export async function runInBatches(write: Write): Promise<WriteResult | null> {
-  const { deps, request, step } = write;
   const result = await startOrResume(write);
-  if (result === null) return null;
-  // After a takeover the batches go on, so nobody may be told that they stopped here.
-  return isRefusal(await transition(deps, request.id, { kind: "heartbeat", ...step.holder, leaseMs })) ? null : result;
+  return result === null ? null : settle(write, result);
 }
 
-async function startOrResume(write: Write): Promise<WriteResult | null> {
+async function startOrResume(write: Write): Promise<BatchesResult | null> {
   const { known } = write.step;
   if (known === undefined) return continueAfter(write, null);
   if (known.state === "unknown") return { kind: "unknown", message: known.says };
-  // It had stopped for good, and its requester may have continued from the key that they got.
+  // It had stopped for good, and its requester may have been told so.
   const saved = await readSavedResult(write.deps, write.request.id);
   const kind = resultKinds.find((one) => one === saved?.kind);
   if (kind !== undefined) return { kind, message: textAt(saved, "message"), hasWarning: readSavedWarning(saved) };
@@ -49,7 +56,14 @@ async function startOrResume(write: Write): Promise<WriteResult | null> {
   if (outcome === null) return null;
   if (outcome.kind === "unknown") return inDoubt(write.sql, known.batch, outcome.why);
   const done = outcome.kind === "committed" ? after : before;
-  return done === null ? interrupted : continueAfter(write, { resumedAfter: after.transaction.id, ...done });
+  if (done === null) return interrupted;
+
+  // The stored rest would be wrong after a further batch.
+  const rest = (await write.deps.store.savedRows.get(write.request.id))?.rest;
+  if (rest === undefined) return continueAfter(write, { resumedAfter: after.transaction.id, ...done });
+
+  const { stop: _, ...result } = stopped(write.sql, done, "The bot was interrupted before it had recorded why.");
+  return withRestOffer(result, write, { rest });
 }
 
 function lookUp({ deps, request, step, watch }: Write, { after }: LastBatch): Promise<Outcome | null> {
@@ -57,21 +71,23 @@ function lookUp({ deps, request, step, watch }: Write, { after }: LastBatch): Pr
   return findOutcome(deps, question, watch.mustLeave);
 }
 
-async function continueAfter(write: Write, done: Batches | null): Promise<WriteResult | null> {
-  if (done?.reached === null) return finished(write.sql, done, []);
+async function continueAfter(write: Write, done: Batches | null): Promise<BatchesResult | null> {
+  if (done?.reached === null) return finish(write, done, { notes: [], wasAnswerLost: true });
   const database = findApprovedDatabase(write.deps, write.step.change);
   if (isRefusal(database)) return stopped(write.sql, done, database.message);
   // The check before COMMIT would come after a statement that a halt forbids.
   const refusal = await checkStillAllowed(write.deps, { ...write.request, startBy: null });
   const why = write.request.execution?.stop ?? refusal?.message;
   if (why !== undefined) return stopped(write.sql, done, why);
+  const rest = done === null ? await claimRest(write, database.entry) : undefined;
+  if (isRefusal(rest)) return stopped(write.sql, done, rest.message);
   const pace = startPace(write, database);
   let kept = emptyReport.notices;
   // Keeps the messages of one batch: the last that had any, or the last that had a warning.
   const onReport = ({ notices, statements }: WriteReport): void => {
     if (notices.warnings > 0 || (kept.warnings === 0 && notices.lines.length > statements.length)) kept = notices;
   };
-  const result = await runToEnd({ ...write, database, pace, onReport }, done).finally(pace.end);
+  const result = await runToEnd({ ...write, database, pace, rest, onReport }, done).finally(pace.end);
   if (result === null || kept.lines.length === 0) return result;
   return { ...result, notices: ["The database's messages in one of the batches:", ...kept.lines] };
 }
@@ -79,10 +95,11 @@ async function continueAfter(write: Write, done: Batches | null): Promise<WriteR
 interface Backfill extends Write {
   readonly database: Database;
   readonly pace: Pace;
+  readonly rest: BatchRest | undefined;
   readonly onReport: (report: WriteReport) => void;
 }
 
-async function runToEnd(backfill: Backfill, start: Batches | null): Promise<WriteResult | null> {
+async function runToEnd(backfill: Backfill, start: Batches | null): Promise<BatchesResult | null> {
   const { deps, sql, watch, pace } = backfill;
   for (let [done, failures] = [start, 0]; ; failures += 1) {
     const attempt = await runOnOneConnection(backfill, done);
@@ -96,7 +113,8 @@ async function runToEnd(backfill: Backfill, start: Batches | null): Promise<Writ
       if (outcome.kind === "unknown") return inDoubt(sql, end.batch, outcome.why);
       if (outcome.kind === "committed") done = end.batch.after;
     }
-    if (end.kind === "finished" || done?.reached === null) return finished(sql, done, pace.notes());
+    if (end.kind === "finished" || done?.reached === null)
+      return finish(backfill, done, { notes: pace.notes(), wasAnswerLost: end.kind !== "finished" });
     if (watch.mustLeave.aborted) return null;
     if (pace.signal.aborted) return stopped(sql, done, String(pace.signal.reason));
     if (done !== before) failures = 0;
@@ -124,6 +142,7 @@ async function runOnOneConnection(backfill: Backfill, start: Batches | null) {
     plan: sql.batches.plan,
     rows: sql.batches.size,
     done,
+    rest: backfill.rest,
     clock: deps.clock,
     signal: pace.signal,
     idleLimitMs: leaseMs,

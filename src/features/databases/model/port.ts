@@ -1,4 +1,4 @@
-// The port through which the verb `sql` finds the saved rows of a write. No value of them may enter a plan.
+// The ports through which the verb `sql` finds the saved rows of a write, and stopped batches. No value may enter a plan.
 
 import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import type { RequestId } from "../../../core/ids.ts";
@@ -13,6 +13,15 @@ export interface SavedWrite extends StoredRows {
   readonly isOwn: boolean;
 }
 
+export interface StoppedBatches {
+  readonly sql: SqlInput;
+  readonly batches: NonNullable<SqlInput["batches"]>;
+  /** The keyed digest of where they stopped. */
+  readonly digest: string;
+  /** The rows that they changed, in all tables. */
+  readonly total: number;
+}
+
 declare module "../../../core/ports/index.ts" {
   interface Ports {
     /** Only for a write that has committed. That of a private incident is found only in its channel. */
@@ -21,5 +30,11 @@ declare module "../../../core/ports/index.ts" {
       entry: DatabaseEntry,
       context: CommandContext,
     ) => Promise<SavedWrite | Refusal>;
+    /** Only for batches that ended as partly done, and that no other request has continued. */
+    readonly stoppedBatches: (
+      id: RequestId,
+      entry: DatabaseEntry,
+      context: CommandContext,
+    ) => Promise<StoppedBatches | Refusal>;
   }
 }

@@ -3,8 +3,9 @@
 import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import type { RequestId } from "../../../core/ids.ts";
 import type { StoredRows } from "../../../core/ports/outputs.ts";
+import type { Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import type { SavedRowsRef } from "../../../core/sql/input.ts";
+import type { SavedRowsRef, SqlInput } from "../../../core/sql/input.ts";
 import { findSqlWrite } from "../../../core/sql/write.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { isOwner } from "../../../dispatch/api/output.ts";
@@ -13,11 +14,17 @@ import type { SavedWrite } from "../model/port.ts";
 
 const noRows = (id: RequestId, message: string): Refusal => refuse("no-history", message, `See \`/ops request ${id}\``);
 
-export async function findSavedWrite(
+export interface WantedWrite {
+  readonly id: RequestId;
+  readonly entry: DatabaseEntry;
+}
+
+/** That of a private incident is found only in its channel. */
+export async function findWrite(
   deps: Deps,
-  { id, entry }: { readonly id: RequestId; readonly entry: DatabaseEntry },
-  { person, incident, approved }: CommandContext,
-): Promise<SavedWrite | Refusal> {
+  { id, entry }: WantedWrite,
+  { incident, approved }: CommandContext,
+): Promise<{ readonly request: Request; readonly sql: SqlInput } | Refusal> {
   const request = await deps.store.requests.get(id);
   const privateTo = (await deps.store.incidents.privateIncidentsFor([id])).get(id);
   const isVisible = privateTo === undefined || privateTo === incident?.id || approved !== undefined;
@@ -28,11 +35,28 @@ export async function findSavedWrite(
       `The bot finds no write ${id} in database ${entry.name}.`,
       "For a write of a private incident, ask in its channel.",
     );
+  return { request, sql };
+}
+
+export async function findSavedWrite(
+  deps: Deps,
+  { id, entry }: WantedWrite,
+  context: CommandContext,
+): Promise<SavedWrite | Refusal> {
+  const found = await findWrite(deps, { id, entry }, context);
+  if (isRefusal(found)) return found;
+
+  const { request, sql } = found;
   if (sql.savesRows === undefined) return noRows(id, `${id} has no saved rows, and so no undo. Its card says why.`);
   if (!request.execution?.steps.some(({ state }) => state === "written"))
     return noRows(id, `${id} is not known to have committed.`);
   const saved = await readSavedRows(deps, id, entry);
-  return isRefusal(saved) ? saved : { ...saved, sql, isOwn: isOwner(request.requester, person) };
+  return isRefusal(saved) ? saved : { ...saved, sql, isOwn: isOwner(request.requester, context.person) };
+}
+
+/** Null if the request has been pruned. */
+export async function readWrittenSql({ store }: Deps, id: RequestId): Promise<SqlInput | null> {
+  return findSqlWrite((await store.requests.get(id))?.plan.changes ?? []);
 }
 
 export async function readApprovedRows(

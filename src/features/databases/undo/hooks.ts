@@ -18,6 +18,8 @@ export const savedRowHooks: Pick<Feature, "ports" | "jobs" | "onTransition" | "e
     () => ({
       savedWrites: async (id, entry, context) =>
         (await import("./find.ts")).findSavedWrite(deps, { id, entry }, context),
+      stoppedBatches: async (id, entry, context) =>
+        (await import("../batch/rest.ts")).findStoppedBatches(deps, { id, entry }, context),
     }),
   jobs: {
     async "erase-saved-rows"({ deps }, { request }): Promise<undefined> {

@@ -8,7 +8,8 @@ import type { SavedRowsRef, SqlInput } from "../../../core/sql/input.ts";
 import type { SavedRows } from "../../../core/sql/saved-rows.ts";
 import { formatSqlState } from "../../../core/sql/states.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { readApprovedRows } from "./find.ts";
+import { toPresentTables } from "../model/saved-tables.ts";
+import { readApprovedRows, readWrittenSql } from "./find.ts";
 
 type Job = WriteJob & { readonly requestId: RequestId };
 
@@ -50,8 +51,13 @@ async function restore(
 ): Promise<WriteEnd> {
   const saved = await readApprovedRows(deps, job.savedRows, database.entry);
   if (isRefusal(saved)) return { kind: "not-started", message: saved.message };
-  const { text } = (await database.undo()).statement(saved.tables);
-  const end = await database.write({ ...job, sql: { ...job.sql, text }, restores: saved.tables });
+
+  const first = await readWrittenSql(deps, saved.request);
+  const present = await toPresentTables(database, saved.tables, { text: first?.text, login: "write" });
+  if (isRefusal(present)) return { kind: "not-started", message: present.message };
+
+  const { text } = (await database.undo()).statement(present.tables);
+  const end = await database.write({ ...job, sql: { ...job.sql, text }, restores: present.tables });
   return "cause" in end ? { ...end, cause: withoutServerText(end.cause) } : end;
 }
 

@@ -49,8 +49,8 @@ async function watchAndRecord(execution: ExecutionContext, request: Request, tas
     .then((found) => found && saveForRequester(deps, request, found))
     .finally(() => watch.end());
   if (result === null) return step.mustLeave() ? { kind: "left" } : { kind: "lost", message: leaseLostText };
-  const { kind, message, hasWarning } = result;
-  const end = { state: stepStates[kind], says: message, hasWarning };
+  const { kind, message, hasWarning, offer } = result;
+  const end = { state: stepStates[kind], says: message, hasWarning, ...(offer && { offer }) };
   const recorded = await recordChangeStep(execution, request, step, end);
   if (isRefusal(recorded) && recorded.code !== "already-so") return afterRefusal(recorded);
   if (kind === "committed" && !isRefusal(recorded)) return { kind: "stepped", request: recorded };

@@ -41,7 +41,7 @@ export function formatCommitted({ id, changes, awaitsStandby }: SqlTransaction, 
 }
 
 /** A server warns at COMMIT if its wait for the standby was cancelled. */
-export function formatCommitWarning({ awaitsStandby }: SqlTransaction): string {
+export function formatCommitWarning({ awaitsStandby }: Pick<SqlTransaction, "awaitsStandby">): string {
   return awaitsStandby ? notReplicated : "Warning: the database sent a warning at the commit.";
 }
 

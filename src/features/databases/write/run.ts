@@ -3,7 +3,7 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { Database } from "../../../core/ports/databases.ts";
 import type { EffectChange } from "../../../core/records/plan.ts";
-import type { Request } from "../../../core/records/request.ts";
+import type { Request, StepRecord } from "../../../core/records/request.ts";
 import type { SqlInput } from "../../../core/records/sql.ts";
 import type { RollbackCause, WriteEnd, WriteJob } from "../../../core/sql/database-writes.ts";
 import type { SqlRows } from "../../../core/sql/output.ts";
@@ -42,6 +42,7 @@ export interface WriteResult {
   readonly message: string;
   /** Whether the message of a commit has one. Unknown if an older release sent the COMMIT. */
   readonly hasWarning?: boolean | undefined;
+  readonly offer?: StepRecord["offer"];
   /** These three are for the requester alone. */
   readonly returned?: readonly SqlRows[];
   readonly serverText?: string;

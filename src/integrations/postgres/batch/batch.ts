@@ -1,6 +1,7 @@
 // One batch, from BEGIN to COMMIT: a write that finds its own range, and adds its counts to those before it.
 
-import type { Batches } from "../../../core/sql/batches.ts";
+import { distinct } from "../../../core/lists.ts";
+import { type Batches, countOwnRows } from "../../../core/sql/batches.ts";
 import type { BatchEnd, BatchJob } from "../../../core/sql/database-batches.ts";
 import type { ChangedRows, RollbackCause, TransactionId } from "../../../core/sql/database-writes.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
@@ -41,6 +42,7 @@ export class Batch {
   #next = noRange;
   #ownRows = 0;
   #warnings = 0;
+  #caveats: readonly string[] = [];
   /** Why the database may not be where the earlier batches left it. */
   #doubt: string | null = null;
   #after: Batches | null = null;
@@ -77,6 +79,7 @@ export class Batch {
       onReport: (report) => {
         job.onReport?.(report);
         this.#warnings = (this.#before?.warnings ?? 0) + report.notices.warnings;
+        this.#caveats = report.caveats ?? this.#caveats;
       },
       beforeCommit: (transaction, changed) => this.#record(transaction, changed),
     };
@@ -105,7 +108,8 @@ export class Batch {
   async #check(transaction: Transaction, write: Write, counts: Counts): Promise<RollbackCause | null> {
     const schema = await checkSchema(transaction, { write, plan: this.#run.job.plan, counts, known: this.#schema });
     if (schema.kind !== "checked") return schema;
-    if (this.#before !== null && this.#before.ordering !== schema.ordering) return tableChanged;
+    const position = this.#before ?? this.#run.job.rest;
+    if (position !== undefined && position.ordering !== schema.ordering) return tableChanged;
     this.#schema = schema;
     const own = toChangedRows(new Map([...counts].filter(([id]) => schema.ids.includes(id))), []);
     if (own.total === this.#ownRows) return null;
@@ -123,6 +127,8 @@ export class Batch {
       count: (before?.count ?? 0) + 1,
       changed: before === null ? changed : addChanged(before.changed, changed),
       warnings: this.#warnings,
+      caveats: distinct([...(before?.caveats ?? []), ...this.#caveats]),
+      ownRows: (before === null ? (this.#run.job.rest?.ownRows ?? 0) : countOwnRows(before)) + this.#ownRows,
       reached: this.#next.reached,
       last: this.#next.last,
       ordering: this.#schema.ordering,

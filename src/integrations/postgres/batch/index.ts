@@ -8,6 +8,7 @@ export function createBatches(connector: Connector): DatabaseBatches {
     plan: async (statement, reached, planned = {}) =>
       (await import("./plan.ts")).planBatches(connector, statement, { reached, planned }),
     run: async (job) => (await import("./run.ts")).runBatches(connector, job),
+    countMatching: async (job) => (await import("./count-matching.ts")).countMatching(connector, job),
     readStandbys: async (signal) => (await import("./standbys.ts")).readStandbys(connector, signal),
   };
 }

@@ -13,9 +13,10 @@ export interface NextRange extends Pick<Batches, "last" | "reached"> {
 export const noRange: NextRange = { range: null, last: [], reached: null };
 
 export async function findNextRange(transaction: Transaction, job: BatchJob, done: Batches | null): Promise<NextRange> {
-  const last = done?.last ?? (await readRow(transaction, job, lastKeyQuery(job.plan)));
+  const position = done ?? job.rest;
+  const last = position?.last ?? (await readRow(transaction, job, lastKeyQuery(job.plan)));
   if (last === undefined) return noRange;
-  const after = done?.reached ?? null;
+  const after = position?.reached ?? null;
   const upTo = (await readRow(transaction, job, nthKeyQuery(job.plan, { after, upTo: last }, job.rows))) ?? last;
   return { range: { after, upTo }, last, reached: upTo.every((value, at) => value === last[at]) ? null : upTo };
 }

@@ -77,17 +77,19 @@ function listDifferences({ functions, reads }: SqlStatement, visits: readonly Vi
 
 /** The text ends with a token, and without RETURNING nothing follows its WHERE clause. */
 function openCondition(text: string): string {
-  const where = findOwnWhere(scan(text).tokens);
+  const where = findOwnKeyword(scan(text).tokens, "WHERE");
   if (where === undefined) return `${text} WHERE `;
   const at = indexAt(text, where.end);
   return `${text.slice(0, at)} (${text.slice(at)}) AND `;
 }
 
-/** After a dot, the word is a column's name. */
-function findOwnWhere(tokens: readonly Token[]): Token | undefined {
+/** Outside all parentheses. After a dot the word is a column's name, and after DISTINCT part of a comparison. */
+export function findOwnKeyword(tokens: readonly Token[], wanted: "WHERE" | "FROM" | "USING"): Token | undefined {
   let depth = 0;
   return tokens.find(({ kind, word }, index) => {
     depth += Number(word === "(") - Number(word === ")");
-    return depth === 0 && kind === "keyword" && word === "WHERE" && tokens[index - 1]?.word !== ".";
+    const previous = tokens[index - 1]?.word;
+    const isClause = previous !== "." && !(word === "FROM" && previous === "DISTINCT");
+    return depth === 0 && kind === "keyword" && word === wanted && isClause;
   });
 }

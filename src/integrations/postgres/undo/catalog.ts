@@ -27,6 +27,14 @@ export interface Table {
   /** The foreign keys that point to it. */
   readonly references: readonly Reference[];
   readonly triggers: readonly TableTrigger[];
+  /** Its constraints that are NOT VALID, so that older rows may break them. */
+  readonly unvalidated: readonly Unvalidated[];
+}
+
+interface Unvalidated {
+  readonly name: string;
+  readonly isForeignKey: boolean;
+  readonly columns: readonly string[];
 }
 
 interface Column extends SavedColumn {
@@ -52,7 +60,7 @@ export interface TableTrigger extends Pick<Trigger, "name" | "type" | "language"
 
 const root = (id: string): string => `coalesce(pg_partition_root(${id})::oid, ${id})`;
 
-const columnNames = (table: string, numbers: string): string => `ARRAY(SELECT attname
+export const columnNames = (table: string, numbers: string): string => `ARRAY(SELECT attname
   FROM unnest(${numbers}) WITH ORDINALITY AS listed (number, place)
   JOIN pg_attribute ON attrelid = ${table} AND attnum = number ORDER BY place)`;
 
@@ -89,6 +97,10 @@ SELECT DISTINCT tgname AS name, tgtype AS type, lanname AS language, prosrc AS s
 FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid JOIN pg_language l ON l.oid = prolang
 WHERE tgrelid = ANY (family) AND tgenabled <> 'D' AND (NOT tgisinternal OR tgfoid >= 16384) ORDER BY 1`;
 
+const unvalidated = `
+SELECT DISTINCT conname AS name, contype = 'f' AS "isForeignKey", ${columnNames("conrelid", "conkey")} AS columns
+FROM pg_constraint WHERE conrelid = ANY (family) AND NOT convalidated ORDER BY 1`;
+
 const members = `
 SELECT nspname AS schema, relname AS name FROM pg_class m JOIN pg_namespace s ON s.oid = m.relnamespace
 WHERE m.oid = ANY (family)`;
@@ -103,7 +115,8 @@ SELECT c.oid AS id, format('%I.%I', nspname, relname) AS name, ${list(members)} 
   NOT EXISTS (SELECT FROM pg_policy WHERE polrelid = c.oid AND (polcmd <> '*' OR polqual IS NULL
     OR regexp_replace(polqual::text, ':location -?[0-9]+', '', 'g')
       <> regexp_replace(polwithcheck::text, ':location -?[0-9]+', '', 'g'))) AS "hasUniformPolicies",
-  ${list(columns)} AS columns, (${key}) AS key, ${list(references)} AS "references", ${list(triggers)} AS triggers
+  ${list(columns)} AS columns, (${key}) AS key, ${list(references)} AS "references", ${list(triggers)} AS triggers,
+  ${list(unvalidated)} AS unvalidated
 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace, LATERAL (
   WITH RECURSIVE members (id) AS (SELECT c.oid UNION SELECT inhrelid FROM pg_inherits JOIN members ON inhparent = id)
   SELECT array_agg(id) AS family FROM members) f
@@ -145,9 +158,8 @@ export async function findAltered(session: Session, shapes: readonly TableShape[
   const tables = await readTablesByName(session, shapes);
   const altered = shapes.find((shape) => {
     const now = tables.get(shape.name);
-    return (
-      !now?.isPlain || JSON.stringify([listSavedColumns(now), now.key]) !== JSON.stringify([shape.columns, shape.key])
-    );
+    const columns = shape.columns.map(({ formerName: _, ...column }) => column);
+    return !now?.isPlain || JSON.stringify([listSavedColumns(now), now.key]) !== JSON.stringify([columns, shape.key]);
   });
   return altered === undefined ? null : `The columns or the key of ${altered.name} have changed since the write began.`;
 }

@@ -9,4 +9,6 @@ export interface RowHooks {
   readonly send: Transaction["queryAsLogin"];
   /** Called after the count, with all locks held. It leaves the transaction at `useCatalog`. */
   finish(changed: ChangedRows): Promise<RollbackCause | null>;
+  /** Warnings for the card, after `finish`. They hold no value. */
+  listCaveats?(): readonly string[];
 }

@@ -45,6 +45,30 @@ function listSetByTriggers(table: Table, operations: readonly Operation[]): read
 export const listSetDuringUndo = (write: TableWrite): readonly string[] =>
   listSetByTriggers(write.table, listUndoOperations(write));
 
+/** The columns that only record an update: a plain trigger sets them to the time, or counts them up. */
+export function listStamps(table: Table | undefined): readonly string[] {
+  const triggers = table === undefined ? [] : listTriggers(table, ["update"]);
+  return triggers.flatMap((trigger) => findSetColumns(trigger) ?? []);
+}
+
+/** A row that is deleted and inserted again gets all of its values from the write. */
+export function listSetByWrite(write: TableWrite): readonly string[] {
+  const { table, setColumns } = write;
+  const stamps = listStamps(table);
+  return table.columns
+    .map(({ name }) => name)
+    .filter((name) => setColumns.has(name) || (mayReplace(write) && !stamps.includes(name)));
+}
+
+/** An undo of an update tests a foreign key only if it sets its columns. */
+export function listUnvalidated({ table, operations, setColumns }: TableWrite): readonly string[] {
+  const tested = table.unvalidated.filter(({ isForeignKey, columns }) => {
+    const isTestedByUpdate = !isForeignKey || columns.some((column) => setColumns.has(column));
+    return operations.has("delete") || (operations.has("update") && isTestedByUpdate);
+  });
+  return tested.map(({ name }) => `${name} of ${table.name}`);
+}
+
 /** Returns a sentence, or null. */
 export function findObstacle(write: TableWrite): string | null {
   const { table, operations } = write;

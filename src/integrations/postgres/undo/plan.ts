@@ -8,13 +8,21 @@ import type { Session } from "../port.ts";
 import { loadParser, parse } from "../statements/library.ts";
 import { as, relationName } from "../statements/tree.ts";
 import { findWritingCode, listSavedColumns, type Operation, type Reference, readTable, type Table } from "./catalog.ts";
-import { changesChildren, findObstacle, listSetDuringUndo, type TableWrite } from "./obstacles.ts";
+import {
+  changesChildren,
+  findObstacle,
+  listSetByWrite,
+  listSetDuringUndo,
+  listUnvalidated,
+  type TableWrite,
+} from "./obstacles.ts";
 
 export interface PlannedTable {
   readonly shape: TableShape;
   readonly hasRowSecurity: boolean;
   /** The foreign keys by which a delete changes other rows. */
   readonly cascades: readonly Reference[];
+  readonly unvalidated: readonly string[];
 }
 
 interface Target {
@@ -114,10 +122,18 @@ const listCascades = ({ references }: Table): readonly Reference[] =>
 
 function toPlannedTable(write: TableWrite): PlannedTable {
   const { table, operations } = write;
-  const { name, key, hasRowSecurity } = table;
+  const { id, name, key, hasRowSecurity } = table;
   return {
-    shape: { name, columns: listSavedColumns(table), key: key ?? [], notRestored: listSetDuringUndo(write) },
+    shape: {
+      id,
+      name,
+      columns: listSavedColumns(table),
+      key: key ?? [],
+      notRestored: listSetDuringUndo(write),
+      setColumns: listSetByWrite(write),
+    },
     hasRowSecurity,
     cascades: operations.has("delete") ? listCascades(table) : [],
+    unvalidated: listUnvalidated(write),
   };
 }

@@ -1,18 +1,20 @@
-// Answers the questions about an undo that need only the catalog.
+// Answers the questions about an undo that change nothing.
 
 import { listAt } from "../../../core/json/json.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
-import { type DatabaseUndo, listNotRestored } from "../../../core/sql/saved-rows.ts";
+import type { DatabaseUndo } from "../../../core/sql/saved-rows.ts";
 import { type SqlSession, sessionSettings } from "../../../core/sql/session.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { beginReadOnly } from "../inspect/explain.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { setLocal } from "../session/set-local.ts";
+import { findBlockers } from "./blockers.ts";
 import { findAltered } from "./catalog.ts";
 import { planSaving } from "./plan.ts";
 import { listReadable } from "./readable.ts";
+import { followRenames } from "./renames.ts";
 import { buildUndo } from "./statement.ts";
 
 const withinMs = 10_000;
@@ -23,8 +25,13 @@ export function createUndo(connector: Connector): DatabaseUndo {
       inCatalog(connector, { login: "write", planned: sql }, async (session, path) => {
         const plan = await planSaving(session, { sql, statements }, path);
         if (plan.kind === "none") return plan;
-        return { kind: plan.kind, notRestored: listNotRestored([...plan.tables.values()].map(({ shape }) => shape)) };
+
+        const planned = [...plan.tables.values()];
+        const tables = planned.map(({ shape }) => shape);
+        return { kind: plan.kind, tables, unvalidated: planned.flatMap(({ unvalidated }) => unvalidated) };
       }),
+    followRenames: (tables, login) => inCatalog(connector, { login }, (session) => followRenames(session, tables)),
+    findBlockers: (tables, session) => findBlockers(connector, tables, session),
     statement(tables) {
       const { text, bound } = buildUndo(tables);
       return { text, values: bound.map(() => "[]") };

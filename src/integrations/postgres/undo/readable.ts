@@ -26,9 +26,9 @@ function chooseColumns(saved: TableShape, now: Table, entry: DatabaseEntry): rea
       now.members.some((one) => one.name === table && (schema ?? one.schema) === one.schema),
     )
     .map(({ column }) => column);
-  return saved.columns.flatMap(({ name, number, isGenerated }) => {
+  return saved.columns.flatMap(({ name, formerName = name, number, isGenerated }) => {
     // A generated column may be computed from a hidden one.
-    const isHidden = hidden.includes(name) || (isGenerated && hidden.length > 0);
+    const isHidden = hidden.includes(name) || hidden.includes(formerName) || (isGenerated && hidden.length > 0);
     const isGranted = now.columns.some(
       (column) => column.canSelect && column.name === name && column.number === number,
     );

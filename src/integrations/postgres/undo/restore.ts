@@ -1,64 +1,93 @@
 // Guards an undo: before it, each row must be as the write left it, and after it, as the write found it.
 
 import type { RollbackCause } from "../../../core/sql/database-writes.ts";
-import { type ChangedTable, countRows, pickColumns, type RowChange } from "../../../core/sql/saved-rows.ts";
+import { type ChangedTable, countRows } from "../../../core/sql/saved-rows.ts";
+import { formatList } from "../../../core/text/format-list.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { visible } from "../../../core/text/visible.ts";
 import type { Transaction } from "../write/transaction.ts";
-import { findAltered } from "./catalog.ts";
+import { findAltered, readTablesByName } from "./catalog.ts";
+import { compareRestored, countOverwritten, findChanged, type PresentRows, readPresentRows } from "./compare.ts";
 import type { RowHooks } from "./hooks.ts";
-import { readRows, rowId } from "./rows.ts";
+import { listStamps } from "./obstacles.ts";
 import { buildUndo } from "./statement.ts";
 
 /** The server then looks each saved row up by its key, in their order. */
 const inSavedOrder = { enable_hashjoin: "off", enable_mergejoin: "off", enable_seqscan: "off" };
+const maxNames = 20;
+
+type RowsByTable = ReadonlyMap<ChangedTable, PresentRows>;
 
 const refused = (message: string): RollbackCause => ({ kind: "refused", message: visible(message) });
+
+const changedAgain = (rows: number, { name }: ChangedTable): RollbackCause =>
+  refused(
+    `Since the write, ${counted(rows, "row")} of ${name} changed again, so no row was restored. Its requester can see which with --saved-rows.`,
+  );
 
 export async function startRestoring(
   transaction: Transaction,
   tables: readonly ChangedTable[],
 ): Promise<RowHooks | RollbackCause> {
-  const changed = await findDifferent(transaction, tables, "after");
-  if (changed !== null) return refused(`Since the write, ${changed} changed again, so no row was restored.`);
+  const found = await lockRows(transaction, tables);
   const altered = await findAltered(transaction.session, tables);
   if (altered !== null) return refused(altered);
+
+  const catalog = await readTablesByName(transaction.session, tables);
+  for (const [table, present] of found) {
+    const changed = findChanged(table, present, listStamps(catalog.get(table.name)));
+    if (changed.length > 0) return changedAgain(changed.length, table);
+  }
+
   const undo = buildUndo(tables);
   const values = undo.bound.map((rows) => JSON.stringify(rows));
+  let caveats: readonly string[] = [];
   return {
     kind: "hooks",
     // Notices are left unread, since they may quote saved values.
     send: (text, { withinMs }) =>
       transaction.queryAsLogin(text, { withinMs, ...(text === undo.text && { values, settings: inSavedOrder }) }),
     async finish({ total }) {
-      const different = await findDifferent(transaction, tables, "before");
-      if (different !== null) return refused(`A trigger or a cascade kept ${different} from being restored.`);
-      const saved = countRows(tables);
-      return total === saved
-        ? null
-        : refused(`It changed ${counted(total, "row")}, and not the ${saved} that were saved.`);
+      const restored = await lockRows(transaction, tables);
+      caveats = warnOfNotRestored(restored);
+      return findUnrestored(found, restored) ?? findOtherRows(total, countRows(tables));
     },
+    listCaveats: () => caveats,
   };
 }
 
-/** Locks the rows. Returns a phrase such as “2 rows of public.orders”, or null if all are as saved. */
-async function findDifferent(
-  transaction: Transaction,
-  tables: readonly ChangedTable[],
-  side: keyof RowChange,
-): Promise<string | null> {
-  for (const table of tables) {
-    const bound = table.rows.map(({ before, after }) => before ?? after ?? []).map(pickColumns(table, table.key));
-    const now = await readRows(transaction, table, { bound, lock: "FOR UPDATE OF t" });
-    const skipped = side === "before" ? table.notRestored : [];
-    const names = table.columns.flatMap(({ name, isGenerated }) => (isGenerated || skipped.includes(name) ? [] : name));
-    const compared = pickColumns(table, names);
-    const different = table.rows.filter(({ [side]: saved }, at) => {
-      const found = now.get(rowId(bound[at] ?? null)) ?? null;
-      return rowId(found && compared(found)) !== rowId(saved && compared(saved));
-    });
-    if (different.length > 0) return `${counted(different.length, "row")} of ${table.name}`;
-  }
+/** It leaves the transaction at `useCatalog`. */
+async function lockRows(transaction: Transaction, tables: readonly ChangedTable[]): Promise<RowsByTable> {
+  const rows = new Map<ChangedTable, PresentRows>();
+  for (const table of tables) rows.set(table, await readPresentRows(transaction, table, { lock: "FOR UPDATE OF t" }));
+
   await transaction.useCatalog();
+  return rows;
+}
+
+function findUnrestored(found: RowsByTable, restored: RowsByTable): RollbackCause | null {
+  for (const [table, rows] of restored) {
+    const { wrongRows, wrongColumns } = compareRestored(table, rows);
+    const columns = wrongColumns.length === 0 ? "" : `, in ${formatList(wrongColumns, maxNames)}`;
+    if (wrongRows > 0)
+      return refused(
+        `A trigger or a cascade kept ${counted(wrongRows, "row")} of ${table.name} from being restored${columns}.`,
+      );
+
+    const overwritten = countOverwritten(table, found.get(table) ?? [], rows);
+    if (overwritten > 0) return changedAgain(overwritten, table);
+  }
   return null;
+}
+
+function findOtherRows(total: number, saved: number): RollbackCause | null {
+  return total === saved ? null : refused(`It changed ${counted(total, "row")}, and not the ${saved} that were saved.`);
+}
+
+function warnOfNotRestored(restored: RowsByTable): readonly string[] {
+  const names = [...restored].flatMap(([table, rows]) =>
+    compareRestored(table, rows).notRestored.map((column) => `${table.name}.${column}`),
+  );
+  if (names.length === 0) return [];
+  return [`Warning: not restored, and different from the saved rows: ${visible(formatList(names, maxNames))}.`];
 }

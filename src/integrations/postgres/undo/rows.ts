@@ -21,12 +21,18 @@ export const rowId = (values: SqlRow | null): string => JSON.stringify(values);
 export const countBytes = (row: SqlRow | null): number =>
   (row ?? []).reduce((total, value) => total + Buffer.byteLength(value ?? ""), 0);
 
-/** It uses the login's `search_path`, where the operators of an extension's type are. */
-async function selectFor(transaction: Transaction, text: string, bound: readonly SqlRow[]): Promise<readonly SqlRow[]> {
+/** It uses the login's `search_path`, where the operators of an extension's type are. `others` are its `$2`. */
+export async function selectFor(
+  transaction: Transaction,
+  text: string,
+  bound: readonly SqlRow[],
+  others?: readonly SqlRow[],
+): Promise<readonly SqlRow[]> {
   if (bound.length === 0) return [];
   // The protocol adds four bytes to each value.
   const limits = { maxRows: savedRowLimits.maxRows, maxBytes: 3 * savedRowLimits.maxBytes, withinMs: ownStatementMs };
-  const options = { ...limits, values: [JSON.stringify(bound)], settings: exactValueSettings };
+  const values = (others === undefined ? [bound] : [bound, others]).map((rows) => JSON.stringify(rows));
+  const options = { ...limits, values, settings: exactValueSettings };
   return (await transaction.queryAsLogin(text, options)).rows;
 }
 

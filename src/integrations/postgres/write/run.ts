@@ -109,7 +109,7 @@ async function prepare(
   if (typeof id !== "string") return { kind: "lost" };
   // A deferred trigger can defer more work to COMMIT, where nothing would count it.
   await transaction.queryAsLogin("SET TRANSACTION READ ONLY", { withinMs: ownStatementMs });
-  write.onReport?.({ ...reporter.read(), caveats });
+  write.onReport?.({ ...reporter.read(), caveats: [...caveats, ...(hooks.listCaveats?.() ?? [])] });
   const message = await write.beforeCommit(
     { ...server, id, ...(awaitsStandby === "t" && { awaitsStandby: true }) },
     changed,

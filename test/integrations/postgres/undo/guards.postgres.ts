@@ -102,7 +102,7 @@ test("a change that commits while the bot waits for its row is saved by a write,
 
 test("a column that a trigger sets is named, and the others are restored", async () => {
   const text = "UPDATE stamped SET n = 0";
-  assert.deepEqual(await stage.forecast(text), { kind: "possible", notRestored: ["public.stamped.note"] });
+  assert.deepEqual((await stage.forecast(text)).tables[0].notRestored, ["note"]);
   assert.deepEqual(await stage.undo(await write(text)), committed);
   assert.equal(await readValue(shop, "SELECT sum(n) FROM stamped"), "15");
 });

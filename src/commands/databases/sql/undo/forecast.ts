@@ -5,13 +5,14 @@ import type { Database } from "../../../../core/ports/databases.ts";
 import type { Draft } from "../../../../core/records/plan.ts";
 import { findSql, type SqlInput, sqlVerb } from "../../../../core/records/sql.ts";
 import { isRefusal, type Refusal } from "../../../../core/refusal.ts";
-import { savedRowLimits } from "../../../../core/sql/saved-rows.ts";
+import { listNotRestored, savedRowLimits } from "../../../../core/sql/saved-rows.ts";
 import { findSqlWrite } from "../../../../core/sql/write.ts";
 import { formatList } from "../../../../core/text/format-list.ts";
 import { visible } from "../../../../core/text/visible.ts";
 import { formatDuration } from "../../../../core/time/duration.ts";
 import type { CommandContext } from "../../../../core/verbs/context.ts";
 import type { ObservedSql } from "../observe.ts";
+import { formatTriggerColumns, formatUnvalidated } from "./limits.ts";
 
 interface Asked extends Pick<ObservedSql, "statements" | "inspection"> {
   readonly database: Database;
@@ -33,11 +34,12 @@ export async function withUndoForecast(draft: Draft, asked: Asked, context: Comm
   if (isRefusal(forecast)) return forecast;
   if (forecast.kind === "none") return without(forecast.why);
   const { requestId = "" } = context;
-  const savesRows = { keepMs: entry.undo.keepForMs, notRestored: forecast.notRestored };
+  const savesRows = { keepMs: entry.undo.keepForMs, notRestored: listNotRestored(forecast.tables) };
   const sentences = [
     `possible for ${formatDuration(savesRows.keepMs)} after the write, as a new request.`,
     "The bot saves the rows encrypted, and rolls back if it can't.",
-    ...formatNotRestored(forecast.notRestored),
+    ...formatUnvalidated(forecast.unvalidated),
+    ...formatTriggerColumns(forecast.tables),
   ];
   // Only an offer, because the approval of the write does not cover it.
   const offers = [{ invocation: { verb: sqlVerb, args: { database, undo: requestId } } }];
@@ -58,6 +60,3 @@ function findPlainObstacle(sql: SqlInput, { approved }: CommandContext): string 
   const isWithout = sql.format === undefined || (approved !== undefined && findSql(approved)?.savesRows === undefined);
   return isWithout ? "It was approved without one." : null;
 }
-
-export const formatNotRestored = (columns: readonly string[]): readonly string[] =>
-  columns.length === 0 ? [] : [`Set by a trigger, and so not restored: ${visible(formatList(columns, 20))}.`];

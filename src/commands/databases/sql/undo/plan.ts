@@ -10,17 +10,16 @@ import type { Ports } from "../../../../core/ports/index.ts";
 import type { Draft } from "../../../../core/records/plan.ts";
 import { findSql, type SqlInput } from "../../../../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse } from "../../../../core/refusal.ts";
-import { countRows, listNotRestored } from "../../../../core/sql/saved-rows.ts";
 import { minuteMs } from "../../../../core/time/duration.ts";
 import type { CommandContext } from "../../../../core/verbs/context.ts";
 import type { SavedWrite } from "../../../../features/databases/model/port.ts";
 import { draftSql } from "../draft.ts";
 import { chooseLimits } from "../limits.ts";
-import { observeSql } from "../observe.ts";
-import { formatNotRestored } from "./forecast.ts";
-import { formatSavedRead, formatSets, formatUndo } from "./render.ts";
+import { formatTriggerColumns } from "./limits.ts";
+import { observeUndo } from "./observe.ts";
+import { formatSavedRead, formatUndo } from "./render.ts";
 
-type PlanPorts = Parameters<typeof observeSql>[0] & Pick<Ports, "savedWrites">;
+type PlanPorts = Parameters<typeof observeUndo>[0] & Pick<Ports, "savedWrites">;
 
 interface Asked {
   readonly database: Database;
@@ -56,18 +55,14 @@ async function planUndo(
   { database, id, args, saved }: Found,
   context: CommandContext,
 ): Promise<Draft | Refusal> {
-  const { tables, undoneBy, digest, sql: first } = saved;
+  const { undoneBy, digest, sql: first } = saved;
   if (undoneBy !== null)
     return refuse("no-history", `${id} was already undone by ${undoneBy}.`, `See \`/ops request ${undoneBy}\``);
-  const undo = await database.undo();
-  const { text, values } = undo.statement(tables);
-  const source = { text: formatSets(first) + text, values };
-  const wanted = { database, source, rows: countRows(tables), maxRows: undefined, timeoutMs: args.timeout };
-  const facts = await observeSql(ports, wanted, context);
-  const isDenied = !isRefusal(facts) && facts.inspection === null;
-  const checked = (isDenied ? null : await undo.checkShapes(tables)) ?? facts;
-  if (isRefusal(checked)) return checked;
-  const drafted = draftSql(checked, context);
+
+  const observed = await observeUndo(ports, { database, saved, timeoutMs: args.timeout }, context);
+  if (isRefusal(observed)) return observed;
+
+  const drafted = draftSql(observed.facts, context);
   const planned = findSql(drafted.changes);
   if (planned === null) throw new Error("the plan of an undo has no SQL");
   const { database: name, values: _, ...sql } = planned;
@@ -84,8 +79,9 @@ async function planUndo(
     changes: [sqlChange(database.entry, input, context.requestId ?? "")],
     risks: sqlRisks(input),
     highlights: [
-      `If one of these rows has changed since ${id}, it is rolled back.`,
-      ...formatNotRestored(listNotRestored(tables)),
+      `If what it restores has changed since ${id}, it is rolled back.`,
+      ...(observed.isUnchecked ? ["The bot could not check the rows beforehand."] : []),
+      ...formatTriggerColumns(observed.tables),
     ],
     undo: { kind: "none", because: "not possible, an undo saves no rows. Request the first write again instead." },
   };

@@ -1,0 +1,71 @@
+// Asks the database about an undo: about its statement, its tables, and the rows that would make it roll back.
+
+import type { Database } from "../../../../core/ports/databases.ts";
+import { isRefusal, type Refusal, refuse } from "../../../../core/refusal.ts";
+import { type ChangedTable, countRows, type UndoBlocker } from "../../../../core/sql/saved-rows.ts";
+import { formatList } from "../../../../core/text/format-list.ts";
+import { counted } from "../../../../core/text/plural.ts";
+import { visible } from "../../../../core/text/visible.ts";
+import type { CommandContext } from "../../../../core/verbs/context.ts";
+import type { SavedWrite } from "../../../../features/databases/model/port.ts";
+import { formatBlocker, toPresentTables } from "../../../../features/databases/model/saved-tables.ts";
+import { type ObservedSql, observeSql } from "../observe.ts";
+import { formatSets } from "./render.ts";
+
+const maxReasons = 5;
+
+interface Asked {
+  readonly database: Database;
+  readonly saved: SavedWrite;
+  readonly timeoutMs: number | undefined;
+}
+
+interface ObservedUndo {
+  readonly facts: ObservedSql;
+  /** With the present names of their columns. */
+  readonly tables: readonly ChangedTable[];
+  /** The bot tried to check the rows, and got no answer. */
+  readonly isUnchecked: boolean;
+}
+
+export async function observeUndo(
+  ports: Parameters<typeof observeSql>[0],
+  { database, saved, timeoutMs }: Asked,
+  context: CommandContext,
+): Promise<ObservedUndo | Refusal> {
+  const undo = await database.undo();
+  const observe = (tables: readonly ChangedTable[]) => {
+    const { text, values } = undo.statement(tables);
+    const source = { text: formatSets(saved.sql) + text, values };
+    return observeSql(ports, { database, source, rows: countRows(tables), maxRows: undefined, timeoutMs }, context);
+  };
+
+  // For SQL that the policy denies, the database is asked nothing.
+  const asSaved = await observe(saved.tables);
+  if (!isRefusal(asSaved) && asSaved.inspection === null)
+    return { facts: asSaved, tables: saved.tables, isUnchecked: false };
+
+  const present = await toPresentTables(database, saved.tables, { text: saved.sql.text, login: "write" });
+  if (isRefusal(present)) return present;
+
+  const { tables } = present;
+  const isRenamed = tables.some(({ columns }) => columns.some(({ formerName }) => formerName !== undefined));
+  const facts = (await undo.checkShapes(tables)) ?? (isRenamed ? await observe(tables) : asSaved);
+  if (isRefusal(facts)) return facts;
+
+  // An approved undo checks its rows in its own transaction.
+  const blockers = context.approved === undefined ? await undo.findBlockers(tables, saved.sql) : [];
+  return checkBlockers(blockers ?? [], database, saved) ?? { facts, tables, isUnchecked: blockers === null };
+}
+
+/** A refusal may reach a channel and the audit log, so the keys come only by a read. */
+function checkBlockers(blockers: readonly UndoBlocker[], { entry }: Database, { request }: SavedWrite): Refusal | null {
+  if (blockers.length === 0) return null;
+
+  const reasons = blockers.map((one) => `${counted(one.rows.length, "row")} of ${one.table} ${formatBlocker(one)}`);
+  return refuse(
+    "no-history",
+    `${request} can't be undone: ${visible(formatList(reasons, maxReasons))}.`,
+    `Its requester can see which rows: \`/ops sql ${entry.name} --saved-rows ${request}\``,
+  );
+}
