@@ -381,7 +381,9 @@ export function stepParts(request: Request): readonly Piece[] {
     }
     const isWritten = step.state === "written" || step.state === "found-done";
     const icon = isWritten ? "ok" : step.state === "not-started" ? "info" : "warn";
-    const message = step.says === writtenAsApproved ? "" : ` ${step.says}`;
+    // The request's own outcome stands above these lines, and quotes the step at which it stopped.
+    const isInOutcome = !isWritten && isOver(request) && request.says.includes(step.says);
+    const message = step.says === writtenAsApproved || isInOutcome ? "" : ` ${step.says}`;
     return { kind: "text", icon, text: [code(step.object), ...commands(` ${stepLabels[step.state]}.${message}`)] };
   });
 }

@@ -49,6 +49,7 @@ import {
   stateDetail,
 } from "../../core/records/request.ts";
 import { findSql, isSqlRead } from "../../core/records/sql.ts";
+import { hasWrittenNothing } from "../../core/records/unwritten.ts";
 import { isBeforeCommit } from "../../core/sql/write.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
@@ -145,7 +146,7 @@ function finishedParts(facts: CardFacts): readonly Part[] {
   const { plan } = request;
   const isDenied = denialText(request) !== null;
   const votes = isDenied ? request.votes.filter(({ choice }) => choice === "approve") : request.votes;
-  const hasRun = request.execution !== null && !isUnmerged(request);
+  const hasRun = request.execution !== null && !isUnmerged(request) && !hasWrittenNothing(request);
   const why = [...whyParts(request, contextOnCard(request)), ...runParts(request)];
   return [
     { kind: "text", text: stateText(facts) },

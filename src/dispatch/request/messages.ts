@@ -11,6 +11,7 @@ import type { OutboxMessage } from "../../core/records/outbox.ts";
 import type { OfferedUndo } from "../../core/records/plan.ts";
 import { isApprovedWithRun, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
 import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
+import { hasWrittenNothing } from "../../core/records/unwritten.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import type { Deps } from "../deps.ts";
 import { approvalRequestMessage, unansweredMessage } from "../render/approval-request.ts";
@@ -106,7 +107,7 @@ export function undoCommand(deps: Pick<Deps, "verbs">, request: Request, change?
   const state = request.autoUndo?.state;
   if (invocation === undefined || request.undoes !== undefined || state === "requested" || state === "undone")
     return null;
-  if (request.timedStatus?.isReturned) return null;
+  if (request.timedStatus?.isReturned || hasWrittenNothing(request)) return null;
   if (request.execution !== null && (isUnmerged(request) || request.execution.commit?.replacedAt)) return null;
   const action = deps.verbs.get(invocation.verb);
   return action === undefined ? null : `${commandText(action, invocation.args)} --dry-run`;
