@@ -8,6 +8,8 @@ import { visibleLines } from "../text/visible.ts";
 /** In characters. A card shows this much whole. */
 export const maxCommandLength = 2_000;
 export const maxScriptLength = 8_000;
+/** Of SQL in a file. The approval form shows it in pages. */
+export const maxSqlFileLength = 100_000;
 
 /** `what` names the text in the refusal, such as “script” or “value of key”. The refusal never repeats the text. */
 export function checkCommandText(text: string, what = "command"): Refusal | null {
@@ -60,9 +62,10 @@ export function checkCharacters(text: string, what = "command"): Refusal | null 
 
 export function checkLength(text: string, max: number, what = "command"): Refusal | null {
   if (text.length <= max) return null;
+  const maxInFile = what === "SQL" ? maxSqlFileLength : maxScriptLength;
   const hint =
-    max < maxScriptLength
-      ? `Shorten it, or send it as a file of up to ${maxScriptLength} characters.`
-      : `Shorten it, or ${what === "SQL" ? "split it into several requests" : "put it into the image"}.`;
+    max < maxInFile
+      ? `Shorten it, or send it as a file of up to ${maxInFile} characters.`
+      : "Shorten it, or put it into the image.";
   return refuse("too-long", `The ${what} has ${text.length} characters. A card shows at most ${max} whole.`, hint);
 }

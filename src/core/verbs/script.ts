@@ -2,7 +2,7 @@
 
 import { isRefusal, type Refusal, refuse } from "../refusal.ts";
 import type { AttachedValue } from "./action.ts";
-import { checkCommandText, checkLength, maxScriptLength } from "./command-checks.ts";
+import { checkCommandText, checkLength, maxScriptLength, maxSqlFileLength } from "./command-checks.ts";
 import { onOff, type Param } from "./params.ts";
 
 /**
@@ -26,7 +26,16 @@ export const isShellAlone = (command: string): boolean =>
 /** `what` names the text in a refusal. */
 export function readScript(text: string, what = "script"): string | Refusal {
   if (text.trim() === "") return refuse("bad-value", `The ${what} is empty.`, "Paste it, or attach it as a file.");
-  return checkLength(text, maxScriptLength, what) ?? checkCommandText(text, what) ?? text;
+  const tooLong = what === "SQL" ? checkSqlLength(text) : checkLength(text, maxScriptLength, what);
+  return tooLong ?? checkCommandText(text, what) ?? text;
+}
+
+/** The last line's end does not count, since the bot adds one where it is missing. */
+function checkSqlLength(text: string): Refusal | null {
+  const length = text.endsWith("\n") ? text.length - 1 : text.length;
+  if (length <= maxSqlFileLength) return null;
+  const message = `The SQL has ${length} characters. A file may have at most ${maxSqlFileLength}.`;
+  return refuse("too-long", message, "Split it into several requests.");
 }
 
 export function readAttachedScript(text: string, what = "script"): string | Refusal {

@@ -6,7 +6,7 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { secretCertainty } from "../../../core/secrets/secret-names.ts";
 import { hasCardNumber } from "../../../core/sql/secret-columns.ts";
 import type { AttachedValue } from "../../../core/verbs/action.ts";
-import { maxScriptLength } from "../../../core/verbs/command-checks.ts";
+import { maxSqlFileLength } from "../../../core/verbs/command-checks.ts";
 import type { Param } from "../../../core/verbs/params.ts";
 import { readAttachedScript, readScript, scriptParam } from "../../../core/verbs/script.ts";
 import { verbatim } from "../../../core/verbs/verbatim.ts";
@@ -41,7 +41,7 @@ const field = { optional: true, choices: [], initial: "" } as const;
 export const attachedSql: AttachedValue = {
   form({ database, statement, script, maxRows, rows }) {
     if (database === undefined || statement !== undefined || script !== "") return null;
-    const hint = `Paste it, or upload a file below. At most ${maxScriptLength} characters`;
+    const hint = `Paste it, or upload a file below. At most ${maxSqlFileLength} characters`;
     const bound = { name: "max-rows", label: "Max rows", hint: "A write needs it: the most rows that it may change" };
     return {
       title: "Run SQL",

@@ -1,11 +1,14 @@
 // Refuses text that would cost too much to read. The parser runs on the main thread.
 
 import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { maxSqlFileLength } from "../../../core/verbs/command-checks.ts";
 import type { Token } from "./library.ts";
 
 /** In characters. */
-export const maxTextLength = 32_000;
-export const maxStatements = 100;
+export const maxTextLength = maxSqlFileLength;
+export const maxStatements = 1_000;
+/** In tokens with their copies. A text without copies passes at any size. */
+const maxTreeSize = 64_000;
 
 const split = "Split it into several requests.";
 
@@ -62,7 +65,7 @@ export function checkTreeSize(tokens: readonly Token[]): Refusal | null {
       if (closed.followsSetOrComma && tokens[index + 1]?.word === "=") inner.assignmentCopies *= closed.items;
     }
   }
-  if (size <= 2 * maxTextLength) return null;
+  if (size <= Math.max(maxTreeSize, tokens.length)) return null;
   return refuse(
     "too-long",
     "The SQL assigns too much to lists of columns.",

@@ -7,8 +7,9 @@ import { mayBeWithoutSecrets } from "../../../core/sql/tables-without-secrets.ts
 import { readControl } from "./control.ts";
 import { describeStatement } from "./describe.ts";
 import { frameStatements, type ScriptPart } from "./frame.ts";
-import { indexAt, loadParser, parse, type Token } from "./library.ts";
+import { loadParser, parse, type Token } from "./library.ts";
 import { checkStatementCount, checkTextLength, checkTreeSize, tooDeep } from "./limits.ts";
+import { type Place, startLocating } from "./locate.ts";
 import { hasPassword, hasPasswordInBody } from "./passwords.ts";
 import { lineAt } from "./place.ts";
 import { readDescribeCommands } from "./psql/commands.ts";
@@ -41,10 +42,12 @@ export async function readStatements(
   // Without a statement that runs, BEGIN or SET would promise a session that does not last.
   const hasWork = parsed.some(({ stmt }) => readControl(stmt) === null);
   const parts: ScriptPart[] = [];
+  const locate = startLocating(text, tokens);
+  const hasLines = lineAt(text, text.trimEnd().length) > 1;
   for (const raw of parsed) {
+    const place = locate(raw);
     const control = hasWork ? readControl(raw.stmt) : null;
-    const part =
-      control === null ? readStatement(raw, { text, tokens }, context) : { ...control, ...locate(raw, text, tokens) };
+    const part = control === null ? readStatement(raw, { place, hasLines }, context) : { ...control, ...place };
     if (isRefusal(part)) return part;
     parts.push(part);
   }
@@ -64,19 +67,19 @@ function parseText(text: string, tokens: readonly Token[]): readonly RawStmt[] |
   return isTooDeep ? tooDeep() : syntaxRefusal(text, tokens, parsed);
 }
 
-interface Script {
-  readonly text: string;
-  readonly tokens: readonly Token[];
+interface Located {
+  readonly place: Place;
+  /** The script has several lines, so a refusal names one. */
+  readonly hasLines: boolean;
 }
 
-function readStatement(raw: RawStmt, { text, tokens }: Script, context: SqlContext): SqlStatement | Refusal {
+function readStatement(raw: RawStmt, { place, hasLines }: Located, context: SqlContext): SqlStatement | Refusal {
   const { stmt } = raw;
   const visits = stmt === undefined ? null : listNodes(stmt);
   const root = visits?.[0];
   if (visits === null || root === undefined) return tooDeep();
-  const place = locate(raw, text, tokens);
   const refused = findSecret(visits, context) ?? findRefused(visits);
-  if (refused !== null) return refusal(refused, lineAt(text, text.trimEnd().length) > 1 ? place.line : null);
+  if (refused !== null) return refusal(refused, hasLines ? place.line : null);
   return { ...place, ...describeStatement(root, visits) };
 }
 
@@ -86,14 +89,6 @@ function findSecret(visits: readonly Visit[], { entry = {} }: SqlContext): Refus
 
   const found = findWrittenSecret(visits, { isWithoutSecrets: (table) => mayBeWithoutSecrets(entry, table) });
   return found === null ? null : secrets[found];
-}
-
-function locate(raw: RawStmt, text: string, tokens: readonly Token[]): Pick<SqlStatement, "text" | "line"> {
-  const { stmt_location: start = 0, stmt_len: length = Number.POSITIVE_INFINITY } = raw;
-  const from = indexAt(text, start);
-  const end = tokens.findLast((token) => token.start < start + length)?.end;
-  if (end === undefined) throw new Error("PostgreSQL's parser read a statement in which its scanner found no token");
-  return { text: text.slice(from, indexAt(text, end)), line: lineAt(text, from) };
 }
 
 export const refuseSecret = (found: WrittenSecret): Refusal => refusal(secrets[found], null);

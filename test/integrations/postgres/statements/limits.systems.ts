@@ -32,7 +32,7 @@ test("10,000 calls leave no memory behind, also if they fail", async (t) => {
 });
 
 test("text that exhausts the parser's own stack is refused, and the next call works", async () => {
-  const deepest = [`SELECT 1${"+1".repeat(15_990)}`, `SELECT ${"(".repeat(15_000)}1${")".repeat(15_000)}`];
+  const deepest = [`SELECT 1${"+1".repeat(49_990)}`, `SELECT ${"(".repeat(49_000)}1${")".repeat(49_000)}`];
   for (const text of [...deepest, ...deepest]) {
     assert.match((await refusal(text)).message, /nested too deeply/);
     assert.equal((await statement("DELETE FROM t")).kind, "write");

@@ -81,7 +81,7 @@ test("the limits on length and statements are exact", async () => {
   await statement("SELECT 1".padEnd(maxTextLength));
   assert.equal((await refusal("SELECT 1".padEnd(maxTextLength + 1))).code, "too-long");
   assert.equal((await statements("SELECT;".repeat(maxStatements))).length, maxStatements);
-  assert.match((await refusal("SELECT;".repeat(maxStatements + 1))).message, /101 statements/);
+  assert.match((await refusal("SELECT;".repeat(maxStatements + 1))).message, /1001 statements/);
 });
 
 test("Guarantee (input): SQL whose parse tree would be huge or too deep is refused, and the parser goes on", async () => {
