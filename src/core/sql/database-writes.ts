@@ -5,6 +5,7 @@ import type { SqlInput } from "../records/sql.ts";
 import type { SqlNotices } from "./notices.ts";
 import type { SqlRows } from "./output.ts";
 import type { ChangedTable } from "./saved-rows.ts";
+import type { SchemaReport } from "./schema-changes.ts";
 import type { SqlTransaction } from "./transaction.ts";
 
 export interface DatabaseWrites {
@@ -41,6 +42,8 @@ export interface WriteReport {
   readonly notices: SqlNotices;
   /** The bot's own warnings, which hold no value. */
   readonly caveats?: readonly string[];
+  /** For DDL and blocks, once all statements have run. */
+  readonly schema?: SchemaReport;
 }
 
 export interface ChangedRows {
@@ -71,6 +74,8 @@ export type RollbackCause =
   | { readonly kind: "too-many-rows" | "too-few-rows"; readonly changed: ChangedRows }
   /** What the plan did not show. For `ddl`, `names` has the tables that it locked against all use. */
   | { readonly kind: "ddl" | "foreign-table"; readonly names: readonly string[] }
+  /** What CASCADE took beyond the plan, as far as it is known. Or the invalid indexes that the script took for built. */
+  | { readonly kind: "cascade" | "invalid-index"; readonly names: readonly string[] }
   /** `added` has the lines that a new card would add. It is empty if only a definition has changed. */
   | { readonly kind: "schema-changed"; readonly added: readonly string[] }
   | {

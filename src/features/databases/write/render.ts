@@ -2,6 +2,7 @@
 
 import type { SqlInput } from "../../../core/records/sql.ts";
 import type { ChangedRows, RollbackCause, TableCount } from "../../../core/sql/database-writes.ts";
+import type { SchemaReport } from "../../../core/sql/schema-changes.ts";
 import { formatSqlState } from "../../../core/sql/states.ts";
 import type { SqlTransaction } from "../../../core/sql/transaction.ts";
 import { withRollbackNote } from "../../../core/sql/write.ts";
@@ -9,6 +10,7 @@ import { formatList } from "../../../core/text/format-list.ts";
 import { plural } from "../../../core/text/plural.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
+import { formatSkippedIndexes, formatUnnamedCascade, listSchemaChanges } from "./schema-changes.ts";
 
 const maxNames = 10;
 const notReplicated = "Warning: the synchronous standby may not have it yet, and until then a failover can lose it.";
@@ -31,6 +33,14 @@ export function formatChanges(changed: ChangedRows, { countable }: SqlInput): st
   if (countable) return `It changed ${formatRows(changed.total)}${formatTables(changed)}.`;
   const counted = changed.total === 0 ? "" : `It changed ${formatRows(changed.total)}${formatTables(changed)}. `;
   return `${counted}Not all of its effect can be counted.`;
+}
+
+/** The comparison covers all of plain DDL, but not what a write or code does beside it. */
+export function formatAllChanges(changed: ChangedRows, sql: SqlInput, schema: SchemaReport | undefined): string {
+  if (schema === undefined) return formatChanges(changed, sql);
+  const isPlainDdl = changed.total === 0 && sql.otherKinds === undefined && sql.hiddenCode === undefined;
+  const sentences = listSchemaChanges(schema);
+  return (isPlainDdl && sentences.length > 0 ? sentences : [...sentences, formatChanges(changed, sql)]).join(" ");
 }
 
 /** Without a duration, the bot has asked the database. */
@@ -81,6 +91,10 @@ export function formatCause(cause: RollbackCause, sql: SqlInput, stopped: string
     }
     case "foreign-table":
       return `It wrote to the foreign table ${formatNames(cause.names)}, which the card did not show. ${asBlock}`;
+    case "cascade":
+      return formatUnnamedCascade(cause.names);
+    case "invalid-index":
+      return formatSkippedIndexes(cause.names);
     case "schema-changed":
       return `${formatSchemaChange(cause.added)} Request it again.`;
     case "error":

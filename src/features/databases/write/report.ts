@@ -6,6 +6,7 @@ import { formatWarnings } from "../../../core/sql/notices.ts";
 import { changedByTag } from "../../../core/sql/tags.ts";
 import { formatList } from "../../../core/text/format-list.ts";
 import { plural } from "../../../core/text/plural.ts";
+import { listSchemaWarnings } from "./schema-changes.ts";
 
 const maxListed = 5;
 
@@ -20,7 +21,13 @@ export function listWarnings(report: WriteReport, changed: ChangedRows, sql: Sql
     ? "Only the requester gets the text."
     : "Nobody gets the text, since it may quote rows.";
   const ofServer = report.notices.warnings === 0 ? [] : [formatWarnings(report.notices), where];
-  return [...ofServer, ...(sql.maxRows === 0 ? [] : listZeroWarnings(report, changed, sql)), ...(report.caveats ?? [])];
+  const ofSchema = report.schema === undefined ? [] : listSchemaWarnings(report.schema);
+  return [
+    ...ofServer,
+    ...ofSchema,
+    ...(sql.maxRows === 0 ? [] : listZeroWarnings(report, changed, sql)),
+    ...(report.caveats ?? []),
+  ];
 }
 
 function listZeroWarnings({ statements }: WriteReport, { total }: ChangedRows, sql: SqlInput): readonly string[] {

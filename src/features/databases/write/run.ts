@@ -17,8 +17,8 @@ import { listSavedNotes, writeWithSavedRows } from "../undo/write.ts";
 import { checkBeforeCommit } from "./before-commit.ts";
 import { findOutcome } from "./find-outcome.ts";
 import {
+  formatAllChanges,
   formatCause,
-  formatChanges,
   formatCommitted,
   formatCommitWarning,
   formatForeignUnknown,
@@ -26,6 +26,7 @@ import {
   formatUnknown,
 } from "./render.ts";
 import { emptyReport, listForRequester, listWarnings } from "./report.ts";
+import { listAllSchemaChanges } from "./schema-changes.ts";
 import type { Watch } from "./watch.ts";
 
 export interface Write {
@@ -64,7 +65,7 @@ export async function runTransaction(write: Write, database: Database): Promise<
     const saved = listSavedNotes(request.id, { ...sql, database: step.change.on }, changed);
     const warnings = listWarnings(report, changed, sql);
     hasWarning = warnings.length > 0;
-    transaction = { ...id, changes: [formatChanges(changed, sql), ...warnings, ...saved].join(" ") };
+    transaction = { ...id, changes: [formatAllChanges(changed, sql, report.schema), ...warnings, ...saved].join(" ") };
     const record = { says: `Committing transaction ${id.id}. ${transaction.changes}`, transaction, hasWarning };
     return checkBeforeCommit(deps, { ...step, request, record });
   };
@@ -75,7 +76,8 @@ export async function runTransaction(write: Write, database: Database): Promise<
   const warnedAtCommit = report.notices.warnings > warningsBeforeCommit;
   const tookMs = clock.now() - startedAt;
   const result = await toResult(write, end, { transaction, tookMs, hasWarning, warnedAtCommit });
-  const notices = listForRequester(report, sql);
+  const schemaLines = result?.kind === "committed" && report.schema ? listAllSchemaChanges(report.schema) : [];
+  const notices = [...listForRequester(report, sql), ...schemaLines];
   return result === null || notices.length === 0 ? result : { ...result, notices };
 }
 

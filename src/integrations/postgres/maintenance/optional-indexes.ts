@@ -14,7 +14,7 @@ export async function checkOptionalIndexes(
 ): Promise<Refusal | null> {
   for (const statement of statements) {
     const { command, optionalIndex, defines } = statement;
-    // The script may repair the index itself.
+    // The script may repair the index itself. Its transaction looks again before COMMIT.
     if (/^(?:DROP|REINDEX|ALTER|DO|CALL)/.test(command)) return null;
     if (optionalIndex === undefined) continue;
     const maintenance = { task: "create-index", risk: null, relations: defines } as const;

@@ -6,6 +6,7 @@ import type { SqlRows } from "../../../core/sql/output.ts";
 import { warnOfHiddenRows } from "../hidden-rows.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
+import { watchSchema } from "../schema-changes/watch.ts";
 import { sqlParser } from "../statements/index.ts";
 import { startRowHooks } from "../undo/start.ts";
 import { readCounts, subtractCounts, toChangedRows } from "./count.ts";
@@ -80,11 +81,12 @@ async function prepare(
   const before = await readCounts(transaction);
   const hooks = await startRowHooks(transaction, write);
   if (hooks.kind !== "hooks") return hooks;
+  const schema = watchSchema(transaction, write, hooks.send);
 
   const ran = await (write.runStatements ?? runStatements)(transaction, {
     ...write,
     reporter,
-    send: hooks.send,
+    send: schema.send,
     limits: write.connector.entry.limits.read,
     entry: write.connector.entry,
   });
@@ -100,6 +102,9 @@ async function prepare(
   if (unapproved !== null) return unapproved;
   const unfinished = await hooks.finish(changed);
   if (unfinished !== null) return unfinished;
+  const compared = await schema.finish(counts);
+  if (compared.kind !== "checked") return compared;
+  reporter.setSchema(compared.report);
 
   const onlyDefines = write.statements.every(({ command }) => command === "CREATE VIEW");
   const caveats = onlyDefines ? [] : await warnOfHiddenRows(transaction.session, write.connector.entry.name, sql);

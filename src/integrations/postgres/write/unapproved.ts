@@ -10,7 +10,7 @@ FROM pg_locks l JOIN pg_class c ON c.oid = l.relation JOIN pg_namespace n ON n.o
 WHERE pid = pg_backend_pid() AND locktype = 'relation' AND relkind IN ('r', 'p', 'v', 'm', 'f')
   AND (mode = 'AccessExclusiveLock' OR (mode = 'RowExclusiveLock' AND relkind = 'f')) ORDER BY 1`;
 
-/** Returns null also for DDL, DO and CALL: they change the catalog, and their approvers were told that nothing bounds them. */
+/** Returns null also for DDL, DO and CALL: they may change the catalog, and `schema-changes/` checks them. */
 export async function findUnapproved(
   transaction: Transaction,
   write: Write,

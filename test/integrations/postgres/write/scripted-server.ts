@@ -111,6 +111,7 @@ function answer(text: string, state: ServerState): Rows {
     ["pg_control_system", [[serverRun.systemId]]],
     ["pg_walfile_name", [[serverRun.timeline, serverRun.walPosition]]],
     ["pg_stat_get_xact_tuples", state.counts],
+    ["NOT indisvalid", []],
     ["pg_locks", state.locks],
     ["pg_current_xact_id", [[state.transactionId]]],
     ["pg_xact_status", [[state.status]]],

@@ -1,6 +1,7 @@
 // Finds what goes with dropped objects. It follows findDependentObjects in dependency.c.
 
 import { formatList } from "../../../../core/text/format-list.ts";
+import type { Session } from "../../port.ts";
 import { select } from "../catalog.ts";
 import { addLock, type Failure, type Script } from "./script.ts";
 
@@ -11,7 +12,8 @@ interface Dependent {
   /** `pg_depend.deptype`, or `root`, or `whole` for the object of which `via` is a part. */
   readonly how: string;
   readonly type: string;
-  readonly identity: string;
+  /** Null if there is no such object. */
+  readonly identity: string | null;
   /** The table or view that it is, or belongs to, and the table of which that is a partition. */
   readonly table: string | null;
   readonly parent: string | null;
@@ -56,6 +58,7 @@ export async function dropObjects(
   behavior: string | undefined,
 ): Promise<Failure | null> {
   const { found, dropped, unsure } = script;
+  found.namedDrops.push(...keys);
   const all = await readDependents(script, keys);
   for (const { key } of all) dropped.add(key);
   const extra = listCascaded(all);
@@ -76,6 +79,21 @@ export async function dropObjects(
     why: `what it drops is used by ${formatSome(extra.map(format))}`,
     hint: "Drop or change those first, or add CASCADE to drop them too.",
   };
+}
+
+/** What goes with these objects only because of CASCADE. Each name is as in a preview. */
+export async function readCascaded(
+  session: Session,
+  keys: readonly string[],
+): Promise<readonly { readonly key: string; readonly name: string }[]> {
+  const all = await select<Dependent>(session, dependentsQuery, keys, []);
+  return listCascaded(all).map((dependent) => ({ key: dependent.key, name: format(dependent) }));
+}
+
+/** Of those that exist, as in a preview. */
+export async function readNames(session: Session, keys: readonly string[]): Promise<readonly string[]> {
+  const all = await select<Dependent>(session, dependentsQuery, keys, []);
+  return all.filter(({ how, identity }) => how === "root" && identity !== null).map(format);
 }
 
 const isAutomatic = ({ how }: Dependent): boolean => how !== "n" && how !== "whole";
@@ -113,7 +131,7 @@ export async function checkColumnIsFree(script: Script, key: string): Promise<Fa
   if (script.unsure.has("dependents")) return null;
   const users = (await readDependents(script, [key]))
     .filter(({ via, type }) => via === key && /^(rule|trigger|policy)$/.test(type))
-    .map((user) => (user.identity.startsWith('"_RETURN"') ? `view ${user.table}` : format(user)));
+    .map((user) => (user.identity?.startsWith('"_RETURN"') ? `view ${user.table}` : format(user)));
   if (users.length === 0) return null;
   return {
     why: `the column is used by ${formatSome(users)}`,

@@ -7,9 +7,10 @@ import type { SqlStatement } from "../../../../core/sql/statements.ts";
 import { visible } from "../../../../core/text/visible.ts";
 import type { Session } from "../../port.ts";
 import { parse } from "../../statements/library.ts";
-import { listNodes } from "../../statements/tree.ts";
+import { as, listNodes } from "../../statements/tree.ts";
 import { select } from "../catalog.ts";
 import type { CatalogFacts } from "../facts.ts";
+import { previewDrop, previewDropPart } from "./drop.ts";
 import { forgetAll } from "./follow.ts";
 import type { Parsed } from "./missing.ts";
 import { addLock, attempt, type Script } from "./script.ts";
@@ -45,6 +46,24 @@ export async function previewScript(
   return isPlain || request.login === "read" ? null : summarize(script);
 }
 
+/** The keys of the objects that a statement would drop by name now. It leaves out those that the bot can't look up. */
+export async function findNamedDrops(
+  session: Session,
+  statement: SqlStatement,
+  path: readonly string[],
+): Promise<readonly string[]> {
+  const script = await startScript(session, path, undefined);
+  const { type, node } = parseAgain(statement).root;
+  if (type === "DropStmt") await previewDrop(script, node);
+  if (type !== "AlterTableStmt") return script.found.namedDrops;
+
+  for (const part of node.cmds ?? []) {
+    const command = as("AlterTableCmd", part);
+    if (command?.behavior === "DROP_CASCADE") await previewDropPart(script, node.relation, command);
+  }
+  return script.found.namedDrops;
+}
+
 /** Maintenance has, but only the catalog knows which table a plain REINDEX INDEX stops. */
 const hasOwnPreview = ({ maintenance, command, locks }: SqlStatement): boolean =>
   maintenance !== undefined &&
@@ -62,7 +81,7 @@ async function startScript(session: Session, path: readonly string[], owner: str
     types: new Map(),
     enumValues: [],
     unsure: new Set(),
-    found: { typeChanges: [], cascade: [], lostData: [], work: [], locks: [], isCascadeUnsure: false },
+    found: { typeChanges: [], namedDrops: [], cascade: [], lostData: [], work: [], locks: [], isCascadeUnsure: false },
   };
 }
 

@@ -34,6 +34,8 @@ export interface Script {
 
 interface Findings {
   readonly typeChanges: NonNullable<SqlPreview["typeChanges"]>[number][];
+  /** The keys of the objects that the statements drop by name. */
+  readonly namedDrops: string[];
   readonly cascade: string[];
   readonly lostData: string[];
   readonly work: { readonly table: string; readonly kind: TableWork }[];
