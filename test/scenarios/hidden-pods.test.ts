@@ -94,6 +94,15 @@ test("Guarantee (policy): A command about a node names no pod or namespace that 
     );
   });
 
+  await t.test("in the result of a drain that stops at such a pod", async () => {
+    testEnv.cluster.failNext({ path: /merger-late\/eviction$/, isDryRun: false }, { status: 403 });
+    const card = await requestChange(testEnv, ana, drain);
+    await approve(testEnv, ben, card);
+
+    assert.match(await waitForCardText(testEnv, card, /failed/), /Stopped at \S*\(hidden\)/);
+    assert.deepEqual(findLeaks(JSON.stringify(testEnv.slack.messages(card.channel))), []);
+  });
+
   await t.test("in the audit record of a deleted or tainted node", async () => {
     const ids = [];
     for (const text of ["delete node spare", "taint node spare disk=bad:NoExecute"])

@@ -1,5 +1,6 @@
 // Records how the write of one object has ended, and says whether the plan goes on.
 
+import { displayedObject } from "../../changes/hidden-change.ts";
 import { fullName, isEviction } from "../../core/kube/kube.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { type Request, writtenAsApproved } from "../../core/records/request.ts";
@@ -78,7 +79,7 @@ export async function handleRefusal(
   return {
     kind: "stopped",
     outcome: "failed",
-    message: `Stopped at ${fullName(task.change.object)}: ${message}${others}`,
+    message: `Stopped at ${fullName(displayedObject(task.change))}: ${message}${others}`,
   };
 }
 
