@@ -1,6 +1,7 @@
 // Tests what the forecast says of harmful changes, and that it is silent about harmless ones.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { harmRules } from "../../src/cli/init/harm-rules.ts";
 import { withInheritedRisks } from "../../src/dispatch/plan/inherited-risks.ts";
 import { boundToDeleted } from "../../src/dispatch/plan/newly-deleted.ts";
 import { controllerNotes } from "../../src/kubernetes/gitops/claimed-owners.ts";
@@ -202,7 +203,7 @@ for (const [text, ...expected] of [
   ],
   [
     patch("cronjob/report", { spec: { suspend: true } }),
-    "low schedule-change: report starts no Job until it is resumed.",
+    "low schedule-pause: report starts no Job until it is resumed.",
   ],
   [
     patch("cronjob/report", { spec: { schedule: "* 2 * * *" } }),
@@ -252,6 +253,32 @@ test("harmless changes get no risk from the forecast", async () => {
     patch("deployment/till", { metadata: { labels: { team: "a" } }, spec: { minReadySeconds: 5 } }),
   ])
     assert.deepEqual(harmsOf(await plan(text)), [], text);
+});
+
+test("under the rules of init, pausing a CronJob is no harm, and running it each minute is", async () => {
+  const [{ when }] = harmRules({ cluster: "staging", count: 1 }, []);
+  const listHarms = async (text) =>
+    (await plan(text)).risks.flatMap(({ kind, isKnown }) =>
+      isKnown || when.newRisksExcept.includes(kind) ? [] : kind,
+    );
+
+  assert.deepEqual(await listHarms(`pause ${at("cronjob/report")}`), []);
+  assert.deepEqual(await listHarms(patch("cronjob/report", { spec: { schedule: "* 2 * * *" } })), ["schedule-change"]);
+});
+
+test("a budget is judged with the replicas that the same manifest sets", async () => {
+  const budget = object("policy/v1", "PodDisruptionBudget", at("stock"), {
+    spec: { minAvailable: 2, selector: { matchLabels: { app: "stock" } } },
+  });
+  const harmsWith = async (replicas) => {
+    const items = [app("stock", { replicas }), budget];
+    return harmsOf(await plan("apply --force-conflicts", { apiVersion: "v1", kind: "List", items }));
+  };
+
+  assert.deepEqual(await harmsWith(3), []);
+  assert.deepEqual(await harmsWith(1), [
+    "medium pdb-blocks: PodDisruptionBudget stock lets no pod go. No node that runs its 1 pod can be drained.",
+  ]);
 });
 
 test("a rollout that can't finish is not said to replace every pod", async () => {

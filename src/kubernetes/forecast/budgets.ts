@@ -3,11 +3,13 @@
 import type { V1PodDisruptionBudget } from "@kubernetes/client-node";
 import type { Json } from "../../core/json/json.ts";
 import { at, type Kube, mapAt } from "../../core/kube/fields.ts";
-import { labelsOf, resourceName } from "../../core/kube/kube.ts";
+import { type KubeObject, labelsOf, resourceName } from "../../core/kube/kube.ts";
 import { counted } from "../../core/text/plural.ts";
+import { podOf } from "../affected/workloads.ts";
 import { selectorMatches } from "../selectors/matches.ts";
 import { differs, type Finding, type Known, risk, unknown, type Write } from "./finding.ts";
 import { formatSelector, isActive } from "./pods.ts";
+import { replicasOf } from "./replaced-pods.ts";
 import { asKnown, type Surroundings } from "./surroundings.ts";
 
 type Budget = Kube<V1PodDisruptionBudget> | null;
@@ -23,17 +25,33 @@ export async function checkBudget(around: Surroundings, write: Write): Promise<r
   const { items, gaps } = await around.now({ cluster, namespace, labelSelector }, ["pods"]);
   if (gaps.length > 0) return [unknown(write, `The pods can't be listed, so ${title} may block drains.`)];
 
-  const blocked = countBlocked(budget, items);
-  if (blocked <= countBlocked(write.before, items)) return [];
+  const blocked = countBlocked(budget, countCovered(budget, items) + countAdded(around, write));
+  if (blocked <= countBlocked(write.before, countCovered(write.before, items))) return [];
 
   const says = `${title} lets no pod go. No node that runs its ${counted(blocked, "pod")} can be drained.`;
   return [risk(write, { kind: "pdb-blocks", level: "medium", says })];
 }
 
-function countBlocked(budget: Budget, pods: readonly Known[]): number {
-  const selector = at(budget, "spec", "selector");
-  const covered = pods.filter((pod) => isActive(pod) && selectorMatches(selector, labelsOf(pod.live.object))).length;
+function covers(budget: Budget, pod: KubeObject): boolean {
+  return selectorMatches(at(budget, "spec", "selector"), labelsOf(pod));
+}
 
+function countCovered(budget: Budget, pods: readonly Known[]): number {
+  return pods.filter((pod) => isActive(pod) && covers(budget, pod.live.object)).length;
+}
+
+/** A manifest or a chart often brings a budget together with more replicas. Fewer give a negative number. */
+function countAdded({ writes }: Surroundings, { object: home, after: budget }: Write): number {
+  let added = 0;
+  for (const { object, before, after } of writes) {
+    const isBeside = object.cluster === home.cluster && object.namespace === home.namespace;
+    if (!isBeside || before === null || after === null || !covers(budget, podOf(after))) continue;
+    added += replicasOf(after) - replicasOf(before);
+  }
+  return added;
+}
+
+function countBlocked(budget: Budget, covered: number): number {
   const maxUnavailable = toCount(at(budget, "spec", "maxUnavailable"), covered);
   const minAvailable = toCount(at(budget, "spec", "minAvailable"), covered) ?? 0;
   return maxUnavailable === 0 || minAvailable >= covered ? covered : 0;

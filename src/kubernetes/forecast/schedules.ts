@@ -22,7 +22,7 @@ export function checkSchedule(write: Write): readonly Finding[] {
 
   const isPaused = isSuspended(after) && !isSuspended(before);
   const says = `${object.name} starts no Job until it is resumed.`;
-  const ofPause = isPaused ? [risk(write, { kind: "schedule-change", level: "low", says })] : [];
+  const ofPause = isPaused ? [risk(write, { kind: "schedule-pause", level: "low", says })] : [];
   return differs(write, "spec", "schedule") ? [...ofPause, ...compareRuns(write, before, after)] : ofPause;
 }
 

@@ -31,7 +31,7 @@ export function pauseCronJob(live: Live): Draft | Refusal {
     title: `Pause the CronJob ${formatObjectInProse(live.ref)}`,
     changes: [patchChange(live, { spec: { suspend: true } })],
     undo: { kind: "command", invocation: { verb: "resume", args: { target: name } }, says: "Resume the CronJob" },
-    notes: ["It starts no Jobs until it is resumed. A Job that runs now goes on."],
+    notes: ["A Job that runs now goes on."],
   });
 }
 
