@@ -205,3 +205,25 @@ test("a passphrase that reads like a message or a command is hidden in objects, 
   const key = "-----BEGIN PRIVATE KEY-----\nquince==\nssh host";
   assert.doesNotMatch(redact(key) + maskStored(key, mask), /quince/);
 });
+
+test("a password that reads like a message is shown only in a file of messages", () => {
+  const settings = [
+    "password=§",
+    "host=db.shop\nuser=Admin\npassword=§",
+    "driver: postgres\nlogin.password: §",
+    '{"user": "shop", "password": "§"}',
+    "<login>\n  <user>shop</user>\n  <password>§</password>\n</login>",
+  ];
+  for (const file of settings)
+    assert.equal(maskStored(file.replace("§", "Password"), mask), file.replace("§", "***"), file);
+  assert.deepEqual(maskStored({ password: "Password" }, mask), { password: "***" });
+
+  const messages = [
+    "username=Username\npassword=Password",
+    "title: Bitte anmelden\npassword: Passwort",
+    '{"submit": "Sign in", "password": "Password"}',
+    '<string name="submit">Sign in</string>\n<string name="password">Password</string>',
+  ];
+  assert.deepEqual(messages.map(stored).map(redact), messages);
+  for (const value of messages) assert.equal(checkNoSecretValues([{ key: "texts", value }]), null);
+});

@@ -1,5 +1,6 @@
 // Finds the places where the formats of configuration files keep secrets, other than `name=value` and `name: value`.
-import { isMessage } from "./readable-values.ts";
+import { commandSecretSpans } from "./command-secrets.ts";
+import { messagesOfFile } from "./message-files.ts";
 import { isHarmless, isPlainName, isSecretMetadata, isSecretName, maskStart, toSnakeCase } from "./secret-names.ts";
 import type { Span } from "./secret-spans.ts";
 
@@ -59,7 +60,7 @@ const passwordName =
 
 /** After a name such as `key` or `auth`, a word is most often a setting. */
 function isSecretValue(name: string, value: string): boolean {
-  if (name === "key" || isSecretMetadata(name) || isMessage(name, value) || /^\d{1,3}$|^\w+:\/\//.test(value))
+  if (name === "key" || isSecretMetadata(name) || /^\d{1,3}$|^\w+:\/\//.test(value))
     return false;
   if (passwordName.test(toSnakeCase(name)) || name.startsWith("*")) return true;
   return isSecretName(name) && !value.split(/[ ,]|(?=[A-Z][a-z]{2})/).every(isPlainName);
@@ -72,12 +73,15 @@ const notLiteral =
 /** The spans come in no order. */
 export function* formatSpans(text: string): Iterable<Span> {
   if (!/[\s"'<$:={]/.test(text)) return;
+  yield* commandSecretSpans(text);
+
+  const isMessage = messagesOfFile(text);
   compiled ??= formats.map((source) => new RegExp(source, "dgim"));
   for (const format of compiled)
     for (const { 0: whole, groups: { name, value: written = "" } = {}, indices } of text.matchAll(format)) {
       const quote = /^(["']).*\1$/.test(written) ? 1 : 0;
       const value = written.slice(quote, written.length - quote);
-      if (name !== undefined && !isSecretValue(name, value)) continue;
+      if (name !== undefined && (!isSecretValue(name, value) || isMessage(name, value, 0))) continue;
       // `# Password hashing` is a heading, and `secret: db-login` has the rules of all assignments.
       if (/^\s*[#;]|^[^\s:=]*secrets?:/i.test(whole.trimStart()) && quote === 0 && isPlainName(value)) continue;
       if (isHarmless(value) || maskStart.test(value) || value.endsWith("***") || notLiteral.test(value)) continue;

@@ -25,22 +25,35 @@ export const passwordWord =
 /** `Forgot your password?`, in any language. Any sentence may be a passphrase, so the name must agree. */
 export function isMessage(name: string, written: string): boolean {
   if (written.length > 600 || written.includes("\n")) return false;
-  const text = written
-    .replace(/\\{1,2}u([\da-f]{4})/gi, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)))
-    .replace(placeholders, "")
-    .trim();
+  const text = readText(written);
   const [words, key] = [text.split(/\s+/), toSnakeCase(name)];
   const isSingle = words.length === 1;
   if (!/\p{L}/u.test(text) || !words.every((one) => word.test(one))) return false;
   if (isSingle && /^\p{Ll}|\p{Ll}\p{Lu}/u.test(text)) return false;
   if (labelName.test(key)) return true;
   if (loginName.test(key) || !/[a-z]/.test(name) || /^\p{Ll}/u.test(written)) return false;
-  const isOnlyTheWord = /^\s?:?$/.test(text.replace(passwordWord, ""));
-  if (!screenName.test(key)) return isOnlyTheWord && /^(?:user_)?password_$/.test(key);
-  if (isSingle && !/\p{Lo}/u.test(text)) return isOnlyTheWord;
+  if (!screenName.test(key)) return false;
+  if (isSingle && !/\p{Lo}/u.test(text)) return isOnlyTheWord(text);
   // A message speaks to its reader about the password. A passphrase speaks for its owner.
   return /\{\d\}/.test(written) || (passwordWord.test(text) && !/\b(?:my|our|secret)\b/i.test(text));
 }
+
+/** `password=Passwort` is a label among messages, and a weak password anywhere else. */
+export function isOwnLabel(name: string, written: string): boolean {
+  const isBareName = /^(?:user_)?password_$/.test(toSnakeCase(name)) && /[a-z]/.test(name);
+  if (!isBareName || written.length > 600) return false;
+
+  const text = readText(written);
+  return /^[\p{Lu}\p{Lo}]/u.test(text) && !/\p{Ll}\p{Lu}/u.test(text) && isOnlyTheWord(text);
+}
+
+const readText = (written: string): string =>
+  written
+    .replace(/\\{1,2}u([\da-f]{4})/gi, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)))
+    .replace(placeholders, "")
+    .trim();
+
+const isOnlyTheWord = (text: string): boolean => /^\s?:?$/.test(text.replace(passwordWord, ""));
 
 const program =
   /(?:(?:rm|curl|wget|(?:ba|z)?sh|nc|ncat|socat|ssh|scp|dd|chmod|kubectl|psql|dropdb|redis-cli|sudo|eval|exec|TRUNCATE|DROP|DELETE|GRANT)(?: |\$\{?IFS)|(?:python3?|perl|node|ruby|php|mysql) -|(?:drop|truncate) (?:table|database) |delete from |\.\/\w|(?:\/usr)?\/s?bin\/|#!\/)/;

@@ -1,8 +1,9 @@
 // Finds the values that follow a secret's name in a text.
 // It covers flags, variables, ini, properties, YAML, JSON, XML and query strings. The text is read once, word by word.
 // Lookaround is bounded, and a match is not read again.
+import { type MessageCheck, messagesOfFile, messagesOfProse } from "./message-files.ts";
 import { isRandom } from "./random-values.ts";
-import { commandStart, isMessage } from "./readable-values.ts";
+import { commandStart } from "./readable-values.ts";
 import { blockEnd, type Extent, type ExtentOptions, findValue, type TextKind } from "./secret-extent.ts";
 import {
   isHarmless,
@@ -66,6 +67,7 @@ function* findSpans(text: string, purpose: Purpose): Iterable<NamedSpan> {
   // Up to here the text is inside a map of secrets, such as `credentials:`.
   let mapEnd = 0;
   const findNext = matchFinder(text);
+  const isMessage = kind === "config" ? messagesOfFile(text) : messagesOfProse(text);
   for (let word = words.exec(text); word !== null; word = words.exec(text)) {
     const isInMap = word.index < mapEnd;
     if (!isInMap && !secretHint.test(word[0])) continue;
@@ -76,7 +78,7 @@ function* findSpans(text: string, purpose: Purpose): Iterable<NamedSpan> {
     if (end !== null || !isCandidate(assignment, kind, isInMap ? "in-map" : "alone")) continue;
     for (const value of findValues(text, assignment, { kind, findNext })) {
       if (!isSecret(text, assignment, { value, kind })) continue;
-      if (purpose !== "config" && isReadable(text, assignment, value)) continue;
+      if (purpose !== "config" && isReadable(text, assignment, { value, isMessage })) continue;
       const command = rereadable > 0 ? commandStart(text.slice(value.start, value.end)) : -1;
       const end = command === -1 ? value.end : value.start + command;
       rereadable -= value.end - end;
@@ -169,11 +171,11 @@ function isSecret(text: string, assignment: Assignment, { value, kind }: { value
   if (form === "equals" && secretCertainty(name) !== "when-random") return true;
   if (secretCertainty(name) === "always" || (form === "flag" && secretCertainty(name) === "when-assigned"))
     return !isSentence(text, value);
-  const word = written.split(/ |",/, 1)[0]?.replace(/[,!?)}\]]$/, "") ?? "";
+  const word = written.split(/ |",/, 1)[0]?.replace(/[,!?)}\]]$|\[redacted:$/, "") ?? "";
   return !isPlainName(word) && !camelCase.test(word);
 }
 
-function isReadable(text: string, { name, form, index }: Assignment, value: Extent): boolean {
+function isReadable(text: string, { name, form, index }: Assignment, { value, isMessage }: { value: Extent; isMessage: MessageCheck }): boolean {
   const written = text.slice(value.start, value.end);
   if (form === "flag" || written.length > 600) return false;
   const before = text.slice(Math.max(0, index - 200), index);
@@ -186,15 +188,15 @@ function isReadable(text: string, { name, form, index }: Assignment, value: Exte
       /^<(?:add|remove|entry|prop)\s|\svalue=/.test(attributes) && /^\w[\w.:/ -]*$/.test(written) && !isRandom(written)
     );
   }
-  if (value.isQuoted || form === "element") return isMessage(name, written);
+  if (value.isQuoted || form === "element") return isMessage(name, written, index);
   const rest = text.slice(value.start, value.start + 601).split(/[\r\n]|\\[rn]| → |(?<=”) in /, 1)[0] ?? "";
   // The name is itself a word of a message: `hint=Choose a password: at least 8 letters`.
   const [, key, opening] = /^[\s+-]*(\w[\w.-]*) ?[=:] ?"?(\p{Lu}.* )$/u.exec(lead) ?? [];
   const isLogField = /^(?:error|msg|message|failed)$/i.test(key ?? "");
   if (key !== undefined && !isLogField && (form === "space" || isSentence(text, value)))
-    return isMessage(key, `${opening}${name} ${rest}`);
+    return isMessage(key, `${opening}${name} ${rest}`, index);
   // In the middle of a log line, the words after a password are not a part of it.
-  return (/^[\s#+-]*$|["'`]$/.test(lead) || rest.startsWith("“")) && isMessage(name, rest);
+  return (/^[\s#+-]*$|["'`]$/.test(lead) || rest.startsWith("“")) && isMessage(name, rest, index);
 }
 
 /** A keyword, the clock, a row's number or the same column of another table, with the punctuation that follows it in SQL. */
@@ -229,7 +231,7 @@ const camelCase = /^(?:[A-Z][a-z]{1,12}){2,3}$/;
 const substitution = /(?:\$\(|`)[\w./-]{1,80}[ |]/;
 
 /** `bad password: connection refused` continues as a sentence. */
-function isSentence(text: string, { start, isQuoted }: Extent): boolean {
+export function isSentence(text: string, { start, isQuoted }: Extent): boolean {
   return (
     !isQuoted && matchAt(/(?:[A-Za-z][a-z]{0,20}|\d{1,3})[,:]? ["“`]?[A-Za-z]{1,20}(?![\w=])/y, text, start) !== ""
   );

@@ -45,7 +45,7 @@ export function findValue(text: string, from: number, { kind, reach, indent, fin
 }
 
 /** Returns the offset of the closing quote, or the line's end if there is none. */
-function closingQuote(text: string, start: number, quote: string): number {
+export function closingQuote(text: string, start: number, quote: string): number {
   for (let at = start; at < text.length; at += 1) {
     if (text[at] === "\n") return at;
     if (quote === "'" && text.startsWith("''", at) && at > start) at += 1;

@@ -22,7 +22,7 @@ const fileName = /\.(?:ya?ml|json|properties|conf|cfg|ini|toml|xml|env)$/i;
 const credentialName =
   /(?:(?:^|_)(?:pass|pw)|(?:encryption|signing|master|license|hmac|jwt|ssh|app)_?key|(?:^|_)authorization)_$/;
 
-function namesCredential(words: string): boolean {
+export function namesCredential(words: string): boolean {
   // nginx's `proxy_pass` and an encoder's `second_pass` are no passwords.
   if (/(?:^|_)(?:proxy|fastcgi|uwsgi|grpc|first|second|single|multi)_pass_$/.test(words)) return false;
   return credentialName.test(words) || ["always", "when-assigned"].includes(secretCertainty(words));

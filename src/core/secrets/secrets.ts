@@ -2,6 +2,9 @@
 // `secret-fields.ts` does the same for objects.
 
 import { isJsonObject, type Json } from "../json/json.ts";
+import { commandSecretSpans } from "./command-secrets.ts";
+import { maskBrackets } from "./logged-brackets.ts";
+import { loggedSpans } from "./logged-values.ts";
 import { commandStart } from "./readable-values.ts";
 import { addressSpans } from "./secret-addresses.ts";
 import { assignmentSpans, type Purpose, showsCommands } from "./secret-assignments.ts";
@@ -29,8 +32,15 @@ export function maskText(text: string, kind: Purpose, mask: Mask): string {
       ? secret.replace(/[A-Za-z\d+/]{20,}=*/g, (line) => mask(line, shape))
       : mask(secret, shape);
   const shaped = maskShapes(maskSpans(text, addressSpans(text), credentials), maskShape);
-  const named = maskSpans(shaped, assignmentSpans(shaped, kind), (secret) => mask(secret, "assigned secret"));
-  return maskSpans(named, optionSpans(named), credentials);
+  const assigned = (secret: string) => mask(secret, "assigned secret");
+
+  const whole = kind === "prose" ? maskBrackets(shaped, assigned) : shaped;
+  const named = maskSpans(whole, assignmentSpans(whole, kind), assigned);
+  const masked = maskSpans(named, optionSpans(named), credentials);
+  if (kind !== "prose") return masked;
+
+  const logged = maskSpans(masked, commandSecretSpans(masked), credentials);
+  return maskSpans(logged, loggedSpans(logged), assigned);
 }
 
 /** Redacts a parser's error about a file. It may quote a value without the name that marks it as a secret. */
