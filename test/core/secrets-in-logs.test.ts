@@ -102,6 +102,7 @@ test("sentences, stack traces, names, commands and SQL stay as they are", () => 
     "bad password (attempt 3), 2 secret(s) skipped",
     'secret "db-7f3a9c" not found',
     '{"secret":"shop/db-login","tokens":{"input":1200,"output":34}}',
+    '{"used_tokens":30,"left_tokens":29.5,"visitor":"ana"}',
     '{"required":["password","email"],"grant_type":"password","client":"web"}',
     "at shop.User.setPassword(User.java:12)\nshop/auth.(*Store).GetToken(0xc000123456, {0x1, 0x2})\n\ttoken.go:41 +0x1d",
     "at getToken (/app/token.js:12:5)",

@@ -78,18 +78,34 @@ export function holdsOnlyHarmless(name: string, brackets: string): boolean {
   if (brackets.length > maxHarmlessLength) return false;
   if (isHarmless(brackets) || /^[([]\d{1,3}[)\]]$/.test(brackets)) return true;
 
-  const isListOfSecrets = brackets.startsWith("[") && (/[a-z]Secrets$/.test(name) || (/secrets$/i.test(name) && brackets.includes("-")));
+  const isListOfSecrets =
+    brackets.startsWith("[") && (/[a-z]Secrets$/.test(name) || (/secrets$/i.test(name) && brackets.includes("-")));
   const isReference = /(?:name|path)\W{0,4}[:=]/i.test(brackets);
-  let key = "";
-  for (const { groups: { double, single, word, role } = {} } of brackets.replace(/\\+n?/g, "").matchAll(items)) {
-    const item = double ?? single ?? word ?? "";
-    if (role !== undefined && isRandom(item)) return false;
+  return listItems(brackets).every(({ key, item, isValue }) => {
+    if (!isValue) return !isRandom(item);
 
-    const isName = isPlainName(item) && (key === "" ? isListOfSecrets : isReference && /^key$/i.test(key));
-    if (role === undefined && !isName && !isHarmlessItem(key, item)) return false;
-    key = role !== undefined && /[:=]/.test(role) ? item : "";
+    const mayBeName = key === "" ? isListOfSecrets : isReference && /^key$/i.test(key);
+    return (mayBeName && isPlainName(item)) || isHarmlessItem(key, item);
+  });
+}
+
+interface Item {
+  readonly item: string;
+  /** The key directly before it, or "". */
+  readonly key: string;
+  /** Otherwise it is a key or a type. */
+  readonly isValue: boolean;
+}
+
+function listItems(brackets: string): readonly Item[] {
+  const found: Item[] = [];
+  let key = "";
+  for (const { groups: { double, single, word, role = "" } = {} } of brackets.replace(/\\+n?/g, "").matchAll(items)) {
+    const item = double ?? single ?? word ?? "";
+    found.push({ item, key, isValue: role === "" });
+    key = /[:=]/.test(role) ? item : "";
   }
-  return true;
+  return found;
 }
 
 function isHarmlessItem(key: string, item: string): boolean {

@@ -60,8 +60,7 @@ const passwordName =
 
 /** After a name such as `key` or `auth`, a word is most often a setting. */
 function isSecretValue(name: string, value: string): boolean {
-  if (name === "key" || isSecretMetadata(name) || /^\d{1,3}$|^\w+:\/\//.test(value))
-    return false;
+  if (name === "key" || isSecretMetadata(name) || /^\d{1,3}$|^\w+:\/\//.test(value)) return false;
   if (passwordName.test(toSnakeCase(name)) || name.startsWith("*")) return true;
   return isSecretName(name) && !value.split(/[ ,]|(?=[A-Z][a-z]{2})/).every(isPlainName);
 }

@@ -39,13 +39,18 @@ function ownsBrackets(text: string, named: NamedValue): boolean {
   if (closing !== "" && signs.trim() === ",") return certainty === "certain" && ahead.startsWith("[");
   if (closing !== "" || signs.trim() !== "" || certainty === "possible") return false;
 
+  return opensOwnBrackets(named, ahead);
+}
+
+/** For a bracket that follows the name without a sign. */
+function opensOwnBrackets({ name, certainty, signs }: NamedValue, ahead: string): boolean {
   const isType = /^[A-Z][a-z]\w*$/.test(name);
   switch (ahead[0]) {
     case "{":
       return true;
     case "[":
       // Otherwise it is an index, or the options in a command's usage.
-      return certainty === "certain" || /^\[\w+=/.test(signs === "" && !isType ? "" : ahead);
+      return certainty === "certain" || ((isType || signs !== "") && /^\[\w+=/.test(ahead));
     case "(":
       // Otherwise it is a remark, or a call in a stack trace.
       return signs === "" && (isType || /^password$/i.test(name) || (certainty === "certain" && /^\(["']/.test(ahead)));

@@ -39,7 +39,7 @@ export function* loggedSpans(text: string): Iterable<Span> {
 const openingQuote = new RegExp(`[bur]?(${anyQuote})`, "iy");
 const cookies = /[\w.%-]+=(?:"[^"\s]+"|[^\s;"'\\])*(?:; ?[\w.%-]+=(?:"[^"\s]+"|[^\s;"'\\])*)*/y;
 /** A password may hold `;`, `,` and `&`, so they end it only before the next name. */
-const word = /(?:(?![;,&](?:[\w.-]{1,40}[=:]|\s|$)|,?\\*["'`](?!\w)|\\n)\S){1,4000}/y;
+const word = /(?:(?![;,&](?:[\w.-]{1,40}[=:]|\s|$)|,\\{0,7}["']|\\{0,7}["'`](?!\w)|\\n)\S){1,4000}/y;
 /** Go prints a field of several words without quotes: `{Password:ripe old pear Port:5432}`. */
 const moreWords = /(?: [^\s:={}[\]]{1,40}){1,8}(?= [\w.-]{1,40}:|[}\]])/y;
 
@@ -103,6 +103,7 @@ function isSecret(candidate: Candidate): boolean {
   if (!isQuoted && notValue.test(value) && !isMixed(value.slice(1))) return false;
   if (isMessage(name, value) || isOwnLabel(name, value)) return candidate.signs === ":" && !isQuoted;
 
+  if (candidate.signs === ":" && /\barn:[\w:-]*$/.test(candidate.before)) return false;
   if (candidate.isInStatement) return isPair(candidate) && /\["$/.test(candidate.before);
   return candidate.isAssigned ? isAssignedSecret(candidate) : isMentionedSecret(candidate);
 }
@@ -117,16 +118,18 @@ function isAssignedSecret(candidate: Candidate): boolean {
 
   // A part of an image or an address: `shop/reset-password:a1b2c3d`.
   const isInPath = closing === "" && signs.startsWith(":") && /[\w/]\/$/.test(before);
-  if (signs === ":" && /\barn:[\w:-]*$/.test(before)) return false;
   if (isInPath) return isMixed(value);
   // A signature outside an address, such as that of an audit log's checkpoint, grants nothing.
   if (certainty === "possible") return /^[\w+/=-]{12,}$/.test(value) && isRandom(value) && !/sig/i.test(name);
 
   const isPort = /^\d{2,5}(?:\/|$)/.test(value) && /^[a-z]+(?:[.-][a-z]+)+$/.test(name);
   if (candidate.isSentence || isPort || (signs === ":" && value.startsWith("//"))) return false;
-  if (certainty === "certain") return true;
+  return certainty === "certain" || isLikelySecret(candidate);
+}
 
-  if (/^\d{1,5}$/.test(value) || namesObject(name, value)) return false;
+function isLikelySecret(candidate: Candidate): boolean {
+  const { name, signs, value, isQuoted } = candidate;
+  if (/^\d{1,5}(?:\.\d+)?$/.test(value) || namesObject(name, value)) return false;
   // `token:ana` may be a key in Redis, and `pass: failed` a result.
   const isField = isQuoted || !signs.includes(":") || candidate.isGoField;
   return isField || !isPlainName(value);
@@ -159,8 +162,12 @@ function isMentionedSecret(candidate: Candidate): boolean {
 function isPair({ name, signs, value, isQuoted, before, after }: Candidate): boolean {
   const isAlone = /[([{] ?(?:[bu]?\\*["']|:)$/.test(before) && /^ ?[)\]}]/.test(after);
   // `"amr": ["pwd", "otp"]` lists how somebody signed in.
-  if (name === "pwd" || !isAlone || !isQuoted || signs.trim() !== "," || secretCertainty(name) === "never") return false;
-  return !namesObject(name, value) && !/^(?:[a-z]+_)*(?:e?mail|(?:user)?name|user|login|id|password|token|secret|key)s?(?:_[a-z]+)*$/.test(value);
+  if (name === "pwd" || !isAlone || !isQuoted || signs.trim() !== "," || secretCertainty(name) === "never")
+    return false;
+  return (
+    !namesObject(name, value) &&
+    !/^(?:[a-z]+_)*(?:e?mail|(?:user)?name|user|login|id|password|token|secret|key)s?(?:_[a-z]+)*$/.test(value)
+  );
 }
 
 /** One random word with capitals and small letters, which no name in Kubernetes is. */

@@ -175,7 +175,11 @@ function isSecret(text: string, assignment: Assignment, { value, kind }: { value
   return !isPlainName(word) && !camelCase.test(word);
 }
 
-function isReadable(text: string, { name, form, index }: Assignment, { value, isMessage }: { value: Extent; isMessage: MessageCheck }): boolean {
+function isReadable(
+  text: string,
+  { name, form, index }: Assignment,
+  { value, isMessage }: { value: Extent; isMessage: MessageCheck },
+): boolean {
   const written = text.slice(value.start, value.end);
   if (form === "flag" || written.length > 600) return false;
   const before = text.slice(Math.max(0, index - 200), index);
