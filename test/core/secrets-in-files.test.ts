@@ -213,6 +213,8 @@ test("a password that reads like a message is shown only in a file of messages",
     "driver: postgres\nlogin.password: §",
     '{"user": "shop", "password": "§"}',
     "<login>\n  <user>shop</user>\n  <password>§</password>\n</login>",
+    "<c><host>db</host><newPassword>§</newPassword></c>",
+    '#!/bin/sh\nnewPassword="§"',
   ];
   for (const file of settings)
     assert.equal(maskStored(file.replace("§", "Password"), mask), file.replace("§", "***"), file);

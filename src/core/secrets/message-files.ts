@@ -4,7 +4,7 @@ import { secretHint } from "./secret-names.ts";
 
 /** The entries of properties, ini, YAML, JSON, PHP and XML. An attribute that names an entry is passed over. */
 const entries =
-  /\s(?:name|key|id)="[^"\n]{0,200}"(?=[^<>\n]{0,200}>)|>(?<element>[^<>\n]{1,600})<|(?<![\w.-])(?<key>[\w.-]{1,200})\\?["']? {0,40}(?:=>|[=:]) {0,40}(?:\\?"(?<double>[^"\n]{0,600})|'(?<single>[^'\n]{0,600})|(?<bare>[^\s{[|>](?:(?!\\n)[^\n]){0,600}))/g;
+  /\s(?:name|key|id)="[^"\n]{0,200}"(?=[^<>\n]{0,200}>)|>(?<=(?<tag>[\w.-]{0,100})"?>)(?<element>[^<>\n]{1,600})<|(?<![\w.-])(?<key>[\w.-]{1,200})\\?["']? {0,40}(?:=>|[=:]) {0,40}(?:\\?"(?<double>[^"\n]{0,600})|'(?<single>[^'\n]{0,600})|(?<bare>[^\s{[|>](?:(?!\\n)[^\n]){0,600}))/g;
 const loginKey = /(?:user(?:_?name)?|uid|login|host(?:name)?|server|port|ur[li]|dsn|database|db|driver)$/i;
 /** A capitalised word, a script without capitals, or three words. */
 const readsAsText = /^[¿¡]?(?:\p{Lu}[\p{Ll}\p{M}]+(?:[\s.,:!?…'’-]|$)|\p{Lo})|\\u[\dA-Fa-f]{4}|\p{L} \p{L}+ \p{L}/u;
@@ -36,6 +36,8 @@ export function messagesOfProse(text: string): MessageCheck {
 
 /** One address among many messages, as of a help page, does not make it a file of settings. */
 function holdsMessages(file: string): boolean {
+  if (file.startsWith("#!")) return false;
+
   const { texts, logins, others } = countEntries(file);
   return texts > 0 && texts >= others + 4 * logins;
 }
@@ -47,9 +49,9 @@ function isAmongMessages(text: string, index: number): boolean {
 
 function countEntries(text: string): Counts {
   const counts: Counts = { texts: 0, logins: 0, others: 0 };
-  for (const { groups: { key = "", element, double, single, bare } = {} } of text.matchAll(entries)) {
+  for (const { groups: { key, tag, element, double, single, bare } = {} } of text.matchAll(entries)) {
     const value = (element ?? double ?? single ?? bare ?? "").trim();
-    const kind = classify(key, value);
+    const kind = classify(key ?? tag ?? "", value);
     if (kind !== null) counts[kind] += 1;
   }
   return counts;
