@@ -50,7 +50,7 @@ const answerFlags = [
   ...["context", "name", "environment", "with", "prometheus-url", "alertmanager-url", "loki-url"],
   ...["cloud-identity", "bot-user", "destinations", "on-call", "time-zone", "url"],
   ...["issuer", "client-id", "slack-client-id", "idp-engineers", "idp-approvers", "user-prefix"],
-  ...["workloads", "logins", "schemas", "owner", "tls", "ca-file", "hidden-columns", "ddl-owner"],
+  ...["workloads", "logins", "schemas", "owner", "tls", "ca-file", "hidden-columns", "ddl-owner", "allow-as-owner"],
 ];
 
 const options = {

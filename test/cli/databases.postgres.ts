@@ -57,10 +57,11 @@ test("the SQL that init prints creates logins that doctor passes, and shows no p
     "ok    write login of database big-one: It can write to 2 tables, and alter or drop none.",
   ]);
   const grants = ["--add", "database-grants", "--hidden-columns", '"Sales".early.id', "--ddl-owner", "shop_app"];
-  const added = await env.init([...grants, "--overwrite", "--allow-lockout"]);
+  const added = await env.init([...grants, "--allow-as-owner", "on", "--overwrite", "--allow-lockout"]);
   await sql(adminUrl ?? "", /^BEGIN;.*^COMMIT;/ms.exec(added.out)?.[0] ?? assert.fail(added.err));
   const { out: checked } = await env.cli(["doctor", "--unapproved"]);
   assert.match(checked, /read login.*refuses it the hidden.*does not inherit.*refuses it the hidden/s);
+  assert.match(checked, /With --as-owner, DO blocks run as shop_app/);
   assert.match((await env.init(flags)).err, /There is a database of this name already/);
   const withPassword = await env.init(["--add", "database", "--name", "b", "--url", "postgres://me:hunter2@db.test/b"]);
   assert.match(withPassword.err, /without a user/);

@@ -19,6 +19,7 @@ import { sqlParser } from "../../src/integrations/postgres/statements/index.ts";
 import { parse } from "../../src/language/parse/parse.ts";
 import { configText } from "../cli/config.ts";
 import { readSection } from "../docs/headings.ts";
+import { configWithDatabases } from "../support/databases.ts";
 
 const page = readSection("docs/use/sql.md#named-queries");
 const { namedQueries: documented } = parseYaml(/```yaml\n(.*?)```/s.exec(page)?.[1] ?? "");
@@ -116,10 +117,16 @@ test("doctor names each entry whose SQL could not run", async () => {
   assert.deepEqual(await findBrokenQueries({ ...config, namedQueries: [] }, unused), []);
 });
 
+test("asOwner needs the database's key, and that needs an owner", () => {
+  const errors = load([entry({ sql: "DO $$ BEGIN END $$", kind: "ddl", maxRows: 0, asOwner: true })]);
+  assert.match(renderConfigErrors(errors), /does not have “allowAsOwner: true”/);
+  assert.throws(() => configWithDatabases({ ...orders, allowAsOwner: true }), /It needs “owner”/);
+});
+
 test("the version follows what runs, and not the description or the databases", () => {
   const version = (more: object) => toNamedQuery(entry({ sql: "SELECT 1", parameters: {}, ...more })).version;
   assert.equal(version({ description: "Other", databases: ["replica"] }), version({}));
-  for (const more of [{ sql: "SELECT 2" }, { maxRows: 1 }, { timeoutMs: 1 }])
+  for (const more of [{ sql: "SELECT 2" }, { maxRows: 1 }, { timeoutMs: 1 }, { asOwner: true }])
     assert.notEqual(version(more), version({}));
 });
 

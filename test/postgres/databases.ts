@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import pg from "pg";
+import type { Grants } from "../../src/cli/init/database-grants-sql.ts";
 import { loginsSql } from "../../src/cli/init/database-sql.ts";
 import { type LoginKind, loginKinds } from "../../src/core/config/databases.ts";
 import type { Teardown } from "../support/test-env.ts";
@@ -31,7 +32,12 @@ export async function startDatabaseServer(t: Teardown, settings: readonly string
 }
 
 /** Has the logins that `init` prints. The owner `NAME_app` runs `tables`; the logins also get the tables that it creates later. */
-export async function createDatabase(server: Server, name: string, tables = ""): Promise<TestDatabase> {
+export async function createDatabase(
+  server: Server,
+  name: string,
+  tables = "",
+  grants: Grants = {},
+): Promise<TestDatabase> {
   const [owner, ownerPassword] = [`${name}_app`, randomBytes(12).toString("hex")];
   await sql(server.url, `CREATE ROLE ${owner} LOGIN PASSWORD '${ownerPassword}'`);
   await sql(server.url, `CREATE DATABASE ${name} OWNER ${owner}`);
@@ -43,7 +49,7 @@ export async function createDatabase(server: Server, name: string, tables = ""):
     writeFileSync(passwordFile, `${password}\n`);
     return { kind, user, password, passwordFile, salt: randomBytes(16) };
   });
-  await sql(adminUrl, loginsSql(logins, { database: name, schemas: ["public"], owner }));
+  await sql(adminUrl, loginsSql(logins, { database: name, schemas: ["public"], owner }, grants));
   if (tables !== "") await sql(appUrl, tables);
   const entry = {
     name,

@@ -130,6 +130,12 @@ test("an agent proposes a named query, and gets none of its rows", async () => {
   assert.match(await say(`output ${idOf(card)}`), /tangerine/);
 });
 
+test("an agent can't propose a write without its undo", async () => {
+  const agent = { url: testEnv.mcpUrl, token: testEnv.tokenFor(ana) };
+  const command = "sql orders hold-order id=3 why=late --no-undo";
+  assert.match(textOf(await callTool(agent, "propose_change", { command, reason: "late" })), /can't give up the undo/);
+});
+
 test("a query that ends in ROLLBACK becomes no request, whoever asks", async () => {
   const agent = { url: testEnv.mcpUrl, token: testEnv.tokenFor(ana) };
   const proposed = textOf(await callTool(agent, "propose_change", { command: "sql orders try", reason: "late" }));

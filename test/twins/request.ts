@@ -31,12 +31,14 @@ async function ask(testEnv: TestEnv, text: string, flags: string): Promise<strin
   return answers().map(messageText).join("\n");
 }
 
-/** It follows two hints only: to leave `--json` out, and to give a bound. */
+/** It follows three hints only: to leave `--json` out, to give a bound, and to add `--as-owner`. */
 export async function request(testEnv: TestEnv, text: string, flags: string): Promise<Answer> {
   const { slack } = testEnv;
   const answer = await ask(testEnv, text, flags);
   if (flags === "--json" && answer.includes("no rows for --json")) return request(testEnv, text, "");
   if (!flags.includes("rows") && answer.includes("needs --max-rows")) return request(testEnv, text, "--max-rows 10000");
+  if (!flags.includes("--as-owner") && answer.includes("Add --as-owner"))
+    return request(testEnv, text, `${flags} --as-owner`);
   const id = /\br-[0-9a-z]{7}\b/.exec(answer)?.[0];
   if (id === undefined) return { end: /^\W*dry run/im.test(answer) ? "done" : "refused", text: answer };
   const card = await cardOf(testEnv, id);

@@ -50,6 +50,27 @@ const scripts = [
   ["a partition", "CREATE TABLE payments_03 PARTITION OF payments FOR VALUES FROM ('2026-03-01') TO ('2026-04-01')"],
   ["rights", "REVOKE ALL ON accounts FROM web; GRANT SELECT ON refunds TO web"],
   ["a copy and a fix", "CREATE TABLE saved AS TABLE events; UPDATE events SET note = 'x' WHERE id = 2", "--max-rows 1"],
+  [
+    "a guarded migration",
+    `DO $$ BEGIN
+      IF EXISTS (SELECT FROM information_schema.constraint_column_usage WHERE table_name = 'refunds') THEN
+        ALTER TABLE refunds DROP CONSTRAINT refunds_pkey;
+        CREATE TYPE reason AS ENUM ('late');
+      END IF;
+    END $$`,
+  ],
+  [
+    "a temporary table that writes and DDL use",
+    `BEGIN;
+    CREATE TEMP TABLE chosen ON COMMIT DROP AS SELECT id FROM events WHERE id < 4;
+    CREATE INDEX ON chosen (id);
+    ANALYZE chosen;
+    UPDATE events SET note = 'chosen' WHERE id IN (TABLE chosen);
+    CREATE TABLE kept AS TABLE chosen;
+    DROP TABLE chosen;
+    COMMIT;`,
+  ],
+  ["a sequence's value", "UPDATE events SET note = (SELECT last_value FROM accounts_id_seq) WHERE id = 4"],
   ["another type", "ALTER TABLE accounts ALTER balance TYPE integer"],
   ["a refresh", "REFRESH MATERIALIZED VIEW days"],
   ["an index beside writes", "CREATE INDEX CONCURRENTLY events_at ON events (at) WHERE at > '2026-03-05'"],

@@ -25,11 +25,13 @@ export interface Played {
 const nullMark = "<null>";
 const psqlFlags = ["-Xqt", "--csv", "-P", `null=${nullMark}`, "-v", "ON_ERROR_STOP=1"];
 
-/** Each has a server of its own, so that its roles have the same names. */
+/** Each has a server of its own, so that its roles have the same names. The logins get only what `init` prints. */
 async function createTwin(t: Teardown): Promise<TestDatabase> {
-  const database = await createDatabase(await startDatabaseServer(t, ["timezone=America/New_York"]), "shop");
-  await sql(database.adminUrl, "GRANT shop_app TO shop_write; CREATE ROLE web");
-  return { ...database, entry: { ...database.entry, owner: "shop_app", settings: ["app.tenant"] } };
+  const grants = { owner: "shop_app", allowAsOwner: true };
+  const server = await startDatabaseServer(t, ["timezone=America/New_York"]);
+  const database = await createDatabase(server, "shop", "", grants);
+  await sql(database.adminUrl, "CREATE ROLE web");
+  return { ...database, entry: { ...database.entry, ...grants, settings: ["app.tenant"] } };
 }
 
 function withAllSql(database: TestDatabase): (text: string) => string {

@@ -11,6 +11,7 @@ export function sessionLines(sql: SqlInput): readonly string[] {
     .toSorted();
   return [
     ...roleLines(sql),
+    ...(sql.hasTemporaryTables ? ["Temporary tables belong to the bot's login, and end with the transaction."] : []),
     ...(timeZone === undefined ? [] : [`Time zone: ${timeZone}`]),
     ...(settings.length === 0 ? [] : [`Settings: ${settings.join(", ")}`]),
     ...(isolation === undefined ? [] : [`Isolation: ${isolation.toLowerCase()}`]),
@@ -21,7 +22,9 @@ export function sessionLines(sql: SqlInput): readonly string[] {
 /** A script can set a limit in milliseconds. */
 export const formatLimit = (ms: number): string => (ms % 1_000 === 0 ? formatDuration(ms) : `${ms}ms`);
 
-function roleLines({ kind, owner, creator, otherKinds = [], uncounted = [] }: SqlInput): readonly string[] {
+function roleLines(sql: SqlInput): readonly string[] {
+  if (sql.asOwner) return asOwnerLines(sql);
+  const { kind, owner, creator, otherKinds = [], uncounted = [] } = sql;
   const withRefresh = kind === "ddl" ? "DDL and REFRESH run" : "REFRESH runs";
   const runs = uncounted.includes(refreshCommand) ? withRefresh : "DDL runs";
   const others =
@@ -31,4 +34,12 @@ function roleLines({ kind, owner, creator, otherKinds = [], uncounted = [] }: Sq
     ...(owner === undefined ? [] : [`${runs} as ${owner}.${others}`]),
     ...(creator === undefined ? [] : [`${created} belong to the bot's role ${creator}, unless the SQL names another.`]),
   ];
+}
+
+function asOwnerLines({ owner, creator, uncounted = [] }: SqlInput): readonly string[] {
+  const runs = uncounted.includes(refreshCommand) ? "DO blocks, DDL and REFRESH run" : "DO blocks and DDL run";
+  const lines = [`${runs} as ${owner}. Other statements and CALL run as the bot's login.`];
+  if (creator !== undefined)
+    lines.push(`Objects that CALL creates belong to the bot's role ${creator}, unless the SQL names another.`);
+  return lines;
 }

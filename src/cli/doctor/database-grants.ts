@@ -19,7 +19,12 @@ const runInit = ({ name }: DatabaseEntry): string =>
 
 export function judgeGrants(topic: string, login: Login): readonly Finding[] {
   if (login.kind === "monitor") return [];
-  return [...judgeOwner(topic, login), ...judgeColumns(topic, login), ...judgeRowSecurity(topic, login)];
+  return [
+    ...judgeOwner(topic, login),
+    ...judgeAsOwner(topic, login),
+    ...judgeColumns(topic, login),
+    ...judgeRowSecurity(topic, login),
+  ];
 }
 
 function judgeOwner(topic: string, { entry, kind, owner }: Login): readonly Finding[] {
@@ -30,6 +35,13 @@ function judgeOwner(topic: string, { entry, kind, owner }: Login): readonly Find
   return owner.inherits
     ? [warn(topic, `It inherits the rights of ${entry.owner}, so every write has them.`, fix)]
     : [ok(topic, `It can become ${entry.owner} for DDL, and does not inherit that role's rights.`)];
+}
+
+function judgeAsOwner(topic: string, { entry, kind, owner }: Login): readonly Finding[] {
+  if (kind !== "write" || !owner?.canBecome) return [];
+  if (!entry.allowAsOwner) return [ok(topic, "DO blocks run as this login. “allowAsOwner” would permit --as-owner.")];
+
+  return [ok(topic, `With --as-owner, DO blocks run as ${entry.owner}, past hidden columns and row security.`)];
 }
 
 function judgeColumns(topic: string, { entry, kind, leaks }: Login): readonly Finding[] {

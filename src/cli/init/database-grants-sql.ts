@@ -4,7 +4,7 @@ import type { DatabaseEntry } from "../../core/config/databases.ts";
 import { listHiddenColumns } from "../../core/sql/hidden-columns.ts";
 import { withHiddenColumns } from "../../integrations/postgres/columns/queries.ts";
 
-export type Grants = Pick<DatabaseEntry, "owner" | "hiddenColumns">;
+export type Grants = Pick<DatabaseEntry, "owner" | "allowAsOwner" | "hiddenColumns">;
 
 /** No name can end the string, or the block around it. */
 function literal(text: string): string {

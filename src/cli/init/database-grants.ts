@@ -13,7 +13,11 @@ import type { Questions } from "./questions.ts";
 const splitColumns = (text: string): readonly string[] =>
   text === "none" ? [] : (text.match(/(?:"[^"]*"|[^,])+/g) ?? []).map((item) => item.trim());
 
-export async function askGrants(questions: Questions, kinds: readonly LoginKind[]): Promise<Grants> {
+export async function askGrants(
+  questions: Questions,
+  kinds: readonly LoginKind[],
+  before: Grants = {},
+): Promise<Grants> {
   if (kinds.every((kind) => kind === "monitor")) return {};
   const hiddenColumns = splitColumns(
     await questions.text({
@@ -27,7 +31,21 @@ export async function askGrants(questions: Questions, kinds: readonly LoginKind[
   const owner = kinds.includes("write")
     ? await questions.text({ flag: "ddl-owner", message, initial: "none", check: checkLine })
     : "none";
-  return { ...(hiddenColumns.length > 0 && { hiddenColumns }), ...(owner !== "none" && { owner }) };
+  const grants = { ...(hiddenColumns.length > 0 && { hiddenColumns }), ...(owner !== "none" && { owner }) };
+  const hasOwner = (grants.owner ?? before.owner) !== undefined;
+  return hasOwner ? { ...grants, ...(await askAllowAsOwner(questions, before)) } : grants;
+}
+
+/** Empty if it stays as it is. */
+async function askAllowAsOwner(questions: Questions, { allowAsOwner: before = false }: Grants): Promise<Grants> {
+  const choices = [
+    { value: "off", label: "No" },
+    { value: "on", label: "Yes", hint: "for migrations; hidden columns and row security don't bind that role" },
+  ];
+  const question = { flag: "allow-as-owner", message: "May an approved DO block run as that role, with --as-owner?" };
+
+  const allowAsOwner = (await questions.select(question, choices, before ? "on" : "off")) === "on";
+  return allowAsOwner === before ? {} : { allowAsOwner };
 }
 
 export function noteDdlRule(draft: Draft, { owner }: Grants): void {
@@ -53,9 +71,11 @@ export async function addDatabaseGrants(
   const added = await askGrants(
     questions,
     loginKinds.filter((kind) => entry.logins[kind] !== undefined),
+    entry,
   );
   for (const column of added.hiddenColumns ?? []) draft.config.addOnce([...path, "hiddenColumns"], column);
   if (added.owner !== undefined) draft.config.set([...path, "owner"], added.owner);
+  if (added.allowAsOwner !== undefined) draft.config.set([...path, "allowAsOwner"], added.allowAsOwner);
   const hiddenColumns = [...new Set([entry, added].flatMap((one) => one.hiddenColumns ?? []))];
   const sections = grantsSql({ ...entry, ...added, hiddenColumns });
   if (sections.length === 0)

@@ -52,7 +52,7 @@ function grants({ kind, user }: NewLogin, { schemas, owner }: LoginScope): reado
     return [`GRANT pg_monitor, pg_signal_backend TO ${user};`, ...grantAll("SELECT", "SEQUENCES")];
   const usage = `GRANT USAGE ON ${where} TO ${user};`;
   if (kind === "read") return [usage, ...grantAll("SELECT", "TABLES"), ...grantAll("SELECT", "SEQUENCES")];
-  return [usage, ...grantAll("SELECT, INSERT, UPDATE, DELETE", "TABLES"), ...grantAll("USAGE", "SEQUENCES")];
+  return [usage, ...grantAll("SELECT, INSERT, UPDATE, DELETE", "TABLES"), ...grantAll("USAGE, SELECT", "SEQUENCES")];
 }
 
 /** What PostgreSQL stores of a password (RFC 5803). With it, neither the terminal nor the server's log gets the password. */

@@ -26,6 +26,8 @@ export interface DatabaseEntry {
   readonly timeZone?: string;
   /** The role as which DDL runs. */
   readonly owner?: string;
+  /** A request may run its DO blocks as `owner`. */
+  readonly allowAsOwner?: boolean;
   /** The names that SQL may SET, in any case. */
   readonly settings?: readonly string[];
   /** Columns that no login may read. Read it with `listHiddenColumns`. */

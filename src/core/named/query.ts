@@ -16,6 +16,8 @@ export interface NamedQuery extends NamedEntry {
   readonly kind: SqlKind;
   readonly maxRows?: number;
   readonly timeoutMs?: number;
+  /** Its DO blocks run as the database's owner. */
+  readonly asOwner?: boolean;
   /** A digest of all that decides what runs. The approval of a run or a schedule holds for this version. */
   readonly version: string;
 }

@@ -28,6 +28,8 @@ export interface FoundSession {
   /** Where names are looked up, and which schema `"$user"` stands for. */
   readonly schemas: readonly string[];
   readonly userSchema: string | null;
+  /** The login owns nothing and may create nothing. Asked only for a DO block that holds DDL. */
+  readonly lacksDdlRights?: true;
 }
 
 /** It holds names from the catalog, and no value of a row. All but `estimate` stays the same while the schema does. */

@@ -11,6 +11,10 @@ export type SqlSession = {
   readonly timeZone?: string;
   /** The role as which DDL runs. Absent if none is configured, or if no statement runs as it. */
   readonly owner?: string;
+  /** Its DO blocks run as `owner` too. */
+  readonly asOwner?: true;
+  /** It creates temporary tables. They are the login's, so that its writes can use them. */
+  readonly hasTemporaryTables?: true;
   /** What the script sets, such as a tenant. */
   readonly settings?: SqlSettings;
   /** The database's values where the login has others, such as the order of day and month. */
@@ -27,10 +31,16 @@ export function sessionSettings({ timeZone, defaults, settings }: SqlSession): S
 
 export const refreshCommand = "REFRESH MATERIALIZED VIEW";
 
+export const isBlock = ({ command }: Pick<SqlStatement, "command">): boolean => command === "DO";
+
 /**
- * DO and a write to a catalog count as DDL for rules, but get no more rights than a write.
+ * A write to a catalog counts as DDL for rules, but gets no more rights than a write. So does DO without `asOwner`.
  * A refresh counts as a write, but the server runs its query as the view's owner, whoever sends it.
  */
-export function runsAsOwner({ kind, command, writes }: Pick<SqlStatement, "kind" | "command" | "writes">): boolean {
-  return command === refreshCommand || (kind === "ddl" && command !== "DO" && writes.length === 0);
+export function runsAsOwner(statement: SqlStatement, { asOwner }: Pick<SqlSession, "asOwner">): boolean {
+  const { kind, command, writes, temporary } = statement;
+  if (isBlock(statement)) return asOwner === true;
+  if (temporary !== undefined) return false;
+
+  return command === refreshCommand || (kind === "ddl" && writes.length === 0);
 }

@@ -70,6 +70,10 @@ export interface SqlStatement {
   readonly hasCascade: boolean;
   /** It runs or defines code, as DO, CALL and CREATE FUNCTION do. Whether `functions` are such code, the catalog knows. */
   readonly hasHiddenCode: boolean;
+  /** For a DO block in whose body the bot finds DDL. `takesRole`: it also sets its own role. */
+  readonly blockDdl?: { readonly takesRole: boolean };
+  /** DDL that `creates` a temporary table, or only `changes` those that its script has created. */
+  readonly temporary?: "creates" | "changes";
   /** `EXPLAIN` can be put before it. */
   readonly canExplain: boolean;
   /** What keeps a count of changed rows from bounding its effect, such as `TRUNCATE` or `setval()`. Null if nothing does. */

@@ -1,9 +1,10 @@
-// Warns where the server leaves rows out without saying so: under row security, and in its views of other sessions.
+// Warns where the server leaves rows out without saying so: under row security, and in views that heed the login.
 
 import { sqlFindingsOf } from "../../core/records/sql.ts";
 import type { SqlInput } from "../../core/sql/input.ts";
 import { formatList } from "../../core/text/format-list.ts";
 import { visible } from "../../core/text/visible.ts";
+import { warnOfHidingViews } from "./hiding-views.ts";
 import type { Session } from "./port.ts";
 
 type Reach = Pick<SqlInput, "tables" | "effects" | "findings">;
@@ -17,9 +18,13 @@ WHERE relrowsecurity AND $1::pg_catalog.jsonb ? name AND pg_catalog.row_security
 
 const sessionViews = /\.pg_stat_(?:activity|statements|replication|wal_receiver|ssl|gssapi|progress_\w+)$/;
 
-/** Returns sentences for the card. It asks the server only if the plan gives a reason. */
+/** Returns sentences for the card. */
 export async function warnOfHiddenRows(session: Session, database: string, reach: Reach): Promise<readonly string[]> {
-  return [...(await warnOfRowSecurity(session, reach)), ...(await warnOfSessions(session, database, reach))];
+  return [
+    ...(await warnOfRowSecurity(session, reach)),
+    ...(await warnOfSessions(session, database, reach)),
+    ...(await warnOfHidingViews(session, database, reach.tables)),
+  ];
 }
 
 async function warnOfRowSecurity(session: Session, reach: Reach): Promise<readonly string[]> {

@@ -2,8 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sessionLines } from "../../../src/changes/display/sql-session.ts";
+import { sqlChange } from "../../../src/changes/drafts/database.ts";
 import { observeSql } from "../../../src/commands/databases/sql/observe.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
+import { findApprovedDatabase } from "../../../src/features/databases/approved-database.ts";
 import { sqlParser } from "../../../src/integrations/postgres/statements/index.ts";
 import { openDatabase } from "../../support/databases.ts";
 import { shop } from "./shop.ts";
@@ -101,6 +103,43 @@ test("the card names the zone, the settings, and who owns what is created", asyn
     "New objects belong to the bot's role bot, unless the SQL names another.",
     "Time zone: Asia/Tokyo",
   ]);
+});
+
+const allowing = { owner: "app", allowAsOwner: true };
+
+test("--as-owner is offered for a block that holds DDL, and for no other", async () => {
+  const isOffered = async (body) => /Add --as-owner/.test((await observe(`DO $b$ ${body} $b$`, allowing)).hint ?? "");
+  for (const body of [
+    "BEGIN alter table t add a int; EXCEPTION WHEN others THEN NULL; END",
+    "BEGIN IF true THEN NULL; ELSE COMMENT ON TABLE t IS ''; END IF; END",
+    "BEGIN FOR r IN TABLE t LOOP EXECUTE format('REVOKE ALL ON %I FROM web', r.name); END LOOP; END",
+    "DECLARE q text := $$ DROP INDEX $$; BEGIN EXECUTE q || 'i'; END",
+    "BEGIN CREATE TEMP TABLE a (); CREATE TABLE b AS TABLE a; END",
+  ])
+    assert.ok(await isOffered(body), body);
+  for (const body of [
+    "BEGIN UPDATE t SET a = CASE WHEN b THEN comment ELSE 'drop it' END; /* DROP TABLE t; */ END",
+    "BEGIN RAISE NOTICE 'Create a row'; EXECUTE 'DELETE FROM t WHERE a = ''drop it'' OR b'; END",
+    "BEGIN CREATE TEMP TABLE a (b int); CREATE INDEX ON a (b); ANALYZE a; DROP TABLE a; END",
+  ])
+    assert.ok(!(await isOffered(body)), body);
+});
+
+test("a block that was approved without --as-owner goes on as the login", async () => {
+  const approved = [{ kind: "effect", effect: "sql", database: {}, input: { format: 2 } }];
+  for (const context of [{ approved }, { approvedStep: { reach: [] } }]) {
+    const { input } = await observe(`DO $$ BEGIN ${ddl}; END $$`, allowing, context);
+    assert.deepEqual([input.owner, input.creator], [undefined, "bot"]);
+  }
+});
+
+test("a write as the owner does not commit once the database's key is gone", () => {
+  const entry = { ...shop, ...allowing };
+  const input = { kind: "ddl", asOwner: true, maxRows: 0, timeoutMs: 1 };
+  const change = { ...sqlChange(entry, input, ""), identity: entry.url };
+  const find = (now) => findApprovedDatabase({ systems: { instances: () => [{ database: { entry: now } }] } }, change);
+  assert.ok(!isRefusal(find(entry)), find(entry).message);
+  assert.match(find({ ...entry, allowAsOwner: false }).message, /no longer lets DO blocks/);
 });
 
 test("an approved request keeps its zone when the configuration names another", async () => {

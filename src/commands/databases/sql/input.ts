@@ -10,10 +10,12 @@ import { checkBatchFlag } from "./batches.ts";
 import { chooseLimits, type WantedLimits } from "./limits.ts";
 import { checkAlone, needsNoTransaction } from "./maintenance.ts";
 import { addedKinds, checkResultFlags, type ResultFlags } from "./result-flags.ts";
+import { checkAsOwner } from "./session/as-owner.ts";
 import type { SqlSource } from "./text.ts";
 
 export interface WantedSql extends WantedLimits, ResultFlags {
   readonly source: SqlSource;
+  readonly asOwner?: boolean | undefined;
 }
 
 export function buildInput(
@@ -23,7 +25,10 @@ export function buildInput(
 ): SqlInput | Refusal {
   const found = [...statements.flatMap(listKinds), ...addedKinds(wanted, statements)];
   const badFlag =
-    checkBatchFlag(wanted, statements) ?? checkAlone(statements, wanted.rows) ?? checkResultFlags(wanted, found);
+    checkBatchFlag(wanted, statements) ??
+    checkAlone(statements, wanted.rows) ??
+    checkResultFlags(wanted, found) ??
+    checkAsOwner(wanted, entry, statements);
   if (badFlag !== null) return badFlag;
   const [kind = "read", ...otherKinds] = sqlKinds.filter((one) => found.includes(one)).toReversed();
   const isLong = wanted.isLong || statements.some(needsNoTransaction);
@@ -40,6 +45,7 @@ export function buildInput(
     ...(otherKinds.length > 0 && { otherKinds }),
     ...limits,
     ...(wanted.rows !== undefined && { isExact: true }),
+    ...(wanted.asOwner && { asOwner: true }),
     ...(wanted.json && { asJson: true }),
     ...(wanted.batch !== undefined && { batches: { size: wanted.batch } }),
     countable: uncounted.length === 0,

@@ -24,6 +24,7 @@ interface SqlArgs extends ResultFlags {
   readonly maxRows: number | undefined;
   readonly batch?: number | undefined;
   readonly timeout: number | undefined;
+  readonly asOwner?: boolean | undefined;
 }
 
 /** Free SQL has the limits that were typed, and a named query those of its entry. */
@@ -33,12 +34,12 @@ export async function chooseSql(
   args: SqlArgs,
 ): Promise<WantedSql | Refusal> {
   const { name } = database.entry;
-  const { rows, write, json } = args;
+  const { rows, write, json, asOwner } = args;
   const inBatches = args.batch !== undefined && { batch: args.batch, isLong: true };
   const free = freeSql(name, args);
   if (!isRefusal(free)) {
     if ((args.query ?? args.values) === undefined)
-      return { source: free, maxRows: args.maxRows, timeoutMs: args.timeout, rows, write, json, ...inBatches };
+      return { source: free, maxRows: args.maxRows, timeoutMs: args.timeout, rows, write, json, asOwner, ...inBatches };
     const hint = `For a named query leave out the SQL.\n${formatQueries(all, name)}`;
     return refuse("bad-argument", "A name or KEY=VALUE can't go with SQL of your own.", hint);
   }
@@ -50,13 +51,17 @@ export async function chooseSql(
   if (why !== null)
     return refuse("sql-refused", `${query.name} can't run. ${why}`, "Admin: correct its entry in namedQueries.");
   const source = checkNoLimits(query, args) ?? bindValues(query, name, args.values ?? []);
-  return isRefusal(source)
-    ? source
-    : { source, maxRows: query.maxRows, timeoutMs: query.timeoutMs, write: query.kind === "write", json };
+  if (isRefusal(source)) return source;
+  const { maxRows, timeoutMs } = query;
+  return { source, maxRows, timeoutMs, write: query.kind === "write", json, asOwner: query.asOwner };
 }
 
 /** A rule that permits a name would otherwise permit more than its entry says. */
-function checkNoLimits({ name }: NamedQuery, { maxRows, rows, timeout, write, batch }: SqlArgs): Refusal | null {
+function checkNoLimits(
+  { name }: NamedQuery,
+  { maxRows, rows, timeout, write, batch, asOwner }: SqlArgs,
+): Refusal | null {
+  if (asOwner) return refuse("bad-argument", `The configuration fixes the role of ${name}.`, "Leave out --as-owner.");
   const given = {
     "--max-rows": maxRows,
     "--rows": rows,

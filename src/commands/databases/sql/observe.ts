@@ -17,7 +17,9 @@ import { buildInput, type WantedSql } from "./input.ts";
 import { checkMaintenance, withMaintenance } from "./maintenance.ts";
 import { withReturnedRows } from "./returned-rows.ts";
 import { chooseFormatAndZone } from "./session/approved.ts";
+import { checkBlockDdl } from "./session/as-owner.ts";
 import { withFoundSession, withSession } from "./session/choose.ts";
+import { checkTemporaryNames } from "./session/temporary.ts";
 import { withWritePlan } from "./write-plan.ts";
 
 export interface ObservedSql {
@@ -66,6 +68,11 @@ export async function observeSql(
     login === "read" ? null : describeLastBackup(ports, entry, context.requestedAt),
   ]);
   if (isRefusal(inspection)) return inspection;
+  const isNew = approved === undefined && context.approvedStep === undefined;
+  const unfit =
+    checkTemporaryNames(statements, inspection) ??
+    (isNew ? checkBlockDdl({ entry, input, statements, session: inspection.session }) : null);
+  if (unfit !== null) return unfit;
   const whole = inspection.session === undefined ? input : withFoundSession(input, inspection.session, statements);
   if (isRefusal(whole)) return whole;
   const checked = await checkMaintenance(database, whole, { statements, requestId });

@@ -9,6 +9,7 @@ import { optionalKeyValues } from "../../../core/verbs/key-values.ts";
 import { onOff, optionalWord, parsedFlag, wholeNumber, word } from "../../../core/verbs/params.ts";
 import { readDuration } from "../../../core/verbs/read-args.ts";
 import { plainSpacesFlag } from "../../../core/verbs/script.ts";
+import { checkAgentNoUndo } from "./agent-no-undo.ts";
 import { attachedSql, sqlScriptParam, statementParam } from "./text.ts";
 import { undoParams } from "./undo/params.ts";
 
@@ -43,6 +44,7 @@ export const sql = defineChange({
       wholeNumber({ usage: "ROWS", summary: "", min: 1, max: 100_000 }),
     ),
     write: onOff("run a SELECT as a write, because a function in it changes rows"),
+    asOwner: onOff("run its DO blocks as the database's owner, if its entry allows that"),
     json: onOff("send the rows as a file of JSON lines, with exact values"),
     timeout: parsedFlag({ usage: "DURATION", summary: "the time limit; the database's own if left out" }, readDuration),
     ...undoParams,
@@ -52,6 +54,8 @@ export const sql = defineChange({
   observe: async (ports, args, context) => {
     const database = findDatabase(ports.systems, args.database);
     if (isRefusal(database)) return database;
+    const notForAgents = checkAgentNoUndo(args, context);
+    if (notForAgents !== null) return notForAgents;
     const id = args.undo ?? args.savedRows;
     if (id !== undefined) return (await import("./undo/plan.ts")).planSavedRows(ports, { database, id, args }, context);
     const [{ chooseSql }, { observeSql }, { draftSql }, { withBatchPlan }, { withUndoForecast }] = await Promise.all([

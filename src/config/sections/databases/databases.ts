@@ -73,12 +73,17 @@ const entry = s.object(
     limits,
     undo,
   },
-  { check: transportProblems },
+  { check: (written) => [...transportProblems(written), ...ownerProblems(written)] },
 );
 
 export const databases = s.list("PostgreSQL databases that people reach through the bot. Not the bot's own.", entry, {
   check: uniqueNames("database"),
 });
+
+function ownerProblems(written: Json): readonly s.Problem[] {
+  const lacksOwner = at(written, "allowAsOwner") === true && textAt(written, "owner") === "";
+  return lacksOwner ? [{ path: ["allowAsOwner"], message: "It needs “owner”." }] : [];
+}
 
 function transportProblems(written: Json): readonly s.Problem[] {
   const address = parseDatabaseUrl(textAt(written, "url"));

@@ -40,6 +40,9 @@ export const sessionKeys = {
     // To the server, the role `none` is the login itself.
     check: checkThatText((text) => text !== "none" && /^\P{C}{1,63}$/u.test(text), "is not the name of a role."),
   }),
+  allowAsOwner: s.flag(
+    "Lets `sql --as-owner` run `DO` blocks as `owner`, whom hidden columns and row security don't bind. Default: false.",
+  ),
   settings: s.names("The settings that SQL may change with `SET`: the application's own, and those for tuning.", {
     examples: ["app.tenant"],
     check: (written) => [written].flat().flatMap(checkSetting),

@@ -34,6 +34,7 @@ const entry = s.object("SQL that `sql` runs by its name.", ["name", "description
   }),
   maxRows: s.whole("The most rows that it may change, which a write must say, or that a read returns.", { minimum: 0 }),
   timeout: s.duration("Its time limit. Default: that of the database."),
+  asOwner: s.flag("Its `DO` blocks run as the database's `owner`. That needs `allowAsOwner` there. Default: false."),
 });
 
 export const namedQueries = s.list("Named queries for `sql`. Only a rule that names `sql` permits them.", entry, {
@@ -83,7 +84,7 @@ export function namedQueryProblems({ namedQueries: all, databases }: Config): re
   );
 }
 
-function limitProblems({ kind, maxRows = 0, timeoutMs = 0 }: NamedQuery, database: DatabaseEntry) {
+function limitProblems({ kind, maxRows = 0, timeoutMs = 0, asOwner = false }: NamedQuery, database: DatabaseEntry) {
   const login = kind === "read" ? "read" : "write";
   const limit = database.limits[login];
   const start = `Database “${database.name}”`;
@@ -92,6 +93,7 @@ function limitProblems({ kind, maxRows = 0, timeoutMs = 0 }: NamedQuery, databas
   const longest = formatDuration(maxTimeoutMs);
   return [
     ...problemIf(database.logins[login] === undefined, ["databases"], `${start} has no login to ${login}.`),
+    ...problemIf(asOwner && !database.allowAsOwner, ["asOwner"], `${start} does not have “allowAsOwner: true”.`),
     ...problemIf(maxRows > limit.maxRows, ["maxRows"], `${start} allows at most ${limit.maxRows} rows.`),
     ...problemIf(timeoutMs > maxTimeoutMs, ["timeout"], `${start} allows at most ${longest}.`),
   ];

@@ -84,7 +84,7 @@ export function formatCause(cause: RollbackCause, sql: SqlInput, stopped: string
     case "schema-changed":
       return `${formatSchemaChange(cause.added)} Request it again.`;
     case "error":
-      return formatError(cause, sql);
+      return formatError(cause, sql) + formatBlockRights(cause.sqlState, sql);
     case "not-counted":
       return "The setting track_counts is off, so the database counts no changed rows. An admin can turn it on.";
     case "timeout":
@@ -102,4 +102,9 @@ function formatError({ sqlState, line }: Extract<RollbackCause, { kind: "error" 
   const subject = line === null ? "It" : text.includes("\n") ? `The statement at line ${line}` : "A statement";
   const locked = sqlState === "55P03" ? " Another session held a lock that it needs." : "";
   return `${subject} failed with ${formatSqlState(sqlState)}.${locked} Only the requester gets the database's message.`;
+}
+
+function formatBlockRights(sqlState: string | null, { hiddenCode = [], asOwner }: SqlInput): string {
+  const mayLackRight = sqlState === "42501" && hiddenCode.includes("DO block") && !asOwner;
+  return mayLackRight ? " Without --as-owner, a DO block has only the rights of the bot's login." : "";
 }

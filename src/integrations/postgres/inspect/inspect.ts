@@ -14,6 +14,7 @@ import { beginReadOnly, estimateRows } from "./explain.ts";
 import { readFacts } from "./facts.ts";
 import { findMistake } from "./prepare.ts";
 import { previewScript } from "./preview/index.ts";
+import { nameSequenceGrant } from "./sequence-grant.ts";
 
 const withinMs = 15_000;
 const catalogMs = 10_000;
@@ -44,6 +45,10 @@ const refuseStandby = (name: string): Refusal =>
   );
 
 async function inspectIn(session: Session, request: InspectionRequest): Promise<SqlInspection | Refusal> {
+  return nameSequenceGrant(session, request, await inspectStatements(session, request));
+}
+
+async function inspectStatements(session: Session, request: InspectionRequest): Promise<SqlInspection | Refusal> {
   const { canPlan, missing, found, hasEventTrigger: _, ...facts } = await readCatalog(session, request);
   const known = beforeSchemaChange(request.statements, facts.hiddenCode);
   const planned = canPlan ? known.filter(({ canExplain }) => canExplain) : [];

@@ -8,6 +8,7 @@ import { type SqlSettings, sessionSettings } from "../../../core/sql/session.ts"
 import { beginReadOnly } from "../inspect/explain.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
+import { findDdlRights } from "./ddl-rights.ts";
 import { findDefaults } from "./defaults.ts";
 import { setLocal, withSettings } from "./set-local.ts";
 
@@ -34,7 +35,7 @@ export async function inspectInSession(
 async function findSession(
   connector: Connector,
   session: Session,
-  { login, session: wanted = {} }: Pick<InspectionRequest, "login" | "session">,
+  { login, statements, session: wanted = {} }: Pick<InspectionRequest, "login" | "statements" | "session">,
 ): Promise<FoundSession | Refusal> {
   const found = await findDefaults(connector, session, { login, timeZone: wanted.timeZone });
   if (isRefusal(found)) return found;
@@ -44,9 +45,10 @@ async function findSession(
   const rejected = await checkSettings(session, sessionSettings({ ...wanted, ...chosen }));
   if (rejected !== null) return rejected;
   const { role, schemas } = await readRole(session);
+  const rights = await findDdlRights(session, statements);
   const unfit = wanted.owner === undefined ? null : await checkOwner(session, wanted.owner, { role, schemas });
   await session.query("ROLLBACK");
-  return unfit ?? { ...chosen, role, schemas, userSchema };
+  return unfit ?? { ...chosen, ...rights, role, schemas, userSchema };
 }
 
 const userSchemaQuery = `SELECT pg_catalog.current_setting('search_path'), current_user, pg_catalog.quote_ident($1),

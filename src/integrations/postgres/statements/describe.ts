@@ -2,6 +2,7 @@
 
 import { distinct } from "../../../core/lists.ts";
 import type { SqlName, SqlStatement, SqlWrite } from "../../../core/sql/statements.ts";
+import { describeBlock } from "./block-ddl.ts";
 import { commandName, isDdlStatement, isWriteStatement } from "./commands.ts";
 import { lostData } from "./data-loss.ts";
 import { definedRelations, hasCascade } from "./ddl-locks.ts";
@@ -10,6 +11,7 @@ import { findLocks } from "./locks.ts";
 import { describeMaintenance } from "./maintenance.ts";
 import { fieldNames, functionNames, operatorNames, typeNames } from "./names.ts";
 import { readRelations, writesOf } from "./relations.ts";
+import { describeTemporary } from "./temporary.ts";
 import { isOptionOn, type NodeType, ofType, relationName, type Visit } from "./tree.ts";
 
 const explainable: readonly NodeType[] = ["SelectStmt", "InsertStmt", "UpdateStmt", "DeleteStmt", "MergeStmt"];
@@ -57,6 +59,8 @@ export function describeStatement(root: Visit, visits: readonly Visit[]): Omit<S
     canExplain: explainable.includes(root.type),
     locks: findLocks(visits, running),
     ...describeMaintenance(root),
+    ...describeBlock(root),
+    ...describeTemporary(root),
   };
 }
 

@@ -17,6 +17,7 @@ import { type Refused, reasons } from "./reasons.ts";
 import { findRefused } from "./refused.ts";
 import { findWrittenSecret, type WrittenSecret } from "./secret-columns.ts";
 import { checkTokens, syntaxRefusal } from "./syntax.ts";
+import { markTemporaryChanges } from "./temporary.ts";
 import { listNodes, type Visit } from "./tree.ts";
 
 const password: Refused = ["A password", reasons.password];
@@ -48,7 +49,8 @@ export async function readStatements(
     if (isRefusal(part)) return part;
     parts.push(part);
   }
-  return frameStatements(parts);
+  const statements = frameStatements(parts);
+  return isRefusal(statements) ? statements : markTemporaryChanges(statements);
 }
 
 /** The server would get other characters than approvers saw, or none after a NUL. */

@@ -37,7 +37,7 @@ export const reasons = {
   },
   temporary: {
     why: "belongs to the session, and can outlive the transaction",
-    instead: "Use a WITH query, or an ordinary table that you drop afterwards.",
+    instead: "Use a WITH query, or CREATE TEMP TABLE … ON COMMIT DROP.",
   },
   sessionLock: {
     why: "works on a lock that outlives the transaction",

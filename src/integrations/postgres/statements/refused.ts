@@ -6,6 +6,7 @@ import { refusedFunction } from "./functions.ts";
 import { fieldNames } from "./names.ts";
 import { isPasswordOption } from "./passwords.ts";
 import { type Refused, reasons } from "./reasons.ts";
+import { findDroppedOnCommit } from "./temporary.ts";
 import { as, isOptionOn, type NodeType, nameParts, type Visit } from "./tree.ts";
 
 const byType: Readonly<Partial<Record<NodeType, Refused>>> = {
@@ -49,7 +50,8 @@ const clauses: readonly NodeType[] = ["ReturnStmt", "ReplicaIdentityStmt", "Vari
 
 /** Every node is checked, also under EXPLAIN and in a definition, where it would run later. */
 export function findRefused(visits: readonly Visit[]): Refused | null {
-  for (const visit of visits) {
+  const droppedOnCommit = findDroppedOnCommit(visits[0]);
+  for (const visit of visits.filter(({ node }) => node !== droppedOnCommit)) {
     const found =
       byType[visit.type] ??
       changesSession(visit) ??

@@ -9,6 +9,7 @@ import { QueryError } from "../query-error.ts";
 import { sqlParser } from "../statements/index.ts";
 import { startRowHooks } from "../undo/start.ts";
 import { readCounts, subtractCounts, toChangedRows } from "./count.ts";
+import { warnOfIdleBlocks } from "./idle-block.ts";
 import { readServerRun } from "./outcome.ts";
 import type { Write } from "./reach.ts";
 import { type Reporter, startReport } from "./report.ts";
@@ -109,7 +110,8 @@ async function prepare(
   if (typeof id !== "string") return { kind: "lost" };
   // A deferred trigger can defer more work to COMMIT, where nothing would count it.
   await transaction.queryAsLogin("SET TRANSACTION READ ONLY", { withinMs: ownStatementMs });
-  write.onReport?.({ ...reporter.read(), caveats });
+  const ofBlocks = warnOfIdleBlocks(ran.idleBlocks ?? [], write.connector.entry);
+  write.onReport?.({ ...reporter.read(), caveats: [...caveats, ...ofBlocks] });
   const message = await write.beforeCommit(
     { ...server, id, ...(awaitsStandby === "t" && { awaitsStandby: true }) },
     changed,

@@ -12,7 +12,9 @@ import { type RowLimits, subtractRows } from "../row-limits.ts";
 import { formatServerError } from "../server-error.ts";
 import type { Counts } from "./count.ts";
 import { watchFilling } from "./filled.ts";
+import { watchBlock } from "./idle-block.ts";
 import type { Reporter } from "./report.ts";
+import { shareTemporaryTable } from "./temporary.ts";
 import type { Transaction } from "./transaction.ts";
 
 export interface Script extends Pick<WriteJob, "sql" | "clock"> {
@@ -30,6 +32,8 @@ export interface Ran {
   readonly returned: readonly SqlRows[];
   /** For each statement, the rows that don't count. */
   readonly filled: readonly Counts[];
+  /** The lines of the DO blocks that changed nothing. */
+  readonly idleBlocks?: readonly number[];
 }
 
 const fireDeferred = { text: "SET CONSTRAINTS ALL IMMEDIATE", line: null, parameters: [] };
@@ -44,12 +48,14 @@ export async function runStatements(transaction: Transaction, script: Script): P
   const tags: string[] = [];
   const returned: SqlRows[] = [];
   const filled: Counts[] = [];
+  const idleBlocks: number[] = [];
   for (const statement of [...statements, undefined]) {
     const { text, line, parameters } = statement ?? fireDeferred;
     const withinMs = endsAt - clock.now();
     if (withinMs <= 0) return { kind: "timeout" };
     const values = ownValues(parameters, sql.values);
     const findFilled = await watchFilling(transaction, statement);
+    const wasIdleBlock = await watchBlock(transaction, statement, sql);
     try {
       const withSources = mayReturn ? await traceSources(transaction.session, text, { entry, values }) : null;
       const { tag, ...rows } = await script.send(text, {
@@ -63,13 +69,15 @@ export async function runStatements(transaction: Transaction, script: Script): P
       tags.push(tag);
       if (line !== null) reporter.addStatement(line, tag);
       filled.push(await findFilled(tag));
+      if (await wasIdleBlock()) idleBlocks.push(line ?? 1);
+      await shareTemporaryTable(transaction, statement, sql);
       if (withSources && rows.columns.length > 0) returned.push({ ...rows, columns: withSources(rows.columns) });
       room = subtractRows(room, rows);
     } catch (error) {
       return toCause(error, line === null ? undefined : { text, line, prefix: transaction.comment, hidden });
     }
   }
-  return { kind: "ran", tags, returned, filled };
+  return { kind: "ran", tags, returned, filled, idleBlocks };
 }
 
 interface Sent extends Pick<SqlStatement, "text" | "line"> {

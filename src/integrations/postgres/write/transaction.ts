@@ -139,7 +139,7 @@ export class Transaction {
       ...sessionSettings(sql),
       ...settings,
       ...(statement && statementTimeoutMs < options.withinMs && { statement_timeout: String(statementTimeoutMs) }),
-      ...(statement && owner !== undefined && runsAsOwner(statement) && { role: owner }),
+      ...(statement && owner !== undefined && runsAsOwner(statement, sql) && { role: owner }),
     });
     const result = await this.query(text, options);
     // After an error, the rollback ends the role.

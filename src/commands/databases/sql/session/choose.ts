@@ -18,7 +18,7 @@ export function withSession(
 ): SqlInput | Refusal {
   const { sets = [], isolation, endsInRollback } = statements[0]?.frame ?? {};
   const { owner, timeZone } = entry;
-  const settings = checkOneRoleEach(entry, statements) ?? chooseSettings(entry, statements);
+  const settings = checkOneRoleEach(entry, statements) ?? chooseSettings(entry, statements, input);
   if (isRefusal(settings)) return settings;
   const timeouts = chooseTimeouts(sets, input);
   if (isRefusal(timeouts)) return timeouts;
@@ -27,7 +27,8 @@ export function withSession(
     ...input,
     ...settings,
     ...timeouts,
-    ...(owner !== undefined && statements.some(runsAsOwner) && { owner }),
+    ...(owner !== undefined && statements.some((statement) => runsAsOwner(statement, input)) && { owner }),
+    ...(statements.some(({ temporary }) => temporary !== undefined) && { hasTemporaryTables: true }),
     ...(isolation !== undefined && { isolation }),
     ...(endsInRollback && { endsInRollback }),
   };
@@ -35,7 +36,9 @@ export function withSession(
 
 /** As the owner, its write would get the owner's rights. As the login, its table would get the wrong owner. */
 function checkOneRoleEach({ owner }: DatabaseEntry, statements: readonly SqlStatement[]): Refusal | null {
-  const mixed = statements.find(({ defines, writes }) => defines.length > 0 && writes.length > 0);
+  const mixed = statements.find(
+    ({ defines, writes, temporary }) => defines.length > 0 && writes.length > 0 && !temporary,
+  );
   if (owner === undefined || mixed === undefined) return null;
   return refuse(
     "sql-refused",
@@ -50,7 +53,7 @@ export function withFoundSession(
   statements: readonly SqlStatement[],
 ): SqlInput | Refusal {
   const { timeZone, defaults, role } = found;
-  const asLogin = statements.filter((statement) => input.owner === undefined || !runsAsOwner(statement));
+  const asLogin = statements.filter((statement) => input.owner === undefined || !runsAsOwner(statement, input));
   return (
     checkSameValues(found, statements) ?? {
       ...input,
@@ -62,7 +65,8 @@ export function withFoundSession(
 }
 
 /** An index and its like belong to their table's owner. */
-const mayCreateOwned = ({ command }: SqlStatement): boolean =>
+const mayCreateOwned = ({ command, temporary }: SqlStatement): boolean =>
+  temporary === undefined &&
   /\b(CREATE (?!INDEX|TRIGGER|POLICY|RULE|ROLE|CAST|USER)|SELECT INTO|IMPORT|DO$|CALL$)/.test(command);
 
 const zoneKey = (zone: string): string => zone.toLowerCase().replace(/^(etc\/)?(utc|gmt)$/, "utc");

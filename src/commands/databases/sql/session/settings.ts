@@ -46,6 +46,7 @@ const isIn = (table: Values, { name, values }: SqlSet): boolean =>
 export function chooseSettings(
   entry: DatabaseEntry,
   statements: readonly SqlStatement[],
+  session: SqlSession,
 ): Pick<SqlSession, "settings"> | Refusal {
   const listed = (entry.settings ?? []).map((name) => name.toLowerCase());
   const chosen = new Map<string, string>();
@@ -62,7 +63,7 @@ export function chooseSettings(
       else chosen.set(name, value);
       continue;
     }
-    const isOwner = name === "role" && value === entry.owner && statements.every(runsAsOwner);
+    const isOwner = name === "role" && value === entry.owner && statements.every((one) => runsAsOwner(one, session));
     if (!isOwner && !isIn(withoutEffect, set) && !checkedLater.includes(name)) return refuseUnlisted(set, entry);
   }
   return chosen.size === 0 ? {} : { settings: Object.fromEntries(chosen) };

@@ -67,9 +67,9 @@ async function checkEnumOwner(script: Script, { root }: Parsed): Promise<Failure
   return type === undefined ? null : notOwner(script, type);
 }
 
-async function checkSchema(script: Script, { root }: Parsed): Promise<Failure | null> {
+async function checkSchema(script: Script, { statement, root }: Parsed): Promise<Failure | null> {
   const created = createdRelation(root);
-  if (created === undefined) return null;
+  if (created === undefined || statement.temporary !== undefined) return null;
   const query = `SELECT nspname AS name FROM pg_namespace
     WHERE nspname = ANY ($1::name[]) AND NOT has_schema_privilege(${ddlRole}, oid, 'CREATE')`;
   const schema = await selectAsOwner(script, query, creationSchema(script, relationName(created)));

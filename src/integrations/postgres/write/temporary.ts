@@ -1,0 +1,18 @@
+// Lets what runs as the owner use a temporary table, which belongs to the login.
+
+import { quoteName } from "../../../core/sql/quote-name.ts";
+import type { SqlSession } from "../../../core/sql/session.ts";
+import type { SqlStatement } from "../../../core/sql/statements.ts";
+import type { Transaction } from "./transaction.ts";
+
+/** Call it after each statement. */
+export async function shareTemporaryTable(
+  transaction: Transaction,
+  statement: SqlStatement | undefined,
+  { owner }: SqlSession,
+): Promise<void> {
+  const table = statement?.temporary === "creates" ? statement.defines[0] : undefined;
+  if (table === undefined || owner === undefined) return;
+
+  await transaction.query(`GRANT ALL ON pg_temp.${quoteName(table.name)} TO ${quoteName(owner)}`);
+}

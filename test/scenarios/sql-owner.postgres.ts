@@ -1,0 +1,126 @@
+// Tests DO blocks, temporary tables and views that hide rows, with exactly the grants that `init` prints.
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { parse, stringify } from "yaml";
+import { eventually } from "../faults/history/fleet.ts";
+import { createDatabase, startDatabaseServer } from "../postgres/databases.ts";
+import { sql } from "../postgres/fresh.ts";
+import { approve, messageText, requestChange, sendCommand } from "../support/chat.ts";
+import { noRateLimit } from "../support/runbooks.ts";
+import { currentText, hasEnded, readValue, withWrites } from "../support/sql-writes.ts";
+import { ana, ben, startTestEnv } from "../support/test-env.ts";
+
+const grants = { owner: "shop_app" };
+const shop = await createDatabase(
+  await startDatabaseServer({ after }),
+  "shop",
+  `CREATE TABLE books (id serial PRIMARY KEY, isbn text CONSTRAINT one_isbn UNIQUE, copies int);
+  INSERT INTO books (isbn) VALUES ('a'), ('b'), ('c');
+  CREATE VIEW own_books AS SELECT * FROM books WHERE isbn = current_user;
+  CREATE VIEW new_books AS SELECT id, current_date FROM books;
+  CREATE VIEW own_ids AS SELECT id FROM own_books`,
+  grants,
+);
+
+const block = (body: string) => `DO $$ BEGIN ${body} END $$`;
+const addColumn = (name: string) => block(`ALTER TABLE books ADD ${name} int;`);
+const query = { description: "Migrates", databases: "shop", kind: "ddl", maxRows: 0 };
+const namedQueries = [
+  { ...query, name: "add-shelf", sql: addColumn("shelf"), asOwner: true },
+  { ...query, name: "add-floor", sql: addColumn("floor") },
+];
+const withDatabases = withWrites(
+  { ...shop, entry: { ...shop.entry, ...grants, allowAsOwner: true } },
+  { ...shop, entry: { ...shop.entry, ...grants, name: "strict" } },
+);
+const config = (text: string) => stringify({ ...parse(withDatabases(text)), namedQueries });
+const testEnv = await startTestEnv({ after }, { config, slack: { limits: "off" } });
+await testEnv.startBot({ pace: noRateLimit });
+
+const ask = (command: string) => sendCommand(testEnv, ana, `sql ${command}`);
+
+async function run(command: string) {
+  const card = await requestChange(testEnv, ana, `sql ${command}`);
+  const asked = messageText(card);
+  await approve(testEnv, ben, card);
+  await eventually("its end", () => hasEnded(currentText(testEnv, card)));
+  return { asked, ended: currentText(testEnv, card) };
+}
+
+test("a guarded migration is offered with --as-owner, and then does its work", async () => {
+  const guard = "SELECT FROM information_schema.constraint_column_usage WHERE constraint_name = 'one_isbn'";
+  const text = block(`IF EXISTS (${guard}) THEN ALTER TABLE books DROP CONSTRAINT one_isbn; END IF;`);
+  assert.match(await ask(`shop --max-rows 0 -- ${text}`), /holds DDL.*sql shop .*--as-owner.* -- DO/s);
+
+  const { asked, ended } = await run(`shop --max-rows 0 --as-owner -- ${text}`);
+  assert.match(asked, /not bound by hidden columns, or by row security/);
+  assert.match(asked, /DO blocks and DDL run as shop_app/);
+  assert.match(ended, /is done/);
+  assert.equal(await readValue(shop, "SELECT count(*) FROM pg_constraint WHERE conname = 'one_isbn'"), "0");
+});
+
+test("Guarantee (policy): --as-owner needs the database's key, and a named query takes it only from its entry", async () => {
+  assert.match(await ask(`strict --max-rows 0 --as-owner -- ${addColumn("x")}`), /does not let DO.*allowAsOwner/s);
+  assert.match(await ask("shop add-floor --as-owner"), /fixes the role of add-floor/);
+  assert.match(await ask("shop --max-rows 1 --as-owner -- DELETE FROM books WHERE id = 1"), /this SQL has none/);
+  assert.match((await run("shop add-shelf")).ended, /is done/);
+});
+
+test("as the owner, a block keeps its bound, and the next statement is the login's", async () => {
+  const all = block("UPDATE books SET copies = 1;");
+  assert.match((await run(`shop --max-rows 2 --as-owner -- ${all}`)).ended, /At most 2 rows.*changed 3 rows/);
+
+  await run(`shop --max-rows 4 --as-owner -- ${all}; UPDATE books SET isbn = current_user WHERE id = 1`);
+  assert.equal(await readValue(shop, "SELECT isbn FROM books WHERE id = 1"), "shop_write");
+});
+
+test("where the flag can't be added, a block is refused only if it has no way to run its DDL", async () => {
+  assert.match(await ask("shop add-floor"), /holds DDL.*“asOwner: true” in add-floor/s);
+  assert.match(await ask(`strict --max-rows 0 -- ${addColumn("x")}`), /holds DDL.*allowAsOwner/s);
+
+  const withRole = block("SET LOCAL ROLE shop_app; ALTER TABLE books ADD x int;");
+  assert.match(await ask(`strict --dry-run --max-rows 0 -- ${withRole}`), /Dry run/);
+
+  await sql(shop.adminUrl, "GRANT CREATE ON SCHEMA public TO shop_write");
+  assert.match(await ask(`strict --dry-run --max-rows 0 -- ${block("CREATE TABLE t ();")}`), /Dry run/);
+  await sql(shop.adminUrl, "REVOKE CREATE ON SCHEMA public FROM shop_write");
+});
+
+test("a block that changes nothing as the login warns, also beside a statement that changes a row", async () => {
+  const idle = block("UPDATE books SET copies = 2 WHERE false;");
+  const { ended } = await run(`shop --max-rows 1 -- UPDATE books SET copies = 3 WHERE id = 2; ${idle}`);
+  assert.match(ended, /with a warning.*changed no row and no definition.*--as-owner/s);
+
+  const busy = block("UPDATE books SET copies = 2 WHERE id = 2;");
+  assert.doesNotMatch((await run(`shop --max-rows 1 -- ${busy}`)).ended, /warning/i);
+});
+
+test("a block that fails for a right names the flag", async () => {
+  assert.match((await run(`shop --max-rows 0 -- ${block("TRUNCATE books;")}`)).ended, /42501.*Without --as-owner/s);
+});
+
+test("a read of a view whose rows depend on the login says so", async () => {
+  const read = async (views: string) => (await run(`shop -- SELECT 1 FROM ${views} LIMIT 1`)).ended;
+  assert.match(await read("information_schema.triggers"), /information_schema.triggers shows depends.*\\d TABLE/s);
+  assert.match(await read("own_ids, pg_settings"), /pg_settings and public.own_books shows depends/);
+  assert.doesNotMatch(await read("new_books, information_schema.columns, pg_stats"), /warning/i);
+
+  await sql(shop.appUrl, "CREATE SCHEMA other; CREATE TABLE other.unseen (id int)");
+  assert.match(await read("information_schema.columns"), /columns shows depends/);
+});
+
+test("a temporary table is the login's, and may not hide another table", async () => {
+  const { asked, ended } = await run("shop -- CREATE TEMP TABLE picked (id int) ON COMMIT DROP");
+  assert.match(asked, /Temporary tables belong to the bot's login/);
+  assert.doesNotMatch(asked, /runs as shop_app|New objects/);
+  assert.match(ended, /is done/);
+
+  assert.match(await ask("shop -- CREATE TEMP TABLE books (id int) ON COMMIT DROP"), /name of an existing table/);
+  assert.match(await ask("shop -- CREATE TEMP TABLE picked (id int)"), /outlive.*ON COMMIT DROP/s);
+});
+
+test("a write that may not read a sequence names the grant", async () => {
+  await sql(shop.adminUrl, "REVOKE SELECT ON books_id_seq FROM shop_write");
+  const text = "UPDATE books SET copies = (SELECT last_value FROM books_id_seq) WHERE id = 1";
+  assert.match(await ask(`shop --max-rows 1 -- ${text}`), /GRANT SELECT ON SEQUENCE public.books_id_seq TO shop_write/);
+});
