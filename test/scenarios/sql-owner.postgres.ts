@@ -101,12 +101,12 @@ test("a block that fails for a right names the flag", async () => {
 
 test("a read of a view whose rows depend on the login says so", async () => {
   const read = async (views: string) => (await run(`shop -- SELECT 1 FROM ${views} LIMIT 1`)).ended;
-  assert.match(await read("information_schema.triggers"), /information_schema.triggers shows depends.*\\d TABLE/s);
-  assert.match(await read("own_ids, pg_settings"), /pg_settings and public.own_books shows depends/);
+  assert.match(await read("information_schema.triggers"), /information_schema.triggers may have hidden.*\\d TABLE/s);
+  assert.match(await read("own_ids, pg_settings"), /pg_settings and public.own_books may have hidden/);
   assert.doesNotMatch(await read("new_books, information_schema.columns, pg_stats"), /warning/i);
 
   await sql(shop.appUrl, "CREATE SCHEMA other; CREATE TABLE other.unseen (id int)");
-  assert.match(await read("information_schema.columns"), /columns shows depends/);
+  assert.match(await read("information_schema.columns"), /columns may have hidden/);
 });
 
 test("a temporary table is the login's, and may not hide another table", async () => {

@@ -48,7 +48,7 @@ export async function warnOfHidingViews(
   if (views.length === 0) return [];
 
   const names = visible(formatList(views, maxNames));
-  const warning = `Warning: what ${names} shows depends on this login's rights, so rows or values may be missing.`;
+  const warning = `Warning: ${names} may have hidden rows or values from this login.`;
   if (!views.some((name) => name.startsWith("information_schema."))) return [warning];
 
   return [`${warning} For a table's keys and triggers: \`/ops sql ${database} -- \\d TABLE\`. For its grants: \\dp.`];
