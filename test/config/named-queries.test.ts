@@ -57,7 +57,7 @@ test("Guarantee (approvals): A value of a named query is bound, and never enters
       "UPDATE orders SET status = 'held' WHERE id = $1;\nINSERT INTO notes (note) VALUES ($2);",
       ["id", "why"],
       ["17", why],
-      { maxRows: 2, timeoutMs: 10_000, write: true, json: false },
+      { maxRows: 2, timeoutMs: 10_000, write: true, json: false, asOwner: undefined },
     ],
   );
   assert.deepEqual(ownValues([2], ["17", why, "x"]), [undefined, why]);
