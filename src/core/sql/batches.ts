@@ -30,14 +30,6 @@ export interface Batches {
 
 export const countOwnRows = ({ ownRows, changed }: Batches): number => ownRows ?? changed.total;
 
-/** What stopped batches have left: the keys above `reached`, up to `last`. */
-export interface BatchRest extends Pick<Batches, "last" | "ordering"> {
-  readonly reached: KeyValue;
-  readonly ownRows: number;
-  /** What the stopped request has used of its bound. */
-  readonly total: number;
-}
-
 /** Stored before each COMMIT. `after` holds if its transaction has committed, and `before` if not. */
 export interface LastBatch {
   readonly before: Batches | null;

@@ -2,7 +2,8 @@
 
 import type { Refusal } from "../refusal.ts";
 import type { BatchPlan } from "./batch-plan.ts";
-import type { Batches, BatchRest, KeyValue, LastBatch } from "./batches.ts";
+import type { BatchRest } from "./batch-rest.ts";
+import type { Batches, KeyValue, LastBatch } from "./batches.ts";
 import type { RollbackCause, WriteJob } from "./database-writes.ts";
 import type { SqlTable } from "./input.ts";
 import type { SqlSession } from "./session.ts";

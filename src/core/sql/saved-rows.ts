@@ -2,7 +2,7 @@
 
 import type { RequestId } from "../ids.ts";
 import type { Refusal } from "../refusal.ts";
-import type { BatchRest } from "./batches.ts";
+import type { BatchRest } from "./batch-rest.ts";
 import type { SqlInput } from "./input.ts";
 import type { SqlRow } from "./output.ts";
 import type { SqlSession } from "./session.ts";

@@ -10,6 +10,7 @@ import { onOff, optionalWord, parsedFlag, wholeNumber, word } from "../../../cor
 import { readDuration } from "../../../core/verbs/read-args.ts";
 import { plainSpacesFlag } from "../../../core/verbs/script.ts";
 import { readRequestId } from "../../requests/find-request.ts";
+import { checkAgentNoUndo } from "./agent-no-undo.ts";
 import { attachedSql, sqlScriptParam, statementParam } from "./text.ts";
 import { undoParams } from "./undo/params.ts";
 
@@ -45,6 +46,7 @@ export const sql = defineChange({
     ),
     continue: parsedFlag({ usage: "REQUEST", summary: "run the rest of these stopped batches" }, readRequestId),
     write: onOff("run a SELECT as a write, because a function in it changes rows"),
+    asOwner: onOff("run its DO blocks as the database's owner, if its entry allows that"),
     json: onOff("send the rows as a file of JSON lines, with exact values"),
     timeout: parsedFlag({ usage: "DURATION", summary: "the time limit; the database's own if left out" }, readDuration),
     ...undoParams,
@@ -54,6 +56,8 @@ export const sql = defineChange({
   observe: async (ports, args, context) => {
     const database = findDatabase(ports.systems, args.database);
     if (isRefusal(database)) return database;
+    const notForAgents = checkAgentNoUndo(args, context);
+    if (notForAgents !== null) return notForAgents;
     if (args.continue !== undefined)
       return (await import("./continue.ts")).planRest(ports, { database, id: args.continue, args }, context);
     const id = args.undo ?? args.savedRows;

@@ -2,7 +2,8 @@
 
 import type { Progress } from "../../../core/ports/clusters.ts";
 import type { SqlInput } from "../../../core/records/sql.ts";
-import { type Batches, type BatchRest, countOwnRows, type LastBatch } from "../../../core/sql/batches.ts";
+import type { BatchRest } from "../../../core/sql/batch-rest.ts";
+import { type Batches, countOwnRows, type LastBatch } from "../../../core/sql/batches.ts";
 import type { RollbackCause } from "../../../core/sql/database-writes.ts";
 import { formatWarnings } from "../../../core/sql/notices.ts";
 import { withRollbackNote } from "../../../core/sql/write.ts";

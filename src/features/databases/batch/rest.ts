@@ -5,7 +5,7 @@ import { parseRequestId, type RequestId } from "../../../core/ids.ts";
 import type { Tx } from "../../../core/ports/store.ts";
 import { isOver } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import type { BatchRest } from "../../../core/sql/batches.ts";
+import type { BatchRest } from "../../../core/sql/batch-rest.ts";
 import { dayMs, formatDuration } from "../../../core/time/duration.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { leaseMs } from "../../../dispatch/api/execution.ts";

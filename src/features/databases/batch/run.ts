@@ -4,7 +4,8 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { Database } from "../../../core/ports/databases.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import type { Batches, BatchRest, LastBatch } from "../../../core/sql/batches.ts";
+import type { BatchRest } from "../../../core/sql/batch-rest.ts";
+import type { Batches, LastBatch } from "../../../core/sql/batches.ts";
 import type { BatchEnd } from "../../../core/sql/database-batches.ts";
 import type { WriteReport } from "../../../core/sql/database-writes.ts";
 import { checkStillAllowed, leaseMs } from "../../../dispatch/api/execution.ts";

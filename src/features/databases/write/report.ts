@@ -22,9 +22,11 @@ export function listWarnings(report: WriteReport, changed: ChangedRows, sql: Sql
     : "Nobody gets the text, since it may quote rows.";
   const ofServer = report.notices.warnings === 0 ? [] : [formatWarnings(report.notices), where];
   const ofSchema = report.schema === undefined ? [] : listSchemaWarnings(report.schema);
+  const mayHaveSeenLess = (report.schema?.idleBlocks.length ?? 0) > 0 && !sql.asOwner;
   return [
     ...ofServer,
     ...ofSchema,
+    ...(mayHaveSeenLess ? ["Without --as-owner, a DO block may see and do less than the tables' owner."] : []),
     ...(sql.maxRows === 0 ? [] : listZeroWarnings(report, changed, sql)),
     ...(report.caveats ?? []),
   ];

@@ -13,6 +13,7 @@ import { formatServerError } from "../server-error.ts";
 import type { Counts } from "./count.ts";
 import { watchFilling } from "./filled.ts";
 import type { Reporter } from "./report.ts";
+import { shareTemporaryTable } from "./temporary.ts";
 import type { Transaction } from "./transaction.ts";
 
 export interface Script extends Pick<WriteJob, "sql" | "clock"> {
@@ -63,6 +64,7 @@ export async function runStatements(transaction: Transaction, script: Script): P
       tags.push(tag);
       if (line !== null) reporter.addStatement(line, tag);
       filled.push(await findFilled(tag));
+      await shareTemporaryTable(transaction, statement, sql);
       if (withSources && rows.columns.length > 0) returned.push({ ...rows, columns: withSources(rows.columns) });
       room = subtractRows(room, rows);
     } catch (error) {
