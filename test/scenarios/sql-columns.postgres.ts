@@ -103,7 +103,7 @@ test("doctor finds what has changed since", async () => {
 
 test("a new partition returns no rows until its grants hide the column", async () => {
   await sql(shop.appUrl, "CREATE TABLE people_2 PARTITION OF people FOR VALUES IN (2)");
-  assert.match(await inspect("SELECT ssn FROM people_2"), /returns no rows of public.people_2/);
+  assert.match(await inspect("SELECT ssn FROM people_2"), /reads public.people_2, where the grants/);
   assert.doesNotMatch(await inspect("SELECT name FROM people"), /refusal/);
   await grant();
   assert.match(await inspect("SELECT ssn FROM people_2"), /may not read .*people_2.ssn.*may read id and name/);

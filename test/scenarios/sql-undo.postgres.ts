@@ -133,9 +133,7 @@ test("the write of a private incident is undone only there", async () => {
 });
 
 test("a freeze holds an undo", async () => {
-  const { id } = await run(
-    "sql shop --rows 1 -- INSERT INTO orders (id, email) SELECT 20, email || 'x' FROM orders WHERE id = 6",
-  );
+  const { id } = await run("sql shop --rows 1 -- INSERT INTO orders (id, email) VALUES (20, 'new')");
   await say("freeze production for 1h because of the sale");
   await testEnv.idle();
   assert.match(await say(`undo ${id}`), /frozen/);

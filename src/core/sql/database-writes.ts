@@ -80,6 +80,8 @@ export type RollbackCause =
       readonly line: number | null;
       /** It may quote values, so it is for the requester alone. */
       readonly serverText: string;
+      /** The server's words may quote hidden columns, so `serverText` lacks them. */
+      readonly isWithheld?: true;
     };
 
 export type TransactionStatus =

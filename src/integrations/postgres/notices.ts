@@ -27,11 +27,13 @@ export function collectNotices(): NoticeCollector {
   const room = { warning: roomOfEachKind, notice: roomOfEachKind };
   let warnings = 0;
   let dropped = 0;
+  let hasWithheldWarning = false;
   return {
     onNotice(notice) {
       const kind = notice.severity === "WARNING" ? "warning" : "notice";
       if (kind === "warning") {
         warnings += 1;
+        if (notice.isWithheld) hasWithheldWarning = true;
         const meaning = meaningsByState.get(notice.sqlState);
         if (meaning !== undefined) meanings.add(meaning);
       }
@@ -43,7 +45,8 @@ export function collectNotices(): NoticeCollector {
     addLine: (line) => void lines.push(line),
     read() {
       const more = dropped === 0 ? [] : [`Left out: ${counted(dropped, "more message")}.`];
-      return { lines: [...lines, ...more], warnings, meanings: [...meanings] };
+      const notices = { lines: [...lines, ...more], warnings, meanings: [...meanings] };
+      return hasWithheldWarning ? { ...notices, hasWithheldWarning } : notices;
     },
   };
 }

@@ -8,6 +8,12 @@ export interface ServerMessage {
   readonly hint?: string | undefined;
   /** In characters of the statement, counted from 1. */
   readonly position?: string | undefined;
+  /** The functions that were running. It is never shown. */
+  readonly context?: string | undefined;
+  /** It was too long, so it may lack its context. */
+  readonly isCut?: boolean;
+  /** The bot has replaced the server's words. */
+  readonly isWithheld?: true;
 }
 
 const messages: Readonly<Record<QueryErrorKind, string>> = {

@@ -17,7 +17,12 @@ export function formatServerError(
 ): string | undefined {
   const original = error.serverMessage();
   if (original === null) return undefined;
-  const said = hideErrorValues(original, error.sqlState ?? "", text, hidden);
+  const said = hideErrorValues(
+    original,
+    error.sqlState ?? "",
+    text,
+    hidden.map(({ column }) => column),
+  );
   // The server counts code points, from 1.
   const before = Number(said.position) - 1 - prefixLength;
   const place = before >= 0 ? placeAt(text, [...text].slice(0, before).join("").length) : undefined;

@@ -7,6 +7,7 @@ import { isRefusal } from "../../../core/refusal.ts";
 import type { Batches, LastBatch } from "../../../core/sql/batches.ts";
 import type { BatchEnd } from "../../../core/sql/database-batches.ts";
 import type { WriteReport } from "../../../core/sql/database-writes.ts";
+import { maySeeMessages } from "../../../core/sql/notices.ts";
 import { checkStillAllowed, leaseMs } from "../../../dispatch/api/execution.ts";
 import { readSavedResult } from "../../../dispatch/api/output.ts";
 import { transition } from "../../../dispatch/api/requests.ts";
@@ -72,7 +73,7 @@ async function continueAfter(write: Write, done: Batches | null): Promise<WriteR
     if (notices.warnings > 0 || (kept.warnings === 0 && notices.lines.length > statements.length)) kept = notices;
   };
   const result = await runToEnd({ ...write, database, pace, onReport }, done).finally(pace.end);
-  if (result === null || kept.lines.length === 0) return result;
+  if (result === null || kept.lines.length === 0 || !maySeeMessages(write.sql)) return result;
   return { ...result, notices: ["The database's messages in one of the batches:", ...kept.lines] };
 }
 

@@ -2,6 +2,7 @@
 
 import type { SqlInput } from "../../../core/records/sql.ts";
 import type { ChangedRows, RollbackCause, TableCount } from "../../../core/sql/database-writes.ts";
+import { maySeeMessages } from "../../../core/sql/notices.ts";
 import { formatSqlState } from "../../../core/sql/states.ts";
 import type { SqlTransaction } from "../../../core/sql/transaction.ts";
 import { withRollbackNote } from "../../../core/sql/write.ts";
@@ -98,8 +99,12 @@ export function formatCause(cause: RollbackCause, sql: SqlInput, stopped: string
   }
 }
 
-function formatError({ sqlState, line }: Extract<RollbackCause, { kind: "error" }>, { text }: SqlInput): string {
-  const subject = line === null ? "It" : text.includes("\n") ? `The statement at line ${line}` : "A statement";
+function formatError({ sqlState, line, isWithheld }: Extract<RollbackCause, { kind: "error" }>, sql: SqlInput): string {
+  const subject = line === null ? "It" : sql.text.includes("\n") ? `The statement at line ${line}` : "A statement";
   const locked = sqlState === "55P03" ? " Another session held a lock that it needs." : "";
-  return `${subject} failed with ${formatSqlState(sqlState)}.${locked} Only the requester gets the database's message.`;
+  const where =
+    maySeeMessages(sql) && !isWithheld
+      ? "Only the requester gets the database's message."
+      : "Nobody gets the database's message, since it may quote rows.";
+  return `${subject} failed with ${formatSqlState(sqlState)}.${locked} ${where}`;
 }

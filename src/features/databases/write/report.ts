@@ -2,7 +2,7 @@
 
 import type { SqlInput } from "../../../core/records/sql.ts";
 import type { ChangedRows, WriteReport } from "../../../core/sql/database-writes.ts";
-import { formatWarnings } from "../../../core/sql/notices.ts";
+import { formatWarnings, maySeeMessages } from "../../../core/sql/notices.ts";
 import { changedByTag } from "../../../core/sql/tags.ts";
 import { formatList } from "../../../core/text/format-list.ts";
 import { plural } from "../../../core/text/plural.ts";
@@ -11,14 +11,11 @@ const maxListed = 5;
 
 export const emptyReport: WriteReport = { statements: [], notices: { lines: [], warnings: 0, meanings: [] } };
 
-/** A notice can quote any row, and in an undo a saved one. A denial of reads does not refuse a named write without rows. */
-const maySeeNotices = ({ name, kind, otherKinds = [], savedRows }: SqlInput): boolean =>
-  savedRows === undefined && (name === undefined || kind === "ddl" || otherKinds.includes("read"));
-
 export function listWarnings(report: WriteReport, changed: ChangedRows, sql: SqlInput): readonly string[] {
-  const where = maySeeNotices(sql)
-    ? "Only the requester gets the text."
-    : "Nobody gets the text, since it may quote rows.";
+  const where =
+    maySeeMessages(sql) && !report.notices.hasWithheldWarning
+      ? "Only the requester gets the text."
+      : "Nobody gets the text, since it may quote rows.";
   const ofServer = report.notices.warnings === 0 ? [] : [formatWarnings(report.notices), where];
   return [...ofServer, ...(sql.maxRows === 0 ? [] : listZeroWarnings(report, changed, sql)), ...(report.caveats ?? [])];
 }
@@ -38,6 +35,6 @@ function listZeroWarnings({ statements }: WriteReport, { total }: ChangedRows, s
 
 /** Empty where the card says as much: for one statement without a notice. */
 export function listForRequester({ statements, notices }: WriteReport, sql: SqlInput): readonly string[] {
-  const lines = maySeeNotices(sql) ? notices.lines : statements.map(({ tag }) => tag);
+  const lines = maySeeMessages(sql) ? notices.lines : statements.map(({ tag }) => tag);
   return lines.length === 1 && statements.length === 1 ? [] : lines;
 }

@@ -12,11 +12,12 @@ import { refuseSecret } from "../statements/read.ts";
 import { findWrittenSecret, insertsByPosition, type KnownTables } from "../statements/secret-columns.ts";
 import type { Visit } from "../statements/tree.ts";
 import { readNodes } from "../statements/value-flow.ts";
-import { findLeaks } from "./leaks.ts";
-import { checkMigration } from "./migrations.ts";
-import type { ColumnLeak } from "./queries.ts";
+import { formatMendingSql, readHiddenColumns } from "./exposure.ts";
+import { checkMigration, findDetached } from "./migrations.ts";
+import { checkNewPartitions } from "./new-partitions.ts";
+import { type Catalog, findShown, onlyDefines } from "./shown.ts";
 import { expandStars } from "./stars.ts";
-import { type FindTable, readTables, type Table } from "./tables.ts";
+import { type FindTable, listNames, readPath, readTablesIn, type Table } from "./tables.ts";
 import { findTablesWithoutSecrets } from "./without-secrets.ts";
 
 const withinMs = 5_000;
@@ -36,24 +37,18 @@ export async function checkColumns(session: Session, request: Request, found: In
   if (!lacksRight && (entry.hiddenColumns ?? []).length === 0 && !mayWriteSecret) return found;
   const names = statements.flatMap(({ reads, writes }) => [...reads, ...writes.map(({ relation }) => relation)]);
   await beginReadOnly(session, withinMs);
-  const explained = statements
-    .flatMap(({ explainedWrite }) => explainedWrite?.writes ?? [])
-    .map(({ relation }) => relation);
-  const find = await readTables(session, [...names, ...explained, ...statements.flatMap(({ defines }) => defines)]);
+  const path = await readPath(session);
+  await session.query("SET LOCAL search_path = pg_catalog");
+  const find = await readTablesIn(session, listNames(statements), path);
   const withoutSecrets = mayWriteSecret ? await findTablesWithoutSecrets(session, entry) : [];
-  const leaks = returnsRows(request) ? await findLeaks(session, entry) : [];
+  const shown = await refuseShown(session, request, { find, path });
   await session.query("ROLLBACK");
 
   const secret = findWrittenSecret(visits, toKnownTables(request, find, withoutSecrets));
   if (secret !== null) return refuseSecret(secret);
 
   const tables = [...new Set(names.flatMap((name) => find(name) ?? []))];
-  const reached = [...tables.map(({ fullName }) => fullName), ...(isRefusal(found) ? [] : listRead(found))];
-  return (
-    refuseLeak(request, leaks, reached) ??
-    checkMigration(entry, statements, find) ??
-    offerColumns(request, { find, tables }, found)
-  );
+  return shown ?? checkMigration(entry, statements, find) ?? offerColumns(request, { find, tables }, found);
 }
 
 /** The parser has refused all other secrets that the text shows. */
@@ -72,23 +67,32 @@ function toKnownTables({ statements }: Request, find: FindTable, withoutSecrets:
   };
 }
 
-const returnsRows = ({ statements }: Request): boolean =>
-  statements.some(
-    ({ kind, hasReturning, command }) => kind === "read" || hasReturning || /^(SELECT|VALUES)/.test(command),
-  );
-
-const listRead = ({ tables }: SqlInspection): readonly string[] =>
-  tables.filter(({ operation }) => operation === "select").map(({ name }) => name);
-
 /** Default privileges grant all of a new partition or view, long after `doctor` has run. */
-function refuseLeak({ entry, login }: Request, leaks: readonly ColumnLeak[], reached: readonly string[]) {
-  const leak = leaks.find(({ kind, relation }) => (kind === "column" || kind === "view") && reached.includes(relation));
-  if (leak === undefined) return null;
-  return refuse(
-    "target-refuses",
-    `The bot returns no rows of ${visible(leak.relation)}: the grants there don't keep hidden columns from its ${login} login.`,
-    `Admin: run countersign init --add database-grants --name ${entry.name}`,
-  );
+async function refuseShown(
+  session: Session,
+  { entry, statements }: Request,
+  tables: Omit<Catalog, "hidden">,
+): Promise<Refusal | null> {
+  if ((entry.hiddenColumns ?? []).length === 0) return null;
+  const catalog = { ...tables, hidden: await readHiddenColumns(session, entry) };
+
+  for (const [at, statement] of statements.entries()) {
+    // The script may mend the grants itself. Its transaction checks the rest.
+    if (statement.command === "REVOKE") return null;
+
+    // Earlier DDL may add or rename the columns that later DDL names.
+    const isKnown = !onlyDefines(statement) || statements.slice(0, at).every(({ kind }) => kind !== "ddl");
+    const shown = findDetached(statement, catalog) ?? (isKnown ? await findShown(session, statement, catalog) : null);
+    if (shown === null) continue;
+
+    const message = visible(`The statement at line ${statement.line} ${shown.why}.`);
+    if (shown.toMend.length === 0) return refuse("sql-refused", message, "Use only columns that are not hidden.");
+
+    const init = `countersign init --add database-grants --name ${entry.name}`;
+    const hint = `Request this first: ${formatMendingSql(shown.toMend)} Or an admin runs the SQL of ${init}`;
+    return refuse("target-refuses", message, visible(hint));
+  }
+  return checkNewPartitions(session, { entry, statements }, catalog);
 }
 
 function offerColumns(

@@ -1,6 +1,5 @@
 // Hides the stored values that a server's error quotes apart from their columns' names, where redaction would miss them.
 
-import type { HiddenColumn } from "../../../core/sql/hidden-columns.ts";
 import { isSensitiveColumn } from "../../../core/sql/secret-columns.ts";
 import type { ServerMessage } from "../query-error.ts";
 
@@ -12,11 +11,11 @@ export function hideErrorValues(
   said: ServerMessage,
   sqlState: string,
   statement: string,
-  hidden: readonly HiddenColumn[],
+  hiddenNames: readonly string[],
 ): ServerMessage {
   const namesSensitive = (text: string): boolean =>
     text.split(/\W+/).some(isSensitiveColumn) ||
-    hidden.some(({ column }) => text.toLowerCase().includes(column.toLowerCase().replaceAll('"', '""')));
+    hiddenNames.some((name) => text.toLowerCase().includes(name.toLowerCase().replaceAll('"', '""')));
   const { message, detail = "", position } = said;
   // A data error without a position is about a stored value, as when a cast fails.
   if (sqlState.startsWith("22") && position === undefined && namesSensitive(statement))

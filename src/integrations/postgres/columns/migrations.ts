@@ -1,13 +1,15 @@
-// Refuses two ordinary migrations that column grants would spoil: a copy of a table, and the backfill of a new column.
-// It goes by the names in the text, so it prevents accidents only.
+// Refuses, before the card, migrations that column grants would spoil: a copy, a detach, and the backfill of a new column.
+// It goes by the names in the text. guard.ts checks them again in their transaction.
 
 import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { formatList } from "../../../core/text/format-list.ts";
 import { visible } from "../../../core/text/visible.ts";
-import { as, nameParts, ofType, type Visit } from "../statements/tree.ts";
+import { as, nameParts, ofType, relationName, type Visit } from "../statements/tree.ts";
 import { readNodes } from "../statements/value-flow.ts";
+import { listUsers } from "./exposure.ts";
+import { type Catalog, formatOpen, isCopy, type Shown } from "./shown.ts";
 import type { FindTable, Table } from "./tables.ts";
 
 export function checkMigration(
@@ -22,6 +24,18 @@ export function checkMigration(
   return refusals[0] ?? null;
 }
 
+const partingCommands: readonly string[] = ["AT_DetachPartition", "AT_DropInherit"];
+
+/** Only its family puts a partition on the list. */
+export function findDetached({ text }: SqlStatement, { hidden, find }: Catalog): Shown | null {
+  const visits = readNodes(text);
+  if (!ofType(visits, "AlterTableCmd").some(({ node }) => partingCommands.includes(node.subtype ?? ""))) return null;
+
+  const named = ofType(visits, "RangeVar").map(({ node }) => find(relationName(node))?.fullName);
+  const toMend = hidden.exposures.filter(({ relation }) => named.includes(relation));
+  return toMend.length === 0 ? null : { why: `detaches ${formatOpen(toMend)}`, toMend };
+}
+
 const listUnreadable = ({ columns }: Table): Table["columns"] => columns.filter(({ canRead }) => !canRead);
 
 const listUsedNames = (visits: readonly Visit[]): readonly string[] =>
@@ -30,8 +44,9 @@ const listUsedNames = (visits: readonly Visit[]): readonly string[] =>
   );
 
 /** The owner may read every column, and default privileges then grant all of the new table. */
-function checkCopy({ command, text, reads, line }: SqlStatement, find: FindTable): Refusal | null {
-  if (!/(?:CREATE TABLE AS|SELECT INTO)$/.test(command)) return null;
+function checkCopy(statement: SqlStatement, find: FindTable): Refusal | null {
+  if (!isCopy(statement)) return null;
+  const { text, reads, line } = statement;
   const visits = readNodes(text);
   const used = listUsedNames(visits);
   const rows = ofType(visits, "RangeVar").map(({ node }) => node.alias?.aliasname ?? node.relname);
@@ -53,7 +68,7 @@ function checkCopy({ command, text, reads, line }: SqlStatement, find: FindTable
 
 /** A new column has no grant where its table has grants by column. */
 function checkNewColumns(
-  { logins }: DatabaseEntry,
+  entry: DatabaseEntry,
   [statement, ...later]: readonly SqlStatement[],
   find: FindTable,
 ): Refusal | null {
@@ -68,7 +83,7 @@ function checkNewColumns(
     if (kind === "ddl" || tables.length === 0 || tables.some((one) => one !== table)) continue;
     const column = listUsedNames(readNodes(text)).find((name) => added.includes(name));
     if (column === undefined) continue;
-    const users = [logins.read, logins.write].flatMap((login) => login?.user ?? []).join(", ");
+    const users = listUsers(entry).join(", ");
     return refuse(
       "target-refuses",
       visible(

@@ -1,17 +1,25 @@
 // The SQL that finds where hidden columns are stored and shown. It needs `search_path = pg_catalog`.
 
+/** They show a column's most common values to whoever may read the column. */
+export const statisticsViews: readonly string[] = [
+  "pg_catalog.pg_stats",
+  "pg_catalog.pg_stats_ext",
+  "pg_catalog.pg_stats_ext_exprs",
+];
+
 /**
  * `list` is SQL for the JSON of `HiddenColumn[]`. `hidden` has them in their tables, and in those tables' partitions,
  * children and parents. `views` has the views that use one, or a whole row; `is_checked` if the reader's own rights count.
+ * A view over statistics is among them. `more` is a query for further rows of `hidden`.
  */
-export const withHiddenColumns = (list: string): string => `WITH RECURSIVE listed AS (
+export const withHiddenColumns = (list: string, more?: string): string => `WITH RECURSIVE listed AS (
   SELECT concat_ws('.', l.schema, l.table, l.column) AS label, attrelid AS id, attname, attnum
   FROM json_to_recordset(${list}) AS l (schema name, "table" name, "column" name)
   LEFT JOIN (pg_class c JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_attribute ON attrelid = c.oid)
     ON (nspname, relname, attname) = (coalesce(l.schema, nspname), l.table, l.column)
     AND relkind IN ('r', 'p', 'v', 'm', 'f') AND relpersistence <> 't'
 ), hidden AS (
-  SELECT id, attname, attnum FROM listed WHERE id IS NOT NULL
+  SELECT id, attname, attnum FROM listed WHERE id IS NOT NULL${more === undefined ? "" : ` UNION ${more}`}
   UNION SELECT attrelid, a.attname, a.attnum FROM hidden h
   JOIN (SELECT inhparent, inhrelid FROM pg_inherits UNION ALL SELECT inhrelid, inhparent FROM pg_inherits)
     AS family (id, other) USING (id)
@@ -24,6 +32,7 @@ export const withHiddenColumns = (list: string): string => `WITH RECURSIVE liste
   SELECT ev_class AS id, attname, EXISTS (SELECT FROM pg_options_to_table(reloptions)
     WHERE CASE option_name WHEN 'security_invoker' THEN option_value::boolean END) AS is_checked
   FROM hidden JOIN uses ON refobjid = id WHERE refobjsubid = attnum OR ev_action::text LIKE '%:varattno 0 %'
+  UNION SELECT to_regclass(name)::oid, '', true FROM unnest('{${statisticsViews.join()}}'::text[]) name
   UNION SELECT ev_class, attname, is_checked AND relkind = 'v' FROM views JOIN uses ON refobjid = id
 )`;
 

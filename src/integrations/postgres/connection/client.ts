@@ -33,8 +33,10 @@ export function createClient(socket: Socket, settings: ClientSettings, receiver:
 /** For what the client of `pg` throws. */
 export function toQueryError(error: unknown): QueryError {
   if (!(error instanceof pg.DatabaseError)) return new QueryError("lost");
-  const { code, message, detail, hint, position } = error;
-  return new QueryError("server", { sqlState: code, serverMessage: { message, detail, hint, position } });
+  const { code, message, detail, hint, position, where: context, file } = error;
+  // The server's source file follows the context.
+  const serverMessage = { message, detail, hint, position, context, isCut: file === undefined };
+  return new QueryError("server", { sqlState: code, serverMessage });
 }
 
 /** Gives `pg` whole, bounded messages. What its parser throws ends the connection, and not the process. */

@@ -109,5 +109,7 @@ function parseNotice(body: Buffer): Notice {
     message: fields.get("M") ?? "",
     detail: fields.get("D"),
     hint: fields.get("H"),
+    context: fields.get("W"),
+    isCut: body.length >= maxNoticeBytes,
   };
 }

@@ -4,12 +4,13 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { MaintenanceEnd, MaintenanceJob } from "../../../core/sql/database-maintenance.ts";
 import { type HiddenColumn, listHiddenColumns } from "../../../core/sql/hidden-columns.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
+import { readScreen, screenMessages } from "../columns/messages.ts";
 import { collectNotices } from "../notices.ts";
 import type { Connector, Session } from "../port.ts";
 import { toCause } from "../write/statements.ts";
 import { requestComment } from "../write/transaction.ts";
 import { prepare } from "./prepare.ts";
-import { onPrimary, type Work } from "./session.ts";
+import { inTransaction, onPrimary, type Work } from "./session.ts";
 import { applySettings } from "./settings.ts";
 
 export function runMaintenance(connector: Connector, job: MaintenanceJob & Work): Promise<MaintenanceEnd | Refusal> {
@@ -19,8 +20,13 @@ export function runMaintenance(connector: Connector, job: MaintenanceJob & Work)
     if (isRefusal(prepared)) return prepared;
     if (prepared.way !== "alone")
       return refuse("plan-drifted", `The address of ${job.database} leads to a pooler now.`, "Request it again.");
+    const { entry } = connector;
+    const hidden = entry.hiddenColumns
+      ? await inTransaction(session, job, (one) => readScreen(one.session, entry))
+      : null;
+    const screened = screenMessages(session, () => ({ hidden, statement: job.statement }));
     if (!prepared.isPooled) await applySettings(session, job);
-    return (await job.beforeSend(prepared.start)) ?? send(session, job, listHiddenColumns(connector.entry));
+    return (await job.beforeSend(prepared.start)) ?? send(screened, job, listHiddenColumns(connector.entry));
   });
 }
 

@@ -5,6 +5,7 @@
 import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Caveat, ReadEnd, ReadFailure, ReadOrder } from "../../../core/sql/database-reads.ts";
+import { screenRead } from "../columns/messages.ts";
 import { traceSources } from "../columns/sources.ts";
 import { warnOfHiddenRows } from "../hidden-rows.ts";
 import type { Connector, Session } from "../port.ts";
@@ -70,7 +71,8 @@ async function send(session: Session, order: StatementOrder, entry: DatabaseEntr
   const startedAt = performance.now();
   try {
     const withSources = await traceSources(session, text, { entry, values });
-    const { columns, rows, cutBy } = await session.query(`${comment}${text}`, { values, onNotice, ...limits });
+    const screened = await screenRead(session, entry, text);
+    const { columns, rows, cutBy } = await screened.query(`${comment}${text}`, { values, onNotice, ...limits });
     const durationMs = Math.round(performance.now() - startedAt);
     // The limit on bytes has closed the connection.
     if (cutBy !== "bytes" && !(await isStillReadOnly(session)))

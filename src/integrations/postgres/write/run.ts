@@ -3,6 +3,7 @@
 import { isRefusal } from "../../../core/refusal.ts";
 import type { RollbackCause, WriteEnd, WriteJob } from "../../../core/sql/database-writes.ts";
 import type { SqlRows } from "../../../core/sql/output.ts";
+import { ColumnGuard } from "../columns/guard.ts";
 import { warnOfHiddenRows } from "../hidden-rows.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
@@ -49,9 +50,14 @@ export async function runInSession(session: Session, write: SteppedWrite): Promi
   const { name, limits, owner } = write.connector.entry;
   if (session.isStandby) return { kind: "not-started", message: `The address of ${name} leads to a standby.` };
   const lockTimeoutMs = write.sql.lockTimeoutMs ?? limits.write.lockTimeoutMs;
-  const transaction = new Transaction(session, { ...write, lockTimeoutMs, hasOwner: owner !== undefined });
+  const guard = new ColumnGuard(write.connector.entry);
+  const transaction = new Transaction(guard.screen(session), {
+    ...write,
+    lockTimeoutMs,
+    hasOwner: owner !== undefined,
+  });
   const reporter = startReport(write.sql.text);
-  const prepared = await prepare(transaction, write, reporter).catch((error: unknown) => toCause(error));
+  const prepared = await prepare(transaction, { ...write, guard }, reporter).catch((error: unknown) => toCause(error));
   const end = prepared.kind === "ready" ? await commit(transaction, prepared.returned, reporter) : rolledBack(prepared);
   write.onReport?.(reporter.read());
   // Closing rolls back too. But the locks should be free before the answer, and a pooler would drop its connection.
@@ -67,7 +73,7 @@ type Ready = { readonly kind: "ready"; readonly returned: readonly SqlRows[] };
 
 async function prepare(
   transaction: Transaction,
-  write: SteppedWrite,
+  write: SteppedWrite & { readonly guard: ColumnGuard },
   reporter: Reporter,
 ): Promise<Ready | RollbackCause> {
   const { sql } = write;
@@ -76,6 +82,7 @@ async function prepare(
   const isSuperuser = (await transaction.query("SHOW is_superuser")).rows[0]?.[0] !== "off";
   if (isSuperuser) return { kind: "refused", message: "Its login is a superuser, as whom the bot runs no SQL." };
   await transaction.tryQuery(checkConnection);
+  await write.guard.begin(transaction);
   const server = await readServerRun(transaction);
   const before = await readCounts(transaction);
   const hooks = await startRowHooks(transaction, write);
@@ -98,6 +105,8 @@ async function prepare(
   if (sql.isExact && changed.total !== sql.maxRows) return { kind: "too-few-rows", changed };
   const unapproved = await (write.findUnapproved ?? findUnapproved)(transaction, write, counts);
   if (unapproved !== null) return unapproved;
+  const opened = await write.guard.finish(transaction);
+  if (opened !== null) return opened;
   const unfinished = await hooks.finish(changed);
   if (unfinished !== null) return unfinished;
 

@@ -6,6 +6,7 @@ import type { RollbackCause, WriteJob } from "../../../core/sql/database-writes.
 import { type HiddenColumn, listHiddenColumns } from "../../../core/sql/hidden-columns.ts";
 import type { SqlRows } from "../../../core/sql/output.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
+import type { ColumnGuard } from "../columns/guard.ts";
 import { traceSources } from "../columns/sources.ts";
 import { QueryError } from "../query-error.ts";
 import { type RowLimits, subtractRows } from "../row-limits.ts";
@@ -21,6 +22,7 @@ export interface Script extends Pick<WriteJob, "sql" | "clock"> {
   readonly limits: RowLimits;
   readonly entry: DatabaseEntry;
   readonly reporter: Reporter;
+  readonly guard: ColumnGuard;
   readonly send: Transaction["queryAsLogin"];
 }
 
@@ -49,6 +51,8 @@ export async function runStatements(transaction: Transaction, script: Script): P
     const withinMs = endsAt - clock.now();
     if (withinMs <= 0) return { kind: "timeout" };
     const values = ownValues(parameters, sql.values);
+    const shown = statement === undefined ? null : await script.guard.check(transaction, statement, values);
+    if (shown !== null) return shown;
     const findFilled = await watchFilling(transaction, statement);
     try {
       const withSources = mayReturn ? await traceSources(transaction.session, text, { entry, values }) : null;
@@ -83,5 +87,6 @@ export function toCause(error: unknown, sent?: Sent): RollbackCause {
   if (error.kind === "too-large") return { kind: "refused", message: "It changed too many tables to count them." };
   if (error.kind !== "server") return { kind: error.kind === "aborted" ? "stopped" : error.kind };
   const serverText = formatServerError(error, sent?.text ?? "", sent?.prefix.length ?? Infinity, sent?.hidden) ?? "";
-  return { kind: "error", sqlState: error.sqlState, line: sent?.line ?? null, serverText };
+  const cause = { kind: "error", sqlState: error.sqlState, line: sent?.line ?? null, serverText } as const;
+  return error.serverMessage()?.isWithheld ? { ...cause, isWithheld: true } : cause;
 }
