@@ -178,7 +178,8 @@ test("nobody gets a message that may quote a hidden column", async () => {
     [`${write} UPDATE members SET note = 'fail' WHERE id = 1`, /Rolled back.*Nobody gets the database's message/s],
     [`${write} DO $$ BEGIN RAISE NOTICE 'mine'; UPDATE members SET note = 'warn'; END $$`, /NOTICE: mine.*withheld/s],
     ["-- ALTER TABLE members ADD CHECK (pin::regclass IS NULL)", /relation: \[redacted: value\]/],
-    ["-- CREATE INDEX CONCURRENTLY ON visits_early ((finding::int))", /invalid input.*redacted/s],
+    ["-- CREATE STATISTICS numbers ON (finding::int) FROM visits_early", /is done/],
+    ["-- VACUUM ANALYZE visits_early", /invalid input.*redacted/s],
     ["-- SELECT id FROM staff", /invalid input.*redacted/s],
   ]);
 });
