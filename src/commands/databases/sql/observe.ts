@@ -32,7 +32,7 @@ export interface ObservedSql {
 
 export async function observeSql(
   ports: Pick<Ports, "policy" | "checks" | "clusters" | "clock">,
-  { database, ...wanted }: WantedSql & { readonly database: Database },
+  { database, isUndo, ...wanted }: WantedSql & { readonly database: Database; readonly isUndo?: true },
   context: CommandContext,
 ): Promise<ObservedSql | Refusal> {
   const { entry } = database;
@@ -60,6 +60,7 @@ export async function observeSql(
       statements,
       session,
       format: input.format,
+      isUndo,
       ...(values && { values }),
       ...(requestId && { requestId }),
     }),

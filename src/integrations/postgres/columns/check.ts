@@ -41,7 +41,7 @@ export async function checkColumns(session: Session, request: Request, found: In
   await session.query("SET LOCAL search_path = pg_catalog");
   const find = await readTablesIn(session, listNames(statements), path);
   const withoutSecrets = mayWriteSecret ? await findTablesWithoutSecrets(session, entry) : [];
-  const shown = await refuseShown(session, request, { find, path });
+  const shown = request.isUndo ? null : await refuseShown(session, request, { find, path });
   await session.query("ROLLBACK");
 
   const secret = findWrittenSecret(visits, toKnownTables(request, find, withoutSecrets));

@@ -63,7 +63,7 @@ async function planUndo(
   const { text, values } = undo.statement(tables);
   const source = { text: formatSets(first) + text, values };
   const wanted = { database, source, rows: countRows(tables), maxRows: undefined, timeoutMs: args.timeout };
-  const facts = await observeSql(ports, wanted, context);
+  const facts = await observeSql(ports, { ...wanted, isUndo: true }, context);
   const isDenied = !isRefusal(facts) && facts.inspection === null;
   const checked = (isDenied ? null : await undo.checkShapes(tables)) ?? facts;
   if (isRefusal(checked)) return checked;
