@@ -37,7 +37,8 @@ export async function observeUndo(
   const observe = (tables: readonly ChangedTable[]) => {
     const { text, values } = undo.statement(tables);
     const source = { text: formatSets(saved.sql) + text, values };
-    return observeSql(ports, { database, source, rows: countRows(tables), maxRows: undefined, timeoutMs }, context);
+    const wanted = { database, source, rows: countRows(tables), maxRows: undefined, timeoutMs };
+    return observeSql(ports, { ...wanted, isUndo: true }, context);
   };
 
   // For SQL that the policy denies, the database is asked nothing.
