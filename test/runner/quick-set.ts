@@ -147,6 +147,7 @@ export const slowFiles: readonly string[] = [
   "test/core/kube-fields.test.ts",
   "test/core/route.test.ts",
   "test/core/secrets-in-files.test.ts",
+  "test/core/secrets-in-logs.test.ts",
   "test/core/secrets.test.ts",
   "test/demo/argo-follows.test.ts",
   "test/demo/cluster/demo-seed.test.ts",
