@@ -247,6 +247,24 @@ test("nothing replaces the pods of a ReplicaSet that has outlived its Deployment
 });
 
 test("a node's lease may go even if its dependents are kept", async () => {
-  const { risks } = await harness.plan("delete node/node-2 --cascade orphan");
-  assert.ok(risks.some(({ says }) => says.startsWith("The Lease of node-2 may be deleted")));
+  const { clusters } = harness.ports;
+  const target = objects.get(where("Node", "node-2"));
+  const planned = await preview(clusters, { kind: "delete", target, propagation: "Orphan" });
+  assert.match(
+    String(toForecast(await takeForecast(clusters, planned)).unknowns),
+    /^The Lease of node-2 may be deleted/,
+  );
+});
+
+test("such a ReplicaSet's pods count also after its template got other labels", async () => {
+  objects.put(service("left-front", { app: "left", tier: "front" }));
+  for (const { metadata } of objects.list("Pod", "lab").filter(({ metadata }) => metadata.labels?.app === "left"))
+    objects.edit(where("Pod", metadata.name), { metadata: { labels: { tier: "front" } } });
+
+  assert.ok((await listLosses("ReplicaSet/left-abc12")).includes("Service/left-front emptied"));
+});
+
+test("a new template trims the history of a workload whose rollout is held", async () => {
+  const losses = await listLosses("DaemonSet/tracer", "spec.template.spec.hostname", "other");
+  assert.deepEqual(losses, [`${unusedTracerRevision} deleted`]);
 });

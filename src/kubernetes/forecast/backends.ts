@@ -1,7 +1,7 @@
 // Works out which pods a Service selects now, and which it will select once the controllers have settled.
 
 import type { V1Deployment } from "@kubernetes/client-node";
-import { at, type Kube, textAt } from "../../core/kube/fields.ts";
+import { at, type Kube } from "../../core/kube/fields.ts";
 import { type KubeObject, labelsOf, resourceName } from "../../core/kube/kube.ts";
 import type { Found } from "../affected/reader.ts";
 import { podOf } from "../affected/workloads.ts";
@@ -13,7 +13,7 @@ import { selectorMatches } from "../selectors/matches.ts";
 import { hasOrdinal } from "./claims.ts";
 import type { Known, Write } from "./finding.ts";
 import { hasNode } from "./placement.ts";
-import { findKeeper, formatSelector, isActive, workloadKey } from "./pods.ts";
+import { controllerKey, findKeeper, formatSelector, isActive, workloadKey } from "./pods.ts";
 import type { Outlook } from "./rollouts.ts";
 import { asKnown, type Scope, type Surroundings } from "./surroundings.ts";
 
@@ -65,9 +65,8 @@ export async function listNextBackends(
 }
 
 /** A ReplicaSet that has outlived its Deployment still has the name that its pods are known by. */
-function findUnownedSet(byWorkload: ReadonlyMap<string, Outlook>, { live }: Known): Outlook | undefined {
-  const owner = controllerReference(live.object);
-  const outlook = byWorkload.get(`${textAt(owner, "kind")}/${textAt(owner, "name")}`);
+function findUnownedSet(byWorkload: ReadonlyMap<string, Outlook>, pod: Known): Outlook | undefined {
+  const outlook = byWorkload.get(controllerKey(pod));
   return controllerReference(outlook?.write.before ?? {}) === undefined ? outlook : undefined;
 }
 

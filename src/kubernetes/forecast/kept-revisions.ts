@@ -23,7 +23,7 @@ export async function findTrimmedRevisions(around: Surroundings, write: Write, i
   switch (resourceName(write.object)) {
     case "statefulsets.apps":
     case "daemonsets.apps":
-      return followLimit(around, write, isGone);
+      return lowersLimit(write) ? followLimit(around, write, isGone) : followHeldTemplate(around, write, isGone);
     case "pods":
       return followPod(around, write, isGone);
     default:
@@ -31,15 +31,42 @@ export async function findTrimmedRevisions(around: Surroundings, write: Write, i
   }
 }
 
-async function followLimit(around: Surroundings, write: Write, isGone: IsGone): Promise<Removal> {
-  const { before, after } = write;
-  if (before === null || after === null || revisionLimit(after) >= revisionLimit(before)) return noRemoval;
+const lowersLimit = ({ before, after }: Write): boolean =>
+  before !== null && after !== null && revisionLimit(after) < revisionLimit(before);
 
+/** The workload's own limit asks for the deletion. Whoever may make the change needs no further right for it. */
+const byOwnLimit = { sharesRules: true, onlyByKind: true } as const;
+
+async function followLimit(around: Surroundings, write: Write, isGone: IsGone): Promise<Removal> {
+  const after: Owner = write.after ?? {};
   const owner = asKnown(write);
   const { items, gaps } = await listRevisions(around, owner);
   // Unless its rollout is held, all pods end up at the present revision.
   const inUse = countHeld(after) > 0 ? await listInUse(around, owner, isGone) : [];
-  return { deleted: [...selectSurplus(after, items, inUse), ...gaps], findings: [] };
+  return { deleted: [...selectSurplus(after, items.slice(0, -1), inUse), ...gaps], findings: [] };
+}
+
+/** A rollout's own revisions go with the pods that it replaces. One that is held replaces none, and still trims them. */
+async function followHeldTemplate(around: Surroundings, write: Write, isGone: IsGone): Promise<Removal> {
+  const { before, after } = write;
+  if (before === null || after === null || countHeld(after) === 0 || !differs(write, "spec", "template"))
+    return noRemoval;
+
+  const owner = asKnown(write);
+  const { items, gaps } = await listRevisions(around, owner);
+  if (gaps.length > 0) return sayUnlisted(around, write, owner);
+  if (items.length <= revisionLimit(after)) return noRemoval;
+
+  return {
+    deleted: selectSurplus(after, items, await listInUse(around, owner, isGone)),
+    findings: [],
+    relation: byOwnLimit,
+  };
+}
+
+function sayUnlisted(around: Surroundings, write: Write, owner: Known): Removal {
+  const says = `${capitalize(around.title(owner))} may delete an old revision. Its revisions can't be listed.`;
+  return { deleted: [], findings: [unknown(write, says)] };
 }
 
 async function followPod(around: Surroundings, write: Write, isGone: IsGone): Promise<Removal> {
@@ -51,15 +78,11 @@ async function followPod(around: Surroundings, write: Write, isGone: IsGone): Pr
   if (owner === undefined || isGone(owner) || !mayBeOutdated(pod, owner.live.object)) return noRemoval;
 
   const { items, gaps } = await listRevisions(around, owner);
-  if (gaps.length > 0) {
-    const says = `${capitalize(around.title(owner))} may delete an old revision. Its revisions can't be listed.`;
-    return { deleted: [], findings: [unknown(write, says)] };
-  }
+  if (gaps.length > 0) return sayUnlisted(around, write, owner);
   if (items.length <= revisionLimit(owner.live.object) + 1) return noRemoval;
 
-  const deleted = selectSurplus(owner.live.object, items, await listInUse(around, owner, isGone));
-  // The workload's own limit asks for this. Whoever may delete the pod needs no further right for it.
-  return { deleted, findings: [], relation: { sharesRules: true, onlyByKind: true } };
+  const deleted = selectSurplus(owner.live.object, items.slice(0, -1), await listInUse(around, owner, isGone));
+  return { deleted, findings: [], relation: byOwnLimit };
 }
 
 /** It costs no call. A DaemonSet's status only counts its updated pods. */
@@ -99,8 +122,7 @@ async function listInUse(around: Surroundings, found: Known, isGone: IsGone): Pr
 }
 
 /** Source: truncateHistory in stateful_set_control.go, and cleanupHistory in daemon/update.go. */
-function selectSurplus(owner: Owner, revisions: readonly Known[], inUse: readonly string[]): readonly Known[] {
-  const old = revisions.slice(0, -1);
+function selectSurplus(owner: Owner, old: readonly Known[], inUse: readonly string[]): readonly Known[] {
   const unused = old.filter(({ name, live }) => !inUse.includes(isStateful(owner) ? name : hashOf(live.object)));
 
   // Only a DaemonSet counts the revisions in use against its limit.

@@ -1,10 +1,11 @@
 // Finds the pods of a workload, and the workload of a pod.
 
 import type { V1Deployment } from "@kubernetes/client-node";
-import { type Kube, mapAt } from "../../core/kube/fields.ts";
+import { type Kube, mapAt, textAt } from "../../core/kube/fields.ts";
 import type { KubeObject, Locator } from "../../core/kube/kube.ts";
 import { hasEnded } from "../config-maps/pod-owners.ts";
 import { isTrue } from "../find-condition.ts";
+import { controllerReference } from "../gitops/claimed-owners.ts";
 import { podWorkloadKey } from "../pod-workload.ts";
 import type { Known } from "./finding.ts";
 import type { Listing, Surroundings } from "./surroundings.ts";
@@ -23,6 +24,12 @@ export const keeperResources: readonly string[] = [...keepers.values()];
 
 /** As `podWorkloadKey` spells it. */
 export const workloadKey = ({ kind, name }: Locator): string => `${kind.kind}/${name}`;
+
+/** The same for a pod's direct owner, which for a Deployment's pod is its ReplicaSet. */
+export function controllerKey({ live }: Known): string {
+  const owner = controllerReference(live.object);
+  return `${textAt(owner, "kind")}/${textAt(owner, "name")}`;
+}
 
 export const isActive = ({ live }: Known): boolean => !hasEnded(live.object);
 
@@ -49,5 +56,7 @@ export async function listPodsOf(around: Surroundings, { live }: Known): Promise
   const workload: Kube<V1Deployment> = live.object;
   const labelSelector = formatSelector(mapAt(workload, "spec", "selector", "matchLabels"));
   const { items, gaps } = await around.now({ cluster, namespace, labelSelector }, ["pods"]);
-  return { items: items.filter((pod) => podWorkloadKey(pod.live.object) === workloadKey(live.ref)), gaps };
+  const isOwn = (pod: Known): boolean =>
+    [podWorkloadKey(pod.live.object), controllerKey(pod)].includes(workloadKey(live.ref));
+  return { items: items.filter(isOwn), gaps };
 }
