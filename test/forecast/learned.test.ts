@@ -257,14 +257,29 @@ test("a node's lease may go even if its dependents are kept", async () => {
 });
 
 test("such a ReplicaSet's pods count also after its template got other labels", async () => {
-  objects.put(service("left-front", { app: "left", tier: "front" }));
+  objects.put(service("left-side", { app: "left", tier: "side" }));
   for (const { metadata } of objects.list("Pod", "lab").filter(({ metadata }) => metadata.labels?.app === "left"))
-    objects.edit(where("Pod", metadata.name), { metadata: { labels: { tier: "front" } } });
+    objects.edit(where("Pod", metadata.name), { metadata: { labels: { tier: "side" } } });
 
-  assert.ok((await listLosses("ReplicaSet/left-abc12")).includes("Service/left-front emptied"));
+  assert.ok((await listLosses("ReplicaSet/left-abc12")).includes("Service/left-side emptied"));
 });
 
 test("a new template trims the history of a workload whose rollout is held", async () => {
   const losses = await listLosses("DaemonSet/tracer", "spec.template.spec.hostname", "other");
   assert.deepEqual(losses, [`${unusedTracerRevision} deleted`]);
+});
+
+test("a paused Deployment does not make its deleted ReplicaSet again", async () => {
+  const [set] = objects.list("ReplicaSet", "lab").filter(({ metadata }) => metadata.labels?.app === "halfway");
+  assert.ok((await listLosses(`ReplicaSet/${set.metadata.name}`)).includes("Service/halfway emptied"));
+});
+
+test("under OnDelete, a deleted pod comes back with the labels of the present template", async () => {
+  objects.put(app("lazy", { kind: "StatefulSet", replicas: 1, labels: { role: "old" }, spec: onDelete(10) }));
+  objects.put(service("lazy", { role: "old" }));
+  harness.sample.advance(60_000);
+  assert.deepEqual(await listLosses("Pod/lazy-0"), []);
+
+  objects.edit(where("StatefulSet", "lazy"), { spec: { template: { metadata: { labels: { role: "new" } } } } });
+  assert.deepEqual(await listLosses("Pod/lazy-0"), ["Service/lazy emptied"]);
 });

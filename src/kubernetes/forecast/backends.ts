@@ -1,19 +1,16 @@
 // Works out which pods a Service selects now, and which it will select once the controllers have settled.
 
-import type { V1Deployment } from "@kubernetes/client-node";
-import { at, type Kube } from "../../core/kube/fields.ts";
-import { type KubeObject, labelsOf, resourceName } from "../../core/kube/kube.ts";
+import { type KubeObject, resourceName } from "../../core/kube/kube.ts";
 import type { Found } from "../affected/reader.ts";
 import { podOf } from "../affected/workloads.ts";
 import { controllerReference } from "../gitops/claimed-owners.ts";
 import { podWorkloadKey } from "../pod-workload.ts";
 import { podName, selectorOf, selects, selectsTemplate } from "../relations/service-pods.ts";
 import { ordinalIn } from "../relations/stateful-names.ts";
-import { selectorMatches } from "../selectors/matches.ts";
 import { hasOrdinal } from "./claims.ts";
 import type { Known, Write } from "./finding.ts";
-import { hasNode } from "./placement.ts";
-import { controllerKey, findKeeper, formatSelector, isActive, workloadKey } from "./pods.ts";
+import { controllerKey, formatSelector, isActive, workloadKey } from "./pods.ts";
+import { isReplacedAlike } from "./replacements.ts";
 import type { Outlook } from "./rollouts.ts";
 import { asKnown, type Scope, type Surroundings } from "./surroundings.ts";
 
@@ -48,7 +45,7 @@ export async function listNextBackends(
     const outlook = byWorkload.get(podWorkloadKey(pod.live.object)) ?? findUnownedSet(byWorkload, pod);
     const write = around.writeOf(pod);
     if (outlook !== undefined && !(outlook.keepsOldPods && keepsNumber(outlook, pod))) continue;
-    if (write === undefined || (await isReplacedAlike(around, pod, write))) next.push(pod.live.object);
+    if (write === undefined || (await isReplacedAlike(around, write, service))) next.push(pod.live.object);
   }
 
   // A controller may delete what the plan has written.
@@ -82,21 +79,4 @@ function selectsNewPod(service: KubeObject, outlook: Outlook, template: KubeObje
   const isByHash = Object.keys(selector).some((key) => key.endsWith("-hash"));
   if (isByHash || (typeof name === "string" && !keepsNumber(outlook, { name }))) return false;
   return selectsTemplate(service, template, outlook.write.object.name);
-}
-
-/** Whether its workload starts another pod with the same labels, after this one is deleted or has left its selector. */
-async function isReplacedAlike(around: Surroundings, pod: Known, write: Write): Promise<boolean> {
-  const key = podWorkloadKey(pod.live.object);
-  const [keeper] = (await findKeeper(around, pod)).items;
-  if (write.after !== null) {
-    const workload: Kube<V1Deployment> | undefined = keeper?.live.object;
-    // A pod that leaves a StatefulSet keeps the name that its replacement would need.
-    if (workload === undefined || key.startsWith("StatefulSet/")) return false;
-    return !selectorMatches(at(workload, "spec", "selector"), labelsOf(write.after));
-  }
-  if (key === "" || key.startsWith("Job/")) return false;
-
-  const losesNode = around.writes.some(({ object }) => resourceName(object) === "nodes");
-  if (!losesNode) return true;
-  return !key.startsWith("DaemonSet/") && (await hasNode(around, pod.cluster, pod.live.object)) !== false;
 }

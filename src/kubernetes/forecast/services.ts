@@ -10,6 +10,7 @@ import { selectorOf, selects } from "../relations/service-pods.ts";
 import { isBackendOf, listSelected } from "./backends.ts";
 import { differs, type Finding, type Known, outage, touched, unknown, unlisted, type Write } from "./finding.ts";
 import { findKeeper, listPodsOf } from "./pods.ts";
+import { mayGetOtherLabels } from "./replacements.ts";
 import type { Outlook } from "./rollouts.ts";
 import { sayCutRoutes } from "./routes.ts";
 import { findHarms } from "./service-harms.ts";
@@ -28,10 +29,7 @@ export async function checkServices(around: Surroundings, outlooks: readonly Out
     .map((write) => ({ write, service: asKnown(write) }));
   const findings: Finding[] = [];
 
-  const losses = [
-    ...outlooks.filter(mayLoseBackends).map(({ write }) => write),
-    ...around.writes.filter(movesPod(around)),
-  ];
+  const losses = [...outlooks.filter(mayLoseBackends).map(({ write }) => write), ...(await listMovedPods(around))];
   for (const write of losses) {
     const { items, gaps } = await around.now(write.object, ["services"]);
     const isResumed = outlooks.some((outlook) => outlook.write === write && outlook.isResumed);
@@ -78,14 +76,19 @@ function mayLoseBackends({ write, keepsOldPods, newPod, isResumed }: Outlook): b
   return differs(pods, "metadata", "labels") || !sameJson(containerPorts(pods.before), containerPorts(newPod));
 }
 
-/** A workload replaces a deleted pod, unless a node goes too. */
-function movesPod(around: Surroundings): (write: Write) => boolean {
+/** A workload replaces a deleted pod by one like it, unless a node goes too or its template has changed. */
+async function listMovedPods(around: Surroundings): Promise<readonly Write[]> {
   const losesNode = around.writes.some(({ object }) => resourceName(object) === "nodes");
-  return (write) => {
-    if (resourceName(write.object) !== "pods" || write.before === null) return false;
+  const isMoved = async (write: Write): Promise<boolean> => {
+    if (write.before === null) return false;
     if (write.after !== null) return differs(write, "metadata", "labels");
-    return losesNode || /^(?:$|Job\/)/.test(podWorkloadKey(write.before));
+    return losesNode || /^(?:$|Job\/)/.test(podWorkloadKey(write.before)) || mayGetOtherLabels(around, write);
   };
+
+  const moved: Write[] = [];
+  for (const write of around.writes.filter(({ object }) => resourceName(object) === "pods"))
+    if (await isMoved(write)) moved.push(write);
+  return moved;
 }
 
 async function checkService(
