@@ -184,6 +184,12 @@ test("nobody gets a message that may quote a hidden column", async () => {
   ]);
 });
 
+test("a block's CASCADE is rolled back although its notice is withheld", async () => {
+  await reset("");
+  const block = "DO $$ BEGIN SET LOCAL ROLE clinic_app; DROP FUNCTION tell() CASCADE; END $$";
+  await expectAll([[`${write} ${block}`, /Rolled back.*CASCADE took.*withheld/s]]);
+});
+
 test("a named write without rows gets no error's text, since its requester may be denied reads", async () => {
   await reset("");
   for (const name of ["cast", "raise"]) {

@@ -153,6 +153,21 @@ test("a block that changed nothing warns, also if it caught its own error or sta
   assert.equal(await run("DO $$ BEGIN UPDATE orders SET n = 1; END $$"), nothing);
 });
 
+test("rows in a temporary table are no change of a block's", async () => {
+  const fill = "DO $$ BEGIN CREATE TEMP TABLE picked AS SELECT id FROM orders; END $$";
+  assert.match(await run(fill), /block at line 1 changed nothing/);
+  assert.equal(await run(`${fill}; UPDATE orders SET n = 2 WHERE id IN (TABLE picked)`), nothing);
+});
+
+test("a block that catches errors warns that its counted rows may have been taken back", async () => {
+  const undone = "DO $$ BEGIN UPDATE orders SET n = 3; PERFORM 1 / 0; EXCEPTION WHEN OTHERS THEN NULL; END $$";
+  assert.match(await run(undone), /Warning: the DO block at line 1 can catch errors/);
+  assert.equal(await readValue(shop, "SELECT count(*) FROM orders WHERE n = 3"), "0");
+
+  const raising = "DO $$ BEGIN UPDATE orders SET n = 4; IF NOT FOUND THEN RAISE EXCEPTION 'none'; END IF; END $$";
+  assert.equal(await run(raising), nothing);
+});
+
 test("what other sessions commit meanwhile, or have not committed yet, is not in the result", async (t) => {
   const third = await openClient(t, shop.appUrl);
   for (const [index, isolation] of ["READ COMMITTED", "REPEATABLE READ"].entries()) {

@@ -23,6 +23,8 @@ export interface SchemaReport {
   readonly comparison: SchemaComparison;
   /** The lines of the DO blocks that changed neither the schema nor a row. */
   readonly idleBlocks: readonly number[];
+  /** The lines of the DO blocks whose counted rows an exception handler may have taken back. */
+  readonly catchingBlocks: readonly number[];
   /** On the tables that it worked on. */
   readonly invalidIndexes: readonly string[];
 }

@@ -40,18 +40,26 @@ export function listSchemaChanges(report: SchemaReport): readonly string[] {
   return sentences.length > 0 ? sentences : ["Nothing in the schema was created, changed or dropped."];
 }
 
-export function listSchemaWarnings({ comparison, idleBlocks, invalidIndexes }: SchemaReport): readonly string[] {
+export function listSchemaWarnings(report: SchemaReport): readonly string[] {
+  const { comparison, idleBlocks, catchingBlocks, invalidIndexes } = report;
   const warnings: string[] = [];
   if (comparison.kind === "unknown") warnings.push(`Warning: what it did to the schema is unknown. ${comparison.why}`);
 
-  if (idleBlocks.length > 0) {
-    const lines = `${plural(idleBlocks.length, "line")} ${formatList(idleBlocks.map(String), maxOnCard)}`;
-    const blocks = `the DO ${plural(idleBlocks.length, "block")} at ${lines}`;
-    warnings.push(`Warning: ${blocks} changed nothing in this database's schema or rows.`);
-  }
+  if (idleBlocks.length > 0)
+    warnings.push(`Warning: ${formatBlocks(idleBlocks)} changed nothing in this database's schema or rows.`);
+
+  if (catchingBlocks.length > 0)
+    warnings.push(
+      `Warning: ${formatBlocks(catchingBlocks)} can catch errors, and rows that an error took back are counted too. Check the data.`,
+    );
 
   if (invalidIndexes.length > 0) warnings.push(`Warning: ${formatInvalid(invalidIndexes)}, so no query uses it.`);
   return warnings;
+}
+
+function formatBlocks(lines: readonly number[]): string {
+  const place = `${plural(lines.length, "line")} ${formatList(lines.map(String), maxOnCard)}`;
+  return `the DO ${plural(lines.length, "block")} at ${place}`;
 }
 
 const formatInvalid = (names: readonly string[]): string =>

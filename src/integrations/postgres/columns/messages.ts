@@ -3,6 +3,7 @@
 import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
+import { reportsCascade } from "../notices.ts";
 import type { Notice, QueryOptions, Session } from "../port.ts";
 import { QueryError, type ServerMessage } from "../query-error.ts";
 import { sqlParser } from "../statements/index.ts";
@@ -67,8 +68,10 @@ function screenNotices(options: QueryOptions, isWithheld: (said: ServerMessage) 
   const { onNotice } = options;
   if (onNotice === undefined) return options;
 
-  const screen = (notice: Notice): Notice =>
-    isWithheld(notice) ? { ...withheld, severity: notice.severity, sqlState: notice.sqlState } : notice;
+  const screen = (notice: Notice): Notice => {
+    if (!isWithheld(notice)) return notice;
+    return { ...withheld, severity: notice.severity, sqlState: notice.sqlState, isCascade: reportsCascade(notice) };
+  };
   return { ...options, onNotice: (notice) => onNotice(screen(notice)) };
 }
 

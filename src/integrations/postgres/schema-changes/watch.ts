@@ -72,7 +72,8 @@ export function watchSchema(transaction: Transaction, write: Write, send: Send):
       if (namesCascades && blocks.hasCascaded(comparison)) return { kind: "cascade", names: [] };
 
       const idleBlocks = blocks.listIdle(comparison, counts);
-      return { kind: "checked", report: { comparison, idleBlocks, invalidIndexes: others } };
+      const catchingBlocks = blocks.listCatching();
+      return { kind: "checked", report: { comparison, idleBlocks, catchingBlocks, invalidIndexes: others } };
     },
   };
 }
