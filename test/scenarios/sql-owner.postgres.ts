@@ -102,6 +102,7 @@ test("a block that fails for a right names the flag", async () => {
 test("a read of a view whose rows depend on the login says so", async () => {
   const read = async (views: string) => (await run(`shop -- SELECT 1 FROM ${views} LIMIT 1`)).ended;
   assert.match(await read("information_schema.triggers"), /information_schema.triggers may have hidden.*\\d TABLE/s);
+  assert.match(await read("information_schema.role_table_grants"), /role_table_grants may have hidden/);
   assert.match(await read("own_ids, pg_settings"), /pg_settings and public.own_books may have hidden/);
   assert.doesNotMatch(await read("new_books, information_schema.columns, pg_stats"), /warning/i);
 
@@ -117,6 +118,17 @@ test("a temporary table is the login's, and may not hide another table", async (
 
   assert.match(await ask("shop -- CREATE TEMP TABLE books (id int) ON COMMIT DROP"), /name of an existing table/);
   assert.match(await ask("shop -- CREATE TEMP TABLE picked (id int)"), /outlive.*ON COMMIT DROP/s);
+
+  const renamed = "CREATE TEMP TABLE picked (id int) ON COMMIT DROP; ALTER TABLE picked RENAME TO books";
+  assert.match(await ask(`shop -- ${renamed}`), /new name for a temporary table/);
+});
+
+test("a block that runs as the owner can fill a temporary table with a serial column", async () => {
+  const created = "CREATE TEMP TABLE picked (id serial) ON COMMIT DROP";
+  const { ended } = await run(
+    `shop --as-owner --max-rows 1 -- ${created}; ${block("INSERT INTO picked DEFAULT VALUES;")}`,
+  );
+  assert.match(ended, /is done/);
 });
 
 test("a write that may not read a sequence names the grant", async () => {

@@ -10,12 +10,13 @@ const maxNames = 3;
 /**
  * Finds the views that ask for the current role or for its rights. It reads their stored trees, because
  * pg_get_viewdef() would wait for locks. The numbers 9 to 12 are CURRENT_ROLE to SESSION_USER in primnodes.h.
- * The function behind pg_settings leaves rows out by itself.
+ * The function behind pg_settings leaves rows out by itself. Some views of information_schema do so through others.
  */
 const hidingQuery = `SELECT name FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
   JOIN pg_catalog.pg_rewrite ON ev_class = c.oid, pg_catalog.format('%I.%I', nspname, relname) name
 WHERE relkind = 'v' AND CASE
   WHEN NOT $1::pg_catalog.jsonb ? name THEN false
+  WHEN nspname = 'information_schema' THEN true
   WHEN name = 'pg_catalog.pg_settings' THEN NOT pg_catalog.pg_has_role('pg_read_all_settings', 'USAGE')
   ELSE ev_action::pg_catalog.text ~ 'SQLVALUEFUNCTION :op (9|10|11|12) ' OR EXISTS (
     SELECT FROM pg_catalog.regexp_matches(ev_action::pg_catalog.text, ':funcid ([0-9]+)', 'g') id

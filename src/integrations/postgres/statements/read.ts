@@ -18,9 +18,10 @@ import { type Refused, reasons } from "./reasons.ts";
 import { findRefused } from "./refused.ts";
 import { findWrittenSecret, type WrittenSecret } from "./secret-columns.ts";
 import { checkTokens, syntaxRefusal } from "./syntax.ts";
-import { markTemporaryChanges } from "./temporary.ts";
+import { markTemporaryChanges, renamesTemporary } from "./temporary.ts";
 import { listNodes, type Visit } from "./tree.ts";
 
+const temporaryName: Refused = ["A new name for a temporary table", reasons.temporaryName];
 const password: Refused = ["A password", reasons.password];
 const secrets: Readonly<Record<WrittenSecret, Refused>> = {
   column: ["A value for a column such as password, api_key or card_number", reasons.secret],
@@ -53,7 +54,13 @@ export async function readStatements(
     parts.push(part);
   }
   const statements = frameStatements(parts);
-  return isRefusal(statements) ? statements : markTemporaryChanges(statements);
+  return isRefusal(statements) ? statements : withTemporaryChanges(statements);
+}
+
+function withTemporaryChanges(statements: readonly SqlStatement[]): readonly SqlStatement[] | Refusal {
+  const marked = markTemporaryChanges(statements);
+  const renaming = marked.find(renamesTemporary);
+  return renaming === undefined ? marked : refusal(temporaryName, renaming.line);
 }
 
 /** The server would get other characters than approvers saw, or none after a NUL. */

@@ -39,6 +39,10 @@ export const reasons = {
     why: "belongs to the session, and can outlive the transaction",
     instead: "Use a WITH query, or CREATE TEMP TABLE … ON COMMIT DROP.",
   },
+  temporaryName: {
+    why: "could hide another table of that name",
+    instead: "Create it under the name that it needs.",
+  },
   sessionLock: {
     why: "works on a lock that outlives the transaction",
     instead: "Use pg_advisory_xact_lock(), whose lock ends with the transaction.",

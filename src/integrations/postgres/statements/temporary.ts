@@ -2,7 +2,8 @@
 
 import type { SqlName, SqlStatement } from "../../../core/sql/statements.ts";
 import type { RangeVar } from "./nodes.ts";
-import type { Visit } from "./tree.ts";
+import { ofType, type Visit } from "./tree.ts";
+import { readNodes } from "./value-flow.ts";
 
 /** The table that the statement creates, if it ends with the transaction. */
 export function findDroppedOnCommit(root: Visit | undefined): RangeVar | undefined {
@@ -32,4 +33,10 @@ export function markTemporaryChanges(statements: readonly SqlStatement[]): reado
     const isChange = changingCommands.includes(command) && tables.length > 0 && tables.every(isCreated);
     return isChange ? { ...statement, temporary: "changes" } : statement;
   });
+}
+
+/** Under another name it could hide an existing table, which the card would then describe. */
+export function renamesTemporary({ temporary, text }: SqlStatement): boolean {
+  if (temporary !== "changes") return false;
+  return ofType(readNodes(text), "RenameStmt").some(({ node }) => node.renameType === "OBJECT_TABLE");
 }

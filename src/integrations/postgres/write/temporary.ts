@@ -15,4 +15,6 @@ export async function shareTemporaryTable(
   if (table === undefined || owner === undefined) return;
 
   await transaction.query(`GRANT ALL ON pg_temp.${quoteName(table.name)} TO ${quoteName(owner)}`);
+  // Those of its serial columns.
+  await transaction.query(`GRANT ALL ON ALL SEQUENCES IN SCHEMA pg_temp TO ${quoteName(owner)}`);
 }
