@@ -23,8 +23,11 @@ export function redact(text: string): string {
 /** For objects that are masked by origin already. A command that is left in them is the requester's, and stays. */
 export const redactPlan = (text: string): string => maskText(text, "plan", redactedMask);
 
+/** Without the wider rules for logs, which would refuse named queries that a release has accepted. */
+export const redactSqlAssignment = (text: string): string => maskText(text, "prose", redactedMask, false);
+
 /** Takes time in proportion to the text's length. */
-export function maskText(text: string, kind: Purpose, mask: Mask): string {
+export function maskText(text: string, kind: Purpose, mask: Mask, mayBeLog = kind === "prose"): string {
   const credentials = (secret: string) => mask(secret, "credentials");
   // A script may stand between a key's first and last line.
   const maskShape: Mask = (secret, shape) =>
@@ -34,10 +37,10 @@ export function maskText(text: string, kind: Purpose, mask: Mask): string {
   const shaped = maskShapes(maskSpans(text, addressSpans(text), credentials), maskShape);
   const assigned = (secret: string) => mask(secret, "assigned secret");
 
-  const whole = kind === "prose" ? maskBrackets(shaped, assigned) : shaped;
+  const whole = mayBeLog ? maskBrackets(shaped, assigned) : shaped;
   const named = maskSpans(whole, assignmentSpans(whole, kind), assigned);
   const masked = maskSpans(named, optionSpans(named), credentials);
-  if (kind !== "prose") return masked;
+  if (!mayBeLog) return masked;
 
   const logged = maskSpans(masked, commandSecretSpans(masked), credentials);
   return maskSpans(logged, loggedSpans(logged), assigned);
