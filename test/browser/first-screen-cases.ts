@@ -70,7 +70,7 @@ export const harmful: readonly Case[] = [
       }),
     ],
     title: "Apply NetworkPolicy closed in shop",
-    shows: "checkout → payments",
+    shows: "No pod can reach 4 workloads in shop",
   },
   {
     name: "a star in a schedule",
