@@ -7,11 +7,15 @@ export const help = `Plays chat lines on a new demo, with all its fake systems, 
 Steps. The people are ana, ben, chloe, dev, eve and finn.
   "ana: TEXT"                     types the slash command with TEXT in #general
   "ana in #payments: TEXT"        the same in another channel
-  "ana: @countersign TEXT"        mentions the bot
+  "ana: /ops TEXT"                the same, also where TEXT looks like a step below, as "deny ID" does
+  "ana: [WORDS] @countersign TEXT"
+                                  writes a message that mentions the bot. With WORDS, five seconds
+                                  of silence are printed as "(no answer)"
   "ana in #payments: reply [to WORDS] !TEXT"
                                   types in the thread of the channel's newest message, or of the
                                   newest one with these words in its first line
-  "ana: TEXT < FILE.yaml"         pastes the file into the form that TEXT opens, or attaches it to a mention
+  "ana: TEXT < FILE"              pastes the file into the form that TEXT opens, or attaches it to a mention.
+                                  Write ./FILE unless it has a usual ending, such as .yaml or .sql
   "ben: approve [ID] [because REASON]"
   "ben: deny [ID] [because REASON]"
                                   votes on that request, or on the newest one that waits; where none
@@ -28,6 +32,7 @@ Steps. The people are ana, ben, chloe, dev, eve and finn.
   "show #CHANNEL"                 prints a channel; the audit channel is printed only this way
   "show KIND/[NAMESPACE/]NAME"    prints an object of the cluster, as in Deployment/shop/checkout
 
+In a command, a mention, a reply or a vote, r-newest stands for the id of the newest request that has a card.
 Lines that begin with ┆ are folded away under the title ▸ above them.
 
 Options

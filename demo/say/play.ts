@@ -10,6 +10,7 @@ import { elementsOf, type Pressable, pressablesOf } from "../slack/block-ids.ts"
 import type { LocalSlack } from "../slack/local-slack.ts";
 import { objOf, objsOf, textOf } from "../slack/read.ts";
 import type { Message, User } from "../slack/records.ts";
+import { withNewestId } from "./newest-request.ts";
 import { asChosen, type Fields, fieldOf, optionsOf } from "./pickers.ts";
 import type { Step, Typed, Vote } from "./steps.ts";
 import type { Transcript } from "./transcript.ts";
@@ -30,6 +31,7 @@ interface Button extends Pressable {
 }
 
 const answerTimeoutMs = 60_000;
+const ignoredAfterMs = 5_000;
 /** A card is posted a moment after the answer that names its request. */
 const cardTimeoutMs = 3_000;
 /** After this a request that still runs is printed as it stands. */
@@ -78,8 +80,10 @@ async function typeUntilLoaded(session: Session, step: Typed): Promise<void> {
   }
 }
 
-async function type(session: Session, { kind, user, channel, text, file, thread = "" }: Typed): Promise<void> {
-  const { slack } = session;
+async function type(session: Session, step: Typed): Promise<void> {
+  const { slack, transcript } = session;
+  const { kind, user, channel, file, thread = "", before = "" } = step;
+  const text = withNewestId(step.text, transcript.messages());
   const person = slack.as(user.id);
   await closeForms(slack, user);
   if (kind === "reply") {
@@ -91,25 +95,41 @@ async function type(session: Session, { kind, user, channel, text, file, thread 
   }
   if (kind === "mention") {
     const fileIds = file === null ? [] : [person.upload(basename(file.name), file.content).id];
-    return waitForAnswer(session, user, await person.say(channel, `<@${slack.botUser}> ${text}`, { fileIds }));
+    const outcome = await person.say(channel, `${before}<@${slack.botUser}> ${text}`, { fileIds });
+    // The bot rightly ignores some mentions, such as one in a quote.
+    if (before !== "" && outcome.ok && !(await isAnswered(session))) return session.print(["(no answer)"]);
+    return waitForAnswer(session, user, outcome);
   }
   const typed = text.startsWith(`${session.command} `) ? text.slice(session.command.length + 1) : text;
   await waitForAnswer(session, user, await person.command(channel, session.command, typed));
-  if (file !== null) await submit(session, user, { manifest: file.content });
+  if (file !== null) await submit(session, user, { [fieldForFile(slack, user)]: file.content });
+}
+
+/** Each verb has its own name for it, such as `manifest` or `statement`. */
+function fieldForFile(slack: LocalSlack, user: User): string {
+  const fields = elementsOf(objsOf(slack.openModalOf(user.id)?.view.blocks));
+  const field = fields.find(({ element }) => element.multiline === true);
+  if (field === undefined) throw new Error("The command opened no form that the file can be pasted into.");
+  return textOf(field.block.block_id);
+}
+
+async function isAnswered({ slack, transcript }: Session): Promise<boolean> {
+  return slack.waitUntil(() => transcript.hasNew() || undefined, "An answer", ignoredAfterMs).catch(() => false);
 }
 
 async function vote(session: Session, step: Vote): Promise<void> {
   const { slack, transcript } = session;
+  const requestId = withNewestId(step.requestId ?? "", transcript.messages());
   // Only a card can cancel. Other messages may still offer a request that has ended.
   const isCard = ({ blocks }: Message): boolean => JSON.stringify(blocks).includes("cancel-request");
   const isWanted = ({ message, actionId, value }: Button): boolean =>
     parsePress(actionId, value)?.action === `open-${step.choice}` &&
     isCard(message) &&
-    message.text.includes(step.requestId ?? "");
+    message.text.includes(requestId);
   const find = (): Button | undefined => buttonsFor(session, step.user).findLast(isWanted);
   const button = await slack.waitUntil(find, "a card", cardTimeoutMs).catch(() => undefined);
   if (button === undefined) {
-    if (step.requestId !== null) throw new Error(`${step.user.name} sees no card on which ${step.requestId} waits.`);
+    if (requestId !== "") throw new Error(`${step.user.name} sees no card on which ${requestId} waits.`);
     session.print([`(${step.user.name} sees no request that waits, so this is typed as a command)`]);
     return type(session, { ...step, kind: "command", file: null });
   }

@@ -27,6 +27,8 @@ export interface Typed extends Line {
   readonly kind: "command" | "mention" | "reply";
   /** For a reply: a part of the text of the thread's first message. "" for the newest. */
   readonly thread?: string;
+  /** For a mention: the words before it. `text` is what follows it. */
+  readonly before?: string;
   readonly file: InputFile | null;
 }
 
@@ -44,6 +46,10 @@ export type Step =
 export const people: readonly User[] = defaultUsers.filter((user) => user.onPage);
 
 const maxWaitSeconds = 3_600;
+/** A line that begins with a slash command is no message, whomever it names. */
+const mention = /^(?!\/)(.*?)(?<![\w/.])@countersign(?![\w.-])\s*(.*)$/s;
+/** A query may compare with "<", so a file has a known ending or begins as a path does. */
+const withFile = /^(.*)\s<\s*(\S+\.(?:ya?ml|json|properties|conf|ini|toml|xml|txt|sh|sql)|\.{0,2}\/\S+)$/s;
 
 /** Throws a sentence that says what is wrong and what would be right. */
 export function parseStep(step: string, readFile: (name: string) => InputFile): Step {
@@ -71,13 +77,12 @@ function parseLine(line: Line, readFile: (name: string) => InputFile): Step {
   if (word === "press" && rest === "") throw new Error('Name the button, as in "ana: press Run again".');
   if (word === "press") return { kind: "press", user: line.user, label: rest };
   if (word === "reply") return parseReply(line, rest);
-  const isMention = word === "@countersign";
-  const typed = isMention ? rest : line.text;
-  // Only with such an ending, since a query may compare with "<".
-  const [, text = typed, name] =
-    /^(.*)\s<\s*(\S+\.(?:ya?ml|json|properties|conf|ini|toml|xml|txt|sh))$/s.exec(typed) ?? [];
+
+  const [, text = line.text, name] = withFile.exec(line.text) ?? [];
   const file = name === undefined ? null : readFile(name);
-  return { ...line, kind: isMention ? "mention" : "command", text, file };
+  const [, before, after = ""] = mention.exec(text) ?? [];
+  if (before === undefined) return { ...line, kind: "command", text, file };
+  return { ...line, kind: "mention", before, text: after, file };
 }
 
 function parseReply(line: Line, rest: string): Typed {

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parse } from "yaml";
+import { withNewestId } from "../../demo/say/newest-request.ts";
 import { readOptions } from "../../demo/say/options.ts";
 import { mergeConfig, readObjects } from "../../demo/say/prepare.ts";
 import { type InputFile, parseStep } from "../../demo/say/steps.ts";
@@ -13,6 +14,13 @@ test("each kind of step is read", () => {
   const cases: readonly (readonly [string, object])[] = [
     ["ana: status", { kind: "command", channel: "#general", text: "status", file: null }],
     ["Ben in #payments: @countersign status", { kind: "mention", channel: "#payments", text: "status" }],
+    ["ana: don't type @countersign halt", { kind: "mention", before: "don't type ", text: "halt" }],
+    ["ana: Ben wrote:\n> @countersign halt", { kind: "mention", before: "Ben wrote:\n> ", text: "halt" }],
+    ["ana: /ops halt because @countersign loops", { kind: "command" }],
+    ["ana: who ops@countersign.example", { kind: "command" }],
+    ["ana: @countersign sql shop < fix.sql", { kind: "mention", text: "sql shop", file: fileOf("x") }],
+    ["ana: apply < ./manifest", { kind: "command", text: "apply", file: fileOf("x") }],
+    ["ana: sql shop -- SELECT 1 FROM t WHERE 1 < t.id", { kind: "command", file: null }],
     ["ana in #payments: reply !restart it", { kind: "reply", channel: "#payments", thread: "", text: "!restart it" }],
     ["ana: reply to Roll back !undo that", { kind: "reply", thread: "Roll back", text: "!undo that" }],
     ["ana: apply < own.yaml", { kind: "command", text: "apply", file: fileOf("x") }],
@@ -31,6 +39,15 @@ test("each kind of step is read", () => {
       expected,
       text,
     );
+});
+
+test("r-newest stands for the request whose card came last, also after an earlier card is shown again", () => {
+  const texts = ["Restart waits (r-first)", "Scale waits (r-second)", "Restart waits (r-first)", "There is no r-other"];
+  const messages = texts.map((text) => ({ text }));
+
+  assert.equal(withNewestId("deny r-newest because no", messages), "deny r-second because no");
+  assert.equal(withNewestId("status", []), "status");
+  assert.throws(() => withNewestId("cancel r-newest", []), /No request has a card yet/);
 });
 
 test("all wrong steps are named at once, each with what would be right", () => {
