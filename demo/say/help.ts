@@ -40,6 +40,7 @@ Options
                     All clusters are the sample cluster. These sections stay the demo's:
                     dataDirectory, database, jobs, audit, identity, http, operations.
                     An outside system with an address of your own is really called there.
+                    The bot gets none of your variables, so give a database its passwordFile.
   --objects FILE    puts Kubernetes objects into the sample cluster first: YAML or JSON, several
                     documents or a List, with their status. May be repeated.
                     A Namespace must come before the objects in it.
