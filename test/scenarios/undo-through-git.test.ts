@@ -9,7 +9,7 @@ import { approve, idOf, messageText, requestAndComplete, requestChange, sendComm
 import { startCommitRuns, waitFor } from "../support/commit-runs.ts";
 import { thread, withFastTime } from "../support/scenario-steps.ts";
 import { ana, ben, eve } from "../support/test-env.ts";
-import { cardSaying, crashOnePod } from "../support/undo-if-worse.ts";
+import { cardSaying, crashOnePod, failPulls } from "../support/undo-if-worse.ts";
 
 const automated = ["plain", "neighbour", "back", "field", "hooked", "late", "halted", "crash", "kept", "restarted"];
 const manual = ["manual", "waits", "behind", "patched"];
@@ -26,10 +26,8 @@ const env = await startCommitRuns({
     ...Object.fromEntries(names.map((name) => [manifestPath(name), manifestOf(name, "v1")])),
     [hookPath]: hook("one"),
   },
-  // The test of `field` waits for the bot before it acts, so it decides itself when the pods fail.
-  imageTrouble: Object.fromEntries(
-    names.filter((name) => name !== "field").map((name) => [imageOf(name, "bad"), "missing"]),
-  ),
+  // The other images start well, and their tests fail the pulls after their own steps. So no verdict can come before those.
+  imageTrouble: { [imageOf("plain", "bad")]: "missing" },
 });
 const { repository, clock } = env;
 await env.start();
@@ -50,13 +48,23 @@ async function deploy(name: string): Promise<void> {
   await env.settled(name);
 }
 
-/** Resolves when the bad image is deployed. It counts as worse only after 20 s, so a test can act before the verdict. */
-async function release(name: string, shown = /Undo if worse/): Promise<Message> {
+const loseImage = (name: string): void => failPulls(env, name, "marketing");
+const thirdPod = (name: string): Promise<void> =>
+  waitFor("the third pod", () => numberAt(env.deployment(name), 0, "status", "availableReplicas") === 3);
+
+async function approveRelease(name: string, shown: RegExp): Promise<Message> {
   await deploy(name);
   const card = await requestChange(env, ana, command(name));
   assert.match(messageText(card), shown);
   await approve(env, ben, card);
-  await waitFor("the bad image", () => env.image(name) === imageOf(name, "bad"));
+  return card;
+}
+
+/** Resolves when the bad image runs, and has done no harm yet. */
+async function release(name: string, shown = /Undo if worse/): Promise<Message> {
+  const card = await approveRelease(name, shown);
+  await cardSaying(env, card, /Done and verified/);
+  await env.idle();
   return card;
 }
 
@@ -64,6 +72,7 @@ async function release(name: string, shown = /Undo if worse/): Promise<Message> 
 async function proposedUndo(name: string) {
   const card = await release(name);
   repository.protections.set("main", { checks: ["ci"] });
+  loseImage(name);
   const find = () => repository.pullRequests.find(({ body }) => body.includes(`Automatic-undo-of: ${idOf(card)}`));
   await withFastTime(clock, waitFor("the undo's pull request", find));
   const pull = find() ?? assert.fail();
@@ -79,7 +88,7 @@ async function assertNotUndone(name: string, card: Message, why: RegExp): Promis
 }
 
 test("Guarantee (git): A commit that makes things worse is undone by another, which was approved with it", async () => {
-  const card = await release(
+  const card = await approveRelease(
     "plain",
     /Undo if worse.*plain:v1.*by pull request.*into main of acme\/deploy: apps\/plain\/deployment.yaml.*plain:bad → \S*plain:v1/s,
   );
@@ -108,6 +117,8 @@ test("a commit to other objects and fields, which the app deploys by itself, doe
     ...settings("neighbour"),
     [path]: edited("bad"),
   });
+  await thirdPod("neighbour");
+  loseImage("neighbour");
   await soon(card, /Undone and verified by r-/);
   assert.equal(repository.read("main", path), edited("v1"));
 });
@@ -115,6 +126,7 @@ test("a commit to other objects and fields, which the app deploys by itself, doe
 test("Guarantee (git): An automatic undo never syncs somebody else's commit", async () => {
   const card = await release("waits");
   repository.push("main", settings("waits"));
+  loseImage("waits");
   await assertNotUndone("waits", card, /would also deploy other people's commits/);
   assert.equal(env.cluster.objects.get({ kind: "ConfigMap", namespace: "marketing", name: "waits" }) ?? null, null);
 });
@@ -125,14 +137,13 @@ test("Guarantee (git): A commit is not undone after somebody has changed the sam
   env.release("back", "v7");
   env.release("back", "bad");
   letArgoGo();
+  loseImage("back");
   await soon(card, /(NOT undone|No undo any more): Somebody has changed the same lines of apps\/back\/deployment.yaml/);
   assert.equal(inMain("back"), "bad");
 });
 
 test("Guarantee (git): An undo leaves its card when somebody overwrites its value in Git, even if that is not deployed yet", async (t) => {
   const card = await release("field");
-  await cardSaying(env, card, /Done and verified/);
-  await env.idle();
   t.after(await env.holdArgo());
   env.release("field", "v7");
   await soon(card, /No undo any more: Somebody has changed the same lines/);
@@ -140,8 +151,9 @@ test("Guarantee (git): An undo leaves its card when somebody overwrites its valu
 
 test("Guarantee (git): The sync of an automatic undo reverts no manual change of its workload", async () => {
   const card = await release("patched");
-  await env.idle();
   env.cluster.objects.edit({ kind: "Deployment", namespace: "marketing", name: "patched" }, { spec: { replicas: 3 } });
+  await thirdPod("patched");
+  loseImage("patched");
   await soon(card, /would also change other fields of \S+patched/);
   assert.equal(inMain("patched"), "bad");
 });
@@ -149,6 +161,7 @@ test("Guarantee (git): The sync of an automatic undo reverts no manual change of
 test("Guarantee (git): A commit is not undone once a hook of its app has changed", async () => {
   const card = await release("hooked", /hook ConfigMap migrate runs again/);
   repository.push("main", { [hookPath]: hook("two") });
+  loseImage("hooked");
   await assertNotUndone("hooked", card, /A hook of the app has changed/);
 });
 
@@ -183,6 +196,7 @@ test("Guarantee (git): An undo whose window ends while the bot is down, between 
 test("an undo that was due before a restart of the bot is committed once after it", async () => {
   const card = await release("restarted");
   await sendCommand(env, eve, "halt because something is wrong");
+  loseImage("restarted");
   await soon(card, /is on hold/);
   await env.stopBot();
   const undos = () => repository.pullRequests.filter(({ body }) => body.includes(`Automatic-undo-of: ${idOf(card)}`));

@@ -12,7 +12,7 @@ import { JumpClock } from "../support/jump-clock.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { shop, withFastTime } from "../support/scenario-steps.ts";
 import { ana, ben, eve, startTestEnv } from "../support/test-env.ts";
-import { cardSaying, withRules } from "../support/undo-if-worse.ts";
+import { cardSaying, failPulls, withRules } from "../support/undo-if-worse.ts";
 import { makeBotAdmin } from "./ways/stage.ts";
 
 const names = ["plain", "revised", "patched", "hooked", "halted", "ruled", "restarted"];
@@ -27,14 +27,15 @@ const noWayBack = {
 test("the undo of a Helm upgrade", async (t) => {
   useFakeHelm(t);
   const testEnv = await startTestEnv(t, {
-    imageTrouble: { bad: "missing" },
+    // The other images start well, and their tests fail the pulls after their own steps. So no verdict can come before those.
+    imageTrouble: { [imageOf("plain", "bad")]: "missing" },
     config: (text) => withRules(oneApproval(text), noWayBack),
   });
   const { objects } = testEnv.cluster;
   makeBotAdmin(testEnv);
   for (const name of names) installRelease(testEnv, webChart(name));
-  const isReady = (name: string) => numberAt(objects.get(shop(name)), 0, "status", "availableReplicas") === 2;
-  await waitFor("the pods", () => names.every(isReady));
+  const readyPods = (name: string) => numberAt(objects.get(shop(name)), 0, "status", "availableReplicas");
+  await waitFor("the pods", () => names.every((name) => readyPods(name) === 2));
   const clock = new JumpClock();
   await testEnv.startBot({ clock, pace: noRateLimit });
   const imageNow = (name: string) =>
@@ -42,11 +43,11 @@ test("the undo of a Helm upgrade", async (t) => {
   const stored = (name: string) => storedRelease(testEnv, "shop", name);
   const soon = (card: Message, text: RegExp) => withFastTime(clock, cardSaying(testEnv, card, text));
 
-  /** A missing image counts as worse only after 20 s, so a test can act between the upgrade and the verdict. */
+  /** Resolves when the bad image runs, and has done no harm yet. */
   async function upgrade(name: string): Promise<Message> {
     const card = await requestChange(testEnv, ana, command(name));
     await approve(testEnv, ben, card);
-    await waitFor("the upgrade", () => stored(name).version === 2 && stored(name).info.status === "deployed");
+    await cardSaying(testEnv, card, /Done and verified/);
     await testEnv.idle();
     return card;
   }
@@ -64,7 +65,9 @@ test("the undo of a Helm upgrade", async (t) => {
         await sendCommand(testEnv, ana, `${command("plain")} --dry-run`),
         /Undo if worse.*plain:v1.*by helm upgrade.*hook pre-upgrade: \S*plain-migrate.*plain:bad → \S*plain:v1/s,
       );
-      await soon(await upgrade("plain"), /Undone and verified by r-/);
+      const card = await requestChange(testEnv, ana, command("plain"));
+      await approve(testEnv, ben, card);
+      await soon(card, /Undone and verified by r-/);
       assert.deepEqual([stored("plain").version, imageNow("plain")], [3, imageOf("plain", "v1")]);
     },
   );
@@ -72,8 +75,8 @@ test("the undo of a Helm upgrade", async (t) => {
   await t.test("Guarantee (delivery): The undo of an upgrade keeps the values of a further revision", async () => {
     const card = await upgrade("revised");
     clock.jump(5_000);
-    await approve(testEnv, ben, await requestChange(testEnv, ana, "scale revised 3 --via helm"));
-    await waitFor("the revision", () => stored("revised").version === 3);
+    await requestAndComplete(testEnv, ana, "scale revised 3 --via helm");
+    failPulls(testEnv, "revised");
     await soon(card, /Undone and verified/);
     assert.deepEqual([stored("revised").version, imageNow("revised")], [4, imageOf("revised", "v1")]);
     assert.equal(numberAt(objects.get(shop("revised")), 0, "spec", "replicas"), 3);
@@ -84,6 +87,8 @@ test("the undo of a Helm upgrade", async (t) => {
     async () => {
       const card = await upgrade("patched");
       objects.edit(shop("patched"), { spec: { replicas: 3 } });
+      await waitFor("the third pod", () => readyPods("patched") === 3);
+      failPulls(testEnv, "patched");
       await soon(card, /would also take back what was changed outside Helm/);
       assert.equal(stored("patched").version, 2);
     },
@@ -97,6 +102,7 @@ test("the undo of a Helm upgrade", async (t) => {
       const changed = (text: string): string => text.replaceAll("Never", "OnFailure");
       for (const template of release.chart.templates) template.data = btoa(changed(atob(template.data)));
       store("hooked", JSON.parse(changed(JSON.stringify(release))));
+      failPulls(testEnv, "hooked");
       assert.match(await soon(card, /NOT undone/), /A hook of the release has changed/);
       assert.equal(stored("hooked").version, 2);
     },
@@ -111,6 +117,7 @@ test("the undo of a Helm upgrade", async (t) => {
     async () => {
       const card = await upgrade("restarted");
       await sendCommand(testEnv, eve, "halt because something is wrong");
+      failPulls(testEnv, "restarted");
       await soon(card, /is on hold/);
       await testEnv.stopBot();
       assert.equal(stored("restarted").version, 2);
@@ -126,6 +133,7 @@ test("the undo of a Helm upgrade", async (t) => {
   await t.test("a halt holds the undo until its window ends", async () => {
     const card = await upgrade("halted");
     await sendCommand(testEnv, eve, "halt because something is wrong");
+    failPulls(testEnv, "halted");
     await soon(card, /is on hold/);
     await testEnv.idle();
     clock.jump(11 * 60_000);

@@ -59,16 +59,23 @@ export function crashOnePod(testEnv: TestEnv, name: string, namespace = "shop"):
 }
 
 export function crashPod(testEnv: TestEnv, pod: KubeObject): void {
-  const container = textAt(pod, "spec", "containers", 0, "name");
-  const crashed = {
-    name: container,
-    ready: false,
-    restartCount: 3,
-    state: { waiting: { reason: "CrashLoopBackOff" } },
-  };
+  setWaiting(testEnv, pod, "CrashLoopBackOff", 3);
+}
+
+/**
+ * Unlike a crash, a missing image can't be caused by a later scale. It takes all pods: if others run the image, the change is not
+ * to blame.
+ */
+export function failPulls(testEnv: TestEnv, name: string, namespace = "shop"): void {
+  for (const pod of podsOf(testEnv, name, namespace)) setWaiting(testEnv, pod, "ImagePullBackOff", 0);
+}
+
+function setWaiting(testEnv: TestEnv, pod: KubeObject, reason: string, restartCount: number): void {
+  const name = textAt(pod, "spec", "containers", 0, "name");
+  const waiting = { name, ready: false, restartCount, state: { waiting: { reason } } };
   testEnv.cluster.objects.editStatus(
     { kind: "Pod", namespace: textAt(pod, "metadata", "namespace"), name: pod.metadata.name },
-    { conditions: [{ type: "Ready", status: "False" }], containerStatuses: [crashed] },
+    { conditions: [{ type: "Ready", status: "False" }], containerStatuses: [waiting] },
   );
 }
 
