@@ -1,10 +1,8 @@
 // Tries every verb that edits on every kind of workload, with its undo and its automatic undo, under the real controllers.
+// The bot has only the rights that `countersign rbac` prints.
 // The test plays the CSI driver, and the kubelet of a pod that begins to crash.
 
 import assert from "node:assert/strict";
-import { mkdtempSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { after, describe, test } from "node:test";
 import { rolloutDefinition } from "../../../demo/cluster/seed/rollouts.ts";
 import type { Message } from "../../../demo/slack/records.ts";
@@ -22,7 +20,7 @@ import { noRateLimit } from "../../support/runbooks.ts";
 import { ana, ben, startBotEnv } from "../../support/test-env.ts";
 import { cardSaying } from "../../support/undo-if-worse.ts";
 import { kubectlIn } from "../everyday/objects.ts";
-import { chatSteps } from "../everyday/stage.ts";
+import { chatSteps, createBotAccount, grantPrintedRights } from "../everyday/stage.ts";
 import { type Row, rows, workloadKinds } from "./rows.ts";
 import { rowFor, stateIn, type Target, targetOf, workload } from "./workload.ts";
 
@@ -50,15 +48,23 @@ staging.cluster.advance(5_000);
 
 const settings = `promotion: { environments: [staging, production], namespaces: [{ staging: shop, production: ${namespace} }] }
 limits: { commandsPerMinute: 1000, votesPerMinute: 1000 }`;
+/** `patch` works only on the kinds that an admin names. */
+const patched = "deployments.apps,statefulsets.apps,daemonsets.apps,rollouts.argoproj.io";
 const env = await startBotEnv(
   { after },
   {
-    directory: mkdtempSync(join(tmpdir(), "countersign-real-")),
-    kubeconfig: cluster.kubeconfig("admin"),
-    context: cluster.name,
+    ...(await createBotAccount(cluster, namespace)),
     config: (text) => staging.config(oneApproval(text)).replace(/^promotion:.*/m, settings),
   },
 );
+await grantPrintedRights(cluster, namespace, [
+  "--config",
+  env.configFile,
+  "--cluster",
+  "production",
+  "--kinds",
+  patched,
+]);
 await env.startBot({ pace: noRateLimit });
 const { start, run, undo, undoCommand } = chatSteps(env);
 after(async () => {

@@ -47,16 +47,34 @@ export async function startStage(t: Teardown, cluster: TestCluster, { namespaces
     await output(cluster.kubectlWithInput("admin", readsRollouts, "-n", namespace, "apply", "-f", "-"));
     await admin(`-n ${namespace} create rolebinding rollouts --role=rollouts --group=oidc:readers`);
   }
-  await admin(`-n ${home} create serviceaccount bot`);
-  const token = (await admin(`-n ${home} create token bot`)).trim();
+  const account = await createBotAccount(cluster, home);
+  const config = (text: string) =>
+    `${withMapping(oneApproval(text))}limits: { commandsPerMinute: 1000, votesPerMinute: 1000 }\n`;
+  const env = await startBotEnv(t, { ...account, config });
+  const flags = ["--config", env.configFile, "--namespaces", namespaces.join(), "--kinds", kinds];
+  await grantPrintedRights(cluster, home, flags);
+  const links = new Map([
+    [ana, linkOf("ana@acme.example", ["readers"])],
+    [ben, linkOf("ben@acme.example", ["readers"])],
+  ]);
+  await env.startBot({ pace: noRateLimit, wrapDirectory: linkedPeople(links) });
+  return { env, ...chatSteps(env) };
+}
+
+/** The service account `bot` in `home`, with no rights yet. Returns what `startBotEnv` needs to run as it. */
+export async function createBotAccount(cluster: TestCluster, home: string) {
+  await output(cluster.kubectl("admin", "-n", home, "create", "serviceaccount", "bot"));
+  const token = (await output(cluster.kubectl("admin", "-n", home, "create", "token", "bot"))).trim();
+
   const directory = mkdtempSync(join(tmpdir(), "countersign-real-"));
   const kubeconfig = join(directory, "kubeconfig");
   writeFileSync(kubeconfig, kubeconfigText(cluster, [{ context: "bot", user: "bot", token }], "bot"), { mode: 0o600 });
-  const config = (text: string) =>
-    `${withMapping(oneApproval(text))}limits: { commandsPerMinute: 1000, votesPerMinute: 1000 }\n`;
-  const env = await startBotEnv(t, { directory, kubeconfig, context: "bot", config });
-  const flags = ["--namespaces", namespaces.join(), "--kinds", kinds, "--bot", `${home}/bot`];
-  const items = await printedRights(["--config", env.configFile, ...flags]);
+  return { directory, kubeconfig, context: "bot" };
+}
+
+/** Gives that account what `countersign rbac` prints with these flags. */
+export async function grantPrintedRights(cluster: TestCluster, home: string, flags: readonly string[]): Promise<void> {
+  const items = await printedRights([...flags, "--bot", `${home}/bot`]);
   // Other tests bind roles of the same names.
   const rights = JSON.stringify({ apiVersion: "v1", kind: "List", items }, (key, value) =>
     key === "metadata" || key === "roleRef"
@@ -64,12 +82,6 @@ export async function startStage(t: Teardown, cluster: TestCluster, { namespaces
       : value,
   );
   await output(cluster.kubectlWithInput("admin", rights, "apply", "-f", "-"));
-  const links = new Map([
-    [ana, linkOf("ana@acme.example", ["readers"])],
-    [ben, linkOf("ben@acme.example", ["readers"])],
-  ]);
-  await env.startBot({ pace: noRateLimit, wrapDirectory: linkedPeople(links) });
-  return { env, ...chatSteps(env) };
 }
 
 export function chatSteps(env: BotEnv) {
