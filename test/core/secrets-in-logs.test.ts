@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { maskStored } from "../../src/core/secrets/mask-by-origin.ts";
 import { maskFields } from "../../src/core/secrets/secret-fields.ts";
 import { maskText, redact } from "../../src/core/secrets/secrets.ts";
+import { checkCommandWords } from "../../src/core/verbs/verbatim.ts";
 import { processCpuMs } from "../support/cpu-time.ts";
 
 const mask = () => "***";
@@ -96,6 +97,46 @@ test("a password that a program takes as a bare argument is hidden in logs and s
   assert.equal(maskStored(script.replaceAll("§", "quince"), mask), script.replaceAll("§", "***"));
 });
 
+test("a secret is hidden after a header's scheme, a protocol's keyword, or a few words about it", () => {
+  assertHidden([
+    "X-Auth-Key: §",
+    "> Authorization: Token §",
+    "headers={'Authorization': 'Negotiate §'}",
+    "ftp -> PASS §",
+  ]);
+  assertHidden(
+    ["the password was changed to §.", "Password for user ana: §", "token value: §"],
+    ["Quince2031!", random],
+  );
+  assertHidden(["sent PASS §", "backup -u ana -p § --all", "['backup', '-p', '§']"], [random]);
+  assert.equal(masked("curl -s -u 'ana':'quince' shop"), "curl -s -u '***':'***' shop");
+
+  const texts = [
+    "the password is wrong, and the token was sent to Ana",
+    "Authorization: Bearer token is missing",
+    "PASS src/login.test.ts",
+    "ssh -p 22 shop mkdir -p /data/Q3",
+  ];
+  assert.deepEqual(texts.map(redact), texts);
+});
+
+test("a command may name a task, a key in Redis or words to search for after a secret's name", () => {
+  const commands = [
+    ["rake", "password:reset"],
+    ["rake", "api_key:rotate_all", "tokens:revoke[42]"],
+    ["redis-cli", "del", "password:reset:42", "refresh_token:42"],
+    ["grep", "-E", "password|token|ssn", "app.log"],
+    ["sh", "-c", 'grep -c password "app.log"'],
+    ["sh", "-c", "printenv DB_PASSWORD|wc -c"],
+    ["curl", "-H", "Cookie: lang=de", "shop"],
+    ["crane", "digest", "reset-password:latest"],
+  ];
+  for (const words of commands) assert.equal(checkCommandWords(words), null, words.join(" "));
+
+  assertHidden(["{Password:§ Port:1}", 'password:"§"'], ["reset"]);
+  assertHidden(["redis-cli get refresh_token:§", "password|§"], [random]);
+});
+
 test("sentences, stack traces, names, commands and SQL stay as they are", () => {
   const texts = [
     "Wrong password. Try again, or reset the password, then sign in.",
@@ -135,7 +176,7 @@ test("the masks that enter the digest of a Helm undo follow no rule for logs", (
 
 test("the time grows linearly, also with brackets and quotes that are never closed", async () => {
   const pieces = ["secrets:{", "token:[\n ", "auth:{name:", 'token|"', "key:", "token,", "secrets:[]", "\\", "select "];
-  for (const piece of pieces) {
+  for (const piece of [...pieces, "token is ", "token a ", "-p ", "curl "]) {
     const cpuMs = (size: number) => processCpuMs(async () => redact("token:".padEnd(size, piece)));
     const small = await cpuMs(8_000);
     const large = await cpuMs(128_000);

@@ -14,10 +14,12 @@ const commands = [
   String.raw`\b(?:sqlplus|sqlldr|expdp|impdp|rman${gap}target)${gap}${options}(?:userid=)?["']?[\w$#{}]{1,128}/(?<value>\\?"[^"\n]{1,200}"|[^\s"'\x60]{1,200}(?=@)|[^\s"'@\x60]{1,200})`,
   String.raw`\brabbitmqctl${gap}(?:${argument}){0,4}?(?:add_user|change_password|authenticate_user)${gap}${argument}${password}`,
   String.raw`\bmc${gap}(?:alias${gap}set|config${gap}host${gap}add)${gap}(?:${argument}){3}${password}`,
+  // The user and the password are quoted apart. `secret-options.ts` has hidden the user.
+  String.raw`\bcurl${gap}(?:${argument}){0,20}?(?:-u|--user)${gap}["'][^"'\n]{1,200}["']:${password}`,
   String.raw`\becho${gap}${options}${password}[ \t]{0,40}\|[^\n|]{1,200}--password-stdin`,
 ].map((source) => new RegExp(source, "dg"));
 
-const hint = /admin|sqlplus|sqlldr|pdp|rman|rabbitmqctl|mc |password-stdin/;
+const hint = /admin|curl|sqlplus|sqlldr|pdp|rman|rabbitmqctl|mc |password-stdin/;
 
 /** The spans come in the text's order. */
 export function commandSecretSpans(text: string): readonly Span[] {

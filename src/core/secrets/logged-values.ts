@@ -1,7 +1,8 @@
 // Decides whether the word or string after a secret's name is its value, in logs and messages.
 // It runs after `secret-assignments.ts`, whose answer stands for `password=X` and `password: X` without quotes.
+import { isCommandWord } from "./command-words.ts";
 import { anyQuote, type NamedValue, namedValues } from "./named-values.ts";
-import { isRandom } from "./random-values.ts";
+import { isMixed, isRandom, isWordWithNumber } from "./random-values.ts";
 import { isMessage, isOwnLabel } from "./readable-values.ts";
 import { isSentence } from "./secret-assignments.ts";
 import { closingQuote, type Extent } from "./secret-extent.ts";
@@ -37,7 +38,7 @@ export function* loggedSpans(text: string): Iterable<Span> {
 }
 
 const openingQuote = new RegExp(`[bur]?(${anyQuote})`, "iy");
-const cookies = /[\w.%-]+=(?:"[^"\s]+"|[^\s;"'\\])*(?:; ?[\w.%-]+=(?:"[^"\s]+"|[^\s;"'\\])*)*/y;
+const cookies = /[\w.%-]+=(?:"(?!,")[^"\s]+"|[^\s;"'\\])*(?:; ?[\w.%-]+=(?:"(?!,")[^"\s]+"|[^\s;"'\\])*)*/y;
 /** A password may hold `;`, `,` and `&`, so they end it only before the next name. */
 const word = /(?:(?![;,&](?:[\w.-]{1,40}[=:]|\s|$)|,\\{0,7}["']|\\{0,7}["'`](?!\w)|\\n)\S){1,4000}/y;
 /** Go prints a field of several words without quotes: `{Password:ripe old pear Port:5432}`. */
@@ -103,16 +104,21 @@ function isSecret(candidate: Candidate): boolean {
   if (!isQuoted && notValue.test(value) && !isMixed(value.slice(1))) return false;
   if (isMessage(name, value) || isOwnLabel(name, value)) return candidate.signs === ":" && !isQuoted;
 
+  if (!candidate.isGoField && isCommandWord(candidate)) return false;
   if (candidate.signs === ":" && /\barn:[\w:-]*$/.test(candidate.before)) return false;
   if (candidate.isInStatement) return isPair(candidate) && /\["$/.test(candidate.before);
   return candidate.isAssigned ? isAssignedSecret(candidate) : isMentionedSecret(candidate);
 }
 
 const queryName = /^(?:key|auth|sig|(?:x-\w+-)?signature|subscription-key)$/i;
+const authKeyHeader = /^(?:\w+-)*(?:auth|access|secret|subscription)-key$/i;
+/** Cookies whose values are too short to identify anybody: `lang=de; beta=1`. */
+const preferences = /^(?:[\w.-]{1,40}=\w{0,2}(?:; ?|$))+$/;
 
 function isAssignedSecret(candidate: Candidate): boolean {
   const { name, certainty, closing, signs, value, isQuoted, before } = candidate;
-  if (signs === "=" && /[?&]$|\\u0026$|&amp;$/.test(before) && queryName.test(name)) return true;
+  if (isKeyOfRequest(candidate)) return true;
+  if (/cookies?$/i.test(name) && preferences.test(value)) return false;
 
   if (candidate.isUsual && !isQuoted && secretCertainty(name) !== "never") return false;
 
@@ -125,6 +131,12 @@ function isAssignedSecret(candidate: Candidate): boolean {
   const isPort = /^\d{2,5}(?:\/|$)/.test(value) && /^[a-z]+(?:[.-][a-z]+)+$/.test(name);
   if (candidate.isSentence || isPort || (signs === ":" && value.startsWith("//"))) return false;
   return certainty === "certain" || isLikelySecret(candidate);
+}
+
+/** In an address or a header, where `key` is a credential. */
+function isKeyOfRequest({ name, signs, before, isSentence }: Candidate): boolean {
+  if (signs === "=") return /[?&]$|\\u0026$|&amp;$/.test(before) && queryName.test(name);
+  return signs === ": " && !isSentence && authKeyHeader.test(name) && /^[A-Z]|^x-/.test(name);
 }
 
 function isLikelySecret(candidate: Candidate): boolean {
@@ -155,7 +167,7 @@ function isMentionedSecret(candidate: Candidate): boolean {
 
   const isSeparator = /^(?:[|~>^]+|::|->| +-+ +|\t+)$/.test(signs) && !/[</|.]$/.test(before);
   if (isQuoted) return closing === "" && signs !== "," && signs !== ", ";
-  return (isSeparator && !/^(?:text|varchar|bytea)\b|\(/.test(value)) || /^[A-Z][a-z]{3,}\d+[!#$%*]*$/.test(value);
+  return (isSeparator && !/^(?:text|varchar|bytea)\b|\(/.test(value)) || isWordWithNumber(value);
 }
 
 /** `["password", "X"]` and `('token', 'X')`, but not a list of the names of two fields. */
@@ -169,7 +181,3 @@ function isPair({ name, signs, value, isQuoted, before, after }: Candidate): boo
     !/^(?:[a-z]+_)*(?:e?mail|(?:user)?name|user|login|id|password|token|secret|key)s?(?:_[a-z]+)*$/.test(value)
   );
 }
-
-/** One random word with capitals and small letters, which no name in Kubernetes is. */
-const isMixed = (value: string): boolean =>
-  /^[\w+/=!#$%^*@-]{10,}$/.test(value) && /[A-Z]/.test(value) && /[a-z]/.test(value) && isRandom(value);

@@ -45,3 +45,10 @@ export function isRandom(value: string): boolean {
     !/%[\dA-F]{2}.*%|\dT\d{4}/.test(value.slice(0, 40))
   );
 }
+
+/** One random word with capitals and small letters, which no name in Kubernetes is. */
+export const isMixed = (value: string): boolean =>
+  /^[\w+/=!#$%^*@-]{10,}$/.test(value) && /[A-Z]/.test(value) && /[a-z]/.test(value) && isRandom(value);
+
+/** How people meet a rule for passwords: `Quince2031!`. */
+export const isWordWithNumber = (value: string): boolean => /^[A-Z][a-z]{3,}\d+[!#$%*]*$/.test(value);

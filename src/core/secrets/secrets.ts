@@ -4,6 +4,7 @@
 import { isJsonObject, type Json } from "../json/json.ts";
 import { commandSecretSpans } from "./command-secrets.ts";
 import { maskBrackets } from "./logged-brackets.ts";
+import { phraseSpans } from "./logged-phrases.ts";
 import { loggedSpans } from "./logged-values.ts";
 import { commandStart } from "./readable-values.ts";
 import { addressSpans } from "./secret-addresses.ts";
@@ -43,7 +44,8 @@ export function maskText(text: string, kind: Purpose, mask: Mask, mayBeLog = kin
   if (!mayBeLog) return masked;
 
   const logged = maskSpans(masked, commandSecretSpans(masked), credentials);
-  return maskSpans(logged, loggedSpans(logged), assigned);
+  const worded = maskSpans(logged, phraseSpans(logged), assigned);
+  return maskSpans(worded, loggedSpans(worded), assigned);
 }
 
 /** Redacts a parser's error about a file. It may quote a value without the name that marks it as a secret. */
