@@ -1,8 +1,8 @@
 // Counts the secrets that `describe` shows in public sample files, and the other lines in which it hides something.
 // `node bench/hidden-values/measure.ts [CHECKOUT...]` needs Debian 12's apt. The default is this checkout.
-import { hash } from "node:crypto";
 import { resolve } from "node:path";
 import labels from "./labels.json" with { type: "json" };
+import { passwords } from "./passwords.ts";
 import { downloadSamples } from "./samples.ts";
 
 const samples = downloadSamples(labels.packages);
@@ -16,10 +16,6 @@ const places = Object.entries(labels.places).flatMap(([path, all]) =>
     return { line, plant: (value: string) => lines.with(number - 1, line.slice(0, start) + value + line.slice(end)) };
   }),
 );
-const passwords: Readonly<Record<string, (seed: number) => string>> = {
-  random: (seed) => hash("sha256", String(seed), "base64url").slice(0, 16 + (seed % 17)),
-  chosen: (seed) => (seed % 2 === 0 ? "marmalade" : `Marmalade${seed}!`),
-};
 const squeeze = (line: string): string => line.trim().replace(/\s+/g, " ");
 const labelled = new Set(places.map(({ line }) => squeeze(line)));
 const distinctOthers = (lines: readonly string[]): number => new Set(lines.map(squeeze)).difference(labelled).size;
