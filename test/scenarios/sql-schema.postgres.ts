@@ -231,7 +231,37 @@ test("so is one that takes what the script itself made dependent, or what the bo
     "cascade: column public.c.n",
   );
   assert.equal(await run("DROP COLLATION plain CASCADE"), "cascade: ");
-  assert.equal(await run(asOwner("DROP COLLATION plain CASCADE;")), "cascade: ");
+});
+
+test("a block's CASCADE is judged by the catalog, so it is rolled back without the server's notices", async () => {
+  const quiet = (body: string) => asOwner(`SET LOCAL client_min_messages = error; ${body}`);
+  await sql(
+    shop.appUrl,
+    `CREATE TABLE q (id serial PRIMARY KEY, n int, m int); CREATE VIEW q_seen AS SELECT n FROM q;
+    CREATE TABLE q_child (id int REFERENCES q, mood mood); CREATE TABLE q_alone (id serial PRIMARY KEY CHECK (id > 0))`,
+  );
+  const fresh = "CREATE DOMAIN fresh AS int; ALTER TABLE q ALTER m TYPE fresh;";
+  const cases: readonly (readonly [string, RegExp])[] = [
+    [
+      quiet("DROP TABLE q CASCADE;"),
+      /^block-cascade: constraint q_child_id_fkey on public.q_child, view public.q_seen$/,
+    ],
+    [quiet("EXECUTE 'ALTER TABLE q DROP n cascade';"), /^block-cascade: view public.q_seen$/],
+    [quiet("DROP SEQUENCE q_id_seq CASCADE;"), /^block-cascade: default value for public.q.id$/],
+    [quiet("DROP COLLATION plain CASCADE;"), /^block-cascade: column public.c.t$/],
+    [quiet("TRUNCATE q CASCADE;"), /^block-cascade: the rows of public.q_child$/],
+    [quiet(`${fresh} DROP DOMAIN fresh CASCADE;`), /^block-cascade: $/],
+    [`${fresh} ${quiet("DROP DOMAIN fresh CASCADE;")}`, /^block-cascade: $/],
+
+    [quiet("TRUNCATE q_child, q_alone CASCADE;"), /^Changed: table public.q_alone/],
+    [quiet("DROP TABLE q_alone, q_child CASCADE; DROP TYPE mood CASCADE;"), /^Dropped: table public.q_alone/],
+    [`DROP VIEW q_seen; ${quiet("ALTER TABLE q DROP n CASCADE;")}`, /^Dropped: view public.q_seen and column/],
+    [
+      `CREATE VIEW q_own AS TABLE q; ${quiet("DROP VIEW q_own; ALTER TABLE q DROP m, ADD p int REFERENCES q ON DELETE CASCADE;")}`,
+      /Dropped: column public.q.m/,
+    ],
+  ];
+  for (const [text, expected] of cases) assert.match(await run(text), expected, text);
 });
 
 test("a CASCADE commits with what its plan named, what the script made or dropped itself, and in a plan without a preview", async () => {

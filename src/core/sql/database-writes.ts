@@ -76,6 +76,8 @@ export type RollbackCause =
   | { readonly kind: "ddl" | "foreign-table"; readonly names: readonly string[] }
   /** What CASCADE took beyond the plan, as far as it is known. Or the invalid indexes that the script took for built. */
   | { readonly kind: "cascade" | "invalid-index"; readonly names: readonly string[] }
+  /** What the CASCADE of a DO block may have taken, as far as it is known. */
+  | { readonly kind: "block-cascade"; readonly names: readonly string[] }
   /** `added` has the lines that a new card would add. It is empty if only a definition has changed. */
   | { readonly kind: "schema-changed"; readonly added: readonly string[] }
   | {

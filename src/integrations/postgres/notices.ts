@@ -21,10 +21,6 @@ export interface NoticeCollector {
   read(): SqlNotices;
 }
 
-/** It knows only the server's English words. */
-export const reportsCascade = ({ message, isCascade }: Notice): boolean =>
-  isCascade ?? /^(?:drop|truncate) cascades to /.test(message);
-
 export function collectNotices(): NoticeCollector {
   const lines: string[] = [];
   const meanings = new Set<string>();

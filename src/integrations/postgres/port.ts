@@ -63,8 +63,6 @@ export interface Notice extends ServerMessage {
   /** Never translated: `WARNING`, `NOTICE`, `INFO`, `LOG` or `DEBUG`. */
   readonly severity: string;
   readonly sqlState: string;
-  /** It says that CASCADE took something. That stays known where its words are withheld. */
-  readonly isCascade?: boolean;
 }
 
 export interface QueryResult {

@@ -11,7 +11,7 @@ import { formatList } from "../../../core/text/format-list.ts";
 import { plural } from "../../../core/text/plural.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
-import { formatSkippedIndexes, formatUnnamedCascade, listSchemaChanges } from "./schema-changes.ts";
+import { formatBlockCascade, formatSkippedIndexes, formatUnnamedCascade, listSchemaChanges } from "./schema-changes.ts";
 
 const maxNames = 10;
 const notReplicated = "Warning: the synchronous standby may not have it yet, and until then a failover can lose it.";
@@ -94,6 +94,8 @@ export function formatCause(cause: RollbackCause, sql: SqlInput, stopped: string
       return `It wrote to the foreign table ${formatNames(cause.names)}, which the card did not show. ${asBlock}`;
     case "cascade":
       return formatUnnamedCascade(cause.names);
+    case "block-cascade":
+      return formatBlockCascade(cause.names);
     case "invalid-index":
       return formatSkippedIndexes(cause.names);
     case "schema-changed":

@@ -85,3 +85,8 @@ export function formatUnnamedCascade(names: readonly string[]): string {
   const list = names.length === 0 ? "" : `: ${visible(formatList(names, maxOnCard))}`;
   return `CASCADE took ${what}${list}. Request it again. If the new card does not name them either, remove them by name first.`;
 }
+
+export function formatBlockCascade(names: readonly string[]): string {
+  const what = names.length === 0 ? "objects that the card did not name" : visible(formatList(names, maxOnCard));
+  return `The CASCADE of a DO block may have taken ${what}. Name all that the block should remove, and leave CASCADE out.`;
+}

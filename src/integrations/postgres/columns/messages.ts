@@ -3,7 +3,6 @@
 import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
-import { reportsCascade } from "../notices.ts";
 import type { Notice, QueryOptions, Session } from "../port.ts";
 import { QueryError, type ServerMessage } from "../query-error.ts";
 import { sqlParser } from "../statements/index.ts";
@@ -70,7 +69,7 @@ function screenNotices(options: QueryOptions, isWithheld: (said: ServerMessage) 
 
   const screen = (notice: Notice): Notice => {
     if (!isWithheld(notice)) return notice;
-    return { ...withheld, severity: notice.severity, sqlState: notice.sqlState, isCascade: reportsCascade(notice) };
+    return { ...withheld, severity: notice.severity, sqlState: notice.sqlState };
   };
   return { ...options, onNotice: (notice) => onNotice(screen(notice)) };
 }

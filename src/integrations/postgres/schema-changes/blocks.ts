@@ -1,11 +1,12 @@
 // Watches the DO blocks of a script: whether one changes nothing, may take rows back, or takes anything by CASCADE.
 
+import type { RollbackCause } from "../../../core/sql/database-writes.ts";
 import type { SchemaComparison } from "../../../core/sql/schema-changes.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
-import { reportsCascade } from "../notices.ts";
-import type { Notice } from "../port.ts";
 import { type Counts, readCounts, subtractCounts } from "../write/count.ts";
+import type { Write } from "../write/reach.ts";
 import type { Transaction } from "../write/transaction.ts";
+import { type BlockCascade, judgeBlockCascade, watchBlockCascade } from "./block-cascade.ts";
 
 type Send = Transaction["queryAsLogin"];
 
@@ -15,8 +16,8 @@ export interface BlockWatch {
   listIdle(comparison: SchemaComparison, counts: Counts): readonly number[];
   /** The lines of those that wrote rows and have an exception handler. The server counts rows that one took back too. */
   listCatching(): readonly number[];
-  /** A plan names nothing that a block drops, so whatever its CASCADE takes is more. */
-  hasCascaded(comparison: SchemaComparison): boolean;
+  /** Null if no CASCADE of theirs can have taken anything. */
+  findCascade(comparison: SchemaComparison): RollbackCause | null;
 }
 
 const handler = /(?<!RAISE\s+)\bEXCEPTION\b/i;
@@ -25,10 +26,10 @@ const handler = /(?<!RAISE\s+)\bEXCEPTION\b/i;
 const hasLastingRows = (counts: Counts): boolean =>
   [...counts.values()].some(({ isCatalog, table }) => !isCatalog && !table.startsWith("pg_temp"));
 
-export function watchBlocks(transaction: Transaction, send: Send): BlockWatch {
+export function watchBlocks(transaction: Transaction, write: Write, send: Send): BlockWatch {
   const blocks: { readonly line: number; readonly hasWritten: boolean }[] = [];
   const catching: number[] = [];
-  let isCascadeReported = false;
+  const cascades: BlockCascade[] = [];
 
   const count = async (): Promise<Counts> => {
     await transaction.useCatalog();
@@ -37,18 +38,12 @@ export function watchBlocks(transaction: Transaction, send: Send): BlockWatch {
 
   return {
     async send(block, text, options) {
-      // Only the server knows what a block drops by name, and it tells the rest in a notice.
-      // The requester can't rewrite a function that the block calls.
-      const hasOwnCascade = /\bCASCADE\b/i.test(block.text);
-      const onNotice = (notice: Notice): void => {
-        isCascadeReported ||= hasOwnCascade && reportsCascade(notice);
-        options.onNotice?.(notice);
-      };
-
       const before = await count();
-      const result = await send(text, { ...options, onNotice });
+      const checkCascade = await watchBlockCascade(transaction, write, block);
+      const result = await send(text, options);
       const written = subtractCounts(await count(), before);
 
+      cascades.push(await checkCascade(written));
       blocks.push({ line: block.line, hasWritten: written.size > 0 });
       if (hasLastingRows(written) && handler.test(block.text)) catching.push(block.line);
       return result;
@@ -62,12 +57,7 @@ export function watchBlocks(transaction: Transaction, send: Send): BlockWatch {
       return idle.map(({ line }) => line);
     },
 
-    hasCascaded(comparison) {
-      // It may have taken only what the script itself created.
-      const hasOnlyCreated =
-        comparison.kind === "compared" && comparison.changes.every(({ kind }) => kind === "created");
-      return isCascadeReported && !hasOnlyCreated;
-    },
+    findCascade: (comparison) => cascades.flatMap((found) => judgeBlockCascade(found, comparison) ?? [])[0] ?? null,
   };
 }
 

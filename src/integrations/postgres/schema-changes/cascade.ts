@@ -57,7 +57,7 @@ export async function watchDrop(
   };
 }
 
-const refuseUnchecked = ({ message }: Refusal): RollbackCause => ({
+export const refuseUnchecked = ({ message }: Refusal): RollbackCause => ({
   kind: "refused",
   message: `The bot could not check what CASCADE dropped. ${message}`,
 });

@@ -37,7 +37,7 @@ export function watchSchema(transaction: Transaction, write: Write, send: Send):
 
   // The approvers of a plan without a preview agreed to whatever CASCADE reaches.
   const namesCascades = sql.preview !== undefined;
-  const blocks = watchBlocks(transaction, send);
+  const blocks = watchBlocks(transaction, write, send);
   let cause: RollbackCause | null = null;
 
   const sendCascade = async (statement: SqlStatement, ...[text, options]: Parameters<Send>): ReturnType<Send> => {
@@ -69,7 +69,8 @@ export function watchSchema(transaction: Transaction, write: Write, send: Send):
       if (skipped.length > 0) return { kind: "invalid-index", names: skipped };
 
       const comparison = await compareSchema(transaction, write, counts);
-      if (namesCascades && blocks.hasCascaded(comparison)) return { kind: "cascade", names: [] };
+      const cascade = blocks.findCascade(comparison);
+      if (cascade !== null) return cascade;
 
       const idleBlocks = blocks.listIdle(comparison, counts);
       const catchingBlocks = blocks.listCatching();
