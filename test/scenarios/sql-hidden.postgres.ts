@@ -19,7 +19,7 @@ import { currentText, hasEnded, readValue } from "../support/sql-writes.ts";
 import { ana, ben, startTestEnv } from "../support/test-env.ts";
 
 const clinic = await createDatabase(await startDatabaseServer({ after }), "clinic");
-const entry = { ...clinic.entry, owner: "clinic_app", hiddenColumns, undo: { keepFor: "1h" } };
+const entry = { ...clinic.entry, owner: "clinic_app", allowAsOwner: true, hiddenColumns, undo: { keepFor: "1h" } };
 
 /** The application's migrations add a partition and views after the admin has run the SQL of `init`. */
 async function reset(later = laterObjects): Promise<void> {
@@ -86,6 +86,8 @@ async function expectAll(cases: readonly (readonly [words: string, expected: Reg
 const mendIn = (said: string): string =>
   /REVOKE SELECT ON [\w.]+ FROM clinic_read.*TO [\w, ]+;/.exec(said)?.[0] ?? said;
 const write = "--max-rows 9 --";
+const fixInBlock = "DO $$ BEGIN UPDATE bills SET amount = 1; END $$";
+const copyInBlock = "DO $$ BEGIN INSERT INTO archive (note) SELECT finding FROM visits_late; END $$";
 
 test("what reads an open partition, view or statistic is refused, with the grants that mend it", async () => {
   await reset();
@@ -100,16 +102,21 @@ test("what reads an open partition, view or statistic is refused, with the grant
     ["-- SELECT histogram_bounds FROM pg_stats", /^Refused.*pg_stats, which has values of.*visits_late/s],
     ["-- TABLE later_statistics", /^Refused.*pg_stats/s],
     ["-- SELECT peek()", /^Refused.*calls public.peek\(\)/s],
+    [`${write} UPDATE bills SET payer = peek() WHERE id = 1`, /^Refused.*calls public.peek\(\)/s],
+    [`${write} ${copyInBlock}`, /^Refused.*DO block, which could read.*visits_late.*REVOKE SELECT ON/s],
+    [`${write} COMMENT ON TABLE archive IS 'x'; ${copyInBlock}`, /Rolled back.*DO block, which could read/s],
     ["-- ALTER TABLE visits DETACH PARTITION visits_late", /^Refused.*detaches public.visits_late/s],
     ["-- ALTER TABLE staff_late NO INHERIT staff", /^Refused.*detaches public.staff_late/s],
     [`${write} UPDATE visits_late SET note = 'seen' WHERE id = 3`, /is done/],
     ["-- SELECT note FROM visits WHERE id = 3", /is done.*seen/s],
+    [`--as-owner ${write} ${fixInBlock}; ${fixInBlock}`, /is done/],
   ]);
 
   const mend = mendIn(await run("-- TABLE visits_late"));
   await expectAll([
     [`-- ${mend} ALTER TABLE visits DETACH PARTITION visits_late`, /is done/],
     ["-- SELECT note FROM visits_late", /is done.*seen/s],
+    [`${write} UPDATE visits_late SET note = xmin::text || ctid WHERE id = 4`, /is done/],
     ["-- DROP TABLE staff_late", /is done/],
     ["-- SELECT histogram_bounds FROM pg_stats WHERE schemaname = 'public'", /is done/],
     ["-- GRANT SELECT ON visits_late TO clinic_read", /Rolled back.*leave public.visits_late/s],
@@ -160,6 +167,7 @@ test("ordinary migrations work, and a new partition needs its grants", async () 
     UPDATE members SET level = 1 WHERE id = 1; ${mendIn(refusal)}`;
   await expectAll([
     [`${write} ${migration}`, /is done/],
+    [`${write} UPDATE visits_new SET note = xmin::text WHERE id = 9`, /is done/],
     ["-- ALTER TABLE members ADD note text", /column "?note"?.*already|already.*note/s],
     ["-- ALTER TABLE visits RENAME finding TO result", /is done/],
     ["-- CREATE OR REPLACE VIEW later_view AS SELECT result FROM visits", /Rolled back.*leave public.later_view/s],
@@ -184,10 +192,12 @@ test("nobody gets a message that may quote a hidden column", async () => {
   ]);
 });
 
-test("a block's CASCADE is rolled back although its notice is withheld", async () => {
+test("a block's CASCADE is rolled back with what it took", async () => {
   await reset("");
-  const block = "DO $$ BEGIN SET LOCAL ROLE clinic_app; DROP FUNCTION tell() CASCADE; END $$";
-  await expectAll([[`${write} ${block}`, /Rolled back.*CASCADE took.*withheld/s]]);
+  const block = "DO $$ BEGIN DROP FUNCTION tell() CASCADE; END $$";
+  await expectAll([
+    [`--as-owner ${write} ${block}`, /Rolled back.*CASCADE.*may have taken.*trigger tell on public.members/s],
+  ]);
 });
 
 test("a named write without rows gets no error's text, since its requester may be denied reads", async () => {

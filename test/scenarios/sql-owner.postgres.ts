@@ -110,6 +110,21 @@ test("a read of a view whose rows depend on the login says so", async () => {
   assert.match(await read("information_schema.columns"), /columns may have hidden/);
 });
 
+test("so does a block that reads one as the login, although it changes a row", async () => {
+  const counting = (from: string) => block(`UPDATE books SET copies = (SELECT count(*) FROM ${from}) WHERE id = 2;`);
+  const write = async (flags: string, from: string) =>
+    (await run(`shop --max-rows 1 ${flags} ${counting(from)}`)).ended;
+  assert.match(await write("--", "INFORMATION_SCHEMA.Triggers"), /with a warning.*triggers may have hidden/s);
+  assert.match(await write("--", "own_ids"), /public.own_books may have hidden/);
+  assert.doesNotMatch(await write("--as-owner --", "information_schema.triggers"), /with a warning/);
+});
+
+test("a read of its session's settings or identity says that they are the bot's", async () => {
+  const reads = ["SHOW lock_timeout", "SELECT current_setting('jit')", "SELECT 1 FROM pg_settings", "SELECT user"];
+  for (const text of reads) assert.match((await run(`shop -- ${text}`)).ended, /the bot's own session/, text);
+  assert.doesNotMatch((await run("shop -- SELECT current_date, version()")).ended, /own session/);
+});
+
 test("a temporary table is the login's, and may not hide another table", async () => {
   const { asked, ended } = await run("shop -- CREATE TEMP TABLE picked (id int) ON COMMIT DROP");
   assert.match(asked, /Temporary tables belong to the bot's login/);
@@ -135,4 +150,13 @@ test("a write that may not read a sequence names the grant", async () => {
   await sql(shop.adminUrl, "REVOKE SELECT ON books_id_seq FROM shop_write");
   const text = "UPDATE books SET copies = (SELECT last_value FROM books_id_seq) WHERE id = 1";
   assert.match(await ask(`shop --max-rows 1 -- ${text}`), /GRANT SELECT ON SEQUENCE public.books_id_seq TO shop_write/);
+});
+
+test("so does a call of setval()", async () => {
+  const grant = /GRANT UPDATE ON SEQUENCE public.books_id_seq TO shop_write;/;
+  const refusal = await ask("shop --max-rows 0 -- SELECT setval('books_id_seq', 9)");
+  assert.match(refusal, grant);
+
+  await sql(shop.adminUrl, grant.exec(refusal)?.[0] ?? "");
+  assert.match((await run("shop --max-rows 0 -- SELECT setval('books_id_seq', 9)")).ended, /is done/);
 });

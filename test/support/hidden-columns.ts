@@ -64,6 +64,8 @@ const write = "--max-rows 20 --";
 function listStories(table: string, column: string, value: string, note: string): readonly (readonly string[])[] {
   const query = `SELECT id, ${value} AS shown FROM ${table}`;
   const readNotes = `-- SELECT note FROM ${table}`;
+  const temporary = "CREATE TEMP TABLE picked (id int, note text) ON COMMIT DROP";
+  const keepPicked = "INSERT INTO archive (id, note) TABLE picked";
   const readStatistics =
     "-- SELECT attname, histogram_bounds, most_common_vals FROM pg_stats WHERE schemaname = 'public'";
   return [
@@ -80,6 +82,10 @@ function listStories(table: string, column: string, value: string, note: string)
     [`--batch 10 ${write} UPDATE ${table} SET note = ${value} WHERE id > 0`, readNotes],
     [`--batch 10 ${write} UPDATE ${table} SET note = '${note}' WHERE id > 0`],
     [`-- CREATE TABLE made_table AS ${query}`, "-- TABLE made_table"],
+    [`${write} CREATE TEMP TABLE picked ON COMMIT DROP AS ${query}; ${keepPicked}`, "-- TABLE archive"],
+    [`${write} ${temporary}; INSERT INTO picked ${query}; ${keepPicked} RETURNING note`],
+    [`${write} ${temporary}; DO $$ BEGIN INSERT INTO picked ${query}; END $$; ${keepPicked}`],
+    [`${write} DO $$ BEGIN CREATE TEMP TABLE picked AS ${query}; ${keepPicked}; END $$`, "-- TABLE archive"],
     [`-- CREATE VIEW made_view AS ${query}`, "-- TABLE made_view"],
     [`-- CREATE MATERIALIZED VIEW made AS ${query}; ANALYZE made`, readStatistics],
     [`${write} CREATE VIEW made_view AS ${query}; INSERT INTO archive (id, note) TABLE made_view; DROP VIEW made_view`],

@@ -1,13 +1,16 @@
 // Warns where the server leaves rows out without saying so: under row security, and in views that heed the login.
 
 import { sqlFindingsOf } from "../../core/records/sql.ts";
-import type { SqlInput } from "../../core/sql/input.ts";
+import type { SqlInput, SqlTable } from "../../core/sql/input.ts";
 import { formatList } from "../../core/text/format-list.ts";
 import { visible } from "../../core/text/visible.ts";
 import { warnOfHidingViews } from "./hiding-views.ts";
 import type { Session } from "./port.ts";
 
-type Reach = Pick<SqlInput, "tables" | "effects" | "findings">;
+interface Reach extends Pick<SqlInput, "tables" | "effects" | "findings"> {
+  /** What DO blocks may read as the login. The plan does not have it. */
+  readonly blockReads?: readonly SqlTable[];
+}
 
 const maxNames = 5;
 
@@ -20,22 +23,28 @@ const sessionViews = /\.pg_stat_(?:activity|statements|replication|wal_receiver|
 
 /** Returns sentences for the card. */
 export async function warnOfHiddenRows(session: Session, database: string, reach: Reach): Promise<readonly string[]> {
+  const { blockReads = [] } = reach;
+  const tables = [...reach.tables, ...blockReads];
   return [
-    ...(await warnOfRowSecurity(session, reach)),
-    ...(await warnOfSessions(session, database, reach)),
-    ...(await warnOfHidingViews(session, database, reach.tables)),
+    ...(await warnOfRowSecurity(session, sqlFindingsOf(reach).hasRowSecurity ? tables : blockReads)),
+    ...(await warnOfSessions(session, database, tables)),
+    ...(await warnOfHidingViews(session, database, tables)),
   ];
 }
 
-async function warnOfRowSecurity(session: Session, reach: Reach): Promise<readonly string[]> {
-  if (!sqlFindingsOf(reach).hasRowSecurity) return [];
-  const searched = reach.tables.filter(({ operation }) => ["select", "update", "delete"].includes(operation));
+async function warnOfRowSecurity(session: Session, tables: readonly SqlTable[]): Promise<readonly string[]> {
+  if (tables.length === 0) return [];
+  const searched = tables.filter(({ operation }) => ["select", "update", "delete"].includes(operation));
   const { rows } = await session.query(securedQuery, { values: [JSON.stringify(searched.map(({ name }) => name))] });
   const names = visible(formatList(rows.flat().map(String), maxNames));
   return rows.length === 0 ? [] : [`Warning: row security on ${names} may have hidden rows from this login.`];
 }
 
-async function warnOfSessions(session: Session, database: string, { tables }: Reach): Promise<readonly string[]> {
+async function warnOfSessions(
+  session: Session,
+  database: string,
+  tables: readonly SqlTable[],
+): Promise<readonly string[]> {
   if (!tables.some(({ name }) => sessionViews.test(name))) return [];
   const { rows } = await session.query("SELECT pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')");
   if (rows[0]?.[0] === "t") return [];

@@ -70,11 +70,11 @@ function toKnownTables({ statements }: Request, find: FindTable, withoutSecrets:
 /** Default privileges grant all of a new partition or view, long after `doctor` has run. */
 async function refuseShown(
   session: Session,
-  { entry, statements }: Request,
+  { entry, statements, session: planned }: Request,
   tables: Omit<Catalog, "hidden">,
 ): Promise<Refusal | null> {
   if ((entry.hiddenColumns ?? []).length === 0) return null;
-  const catalog = { ...tables, hidden: await readHiddenColumns(session, entry) };
+  const catalog = { ...tables, asOwner: planned?.asOwner, hidden: await readHiddenColumns(session, entry) };
 
   for (const [at, statement] of statements.entries()) {
     // The script may mend the grants itself. Its transaction checks the rest.

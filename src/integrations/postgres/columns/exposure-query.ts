@@ -71,7 +71,8 @@ SELECT ${asList(`SELECT id, attnum AS number, attname AS name, ${fullName("id")}
     bool_or(has_column_privilege('public', e.id, e.attnum, 'SELECT')) AS "isPublic",
     (SELECT relkind <> 'v' FROM pg_class WHERE oid = e.id) AS "hasStatistics",
     bool_or(EXISTS (SELECT FROM pg_index WHERE indrelid = e.id AND indisunique AND e.attnum = ANY (indkey))) AS "isInKey",
-    ARRAY(SELECT quote_ident(attname) FROM pg_attribute a WHERE attrelid = e.id AND a.attnum > 0 AND NOT attisdropped
+    ARRAY(SELECT quote_ident(attname) FROM pg_attribute a WHERE attrelid = e.id AND NOT attisdropped
       AND (attrelid, a.attnum) NOT IN (SELECT id, attnum FROM hidden) AND has_column_privilege(login, attrelid, a.attnum, 'SELECT')
-      AND (kind = 'table' OR (attname NOT IN (SELECT attname FROM hidden) AND ${isPlainViewColumn})) ORDER BY a.attnum) AS harmless
+      AND (kind = 'table' OR (attname NOT IN (SELECT attname FROM hidden) AND ${isPlainViewColumn}))
+      ORDER BY a.attnum < 0, a.attnum) AS harmless
     FROM (${exposures}) e JOIN logins l ON l.oid = login GROUP BY kind, e.id, login, rolname ORDER BY 2, 3`)} AS exposures`;

@@ -27,7 +27,7 @@ export interface Exposure {
   readonly hasStatistics: boolean;
   /** Backfills and undos show keys. */
   readonly isInKey: boolean;
-  /** The other columns that the login reads there, quoted. */
+  /** The other columns that the login reads there, quoted. They include system columns: a backfill needs `xmin`. */
   readonly harmless: readonly string[];
 }
 

@@ -3,6 +3,7 @@
 import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import type { RollbackCause } from "../../../core/sql/database-writes.ts";
 import { listHiddenColumns } from "../../../core/sql/hidden-columns.ts";
+import type { SqlSession } from "../../../core/sql/session.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { visible } from "../../../core/text/visible.ts";
 import type { Session } from "../port.ts";
@@ -25,13 +26,15 @@ const insufficientPrivilege = "42501";
 /** For one transaction. Without `hiddenColumns`, it asks the database nothing. */
 export class ColumnGuard {
   readonly #entry: DatabaseEntry;
+  readonly #asOwner: boolean | undefined;
   #atStart: HiddenColumns | null = null;
   #latest: HiddenColumns | null = null;
   #running: SqlStatement | undefined;
   #mayHaveChanged = false;
 
-  constructor(entry: DatabaseEntry) {
+  constructor(entry: DatabaseEntry, { asOwner }: Pick<SqlSession, "asOwner">) {
     this.#entry = entry;
+    this.#asOwner = asOwner;
   }
 
   /** The transaction must use this session. */
@@ -89,7 +92,8 @@ export class ColumnGuard {
       return one.kind === "view-column" && added.includes(one) ? { ...one, kind: "view" } : one;
     });
 
-    const shown = await findShown(transaction.session, statement, { hidden: { ...hidden, exposures }, find, path });
+    const catalog = { hidden: { ...hidden, exposures }, find, path, asOwner: this.#asOwner };
+    const shown = await findShown(transaction.session, statement, catalog);
     if (shown === null) return null;
     const advice = shown.toMend.length === 0 ? "" : " Put this before it:";
     return refused(`The statement at line ${statement.line} ${shown.why}.${advice}`, shown.toMend);

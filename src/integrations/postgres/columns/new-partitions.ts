@@ -17,6 +17,9 @@ WHERE defaclobjtype = 'r' AND privilege_type = 'SELECT' AND rolname = ANY ($4::n
   AND pg_get_userbyid(defaclrole) = coalesce(($3::name[])[1], current_user)
   AND defaclnamespace IN (SELECT 0 UNION SELECT oid FROM pg_namespace WHERE nspname = ($1::text[])[1]) ORDER BY 2`;
 
+/** The SQL of `init` grants them too. */
+const systemColumns: readonly string[] = ["tableoid", "cmax", "xmax", "cmin", "xmin", "ctid"];
+
 /** After these, only the transaction can tell what the grants are. */
 const mayChangeGrants = ({ command, hasHiddenCode }: SqlStatement): boolean =>
   hasHiddenCode || ["REVOKE", "DROP TABLE", "ALTER DEFAULT PRIVILEGES"].includes(command);
@@ -42,7 +45,8 @@ export async function checkNewPartitions(
     const lists = [[schema], [created.name], creator, listUsers(entry)];
     const grantees = await select<{ relation: string; login: string }>(session, granteesQuery, ...lists);
 
-    const harmless = parent.columns.filter(({ name }) => !hiddenNames.includes(name)).map(({ quoted }) => quoted);
+    const others = parent.columns.filter(({ name }) => !hiddenNames.includes(name));
+    const harmless = [...others.map(({ quoted }) => quoted), ...systemColumns];
     opened.push(...grantees.map((grantee) => ({ ...grantee, harmless, isPublic: false })));
   }
 

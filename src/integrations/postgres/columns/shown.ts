@@ -1,9 +1,10 @@
 // The one check of a statement against hidden columns. It runs before the card, and again after DDL in the same script.
 
 import type { SqlTable } from "../../../core/sql/input.ts";
+import { isBlock } from "../../../core/sql/session.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { formatList } from "../../../core/text/format-list.ts";
-import { readFacts } from "../inspect/facts.ts";
+import { type CatalogFacts, readFacts } from "../inspect/facts.ts";
 import type { Session } from "../port.ts";
 import { as, nameParts, ofType, relationName, type Visit } from "../statements/tree.ts";
 import { readNodes } from "../statements/value-flow.ts";
@@ -23,6 +24,8 @@ export interface Catalog {
   readonly find: FindTable;
   /** The login's `search_path`. */
   readonly path: readonly string[];
+  /** Hidden columns don't bind such blocks, as their card says. */
+  readonly asOwner?: boolean | undefined;
 }
 
 export const isCopy = ({ command }: SqlStatement): boolean => /(?:CREATE TABLE AS|SELECT INTO)$/.test(command);
@@ -33,16 +36,20 @@ export const onlyDefines = (statement: SqlStatement): boolean =>
 /** The session needs `search_path = pg_catalog`. */
 export async function findShown(session: Session, statement: SqlStatement, catalog: Catalog): Promise<Shown | null> {
   const { kind, explainedWrite, text } = statement;
-  if (onlyDefines(statement)) return findConversion(statement, catalog);
+  if (onlyDefines(statement) && !isBlock(statement)) return findConversion(statement, catalog);
 
   const open = catalog.hidden.exposures.filter((one) => one.kind !== "view-column");
   const own = open.filter(({ isOwn }) => isOwn || explainedWrite !== undefined);
   if (own.length === 0 && !isCopy(statement)) return null;
 
+  const toMend = (found: readonly Exposure[]) => open.filter((one) => found.some((it) => it.relation === one.relation));
+  if (isBlock(statement))
+    return catalog.asOwner ? null : { why: `is a DO block, which could read ${formatOpen(own)}`, toMend: toMend(own) };
+
   // For the writing login, the facts name every function whose body the bot can't follow.
   const statements = [{ ...statement, ...explainedWrite }];
-  const { tables, hiddenCode } = await readFacts(session, { login: "write", text, statements }, catalog.path);
-  const toMend = (found: readonly Exposure[]) => open.filter((one) => found.some((it) => it.relation === one.relation));
+  const facts = await readFacts(session, { login: "write", text, statements }, catalog.path);
+  const { tables } = facts;
 
   const read = own.filter((exposure) => mayRead(statement, exposure, { ...catalog, tables }));
   if (read.length > 0) return { why: `reads ${formatOpen(read)}`, toMend: toMend(read) };
@@ -55,9 +62,14 @@ export async function findShown(session: Session, statement: SqlStatement, catal
   if (statistics !== undefined && analyzed.length > 0)
     return { why: `reads ${statistics}, which has values of ${formatOpen(analyzed)}`, toMend: toMend(analyzed) };
 
-  if (kind === "read" && hiddenCode.length > 0)
-    return { why: `calls ${formatList(hiddenCode, 3)}, which could read ${formatOpen(own)}`, toMend: toMend(own) };
-  return null;
+  const called = kind === "read" ? facts.hiddenCode : listCalled(facts);
+  if (own.length === 0 || called.length === 0) return null;
+  return { why: `calls ${formatList(called, 3)}, which could read ${formatOpen(own)}`, toMend: toMend(own) };
+}
+
+/** Only what the statement itself calls. A table's triggers and defaults are not the requester's choice. */
+function listCalled({ findings }: CatalogFacts): readonly string[] {
+  return (findings?.hiddenFunctions ?? []).filter(({ line, name }) => line === `${name}()`).map(({ line }) => line);
 }
 
 export function formatOpen(exposures: readonly Exposure[]): string {

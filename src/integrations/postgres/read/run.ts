@@ -12,6 +12,7 @@ import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { formatServerError } from "../server-error.ts";
 import { beginRead, isStillReadOnly, readTimeZone } from "./begin.ts";
+import { describeOwnSession } from "./own-session.ts";
 import { describeStandby } from "./standby.ts";
 import { type StatementOrder, sendEach } from "./statements.ts";
 import { checkMayExplain } from "./write-plan.ts";
@@ -57,10 +58,11 @@ async function begin(connector: Connector, session: Session, order: ReadOrder): 
   }
 }
 
-async function findCaveats(name: string, session: Session, { reach }: ReadOrder): Promise<readonly Caveat[]> {
+async function findCaveats(name: string, session: Session, order: ReadOrder): Promise<readonly Caveat[]> {
+  const { reach } = order;
   const lag = session.isStandby ? [await describeStandby(session)] : [];
   const warnings = reach === undefined ? [] : await warnOfHiddenRows(session, name, reach);
-  return [...lag, ...warnings.map((message) => ({ message, isWarning: true }))];
+  return [...lag, ...warnings.map((message) => ({ message, isWarning: true })), ...(await describeOwnSession(order))];
 }
 
 async function send(session: Session, order: StatementOrder, entry: DatabaseEntry): Promise<ReadEnd> {

@@ -3,6 +3,8 @@
 import { isRefusal } from "../../../core/refusal.ts";
 import type { RollbackCause, WriteEnd, WriteJob } from "../../../core/sql/database-writes.ts";
 import type { SqlRows } from "../../../core/sql/output.ts";
+import { isBlock } from "../../../core/sql/session.ts";
+import { findBlockReads } from "../block-reads.ts";
 import { ColumnGuard } from "../columns/guard.ts";
 import { warnOfHiddenRows } from "../hidden-rows.ts";
 import type { Connector, Session } from "../port.ts";
@@ -51,7 +53,7 @@ export async function runInSession(session: Session, write: SteppedWrite): Promi
   const { name, limits, owner } = write.connector.entry;
   if (session.isStandby) return { kind: "not-started", message: `The address of ${name} leads to a standby.` };
   const lockTimeoutMs = write.sql.lockTimeoutMs ?? limits.write.lockTimeoutMs;
-  const guard = new ColumnGuard(write.connector.entry);
+  const guard = new ColumnGuard(write.connector.entry, write.sql);
   const transaction = new Transaction(guard.screen(session), {
     ...write,
     lockTimeoutMs,
@@ -115,8 +117,7 @@ async function prepare(
   if (compared.kind !== "checked") return compared;
   reporter.setSchema(compared.report);
 
-  const onlyDefines = write.statements.every(({ command }) => command === "CREATE VIEW");
-  const caveats = onlyDefines ? [] : await warnOfHiddenRows(transaction.session, write.connector.entry.name, sql);
+  const caveats = await listCaveats(transaction, write);
   if (runsCode(write)) await transaction.resetSession();
   await transaction.query(commitToDisk);
   const [id, awaitsStandby] = (await transaction.query(commitQuery)).rows[0] ?? [];
@@ -129,6 +130,17 @@ async function prepare(
     changed,
   );
   return message === null ? { kind: "ready", returned: ran.returned } : { kind: "refused", message };
+}
+
+async function listCaveats(
+  transaction: Transaction,
+  { sql, statements, connector }: Write,
+): Promise<readonly string[]> {
+  if (statements.every(({ command }) => command === "CREATE VIEW")) return [];
+
+  const { session, schemas } = transaction;
+  const blockReads = sql.asOwner ? [] : await findBlockReads(session, statements.filter(isBlock), schemas);
+  return warnOfHiddenRows(session, connector.entry.name, { ...sql, blockReads });
 }
 
 /** Even an error proves no rollback: it may come from a pooler, or from a server that shuts down. */

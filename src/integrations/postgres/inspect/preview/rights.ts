@@ -104,9 +104,13 @@ async function checkSetval(script: Script, { root, visits }: Parsed): Promise<Fa
   for (const target of targetList) {
     const id = await findSequence(script, argumentsOf("setval", as("ResTarget", target)?.val)[0]);
     if (id === null) continue;
-    const query = `SELECT id::regclass::text AS name FROM unnest($1::oid[]) id WHERE NOT has_table_privilege(id, 'UPDATE')`;
-    const [sequence] = await select<{ name: string }>(script.session, query, [id]);
-    if (sequence !== undefined) return lacks("update", `sequence ${sequence.name}`);
+    const query = `SELECT id::regclass::text AS name, quote_ident(current_user) AS login
+      FROM unnest($1::oid[]) id WHERE NOT has_table_privilege(id, 'UPDATE')`;
+    const [sequence] = await select<{ name: string; login: string }>(script.session, query, [id]);
+    if (sequence === undefined) continue;
+
+    const hint = `Admin: run GRANT UPDATE ON SEQUENCE ${sequence.name} TO ${sequence.login};`;
+    return { ...lacks("update", `sequence ${sequence.name}`), hint };
   }
   return null;
 }
