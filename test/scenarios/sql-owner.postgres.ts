@@ -152,11 +152,13 @@ test("a write that may not read a sequence names the grant", async () => {
   assert.match(await ask(`shop --max-rows 1 -- ${text}`), /GRANT SELECT ON SEQUENCE public.books_id_seq TO shop_write/);
 });
 
-test("so does a call of setval()", async () => {
-  const grant = /GRANT UPDATE ON SEQUENCE public.books_id_seq TO shop_write;/;
-  const refusal = await ask("shop --max-rows 0 -- SELECT setval('books_id_seq', 9)");
-  assert.match(refusal, grant);
+test("so do setval() and TRUNCATE, and that grant is enough", async () => {
+  for (const text of ["SELECT setval('books_id_seq', 9)", "TRUNCATE books"]) {
+    const command = `shop --max-rows 0 -- ${text}`;
+    const refusal = await ask(command);
+    const [grant] = /GRANT .* TO shop_write;/.exec(refusal) ?? assert.fail(refusal);
 
-  await sql(shop.adminUrl, grant.exec(refusal)?.[0] ?? "");
-  assert.match((await run("shop --max-rows 0 -- SELECT setval('books_id_seq', 9)")).ended, /is done/);
+    await sql(shop.adminUrl, grant);
+    assert.match((await run(command)).ended, /is done/);
+  }
 });

@@ -19,11 +19,17 @@ export async function checkRights(script: Script, parsed: Parsed): Promise<Failu
   return null;
 }
 
-const lacks = (right: string, object: string, role = "the bot's login"): Failure => ({
-  why: `${role} lacks the right ${right.toUpperCase()} on ${object}`,
-  hint: "The database's admin can grant it.",
-  isAboutRights: true,
-});
+/** Without a `role`, it is the login that lacks it. */
+async function lacks({ session }: Script, right: string, object: string, role?: string): Promise<Failure> {
+  const query = "SELECT quote_ident(coalesce(($1::name[])[1], current_user)) AS name";
+  const [grantee] = await select<{ name: string }>(session, query, role === undefined ? [] : [role]);
+  const privilege = right.toUpperCase();
+  return {
+    why: `${role ?? "the bot's login"} lacks the right ${privilege} on ${object}`,
+    hint: `Admin: run GRANT ${privilege} ON ${object} TO ${grantee?.name};`,
+    isAboutRights: true,
+  };
+}
 
 const notOwner = (
   script: Script,
@@ -73,7 +79,7 @@ async function checkSchema(script: Script, { statement, root }: Parsed): Promise
   const query = `SELECT nspname AS name FROM pg_namespace
     WHERE nspname = ANY ($1::name[]) AND NOT has_schema_privilege(${ddlRole}, oid, 'CREATE')`;
   const schema = await selectAsOwner(script, query, creationSchema(script, relationName(created)));
-  return schema === undefined ? null : lacks("create", `schema ${schema.name}`, script.owner);
+  return schema === undefined ? null : lacks(script, "create", `schema ${schema.name}`, script.owner);
 }
 
 /** The server checks no right for a WITH query that nobody uses. */
@@ -86,7 +92,7 @@ async function checkTables(script: Script, { statement, root }: Parsed): Promise
   ];
   for (const { relation, operation } of needed) {
     const table = await findTable(script, relation);
-    if (table !== null && !table.rights.includes(operation)) return lacks(operation, table.name);
+    if (table !== null && !table.rights.includes(operation)) return lacks(script, operation, table.name);
   }
   for (const relation of statement.defines) {
     const view = await findTable(script, relation);
@@ -104,13 +110,9 @@ async function checkSetval(script: Script, { root, visits }: Parsed): Promise<Fa
   for (const target of targetList) {
     const id = await findSequence(script, argumentsOf("setval", as("ResTarget", target)?.val)[0]);
     if (id === null) continue;
-    const query = `SELECT id::regclass::text AS name, quote_ident(current_user) AS login
-      FROM unnest($1::oid[]) id WHERE NOT has_table_privilege(id, 'UPDATE')`;
-    const [sequence] = await select<{ name: string; login: string }>(script.session, query, [id]);
-    if (sequence === undefined) continue;
-
-    const hint = `Admin: run GRANT UPDATE ON SEQUENCE ${sequence.name} TO ${sequence.login};`;
-    return { ...lacks("update", `sequence ${sequence.name}`), hint };
+    const query = `SELECT id::regclass::text AS name FROM unnest($1::oid[]) id WHERE NOT has_table_privilege(id, 'UPDATE')`;
+    const [sequence] = await select<{ name: string }>(script.session, query, [id]);
+    if (sequence !== undefined) return lacks(script, "update", `sequence ${sequence.name}`);
   }
   return null;
 }
