@@ -104,7 +104,7 @@ test("what reads an open partition, view or statistic is refused, with the grant
     ["-- SELECT peek()", /^Refused.*calls public.peek\(\)/s],
     [`${write} UPDATE bills SET payer = peek() WHERE id = 1`, /^Refused.*calls public.peek\(\)/s],
     [`${write} ${copyInBlock}`, /^Refused.*DO block, which could read.*visits_late.*REVOKE SELECT ON/s],
-    [`${write} COMMENT ON TABLE archive IS 'x'; ${copyInBlock}`, /Rolled back.*DO block, which could read/s],
+    [`${write} COMMENT ON TABLE archive IS 'x'; ${copyInBlock}`, /^Refused.*DO block, which could read/s],
     ["-- ALTER TABLE visits DETACH PARTITION visits_late", /^Refused.*detaches public.visits_late/s],
     ["-- ALTER TABLE staff_late NO INHERIT staff", /^Refused.*detaches public.staff_late/s],
     [`${write} UPDATE visits_late SET note = 'seen' WHERE id = 3`, /is done/],
@@ -168,6 +168,7 @@ test("ordinary migrations work, and a new partition needs its grants", async () 
   await expectAll([
     [`${write} ${migration}`, /is done/],
     [`${write} UPDATE visits_new SET note = xmin::text WHERE id = 9`, /is done/],
+    [`${write} GRANT SELECT ON staff TO clinic_write; ${fixInBlock}`, /Rolled back.*DO block, which could read/s],
     ["-- ALTER TABLE members ADD note text", /column "?note"?.*already|already.*note/s],
     ["-- ALTER TABLE visits RENAME finding TO result", /is done/],
     ["-- CREATE OR REPLACE VIEW later_view AS SELECT result FROM visits", /Rolled back.*leave public.later_view/s],

@@ -31,12 +31,12 @@ export interface Catalog {
 export const isCopy = ({ command }: SqlStatement): boolean => /(?:CREATE TABLE AS|SELECT INTO)$/.test(command);
 
 export const onlyDefines = (statement: SqlStatement): boolean =>
-  statement.kind === "ddl" && statement.writes.length === 0 && !isCopy(statement);
+  statement.kind === "ddl" && statement.writes.length === 0 && !isCopy(statement) && !isBlock(statement);
 
 /** The session needs `search_path = pg_catalog`. */
 export async function findShown(session: Session, statement: SqlStatement, catalog: Catalog): Promise<Shown | null> {
   const { kind, explainedWrite, text } = statement;
-  if (onlyDefines(statement) && !isBlock(statement)) return findConversion(statement, catalog);
+  if (onlyDefines(statement)) return findConversion(statement, catalog);
 
   const open = catalog.hidden.exposures.filter((one) => one.kind !== "view-column");
   const own = open.filter(({ isOwn }) => isOwn || explainedWrite !== undefined);
