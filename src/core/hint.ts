@@ -19,8 +19,11 @@ export type HintPart =
   | { readonly kind: "can-i"; readonly verb: string; readonly words: readonly string[] }
   | { readonly kind: "new-line" };
 
-/** Marks advice that is dropped where better advice on the same topic is added. */
-export type AdviceTopic = "sign-in" | "own-kubectl";
+/**
+ * Marks advice that is dropped where better advice on the same topic is added.
+ * The command of a `related-read` only reads, and is no guess at what was meant, so it never becomes a dry run.
+ */
+export type AdviceTopic = "sign-in" | "own-kubectl" | "related-read";
 
 export const newLine: HintPart = { kind: "new-line" };
 export const advicePart = (topic: AdviceTopic, text: string): HintPart => ({ kind: "advice", text, topic });

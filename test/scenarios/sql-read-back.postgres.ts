@@ -1,8 +1,11 @@
 // Tests what an undo and a backfill find when they read back, and the rest of a stopped backfill, with the grants of `init`.
 import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { parse, stringify } from "yaml";
+import { sqlChange } from "../../src/changes/drafts/database.ts";
 import { grantsSql } from "../../src/cli/init/database-grants-sql.ts";
+import { finish as finishBatches } from "../../src/features/databases/batch/end.ts";
 import { toPresentTables } from "../../src/features/databases/model/saved-tables.ts";
 import { eventually } from "../faults/history/fleet.ts";
 import { openStage } from "../integrations/postgres/undo/stage.ts";
@@ -27,6 +30,7 @@ const shop = await createDatabase(
   ${withTrigger("versioned", "UPDATE", "NEW.n := OLD.n + 1")}
   ${withTrigger("closed", "UPDATE", "IF NEW.n = 1 AND OLD.n = 0 THEN NEW.word := 'closed'; END IF")}
   ${["renamed", "replaced", "orphans", "parents", "private"].map((name) => table(name)).join("")}
+  ${withTrigger("reset", "UPDATE", "NEW.n := OLD.n")}
   ${table("tasks", 12)} ${table("tenants", 8)}
   UPDATE orphans SET n = id; DELETE FROM parents WHERE id = 3;
   ALTER TABLE orphans ADD CONSTRAINT has_parent FOREIGN KEY (n) REFERENCES parents NOT VALID;
@@ -43,6 +47,7 @@ await sql(shop.adminUrl, grantsSql(entry).join("\n"));
 const approvals = { count: 1, from: "payments-leads" };
 const rules = [
   { name: "all", when: { actions: ["read", "own", "change"] }, allow: true },
+  { name: "settings", when: { verbs: "policy apply" }, approvals },
   { name: "sql", when: { sql: ["read", "write"] }, approvals },
   { name: "long", when: { sql: "write", risks: "batches" }, approvals },
 ];
@@ -145,6 +150,7 @@ test("an undo that can't succeed is refused before its card, and only a read sho
   const refusal = await say(`undo ${id}`);
   assert.match(refusal, /1 row of public.orphans would break the foreign key has_parent.*--saved-rows/s);
   assert.doesNotMatch(refusal, /heron/);
+  assert.match(await say(`sql shop --undo ${id} --dry-run`), new RegExp(`--saved-rows ${id}(?! --dry-run)`));
 
   await run(`sql shop --saved-rows ${id}`);
   await eventually("the rows", () => /deleted, would break.*heron3.*heron2/s.test(directTexts()));
@@ -162,6 +168,49 @@ test("the check before the card finds changed rows and constraints, and counts w
   assert.deepEqual(await listBlockers(unchecked), [["check", [0]]]);
   await asApp("UPDATE parents SET n = 5 WHERE id = 2");
   assert.deepEqual(await listBlockers(unchecked), [["changed", [0]]]);
+});
+
+test("the check before the card needs no writing login, and tells nothing of hidden columns or rows", async () => {
+  const saved = await write("UPDATE versioned SET word = 'd' WHERE id = 1");
+  await asApp("UPDATE versioned SET word = 'e' WHERE id = 1");
+  const check = async (changes: object) =>
+    (await openStage({ entry: { ...shop.entry, ...changes } }).database.undo()).findBlockers(saved, {});
+
+  await sql(shop.adminUrl, `ALTER ROLE ${shop.users.write} NOLOGIN`);
+  const found = await check({}).finally(() => sql(shop.adminUrl, `ALTER ROLE ${shop.users.write} LOGIN`));
+  assert.equal(found?.[0]?.kind, "changed");
+  assert.deepEqual(await check({ hiddenColumns: ["versioned.word"] }), []);
+  assert.equal(await check({ hiddenColumns: ["versioned.id"] }), null);
+  assert.equal(await undo.findBlockers(await write("UPDATE tenants SET word = 'f' WHERE id = 1"), {}), null);
+});
+
+test("a column that a plain trigger overwrites does not count as set by the write", async () => {
+  const saved = await write("UPDATE versioned SET word = 'g', n = 50 WHERE id = 2");
+  assert.equal((await stage.undo(saved)).kind, "committed");
+
+  const card = await ask("sql shop --rows 1 -- UPDATE versioned SET n = 50 WHERE id = 2");
+  assert.match(messageText(card), /not possible. A trigger overwrites all that it sets.*public.versioned.n/);
+});
+
+test("a backfill warns if a trigger has reset every row", async () => {
+  const { ended } = await run("sql shop --batch 2 --max-rows 3 -- UPDATE reset SET n = 1 WHERE n = 0");
+  assert.match(ended, /with a warning.*3 rows still match.*Check their values/s);
+});
+
+test("no count starts during a halt, which a new process has not noticed yet", async () => {
+  const input = { kind: "write", maxRows: 1, timeoutMs: 1, tables: [], batches: { size: 1, plan: {} } };
+  const change = sqlChange(stage.database.entry, input, requestId);
+  const batches = { countMatching: () => assert.fail("it counted") };
+  const deps = {
+    systems: { instances: () => [{ database: { entry: stage.database.entry, batches } }] },
+    checkChangesAllowed: () => null,
+    store: { settings: { get: async () => ({ by: "ben" }) } },
+  };
+  const request = { id: requestId, requester: {}, plan: { changes: [change] }, execution: {} };
+  const done = { count: 1, warnings: 0, ownRows: 0, changed: { total: 0, tables: [] }, transaction: {} };
+
+  const halted = { deps, request, sql: input, step: { change }, watch: {} };
+  assert.match((await finishBatches(halted, done, { notes: [], wasAnswerLost: true })).message, /has not counted/);
 });
 
 test("a backfill warns of row security, as a plain write does", async () => {
@@ -182,7 +231,7 @@ test("a backfill ends with the rows that still match", async (t) => {
 test("the count has each row of the statement once, and runs none of its code", async () => {
   const plan = { table: "public.tasks", key: ["id"], timeoutMs: 60_000 };
   const job = { requestId, plan, last: ["12"], signal: new AbortController().signal };
-  const counted = (rows: number, aboveLast: number) => ({ kind: "counted", rows, aboveLast });
+  const counted = (rows: number, aboveLast: number) => ({ kind: "counted", rows, aboveLast, testsSetColumn: false });
 
   for (const [text, wanted] of [
     ["UPDATE tasks SET word = 'é', n = (n IS DISTINCT FROM 1)::int", counted(15, 2)],
@@ -193,6 +242,7 @@ test("the count has each row of the statement once, and runs none of its code", 
     ],
     ["DELETE FROM tasks t USING prices a JOIN prices b USING (kind) WHERE a.place = t.id", counted(5, 0)],
     ["UPDATE tasks SET word = is_due(id) WHERE n = 0", counted(3, 2)],
+    ["UPDATE tasks t SET n = 1 WHERE t.n = 0", { ...counted(3, 2), testsSetColumn: true }],
     ["DELETE FROM tasks WHERE is_due(id)", { kind: "runs-code" }],
     ["DELETE FROM tasks WHERE 1 / n = 1", { kind: "no-answer" }],
   ] as const) {
@@ -213,6 +263,7 @@ test("Guarantee (databases): The rest of stopped batches is a new request, and c
   const rival = await ask(`${rest} --max-rows 20`);
   const second = await run(`${rest} --max-rows 4`);
   assert.match(second.asked, new RegExp(`only for the keys that ${first.id} has left`));
+  assert.match(second.asked, /saves no rows of a write in batches/);
   assert.match(second.ended, /Partly done\. Committed 1 batch/);
   assert.match((await finish(rival)).ended, new RegExp(`already continued by ${second.id}`));
 
@@ -226,4 +277,22 @@ test("Guarantee (databases): The rest of stopped batches is a new request, and c
   );
   assert.doesNotMatch(JSON.stringify([channels, directTexts()]), /osprey/);
   assert.deepEqual(testEnv.faults, []);
+});
+
+test("batches that a changed entry stops have a rest too", async (t) => {
+  const holder = await openClient(t, shop.appUrl);
+  await holder.query("BEGIN; SELECT FROM tasks WHERE id = 7 FOR UPDATE");
+  const running = run("sql shop --batch 5 --max-rows 20 -- UPDATE tasks SET word = 'done'");
+  await untilTrue(shop, isWaitingForLock);
+
+  const changed = parse(readFileSync(testEnv.configFile, "utf8"));
+  changed.databases[0].limits.long = { maxRows: 19 };
+  changed.databases[0].limits.write.maxRows = 19;
+  writeFileSync(testEnv.configFile, stringify(changed));
+  assert.match((await run("policy apply because of the load")).ended, /is done/);
+  await holder.query("ROLLBACK");
+
+  const { id, ended } = await running;
+  assert.match(ended, /Partly done.*lower limits.*Request the rest/s);
+  assert.match((await run(`sql shop --continue ${id}`)).ended, /is done.*It changed 10 rows/s);
 });

@@ -26,8 +26,8 @@ export interface CountJob extends Pick<BatchJob, "requestId" | "sql" | "signal" 
 }
 
 export type MatchingRows =
-  /** `aboveLast` of them have a key that no batch has looked at. */
-  | { readonly kind: "counted"; readonly rows: number; readonly aboveLast: number }
+  /** `aboveLast` of them have a key that no batch has looked at. `testsSetColumn`: the condition names a column that it sets. */
+  | { readonly kind: "counted"; readonly rows: number; readonly aboveLast: number; readonly testsSetColumn: boolean }
   /** Its condition may call code, which was approved only for the batches. */
   | { readonly kind: "runs-code" }
   | { readonly kind: "no-answer" };

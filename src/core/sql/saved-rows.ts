@@ -33,7 +33,7 @@ export interface TableShape {
   readonly key: readonly string[];
   /** The columns that a trigger may set during the undo. */
   readonly notRestored: readonly string[];
-  /** The columns that the write sets. Older releases saved none. */
+  /** The columns that the write sets, without those that a plain trigger overwrites. Older releases saved none. */
   readonly setColumns?: readonly string[] | undefined;
 }
 
@@ -66,6 +66,8 @@ interface PossibleUndo {
   readonly tables: readonly TableShape[];
   /** The constraints that are NOT VALID, and may reject an old row. Each as `orders_user_fkey of public.orders`. */
   readonly unvalidated: readonly string[];
+  /** If triggers overwrite all that the write sets: those columns, each as `public.orders.updated_at`. */
+  readonly onlyStamps?: readonly string[];
 }
 
 export interface PresentTables {
@@ -85,7 +87,7 @@ export interface DatabaseUndo {
   forecast(sql: SqlInput, statements: readonly SqlStatement[]): Promise<PossibleUndo | NoUndo | Refusal>;
   /** Gives the saved columns their present names. The other functions take its tables. */
   followRenames(tables: readonly ChangedTable[], login: "read" | "write"): Promise<PresentTables | Refusal>;
-  /** Reads the rows as the writing login, in the session of their write, and changes nothing. Null if it can't tell. */
+  /** Reads what the reading login may see of the rows, with the settings of their write. Null if it can't tell. */
   findBlockers(tables: readonly ChangedTable[], session: SqlSession): Promise<readonly UndoBlocker[] | null>;
   /** The statement that restores the rows, with stand-ins for its values. It needs no connection. */
   statement(tables: readonly ChangedTable[]): Required<Pick<SqlInput, "text" | "values">>;

@@ -53,12 +53,14 @@ export function withNextCommand(typed: TypedCommand, given: Refusal): Refusal {
   const ownWords = splitVerbatim(typed.text, typed.verbs)?.head ?? typed.text;
   const isDry = isRefusal(typed.parsed) ? / --dry-run\b/i.test(plainText(ownWords)) : typed.parsed.dryRun;
   const keepDry = (command: string): string => (isDry ? asDryRun(command, typed) : command);
-  const rewritten = mapCommands(hint, keepDry);
+  const rewritten = hint.flatMap((part) => (isRelatedRead(part) ? part : mapCommands([part], keepDry)));
   const choices = refusal.choices?.map(({ label, command }) => ({ label, command: keepDry(command) }));
   return formatHint(rewritten) === refusal.hint && !isDry
     ? refusal
     : { ...refusal, ...refuse(refusal.code, refusal.message, rewritten, choices) };
 }
+
+const isRelatedRead = (part: HintPart): boolean => part.kind === "advice" && part.topic === "related-read";
 
 function withNextStep(refusal: Refusal, next: Hint): readonly HintPart[] {
   const lacksFullStop = next !== "" && !/(^|[.?])$/.test(refusal.hint);

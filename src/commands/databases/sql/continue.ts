@@ -13,6 +13,7 @@ import type { StoppedBatches } from "../../../features/databases/model/port.ts";
 import { withBatchPlan } from "./batches.ts";
 import { draftSql } from "./draft.ts";
 import { observeSql } from "./observe.ts";
+import { withUndoForecast } from "./undo/forecast.ts";
 
 type PlanPorts = Parameters<typeof observeSql>[0] & Pick<Ports, "stoppedBatches">;
 
@@ -46,7 +47,9 @@ export async function planRest(ports: PlanPorts, asked: Asked, context: CommandC
   const { timeZone } = stopped.sql;
   const continues = { request: id, digest: stopped.digest };
   const input = { ...facts.input, ...(timeZone && { timeZone }), batches: { ...batches, continues } };
-  return { ...draftSql({ ...facts, input }, context), title: `Continue ${id} in database ${database.entry.name}` };
+  const title = `Continue ${id} in database ${database.entry.name}`;
+  const draft = { ...draftSql({ ...facts, input }, context), title };
+  return withUndoForecast(draft, { ...facts, database, noUndo: false }, context);
 }
 
 /** With the name of a query beside it, a rule for that query would decide it. */

@@ -88,7 +88,7 @@ export async function observeSql(
 }
 
 /** The catalog only adds risks and takes the bound away, so it can't make SQL more harmless than its text. */
-async function decideText(
+export async function decideText(
   policy: PolicyView,
   { entry, input }: Pick<ObservedSql, "entry" | "input">,
   context: CommandContext,

@@ -5,6 +5,7 @@ import { isRefusal } from "../../../core/refusal.ts";
 import { type Batches, countOwnRows } from "../../../core/sql/batches.ts";
 import type { MatchingRows } from "../../../core/sql/database-batches.ts";
 import { leaseMs } from "../../../dispatch/api/execution.ts";
+import { checkNotStopped } from "../../../dispatch/api/policy.ts";
 import { transition } from "../../../dispatch/api/requests.ts";
 import { findApprovedDatabase } from "../approved-database.ts";
 import { formatCommitWarning } from "../write/render.ts";
@@ -39,6 +40,10 @@ async function countMatching({ deps, request, sql, step, watch }: Write, { last 
   const plan = sql.batches?.plan;
   if (isRefusal(database) || plan === undefined) return { kind: "no-answer" };
 
+  // The watch looks only every second, and after a crash it has not looked yet.
+  const isStopped = request.execution?.stop !== undefined || (await checkNotStopped(deps, request)) !== null;
+  if (isStopped) return { kind: "no-answer" };
+
   return database.batches.countMatching({ requestId: request.id, sql, plan, last, signal: watch.mustStop });
 }
 
@@ -48,8 +53,9 @@ async function countMatching({ deps, request, sql, step, watch }: Write, { last 
  */
 export async function settle(write: Write, { stop, ...result }: BatchesResult): Promise<WriteResult | null> {
   const { deps, request, step } = write;
-  const database = findApprovedDatabase(deps, step.change);
-  const saved = stop === undefined || isRefusal(database) ? null : { url: database.entry.url, rest: stop.rest };
+  // The approved address, since a change of the database's entry may be what stopped them.
+  const url = step.change.identity;
+  const saved = stop === undefined || url === undefined ? null : { url, rest: stop.rest };
 
   const also = async (tx: Tx) => {
     if (saved !== null) await saveRest(tx, write, saved);

@@ -26,7 +26,7 @@ export function formatMatching(matching: MatchingRows, sql: SqlInput, ownRows: n
 }
 
 function formatCounted(
-  { rows, aboveLast }: Extract<MatchingRows, { kind: "counted" }>,
+  { rows, aboveLast, testsSetColumn }: Extract<MatchingRows, { kind: "counted" }>,
   sql: SqlInput,
   ownRows: number,
 ): Sentence {
@@ -34,9 +34,13 @@ function formatCounted(
 
   const still = `${formatCount(rows, "row")} still ${rows === 1 ? "matches" : "match"}`;
   const deletes = sql.tables.some(({ name, operation }) => name === sql.batches?.plan?.table && operation === "delete");
-  // As with `n = n + 1`, whose WHERE does not skip finished rows.
-  if (!deletes && rows === ownRows && aboveLast === 0)
-    return { message: `${still}, as many as the statement has changed.`, isWarning: false };
+  if (!deletes && rows === ownRows && aboveLast === 0) {
+    const message = `${still}, as many as the statement has changed.`;
+    // As with `n = n + 1`, whose WHERE does not skip finished rows.
+    const isExpected = !testsSetColumn && sql.hiddenCode === undefined;
+    if (isExpected) return { message, isWarning: false };
+    return warning(`${message} Check their values: a trigger or the statement may have left them as they were.`);
+  }
 
   const above =
     aboveLast === 0 ? "" : `, ${aboveLast.toLocaleString("en-US")} of them above the highest key at the start`;

@@ -74,7 +74,8 @@ async function count(
   await transaction.query("ROLLBACK");
 
   const [all, inRange] = rows[0] ?? [];
-  return { kind: "counted", rows: Number(all), aboveLast: Number(all) - Number(inRange) };
+  const { testsSetColumn } = matching;
+  return { kind: "counted", rows: Number(all), aboveLast: Number(all) - Number(inRange), testsSetColumn };
 }
 
 function buildQuery({ plan, last }: CountJob, { prefix, source, alias }: Matching): BoundSql {

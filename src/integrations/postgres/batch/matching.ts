@@ -1,8 +1,9 @@
 // Turns an UPDATE or DELETE into the parts of a SELECT that finds the rows which it would change.
 
+import type { UpdateStmt } from "libpg-query";
 import { quoteName } from "../../../core/sql/quote-name.ts";
 import { indexAt, parse, scan, type Token } from "../statements/library.ts";
-import { as } from "../statements/tree.ts";
+import { as, listNodes, nameParts, ofType } from "../statements/tree.ts";
 import { findOwnKeyword } from "./statement.ts";
 
 export interface Matching {
@@ -12,6 +13,8 @@ export interface Matching {
   readonly source: string;
   /** The table's name within `source`, quoted. */
   readonly alias: string;
+  /** The condition names a column that the statement sets, so it may be meant to skip finished rows. */
+  readonly testsSetColumn: boolean;
 }
 
 /** The parser must be loaded. Returns null for any other statement. */
@@ -39,7 +42,15 @@ export function readMatching(text: string): Matching | null {
     prefix: text.slice(0, indexAt(text, command?.start ?? 0)),
     source: `${target} ${toCondition(text, joins, where)}`,
     alias: aliasName ?? table,
+    testsSetColumn: update !== undefined && testsSetColumn(update),
   };
+}
+
+function testsSetColumn({ targetList = [], fromClause = [], whereClause }: UpdateStmt): boolean {
+  const set = targetList.map((target) => as("ResTarget", target)?.name);
+  const clauses = whereClause === undefined ? fromClause : [...fromClause, whereClause];
+  const columns = clauses.flatMap((clause) => ofType(listNodes(clause) ?? [], "ColumnRef"));
+  return columns.some(({ node }) => set.includes(nameParts(node.fields).at(-1)));
 }
 
 const isInParentheses = (tokens: readonly Token[], location: number): boolean =>

@@ -129,7 +129,7 @@ export async function readTable(session: Session, id: string): Promise<Table | u
 
 export async function readTablesByName(
   session: Session,
-  shapes: readonly TableShape[],
+  shapes: readonly Pick<TableShape, "name">[],
 ): Promise<ReadonlyMap<string, Table>> {
   const names = shapes.map(({ name }) => name);
   const condition = `relname = ANY (ARRAY(SELECT (parse_ident(one))[2]::name FROM unnest($1::text[]) one))

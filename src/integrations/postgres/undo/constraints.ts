@@ -1,8 +1,10 @@
 // Reads the constraints of a table that a query can test saved rows against. It needs `search_path = pg_catalog`.
 
+import type { DatabaseEntry } from "../../../core/config/databases.ts";
 import { select } from "../inspect/catalog.ts";
 import type { Session } from "../port.ts";
-import { columnNames } from "./catalog.ts";
+import { columnNames, readTablesByName } from "./catalog.ts";
+import { listHidden } from "./readable.ts";
 
 export type Constraint = { readonly name: string; readonly columns: readonly string[] } & (
   | { readonly kind: "foreign-key"; readonly parent: string; readonly referenced: readonly string[] }
@@ -40,9 +42,22 @@ SELECT 'unique' AS kind, relname AS name, ${columnNames("indrelid", "(indkey::in
 FROM pg_index JOIN pg_class ON oid = indexrelid
 WHERE indrelid = ${table} AND indisunique AND indisvalid AND indpred IS NULL AND indexprs IS NULL`;
 
-export async function readConstraints(session: Session, id: string): Promise<readonly Constraint[]> {
+export async function readConstraints(
+  session: Session,
+  id: string,
+  entry: DatabaseEntry,
+): Promise<readonly Constraint[]> {
   const constraints: Constraint[] = [];
   for (const query of [foreignKeys, checks, uniques])
     constraints.push(...(await select<Constraint>(session, `${query} ORDER BY 2`, [id])));
-  return constraints;
+
+  const parents = constraints.flatMap((one) => (one.kind === "foreign-key" ? { name: one.parent } : []));
+  const catalog = await readTablesByName(session, parents);
+
+  // Whether a parent exists would tell a value of its hidden column.
+  return constraints.filter((one) => {
+    if (one.kind !== "foreign-key") return true;
+    const parent = catalog.get(one.parent);
+    return parent !== undefined && !listHidden(parent, entry).some((name) => one.referenced.includes(name));
+  });
 }

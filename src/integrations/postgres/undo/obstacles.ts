@@ -51,13 +51,24 @@ export function listStamps(table: Table | undefined): readonly string[] {
   return triggers.flatMap((trigger) => findSetColumns(trigger) ?? []);
 }
 
-/** A row that is deleted and inserted again gets all of its values from the write. */
+/**
+ * A row that is deleted and inserted again gets all of its values from the write.
+ * A stamp gets its value from the trigger, also where the statement sets it.
+ */
 export function listSetByWrite(write: TableWrite): readonly string[] {
   const { table, setColumns } = write;
   const stamps = listStamps(table);
   return table.columns
     .map(({ name }) => name)
-    .filter((name) => setColumns.has(name) || (mayReplace(write) && !stamps.includes(name)));
+    .filter((name) => (setColumns.has(name) || mayReplace(write)) && !stamps.includes(name));
+}
+
+/** Returns them if the write does nothing to the table but set columns that triggers overwrite. Otherwise null. */
+export function findOnlyStamps(write: TableWrite): readonly string[] | null {
+  const { table, operations, setColumns } = write;
+  const onlyUpdates = [...operations].every((operation) => operation === "update");
+  if (!onlyUpdates || listSetByWrite(write).length > 0) return null;
+  return [...setColumns].map((column) => `${table.name}.${column}`);
 }
 
 /** An undo of an update tests a foreign key only if it sets its columns. */

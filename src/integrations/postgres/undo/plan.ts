@@ -11,6 +11,7 @@ import { findWritingCode, listSavedColumns, type Operation, type Reference, read
 import {
   changesChildren,
   findObstacle,
+  findOnlyStamps,
   listSetByWrite,
   listSetDuringUndo,
   listUnvalidated,
@@ -23,6 +24,7 @@ export interface PlannedTable {
   /** The foreign keys by which a delete changes other rows. */
   readonly cascades: readonly Reference[];
   readonly unvalidated: readonly string[];
+  readonly onlyStamps: readonly string[] | null;
 }
 
 interface Target {
@@ -135,5 +137,6 @@ function toPlannedTable(write: TableWrite): PlannedTable {
     hasRowSecurity,
     cascades: operations.has("delete") ? listCascades(table) : [],
     unvalidated: listUnvalidated(write),
+    onlyStamps: findOnlyStamps(write),
   };
 }

@@ -28,7 +28,9 @@ export function createUndo(connector: Connector): DatabaseUndo {
 
         const planned = [...plan.tables.values()];
         const tables = planned.map(({ shape }) => shape);
-        return { kind: plan.kind, tables, unvalidated: planned.flatMap(({ unvalidated }) => unvalidated) };
+        const possible = { kind: plan.kind, tables, unvalidated: planned.flatMap(({ unvalidated }) => unvalidated) };
+        if (planned.some(({ onlyStamps }) => onlyStamps === null)) return possible;
+        return { ...possible, onlyStamps: planned.flatMap(({ onlyStamps }) => onlyStamps ?? []) };
       }),
     followRenames: (tables, login) => inCatalog(connector, { login }, (session) => followRenames(session, tables)),
     findBlockers: (tables, session) => findBlockers(connector, tables, session),

@@ -20,12 +20,16 @@ export async function listReadable(
   });
 }
 
-function chooseColumns(saved: TableShape, now: Table, entry: DatabaseEntry): readonly string[] {
-  const hidden = listHiddenColumns(entry)
+export function listHidden(now: Table, entry: DatabaseEntry): readonly string[] {
+  return listHiddenColumns(entry)
     .filter(({ schema, table }) =>
       now.members.some((one) => one.name === table && (schema ?? one.schema) === one.schema),
     )
     .map(({ column }) => column);
+}
+
+function chooseColumns(saved: TableShape, now: Table, entry: DatabaseEntry): readonly string[] {
+  const hidden = listHidden(now, entry);
   return saved.columns.flatMap(({ name, formerName = name, number, isGenerated }) => {
     // A generated column may be computed from a hidden one.
     const isHidden = hidden.includes(name) || hidden.includes(formerName) || (isGenerated && hidden.length > 0);

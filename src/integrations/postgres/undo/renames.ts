@@ -3,6 +3,7 @@
 import type { ChangedTable, PresentTables } from "../../../core/sql/saved-rows.ts";
 import type { Session } from "../port.ts";
 import { readTablesByName, type Table } from "./catalog.ts";
+import { listStamps } from "./obstacles.ts";
 
 export async function followRenames(session: Session, saved: readonly ChangedTable[]): Promise<PresentTables> {
   const catalog = await readTablesByName(session, saved);
@@ -11,6 +12,8 @@ export async function followRenames(session: Session, saved: readonly ChangedTab
 }
 
 function withPresentNames(saved: ChangedTable, now: Table | undefined): ChangedTable {
+  if (saved.id === undefined) return withoutStamps(saved, now);
+
   // In another table of that name, the same number may stand for other data.
   if (now === undefined || now.id !== saved.id) return saved;
 
@@ -29,6 +32,12 @@ function withPresentNames(saved: ChangedTable, now: Table | undefined): ChangedT
     notRestored: saved.notRestored.map(rename),
     setColumns: saved.setColumns?.map(rename),
   };
+}
+
+/** For rows of an older release, the columns that the write set come from its SQL, which knows of no trigger. */
+function withoutStamps(saved: ChangedTable, now: Table | undefined): ChangedTable {
+  const stamps = listStamps(now);
+  return { ...saved, setColumns: saved.setColumns?.filter((name) => !stamps.includes(name)) };
 }
 
 function listMissing(saved: ChangedTable, now: Table | undefined): readonly string[] {

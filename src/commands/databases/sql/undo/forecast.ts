@@ -33,6 +33,10 @@ export async function withUndoForecast(draft: Draft, asked: Asked, context: Comm
   const forecast = await (await asked.database.undo()).forecast(sql, asked.statements);
   if (isRefusal(forecast)) return forecast;
   if (forecast.kind === "none") return without(forecast.why);
+  // What an older release has promised is part of the approved plan.
+  if (forecast.onlyStamps !== undefined && context.approved === undefined)
+    return without(`A trigger overwrites all that it sets, and would do so again: ${formatList(forecast.onlyStamps)}.`);
+
   const { requestId = "" } = context;
   const savesRows = { keepMs: entry.undo.keepForMs, notRestored: listNotRestored(forecast.tables) };
   const sentences = [

@@ -1,6 +1,9 @@
 // Asks the database about an undo: about its statement, its tables, and the rows that would make it roll back.
 
+import { advicePart } from "../../../../core/hint.ts";
 import type { Database } from "../../../../core/ports/databases.ts";
+import type { PolicyView } from "../../../../core/ports/requests.ts";
+import type { SqlInput } from "../../../../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse } from "../../../../core/refusal.ts";
 import { type ChangedTable, countRows, type UndoBlocker } from "../../../../core/sql/saved-rows.ts";
 import { formatList } from "../../../../core/text/format-list.ts";
@@ -9,7 +12,7 @@ import { visible } from "../../../../core/text/visible.ts";
 import type { CommandContext } from "../../../../core/verbs/context.ts";
 import type { SavedWrite } from "../../../../features/databases/model/port.ts";
 import { formatBlocker, toPresentTables } from "../../../../features/databases/model/saved-tables.ts";
-import { type ObservedSql, observeSql } from "../observe.ts";
+import { decideText, type ObservedSql, observeSql } from "../observe.ts";
 import { formatSets } from "./render.ts";
 
 const maxReasons = 5;
@@ -24,7 +27,7 @@ interface ObservedUndo {
   readonly facts: ObservedSql;
   /** With the present names of their columns. */
   readonly tables: readonly ChangedTable[];
-  /** The bot tried to check the rows, and got no answer. */
+  /** The bot could not check the rows, or may not for this person. */
   readonly isUnchecked: boolean;
 }
 
@@ -55,8 +58,18 @@ export async function observeUndo(
   if (isRefusal(facts)) return facts;
 
   // An approved undo checks its rows in its own transaction.
-  const blockers = context.approved === undefined ? await undo.findBlockers(tables, saved.sql) : [];
+  if (context.approved !== undefined) return { facts, tables, isUnchecked: false };
+
+  const blockers = (await mayRead(ports.policy, facts, context)) ? await undo.findBlockers(tables, saved.sql) : null;
   return checkBlockers(blockers ?? [], database, saved) ?? { facts, tables, isUnchecked: blockers === null };
+}
+
+/** The check tells how many rows have changed, so it is not for a person whom the rules deny free reads. */
+async function mayRead(policy: PolicyView, { entry, input }: ObservedSql, context: CommandContext): Promise<boolean> {
+  const { text, timeoutMs } = input;
+  const read: SqlInput = { format: 2, kind: "read", text, timeoutMs, maxRows: 1, countable: true, tables: [] };
+  const decision = await decideText(policy, { entry, input: read }, context);
+  return !isRefusal(decision) && decision.kind !== "deny";
 }
 
 /** A refusal may reach a channel and the audit log, so the keys come only by a read. */
@@ -67,6 +80,6 @@ function checkBlockers(blockers: readonly UndoBlocker[], { entry }: Database, { 
   return refuse(
     "no-history",
     `${request} can't be undone: ${visible(formatList(reasons, maxReasons))}.`,
-    `Its requester can see which rows: \`/ops sql ${entry.name} --saved-rows ${request}\``,
+    advicePart("related-read", `Its requester can see which rows: \`/ops sql ${entry.name} --saved-rows ${request}\``),
   );
 }
