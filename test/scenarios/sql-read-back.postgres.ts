@@ -5,6 +5,8 @@ import { after, test } from "node:test";
 import { parse, stringify } from "yaml";
 import { sqlChange } from "../../src/changes/drafts/database.ts";
 import { grantsSql } from "../../src/cli/init/database-grants-sql.ts";
+import { isRefusal } from "../../src/core/refusal.ts";
+import { findApprovedDatabase } from "../../src/features/databases/approved-database.ts";
 import { finish as finishBatches } from "../../src/features/databases/batch/end.ts";
 import { toPresentTables } from "../../src/features/databases/model/saved-tables.ts";
 import { eventually } from "../faults/history/fleet.ts";
@@ -199,7 +201,7 @@ test("a backfill warns if a trigger has reset every row", async () => {
 
 test("no count starts during a halt, which a new process has not noticed yet", async () => {
   const input = { kind: "write", maxRows: 1, timeoutMs: 1, tables: [], batches: { size: 1, plan: {} } };
-  const change = sqlChange(stage.database.entry, input, requestId);
+  const change = { ...sqlChange(stage.database.entry, input, requestId), identity: stage.database.entry.url };
   const batches = { countMatching: () => assert.fail("it counted") };
   const deps = {
     systems: { instances: () => [{ database: { entry: stage.database.entry, batches } }] },
@@ -208,6 +210,8 @@ test("no count starts during a halt, which a new process has not noticed yet", a
   };
   const request = { id: requestId, requester: {}, plan: { changes: [change] }, execution: {} };
   const done = { count: 1, warnings: 0, ownRows: 0, changed: { total: 0, tables: [] }, transaction: {} };
+
+  assert.ok(!isRefusal(findApprovedDatabase(deps, change)));
 
   const halted = { deps, request, sql: input, step: { change }, watch: {} };
   assert.match((await finishBatches(halted, done, { notes: [], wasAnswerLost: true })).message, /has not counted/);
