@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { redact } from "../../src/core/secrets/secrets.ts";
+import { redactLog } from "../../src/core/secrets/secrets.ts";
 import { withoutColours } from "../../src/core/text/without-colours.ts";
 import { passwords } from "./passwords.ts";
 
@@ -35,11 +35,11 @@ for (const { name } of files) {
 
   for (const [kind, password] of Object.entries(passwords)) {
     const shown = places.filter((line, seed) =>
-      redact(line.replaceAll(marker, password(seed))).includes(password(seed)),
+      redactLog(line.replaceAll(marker, password(seed))).includes(password(seed)),
     );
     report(`${kind} secrets shown`, shown, places.length);
   }
 
-  const altered = others.filter((line) => redact(line) !== line);
-  report("other lines with something hidden", altered.map(redact), others.length);
+  const altered = others.filter((line) => redactLog(line) !== line);
+  report("other lines with something hidden", altered.map(redactLog), others.length);
 }

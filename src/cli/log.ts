@@ -1,7 +1,7 @@
 // Opens the operator's log on pino: one JSON line per event, with secrets redacted and errors cut to safe fields.
 import pino from "pino";
 import type { Log, LogFields } from "../core/ports/log.ts";
-import { redact } from "../core/secrets/secrets.ts";
+import { redactLog } from "../core/secrets/secrets.ts";
 import { createLineBuffer, type LineBuffer } from "./log-lines.ts";
 import { type ScheduleTimer, withoutRepeats } from "./log-repeats.ts";
 import { createStderrWriter } from "./standard-error.ts";
@@ -66,5 +66,5 @@ function errorFields(error: Error): object {
 const maxTextLength = 4_000;
 
 function sanitize(text: string): string {
-  return redact(text.length > maxTextLength ? `${text.slice(0, maxTextLength)}… (${text.length} characters)` : text);
+  return redactLog(text.length > maxTextLength ? `${text.slice(0, maxTextLength)}… (${text.length} characters)` : text);
 }

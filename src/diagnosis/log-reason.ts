@@ -1,6 +1,6 @@
 // Extracts from a program's log one short, redacted sentence about why it exited.
 
-import { redact } from "../core/secrets/secrets.ts";
+import { redactLog } from "../core/secrets/secrets.ts";
 import { findLogError } from "../core/text/log-error.ts";
 import { readLogLine } from "../core/text/log-line.ts";
 import { ending, givesUp, noise, shutdown } from "../core/text/log-patterns.ts";
@@ -66,7 +66,7 @@ export function findLastWords(log: string): string {
 
 /** Redacts first, because the dropped part may be what identifies a secret. */
 function shorten(line: string): string {
-  let text = redact(line.replaceAll(/\s+/g, " ").trim().slice(0, redactedLength));
+  let text = redactLog(line.replaceAll(/\s+/g, " ").trim().slice(0, redactedLength));
   for (let count = 0; count < maxWrappers; count += 1) text = text.replace(wrapperPrefix, "");
   return redactAndShorten(text.replace(/ SQLSTATE: \w{5}\b.*$/, ""), maxReasonLength);
 }

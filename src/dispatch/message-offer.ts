@@ -5,7 +5,7 @@ import { code, type Text } from "../core/messages/message.ts";
 import { notice } from "../core/messages/notice.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import { refuse } from "../core/refusal.ts";
-import { oneLine } from "../core/text/one-line.ts";
+import { typedLine } from "../core/text/one-line.ts";
 import { hourMs } from "../core/time/duration.ts";
 import { markDelivery } from "./dedupe.ts";
 import type { Deps } from "./deps.ts";
@@ -15,7 +15,7 @@ const offerMs = hourMs;
 const maxShownLength = 400;
 
 export function commandShown(deps: Deps, { text, document }: CommandInput): Text {
-  const command = code(oneLine(deps.language.decode(text), maxShownLength));
+  const command = code(typedLine(deps.language.decode(text), maxShownLength));
   return document === null ? [command] : [command, " and its attachment"];
 }
 

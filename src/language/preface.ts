@@ -2,7 +2,7 @@
 
 import type { Preface, Reply } from "../core/ports/surface.ts";
 import { asOffer, isRefusal, refuse } from "../core/refusal.ts";
-import { oneLine } from "../core/text/one-line.ts";
+import { typedLine } from "../core/text/one-line.ts";
 import { isMessageOffer } from "../dispatch/message-offer.ts";
 import { runsAfterAnyWords } from "../dispatch/prefaced-command.ts";
 import { refusal } from "../dispatch/refused.ts";
@@ -36,7 +36,7 @@ export function withPreface(reply: Reply, preface: Preface, verbs: Verbs): Reply
 function formatLeftOut({ text }: Preface): string {
   if (text === "") return "";
   if (!isSafeToRepeat(text)) return "Left out: the words before the mention.";
-  return leftOutNote([oneLine(plainText(text), maxShownLength)]);
+  return leftOutNote([typedLine(plainText(text), maxShownLength)]);
 }
 
 function offersChange(reply: Reply, verbs: Verbs): boolean {

@@ -1,14 +1,18 @@
 // Tests that a log hides a secret however its language prints a field, and that its other text stays.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { at } from "../../src/core/json/json.ts";
 import { maskStored } from "../../src/core/secrets/mask-by-origin.ts";
 import { maskFields } from "../../src/core/secrets/secret-fields.ts";
-import { maskText, redact } from "../../src/core/secrets/secrets.ts";
+import { maskLog, redact, redactLog } from "../../src/core/secrets/secrets.ts";
 import { checkCommandWords } from "../../src/core/verbs/verbatim.ts";
+import { redactAnswerReports } from "../../src/integrations/kubernetes/reported-texts.ts";
+import { parseClusterAnswer } from "../../src/integrations/kubernetes/request.ts";
 import { processCpuMs } from "../support/cpu-time.ts";
 
 const mask = () => "***";
-const masked = (text: string): string => maskText(text, "prose", mask);
+const masked = (text: string): string => maskLog(text, mask);
 const random = "h8Kd2PqX7nVb4sLw";
 
 /** `§` marks the secret, and nothing else of the line may change. */
@@ -18,8 +22,8 @@ function assertHidden(lines: readonly string[], secrets: readonly string[] = ["q
     const expected = lines.map((line) => line.replaceAll("§", "***"));
     assert.deepEqual(planted.map(masked), expected);
 
-    const redacted = planted.map(redact);
-    assert.deepEqual(redacted.map(redact), redacted);
+    const redacted = planted.map(redactLog);
+    assert.deepEqual(redacted.map(redactLog), redacted);
   }
 }
 
@@ -117,24 +121,55 @@ test("a secret is hidden after a header's scheme, a protocol's keyword, or a few
     "PASS src/login.test.ts",
     "ssh -p 22 shop mkdir -p /data/Q3",
   ];
-  assert.deepEqual(texts.map(redact), texts);
+  assert.deepEqual(texts.map(redactLog), texts);
 });
 
-test("a command may name a task, a key in Redis or words to search for after a secret's name", () => {
+test("in a log, a message of Protocol Buffers and nested XML under a secret's name are hidden whole", () => {
+  const messages = ['<key:"a" value:"quince">', '<key:"a" value:<kind:1 > data:"quince" >', '<\n  value: "quince"\n>'];
+  assertHidden(["request secrets:§ volume:7", "credentials: § ready"], messages);
+
+  const elements = ["<value>quince</value>", '\n  <text plain="quince"/>\n', " <a><b>quince</b></a> "];
+  assertHidden(["<password>§</password><port>1</port>", '<s:ApiToken type="x">§</s:ApiToken>'], elements);
+  assertHidden(["sent <password>§\nINFO ready"], ["<value>quince"]);
+
+  const texts = ["token:<nil> next", "usage: login <password> <host>", "<secretRef><name>db</name></secretRef>"];
+  assert.deepEqual(texts.map(redactLog), texts);
+});
+
+test("the rules for logs neither refuse nor alter what people type", () => {
   const commands = [
-    ["rake", "password:reset"],
-    ["rake", "api_key:rotate_all", "tokens:revoke[42]"],
-    ["redis-cli", "del", "password:reset:42", "refresh_token:42"],
+    ["rake", "password:reset", "tokens:revoke[42]"],
+    ["redis-cli", "del", "refresh_token:42"],
     ["grep", "-E", "password|token|ssn", "app.log"],
-    ["sh", "-c", 'grep -c password "app.log"'],
     ["sh", "-c", "printenv DB_PASSWORD|wc -c"],
-    ["curl", "-H", "Cookie: lang=de", "shop"],
-    ["crane", "digest", "reset-password:latest"],
+    ["curl", "-H", "Cookie: lang=de", "http://localhost/x?key=orders"],
   ];
   for (const words of commands) assert.equal(checkCommandWords(words), null, words.join(" "));
 
-  assertHidden(["{Password:§ Port:1}", 'password:"§"'], ["reset"]);
-  assertHidden(["redis-cli get refresh_token:§", "password|§"], [random]);
+  assert.equal(redact("rotate password [OPS-12]"), "rotate password [OPS-12]");
+});
+
+test("the API server's reports are redacted as logs, and what people declare stays exact", async () => {
+  const said = "login {Password:quince}";
+  const objects = (report: string) => [
+    { metadata: {}, involvedObject: { name: "a" }, message: report },
+    { metadata: {}, regarding: { name: "a" }, note: report },
+    { kind: "Status", status: "Failure", message: report, details: { causes: [{ message: report }] } },
+    { metadata: {}, spec: { message: said }, status: { conditions: [{ message: report }], errors: [report] } },
+    { metadata: {}, data: { message: said } },
+  ];
+  const expected = objects(redactLog(said));
+  assert.doesNotMatch(redactLog(said), /quince/);
+
+  const list = { metadata: {}, items: objects(said) };
+  await redactAnswerReports(list);
+  assert.deepEqual(list.items, expected);
+
+  const watched = objects(said).map((object) => parseClusterAnswer(JSON.stringify({ type: "ADDED", object })));
+  assert.deepEqual(
+    watched.map((event) => at(event, "object")),
+    expected,
+  );
 });
 
 test("sentences, stack traces, names, commands and SQL stay as they are", () => {
@@ -156,7 +191,7 @@ test("sentences, stack traces, names, commands and SQL stay as they are", () => 
     "kubectl get secret db -o jsonpath={.data.password} | base64 -d",
     "CREATE TABLE Credentials(id int, password text);\nSELECT password::text, token\nFROM t\nWHERE k IN ('password', 'pin')",
   ];
-  assert.deepEqual(texts.map(redact), texts);
+  assert.deepEqual(texts.map(redactLog), texts);
 });
 
 test("an object that only points to secrets stays readable as JSON", () => {
@@ -166,7 +201,7 @@ test("an object that only points to secrets stays readable as JSON", () => {
     serviceAccountToken: { audience: "vault", expirationSeconds: 360_000, path: "token" },
     auth: { password: { name: "scrape", key: "password" }, mail: "*** (4f1c09ab27de)" },
   };
-  for (const text of [JSON.stringify(object), JSON.stringify(object, null, 2)]) assert.equal(redact(text), text);
+  for (const text of [JSON.stringify(object), JSON.stringify(object, null, 2)]) assert.equal(redactLog(text), text);
 });
 
 test("the masks that enter the digest of a Helm undo follow no rule for logs", () => {
@@ -176,8 +211,8 @@ test("the masks that enter the digest of a Helm undo follow no rule for logs", (
 
 test("the time grows linearly, also with brackets and quotes that are never closed", async () => {
   const pieces = ["secrets:{", "token:[\n ", "auth:{name:", 'token|"', "key:", "token,", "secrets:[]", "\\", "select "];
-  for (const piece of [...pieces, "token is ", "token a ", "-p ", "curl "]) {
-    const cpuMs = (size: number) => processCpuMs(async () => redact("token:".padEnd(size, piece)));
+  for (const piece of [...pieces, "token is ", "token a ", "-p ", "curl ", "<token> ", "token:<a:"]) {
+    const cpuMs = (size: number) => processCpuMs(async () => redactLog("token:".padEnd(size, piece)));
     const small = await cpuMs(8_000);
     const large = await cpuMs(128_000);
     assert.ok(large < 48 * small + 100, `${JSON.stringify(piece)}: ${small} and ${large} ms`);

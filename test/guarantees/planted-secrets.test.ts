@@ -241,6 +241,11 @@ test("Guarantee (secrets): No command reveals a password planted by the test to 
       tagged.some((one) => one.startsWith(place)),
       `${place} showed no tag`,
     );
+  for (const verb of ["logs", "events"])
+    assert.ok(
+      answers.some(([command, text]) => command.startsWith(verb) && text.includes("{Password:[redacted")),
+      `${verb} showed nothing that only the rules for logs hide`,
+    );
   assert.ok(received.has(tracesPort), "no trace was sent");
   assert.match(String(received.get(Number(systems.named("GITHUB_ISSUES_PORT")))), /replace password=.*redacted/);
   assert.deepEqual(

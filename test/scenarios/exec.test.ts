@@ -13,7 +13,21 @@ const rules = [
   { name: "commands", when: { verbs: "exec", risks: "free-command" }, approvals: { count: 1, from: "payments-leads" } },
   { name: "not-search", when: { verbs: "exec", kinds: "deployment.apps", names: "search" }, deny: "Not in search" },
 ];
-const testEnv = await sharedTestEnv({ config: withFreeCommands(rules) });
+/** The rules for logs would hide a part of each. */
+const likeLogs = [
+  { words: ["curl", "http://localhost/x?key=orders"], typed: "curl 'http://localhost/x?key=orders'" },
+  { words: ["rails", "runner", 'reset_password("x")'], typed: `rails runner 'reset_password("x")'` },
+  { words: ["mask", '["password","ssn"]'], typed: `mask '["password","ssn"]'` },
+];
+const named = likeLogs.map(({ words }) => ({
+  name: `named-${words[0]}`,
+  description: "Reads like a log",
+  workloads: "*:shop/checkout",
+  command: words,
+}));
+const testEnv = await sharedTestEnv({
+  config: (text) => `${withFreeCommands(rules)(text)}podCommands: ${JSON.stringify(named)}\n`,
+});
 const { slack, cluster } = testEnv;
 const { execs, objects } = cluster;
 await testEnv.startBot();
@@ -91,6 +105,24 @@ test("Guarantee (input): Lines around a code block never become arguments, and a
     const before = slack.ephemerals(chloe).length;
     await slack.as(chloe).say("#general", `@countersign ${text}`, options);
     assert.match(messageText(await slack.waitUntil(() => slack.ephemerals(chloe)[before], text)), expected);
+  }
+});
+
+test("a command and a reason that read like a log are shown whole, and the output is redacted as a log", async () => {
+  const reason = "rotate password [OPS-12]";
+  const stdout = "signed in with {Password:quince}\n";
+  execs.play = ({ command }) => (likeLogs.some(({ words }) => words[0] === command[0]) ? { stdout } : undefined);
+
+  for (const { words, typed } of likeLogs) {
+    const card = await ask(`checkout because ${reason} -- ${typed}`);
+    for (const text of [typed, reason]) assert.ok(messageText(card).includes(text), messageText(card));
+
+    await run(card, /is done/);
+    assert.deepEqual(execs.runs.at(-1)?.command, words);
+    assert.doesNotMatch(messageText(await outputFor(idOf(card), "signed in with")), /quince/);
+
+    const planned = await sendCommand(testEnv, ana, `exec checkout named-${words[0]} --dry-run`);
+    assert.ok(planned.includes(typed), planned);
   }
 });
 

@@ -18,6 +18,7 @@ import {
   containerWith,
   filesWith,
   helmValuesWith,
+  loggedSecret,
   marker,
   sparkWith,
 } from "./planted.ts";
@@ -59,13 +60,31 @@ export async function plantDemo({ cluster, directory }: TestEnv): Promise<void> 
   for (const kind of ["Service", "Node"]) edit(kind, () => ({}));
 }
 
-/** Every container of the namespace logs how it was started. */
+/** Every container of the namespace logs how it was started, and every pod has a warning. */
 export function plantLogs(cluster: SampleCluster, namespace: string): void {
   for (const pod of cluster.objects.list("Pod", namespace)) {
     const container = textAt(pod as JsonObject, "spec", "containers", 0, "name");
-    const line = `ERROR timeout of load --password ${marker}-log with {"api_key":"${marker}-logged"}`;
+    const line = `ERROR timeout of load --password ${marker}-log with {"api_key":"${marker}-logged"} ${loggedSecret}`;
     cluster.writeLog({ namespace, name: pod.metadata.name, container }, line);
+    cluster.objects.put(warningAbout(pod as JsonObject) as Patch);
   }
+}
+
+function warningAbout(pod: JsonObject): JsonObject {
+  const field = (name: string) => textAt(pod, "metadata", name);
+  const now = new Date().toISOString();
+  return {
+    apiVersion: "v1",
+    kind: "Event",
+    metadata: { name: `${field("name")}.planted`, namespace: field("namespace") },
+    involvedObject: { kind: "Pod", name: field("name"), namespace: field("namespace"), uid: field("uid") },
+    type: "Warning",
+    reason: "FailedPreStopHook",
+    message: `the hook printed ${loggedSecret}`,
+    firstTimestamp: now,
+    lastTimestamp: now,
+    count: 1,
+  };
 }
 
 function releases(): readonly JsonObject[] {

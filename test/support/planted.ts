@@ -4,6 +4,9 @@ import type { JsonObject } from "../../src/core/json/json.ts";
 /** It has no shape of its own: only its place shows that it is a secret. */
 export const marker = "Qz7plantedX4";
 
+/** Only the rules for logs find this one, so it must be hidden where the text enters the bot. */
+export const loggedSecret = `{Password:${marker}-wide}`;
+
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
 
 /** Fields of a container. */

@@ -2,7 +2,7 @@
 
 import type { Config } from "../../core/config/config.ts";
 import { type PluginEntry, pluginSystemName } from "../../core/config/plugins.ts";
-import { redact } from "../../core/secrets/secrets.ts";
+import { redactLog } from "../../core/secrets/secrets.ts";
 import type { AnySystem } from "../../integrations/system/define.ts";
 import type { SecretLookup } from "../../integrations/system/open.ts";
 import { callPluginSync, errorText } from "../../integrations/system/plugin/call.ts";
@@ -38,7 +38,7 @@ export async function loadPlugin(entry: PluginEntry, config: Config, lookUpSecre
     const verbs = system.verbs.map((verb) => loadedVerb(entry, verb));
     return { kind: "loaded", system: { ...system, verbs, configured: () => servers } };
   } catch (error) {
-    const detail = redact(errorText(error)).replace(/\.$/, "");
+    const detail = redactLog(errorText(error)).replace(/\.$/, "");
     const why = error instanceof PluginProblem ? detail : "its code failed, or is no valid plugin";
     return { kind: "failed", why, detail };
   }

@@ -9,7 +9,7 @@ import type { Severity } from "../../core/records/incident-status.ts";
 import { severities } from "../../core/records/incident-status.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { oneLine } from "../../core/text/one-line.ts";
+import { typedLine } from "../../core/text/one-line.ts";
 import type { Param } from "../../core/verbs/params.ts";
 import { parsedFlag } from "../../core/verbs/params.ts";
 
@@ -30,7 +30,7 @@ export function readSeverity(text: string): Severity | Refusal {
 function textReader(maxLength: number): (text: string | undefined) => string | Refusal {
   return (text = "") =>
     text.length <= maxLength
-      ? oneLine(text, maxLength)
+      ? typedLine(text, maxLength)
       : refuse("too-long", `The text has ${text.length} characters, and the limit is ${maxLength}.`, "Shorten it.");
 }
 

@@ -4,7 +4,7 @@ import type { Part } from "../../core/messages/message.ts";
 import { bold, code, message, type Piece, time } from "../../core/messages/message.ts";
 import type { TimelineEntry } from "../../core/records/incident.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { oneLine } from "../../core/text/one-line.ts";
+import { typedLine } from "../../core/text/one-line.ts";
 import { momentText } from "../../core/time/zone.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { entryText, headline, zonedText } from "../../features/incidents/model/message-parts.ts";
@@ -41,7 +41,7 @@ export const showTimeline = defineRead({
       ...dayEntries.map(
         (entry): Part => ({
           kind: "text",
-          text: [code(momentText(entry.at, zone).slice(11)), ` ${oneLine(formatEntry(entry), 300)}`],
+          text: [code(momentText(entry.at, zone).slice(11)), ` ${typedLine(formatEntry(entry), 300)}`],
         }),
       ),
     ]);

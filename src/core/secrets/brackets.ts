@@ -6,6 +6,8 @@ import { matchAt } from "./secret-spans.ts";
 
 /** The first bracket, after any type: `{`, `map[`, `&Login{`, `Optional[`, `Login {`, `#<Login`. */
 const opening = /[&*]?(?:[A-Z][\w.]{0,80} (?=\{\s)|[A-Za-z_][\w.]{0,80})?[({[]|#?<(?=[A-Z][a-z])/y;
+/** Protocol Buffers print a message as `<key:"a" value:"b">`. `<nil>` and `<https://…>` are none. */
+const messageOpening = /<(?=\s{0,40}[a-z_]\w{0,80}:(?!\/\/))/y;
 /** What goes on after a closing bracket: `[]string{…}`, `Map(1) {…}`, `(string) (len=4) "pear"`. */
 const nextOpening = /[\w.*]{0,80}(?: \{\})?[({[]|(?<=[)\]]) \{|(?<=\)) \((?=len=)/y;
 const rest = /(?<=len=\d{1,9}\)) "(?:[^"\\\n]|\\.){0,4000}"|[^\s"'`\\,;:.)}\]>&][^\s"'`\\,;)}\]]{0,200}/y;
@@ -13,7 +15,7 @@ const closers: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}"
 
 /** Returns null if no bracket opens here. Reads no further than the offset that it returns, apart from bounded looks. */
 export function bracketsEnd(text: string, start: number): number | null {
-  let found = matchAt(opening, text, start);
+  let found = matchAt(opening, text, start) || matchAt(messageOpening, text, start);
   if (found === "") return null;
 
   let end = start;
@@ -34,18 +36,21 @@ function groupEnd(text: string, start: number): number {
     if (sign === "\n" && !continues(text, at)) return at;
 
     if (sign === '"' || sign === "'") at = stringEnd(text, at);
-    else if ("([{".includes(sign)) expected.push(closers[sign]);
+    else if ("([{".includes(sign) || opensMessage(text, at)) expected.push(closers[sign]);
     else if (sign === expected.at(-1) && !isArrow(text, at)) expected.pop();
     if (expected.length === 0) return at + 1;
   }
   return text.length;
 }
 
+const opensMessage = (text: string, at: number): boolean =>
+  text[at] === "<" && matchAt(messageOpening, text, at) !== "";
+
 const isArrow = (text: string, at: number): boolean => text[at] === ">" && "=-".includes(text.charAt(at - 1));
 
 /** A diff has its sign before the indentation. */
 const continues = (text: string, lineEnd: number): boolean =>
-  matchAt(/(?<=[,([{]\r?)\n|\n[+-]?[ \t)\]}"']/y, text, lineEnd) !== "";
+  matchAt(/(?<=[,([{]\r?)\n|\n[+-]?[ \t)\]}>"']/y, text, lineEnd) !== "";
 
 /** Returns the offset of the string's last character. JSON inside JSON has as many backslashes before both quotes. */
 function stringEnd(text: string, start: number): number {
@@ -76,7 +81,9 @@ const maxHarmlessLength = 20_000;
 /** Whether the brackets only describe a secret or point to one, as `{"name": "db", "key": "password"}` does. */
 export function holdsOnlyHarmless(name: string, brackets: string): boolean {
   if (brackets.length > maxHarmlessLength) return false;
-  if (isHarmless(brackets) || /^[([]\d{1,3}[)\]]$/.test(brackets)) return true;
+
+  const isPlaceholder = isHarmless(brackets) && !opensMessage(brackets, 0);
+  if (isPlaceholder || /^[([]\d{1,3}[)\]]$/.test(brackets)) return true;
 
   const isListOfSecrets =
     brackets.startsWith("[") && (/[a-z]Secrets$/.test(name) || (/secrets$/i.test(name) && brackets.includes("-")));

@@ -1,6 +1,5 @@
-// Hides brackets under a secret's name whole, in logs and messages: `credentials: {…}`, `X-Api-Key:[…]`.
+// Hides brackets under a secret's name whole, in logs: `credentials: {…}`, `X-Api-Key:[…]`.
 import { bracketsEnd, holdsOnlyHarmless } from "./brackets.ts";
-import { isTask } from "./command-words.ts";
 import { type NamedValue, namedValues } from "./named-values.ts";
 import { maskStart, toSnakeCase } from "./secret-names.ts";
 
@@ -19,7 +18,7 @@ export function maskBrackets(text: string, mask: (secret: string) => string): st
     judged = end;
 
     const brackets = text.slice(start, end);
-    if (holdsOnlyHarmless(name, brackets) || isTask(brackets)) continue;
+    if (holdsOnlyHarmless(name, brackets)) continue;
 
     // A line of JSON stays JSON.
     const quote = named.signs.trim() === ":" && named.closing.endsWith('"') ? named.closing : "";

@@ -1,6 +1,5 @@
-// Decides whether the word or string after a secret's name is its value, in logs and messages.
+// Decides whether the word or string after a secret's name is its value, in logs.
 // It runs after `secret-assignments.ts`, whose answer stands for `password=X` and `password: X` without quotes.
-import { isCommandWord } from "./command-words.ts";
 import { anyQuote, type NamedValue, namedValues } from "./named-values.ts";
 import { isMixed, isRandom, isWordWithNumber } from "./random-values.ts";
 import { isMessage, isOwnLabel } from "./readable-values.ts";
@@ -104,7 +103,6 @@ function isSecret(candidate: Candidate): boolean {
   if (!isQuoted && notValue.test(value) && !isMixed(value.slice(1))) return false;
   if (isMessage(name, value) || isOwnLabel(name, value)) return candidate.signs === ":" && !isQuoted;
 
-  if (!candidate.isGoField && isCommandWord(candidate)) return false;
   if (candidate.signs === ":" && /\barn:[\w:-]*$/.test(candidate.before)) return false;
   if (candidate.isInStatement) return isPair(candidate) && /\["$/.test(candidate.before);
   return candidate.isAssigned ? isAssignedSecret(candidate) : isMentionedSecret(candidate);
@@ -149,8 +147,6 @@ function isLikelySecret(candidate: Candidate): boolean {
 
 /** Controllers log the name of a Secret under `secret`, and that of its entry under `secretKey`. */
 function namesObject(name: string, value: string): boolean {
-  // The bot's own audit records say so how access was granted.
-  if (name === "credential") return value === "binding" || value === "token";
   if (name === "secretKey") return isPlainName(value);
   return /^secrets?$/i.test(name) && /^[a-z][a-z\d]*(?:[./-][a-z\d]+)+$/.test(value);
 }

@@ -20,7 +20,7 @@ export interface NamedValue {
   readonly isAssigned: boolean;
   /** `password=` or `password: `, whose bare values `secret-assignments.ts` tells from sentences. */
   readonly isUsual: boolean;
-  /** SQL has rules of its own, and a statement is refused if a part of it is hidden. */
+  /** SQL puts punctuation after the names of columns, so it has rules of its own. */
   readonly isInStatement: boolean;
   /** The offset of the value, or of its quote. */
   readonly start: number;
@@ -67,7 +67,7 @@ export function* namedValues(text: string): Iterable<NamedValue> {
 
 const lastWord = /(?:passw(?:or)?d|secret|token|cred(?:ential)?|cookie|(?:api|access|private)_?key)s?_$/;
 
-function certaintyOf(name: string): Certainty | null {
+export function certaintyOf(name: string): Certainty | null {
   // `--- PASS: TestLogin` is the result of a test.
   if (!isSecretName(name) || name === "PASS" || sourceFile.test(name)) return null;
   if (name.startsWith("-") && !isSecretFlag(name)) return null;
@@ -92,7 +92,7 @@ function assigns(closing: string, signs: string): boolean {
   return /[=:]|->/.test(signs) && !isHeading && !isComparison && !isOperator && !endsSentence;
 }
 
-/** A button spells a statement's line ends as escapes. */
+/** A line of JSON spells a statement's line ends as escapes. */
 const statementStart = new RegExp(
   String.raw`(?:\b|\\n)(?:${[
     String.raw`select (?:[^;]{0,500}?(?:\b|\\n)from\b|\w{1,63}\()`,

@@ -4,6 +4,7 @@
 import { isJsonObject, type Json } from "../json/json.ts";
 import { commandSecretSpans } from "./command-secrets.ts";
 import { maskBrackets } from "./logged-brackets.ts";
+import { nestedElementSpans } from "./logged-elements.ts";
 import { phraseSpans } from "./logged-phrases.ts";
 import { loggedSpans } from "./logged-values.ts";
 import { commandStart } from "./readable-values.ts";
@@ -16,7 +17,10 @@ import { maskSpans } from "./secret-spans.ts";
 
 export const redactedMask: Mask = (_secret, kind) => `[redacted: ${kind}]`;
 
-/** Replaces each secret with `[redacted: kind]`. Idempotent. */
+/**
+ * Replaces each secret with `[redacted: kind]`. Idempotent. All messages and records pass it, and a typed text that it
+ * would alter is refused. So a wider rule here refuses commands and configurations that a release has accepted.
+ */
 export function redact(text: string): string {
   return maskText(text, "prose", redactedMask);
 }
@@ -24,28 +28,43 @@ export function redact(text: string): string {
 /** For objects that are masked by origin already. A command that is left in them is the requester's, and stays. */
 export const redactPlan = (text: string): string => maskText(text, "plan", redactedMask);
 
-/** Without the wider rules for logs, which would refuse named queries that a release has accepted. */
-export const redactSqlAssignment = (text: string): string => maskText(text, "prose", redactedMask, false);
+/**
+ * For what a program wrote, where it enters the bot: a log, an output, an event, an alert or a server's error.
+ * Its rules are wider than those of `redact`, and would hide harmless parts of what people type. Idempotent.
+ */
+export const redactLog = (text: string): string => maskLog(text, redactedMask);
 
 /** Takes time in proportion to the text's length. */
-export function maskText(text: string, kind: Purpose, mask: Mask, mayBeLog = kind === "prose"): string {
+export function maskText(text: string, kind: Purpose, mask: Mask): string {
+  return maskByName(maskByShape(text, kind, mask), kind, mask);
+}
+
+/** Takes time in proportion to the text's length. */
+export function maskLog(text: string, mask: Mask): string {
+  const assigned = (secret: string) => mask(secret, "assigned secret");
+
+  const shaped = maskByShape(text, "prose", mask);
+  const whole = maskBrackets(maskSpans(shaped, nestedElementSpans(shaped), assigned), assigned);
+  const named = maskByName(whole, "prose", mask);
+
+  const logged = maskSpans(named, commandSecretSpans(named), (secret) => mask(secret, "credentials"));
+  const worded = maskSpans(logged, phraseSpans(logged), assigned);
+  return maskSpans(worded, loggedSpans(worded), assigned);
+}
+
+function maskByShape(text: string, kind: Purpose, mask: Mask): string {
   const credentials = (secret: string) => mask(secret, "credentials");
   // A script may stand between a key's first and last line.
   const maskShape: Mask = (secret, shape) =>
     showsCommands(kind) && shape === "private key" && commandStart(secret) !== -1
       ? secret.replace(/[A-Za-z\d+/]{20,}=*/g, (line) => mask(line, shape))
       : mask(secret, shape);
-  const shaped = maskShapes(maskSpans(text, addressSpans(text), credentials), maskShape);
-  const assigned = (secret: string) => mask(secret, "assigned secret");
+  return maskShapes(maskSpans(text, addressSpans(text), credentials), maskShape);
+}
 
-  const whole = mayBeLog ? maskBrackets(shaped, assigned) : shaped;
-  const named = maskSpans(whole, assignmentSpans(whole, kind), assigned);
-  const masked = maskSpans(named, optionSpans(named), credentials);
-  if (!mayBeLog) return masked;
-
-  const logged = maskSpans(masked, commandSecretSpans(masked), credentials);
-  const worded = maskSpans(logged, phraseSpans(logged), assigned);
-  return maskSpans(worded, loggedSpans(worded), assigned);
+function maskByName(text: string, kind: Purpose, mask: Mask): string {
+  const named = maskSpans(text, assignmentSpans(text, kind), (secret) => mask(secret, "assigned secret"));
+  return maskSpans(named, optionSpans(named), (secret) => mask(secret, "credentials"));
 }
 
 /** Redacts a parser's error about a file. It may quote a value without the name that marks it as a secret. */

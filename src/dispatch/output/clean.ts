@@ -1,6 +1,6 @@
 // Turns the end of a stream into text that may be shown: decoded, without terminal codes, and redacted.
 import { keptBytes, marginBytes, type OutputNote, type OutputText } from "../../core/records/output.ts";
-import { redact } from "../../core/secrets/secrets.ts";
+import { redactLog } from "../../core/secrets/secrets.ts";
 import { withoutColours } from "../../core/text/without-colours.ts";
 import { decodeStream, type StreamEnd } from "./decode.ts";
 
@@ -25,7 +25,7 @@ export function cleanStream(stream: StreamEnd, ownSecrets: readonly string[]): O
 }
 
 export function hideSecrets(text: string, ownSecrets: readonly string[]): string {
-  return hideKeyEnds(redact(hideValues(text, ownSecrets)));
+  return hideKeyEnds(redactLog(hideValues(text, ownSecrets)));
 }
 
 /** Runs before redaction, because a colour inside a secret would hide it from the patterns. */

@@ -10,7 +10,7 @@ import { maxNoteLength } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { credentialRefusal } from "../../core/secrets/credentials.ts";
-import { oneLine } from "../../core/text/one-line.ts";
+import { typedLine } from "../../core/text/one-line.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { NewTimelineEntry } from "./model/step.ts";
@@ -20,7 +20,7 @@ const noteKey = ({ channelId, ts }: Pick<ChatMessage, "channelId" | "ts">): stri
 
 /** Returns the text after the verb, from `!note the cache is cold` or from a mention. */
 const noteText = (text: string): string =>
-  oneLine(text.replace(/^\s*(?:!|<?@\S+)?\s*(?<=[!\s])note\s+/i, ""), maxNoteLength);
+  typedLine(text.replace(/^\s*(?:!|<?@\S+)?\s*(?<=[!\s])note\s+/i, ""), maxNoteLength);
 
 export async function addNote(
   deps: Deps,

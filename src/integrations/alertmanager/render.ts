@@ -15,6 +15,7 @@ import {
   type Span,
   time,
 } from "../../core/messages/message.ts";
+import { redactLog } from "../../core/secrets/secrets.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { counted } from "../../core/text/plural.ts";
 import { alertButtons } from "./buttons.ts";
@@ -146,7 +147,7 @@ const ignoredLabels =
 const formatLabels = (labels: Alert["labels"]): string =>
   Object.entries(labels)
     .filter(([name]) => !ignoredLabels.test(name))
-    .map(([name, value]) => `${name}=${value}`)
+    .map(([name, value]) => redactLog(`${name}=${value}`))
     .join(", ");
 
 /** "2 more are silenced, 1 is inhibited by another alert." */

@@ -1,9 +1,11 @@
 // Asks Elasticsearch for the lines of one layout, or for their number in each minute.
 // Source: elastic.co/docs/api/doc/elasticsearch, “Run a search”; docs.opensearch.org.
+
 import { mapInSlices } from "../../core/async/event-loop.ts";
 import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { LogSearchResult } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { redactLog } from "../../core/secrets/secrets.ts";
 import type { JsonApi } from "../https/json.ts";
 import type { CountedGroup } from "../system/log-system.ts";
 import { baseField, lineReader, placeFields, type StoredLine } from "./document.ts";
@@ -112,7 +114,9 @@ function responseWarnings(answer: Json, title: string): readonly string[] {
   return [
     ...(at(answer, "timed_out") === true ? [`${title} ran out of time, so lines may be missing.`] : []),
     ...(failed > 0
-      ? [`${failed} of ${total} shards of ${title} failed, so lines may be missing${why === "" ? "" : `: ${why}`}.`]
+      ? [
+          `${failed} of ${total} shards of ${title} failed, so lines may be missing${why === "" ? "" : `: ${redactLog(why)}`}.`,
+        ]
       : []),
   ];
 }

@@ -3,7 +3,7 @@ import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { EffectKey, EffectMethods, SendOutcome } from "../../core/ports/effects.ts";
 import { httpCall } from "../../core/records/http-call.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { maskText } from "../../core/secrets/secrets.ts";
+import { maskText, redactLog } from "../../core/secrets/secrets.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { JsonAnswer, JsonApi } from "../https/json.ts";
 import { readMethod, readPath, toRelativePath } from "./read-call.ts";
@@ -64,6 +64,6 @@ const maxSearchedLength = 20_000;
 function responseExcerpt(text: string): string {
   const line = text.replaceAll(/\s+/g, " ").trim().slice(0, maxSearchedLength);
   // An endpoint that rotates a credential answers with the new one, which may have no known shape.
-  const clean = [...visible(maskText(line, "config", () => "[redacted]"))];
+  const clean = [...visible(redactLog(maskText(line, "config", () => "[redacted]")))];
   return clean.slice(0, maxShownLength).join("") + (clean.length > maxShownLength ? "…" : "");
 }

@@ -3,7 +3,7 @@
 import { bold, code, message, type Piece } from "../../core/messages/message.ts";
 import { phoneTable } from "../../core/messages/phone-table.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { redact } from "../../core/secrets/secrets.ts";
+import { redactLog } from "../../core/secrets/secrets.ts";
 import { findLogError } from "../../core/text/log-error.ts";
 import { counted } from "../../core/text/plural.ts";
 import { visibleLines } from "../../core/text/visible.ts";
@@ -129,5 +129,5 @@ const keyLine = /^ *(?=.{0,60}[A-Z])[A-Za-z0-9+/]{60,}={0,2}$/gm;
  * environment and commands.
  */
 function withoutLogSecrets(log: string): string {
-  return redact(log).replace(namedSecret, "$1[redacted]").replace(keyLine, "[redacted]");
+  return redactLog(log).replace(namedSecret, "$1[redacted]").replace(keyLine, "[redacted]");
 }

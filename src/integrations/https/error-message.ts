@@ -1,6 +1,6 @@
 // Extracts a server's own error message from its response, as one redacted line.
 import { isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { redact } from "../../core/secrets/secrets.ts";
+import { redactLog } from "../../core/secrets/secrets.ts";
 
 /** Longer than any parser's message, shorter than a page. */
 const maxLength = 300;
@@ -27,7 +27,7 @@ export function serverErrorMessage(body: Json | null, text: string): string {
       ? body
       : text;
   // Redact before cutting: half a secret no longer matches its pattern.
-  const line = redact(raw.replaceAll(/\s+/g, " ").trim().replace(/\.$/, ""));
+  const line = redactLog(raw.replaceAll(/\s+/g, " ").trim().replace(/\.$/, ""));
   if (line.startsWith("<")) return "";
   return line.length > maxLength ? `${line.slice(0, maxLength)}…` : line;
 }

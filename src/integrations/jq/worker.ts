@@ -16,7 +16,7 @@ async function run(call: JqCall): Promise<string | Refusal> {
     return refuseLimit(`prints more than ${counted(jqLimits.outputLines, "line")}`);
   // Decoding may uncover a secret that the input's redaction could not see.
   return /@(?:base64|base32|uri)d/.test(call.program)
-    ? (await import("../../core/secrets/secrets.ts")).redact(text)
+    ? (await import("../../core/secrets/secrets.ts")).redactLog(text)
     : text;
 }
 

@@ -13,7 +13,7 @@ import { LastLines } from "./last-lines.ts";
 import { unlessRemoved } from "./log-removed.ts";
 import { linesUntil } from "./log-until.ts";
 import { toRefusal, unreachable } from "./refusals.ts";
-import { parseClusterJson, readStreamText, type Stream } from "./request.ts";
+import { parseClusterAnswer, readStreamText, type Stream } from "./request.ts";
 
 const defaultContainer = "kubectl.kubernetes.io/default-container";
 
@@ -157,7 +157,7 @@ async function openLog(api: Api, path: string, query: ContainerQuery): Promise<S
   if (stream.status !== 200) {
     const text = (await readStreamText(stream.chunks)) ?? "";
     const { status, header } = stream;
-    return toRefusal(api.cluster, { kind: "answer", status, header, text, body: parseClusterJson(text) }, path);
+    return toRefusal(api.cluster, { kind: "answer", status, header, text, body: parseClusterAnswer(text) }, path);
   }
   const chunks = await unlessRemoved(stream.chunks);
   return chunks === null ? removedLog(query) : { ...stream, chunks };

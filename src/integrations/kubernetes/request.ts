@@ -12,6 +12,7 @@ import { ProxyError } from "../https/proxy.ts";
 import type { Answer } from "./answer.ts";
 import type { Connection } from "./connect.ts";
 import type { Headers } from "./impersonate.ts";
+import { redactAnswerReports, redactReports } from "./reported-texts.ts";
 import { retryAfterMs } from "./retry-after.ts";
 import type { Upgraded } from "./upgrade.ts";
 
@@ -133,6 +134,7 @@ export class ClusterHttp {
       const read = await readLargeJson(text, jsonLimitsFor(request), { reviver: reviverFor(text) });
       if (read.kind === "over-limit") return overLimit(read.problem);
       const body = read.kind === "json" ? read.value : undefined;
+      await redactAnswerReports(body);
       return {
         kind: "answer",
         status: data.statusCode,
@@ -177,6 +179,7 @@ export class ClusterHttp {
         signal,
       );
       if (answer.kind === "answer" && answer.status === 401) authorized.reject();
+      if (answer.kind === "answer") redactReports(answer.body);
       return answer;
     });
   }
@@ -330,6 +333,13 @@ const longInteger = /[[:,]\s*-?\d{16}/;
 /** Parses JSON. Integers that JavaScript would round, such as 64-bit ids, become strings with the server's digits. */
 export function parseClusterJson(text: string, limits: JsonLimits = jsonLimits.usual): Json | undefined {
   return tryJson(text, limits, reviverFor(text));
+}
+
+/** For what the API server sends in a stream. A manifest that is sent to it must stay exact. */
+export function parseClusterAnswer(text: string, limits: JsonLimits = jsonLimits.usual): Json | undefined {
+  const value = parseClusterJson(text, limits);
+  redactReports(value);
+  return value;
 }
 
 const reviverFor = (text: string) => (longInteger.test(text) ? keepDigits : undefined);

@@ -7,7 +7,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { Answer } from "./answer.ts";
 import type { Api } from "./api.ts";
 import { isExpired } from "./refusals.ts";
-import { maxAnswerBytes, parseClusterJson, readStreamText, type Stream } from "./request.ts";
+import { maxAnswerBytes, parseClusterAnswer, readStreamText, type Stream } from "./request.ts";
 import { retryAfterMs } from "./retry-after.ts";
 
 interface WatchEvent {
@@ -74,7 +74,7 @@ async function readRefusedWatch(api: Api, clock: Clock, stream: Stream): Promise
     status: stream.status,
     header: stream.header,
     text,
-    body: parseClusterJson(text),
+    body: parseClusterAnswer(text),
   };
   if (isExpired(answer)) return { kind: "expired" };
   const message = `HTTP ${stream.status}`;
@@ -123,7 +123,7 @@ async function readEvents(stream: Stream, line: (text: string) => WatchEnd | nul
 
 function handleLine(line: string, event: (event: WatchEvent) => void): WatchEnd | null {
   if (line === "") return null;
-  const value = parseClusterJson(line, jsonLimits.clusterAnyDepth);
+  const value = parseClusterAnswer(line, jsonLimits.clusterAnyDepth);
   const object = isJsonObject(value) ? value.object : undefined;
   const type = textAt(value, "type");
   if (!isJsonObject(object)) return { kind: "broken", status: 0, message: "not a watch event", waitMs: null };

@@ -1,7 +1,7 @@
 // Implements the Broker port on NATS, with one connection that opens on first use and again after it is lost.
 // The client library is loaded on first use too.
 import { type Broker, type BrokerAddress, BrokerFailure } from "../../core/ports/broker.ts";
-import { redact } from "../../core/secrets/secrets.ts";
+import { redactLog } from "../../core/secrets/secrets.ts";
 import type { Session } from "./session.ts";
 
 export function openNats(address: BrokerAddress): Broker {
@@ -36,7 +36,9 @@ export function openNats(address: BrokerAddress): Broker {
     try {
       return await work(await session());
     } catch (error) {
-      throw error instanceof BrokerFailure ? new BrokerFailure(error.kind, redact(redactToken(error.message))) : error;
+      throw error instanceof BrokerFailure
+        ? new BrokerFailure(error.kind, redactLog(redactToken(error.message)))
+        : error;
     } finally {
       activeCalls -= 1;
       await release();

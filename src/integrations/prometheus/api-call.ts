@@ -1,7 +1,9 @@
 // Calls the Prometheus HTTP API, and returns the data or turns the error into a refusal.
+
 import { examplePart } from "../../core/hint.ts";
 import { at, isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse, withCause } from "../../core/refusal.ts";
+import { redactLog } from "../../core/secrets/secrets.ts";
 import type { JsonApi, JsonRequest } from "../https/json.ts";
 
 export interface ApiResult {
@@ -38,7 +40,7 @@ export async function callPrometheus(
     return api.notUnderstood();
   // VictoriaMetrics sets this when a part of its storage is unavailable.
   const isPartial = isJsonObject(answer.body) && answer.body.isPartial === true;
-  const warnings = listAt(answer.body, "warnings").map(String);
+  const warnings = listAt(answer.body, "warnings").map(String).map(redactLog);
   return { data, warnings: isPartial ? [...warnings, "a part of its storage did not answer"] : warnings };
 }
 

@@ -1,4 +1,5 @@
 // Finds the labels that Prometheus series share, and names each series by the labels that differ.
+import { redactLog } from "../../core/secrets/secrets.ts";
 import type { Series } from "./series.ts";
 
 type Label = readonly [name: string, value: string];
@@ -23,10 +24,10 @@ export function compareSeriesLabels(series: readonly Series[]): SeriesLabels {
   return {
     shared,
     label,
-    seriesName: (entry) => (label === null ? labelText(distinctLabels(entry)) : (entry.labels[label] ?? "")),
+    seriesName: (entry) => (label === null ? labelText(distinctLabels(entry)) : redactLog(entry.labels[label] ?? "")),
   };
 }
 
 export function labelText(labels: readonly Label[]): string {
-  return labels.map(([name, value]) => (name === "__name__" ? value : `${name}=${value}`)).join(", ");
+  return labels.map(([name, value]) => (name === "__name__" ? value : redactLog(`${name}=${value}`))).join(", ");
 }

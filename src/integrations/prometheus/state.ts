@@ -1,5 +1,7 @@
 // Parses Prometheus's scrape targets and rules from its API.
+
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
+import { redactLog } from "../../core/secrets/secrets.ts";
 import { parseLabels } from "./series.ts";
 
 export interface ScrapeTarget {
@@ -30,10 +32,10 @@ export function parseTargets(data: Json): readonly ScrapeTarget[] | null {
     const scraped = Date.parse(textAt(target, "lastScrape"));
     return {
       job: textAt(target, "labels", "job") || textAt(target, "scrapePool"),
-      instance: textAt(target, "labels", "instance") || textAt(target, "scrapeUrl"),
+      instance: redactLog(textAt(target, "labels", "instance") || textAt(target, "scrapeUrl")),
       labels: parseLabels(target, "labels"),
       health: health === "up" || health === "down" ? health : "unknown",
-      error: textAt(target, "lastError"),
+      error: redactLog(textAt(target, "lastError")),
       // A target that was not scraped yet reports the year 1.
       scrapedMs: scraped > 0 ? scraped : null,
     };
@@ -49,7 +51,7 @@ export function parseRules(data: Json): readonly Rule[] | null {
       query: textAt(rule, "query"),
       labels: parseLabels(rule, "labels"),
       state: ruleState(rule),
-      error: textAt(rule, "lastError"),
+      error: redactLog(textAt(rule, "lastError")),
     })),
   );
 }

@@ -1,6 +1,6 @@
 // Parses one Trino or Presto query from the coordinator's BasicQueryInfo.
 import { at, type Json, textAt } from "../../core/json/json.ts";
-import { redact } from "../../core/secrets/secrets.ts";
+import { redactLog } from "../../core/secrets/secrets.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 
 export interface Query {
@@ -71,5 +71,5 @@ export function stripValues(sql: string): string {
     return plainName.test(piece) ? piece : "?";
   });
   // Redacts before numbers are removed: a token without its digits matches no pattern.
-  return oneLine(redact(bare).replace(number, "?") + (sql.length > maxReadLength ? " …" : ""), maxShownLength);
+  return oneLine(redactLog(bare).replace(number, "?") + (sql.length > maxReadLength ? " …" : ""), maxShownLength);
 }

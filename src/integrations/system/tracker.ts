@@ -5,7 +5,7 @@ import type { TrackerSettings } from "../../core/config/tracker.ts";
 import type { Json } from "../../core/json/json.ts";
 import type { Ticket, TicketDraft, Tracker } from "../../core/ports/tracker.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { oneLine } from "../../core/text/one-line.ts";
+import { typedLine } from "../../core/text/one-line.ts";
 import type { JsonAnswer, JsonApi } from "../https/json.ts";
 import { parseAnswer, parseOrRefuse, type Schema } from "./answer-schema.ts";
 import type { ConfiguredServer } from "./define.ts";
@@ -27,11 +27,11 @@ export function defineTracker(name: string, title: string, kinds: readonly Track
 
 /** A title can't be quoted, and GitLab finds mentions and references in it. Trackers take 255 characters. */
 export const plainTitle = (title: string): string =>
-  oneLine(title.replaceAll("@", "＠").replaceAll(/[#!](?=\d)/g, "$& "), 200);
+  typedLine(title.replaceAll("@", "＠").replaceAll(/[#!](?=\d)/g, "$& "), 200);
 
 /** In a code block nothing is markup. The indent keeps a line from closing the block and from being a quick action. */
 export function toMarkdown({ lines, marker }: TicketDraft): string {
-  return ["```text", ...lines.map((line) => `    ${oneLine(line, 2_000)}`), "```", "", marker].join("\n");
+  return ["```text", ...lines.map((line) => `    ${typedLine(line, 2_000)}`), "```", "", marker].join("\n");
 }
 
 export async function readCreatedTicket(

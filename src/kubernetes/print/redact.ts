@@ -5,7 +5,7 @@ import type { Json, JsonObject } from "../../core/json/json.ts";
 import { isJsonObject, listAt, mapAt } from "../../core/kube/fields.ts";
 import { leafMask } from "../../core/secrets/mask-by-origin.ts";
 import { type MaskLeaf, maskFields } from "../../core/secrets/secret-fields.ts";
-import { maskText } from "../../core/secrets/secrets.ts";
+import { maskLog } from "../../core/secrets/secrets.ts";
 import { lastAppliedAnnotation } from "../normalise.ts";
 import { knownSecrets } from "../redact-known.ts";
 import { collectSecretValues, isSecretObject } from "../redact-values.ts";
@@ -35,7 +35,7 @@ export function createRedactor(): Redactor {
   const leaf: MaskLeaf = (value, place) =>
     leaves(`${place.hasSecretName} ${place.name.length} ${place.name}${value}`, () => storedLeaf(value, place));
   const text = (value: string): string =>
-    texts(value, () => maskText(value.replaceAll(/\*\*\* \([0-9a-f]{12}\)/g, hiddenMark), "prose", mask));
+    texts(value, () => maskLog(value.replaceAll(/\*\*\* \([0-9a-f]{12}\)/g, hiddenMark), mask));
   const holdsSecret = (value: Json): boolean => {
     if (typeof value === "string") return copies(value, () => collectSecretValues(value).length > 0);
     if (!isJsonObject(value)) return Array.isArray(value) && value.some(holdsSecret);
@@ -50,7 +50,7 @@ export function createRedactor(): Redactor {
   };
 }
 
-/** What Slack's last redaction would hide in the line `key: value` must be hidden from a path to the value, too. */
+/** What the rules for logs would hide in the line `key: value` must be hidden from a path to the value, too. */
 function maskAsSent(value: Json, key: string, redact: (text: string) => string): Json {
   if (typeof value === "string") {
     const line = redact(`${key}: ${value}`);

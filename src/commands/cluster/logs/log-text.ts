@@ -3,7 +3,7 @@
 import { mapInSlices } from "../../../core/async/event-loop.ts";
 import type { LogPattern } from "../../../core/ports/log-search.ts";
 import { redactedStart } from "../../../core/secrets/redacted-start.ts";
-import { redact } from "../../../core/secrets/secrets.ts";
+import { redactLog } from "../../../core/secrets/secrets.ts";
 import { withoutColours } from "../../../core/text/without-colours.ts";
 
 const maxLineLength = 300;
@@ -16,7 +16,7 @@ export function plainLine(text: string): string {
 
 function clean(text: string): string {
   const line = withoutColours(text).replaceAll(/[\s\p{Cc}]+/gu, " ");
-  return redact(line.trim());
+  return redactLog(line.trim());
 }
 
 /** The parts that vary between lines of the same pattern. The first match wins. */

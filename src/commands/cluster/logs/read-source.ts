@@ -5,7 +5,7 @@ import { mapInSlices, yieldToEventLoop } from "../../../core/async/event-loop.ts
 import { textAt } from "../../../core/json/json.ts";
 import type { Cluster, LogText } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuseValue } from "../../../core/refusal.ts";
-import { redact } from "../../../core/secrets/secrets.ts";
+import { redactLog } from "../../../core/secrets/secrets.ts";
 import { cleanLog, type StampedLog } from "../../../core/text/stamped-log.ts";
 import { withoutColours } from "../../../core/text/without-colours.ts";
 import type { Period } from "../../../core/time/period.ts";
@@ -104,7 +104,7 @@ function countLinesToRead({ pod, container }: Source, { args, isFiltered, isMerg
 export async function searchLog(raw: StampedLog, matches: Matcher | null): Promise<Pick<SourceLog, "read" | "lines">> {
   await yieldToEventLoop();
   const plain = cleanLog(raw, (whole) => withoutColours(whole).replaceAll(/(?<!\r)\r+\n/g, "\n"));
-  const { text, stamps } = cleanLog(plain, redact);
+  const { text, stamps } = cleanLog(plain, redactLog);
   const all = text
     .split("\n")
     .map((line, at) => ({ text: line, stamp: stamps?.[at] ?? "" }))

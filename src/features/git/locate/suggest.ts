@@ -2,7 +2,7 @@
 import { at, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { oneLine } from "../../../core/text/one-line.ts";
+import { typedLine } from "../../../core/text/one-line.ts";
 import { isNamed } from "../../../kubernetes/locate/compare.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import { parseImage } from "../../../kubernetes/locate/image.ts";
@@ -55,7 +55,7 @@ function nameOthers({ app, changed }: AppRender, search: Search): readonly strin
   return changed
     .map(({ before }) => before)
     .filter((object) => runsPods(object) && !isNamed(object, search.workload))
-    .map((object) => oneLine(`${textAt(object, "kind")} ${renderedName(object)}`, 100));
+    .map((object) => typedLine(`${textAt(object, "kind")} ${renderedName(object)}`, 100));
 }
 
 const runsPods = (object: KubeObject): boolean =>
@@ -100,4 +100,4 @@ function formatEntry({ file, path }: Place, { kind, item }: Goal, { app, workloa
 }
 
 /** It must reach the admin unchanged, and fit the configuration's limit of 500 characters for a text. */
-const canBePasted = (entry: string): boolean => oneLine(entry, 500) === entry && !/[`\p{Cf}]/u.test(entry);
+const canBePasted = (entry: string): boolean => typedLine(entry, 500) === entry && !/[`\p{Cf}]/u.test(entry);

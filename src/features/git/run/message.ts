@@ -7,7 +7,7 @@ import type { RepositorySettings } from "../../../core/ports/git.ts";
 import { formatRequester } from "../../../core/records/agent-names.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { activeBreakGlassUse, activeVotes, type Request } from "../../../core/records/request.ts";
-import { oneLine } from "../../../core/text/one-line.ts";
+import { typedLine } from "../../../core/text/one-line.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { templateImages } from "../../../kubernetes/history.ts";
 import { parseImage } from "../../../kubernetes/locate/image.ts";
@@ -115,7 +115,7 @@ const closingKeywords = /\b(?:clos|fix|resolv|implement|reopen)(?:e|es|ed|s|ing)
  * the bot's own word.
  */
 function neutralize(text: string, maxLength: number): string {
-  return visible(oneLine(text, maxLength))
+  return visible(typedLine(text, maxLength))
     .replace(specialCharacters, (sign) => String.fromCharCode(sign.charCodeAt(0) + fullWidthOffset))
     .replace(closingKeywords, "“$&”")
     .replace(/(skip-checks|request-checks):/gi, "$1：");

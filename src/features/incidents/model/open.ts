@@ -3,7 +3,7 @@
 import { accountPrefix } from "../../../core/account.ts";
 import type { Incident, IncidentChannel } from "../../../core/records/incident.ts";
 import type { Service } from "../../../core/records/incident-status.ts";
-import { oneLine } from "../../../core/text/one-line.ts";
+import { typedLine } from "../../../core/text/one-line.ts";
 import type { IncidentActionContext, IncidentStep } from "./step.ts";
 
 export type Declaration = Pick<Incident, "title" | "service" | "announcedIn"> &
@@ -21,7 +21,7 @@ export function openIncident(
     isPrivate: false,
     isDrill: false,
     ...declared,
-    title: oneLine(declared.title, maxIncidentTitleLength),
+    title: typedLine(declared.title, maxIncidentTitleLength),
   };
   const title = baseFields.title.toLowerCase();
   const checklist =

@@ -14,7 +14,7 @@ import {
 import { buttonRow, notice } from "../../../core/messages/notice.ts";
 import type { Incident, IncidentsConfig, TimelineEntry } from "../../../core/records/incident.ts";
 import { isOngoing, serviceText } from "../../../core/records/incident-status.ts";
-import { oneLine } from "../../../core/text/one-line.ts";
+import { typedLine } from "../../../core/text/one-line.ts";
 import { formatFirstFive } from "./alerts.ts";
 import { drillParts } from "./drill-messages.ts";
 import { updateDue } from "./due.ts";
@@ -199,7 +199,7 @@ export function catchUpMessage(incident: Incident, recent: readonly TimelineEntr
     { kind: "text", icon: "info", text: [bold(first)] },
     ...line("Lead", incident.roles.lead?.name ?? "nobody yet"),
     ...handOverParts(incident),
-    ...recent.map((entry): Part => ({ kind: "small", text: [time(entry.at), ` ${oneLine(entryText(entry), 300)}`] })),
+    ...recent.map((entry): Part => ({ kind: "small", text: [time(entry.at), ` ${typedLine(entryText(entry), 300)}`] })),
     ...buttonRow([runButton("Timeline", `incident timeline ${incident.id}`)]),
   ]);
 }

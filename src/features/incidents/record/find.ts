@@ -4,7 +4,7 @@ import type { Channel } from "../../../core/ports/people.ts";
 import type { Incident } from "../../../core/records/incident.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
-import { oneLine } from "../../../core/text/one-line.ts";
+import { typedLine } from "../../../core/text/one-line.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { fallbackIncidents, mayKnow, ongoingIncidents } from "../../../dispatch/api/incidents.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
@@ -60,7 +60,7 @@ async function askWhichIncident(deps: Deps, { withIncident }: CommandContext, is
   const choices =
     withIncident === undefined
       ? []
-      : open.map((item) => ({ label: oneLine(`${item.id} ${headline(item)}`, 70), command: withIncident(item.id) }));
+      : open.map((item) => ({ label: typedLine(`${item.id} ${headline(item)}`, 70), command: withIncident(item.id) }));
   return refuse(
     "no-such-incident",
     isShared ? "Which incident? This channel has several." : "This is not an incident's channel.",

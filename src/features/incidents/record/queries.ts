@@ -7,7 +7,7 @@ import type { ChecklistItem } from "../../../core/records/incident.ts";
 import { isOngoing } from "../../../core/records/incident-status.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { oneLine } from "../../../core/text/one-line.ts";
+import { typedLine } from "../../../core/text/one-line.ts";
 import { escapedText, sentence } from "../../../core/verbs/command-text.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { commandText, type Parsed } from "../../../dispatch/api/arguments.ts";
@@ -41,7 +41,7 @@ export function noteQuery(
   const command = formatCommand(parsed);
   const entry: NewTimelineEntry = {
     kind: "query",
-    text: oneLine(`${person.name} ran “${command}”${isPersonal ? "." : `: ${answer.summary}`}`, 400),
+    text: typedLine(`${person.name} ran “${command}”${isPersonal ? "." : `: ${answer.summary}`}`, 400),
     ...(sourceMessage === undefined ? {} : { message: { channelId: sourceMessage.channelId, ts: sourceMessage.ts } }),
   };
   // Why? under an alert runs the checklist's diagnosis too.

@@ -1,5 +1,5 @@
 // `dataos log`: shows the last log lines of a resource's nodes.
-import { redact } from "../../../core/secrets/secrets.ts";
+import { redactLog } from "../../../core/secrets/secrets.ts";
 import { withoutColours } from "../../../core/text/without-colours.ts";
 import { type Block, isRefusal } from "../../../plugin/index.ts";
 import { dataosRead } from "../define.ts";
@@ -41,7 +41,7 @@ export const log = dataosRead({
     if (node !== undefined && container === undefined && matching.length === 0) return noNodeRefusal(ref, node);
     const title = `${matching.length === 0 ? "No log" : "Log"} of the ${formatRefPhrase(ref)}`;
     const blocks = matching.flatMap(({ node: name, container: containerName, text }): readonly Block[] => {
-      const last = redact(withoutColours(text)).trimEnd().split(/\r?\n/).slice(-tailLines);
+      const last = redactLog(withoutColours(text)).trimEnd().split(/\r?\n/).slice(-tailLines);
       return [
         { kind: "note", text: `${name}, container ${containerName}` },
         { kind: "log", text: last.join("\n") || "(empty)" },

@@ -15,7 +15,7 @@ import {
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { maskStored } from "../../../core/secrets/mask-by-origin.ts";
 import { maskFields } from "../../../core/secrets/secret-fields.ts";
-import { redact } from "../../../core/secrets/secrets.ts";
+import { redactLog } from "../../../core/secrets/secrets.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { assignedValues } from "../../../kubernetes/helm-values.ts";
 import { redactObject, tagMask } from "../../../kubernetes/redact.ts";
@@ -248,6 +248,6 @@ function applyFlags(base: JsonObject): readonly string[] {
 async function redactError(parts: HelmParts, error: string, releases: readonly JsonObject[]): Promise<string> {
   for (const release of releases)
     if (isRefusal(await releaseContent(release, parts))) return "the error is hidden, because it may quote a secret";
-  const redacted = redact(parts.known.hide(error));
+  const redacted = redactLog(parts.known.hide(error));
   return (parts.person === undefined ? redacted : hideValues(redacted, releases)).slice(0, 600);
 }

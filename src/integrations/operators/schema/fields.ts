@@ -5,7 +5,7 @@ import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
 import type { FormField } from "../../../core/ports/surface.ts";
 import { type Refusal, refuse, refuseValue, withCorrection } from "../../../core/refusal.ts";
 import { nearest } from "../../../core/text/nearest.ts";
-import { oneLine } from "../../../core/text/one-line.ts";
+import { typedLine } from "../../../core/text/one-line.ts";
 import { textField } from "../params.ts";
 import { displayValue } from "./faults.ts";
 import { resolveSchemaRef } from "./vet.ts";
@@ -49,7 +49,7 @@ export function toFormField({ key, isRequired, schema }: Field, given: string | 
   );
   // Slack's menus hold 100 options of 75 characters.
   const choices =
-    all.length <= 100 && all.every((option) => option !== "" && option === oneLine(option, 75)) ? all : [];
+    all.length <= 100 && all.every((option) => option !== "" && option === typedLine(option, 75)) ? all : [];
   const hints = [
     (textAt(schema, "description") || textAt(schema, "title")).replace(/\.$/, ""),
     types.includes("object") ? 'As JSON: {"key": "value"}' : types.includes("array") ? 'As JSON: ["a", "b"]' : "",
@@ -57,7 +57,7 @@ export function toFormField({ key, isRequired, schema }: Field, given: string | 
   ];
   return textField(`${key}=`, {
     label: key,
-    hint: oneLine(hints.filter((hint) => hint !== "").join(". ") || types.join(" or ") || key, 300),
+    hint: typedLine(hints.filter((hint) => hint !== "").join(". ") || types.join(" or ") || key, 300),
     kind: choices.length > 0 ? "choice" : "text",
     choices,
     optional: !isRequired,

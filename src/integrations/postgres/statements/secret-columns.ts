@@ -2,7 +2,7 @@
 
 import type { Node } from "libpg-query";
 import { secretCertainty } from "../../../core/secrets/secret-names.ts";
-import { redactSqlAssignment } from "../../../core/secrets/secrets.ts";
+import { redact } from "../../../core/secrets/secrets.ts";
 import {
   hasCardNumber,
   isCardColumn,
@@ -82,7 +82,7 @@ function writtenTable(visit: Visit): SqlName {
 function isSecret(column: string, literal: string): boolean {
   if (secretCertainty(column) === "never") return isCardColumn(column) && hasCardNumber(literal);
   const text = `SET ${column.replaceAll(/[^\w.-]/g, "_")} = '${literal.replaceAll("'", "''")}'`;
-  return redactSqlAssignment(text) !== text;
+  return redact(text) !== text;
 }
 
 function listWrittenRows(visit: Visit, findColumns: FindColumns): readonly (readonly Assignment[])[] {

@@ -3,7 +3,7 @@
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { ChatMessage } from "../../../core/ports/incident-channels.ts";
 import { credentialKinds } from "../../../core/secrets/credentials.ts";
-import { redact } from "../../../core/secrets/secrets.ts";
+import { redactLog } from "../../../core/secrets/secrets.ts";
 import { execWithValues, findTypedSecrets } from "../../../core/secrets/typed-secrets.ts";
 import { unescapeText } from "./decode-message.ts";
 
@@ -22,7 +22,8 @@ export function chatMessage(channelId: string, message: Json): ChatMessage {
     channelId,
     ts: textAt(message, "ts"),
     userId: isBot ? null : textAt(message, "user") || null,
-    text: redact(
+    // People paste logs, and other bots post alerts.
+    text: redactLog(
       inValues.length === 0 ? text : `${text.slice(0, command?.index)}${command?.[0]}[redacted: credentials]`,
     ),
     ...(credentials.length > 0 && { credentials }),

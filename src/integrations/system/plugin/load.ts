@@ -4,7 +4,7 @@ import type { Plugin, Setting } from "../../../plugin/index.ts";
 import type { AnySystem } from "../define.ts";
 import { errorText } from "./call.ts";
 import { maxInteger } from "./params.ts";
-import { line } from "./results.ts";
+import { commandLine } from "./results.ts";
 import * as is from "./shapes.ts";
 import { hostPlugin } from "./system.ts";
 
@@ -20,7 +20,7 @@ const word = is.matching(/^[a-z][a-z0-9-]{0,30}$/, "a word of at most 31 small l
 const camelCase = is.matching(/^[a-z][A-Za-z0-9]{0,30}$/, "a name such as maxAge");
 const boolean = is.optional(is.oneOf(true, false));
 const whole = is.optional(is.integer(0, maxInteger));
-const summary = line(200);
+const summary = commandLine(200);
 const method: is.Shape<unknown> = (value, path) =>
   typeof value === "function" ? value : is.mustBe(path, "a function");
 
@@ -34,7 +34,13 @@ const nameBesides =
 const typeOf = (value: unknown, path: string): Setting["type"] =>
   is.oneOf("string", "integer", "boolean")(is.fieldOf(value, "type"), `${path}.type`);
 
-const valueParam = { type: word, summary, positional: boolean, required: boolean, placeholder: is.optional(line(40)) };
+const valueParam = {
+  type: word,
+  summary,
+  positional: boolean,
+  required: boolean,
+  placeholder: is.optional(commandLine(40)),
+};
 const paramShapes = {
   boolean: is.object({ type: word, summary }),
   integer: is.object({ ...valueParam, default: whole, min: whole, max: whole }),
@@ -54,7 +60,7 @@ const setting: is.Shape<unknown> = (value, path) => {
 
 const verbFields = {
   summary,
-  examples: is.list(line(300), 10),
+  examples: is.list(commandLine(300), 10),
   params: is.optional(is.record(param, nameBesides(reservedParams))),
   usableBy: is.optional(is.list(is.oneOf("agents", "runbooks", "schedules"), 3)),
   normalize: is.optional(method),
@@ -72,7 +78,7 @@ const changeShape = is.object({
 const pluginShape = is.object({
   apiVersion: is.oneOf(apiVersion),
   name: word,
-  title: line(60),
+  title: commandLine(60),
   settings: is.optional(is.record(setting, nameBesides([]))),
   health: is.optional(method),
   verbs: is.record((value, path) => (is.fieldOf(value, "run") ? readShape : changeShape)(value, path), word),

@@ -8,10 +8,10 @@ import type { SystemDraft } from "../change.ts";
 import { orThrow } from "./call.ts";
 import { changesOf, type Host } from "./host.ts";
 import { settleArgs, typedArgs } from "./params.ts";
-import { line } from "./results.ts";
+import { commandLine } from "./results.ts";
 import * as is from "./shapes.ts";
 
-const sentence = line(1_000);
+const sentence = commandLine(1_000);
 const count = is.integer(0, Number.MAX_SAFE_INTEGER);
 
 /** It is never cut or escaped: `apply` must get the name that people and rules saw. */
@@ -64,7 +64,7 @@ function undo(host: Host): is.Shape<Undo> {
 
 const planShape = (host: Host) =>
   is.object({
-    title: line(700),
+    title: commandLine(700),
     target,
     input: is.optional(is.jsonObject),
     before: is.optional(is.jsonObject),

@@ -2,22 +2,25 @@
 
 import { examplePart, formatHint, type Hint, retypePart, usagePart, withFullStop } from "../../../core/hint.ts";
 import { type Refusal, refuse, withWrongValue } from "../../../core/refusal.ts";
-import { redact } from "../../../core/secrets/secrets.ts";
-import { oneLine } from "../../../core/text/one-line.ts";
+import { redactLog } from "../../../core/secrets/secrets.ts";
+import { oneLine, typedLine } from "../../../core/text/one-line.ts";
 import { visible, visibleLines } from "../../../core/text/visible.ts";
 import { findCommands } from "../../../core/verbs/command-text.ts";
 import * as is from "./shapes.ts";
 
 /** A longer text is cut, since its length often depends on the server. */
 export const line =
-  (maxLength: number): is.Shape<string> =>
+  (maxLength: number, toLine = oneLine): is.Shape<string> =>
   (value, path) =>
-    visible(oneLine(is.string()(value, path), maxLength)) || is.mustBe(path, "a string that is not empty");
+    visible(toLine(is.string()(value, path), maxLength)) || is.mustBe(path, "a string that is not empty");
+
+/** A plan or an example repeats what a person types. */
+export const commandLine = (maxLength: number): is.Shape<string> => line(maxLength, typedLine);
 
 export const lines =
   (maxLength?: number): is.Shape<string> =>
   (value, path) =>
-    visibleLines(redact(is.string(maxLength)(value, path)));
+    visibleLines(redactLog(is.string(maxLength)(value, path)));
 
 const refusalShape = is.object({
   kind: is.oneOf("refusal"),

@@ -5,7 +5,7 @@ import { findBrokenQueries } from "../../../../src/commands/databases/sql/named-
 import { isSamePolicy } from "../../../../src/config/approved-sections.ts";
 import type { NamedQuery } from "../../../../src/core/named/query.ts";
 import { isRefusal } from "../../../../src/core/refusal.ts";
-import { redactSqlAssignment } from "../../../../src/core/secrets/secrets.ts";
+import { redact } from "../../../../src/core/secrets/secrets.ts";
 import type { SqlContext } from "../../../../src/core/sql/statements.ts";
 import { chooseRedactors } from "../../../../src/features/databases/output/redactors.ts";
 import { traceSources } from "../../../../src/integrations/postgres/columns/sources.ts";
@@ -93,7 +93,7 @@ const isWrite = (way: string): boolean => way === "update" || way === "insert";
 /** What release 0.3.0 refused to write. */
 function isAssignedSecret(key: string, value: string): boolean {
   const assignment = `SET ${key} = '${value}'`;
-  return redactSqlAssignment(assignment) !== assignment;
+  return redact(assignment) !== assignment;
 }
 
 /** Lists each way in which a value is judged otherwise than expected. */

@@ -1,5 +1,5 @@
 // Writes an incident report as Markdown. Every line needs a source, and all text is escaped here.
-import { oneLine } from "../../../../core/text/one-line.ts";
+import { typedLine } from "../../../../core/text/one-line.ts";
 
 export type Source =
   | { readonly record: number; readonly to?: number }
@@ -26,7 +26,7 @@ export interface Section {
  * not markup.
  */
 const escapeMarkdown = (text: string): string =>
-  oneLine(text, 3_000)
+  typedLine(text, 3_000)
     // Without the space, the escaped mark would look like an assigned secret and be redacted again.
     .replaceAll(/(?<==["']?)(?=\[redacted)/g, " ")
     .replaceAll(/[\\`*[\]<>&|~#$]|(?<![a-z\d])_|_(?![a-z\d])/gi, "\\$&");

@@ -3,7 +3,7 @@
 import { mapInSlices } from "../../../../core/async/event-loop.ts";
 import { at, type JsonObject } from "../../../../core/json/json.ts";
 import type { Tally, Validation } from "../../../../core/records/quality.ts";
-import { redact } from "../../../../core/secrets/secrets.ts";
+import { redactLog } from "../../../../core/secrets/secrets.ts";
 import { minuteMs } from "../../../../core/time/duration.ts";
 import { readDbt } from "./dbt.ts";
 import { findDocuments } from "./documents.ts";
@@ -61,7 +61,7 @@ function tallyChecks(checks: readonly CheckResult[]): Tally {
   const { passed = [], warned = [], failed = [] } = Object.groupBy(checks, ({ outcome }) => outcome);
   const findings = [...failed, ...warned].slice(0, maxFindings).map(({ name, outcome, detail }) => {
     const details = [outcome === "warned" ? "warning" : "", detail].filter((part) => part !== "").join(", ");
-    const shown = redact(name.slice(0, 1_000)).replace(/[\s`\p{C}]+/gu, " ");
+    const shown = redactLog(name.slice(0, 1_000)).replace(/[\s`\p{C}]+/gu, " ");
     return `${shown.slice(0, maxNameLength)}${shown.length > maxNameLength ? "…" : ""}${details && ` (${details})`}`;
   });
   return { passed: passed.length, warned: warned.length, failed: failed.length, findings };
