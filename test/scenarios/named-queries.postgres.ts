@@ -5,6 +5,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { parse, stringify } from "yaml";
 import { DEMO_ACCOUNT } from "../../demo/runbooks.ts";
+import { verbs } from "../../src/commands/index.ts";
+import { isRefusal } from "../../src/core/refusal.ts";
+import { parseStepCommand } from "../../src/language/parse/step-command.ts";
 import { readSection } from "../docs/headings.ts";
 import { createDatabase, startDatabaseServer } from "../postgres/databases.ts";
 import { sharedAgentTestEnv } from "../support/agents.ts";
@@ -26,6 +29,7 @@ import { readValue } from "../support/sql-writes.ts";
 import { ana, ben } from "../support/test-env.ts";
 
 const tables = `CREATE TABLE orders AS SELECT id, 'new' AS status, 'tangerine' AS note FROM generate_series(1, 20) id;
+  CREATE TABLE prices (id int PRIMARY KEY, n int); INSERT INTO prices SELECT id, 0 FROM generate_series(1, 12) id;
   CREATE TABLE notes (note text); ANALYZE`;
 const database = await createDatabase(await startDatabaseServer({ after }), "orders", tables);
 const page = readSection("docs/use/sql.md#named-queries");
@@ -47,6 +51,7 @@ const rules = [
   { name: "find", when: { verbs: "sql", args: { query: "find-order" } }, allow: true },
   { name: "try", when: { verbs: "sql", args: { query: "try" } }, approvals },
   { name: "hold", when: { verbs: "sql", args: { query: "hold-order" } }, limits: { rows: 2 }, approvals },
+  { name: "long", when: { sql: "write", risks: "batches" }, approvals },
 ];
 const steps = [
   { name: "find", command: "sql orders find-order id={{id}}" },
@@ -134,6 +139,24 @@ test("an agent can't propose a write without its undo", async () => {
   const agent = { url: testEnv.mcpUrl, token: testEnv.tokenFor(ana) };
   const command = "sql orders hold-order id=3 why=late --no-undo";
   assert.match(textOf(await callTool(agent, "propose_change", { command, reason: "late" })), /can't give up the undo/);
+});
+
+test("only a person can request the rest of stopped batches", async () => {
+  const card = await ask("sql orders --batch 3 --max-rows 4 -- UPDATE prices SET n = n + 1");
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /failed/);
+  const rest = `sql orders --continue ${idOf(card)} --max-rows 20`;
+
+  const agent = { url: testEnv.mcpUrl, token: testEnv.tokenFor(ana) };
+  const propose = async (command: string) =>
+    textOf(await callTool(agent, "propose_change", { command, reason: "late" }));
+  assert.match(await propose(rest), /denied-by-policy.*only with a name from the configuration/s);
+  assert.match(await propose(rest.replace("orders", "orders hold-order")), /--continue takes no SQL, no named query/);
+
+  const step = parseStepCommand(rest, verbs);
+  assert.match(isRefusal(step) ? step.message : "", /takes only a name from the configuration/);
+
+  assert.match(messageText(await ask(rest)), /only for the keys that/);
 });
 
 test("a query that ends in ROLLBACK becomes no request, whoever asks", async () => {
