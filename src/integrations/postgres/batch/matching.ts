@@ -1,9 +1,8 @@
 // Turns an UPDATE or DELETE into the parts of a SELECT that finds the rows which it would change.
 
-import type { UpdateStmt } from "libpg-query";
 import { quoteName } from "../../../core/sql/quote-name.ts";
 import { indexAt, parse, scan, type Token } from "../statements/library.ts";
-import { as, listNodes, nameParts, ofType } from "../statements/tree.ts";
+import { as, listNodes, nameParts, ofType, type Visit } from "../statements/tree.ts";
 import { findOwnKeyword } from "./statement.ts";
 
 export interface Matching {
@@ -46,7 +45,7 @@ export function readMatching(text: string): Matching | null {
   };
 }
 
-function testsSetColumn({ targetList = [], fromClause = [], whereClause }: UpdateStmt): boolean {
+function testsSetColumn({ targetList = [], fromClause = [], whereClause }: Visit<"UpdateStmt">["node"]): boolean {
   const set = targetList.map((target) => as("ResTarget", target)?.name);
   const clauses = whereClause === undefined ? fromClause : [...fromClause, whereClause];
   const columns = clauses.flatMap((clause) => ofType(listNodes(clause) ?? [], "ColumnRef"));
