@@ -78,6 +78,7 @@ export interface CommandLine {
 export async function serveRoutes({ config, closing }: AppContext, answer: HttpHandler): Promise<number | null> {
   if (
     config.identity === null &&
+    config.web === null &&
     !config.http.admissionWebhook &&
     config.incidents.alerts === undefined &&
     config.file[approvalService] === undefined &&

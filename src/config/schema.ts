@@ -34,6 +34,7 @@ import { retention } from "./sections/retention.ts";
 import { runbooks, schedules } from "./sections/runbooks/runbooks.ts";
 import { shortCommands } from "./sections/short-commands.ts";
 import { watches } from "./sections/watches.ts";
+import { web } from "./sections/web.ts";
 
 export const configuration = s.object("The one configuration file.", ["clusters", "channels", "policy", "audit"], {
   command: s.kind<string>({ type: "string", pattern: "^/[a-z0-9_-]{1,31}$" })("The slash command.", {
@@ -51,6 +52,7 @@ export const configuration = s.object("The one configuration file.", ["clusters"
   channels,
   groups,
   identity,
+  web,
   agents,
   onCall,
   accounts,

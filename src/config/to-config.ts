@@ -92,6 +92,7 @@ export function toConfig(file: JsonObject, extraSections: readonly Section[] = [
     jobs: jobsConfig(parsed.jobs),
     operations: operationsConfig(parsed.operations),
     identity: identity === undefined ? null : identityConfig(identity, claims),
+    web: parsed.web ?? null,
   };
 }
 

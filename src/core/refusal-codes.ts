@@ -78,6 +78,9 @@ export const refusalCodes = {
   "not-linked": "The person must sign in first.",
   "groups-too-old": "The person's groups have expired: they must sign in again.",
   "step-up-required": "The approval needs a fresh sign-in.",
+  "proof-required": "On the web page, this needs a passkey or a fresh sign-in.",
+  "passkey-refused": "The passkey is not enrolled, or its signature is not for this action.",
+  "forged-request": "The form was not sent from the bot's own page.",
   // Outside systems
   "no-such-incident": "No incident has this id, or the channel belongs to none.",
   "incident-over": "The incident is resolved or merged.",

@@ -1,6 +1,7 @@
 // Defines the facts that only some refusals have. Code reads them. They are never stored, logged or given to a plugin.
 
 import type { Edits } from "./records/edit.ts";
+import type { ProofDemands } from "./records/web.ts";
 
 /**
  * A refusal has at most one of each kind. It gathers several on its way up: a cluster names a missing right, `apply` adds
@@ -62,6 +63,8 @@ type ReplyDetail =
   | { readonly kind: "statement"; readonly subject: string; readonly predicate: string }
   /** The message ends with the advice to request a grant. This is the rest, for a caller that fills in the grant. */
   | { readonly kind: "bare-message"; readonly message: string }
+  /** For `proof-required`. */
+  | { readonly kind: "proof"; readonly demands: ProofDemands }
   /** The hint says to sign in again. */
   | { readonly kind: "sign-in-again" };
 

@@ -4,7 +4,15 @@ import type { RowReads, RowWrites } from "../core/ports/rows.ts";
 import type { Transaction } from "./backend.ts";
 import type { Database } from "./dialect.ts";
 
-type Table = "timed_changes" | "timed_edits" | "watches" | "watch_notices" | "watch_states" | "workloads";
+type Table =
+  | "timed_changes"
+  | "timed_edits"
+  | "watches"
+  | "watch_notices"
+  | "watch_states"
+  | "workloads"
+  | "passkeys"
+  | "slack_answers";
 
 export function rowReads<T>(input: { readonly database: Database }, table: Table): RowReads<T> {
   const rows = () => input.database.selectFrom(table).select("body");

@@ -42,6 +42,7 @@ import { savedRowOperations, savedRowReads } from "./saved-rows.ts";
 import { forgetSeen, markSeen } from "./seen.ts";
 import { readSettingIn, settingReader, writeSetting } from "./settings.ts";
 import { eraseExpiredSecrets, insertSignIn, removeSignIns, replaceSignIn, signInReads } from "./sign-ins.ts";
+import { cookieCipher, webSessionOperations, webSessionReads } from "./web-sessions.ts";
 
 interface CommittedWrites {
   readonly audit: number;
@@ -139,6 +140,10 @@ export function createStore(backend: Backend, options: StoreOptions): Store {
     temporaryChanges: rowReads(backend, "timed_changes"),
     timedEdits: rowReads(backend, "timed_edits"),
     workloads: rowReads(backend, "workloads"),
+    passkeys: rowReads(backend, "passkeys"),
+    slackAnswers: rowReads(backend, "slack_answers"),
+    webSessions: webSessionReads(database, sealer.key, options.clock),
+    cookies: cookieCipher(sealer),
     watches: rowReads(backend, "watches"),
     watchNotices: rowReads(backend, "watch_notices"),
     watchStates: rowReads(backend, "watch_states"),
@@ -232,6 +237,9 @@ function createTx(transaction: Transaction, { clock, seal }: StoreOptions, conte
     temporaryChanges: rowOperations(transaction, "timed_changes"),
     timedEdits: rowOperations(transaction, "timed_edits"),
     workloads: rowOperations(transaction, "workloads"),
+    passkeys: rowOperations(transaction, "passkeys"),
+    slackAnswers: rowOperations(transaction, "slack_answers"),
+    webSessions: webSessionOperations(transaction, context, clock),
     watches: rowOperations(transaction, "watches"),
     watchNotices: rowOperations(transaction, "watch_notices"),
     watchStates: rowOperations(transaction, "watch_states"),

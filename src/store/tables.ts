@@ -57,6 +57,9 @@ export interface Tables {
   readonly timed_changes: { id: string; body: string };
   readonly timed_edits: { id: string; body: string };
   readonly workloads: { id: string; body: string };
+  readonly passkeys: { id: string; body: string };
+  readonly slack_answers: { id: string; body: string };
+  readonly web_sessions: { id: string; expires_at: number; encrypted: string };
   readonly watches: { id: string; body: string };
   readonly watch_notices: { id: string; body: string };
   readonly watch_states: { id: string; body: string };

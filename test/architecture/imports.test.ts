@@ -121,6 +121,7 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   "@clack/": ["src/cli/init"],
   "@nats-io/": ["src/integrations/nats", "bench", "test"],
   "openid-client": ["src/integrations/oidc"],
+  "@simplewebauthn/": ["src/integrations/webauthn"],
   "oidc-provider": ["test"],
   "@zip.js/": ["src/audit/evidence/zip.ts", "src/integrations/system/git/archive.ts"],
   "temporal-polyfill": ["src/core/time/zone.ts"],

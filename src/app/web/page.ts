@@ -1,22 +1,27 @@
-// Renders plain HTML pages for phones, without scripts, with headers that forbid framing and caching.
+// Renders plain HTML pages for phones, with headers that forbid framing, caching and any script but that for passkeys.
 import { createHash } from "node:crypto";
 import type { WebResponse } from "../../core/http/route.ts";
+import { escapeHtml, hiddenFields } from "./html.ts";
+import { type PasskeyForm, passkeyFormHtml, passkeyScript } from "./passkey-form.ts";
 
 export interface Page {
   readonly title: string;
   readonly lines: readonly string[];
   /** Shown whole, in fixed width, to be copied. */
   readonly file?: { readonly name: string; readonly text: string };
-  /** The next step: a link, or a form with a submit button. */
-  readonly action?:
-    | { readonly kind: "link"; readonly href: string; readonly label: string }
-    | {
-        readonly kind: "form";
-        readonly path: string;
-        readonly label: string;
-        readonly fields: Readonly<Record<string, string>>;
-      };
+  /** The next step, or several ways to take it. */
+  readonly action?: PageAction | readonly PageAction[];
 }
+
+export type PageAction =
+  | { readonly kind: "link"; readonly href: string; readonly label: string }
+  | {
+      readonly kind: "form";
+      readonly path: string;
+      readonly label: string;
+      readonly fields: Readonly<Record<string, string>>;
+    }
+  | PasskeyForm;
 
 const style =
   "body{font:18px/1.5 system-ui,sans-serif;max-width:34em;margin:2em auto;padding:0 1em;color:#1d1c1d;background:#fff;overflow-wrap:anywhere}" +
@@ -24,17 +29,27 @@ const style =
   "pre{font:13px/1.4 ui-monospace,monospace;white-space:pre-wrap;padding:1em;border:1px solid #8888}" +
   "@media(prefers-color-scheme:dark){body{color:#eee;background:#1a1d21}}";
 
-const styleHash = createHash("sha256").update(style).digest("base64");
+const sourceOf = (text: string): string => `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
+
+/** The content security policy of a page with exactly this style sheet and no script. */
+export function contentPolicy(styleSheet: string): string {
+  return `default-src 'none'; style-src ${sourceOf(styleSheet)}; form-action 'self'; frame-ancestors 'none'; base-uri 'none'`;
+}
 
 /** These pages handle cookies and URLs with secrets, so caching, framing, MIME sniffing and referrers are off. */
-const pageHeaders: Readonly<Record<string, string>> = {
+export const pageHeaders: Readonly<Record<string, string>> = {
   "content-type": "text/html; charset=utf-8",
   "cache-control": "no-store",
-  "content-security-policy": `default-src 'none'; style-src 'sha256-${styleHash}'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'`,
+  "content-security-policy": contentPolicy(style),
   "referrer-policy": "no-referrer",
   "x-content-type-options": "nosniff",
   "x-frame-options": "DENY",
   "cross-origin-opener-policy": "same-origin",
+};
+
+const scriptHeaders = {
+  ...pageHeaders,
+  "content-security-policy": `${contentPolicy(style)}; script-src ${sourceOf(passkeyScript)}`,
 };
 
 export function page(
@@ -42,6 +57,7 @@ export function page(
   { title, lines, file, action }: Page,
   headers: WebResponse["headers"] = {},
 ): WebResponse {
+  const actions = [action ?? []].flat();
   const body = [
     "<!doctype html>",
     '<html lang="en">',
@@ -50,11 +66,12 @@ export function page(
     `<body><main><h1>${escapeHtml(title)}</h1>`,
     ...lines.map((line) => `<p>${escapeHtml(line).replace(/`([^`]+)`/g, "<code>$1</code>")}</p>`),
     file === undefined ? "" : `<h2>${escapeHtml(file.name)}</h2>\n<pre>${escapeHtml(file.text)}</pre>`,
-    action === undefined ? "" : actionHtml(action),
+    ...actions.map(actionHtml),
     "</main></body></html>",
     "",
   ].join("\n");
-  return { status, headers: { ...pageHeaders, ...headers }, body };
+  const hasScript = actions.some(({ kind }) => kind === "passkey");
+  return { status, headers: { ...(hasScript ? scriptHeaders : pageHeaders), ...headers }, body };
 }
 
 /** Replaces `/ops` in the page with the configured slash command. */
@@ -67,22 +84,14 @@ export function redirectTo(url: string, headers: WebResponse["headers"] = {}): W
   return { status: 303, headers: { ...pageHeaders, ...headers, location: url }, body: "" };
 }
 
-function actionHtml(action: NonNullable<Page["action"]>): string {
+function actionHtml(action: PageAction): string {
   const label = escapeHtml(action.label);
-  if (action.kind === "link")
-    return `<p><a class="go" rel="noreferrer" href="${escapeHtml(action.href)}">${label}</a></p>`;
-  const fields = Object.entries(action.fields).map(
-    ([name, value]) => `<input type="hidden" name="${escapeHtml(name)}" value="${escapeHtml(value)}">`,
-  );
-  return `<form method="post" action="${escapeHtml(action.path)}">${fields.join("")}<button class="go">${label}</button></form>`;
-}
-
-/** Escapes both text and quoted attributes. */
-function escapeHtml(text: string): string {
-  return text
-    .replaceAll("&", "&amp;")
-    .replaceAll("<", "&lt;")
-    .replaceAll(">", "&gt;")
-    .replaceAll('"', "&quot;")
-    .replaceAll("'", "&#39;");
+  switch (action.kind) {
+    case "link":
+      return `<p><a class="go" rel="noreferrer" href="${escapeHtml(action.href)}">${label}</a></p>`;
+    case "form":
+      return `<form method="post" action="${escapeHtml(action.path)}">${hiddenFields(action.fields)}<button class="go">${label}</button></form>`;
+    case "passkey":
+      return passkeyFormHtml(action);
+  }
 }

@@ -97,6 +97,8 @@ export interface Config {
   readonly operations: OperationsConfig;
   /** The sign-in settings. null: nobody can sign in, and people are known only from Slack's directory. */
   readonly identity: IdentityConfig | null;
+  /** null: there is no web page, and people act only while Slack answers. */
+  readonly web: WebConfig | null;
   /** null if agents have no access. */
   readonly agents: AgentsConfig | null;
   /** Names in the policy that match nothing, each with its line and a suggestion. Absent: none. */
@@ -387,3 +389,10 @@ export interface PolicyProblem {
 
 /** A pure function. The policy may be loaded if the result holds only warnings. */
 export type PolicyCheck = (facts: PolicyFacts) => readonly PolicyProblem[];
+
+export interface WebConfig {
+  /** An origin, exactly as browsers send it. */
+  readonly baseUrl: string;
+  readonly trustSlackAnswersForMs: number;
+  readonly sessionLifetimeMs: number;
+}

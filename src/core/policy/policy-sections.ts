@@ -20,6 +20,7 @@ const startupSections = [
   "installation",
   "clusters",
   "identity",
+  "web",
   "channels",
   "afterChange",
   "prices",

@@ -1,5 +1,7 @@
 // The port to a table that holds one JSON document for each id.
 
+import type { Passkey } from "../records/passkey.ts";
+import type { SlackAnswer } from "../records/slack-answer.ts";
 import type { TemporaryChange } from "../records/temporary-change.ts";
 import type { TimedEdit } from "../records/timed-edit.ts";
 import type { Notice, Watch, WatchState } from "../records/watch.ts";
@@ -19,6 +21,8 @@ export interface RowWrites<T> extends RowReads<T> {
 
 /** The store's tables of this kind, each with its document. */
 interface Documents {
+  readonly passkeys: Passkey;
+  readonly slackAnswers: SlackAnswer;
   readonly temporaryChanges: TemporaryChange;
   readonly timedEdits: TimedEdit;
   readonly watches: Watch;

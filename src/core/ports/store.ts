@@ -22,6 +22,7 @@ import type { LeftoverReads, PrunedRequest, PrunedRequestReads, PruningReads } f
 import type { TableReads, TableWrites } from "./rows.ts";
 import type { RunReads, RunWrites, ScheduleReads } from "./runbooks.ts";
 import type { Claim, Job, JobKind, JobReads, JobRetry } from "./stored-jobs.ts";
+import type { CookieCipher, WebSessionReads, WebSessionWrites } from "./web-sessions.ts";
 
 /**
  * Transactions run one after another and are durable when `transact` resolves (synchronous=FULL). A kill leaves all of
@@ -52,6 +53,8 @@ export interface Store extends TableReads, ExpiringReads {
   readonly schedules: ScheduleReads;
   readonly links: LinkReads;
   readonly signIns: SignInReads;
+  readonly webSessions: WebSessionReads;
+  readonly cookies: CookieCipher;
   readonly delegations: DelegationReads;
   readonly digests: DigestReads;
   /** Returns counters that move whenever any process changes data that processes cache. */
@@ -149,6 +152,7 @@ export interface Tx extends TableWrites, ExpiringWrites {
     replace(next: AccountLink, expectedRevision: number): Promise<boolean>;
   };
   readonly refreshTokens: RefreshTokens;
+  readonly webSessions: WebSessionWrites;
   readonly signIns: SignInReads & {
     /** Erases the data that expired sign-ins kept between two pages. */
     eraseExpired(): Promise<void>;

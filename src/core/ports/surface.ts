@@ -4,6 +4,7 @@ import type { RequestId } from "../ids.ts";
 import type { Message } from "../messages/message.ts";
 import type { SlackAccount } from "../person.ts";
 import type { ProposalOptions } from "../records/agent.ts";
+import type { WebProof } from "../records/web.ts";
 import type { Refusal } from "../refusal.ts";
 import type { LineFilter } from "../verbs/line-filter.ts";
 import type { ChatMessage, IncidentChannelListener } from "./incident-channels.ts";
@@ -23,6 +24,8 @@ export interface Origin {
   readonly late?: LateMessage | { readonly token: string };
   /** Set if more than a greeting stands before the mention. */
   readonly preface?: Preface;
+  /** Set for the web page, which counts as a direct message: `channelId` is the person's user id. */
+  readonly web?: WebProof;
 }
 
 export interface Preface {

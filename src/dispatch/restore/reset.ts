@@ -28,6 +28,7 @@ export async function resetAfterRestore(deps: Deps): Promise<void> {
 /** An agent's token is valid only while its person's link is. These entries are not posted: they would flood the channel. */
 async function signEverybodyOut({ clock }: Deps, tx: Tx): Promise<void> {
   await tx.signIns.removeAll();
+  await tx.webSessions.removeAll();
   for (const link of await tx.links.all()) {
     if (link.endedAt !== null || !(await tx.links.replace(endLink(link, clock.now()), link.revision))) continue;
     const { issuer, subject } = link.link;

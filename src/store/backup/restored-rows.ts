@@ -5,9 +5,16 @@ import type { Schema, TableShape } from "./schema.ts";
 
 /**
  * Leases belong to a process. A sign-in link and a grant's token work once, and may have been used since. Output and
- * saved rows must not outlive their time in a backup.
+ * saved rows must not outlive their time in a backup. A browser may have signed out since.
  */
-const transientTables: readonly string[] = ["leases", "sign_ins", "grant_tokens", "outputs", "saved_rows"];
+const transientTables: readonly string[] = [
+  "leases",
+  "sign_ins",
+  "grant_tokens",
+  "outputs",
+  "saved_rows",
+  "web_sessions",
+];
 
 export const isBackedUp = ({ name }: TableShape): boolean => !transientTables.includes(name);
 

@@ -26,6 +26,7 @@ import { outputs } from "./0022-outputs.ts";
 import { jobReruns } from "./0023-job-reruns.ts";
 import { workloads } from "./0024-workloads.ts";
 import { savedRows } from "./0025-saved-rows.ts";
+import { webPage } from "./0026-web-page.ts";
 
 export const migrations: readonly Migration[] = [
   firstTables,
@@ -53,4 +54,5 @@ export const migrations: readonly Migration[] = [
   jobReruns,
   workloads,
   savedRows,
+  webPage,
 ];

@@ -17,6 +17,7 @@ import type { CommitProgress } from "../commit-progress.ts";
 import type { SentRestart } from "../config-users.ts";
 import type { IncidentPowers } from "../incident-powers.ts";
 import type { Severity } from "../incident-status.ts";
+import type { PasskeyProof } from "../passkey.ts";
 import type { Invocation, Plan } from "../plan.ts";
 import type { RequestContext } from "../request-context.ts";
 import type { RequestState } from "../request-states.ts";
@@ -46,6 +47,8 @@ export interface Vote {
   readonly assurance?: Assurance;
   /** The fresh sign-in that this vote was cast with; absent when none was asked for. */
   readonly stepUp?: StepUpProof;
+  /** The signature of the voter's passkey over exactly this vote. */
+  readonly passkey?: PasskeyProof;
 }
 
 /** What a fresh sign-in showed, bound to one vote. */

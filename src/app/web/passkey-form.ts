@@ -1,0 +1,54 @@
+// The form that asks for a passkey, with the only script of the bot's pages. The script is fixed, and allowed by its hash.
+
+import type { JsonObject } from "../../core/json/json.ts";
+import { escapeHtml, hiddenFields } from "./html.ts";
+
+export interface PasskeyForm {
+  readonly kind: "passkey";
+  readonly path: string;
+  readonly label: string;
+  readonly fields: Readonly<Record<string, string>>;
+  /** `get` posts an `Assertion` in the field `passkey`. `create` posts what `WebAuthn.verifyCreation` takes. */
+  readonly call: "get" | "create";
+  /** WebAuthn's `publicKey` options, with bytes in base64url. */
+  readonly options: JsonObject;
+}
+
+export const passkeyScript = `
+const form = document.querySelector("form[data-call]");
+const bytes = (text) => Uint8Array.from(atob(text.replaceAll("-", "+").replaceAll("_", "/")), (c) => c.charCodeAt(0));
+const text = (buffer) =>
+  btoa(String.fromCharCode(...new Uint8Array(buffer))).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+
+form.addEventListener("submit", async (event) => {
+  event.preventDefault();
+  const { call, options } = form.dataset;
+  const publicKey = JSON.parse(options);
+  publicKey.challenge = bytes(publicKey.challenge);
+  const named = [publicKey.user ?? [], publicKey.allowCredentials ?? [], publicKey.excludeCredentials ?? []];
+  for (const each of named.flat()) each.id = bytes(each.id);
+
+  try {
+    const { id, response } = await navigator.credentials[call]({ publicKey });
+    const clientDataJSON = text(response.clientDataJSON);
+    form.elements.passkey.value = JSON.stringify(
+      call === "create"
+        ? { id, response: { clientDataJSON, attestationObject: text(response.attestationObject) } }
+        : { key: id, clientDataJSON, authenticatorData: text(response.authenticatorData), signature: text(response.signature) },
+    );
+    form.submit();
+  } catch (error) {
+    form.querySelector("output").textContent = "The browser gave no passkey (" + error.name + "). Nothing was sent. Try again.";
+  }
+});
+`;
+
+export function passkeyFormHtml({ path, label, fields, call, options }: PasskeyForm): string {
+  const data = `data-call="${call}" data-options="${escapeHtml(JSON.stringify(options))}"`;
+  return [
+    `<form method="post" action="${escapeHtml(path)}" ${data}>${hiddenFields({ ...fields, passkey: "" })}`,
+    `<p><button class="go">${escapeHtml(label)}</button></p><output role="alert"></output>`,
+    "<noscript>A passkey needs JavaScript.</noscript></form>",
+    `<script>${passkeyScript}</script>`,
+  ].join("");
+}

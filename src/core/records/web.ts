@@ -1,0 +1,63 @@
+// Types for the web page: who is at the browser, what they ask for, and how they proved it.
+
+import type { HumanId, RequestId } from "../ids.ts";
+import type { Digest } from "../json/digest.ts";
+import type { StepUp } from "../policy/policy.ts";
+import type { PasskeyProof } from "./passkey.ts";
+import type { StepUpProof } from "./types/request.ts";
+
+/** `cookie` only reads, denies and halts. The others were made and used up for exactly one action. */
+export type WebProof =
+  | { readonly kind: "cookie" }
+  | { readonly kind: "sign-in"; readonly signIn: StepUpProof }
+  | { readonly kind: "passkey"; readonly passkey: PasskeyProof };
+
+/** What a person sent from a page. It is plain JSON, since it waits in the store for its proof. */
+export type WebAction =
+  | {
+      readonly kind: "command";
+      readonly text: string;
+      /** A manifest or a script. */
+      readonly document: string | null;
+      /** Set if it was submitted from a form. */
+      readonly values: Readonly<Record<string, string>> | null;
+      readonly isFromForm: boolean;
+    }
+  | { readonly kind: "press"; readonly action: string; readonly value: string }
+  | {
+      readonly kind: "vote";
+      readonly request: RequestId;
+      readonly version: number;
+      readonly choice: "approve" | "deny";
+      readonly token: string;
+      readonly reason: string | null;
+    }
+  | { readonly kind: "kubeconfig"; readonly grant: RequestId };
+
+/** What dispatch asks for when a cookie is not enough. */
+export interface ProofDemands {
+  /** What the person confirms, in a sentence. */
+  readonly title: string;
+  readonly ways: readonly ("passkey" | "sign-in")[];
+  /** What a rule demands of the sign-in. Null: only that it is fresh. */
+  readonly stepUp: StepUp | null;
+  /** For a vote: the digest of the plan, which the passkey signs. */
+  readonly digest: Digest | null;
+}
+
+export interface WebSession {
+  readonly userId: string;
+  /** The session ends when the account stands for another human. */
+  readonly human: HumanId;
+  /** The passkey that opened it, whose removal ends it. Null after a sign-in. */
+  readonly key: string | null;
+}
+
+/** An action that waits for its proof. A session has at most one. */
+export interface Confirmation {
+  /** SHA-256 of a cookie that only the browser that sent the action has. */
+  readonly browserHash: string;
+  readonly nonce: string;
+  readonly action: WebAction;
+  readonly demands: ProofDemands;
+}
