@@ -16,6 +16,7 @@ import { linkPurpose } from "../dispatch/sign-in/link.ts";
 import { stepUpOffer } from "../dispatch/sign-in/offer.ts";
 import { type RenewalsDeps, startRenewals } from "../dispatch/sign-in/renewals.ts";
 import { votePurpose } from "../dispatch/sign-in/vote.ts";
+import type { CompanySignIn } from "../dispatch/web/deps.ts";
 import { makeLinkCache } from "../identity/link-cache.ts";
 import { linkedPeople } from "../identity/people.ts";
 import type { Directory } from "../integrations/slack/directory.ts";
@@ -34,6 +35,8 @@ export interface OpenedIdentity {
   readonly readLinks: () => Promise<void>;
   /** Null if no sign-in is configured. Then nobody can approve a request that needs a fresh sign-in. */
   readonly offerStepUp: StepUpOffer | null;
+  /** For the web page. Null if no sign-in is configured. */
+  readonly companySignIn: CompanySignIn | null;
 }
 
 /** Without sign-in, links are used for aliases only. */
@@ -76,7 +79,7 @@ export async function openIdentity(
   if (settings === null) {
     startRenewing(null);
     const identity = identityPort(deps, { ...options, signIns: null });
-    return { people, identity, accountOf, routes: [], readLinks, offerStepUp: null };
+    return { people, identity, accountOf, routes: [], readLinks, offerStepUp: null, companySignIn: null };
   }
   const providers = await openProviders(base, workspace, settings);
   const signIns = { ...deps, config: settings, providers, ends, workspace: workspace.reached.home.teamName };
@@ -93,6 +96,7 @@ export async function openIdentity(
     readLinks,
     identity: identityPort(deps, { ...options, signIns: { flow, provider } }),
     offerStepUp: stepUpOffer(signIns, flow),
+    companySignIn: { provider, linkCache },
     routes: signInRoutes({ flow, baseUrl: settings.baseUrl, command: config.command, faultId: makeFaultLogger(log) }),
   };
 }

@@ -1,6 +1,7 @@
 // The last step of a start: connects to Slack, serves the HTTP routes, and reports the bot as ready.
-import { type HttpHandler, makeRouter } from "../core/http/route.ts";
+import { type HttpHandler, makeRouter, type Route } from "../core/http/route.ts";
 import type { Jobs } from "../core/ports/jobs.ts";
+import type { Surface } from "../core/ports/surface.ts";
 import type { OpenClusters } from "../integrations/kubernetes/clusters.ts";
 import type { Connection } from "../integrations/slack/connect.ts";
 import { connectSlack } from "../integrations/slack/connect.ts";
@@ -65,8 +66,8 @@ export async function serveBot(base: AppContext, services: Services): Promise<Bo
 
 async function listen(base: AppContext, services: Services): Promise<Listeners> {
   const { record, workspace, operations, dispatch } = services;
-  const { answer, paths, endpointStops } = collectRoutes(base, services);
   const surface = operations.measuredSurface(dispatch.surface);
+  const { answer, paths, endpointStops } = collectRoutes(base, services, await openWebPage(base, services, surface));
   const needsSlot = base.database !== null && workspace.reached.mode === "socket";
   const slot = needsSlot ? await takeSocketSlot({ ...base, store: record.store }) : null;
   base.closing.add(async () => slot?.stop());
@@ -83,13 +84,25 @@ async function listen(base: AppContext, services: Services): Promise<Listeners> 
   };
 }
 
-/** Combines the routes of sign-in, the admission webhook and the features. */
-function collectRoutes(base: AppContext, { identity, dispatch }: Services): HttpRoutes {
+async function openWebPage({ config }: AppContext, services: Services, surface: Surface): Promise<readonly Route[]> {
+  if (config.web === null) return [];
+  const { webRoutes } = await import("./web/open-web.ts");
+  const { dispatch, identity } = services;
+  return webRoutes({ config: config.web, dispatch, surface, signIn: identity.companySignIn });
+}
+
+/** Combines the routes of sign-in, the web page, the admission webhook and the features. */
+function collectRoutes(base: AppContext, { identity, dispatch }: Services, webPage: readonly Route[]): HttpRoutes {
   const { handling } = dispatch;
   const context = { ...base, handling, resourceServer: openResourceServer(base), accountOf: identity.accountOf };
   const featureApis = features.flatMap((feature) => feature.serve?.(context) ?? []);
   const endpoints = featureApis.flatMap(({ endpoint }) => endpoint ?? []);
-  const routes = [...identity.routes, ...admissionRoutes(handling.deps), ...featureApis.flatMap((api) => api.routes)];
+  const routes = [
+    ...identity.routes,
+    ...webPage,
+    ...admissionRoutes(handling.deps),
+    ...featureApis.flatMap((api) => api.routes),
+  ];
   const router = makeRouter(routes, base.log);
   const answer: HttpHandler = (request, response) =>
     endpoints.some((endpoint) => endpoint.answer(request, response)) || router(request, response);

@@ -2,8 +2,10 @@
 
 import type { Route, WebRequest, WebResponse } from "../../core/http/route.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import type { SignInFlow } from "../../dispatch/sign-in/flow.ts";
 import { signInPaths } from "../../dispatch/sign-in/flow-context.ts";
+import { type Cookie, isFromOwnPage, makeCookie } from "./cookie.ts";
 import { page, redirectTo, withSlashCommand } from "./page.ts";
 
 export interface SignInPages {
@@ -30,8 +32,8 @@ export function signInRoutes(pages: SignInPages): readonly Route[] {
 
 function pageRoutes(pages: SignInPages): readonly Route[] {
   const { flow, baseUrl } = pages;
-  const cookie = signInCookie(baseUrl);
-  const browserSecret = (request: WebRequest): string | null => cookie.read(request.headers.get("cookie"));
+  const cookie = makeCookie(baseUrl, "countersign", 10 * minuteMs);
+  const browserSecret = (request: WebRequest): string | null => cookie.read(request);
   /** Uses the URL that the provider was given, whatever a proxy made of it. */
   const returnUrl = (path: string, request: WebRequest): URL => {
     const url = new URL(`${baseUrl}${path}`);
@@ -97,13 +99,9 @@ async function landingPage({ flow }: SignInPages, request: WebRequest): Promise<
   });
 }
 
-async function agree({ flow, baseUrl }: SignInPages, cookie: SignInCookie, request: WebRequest): Promise<WebResponse> {
-  // Besides the token, check where the form came from. Our pages send no referrer, so their origin is “null”.
-  const site = request.headers.get("sec-fetch-site") ?? "same-origin";
-  const origin = request.headers.get("origin") ?? "null";
-  const isSameOrigin = site === "same-origin" && (origin === "null" || origin === baseUrl);
-  const token = isSameOrigin ? new URLSearchParams(request.body).get("token") : null;
-  const done = await flow.agree(cookie.read(request.headers.get("cookie")), token);
+async function agree({ flow, baseUrl }: SignInPages, cookie: Cookie, request: WebRequest): Promise<WebResponse> {
+  const token = isFromOwnPage(request, baseUrl) ? new URLSearchParams(request.body).get("token") : null;
+  const done = await flow.agree(cookie.read(request), token);
   if (isRefusal(done)) return refusalPage(done);
   return page(200, done, { "set-cookie": cookie.clear() });
 }
@@ -119,37 +117,4 @@ function faultPage(id: string): WebResponse {
   const hint =
     "Check in Slack with `/ops whoami`, or on the request's card, before you try again. Give this id to the bot's admin.";
   return page(500, { title: "Not done", lines: [message, hint] });
-}
-
-/** Builds the cookie's headers, and reads it back. */
-interface SignInCookie {
-  read(header: string | undefined): string | null;
-  set(secret: string): string;
-  clear(): string;
-}
-
-const maxAgeSeconds = 600;
-
-/**
- * Sets and reads the cookie that ties a browser to its sign-in. With `__Host-`, only this host can set it, and only over
- * TLS (RFC 6265bis, section 4.1.3.2). It is Lax because the browser returns from the providers by a link. The demo's
- * loopback http omits the prefix, since browsers reject it there.
- */
-function signInCookie(baseUrl: string): SignInCookie {
-  const isTls = baseUrl.startsWith("https:");
-  const name = isTls ? "__Host-countersign" : "countersign";
-  const attributes = `Path=/; HttpOnly; SameSite=Lax${isTls ? "; Secure" : ""}`;
-  return {
-    read: (header) => {
-      const values = (header ?? "")
-        .split(";")
-        .map((pair) => pair.trim())
-        .filter((pair) => pair.startsWith(`${name}=`))
-        .map((pair) => pair.slice(name.length + 1));
-      // If there are two cookies of this name, one may be somebody else's.
-      return values.length === 1 && values[0] !== "" ? (values[0] ?? null) : null;
-    },
-    set: (secret) => `${name}=${secret}; Max-Age=${maxAgeSeconds}; ${attributes}`,
-    clear: () => `${name}=; Max-Age=0; ${attributes}`,
-  };
 }

@@ -20,6 +20,7 @@ import { subscriptionEvents } from "./of-subscriptions.ts";
 import { terminationEvents } from "./of-terminations.ts";
 import { undoEvents } from "./of-undos.ts";
 import { voteEvents } from "./of-votes.ts";
+import { webEvents } from "./of-web.ts";
 import { windowEvents } from "./of-windows.ts";
 
 /** The type makes a missing code a compile error. */
@@ -32,6 +33,7 @@ export const eventKinds: Readonly<Record<AuditCode, EventKind>> = {
   ...terminationEvents,
   ...pullRequestEvents,
   ...identityEvents,
+  ...webEvents,
   ...requestEvents,
   ...voteEvents,
   ...approverEvents,

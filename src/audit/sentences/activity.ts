@@ -14,6 +14,8 @@ import { countedVotes } from "./votes.ts";
 const stepCodes: ReadonlySet<AuditCode> = new Set<AuditCode>([
   ...(["bot.started", "bot.stopped", "read.batch", "request.dry-run", "request.posted", "approvers.asked"] as const),
   "cluster.accepted",
+  "web.entered",
+  "web.confirmed",
   ...(["look.started", "look.ended", "vote.refused", "execution.claimed", "execution.verified"] as const),
   ...(["write.intended", "write.done", "write.failed", "identity.begun", "identity.proven"] as const),
   ...(["pull-request.opened", "pull-request.merged", "pull-request.closing", "pull-request.closed"] as const),

@@ -122,6 +122,19 @@ export const peopleSentences = {
     did: (record, names) => say`${account(record, names)} signed in freshly, ${purposeText(record)}`,
     not: "a fresh sign-in did not count",
   },
+  "web.entered": {
+    did: (record, names) => say`${names.actor(record)} entered the web page with a ${textAt(record.details, "way")}`,
+    not: "nobody entered the web page",
+  },
+  "web.confirmed": {
+    did: (record, names) =>
+      say`${names.actor(record)} confirmed one action on the web page with a ${textAt(record.details, "way")}`,
+    not: "an action on the web page was not confirmed",
+  },
+  "web.refused": {
+    did: () => say`the web page refused a request`,
+    not: (record) => say`the web page refused a request: ${recordedMessage(record.details)}`,
+  },
   "identity.refused": {
     did: (record, names) => say`a sign-in of ${account(record, names)} was refused`,
     not: (record, names) => say`a sign-in of ${account(record, names)} was refused: ${recordedMessage(record.details)}`,

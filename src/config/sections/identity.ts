@@ -10,7 +10,7 @@ const claim = s.kind<string>({ type: "string", minLength: 1, maxLength: 200 });
 const defaultGroupAge = "12h";
 
 const provider = s.object(
-  "The company's OpenID Provider. Register `baseUrl` with `/login/provider/callback` as redirect URI.",
+  "The company's OpenID Provider. Register `baseUrl` with `/login/provider/callback` as redirect URI, and `web.baseUrl` with `/web/callback`.",
   ["title", "issuer", "clientId"],
   {
     title: s.text("What people call it."),

@@ -111,6 +111,9 @@ export const auditCodes = {
   "identity.unlinked": "A link ended.",
   "identity.proven": "A sign-in that is for one deed was used up for it: an approval, or the hand-over of credentials.",
   "identity.refused": "A step of a sign-in, or a link, was refused.",
+  "web.entered": "Somebody opened a session of the web page.",
+  "web.confirmed": "A passkey's signature or a fresh sign-in was used up for one action on the web page.",
+  "web.refused": "The web page refused an entry, a confirmation, or a form from another site.",
   "change.outside": "Somebody changed a watched object without the bot or the object's GitOps owner.",
   "post.altered": "A post of the bot was found edited or deleted by somebody else.",
   "log.pruned":

@@ -1,0 +1,81 @@
+// Verifies that an enrolled passkey signed a statement, and finds the person whose key it is.
+
+import { isJsonObject, type Json, textAt } from "../../core/json/json.ts";
+import type { Person } from "../../core/person.ts";
+import {
+  type Assertion,
+  challengeOf,
+  isUsableAt,
+  type Passkey,
+  type PasskeyProof,
+  type SignedStatement,
+} from "../../core/records/passkey.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { checkSamePerson } from "../decide/requester.ts";
+import type { WebDeps } from "./deps.ts";
+
+interface Signed {
+  readonly person: Person;
+  readonly key: Passkey;
+  readonly proof: PasskeyProof;
+}
+
+/** `posted` is the JSON that the page's script sent. */
+export async function verifyPasskey(
+  deps: WebDeps,
+  statement: SignedStatement,
+  posted: string,
+): Promise<Signed | Refusal> {
+  const assertion = readAssertion(posted);
+  const key = assertion === null ? null : await deps.store.passkeys.get(assertion.key);
+  if (assertion === null || key === null || !isUsableAt(key, deps.config.baseUrl))
+    return refuse(
+      "passkey-refused",
+      "This passkey is not enrolled: it was never approved, or it was removed.",
+      "Choose another one. To see yours, type in Slack: `/ops passkeys`",
+    );
+
+  if (!(await deps.webAuthn.isSignedBy(key, assertion, challengeOf(statement))))
+    return refuse(
+      "passkey-refused",
+      "The passkey did not sign what the bot asked for, or did not check who you are.",
+      "Start again, and give your PIN or fingerprint when you are asked.",
+    );
+
+  const person = await deps.people.person(key.owner.userId);
+  if (isRefusal(person)) return person;
+  if (checkSamePerson(key.owner, person) !== null)
+    return refuse(
+      "passkey-refused",
+      "The Slack account of this passkey is linked to somebody else than when it was enrolled.",
+      "Enrol a new one. Type in Slack: `/ops passkey add`",
+    );
+  return { person, key, proof: { ...assertion, statement } };
+}
+
+export async function usableKeysOf({ store, config }: WebDeps, person: Person): Promise<readonly Passkey[]> {
+  const keys = await store.passkeys.all();
+  return keys.filter((key) => key.owner.userId === person.account.userId && isUsableAt(key, config.baseUrl));
+}
+
+/** An assertion goes into the audit log, so it may hold nothing but base64url. */
+function readAssertion(posted: string): Assertion | null {
+  const json = parseJson(posted);
+  if (!isJsonObject(json)) return null;
+
+  const assertion = {
+    key: textAt(json, "key"),
+    authenticatorData: textAt(json, "authenticatorData"),
+    clientDataJSON: textAt(json, "clientDataJSON"),
+    signature: textAt(json, "signature"),
+  };
+  return Object.values(assertion).every((part) => /^[\w-]+$/.test(part)) ? assertion : null;
+}
+
+function parseJson(text: string): Json {
+  try {
+    return JSON.parse(text) as Json;
+  } catch {
+    return null;
+  }
+}
