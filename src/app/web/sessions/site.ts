@@ -3,7 +3,8 @@
 import type { WebResponse } from "../../../core/http/route.ts";
 import type { Person } from "../../../core/person.ts";
 import { challengeOf, type Passkey, type SignedStatement } from "../../../core/records/passkey.ts";
-import type { Refusal, RefusalCode } from "../../../core/refusal.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+import type { RefusalCode } from "../../../core/refusal-codes.ts";
 import type { WebDeps } from "../../../dispatch/web/deps.ts";
 import { proofTimeoutMs } from "../../../dispatch/web/entry.ts";
 import { webRefusalRecorder } from "../../../dispatch/web/refused.ts";
