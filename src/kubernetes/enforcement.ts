@@ -80,6 +80,8 @@ export const hasRequestExpression = `has(request.userInfo.extra) && ${quoted(req
 export const notExemptExpression = (names: readonly string[]): string =>
   `!${quoted(names)}.exists(n, n == request.userInfo.username || (has(request.userInfo.groups) && n in request.userInfo.groups))`;
 
+export const plansWebhookName = "plans.countersign.dev";
+
 export function enforcementObjects(input: Enforcement): readonly JsonObject[] {
   const { accounts, webhook } = input;
   const apiVersion = admissionApiVersion;
@@ -119,7 +121,7 @@ export function enforcementObjects(input: Enforcement): readonly JsonObject[] {
     { apiVersion, kind: "ValidatingAdmissionPolicyBinding", metadata: { name }, spec: policyBindingSpec(name, input) },
   ];
   if (webhook === null) return objects;
-  const hook = { ...webhookEntry("plans.countersign.dev", webhook, input), rules, matchConditions };
+  const hook = { ...webhookEntry(plansWebhookName, webhook, input), rules, matchConditions };
   return [...objects, { apiVersion, kind: "ValidatingWebhookConfiguration", metadata: { name }, webhooks: [hook] }];
 }
 

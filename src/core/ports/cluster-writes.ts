@@ -25,8 +25,17 @@ export type WriteOutcome =
   /** The guard failed: somebody wrote in between. Nothing was written. */
   | { readonly kind: "stale"; readonly says: string }
   | { readonly kind: "refused"; readonly refusal: Refusal }
-  /** The server is overloaded, the credential is being renewed, or a disruption budget blocks the eviction (`says` names it). Nothing was done. */
-  | { readonly kind: "turned-away"; readonly afterMs: number; readonly says?: string }
+  | TurnedAway
   /** `checkBeforeSend` refused. Nothing was written. */
   | { readonly kind: "not-sent"; readonly why: Refusal | "late" }
   | { readonly kind: "unknown"; readonly says: string };
+
+/** Nothing was done: the server is overloaded, the credential is being renewed, or one of the members says why. */
+export interface TurnedAway {
+  readonly kind: "turned-away";
+  readonly afterMs: number;
+  /** Names the disruption budget that blocks the eviction. */
+  readonly says?: string;
+  /** The cluster could not reach the bot's own admission webhook, as in the seconds after a start. */
+  readonly byOwnWebhook?: true;
+}

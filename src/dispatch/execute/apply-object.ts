@@ -2,6 +2,7 @@
 
 import { displayedObject } from "../../changes/hidden-change.ts";
 import { fullName, isEviction } from "../../core/kube/kube.ts";
+import type { TurnedAway } from "../../core/ports/cluster-writes.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
@@ -9,7 +10,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { ExecutionContext, PlanStep, StepOutcome } from "../handling.ts";
 import { planAgain } from "./context.ts";
 import { handleRefusal, recordResult } from "./record-result.ts";
-import { type ThrottledResponse, throttleRetriesFor } from "./retry-throttled.ts";
+import { throttleRetriesFor } from "./retry-throttled.ts";
 import { type SendResult, send } from "./send-change.ts";
 import { lostOrHalted, recordChangeStep } from "./step.ts";
 import { resolveUnknownOutcome } from "./unknown-outcome.ts";
@@ -92,7 +93,7 @@ function handleResult(writer: Writer, attempt: Attempt, result: SendResult): Pro
 async function afterThrottling(
   { execution, task, retries }: Writer,
   attempt: Attempt,
-  response: ThrottledResponse,
+  response: TurnedAway,
 ): Promise<AttemptOutcome> {
   const waited = await retries.wait(execution, attempt.request, task, response);
   switch (waited.kind) {

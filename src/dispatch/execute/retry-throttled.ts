@@ -1,7 +1,8 @@
-// Retries a write that the API server rejected for overload or a disruption budget, within fixed limits.
+// Retries a write that the API server rejected for overload, a disruption budget or the bot's unreachable webhook, within fixed limits.
 // After a 401 the executor, not the adapter, repeats the call, because a halt or a freeze may begin during the renewal.
 import { displayedObject } from "../../changes/hidden-change.ts";
 import { isEviction } from "../../core/kube/kube.ts";
+import type { TurnedAway } from "../../core/ports/cluster-writes.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -16,12 +17,8 @@ import { transition } from "./transition.ts";
 /** If a server asks for longer or more waits, it has a problem that a person should know of. */
 const maxRetryAfterMs = 60_000;
 const maxRetries = 10;
-
-export interface ThrottledResponse {
-  readonly afterMs: number;
-  /** Names the disruption budget that blocks the eviction. */
-  readonly says?: string;
-}
+/** Far longer than a pod needs to get traffic after its start. */
+const ownWebhookWithinMs = minuteMs;
 
 type WaitResult =
   | { readonly kind: "again" }
@@ -30,7 +27,7 @@ type WaitResult =
   /** The retries are used up, or something forbids the call by now. */
   | { readonly kind: "none"; readonly message: string };
 
-type WaitContext = ChangeStep<PreviewedChange> & { readonly maySend: MaySend; readonly mustLeave: MustLeave };
+export type WaitContext = ChangeStep<PreviewedChange> & { readonly maySend: MaySend; readonly mustLeave: MustLeave };
 
 /** Keeps the retry state of one change. It waits under the lease, then checks again that the write is allowed. */
 export function throttleRetriesFor(change: PreviewedChange): {
@@ -38,13 +35,14 @@ export function throttleRetriesFor(change: PreviewedChange): {
     execution: ExecutionContext,
     request: Request,
     context: WaitContext,
-    response: ThrottledResponse,
+    response: TurnedAway,
   ) => Promise<WaitResult>;
 } {
   let retries = 0;
   let since: number | null = null;
-  const isExhausted = (now: number, { afterMs, says }: ThrottledResponse): boolean => {
+  const isExhausted = (now: number, { afterMs, says, byOwnWebhook }: TurnedAway): boolean => {
     since ??= now;
+    if (byOwnWebhook) return now + afterMs - since > ownWebhookWithinMs;
     if (isEviction(change.call) && says !== undefined) return now + afterMs - since > evictionWithinMs;
     retries += 1;
     return afterMs > maxRetryAfterMs || retries > maxRetries;
@@ -52,14 +50,7 @@ export function throttleRetriesFor(change: PreviewedChange): {
   return {
     wait: async ({ deps }, request, context, response) => {
       const { afterMs, says } = response;
-      if (isExhausted(deps.clock.now(), response))
-        return {
-          kind: "none",
-          message:
-            says === undefined
-              ? "The API server was overloaded and changed nothing."
-              : `${says} It was tried for ${evictionWithinMs / minuteMs} minutes.`,
-        };
+      if (isExhausted(deps.clock.now(), response)) return { kind: "none", message: formatExhausted(response) };
       const alive = await transition(deps, request.id, {
         kind: "heartbeat",
         ...context.holder,
@@ -73,4 +64,11 @@ export function throttleRetriesFor(change: PreviewedChange): {
       return refusal === null ? { kind: "again" } : { kind: "none", message: `Not sent: ${refusal.message}` };
     },
   };
+}
+
+function formatExhausted({ says, byOwnWebhook }: TurnedAway): string {
+  if (byOwnWebhook)
+    return "For a minute the cluster could not reach the bot's admission webhook, and changed nothing. The bot's admin can check it with `countersign doctor`.";
+  if (says === undefined) return "The API server was overloaded and changed nothing.";
+  return `${says} It was tried for ${evictionWithinMs / minuteMs} minutes.`;
 }

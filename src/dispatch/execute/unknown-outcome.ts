@@ -15,6 +15,7 @@ import { clusterConfig } from "../cluster-config.ts";
 import type { ApplyOutcome, ChangeStep, EarlyOutcome, ExecutionContext } from "../handling.ts";
 import { leaseMs, writeDeadlineMs } from "./context.ts";
 import { finishChange } from "./finish-change.ts";
+import { throttleRetriesFor, type WaitContext } from "./retry-throttled.ts";
 import { lostOrHalted, recordChangeStep } from "./step.ts";
 import { transition } from "./transition.ts";
 import {
@@ -30,6 +31,8 @@ export type ResolvedOutcome =
   | { readonly kind: "stepped"; readonly request: Request }
   /** It did not land and cannot any more: it may be sent again. */
   | { readonly kind: "not-done" }
+  /** The process is stopping, and the next one finds it out. */
+  | { readonly kind: "left" }
   | EarlyOutcome;
 
 /** A call in flight lives no longer than its deadline at the sender, and as long again in the server. */
@@ -42,7 +45,7 @@ const readAgainMs = 2_000;
 export async function resolveUnknownOutcome(
   execution: ExecutionContext,
   request: Request,
-  task: ChangeStep<PreviewedChange>,
+  task: WaitContext,
 ): Promise<ResolvedOutcome> {
   const { change } = task;
   const cluster = execution.clusters.get(change.object.cluster);
@@ -52,7 +55,10 @@ export async function resolveUnknownOutcome(
     says: "Interrupted. Checking what was done, and making sure that no late call changes anything.",
   });
   if (isRefusal(marked) && marked.code !== "already-so") return lostOrHalted(marked);
-  for (let attempt = 1; attempt <= fenceAttempts; attempt += 1) {
+
+  const retries = throttleRetriesFor(change);
+  let conflicts = 0;
+  while (conflicts < fenceAttempts) {
     const found = await readWithRetries(execution, request, { ...task, cluster });
     if (found.kind === "stopped" || found.kind === "lost") return found;
     const { fresh } = found;
@@ -64,7 +70,15 @@ export async function resolveUnknownOutcome(
     // Guarded by the version just read. If this write lands, no call guarded by an earlier version can.
     const fenced = await fenceObject(cluster, { change, fresh, request });
     if (fenced.kind === "written") return { kind: "not-done" };
-    if (fenced.kind !== "stale") break;
+    if (fenced.kind === "stale") {
+      conflicts += 1;
+      continue;
+    }
+    if (fenced.kind !== "turned-away" || fenced.byOwnWebhook !== true) break;
+
+    const waited = await retries.wait(execution, request, task, fenced);
+    if (waited.kind === "none") break;
+    if (waited.kind !== "again") return waited;
   }
   return waitOut(execution, request, { ...task, cluster });
 }

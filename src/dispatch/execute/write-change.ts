@@ -9,6 +9,7 @@ import { digestOf } from "../../core/json/digest.ts";
 import { at, type Kube, type KubeValue, mapAt, textAt } from "../../core/kube/fields.ts";
 import { fullName, isEviction, type KubeObject, pathOf, requestAnnotation } from "../../core/kube/kube.ts";
 import type { WithConditions } from "../../core/kube/shapes.ts";
+import type { TurnedAway } from "../../core/ports/cluster-writes.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -34,8 +35,7 @@ export type WriteResult =
   /** The object to remove is already gone or terminating; nothing was sent. */
   | { readonly kind: "gone" }
   | { readonly kind: "refused"; readonly refusal: Refusal }
-  /** The server throttled the call and did nothing. `says` names the disruption budget, if one blocked it. */
-  | { readonly kind: "turned-away"; readonly afterMs: number; readonly says?: string }
+  | TurnedAway
   /** Its lease was over before it could be sent; nothing was written. */
   | { readonly kind: "late" }
   /** Something forbade it right before it would have been sent, such as a freeze; nothing was written. */

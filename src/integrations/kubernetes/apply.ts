@@ -16,7 +16,8 @@ import { annotationManager } from "../../kubernetes/writers.ts";
 import type { Answer } from "./answer.ts";
 import type { Api } from "./api.ts";
 import { fieldConflicts, statusSentence, toRefusal, unreachable } from "./refusals.ts";
-import { parseClusterJson, resendDelayMs } from "./request.ts";
+import { parseClusterJson } from "./request.ts";
+import { turnedAway } from "./turned-away.ts";
 
 export function isApplied(call: Call): boolean {
   return call.contentType === "application/apply-patch+yaml" && call.query.fieldManager === applyManager;
@@ -81,8 +82,8 @@ export async function takeOver(api: Api, call: Call, options: WriteOptions): Pro
   if (answer.kind === "no-answer") return { ended: { kind: "refused", refusal: unreachable(api.cluster, answer) } };
   if (answer.status === 409 || answer.status === 404)
     return { ended: { kind: "stale", says: statusSentence(answer, call.path) } };
-  const afterMs = resendDelayMs(call.path, answer);
-  if (afterMs !== null) return { ended: { kind: "turned-away", afterMs } };
+  const later = turnedAway(call.path, answer);
+  if (later !== null) return { ended: later };
   if (answer.status > 299) return { ended: { kind: "refused", refusal: toRefusal(api.cluster, answer, call.path) } };
   const why = (await options.checkBeforeSend?.()) ?? null;
   if (why !== null) return { ended: { kind: "not-sent", why } };

@@ -10,7 +10,8 @@ import { isApplied, isOwnConflict, previewTakenOver, takeOver } from "./apply.ts
 import { evictionRetry } from "./eviction.ts";
 import { guardedBody, objectPath } from "./guard.ts";
 import { fieldConflicts, isRejection, statusSentence, toRefusal, unreachable } from "./refusals.ts";
-import { type ApiRequest, resendDelayMs } from "./request.ts";
+import type { ApiRequest } from "./request.ts";
+import { turnedAway } from "./turned-away.ts";
 
 /** Masks the Secret values of an object before it leaves the adapter. */
 export type MaskSecrets = (object: KubeObject) => KubeObject;
@@ -92,8 +93,8 @@ function writtenOutcome(api: Api, answer: Answer, maskSecrets: MaskSecrets): Wri
 }
 
 async function failedWriteOutcome(api: Api, call: Call, options: WriteOptions, answer: Answer): Promise<WriteOutcome> {
-  const afterMs = resendDelayMs(call.path, answer);
-  if (afterMs !== null) return { kind: "turned-away", afterMs };
+  const later = turnedAway(call.path, answer);
+  if (later !== null) return later;
   const retry = evictionRetry(call, answer);
   if (retry !== null) return { kind: "turned-away", ...retry };
   const message = statusSentence(answer, call.path);

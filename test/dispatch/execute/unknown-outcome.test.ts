@@ -27,7 +27,8 @@ import { endLease, meanwhile, type Script, Stage, summaryOf, takeOver } from "./
 async function lookUp(change: PreviewedChange, script: Script, first?: (at: Stage) => void) {
   const at = new Stage({ changes: [change], known: "intended", ...script });
   first?.(at);
-  const resolved = await resolveUnknownOutcome(at.acting, at.stored, { index: 0, change, holder: held });
+  const task = { index: 0, change, holder: held, maySend: async () => null, mustLeave: () => false };
+  const resolved = await resolveUnknownOutcome(at.acting, at.stored, task);
   return { at, ended: "message" in resolved ? summaryOf(resolved) : resolved.kind };
 }
 
@@ -129,3 +130,10 @@ for (const [what, change, request] of [
   test(`the call for a missing object is not sent again if ${what}`, async () => {
     assert.match((await lookUp(change, { request, reads: [null, null] })).ended, mayArrive);
   });
+
+test("a fence that did not reach the bot's own webhook is sent again", async () => {
+  const webhookAway = { kind: "turned-away", afterMs: 3_000, byOwnWebhook: true } as const;
+  const writes = [webhookAway, webhookAway, webhookAway, webhookAway, written];
+  const { ended } = await lookUp(update, { reads: writes.map(() => unchanged), writes });
+  assert.equal(ended, "not-done");
+});

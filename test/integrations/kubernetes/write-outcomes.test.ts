@@ -43,6 +43,8 @@ const shown = <T>(object: T): T => object;
 const writeWith = (api: Api, call: Call, options: Partial<WriteOptions> = {}) =>
   write({ api, shown }, call, { fresh: pod("1"), requestId: "r-0000001", deadlineMs: 1_000, ...options } as never);
 
+const ownWebhookFails = 'Internal error occurred: failed calling webhook "plans.countersign.dev": no endpoints';
+
 const writes: readonly (readonly [string, string, Call, Answers])[] = [
   ["a write that returns the object", "written", patch, [answer(200, pod("2"))]],
   ["a success without JSON", "unknown", patch, [answer(200)]],
@@ -63,6 +65,8 @@ const writes: readonly (readonly [string, string, Call, Answers])[] = [
   ["an invalid write after which the server is silent", "refused", patch, [failure(422), silence(false)]],
   ["a write that is forbidden", "refused", patch, [failure(403)]],
   ["a write whose webhook fails", "refused", patch, [failure(500, "failed calling webhook x")]],
+  ["a write that did not reach the bot's own webhook", "turned-away", patch, [failure(500, ownWebhookFails)]],
+  ["a server error that only quotes that webhook", "unknown", patch, [failure(500, `etcd: ${ownWebhookFails}`)]],
   ["a write that ends in a server error", "unknown", patch, [failure(500)]],
 ];
 
