@@ -1,99 +1,101 @@
 // Notifies the admins of component outages through the outbox, or directly if the store is down.
+// Announced outages are stored, so that each gets one end, also after a restart and among replicas.
 
-import { componentCatalog } from "../core/components.ts";
-import { bold, type Message, message, type Part, time } from "../core/messages/message.ts";
+import { isDeepStrictEqual } from "node:util";
+import type { Message } from "../core/messages/message.ts";
 import { componentName } from "../core/ports/health.ts";
-import type { Store, Tx } from "../core/ports/store.ts";
-import { StoreUnavailable } from "../core/ports/store.ts";
-import { sentence } from "../core/verbs/command-text.ts";
+import { type Store, StoreUnavailable, type Tx } from "../core/ports/store.ts";
+import type { OutboxRow } from "../core/records/outbox.ts";
 import { postDirectly } from "../integrations/slack/outbox/direct.ts";
-import { retrySlackCall } from "../integrations/slack/retry.ts";
 import type { AppContext } from "./base.ts";
-import type { HealthEvent } from "./health/transitions.ts";
-import { requiredChannelId } from "./required-channels.ts";
+import { isStillSeen, namesInNotice, type Observer, type Outages, updateOutages } from "./health/outages.ts";
+import { outageEndMessage, outageMessage } from "./health/render.ts";
+import { readOutages, readOutagesFile, writeOutagesFile } from "./health/stored-outages.ts";
+import type { ComponentState } from "./health/transitions.ts";
+import type { WatchOptions } from "./health/watch.ts";
 import type { Workspace } from "./slack.ts";
 
-type Notify = (events: readonly HealthEvent[]) => Promise<void>;
+type Process = Pick<AppContext, "clock" | "runner">;
+type Parts = () => readonly ComponentState[];
 
-/** Several replicas see the same outage. Only the first to report it within this time posts a message. */
-const dedupeMs = 120_000;
+function observerOf({ clock, runner }: Process, store: Store): Observer {
+  return { runner, now: clock.now(), isAlone: store.exclusive };
+}
 
-/** Throws when the configured channel is not there. */
-export async function adminNotifier(
-  base: Pick<AppContext, "config" | "clock" | "notifier" | "log">,
-  { store, workspace }: { readonly store: Store; readonly workspace: Workspace },
-): Promise<Notify> {
-  const channelId = await adminChannel(base, workspace, store);
-  return async (events) => {
-    try {
-      await store.transact((tx) => queueNotification(tx, events, { channelId, now: base.clock.now() }));
-      base.notifier.ring({ audit: 0 });
-    } catch (error) {
+export function adminNotifier(
+  base: Process & Pick<AppContext, "config" | "notifier">,
+  { store, workspace }: { readonly store: Store; readonly workspace: Pick<Workspace, "reached" | "adminChannel"> },
+): WatchOptions["notify"] {
+  const { dataDirectory } = base.config;
+  const channelId = workspace.adminChannel;
+  let stored: Outages = {};
+  let unstored = readOutagesFile(dataDirectory);
+
+  async function queueNotices(tx: Tx, parts: Parts): Promise<Outages> {
+    const observer = observerOf(base, store);
+    const before = { ...unstored, ...(await readOutages(tx)) };
+    const { outages, begun, notice, ended } = updateOutages(before, parts(), observer);
+    await tx.settings.set("announced-outages", outages);
+
+    const put = (key: string, message: Message) =>
+      tx.outbox.put({ key, living: false, to: { channelId, thread: null }, message, request: null, lane: "story" });
+    const endKey = `outage-end:${observer.now} ${ended.map(({ title }) => title).join(",")}`;
+    if (begun.length > 0) await put(notice, outageMessage(begun));
+    if (ended.length > 0) await put(endKey, outageEndMessage(ended));
+    return outages;
+  }
+
+  async function notifyByOutbox(parts: Parts): Promise<void> {
+    stored = await readOutages(store);
+    const hasUnstored = Object.keys(unstored).length > 0;
+    const { outages } = updateOutages(stored, parts(), observerOf(base, store));
+    if (!hasUnstored && isDeepStrictEqual(outages, stored)) return;
+
+    stored = await store.transact((tx) => queueNotices(tx, parts));
+    base.notifier.ring({ audit: 0 });
+    unstored = {};
+    if (hasUnstored) await writeOutagesFile(dataDirectory, unstored);
+  }
+
+  /** Ends wait for the store, since only it can tell that no other process has announced them. */
+  async function notifyDirectly(parts: Parts): Promise<void> {
+    const { outages, begun } = updateOutages({ ...stored, ...unstored }, parts(), observerOf(base, store));
+    if (begun.length === 0) return;
+
+    await postDirectly(workspace.reached, channelId, outageMessage(begun));
+    const names = begun.map(componentName);
+    const posted = Object.entries(outages).filter(([name]) => names.includes(name));
+    unstored = { ...unstored, ...Object.fromEntries(posted) };
+    await writeOutagesFile(dataDirectory, unstored);
+  }
+
+  return (parts) =>
+    notifyByOutbox(parts).catch((error: unknown) => {
       if (!(error instanceof StoreUnavailable)) throw error;
-      await postDirectly(workspace.reached, channelId, healthMessage(events));
-    }
-  };
+      return notifyDirectly(parts);
+    });
 }
 
-async function adminChannel(
-  { config, clock, log }: Pick<AppContext, "config" | "clock" | "log">,
-  { people, channels }: Workspace,
+/**
+ * Whether the row announces an outage that is over, and so must not be sent. Its end still says from when to when it
+ * lasted. Other outages in the row are announced again.
+ */
+export async function withdrawLateNotice(
+  base: Process,
   store: Store,
-): Promise<string> {
-  const { notifyChannel } = config.operations;
-  if (notifyChannel === null) return channels.audit;
-  const lookUp = (name: string) =>
-    retrySlackCall({ clock, forMs: Number.POSITIVE_INFINITY }, () => people.channelId(name));
-  return requiredChannelId({ store, log, lookUp }, notifyChannel);
-}
+  { key }: Pick<OutboxRow, "key">,
+): Promise<boolean> {
+  const names = namesInNotice(key);
+  if (names.length === 0) return false;
 
-async function queueNotification(
-  tx: Tx,
-  events: readonly HealthEvent[],
-  { channelId, now }: { readonly channelId: string; readonly now: number },
-): Promise<void> {
-  const unsent: HealthEvent[] = [];
-  for (const event of events) {
-    const key = `health:${event.kind}:${componentName(event.part)}`;
-    if (await tx.seen.mark(key, now + dedupeMs)) unsent.push(event);
-  }
-  if (unsent.length === 0) return;
-  await tx.outbox.put({
-    key: `health:${now}:${unsent.map((event) => componentName(event.part)).join(",")}`,
-    living: false,
-    to: { channelId, thread: null },
-    message: healthMessage(unsent),
-    request: null,
-    lane: "story",
+  return store.transact(async (tx) => {
+    const outages = { ...(await readOutages(tx)) };
+    const own = Object.entries(outages).filter(([, { notice }]) => notice === key);
+    const lasting = own.filter(([, outage]) => isStillSeen(outage, observerOf(base, store)));
+    if (lasting.length === names.length) return false;
+
+    for (const [name, outage] of own) outages[name] = { ...outage, notice: null };
+    await tx.settings.set("announced-outages", outages);
+    return true;
   });
-}
-
-/** Renders one message to the admins that lists the components that went down or recovered. */
-export function healthMessage(events: readonly HealthEvent[]): Message {
-  const formatTitles = (kind: HealthEvent["kind"]): string =>
-    events
-      .filter((event) => event.kind === kind)
-      .map((event) => event.part.title)
-      .join(", ");
-  const [down, recovered] = [formatTitles("away"), formatTitles("back")];
-  const summary = [
-    ...(down === "" ? [] : [`Not working: ${down}.`]),
-    ...(recovered === "" ? [] : [`Working again: ${recovered}.`]),
-  ].join(" ");
-  return message(summary, events.map(renderEvent));
-}
-
-function renderEvent(event: HealthEvent): Part {
-  const title = bold(event.part.title);
-  const { state, alert } = componentCatalog[event.part.kind];
-  if (event.kind === "away") {
-    const runbook = ` Runbook: ${alert}`;
-    return {
-      kind: "text",
-      icon: "warn",
-      text: [title, ` ${state} since `, time(event.since), ". ", ...sentence(event.problem), runbook],
-    };
-  }
-  const text = [title, ": working again. It was down from ", time(event.since), " to ", time(event.until), "."];
-  return { kind: "text", icon: "ok", text };
 }

@@ -118,7 +118,7 @@ export function openOperations(base: AppContext): (accepted: Config) => Promise<
     async serving(parts) {
       sources = metricSources({ ...base, config }, parts, { health, last });
       const probes = buildHealthProbes({ ...base, config }, parts, { sources, last });
-      watch = watchHealth({ probes, clock, log, notify: await adminNotifier({ ...base, config }, parts) });
+      watch = watchHealth({ probes, clock, log, notify: adminNotifier(base, parts) });
       const healthWatch = watch;
       closing.add(() => healthWatch.stop());
       // Nothing is known about the components before the first round of checks.
@@ -217,7 +217,7 @@ function metricSources(
   parts: RunningComponents,
   { health, last }: Observations,
 ): Sources {
-  const { store, clusters, jobs, checkpointer, connection } = parts;
+  const { store, workspace, clusters, jobs, checkpointer, connection } = parts;
   const listensSince = clock.now();
   let lostBefore = 0;
   return {
@@ -230,7 +230,10 @@ function metricSources(
     isSealed: () => checkpointer.refusal() !== null,
     sockets: () => connection.sockets(),
     appSockets: () => connection.appSockets(),
-    connectedSince: () => (connection.mode === "http" ? listensSince : (connection.sockets().at(-1) ?? null)),
+    connectedSince: () => {
+      if (connection.mode === "socket") return connection.sockets().at(-1) ?? null;
+      return workspace.reached.confirmation.isConfirmed() ? listensSince : null;
+    },
     caches: () => clusters.caches(),
     freeSpace: () => freeSpace(config),
     newlyLostLines: () => {

@@ -1,4 +1,4 @@
-// The last step of a start: connects to Slack, serves the HTTP routes, and reports the bot as ready.
+// The last step of a start: serves the HTTP routes, starts the workers, connects to Slack, and reports the bot as ready.
 import { type HttpHandler, makeRouter, type Route } from "../core/http/route.ts";
 import type { Jobs } from "../core/ports/jobs.ts";
 import type { Surface } from "../core/ports/surface.ts";
@@ -24,7 +24,8 @@ interface Services extends StartupComponents {
   readonly settings: LiveSettings;
   readonly dispatch: Dispatch;
   readonly clusters: OpenClusters;
-  readonly jobs: Jobs;
+  /** Starts the jobs and the outbox. */
+  startWork(): Jobs;
 }
 
 interface HttpRoutes {
@@ -33,13 +34,18 @@ interface HttpRoutes {
   readonly endpointStops: readonly (() => Promise<void>)[];
 }
 
+interface Handlers extends HttpRoutes {
+  readonly surface: Surface;
+}
+
 interface Listeners extends Pick<BotRun, "port" | "paths" | "ended"> {
   readonly connection: Connection;
+  readonly jobs: Jobs;
 }
 
 export async function serveBot(base: AppContext, services: Services): Promise<BotRun> {
-  const { record, workspace, clusters, jobs, checkpointer, operations, settings } = services;
-  const { connection, port, paths, ended } = await listen(base, services);
+  const { record, workspace, clusters, checkpointer, operations, settings } = services;
+  const { connection, jobs, port, paths, ended } = await listen(base, services);
   const operationsPort = await operations.serving({
     store: record.store,
     workspace,
@@ -55,8 +61,8 @@ export async function serveBot(base: AppContext, services: Services): Promise<Bo
     paths: [...new Set([...paths, ...operations.paths])],
     port,
     operationsPort,
-    ended,
-    restartNeeded: settings.restartNeeded,
+    ended: Promise.race([ended, workspace.refused]),
+    restartNeeded: Promise.race([settings.restartNeeded, workspace.outdated]),
     handOverKubeconfig: services.dispatch.handOverKubeconfig,
     queue: () => jobs.queue(),
     reload: () => services.policy.checkFile(),
@@ -64,24 +70,40 @@ export async function serveBot(base: AppContext, services: Services): Promise<Bo
   };
 }
 
+/** The port opens before the jobs start, since a cluster asks the bot's webhook about their writes. */
 async function listen(base: AppContext, services: Services): Promise<Listeners> {
-  const { record, workspace, operations, dispatch } = services;
-  const surface = operations.measuredSurface(dispatch.surface);
-  const { answer, paths, endpointStops } = collectRoutes(base, services, await openWebPage(base, services, surface));
-  const needsSlot = base.database !== null && workspace.reached.mode === "socket";
-  const slot = needsSlot ? await takeSocketSlot({ ...base, store: record.store }) : null;
+  const surface = services.operations.measuredSurface(services.dispatch.surface);
+  const routes = { ...collectRoutes(base, services, await openWebPage(base, services, surface)), surface };
+  const isHttp = services.workspace.reached.mode === "http";
+  const listeners = await (isHttp ? listenInHttpMode : listenInSocketMode)(base, services, routes);
+
+  // Endpoints stop before the listener closes, so that agents who are waiting for a plan get an answer.
+  for (const stop of routes.endpointStops) base.closing.add(stop);
+  return listeners;
+}
+
+async function listenInHttpMode(base: AppContext, services: Services, routes: Handlers): Promise<Listeners> {
+  const connection = await connect(base, services, routes);
+  const jobs = services.startWork();
+  return { connection, jobs, port: connection.port, paths: [...routes.paths, slackPath], ended: connection.ended };
+}
+
+async function listenInSocketMode(base: AppContext, services: Services, routes: Handlers): Promise<Listeners> {
+  const port = await serveRoutes(base, routes.answer);
+  const jobs = services.startWork();
+
+  const slot = base.database === null ? null : await takeSocketSlot({ ...base, store: services.record.store });
   base.closing.add(async () => slot?.stop());
+  const connection = await connect(base, services, routes);
+  const ended = slot === null ? connection.ended : Promise.race([connection.ended, slot.lost]);
+  return { connection, jobs, port, paths: routes.paths, ended };
+}
+
+async function connect(base: AppContext, services: Services, { answer, surface }: Handlers): Promise<Connection> {
+  const { workspace, operations } = services;
   const connection = await connectSlack(workspace.reached, surface, answer, operations.acknowledged);
   base.closing.add(() => connection.stop());
-  const port = connection.mode === "socket" ? await serveRoutes(base, answer) : connection.port;
-  // Endpoints stop before the listener closes, so that agents who are waiting for a plan get an answer.
-  for (const stop of endpointStops) base.closing.add(stop);
-  return {
-    connection,
-    port,
-    paths: connection.mode === "socket" ? paths : [...paths, slackPath],
-    ended: slot === null ? connection.ended : Promise.race([connection.ended, slot.lost]),
-  };
+  return connection;
 }
 
 async function openWebPage({ config }: AppContext, services: Services, surface: Surface): Promise<readonly Route[]> {

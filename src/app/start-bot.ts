@@ -1,9 +1,11 @@
 // Starts the bot, step by step. Each step adds its cleanup to `closing`, so the bot stops in the reverse order.
 import { isConfigErrors } from "../config/load.ts";
+import type { Jobs } from "../core/ports/jobs.ts";
 import { resetAfterRestore } from "../dispatch/restore/reset.ts";
 import { openAuditLog, recordStart } from "./audit-log.ts";
 import type { AppContext } from "./base.ts";
 import type { Bot, BotOptions } from "./bot.ts";
+import { makeClosing } from "./closing.ts";
 import { queueDatabase } from "./database.ts";
 import type { Dispatch } from "./dispatch.ts";
 import { openIdentity } from "./identity.ts";
@@ -68,7 +70,7 @@ async function openRun(options: RunOptions): Promise<BotRun> {
   }
 }
 
-/** Starts dispatch, then the background work, and last the listeners that bring new work. */
+/** Starts dispatch. `serveBot` then opens the port, starts the background work, and connects to Slack. */
 async function startServices(base: AppContext, components: StartupComponents): Promise<BotRun> {
   const { record, workspace, options } = components;
   const queue = await queueSource(base, queueDatabase(base));
@@ -90,8 +92,12 @@ async function startServices(base: AppContext, components: StartupComponents): P
   const pruning = await startPruning(base, components, settings);
   await settings.configureFeatures();
   const { pace, joins } = options;
-  const jobs = startWorkers(base, { ...components, identity, dispatch, queue, pruning, pace, joins });
-  return serveBot(base, { ...components, identity, settings, dispatch, clusters, jobs });
+  // The workers start after the port has opened, but stop after it: they send the answers to the last commands.
+  const closing = makeClosing(base.log);
+  base.closing.add(() => closing.close());
+  const startWork = (): Jobs =>
+    startWorkers({ ...base, closing }, { ...components, identity, dispatch, queue, pruning, pace, joins });
+  return serveBot(base, { ...components, identity, settings, dispatch, clusters, startWork });
 }
 
 /** Applies what an admin has accepted on the command line. */

@@ -13,6 +13,7 @@ import type { AppContext } from "./base.ts";
 import type { Dispatch } from "./dispatch.ts";
 import { startJobs } from "./jobs.ts";
 import { holdLeaderLease, permanentLease } from "./leader-lease.ts";
+import { withdrawLateNotice } from "./notify-admins.ts";
 import type { OpenedComponents } from "./opened.ts";
 import type { Operations } from "./operations.ts";
 import type { Pruning } from "./pruning.ts";
@@ -37,7 +38,8 @@ export function startWorkers(
     ...store.outbox,
     ...dispatch.outbox,
     ...holdListener(dispatch.handling.deps),
-    isOutdated: (row) => isOutdatedAsk(store, row, clock.now()),
+    isOutdated: async (row) =>
+      (await isOutdatedAsk(store, row, clock.now())) || (await withdrawLateNotice(base, store, row)),
     messageFor: (row) => deliveryMessage(dispatch.handling.deps, row),
     // A process that is alone with the store need not record its claims.
     ...(database === null ? { claim: async () => "claimed" } : {}),

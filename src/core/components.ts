@@ -66,8 +66,10 @@ export const componentCatalog: Readonly<Record<ComponentKind, ComponentInfo>> = 
     alert: "CountersignHalted",
   },
   slack: {
+    // Without an endpoint, a cluster could not ask the webhook, and nobody could reach the web page.
     ...downDefaults,
     title: "The connection to Slack",
+    unready: false,
     toleratesShortOutage: true,
     alert: "CountersignSlackAway",
   },

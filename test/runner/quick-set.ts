@@ -245,6 +245,7 @@ export const slowFiles: readonly string[] = [
   "test/integrations/slack/answers.test.ts",
   "test/integrations/slack/authenticity.test.ts",
   "test/integrations/slack/block-fallback.test.ts",
+  "test/integrations/slack/confirmation.test.ts",
   "test/integrations/slack/directory.test.ts",
   "test/integrations/slack/file-author.test.ts",
   "test/integrations/slack/late-ack.test.ts",

@@ -194,7 +194,7 @@ test("Slack that takes no messages is said in status, and once it takes them tol
     clock,
     slack.waitUntil(() => about("Working again: ")[0], "the end of it", 60_000),
   );
-  assert.equal(about("Not working: ").length, 1);
+  assert.ok(about("Not working: ").length <= 1, "it is not posted if the outage ends before its next try");
   assert.equal(about("Working again: ").length, 1);
   await testEnv.card((card) => card.text.includes("checkout"));
 });

@@ -61,7 +61,10 @@ export interface BotEnv {
       BotOptions,
       "clock" | "over" | "clusterNamesOf" | "accessTargets" | "openProviders" | "wrapDirectory" | "postsWelcome"
     > &
-      Partial<Pick<BotOptions, "config" | "reread" | "secrets" | "log" | "pace" | "joins" | "minUptimeMs">>,
+      Partial<Pick<BotOptions, "config" | "reread" | "secrets" | "log" | "pace" | "joins" | "minUptimeMs">> & {
+        /** False for a start while Slack is away: it resolves without a connection. */
+        readonly waitsForSlack?: false;
+      },
   ): Promise<Bot>;
   stopBot(): Promise<void>;
   /**
@@ -183,7 +186,7 @@ export async function startBotEnv(t: Teardown, options: BotEnvOptions): Promise<
         ...byDefault,
         ...more,
       });
-      await slack.waitForConnections(1);
+      if (more.waitsForSlack !== false) await slack.waitForConnections(1);
       return bot;
     },
     stopBot,

@@ -1,11 +1,11 @@
-// Turns health check results into component states and notifications: one when an outage begins, one when it ends.
+// Turns health check results into component states and events for the log: one when an outage begins, one when it ends.
 import { type ComponentHealth, componentName } from "../../core/ports/health.ts";
 
 /** The result of one health check of one component. */
 export type CheckResult = Omit<ComponentHealth, "since">;
 
 export interface ComponentState extends ComponentHealth {
-  /** The start of the outage that admins were notified of; null if no recovery notification is due. */
+  /** The start of the outage that this process has logged; null if no recovery event is due. */
   readonly notifiedDownSince: number | null;
   /** How many checks in a row found this state. */
   readonly checkCount: number;
@@ -54,8 +54,13 @@ function nextState(before: ComponentState | undefined, result: CheckResult, now:
   return { ...result, since, checkCount, notifiedDownSince: before?.notifiedDownSince ?? null };
 }
 
+/** Whether the component has been in its state for long enough to report it. */
+export function hasLasted({ since, checkCount }: ComponentState, now: number): boolean {
+  return now - since >= notifyAfterMs && checkCount >= notifyAfterChecks;
+}
+
 function toHealthEvent(part: ComponentState, now: number): HealthEvent | null {
-  if (now - part.since < notifyAfterMs || part.checkCount < notifyAfterChecks) return null;
+  if (!hasLasted(part, now)) return null;
   const { problem, since, notifiedDownSince } = part;
   if (problem !== null) return notifiedDownSince === null ? { kind: "away", part, problem, since } : null;
   return notifiedDownSince === null ? null : { kind: "back", part, since: notifiedDownSince, until: since };

@@ -18,7 +18,7 @@ export interface Probe {
   readonly kind: ComponentKind;
   readonly name: string;
   readonly title: string;
-  /** Runs the check. A thrown error is logged, and the component counts as down. */
+  /** Runs the check. A thrown error is logged, and the component counts as down, unless it is among `statedByOthers`. */
   readonly check: () => Promise<ProbeResult> | ProbeResult;
 }
 
@@ -39,8 +39,8 @@ export interface HealthWatch extends Health {
 
 export interface WatchOptions {
   readonly probes: readonly Probe[];
-  /** Sends all new events at once. If it throws, the error is logged and the events are sent with the next round. */
-  readonly notify: (events: readonly HealthEvent[]) => Promise<void>;
+  /** Called after each round, unless the last call still runs. If it throws, the error is logged. */
+  readonly notify: (parts: () => readonly ComponentState[]) => Promise<void>;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -50,15 +50,16 @@ const intervalMs = 5_000;
 const startIntervalMs = 1_000;
 /** A component whose check takes longer counts as down. */
 const checkTimeoutMs = 4_000;
-/** More than twice the number of components. Older unsent events are out of date. */
-const maxUnsent = 200;
+/** Only an answer can say that a token is refused or that somebody has halted. Without one, the last state stays. */
+const statedByOthers: ReadonlySet<ComponentKind> = new Set(["token", "halt", "halt-agents"]);
 
 /** Checks at once, then every few seconds until stopped. */
 export function watchHealth(options: WatchOptions): HealthWatch {
   const { clock, log } = options;
   const stopping = new AbortController();
   let states: ReadonlyMap<string, ComponentState> = new Map();
-  let unsent: readonly HealthEvent[] = [];
+  const parts = (): readonly ComponentState[] => [...states.values()];
+  let notifying: Promise<void> | null = null;
   let activeRound: Promise<void> | null = null;
   let wasHealthy = false;
 
@@ -67,17 +68,21 @@ export function watchHealth(options: WatchOptions): HealthWatch {
     const update = updateHealth(states, results, clock.now());
     for (const { level, message, fields } of healthLogLines(states, update)) log[level](message, fields);
     states = update.known;
-    unsent = [...unsent, ...update.events].slice(-maxUnsent);
-    if (unsent.length === 0 || stopping.signal.aborted) return;
-    const batch = unsent;
-    try {
-      await options.notify(batch);
-      unsent = unsent.filter((event) => !batch.includes(event));
-    } catch (error) {
-      log.warn("could not notify the admins of a component's state", {
-        error: error instanceof Error ? error : undefined,
+    // A store or a Slack that hangs must not hold up the checks.
+    if (!stopping.signal.aborted) notifying ??= notify();
+  }
+
+  function notify(): Promise<void> {
+    return options
+      .notify(parts)
+      .catch((error: unknown) =>
+        log.warn("could not notify the admins of a component's state", {
+          error: error instanceof Error ? error : undefined,
+        }),
+      )
+      .finally(() => {
+        notifying = null;
       });
-    }
   }
 
   const checkNow = (): Promise<void> => {
@@ -97,7 +102,7 @@ export function watchHealth(options: WatchOptions): HealthWatch {
 
   const running = run();
   return {
-    parts: () => [...states.values()],
+    parts,
     checkNow,
     async checkAgain() {
       await activeRound;
@@ -106,6 +111,7 @@ export function watchHealth(options: WatchOptions): HealthWatch {
     async stop() {
       stopping.abort();
       await running;
+      await notifying;
     },
   };
 }
@@ -116,23 +122,26 @@ async function runProbes({ probes, clock, log }: WatchOptions, stopping: AbortSi
   const timeout = clock
     .wait(checkTimeoutMs, AbortSignal.any([deadline.signal, stopping]))
     .then(() => "The check got no answer.");
+  const results = await Promise.all(probes.map((probe) => runProbe(probe, timeout, log)));
   // Without a given reason, `abort` would create an Error each time.
-  return Promise.all(probes.map((probe) => runProbe(probe, timeout, log))).finally(() => deadline.abort("over"));
+  deadline.abort("over");
+  return results.filter((result) => result !== null);
 }
 
-async function runProbe(probe: Probe, timeout: Promise<string>, log: WatchOptions["log"]): Promise<CheckResult> {
+/** Never rejects. Returns null if the component keeps its state. */
+async function runProbe(probe: Probe, timeout: Promise<string>, log: WatchOptions["log"]): Promise<CheckResult | null> {
+  const unanswered = (why: string): CheckResult | null =>
+    statedByOthers.has(probe.kind) ? null : toCheckResult(probe, why);
   try {
-    return toCheckResult(probe, await Promise.race([probe.check(), timeout]));
+    const answered = Promise.resolve(probe.check()).then((result) => toCheckResult(probe, result));
+    return await Promise.race([answered, timeout.then(unanswered)]);
   } catch (error) {
     log.debug("health check of a component failed", {
       part: probe.kind,
       error: error instanceof Error ? error : undefined,
     });
     const isStoreError = error instanceof StoreUnavailable;
-    return toCheckResult(
-      probe,
-      isStoreError ? storeUnavailableRefusal(error).message : "The check failed: see the bot's log.",
-    );
+    return unanswered(isStoreError ? storeUnavailableRefusal(error).message : "The check failed: see the bot's log.");
   }
 }
 

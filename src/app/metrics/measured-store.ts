@@ -3,6 +3,7 @@
 import { textAt } from "../../core/json/json.ts";
 import { type Store, StoreUnavailable, type Tx } from "../../core/ports/store.ts";
 import type { AuditEvent, AuditRecord } from "../../core/records/audit.ts";
+import { outdatedReason } from "../../core/records/outbox.ts";
 import { requestStates } from "../../core/records/request-states.ts";
 import type { Stopwatch } from "./measured-surface.ts";
 import type { Metrics } from "./registry.ts";
@@ -28,7 +29,7 @@ export function measuredStore(store: Store, metrics: Metrics, stopwatch: Stopwat
       },
       async markDropped(id, reason) {
         await store.outbox.markDropped(id, reason);
-        metrics.count("countersign_outbox_dropped_total");
+        if (reason !== outdatedReason) metrics.count("countersign_outbox_dropped_total");
       },
     },
     async transact(work, reads) {

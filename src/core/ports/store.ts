@@ -217,7 +217,9 @@ export interface ReviewFilter {
 export type SettingName =
   | PlannedSetting
   | "adopted-settings"
+  | "announced-outages"
   | "channel-ids"
+  | "slack-workspace"
   | "cluster-identities"
   | "known-clusters"
   | "signing-key-id"

@@ -71,3 +71,6 @@ export interface OutboxListener {
 export function postTo(channelId: string, key: string, message: Message): OutboxMessage {
   return { key, living: false, to: { channelId, thread: null }, message, request: null, lane: "answer" };
 }
+
+/** The reason of a row that the bot itself dropped, because it was out of date. */
+export const outdatedReason = "request_expired";

@@ -11,9 +11,10 @@ import { makeBackgroundTasks } from "./background-tasks.ts";
 import { respondWithFallback, withBlockFallback } from "./block-fallback.ts";
 import { type BlockStyle, BlockSupport } from "./block-support.ts";
 import { BoltApp } from "./bolt-app.ts";
-import { type Clients, makeClients } from "./clients.ts";
+import { type Api, type Clients, makeClients } from "./clients.ts";
 import { acknowledgedWithinMs } from "./close-server.ts";
 import { withCommandPrefix } from "./command-prefix.ts";
+import { type Confirmation, confirmWorkspace, type StoredStart } from "./confirmation.ts";
 import { directChannels } from "./direct-channels.ts";
 import { httpReceiver, type OtherPathHandler } from "./http-receiver.ts";
 import { type NameContext, namingByIds } from "./names.ts";
@@ -25,9 +26,10 @@ import { makeSeen } from "./seen.ts";
 import { selectSupport } from "./select-support.ts";
 import { makeSharingGuard, type SharingGuard } from "./sharing-guard.ts";
 import { type SocketSettings, socketReceiver } from "./socket-receiver.ts";
+import { type StartWait, waitWithoutLimit } from "./start-wait.ts";
 import { tokenRefused, watchToken } from "./token-watch.ts";
-import { retryUntilAnswered, type WaitListener } from "./until-answered.ts";
-import { fetchWorkspace, type SlackWorkspace } from "./workspace.ts";
+import type { UntilAnsweredPorts } from "./until-answered.ts";
+import type { SlackWorkspace } from "./workspace.ts";
 
 export interface SlackSettings {
   readonly botToken: string;
@@ -50,7 +52,7 @@ export interface SlackSettings {
   readonly draw: (picture: Picture) => Promise<Uint8Array>;
 }
 
-/** A verified Slack session: the token works, and the bot's user and workspace are known. */
+/** A session with a known workspace and bot. Nothing passes it, in either direction, until Slack has confirmed both. */
 export interface SlackSession {
   readonly mode: Connection["mode"];
   readonly settings: SlackSettings;
@@ -59,6 +61,8 @@ export interface SlackSession {
   /** Why Slack rejects the bot's token, as text for people; null while it accepts it. */
   readonly tokenRefusal: () => Promise<string | null>;
   readonly home: SlackWorkspace;
+  readonly confirmation: Omit<Confirmation, "home" | "wrap">;
+  readonly startWait: StartWait;
   readonly blockSupport: BlockSupport;
   readonly ownPosts: OwnPosts;
   readonly naming: NameContext;
@@ -91,11 +95,12 @@ export interface Connection {
 
 /**
  * Retries while Slack does not answer or asks to wait, and reports each wait to `waits`. Throws Slack's error if the
- * token is rejected. Also throws if neither kind of secret is set.
+ * token is rejected. Also throws if neither kind of secret is set. With `stored`, the retries go on in the background.
  */
 export async function openSlackSession(
   settings: SlackSettings,
-  ports: { readonly clock: Clock; readonly log: Log; readonly waits?: WaitListener },
+  ports: UntilAnsweredPorts,
+  stored?: StoredStart,
 ): Promise<SlackSession> {
   if ((settings.appToken ?? "") === "" && (settings.signingSecret ?? "") === "") {
     throw new Error(
@@ -108,9 +113,10 @@ export async function openSlackSession(
   const { urgent, outbox, lookup } = makeClients({ ...settings, log, token: token.heard }, (api) =>
     withBlockFallback(api, { support: blockSupport, clock, log }),
   );
-  const home = await retryUntilAnswered(ports, () => fetchWorkspace(lookup));
-  const sharing = makeSharingGuard(lookup, home, clock);
-  const clients = { urgent: sharing.wrap(urgent), outbox: sharing.wrap(outbox), lookup: sharing.wrap(lookup) };
+  const { home, wrap, ...confirmation } = await confirmWorkspace(lookup, ports, stored);
+  const sharing = makeSharingGuard(wrap(lookup), home, clock);
+  const guard = (api: Api): Api => sharing.wrap(wrap(api));
+  const clients = { urgent: guard(urgent), outbox: guard(outbox), lookup: guard(lookup) };
   return {
     settings,
     mode: (settings.appToken ?? "") === "" ? "http" : "socket",
@@ -121,6 +127,8 @@ export async function openSlackSession(
       return code === null ? null : Object.values(tokenRefused(code)).join(" ");
     },
     home,
+    confirmation,
+    startWait: stored?.wait ?? waitWithoutLimit,
     blockSupport,
     ownPosts: makeOwnPosts(5_000, clock),
     naming: namingByIds,
@@ -131,7 +139,7 @@ export async function openSlackSession(
   };
 }
 
-/** In HTTP mode, `beside` answers the paths other than Slack's own. Socket Mode opens no port. */
+/** In HTTP mode, `beside` answers the paths other than Slack's own. Socket Mode opens no port, and may still be connecting. */
 export async function connectSlack(
   slackSession: SlackSession,
   surface: Surface,
@@ -162,7 +170,7 @@ export async function connectSlack(
     log,
     acknowledged,
   });
-  const port: unknown = await app.start();
+  const port: unknown = await (mode === "http" ? app.start() : startSockets(slackSession, app, ended.resolve));
   let stopped: Promise<void> | null = null;
   return {
     mode,
@@ -186,6 +194,17 @@ export async function connectSlack(
   };
 }
 
+/** Throws if Slack rejects the app token while the start waits. After that, `onEnd` gets the reason. */
+async function startSockets(
+  { confirmation, startWait }: SlackSession,
+  app: BoltApp,
+  onEnd: (reason: string) => void,
+): Promise<void> {
+  const starting = confirmation.confirmed.then(() => app.start());
+  starting.catch((error: unknown) => onEnd(error instanceof Error ? error.message : "socket_fault"));
+  await startWait(starting, null);
+}
+
 /** Just under half of a power of two: a Map doubles its memory once more than half of its capacity is in use. */
 const maxRememberedDeliveries = 16_000;
 
@@ -202,9 +221,9 @@ function createSocketReceiver(
   return socketReceiver({ appToken: settings.appToken ?? "", ...url, clock, log, ...listeners });
 }
 
-function createHttpReceiver({ settings, clock, log }: SlackSession, beside: OtherPathHandler): Receiver {
+function createHttpReceiver({ settings, confirmation, clock, log }: SlackSession, beside: OtherPathHandler): Receiver {
   const { signingSecret = "", port, host } = settings;
-  return httpReceiver({ signingSecret, port, host, clock, log, beside });
+  return httpReceiver({ signingSecret, port, host, clock, log, beside, takesPayloads: confirmation.isConfirmed });
 }
 
 function makeSlackContext(slackSession: SlackSession, surface: Surface): Omit<SlackContext, "leaving"> {

@@ -58,6 +58,8 @@ export interface HttpSettings {
   readonly log: Log;
   /** Handles other paths, and returns true if it answered. It is never called for Slack's path. */
   readonly beside?: OtherPathHandler;
+  /** While this is false, Slack's path answers 503. */
+  readonly takesPayloads?: () => boolean;
 }
 
 export type OtherPathHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
@@ -121,6 +123,7 @@ function guardListener(bolt: RequestListener, settings: HttpSettings): RequestLi
       return answerEmpty(401);
     }
     if (!isEvent(request)) return answerEmpty(404);
+    if (settings.takesPayloads?.() === false) return answerEmpty(503);
     readBody(request, response)
       .then((rawBody) => {
         // Bolt takes a body that was read already from this property.

@@ -1,4 +1,5 @@
 // Tracks whether Slack still accepts the bot's token, so that a revocation is noticed at once.
+import { withTimeout } from "../../core/async/timeout.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import type { Api, TokenListener } from "./clients.ts";
@@ -11,10 +12,24 @@ export interface TokenWatch {
 
 /** About the interval of the health checks. Slack allows some hundred auth.test calls a minute. */
 const cacheMs = 10_000;
+/** A Slack that hangs must not hold up the other health checks. A later answer serves the next check. */
+const answerWithinMs = 1_000;
 
 export function watchToken({ clock, log }: { readonly clock: Clock; readonly log: Log }): TokenWatch {
   let code: string | null = null;
   let answeredAt = Number.NEGATIVE_INFINITY;
+  let asking: Promise<unknown> | null = null;
+
+  function ask(api: Api): Promise<unknown> {
+    asking ??= api
+      .call("auth.test", {})
+      .catch(() => undefined)
+      .finally(() => {
+        asking = null;
+      });
+    return asking;
+  }
+
   return {
     heard: (refusedWith) => {
       answeredAt = clock.now();
@@ -27,7 +42,7 @@ export function watchToken({ clock, log }: { readonly clock: Clock; readonly log
     refusedWith: async (api) => {
       const ageMs = clock.now() - answeredAt;
       // The client reports the result through `heard`. Without a response, the last known state stays.
-      if (!(ageMs >= 0 && ageMs < cacheMs)) await api.call("auth.test", {}).catch(() => undefined);
+      if (!(ageMs >= 0 && ageMs < cacheMs)) await withTimeout(clock, answerWithinMs, ask(api), () => undefined);
       return code;
     },
   };

@@ -7,22 +7,31 @@ import { retrySlackCall } from "./retry.ts";
 /** Called before each wait, with the reason. */
 export type WaitListener = (why: string) => void;
 
+export interface UntilAnsweredPorts {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly waits?: WaitListener;
+  /** Ends the retries with an error. */
+  readonly stopping?: AbortSignal;
+}
+
 /** Throws Slack's refusals, which a retry can't fix. */
-export function retryUntilAnswered<T>(
-  ports: { readonly clock: Clock; readonly log: Log; readonly waits?: WaitListener },
-  ask: () => Promise<T>,
-): Promise<T> {
-  const { clock, log, waits } = ports;
+export function retryUntilAnswered<T>(ports: UntilAnsweredPorts, ask: () => Promise<T>): Promise<T> {
+  const { clock, log, waits, stopping = new AbortController().signal } = ports;
   return retrySlackCall(
     {
       clock,
       forMs: Number.POSITIVE_INFINITY,
+      hurry: stopping,
       waits: (failure, inMs) => {
         const why = failureText(failure);
-        log.warn("waiting for slack to start", { why, inMs });
+        if (!stopping.aborted) log.warn("waiting for slack to start", { why, inMs });
         waits?.(why);
       },
     },
-    ask,
+    () => {
+      stopping.throwIfAborted();
+      return ask();
+    },
   );
 }

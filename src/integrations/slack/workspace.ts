@@ -26,6 +26,12 @@ export async function fetchWorkspace(api: Api): Promise<SlackWorkspace> {
   };
 }
 
+/** Whether both are the same installation of the app. A workspace's name and address may change. */
+export function isSameBot(a: SlackWorkspace, b: SlackWorkspace): boolean {
+  const isSameTeam = a.teamId === b.teamId && a.enterpriseId === b.enterpriseId;
+  return isSameTeam && a.botUserId === b.botUserId && a.botId === b.botId;
+}
+
 type BotIds = Pick<SlackWorkspace, "botUserId" | "botId">;
 
 /** Slack names the bot by its user id in some places, and by its bot id in others, such as the editor of a message. */

@@ -1,9 +1,7 @@
 // Tests health polling when a probe throws or hangs, and when a notification cannot be sent at once.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { HealthEvent } from "../../../src/app/health/transitions.ts";
 import { type Probe, watchHealth } from "../../../src/app/health/watch.ts";
-import { healthMessage } from "../../../src/app/notify-admins.ts";
 import { silent } from "../../store/samples.ts";
 import { eventually, HandClock } from "../../support/hand-clock.ts";
 
@@ -13,14 +11,6 @@ const probe = (look: Probe["check"], name = "production"): Probe => ({
   title: `Cluster ${name}`,
   check: look,
 });
-
-/** Looks until so much time has passed. */
-async function passes(clock: HandClock, watch: { checkNow(): Promise<void> }, ms: number): Promise<void> {
-  for (let passed = 0; passed < ms; passed += 5_000) {
-    clock.advance(5_000);
-    await watch.checkNow();
-  }
-}
 
 test("a probe that throws, or that never answers, is a part that is away", async (t) => {
   const clock = new HandClock();
@@ -66,29 +56,45 @@ test("a look that is asked for after a change sees it, also while a round is und
   );
 });
 
-test("all that is new at once is one message; what could not be told is told with what comes next", async (t) => {
+test("a check without an answer says neither that the token is refused nor that somebody has halted", async (t) => {
   const clock = new HandClock();
-  let says: string | null = "gone";
-  let isBroken = true;
-  const heard: (readonly HealthEvent[])[] = [];
-  const watch = watchHealth({
-    probes: [probe(() => says, "one"), probe(() => says, "two")],
-    clock,
-    log: silent,
-    notify: async (news) => {
-      if (isBroken) throw new Error("nobody listens");
-      heard.push(news);
-    },
-  });
+  let check: Probe["check"] = () => null;
+  const probes = (["token", "halt"] as const).map(
+    (kind): Probe => ({ kind, name: "", title: kind, check: () => check() }),
+  );
+  const watch = watchHealth({ probes, clock, log: silent, notify: async () => undefined });
   t.after(() => watch.stop());
-  await passes(clock, watch, 60_000);
-  assert.deepEqual(heard, []);
-  isBroken = false;
-  await passes(clock, watch, 60_000);
-  assert.equal(heard.length, 1);
-  assert.equal(healthMessage(heard[0] ?? []).summary, "Not working: Cluster one, Cluster two.");
-  says = null;
-  await passes(clock, watch, 120_000);
-  assert.equal(heard.length, 2);
-  assert.equal(healthMessage(heard[1] ?? []).summary, "Working again: Cluster one, Cluster two.");
+  const problems = () => watch.parts().map(({ problem }) => problem);
+  await watch.checkNow();
+
+  check = () => new Promise(() => undefined);
+  const round = watch.checkNow();
+  clock.advance(4_000);
+  await round;
+  assert.deepEqual(problems(), [null, null]);
+
+  check = () => "so it is";
+  await watch.checkAgain();
+  check = () => Promise.reject(new Error("no"));
+  await watch.checkAgain();
+  assert.deepEqual(problems(), ["so it is", "so it is"]);
+});
+
+test("a notification that hangs holds up no check, and one that failed is tried again", async (t) => {
+  const clock = new HandClock();
+  const first = Promise.withResolvers<void>();
+  let calls = 0;
+  const notify = (): Promise<void> => {
+    calls += 1;
+    return calls === 1 ? first.promise : Promise.resolve();
+  };
+  const watch = watchHealth({ probes: [probe(() => "gone")], clock, log: silent, notify });
+  t.after(() => watch.stop());
+  await watch.checkAgain();
+  assert.equal(calls, 1);
+
+  first.reject(new Error("nobody listens"));
+  await watch.checkAgain();
+  await watch.checkAgain();
+  assert.ok(calls > 1);
 });

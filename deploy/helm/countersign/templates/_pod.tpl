@@ -74,7 +74,7 @@ spec:
         periodSeconds: 10
         timeoutSeconds: 3
         failureThreshold: 3
-      # Serving: it takes in what Slack sends, and so can tell people why it refuses. Alerts look at the parts that are left out.
+      # Serving: it answers its webhook and pages, also without Slack, and can tell people why it refuses. Alerts look at the parts that are left out.
       readinessProbe:
         httpGet:
           path: /readyz?exclude=store&exclude=jobs&exclude=messages&exclude=record&exclude=cluster

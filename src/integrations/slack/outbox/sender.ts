@@ -3,7 +3,7 @@
 import type { Message } from "../../../core/messages/message.ts";
 import type { HoldListener } from "../../../core/ports/held-messages.ts";
 import type { OutboxReads } from "../../../core/ports/store.ts";
-import type { OutboxListener, OutboxRow, SentMessage } from "../../../core/records/outbox.ts";
+import { type OutboxListener, type OutboxRow, outdatedReason, type SentMessage } from "../../../core/records/outbox.ts";
 import type { SlackSession } from "../connect.ts";
 import { ChannelHeld, type Failure, failureText, isGone, isOutage, toFailure } from "../failure.ts";
 import { decideRetry, resendAfterMs } from "./after-failure.ts";
@@ -74,7 +74,7 @@ export function makeSender(
     const { row } = outgoing;
     if (await held.mustWait(row, lease.heldSince() ?? 0)) return false;
     if (await store.isOutdated?.(row)) {
-      await thenReload(store.markDropped(row.id, "request_expired"));
+      await thenReload(store.markDropped(row.id, outdatedReason));
       return false;
     }
     const threadTs = await resolveThread({ known, store }, row, clock.now());
