@@ -65,7 +65,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   integrations: ["core"],
   ...Object.fromEntries(["secretlint", "https", "pictures", "jq"].map((name) => [`integrations/${name}`, ["core"]])),
   ...Object.fromEntries(
-    ["slack", "oidc", "syslog", "nats", "otlp-logs", "cloud"].map((name) => [
+    ["slack", "oidc", "syslog", "nats", "otlp-logs", "cloud", "webauthn"].map((name) => [
       `integrations/${name}`,
       ["core", "integrations/https"],
     ]),

@@ -13,6 +13,7 @@ const allowed: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   "in a worker with its own limits": { "src/integrations/yaml/split.ts": 1 },
   "written by the same code a moment before": {
     "src/changes/runbook.ts": 1,
+    "src/app/web/passkey-form.ts": 1,
     "src/changes/display/runbook.ts": 1,
     "src/features/runbooks/model/step-verbs.ts": 1,
     "src/features/approval-service/model/verb.ts": 1,

@@ -1,5 +1,6 @@
 // Lets a person into the web page, by a passkey or the company's sign-in. Until they are known, nothing is stored.
 
+import { tryJson } from "../../core/json/read-json.ts";
 import type { SignedStatement } from "../../core/records/passkey.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
@@ -27,7 +28,7 @@ export function beginEntry(deps: WebDeps, back: string): { readonly entry: Entry
 
 export function readEntry({ store, clock }: WebDeps, cookie: string | null): Entry | Refusal {
   const text = cookie === null ? null : store.cookies.decrypt(cookie);
-  const entry = text === null ? null : (JSON.parse(text) as Entry);
+  const entry = text === null ? null : (tryJson(text) as unknown as Entry);
   if (entry !== null && clock.now() < entry.expiresAt) return entry;
   return refuse("sign-in-over", "This sign-in began over ten minutes ago, or in another browser.", "Start again.");
 }

@@ -1,6 +1,7 @@
 // Verifies that an enrolled passkey signed a statement, and finds the person whose key it is.
 
-import { isJsonObject, type Json, textAt } from "../../core/json/json.ts";
+import { isJsonObject, textAt } from "../../core/json/json.ts";
+import { tryJson } from "../../core/json/read-json.ts";
 import type { Person } from "../../core/person.ts";
 import {
   type Assertion,
@@ -60,7 +61,7 @@ export async function usableKeysOf({ store, config }: WebDeps, person: Person): 
 
 /** An assertion goes into the audit log, so it may hold nothing but base64url. */
 function readAssertion(posted: string): Assertion | null {
-  const json = parseJson(posted);
+  const json = tryJson(posted);
   if (!isJsonObject(json)) return null;
 
   const assertion = {
@@ -70,12 +71,4 @@ function readAssertion(posted: string): Assertion | null {
     signature: textAt(json, "signature"),
   };
   return Object.values(assertion).every((part) => /^[\w-]+$/.test(part)) ? assertion : null;
-}
-
-function parseJson(text: string): Json {
-  try {
-    return JSON.parse(text) as Json;
-  } catch {
-    return null;
-  }
 }
