@@ -13,6 +13,7 @@ import { identityEvents } from "./of-identity.ts";
 import { incidentEvents } from "./of-incidents.ts";
 import { outputEvents } from "./of-outputs.ts";
 import { outsideChangeEvents } from "./of-outside-changes.ts";
+import { passkeyEvents } from "./of-passkeys.ts";
 import { pullRequestEvents } from "./of-pull-requests.ts";
 import { requestEvents } from "./of-requests.ts";
 import { runEvents } from "./of-runs.ts";
@@ -34,6 +35,7 @@ export const eventKinds: Readonly<Record<AuditCode, EventKind>> = {
   ...pullRequestEvents,
   ...identityEvents,
   ...webEvents,
+  ...passkeyEvents,
   ...requestEvents,
   ...voteEvents,
   ...approverEvents,

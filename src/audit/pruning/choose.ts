@@ -36,12 +36,14 @@ export function mayPruneRequest(request: Request, inUse: Omit<InUse, "requests">
   );
 }
 
-/** These explain later why content is missing, or why a locked log continued. */
+/** These explain later why content is missing, or why a locked log continued, or which key could sign a vote. */
 const keptCodes: ReadonlySet<string> = new Set([
   "log.pruned",
   "checkpoint.refused",
   "store.restored",
   "restore.accepted",
+  "passkey.enrolled",
+  "passkey.removed",
 ]);
 
 /** False for records that are kept forever. */

@@ -139,4 +139,13 @@ export const peopleSentences = {
     did: (record, names) => say`a sign-in of ${account(record, names)} was refused`,
     not: (record, names) => say`a sign-in of ${account(record, names)} was refused: ${recordedMessage(record.details)}`,
   },
+  "passkey.enrolled": {
+    did: (record, names) => say`${account(record, names)} has the passkey ${textAt(record.details, "fingerprint")}`,
+    not: "a passkey was not enrolled",
+  },
+  "passkey.removed": {
+    did: (record, names) =>
+      say`${names.actor(record)} removed the passkey ${textAt(record.details, "fingerprint")} of ${account(record, names)}${quoted(record.details.why)}`,
+    not: "a passkey was not removed",
+  },
 } as const satisfies Record<string, SentenceTemplate>;

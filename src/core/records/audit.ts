@@ -114,6 +114,8 @@ export const auditCodes = {
   "web.entered": "Somebody opened a session of the web page.",
   "web.confirmed": "A passkey's signature or a fresh sign-in was used up for one action on the web page.",
   "web.refused": "The web page refused an entry, a confirmation, or a form from another site.",
+  "passkey.enrolled": "An approved passkey was stored. From here on it signs for its owner.",
+  "passkey.removed": "A passkey was removed. It never signs again.",
   "change.outside": "Somebody changed a watched object without the bot or the object's GitOps owner.",
   "post.altered": "A post of the bot was found edited or deleted by somebody else.",
   "log.pruned":
