@@ -15,6 +15,7 @@ import { formsFeature } from "../features/forms/index.ts";
 import { gitFeature } from "../features/git/index.ts";
 import { helmFeature } from "../features/helm/index.ts";
 import { incidentsFeature } from "../features/incidents/index.ts";
+import { passkeysFeature } from "../features/passkeys/index.ts";
 import { promotionFeature } from "../features/promotion/index.ts";
 import { qualityFeature } from "../features/quality/index.ts";
 import { rollbackRoutesFeature } from "../features/rollback-routes/index.ts";
@@ -53,4 +54,5 @@ export const features: readonly Feature[] = [
   shortCommandsFeature,
   workloadFreezesFeature,
   rollbackRoutesFeature,
+  passkeysFeature,
 ];

@@ -1,4 +1,5 @@
 // Wires up identity: Slack's directory with linked sign-ins, and the sign-in flow if it is configured.
+
 import { randomBytes } from "node:crypto";
 import type { IdentityConfig } from "../core/config/config.ts";
 import type { Route } from "../core/http/route.ts";
@@ -9,6 +10,7 @@ import type { Store } from "../core/ports/store.ts";
 import { isRefusal } from "../core/refusal.ts";
 import type { StepUpOffer } from "../dispatch/deps.ts";
 import type { LinkDeps, Providers, SignInActions } from "../dispatch/sign-in/deps.ts";
+import { enrolmentPurpose } from "../dispatch/sign-in/enrolment.ts";
 import { signInFlow } from "../dispatch/sign-in/flow.ts";
 import { handOverPurpose } from "../dispatch/sign-in/hand-over.ts";
 import { identityPort } from "../dispatch/sign-in/identity.ts";
@@ -87,6 +89,7 @@ export async function openIdentity(
     link: linkPurpose(signIns),
     vote: votePurpose(signIns),
     "hand-over": handOverPurpose(signIns),
+    enrolment: enrolmentPurpose(signIns),
   });
   const provider = providers.company;
   startRenewing({ config: settings, provider });

@@ -33,6 +33,7 @@ import { stopWatching } from "../dispatch/execute/verify.ts";
 import type { CommandDeps, PortsFor, Watchers } from "../dispatch/handling.ts";
 import { offerCancel } from "../dispatch/hooks.ts";
 import { showOutput } from "../dispatch/output/access.ts";
+import { passkeysPort } from "../dispatch/passkeys/port.ts";
 import { checkOwnRoles } from "../dispatch/plan/own-roles.ts";
 import { simulateLive } from "../dispatch/plan/simulate-live.ts";
 import { plannedQuestion } from "../dispatch/planned-question.ts";
@@ -56,6 +57,7 @@ export function actionPorts(commandDeps: CommandDeps): PortsFor {
     delegations: delegationsPort(deps),
     audit,
     identity,
+    passkeys: passkeysPort(deps),
     health,
     systems,
     policyFile,

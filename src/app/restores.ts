@@ -1,10 +1,12 @@
 // Refuses all changes after a restore of the store, until it is recorded, reset and accepted by a person.
 // Each step is one transaction that also marks it as done, so a crash or a second replica neither repeats nor skips it.
-import { type AcceptableRestores, acceptanceValueFor } from "../audit/acceptance.ts";
+
+import { type AcceptableRestores, acceptanceValueFor, type RestoreOptions } from "../audit/acceptance.ts";
 import type { JsonObject } from "../core/json/json.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Store, Tx } from "../core/ports/store.ts";
 import type { AuditCode, AuditRecord } from "../core/records/audit.ts";
+import { removalDetails } from "../core/records/passkey.ts";
 import {
   checkRestoreAccepted,
   formatDataLoss,
@@ -16,6 +18,7 @@ import {
 import type { Refusal } from "../core/refusal.ts";
 import { appendAudit } from "../dispatch/append-audit.ts";
 import { plainEvent } from "../dispatch/audit-events.ts";
+import { releasePasskeys } from "../dispatch/restore/passkeys.ts";
 
 export const machineAdmin = "somebody on the bot's machine";
 
@@ -89,13 +92,16 @@ export class Restores implements AcceptableRestores {
     this.#lastLossKey = loss.key;
   }
 
-  async accept(id: string, { halts }: { readonly halts: boolean }): Promise<void> {
+  async accept(id: string, { halts, removesPasskeys = false }: RestoreOptions): Promise<void> {
     const { store, clock } = this.#options;
     await store.transact(async (tx) => {
       const stored = parseRestore(await tx.settings.get("restored"));
       if (stored?.id !== id || stored.acceptedAt !== undefined) return;
       await this.#append(tx, "restore.accepted", { restore: id, by: machineAdmin, says: formatDataLoss(stored) });
       await tx.settings.set("restored", { ...stored, acceptedAt: clock.now() });
+      const keys = await releasePasskeys(tx, removesPasskeys ? clock.now() : null);
+      for (const key of removesPasskeys ? keys : [])
+        await this.#append(tx, "passkey.removed", removalDetails(key, "the store was restored"));
       if (!halts || (await tx.settings.get("halted")) !== null) return;
       const after = { by: machineAdmin, at: clock.now(), reason: "the store was restored" };
       await this.#append(tx, "setting.changed", { setting: "halted", before: null, after, why: after.reason });

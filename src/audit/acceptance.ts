@@ -27,14 +27,24 @@ export interface AcceptableRestores {
   /** The restore that nobody has accepted yet, or null. */
   waiting(): StoreRestore | null;
   noticeLoss(loss: LogLoss): Promise<void>;
-  accept(id: string, options: { readonly halts: boolean }): Promise<void>;
+  accept(id: string, options: RestoreOptions): Promise<void>;
+}
+
+export interface RestoreOptions {
+  readonly halts: boolean;
+  readonly removesPasskeys?: boolean;
 }
 
 /** The value depends on the reason, so accepting one fork never accepts another. */
 export const acceptanceValueFor = (why: string): string => hash("sha256", why, "hex").slice(0, 12);
 
-export const acceptanceLine = (value: string, { halts = false } = {}): string =>
-  `accept ${value}${halts ? " halted" : ""}`;
+export const acceptanceLine = (value: string, { halts = false, removesPasskeys = false } = {}): string =>
+  `accept ${value}${halts ? " halted" : ""}${removesPasskeys ? " without-passkeys" : ""}`;
+
+function optionsOf(line: string): RestoreOptions {
+  const words = line.split(" ");
+  return { halts: words.includes("halted"), removesPasskeys: words.includes("without-passkeys") };
+}
 
 interface AcceptanceFile {
   readonly file: string;
@@ -47,8 +57,7 @@ interface AcceptanceFile {
 export function fileAcceptance({ file, checkpointStore, clock, restores }: AcceptanceFile): Acceptance {
   const waitingRestore = (): StoreRestore | null => restores?.waiting() ?? null;
   const markDone = (): Promise<void> => rename(file, `${file}.done`);
-  const acceptsValue = (line: string, value: string): boolean =>
-    line === acceptanceLine(value) || line === acceptanceLine(value, { halts: true });
+  const acceptsValue = (line: string, value: string): boolean => line === acceptanceLine(value, optionsOf(line));
   /** A restore that was detected from the log alone is accepted with the log, although the reason has changed since. */
   let acceptedWithLog: string | null = null;
   return {
@@ -72,7 +81,7 @@ export function fileAcceptance({ file, checkpointStore, clock, restores }: Accep
       if (restore === null) return;
       const line = await readAcceptanceLine(file);
       if (!acceptsValue(line, restore.id) && line !== acceptedWithLog) return;
-      await restores?.accept(restore.id, { halts: line.endsWith(" halted") });
+      await restores?.accept(restore.id, optionsOf(line));
       acceptedWithLog = null;
       await markDone();
     },

@@ -108,9 +108,9 @@ export const cliCommands: readonly CliCommand[] = [
   },
   {
     name: "accept",
-    usage: `countersign accept [--config FILE] ${pinUsage}\ncountersign accept restore ID [--halt] [--keep-policy]\ncountersign accept log VALUE\ncountersign accept policy DIGEST\ncountersign accept cluster NAME UID\ncountersign accept keys NAME… [--replace]`,
+    usage: `countersign accept [--config FILE] ${pinUsage}\ncountersign accept restore ID [--halt] [--keep-policy] [--remove-passkeys]\ncountersign accept log VALUE\ncountersign accept policy DIGEST\ncountersign accept cluster NAME UID\ncountersign accept keys NAME… [--replace]`,
     summary: "accept a restore, an audit log, a policy, a cluster or new keys",
-    help: "Without arguments it prints what waits to be accepted, with the command for each. It needs write access to the data directory,\nworks while the bot runs or is stopped, and is recorded in the audit log. With several replicas, once is enough.\n--halt leaves all changes halted after the restore. --keep-policy keeps the backup's settings although the file differs.\n--replace sets existing keys aside and makes new ones. See docs/operate/accept.md.",
+    help: "Without arguments it prints what waits to be accepted, with the command for each. It needs write access to the data directory,\nworks while the bot runs or is stopped, and is recorded in the audit log. With several replicas, once is enough.\n--halt leaves all changes halted after the restore. --keep-policy keeps the backup's settings although the file differs.\n--remove-passkeys removes all passkeys of the backup.\n--replace sets existing keys aside and makes new ones. See docs/operate/accept.md.",
     readsEnvFile: true,
     load: async () => (await import("./accept/index.ts")).accept,
   },

@@ -80,6 +80,8 @@ export const refusalCodes = {
   "step-up-required": "The approval needs a fresh sign-in.",
   "proof-required": "On the web page, this needs a passkey or a fresh sign-in.",
   "passkey-refused": "The passkey is not enrolled, or its signature is not for this action.",
+  "no-such-passkey": "The person has no passkey with this fingerprint.",
+  "web-page-off": "No web page is configured.",
   "forged-request": "The form was not sent from the bot's own page.",
   // Outside systems
   "no-such-incident": "No incident has this id, or the channel belongs to none.",

@@ -14,7 +14,7 @@ import type { Parsed } from "./resolve/parsed.ts";
 
 export async function buildCommandContext(
   deps: Deps,
-  { origin, message, isFiltered, lineFilter }: CommandInput,
+  { origin, message, isFiltered, lineFilter, isFromPerson }: CommandInput,
   { parsed, person, channel }: { readonly parsed: Parsed; readonly person: Person; readonly channel: Channel },
 ): Promise<CommandContext | Refusal> {
   const { channelId } = origin;
@@ -24,6 +24,8 @@ export async function buildCommandContext(
   const incident = found?.room.channelId === channelId ? found : null;
   if (found?.isPrivate === true && incident === null)
     return privateRefusal(`${found.id} is private now and has left this channel.`);
+  const isTyped = isFromPerson === true && ["slash", "mention", "thread"].includes(origin.surface);
+  const isTypedInSlack = isTyped && origin.web === undefined;
   return {
     person,
     channelId,
@@ -32,6 +34,7 @@ export async function buildCommandContext(
     isPressed: origin.surface === "button",
     isForProgram: origin.surface === "agent",
     withIncident: (id) => escapedText(commandText(action, { ...typed, incident: id })),
+    ...(isTypedInSlack && { isTypedInSlack }),
     ...(isFiltered && { isFiltered }),
     ...(lineFilter && { lineFilter }),
     ...(incident === null ? {} : { incident }),

@@ -10,6 +10,8 @@ export function formatNewLinkHint(purpose: SignInPurpose): string {
       return `For a new link, approve ${purpose.input.request} again on its card in Slack.`;
     case "hand-over":
       return `For a new link, type in Slack: \`/ops kubeconfig ${purpose.grant}\``;
+    case "enrolment":
+      return "For a new link, type in Slack: `/ops passkey add`";
   }
 }
 
@@ -22,5 +24,7 @@ export function formatSignInResultHint(purpose: SignInPurpose): string {
       return `To see the result, type in Slack: \`/ops request ${purpose.input.request}\``;
     case "hand-over":
       return `To see where it stands, type in Slack: \`/ops kubeconfig ${purpose.grant}\``;
+    case "enrolment":
+      return "If you have made no passkey yet, type in Slack: `/ops passkey add`";
   }
 }

@@ -364,7 +364,11 @@ async function openHelp(verb = ""): Promise<string> {
   const catalogue = { verbs: [...verbs.values()].map(toVerbEntry) };
   const args = { verb: verb === "" ? undefined : verb };
   return plainTextOf(
-    await help.observe({ catalogue, policy, identity: noIdentity, shortCommands: () => [] }, args, commandContext),
+    await help.observe(
+      { catalogue, policy, identity: noIdentity, passkeys: { origin: null }, shortCommands: () => [] },
+      args,
+      commandContext,
+    ),
   );
 }
 

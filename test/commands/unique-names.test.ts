@@ -44,6 +44,7 @@ test("usage, examples and help say the words that work", async () => {
       catalogue: { verbs: [...all.values()].map(toVerbEntry) },
       policy: { mayEver: () => true },
       identity: { provider: null },
+      passkeys: { origin: null },
     },
     { verb: "argo deliver" },
     commandContext,

@@ -14,7 +14,8 @@ async function reasonOf(words: string): Promise<string | null | undefined> {
       return { issuer: "https://id.example.com", subject: "ben" };
     },
   };
-  await unlink.run({ identity } as never, command.args as never, {} as never);
+  const passkeys = { all: async () => [], remove: async () => [] };
+  await unlink.run({ identity, passkeys } as never, command.args as never, {} as never);
   return passed;
 }
 

@@ -8,6 +8,7 @@ export const noIdentity: Identity = {
   provider: null,
   begin: off,
   handOver: off,
+  enrol: off,
   logOut: off,
   unlink: off,
   groupSources: ({ groups, weakGroups }) => ({

@@ -9,6 +9,7 @@ import type { CompanySignIn } from "../../dispatch/web/deps.ts";
 import { endSession } from "../../dispatch/web/sessions.ts";
 import { webAuthn } from "../../integrations/webauthn/verify.ts";
 import type { Dispatch } from "../dispatch.ts";
+import { enrolmentRoutes } from "./enrolment.ts";
 import { redirectTo, withSlashCommand } from "./page.ts";
 import { webPages } from "./pages/index.ts";
 import { callbackRoute } from "./sessions/callback.ts";
@@ -40,6 +41,7 @@ export function webRoutes({ config, dispatch, surface, signIn }: WebParts): read
 
   const all = [
     ...entryRoutes(site),
+    ...enrolmentRoutes(handling, site.deps),
     callbackRoute(site, guard, perform),
     ...[leaveRoute(site), ...confirmationRoutes(site, perform), ...routes].map(guard),
   ];

@@ -48,6 +48,8 @@ export type LifecycleEvent =
   | { readonly kind: "decided-again"; readonly decision: Decision }
   /** The expired groups of a voter may be fresh again. */
   | { readonly kind: "recount" }
+  /** A passkey that signed one of its votes is gone. */
+  | { readonly kind: "passkey-removed" }
   /** The groups whose approval it waits for are gone from the policy. */
   | { readonly kind: "groups-lost"; readonly message: string }
   /** It is time to notify these people, who can approve now. */
@@ -178,6 +180,8 @@ export interface Eligibility {
   readonly alsoKnownAs?: readonly HumanId[];
   /** Groups delegated to the person, by the delegators' current membership. */
   readonly delegated?: readonly DelegatedRights[];
+  /** The passkey that signed their vote, if it was removed since. */
+  readonly removedKey?: string;
 }
 
 export interface LifecycleContext {

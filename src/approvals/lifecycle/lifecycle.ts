@@ -12,6 +12,7 @@ import { expireLooking, startLooking, stopLooking } from "./looking.ts";
 import { notifyLevel } from "./notify-approvers.ts";
 import { onPosted, onReposted } from "./posted.ts";
 import { onGroupsLost } from "./progress.ts";
+import { onPasskeyRemoved } from "./removed-passkey.ts";
 import { runStep } from "./run-step.ts";
 import { recount, vote, withdraw } from "./votes.ts";
 
@@ -33,6 +34,8 @@ function applyEvent(request: Request, event: LifecycleEvent, context: LifecycleC
       return onDecidedAgain(request, event.decision, context);
     case "recount":
       return recount(request, context);
+    case "passkey-removed":
+      return onPasskeyRemoved(request, context);
     case "groups-lost":
       return onGroupsLost(request, event, context);
     case "ring":

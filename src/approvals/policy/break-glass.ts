@@ -9,6 +9,7 @@ import { execTraits, execVerb } from "../../core/policy/pod-commands.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
 import { longSqlRisks } from "../../core/policy/risk.ts";
 import type { BreakGlass } from "../../core/records/break-glass.ts";
+import { isEnrolment } from "../../core/records/enrolment.ts";
 import { helmUpgradeVerb, isEditViaHelm } from "../../core/records/helm.ts";
 import { findRunbookChange, objectChanges, type Plan, settingChanges } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -43,6 +44,7 @@ export function checkBreakGlass(
     );
   if (request.plan.drill !== undefined) return noBreakGlassForDrills();
   if (findStatementChange(request.plan) !== undefined) return noBreakGlassForStatements();
+  if (isEnrolment(request.plan)) return forbidden("Break-glass can't enrol a passkey.", "Wait for its approvals.");
   const isPolicy = settingChanges(request.plan.changes).some(({ setting }) => setting === "policy");
   return (
     checkBreakGlassUser(rule, by) ??

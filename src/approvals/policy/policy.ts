@@ -9,6 +9,7 @@ import { impliedQuestions, ruleAppliesTo, withIntent } from "./implied.ts";
 import { withIncidentPowers } from "./incident-powers.ts";
 import { matchRule } from "./match-rule.ts";
 import { asReachableKinds } from "./match-sql.ts";
+import { decidePasskeys } from "./passkeys.ts";
 import { replacesRule } from "./replaces.ts";
 import { findTextBar, readsOfFreeText } from "./runs-text.ts";
 import { mergeDecisionPart, mergeStepDecision, stepQuestions } from "./steps.ts";
@@ -45,6 +46,9 @@ function decideWithSteps(policy: Policy, question: Question): Decision {
 }
 
 function decideOne(policy: Policy, question: Question): Decision {
+  const ofPasskeys = decidePasskeys(policy, question);
+  if (ofPasskeys !== null) return ofPasskeys;
+
   const decision = decideWithBreakGlass(policy, question);
   const { cataloguedRisks: catalogued = [] } = question;
   if (catalogued.length === 0) return decision;

@@ -5,7 +5,17 @@ import { drillVerb } from "../../core/records/drill.ts";
 import { statementVerb } from "../../core/records/statement.ts";
 
 /** Every member may see help, their own identity and output, and sign in and out. Otherwise nobody could link an account. */
-const selfVerbs: ReadonlySet<string> = new Set(["help", "login", "logout", "whoami", "output"]);
+const selfVerbs: ReadonlySet<string> = new Set([
+  "help",
+  "login",
+  "logout",
+  "whoami",
+  "output",
+  // For their own keys. `decidePasskeys` decides about those of others, and about each enrolment.
+  "passkeys",
+  "passkey add",
+  "passkey remove",
+]);
 
 export function isSelfServiceVerb(verb: string): boolean {
   return selfVerbs.has(verb);

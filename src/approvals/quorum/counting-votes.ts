@@ -43,6 +43,7 @@ export function invalidVoteReason(request: Request, vote: Vote, eligibilities: E
   const eligibility = eligibilities.get(vote.human);
   if (isOwnRequest(request, vote.human, eligibility?.alsoKnownAs)) return "can't approve their own change";
   if (eligibility?.active !== true) return "is no longer an active member";
+  if (isByRemovedKey(vote, eligibility)) return removedKeyReason;
   const { requirement } = request;
   if (requirement === null) return null;
   const { all } = votingRights(request, vote.human, eligibility);
@@ -54,6 +55,12 @@ export function invalidVoteReason(request: Request, vote: Vote, eligibilities: E
   return reasons.includes(null) ? null : (reasons[0] ?? notInGroupReason);
 }
 
+/** A denial stays, whatever signed it. */
+export function isByRemovedKey({ choice, passkey }: Vote, eligibility: Eligibility | undefined): boolean {
+  return choice === "approve" && passkey !== undefined && passkey.key === eligibility?.removedKey;
+}
+
+export const removedKeyReason = "approved with a passkey that was removed since";
 export const groupsExpiredReason = "must sign in again, since their group membership expired";
 const notInGroupReason = "is no longer in a group that can approve it";
 

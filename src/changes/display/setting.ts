@@ -1,7 +1,7 @@
 // Shows a change of the bot's own settings: on or off for a halt, the effects and entries of a policy, otherwise the changed lines.
 
-import { at, isJsonObject, type Json, type JsonObject, mapAt, numberAt } from "../../core/json/json.ts";
-import { type Piece, time } from "../../core/messages/message.ts";
+import { at, isJsonObject, type Json, type JsonObject, mapAt, numberAt, textAt } from "../../core/json/json.ts";
+import { code, type Piece, personName, time } from "../../core/messages/message.ts";
 import { isHalt } from "../../core/records/halt.ts";
 import type { SettingChange } from "../../core/records/plan.ts";
 import { visible } from "../../core/text/visible.ts";
@@ -48,6 +48,7 @@ function renderParts(change: SettingChange): readonly Piece[] {
   if (isHalt(change.setting))
     return [{ kind: "text", text: [`Setting ${change.setting}: ${change.after === null ? "off" : "on"}`] }];
   if (change.setting === "freezes") return [freezePart(change)];
+  if (change.setting === "passkey") return [passkeyPart(change)];
   if (change.item !== undefined) return [itemPart(change)];
   const lines = settingDiff(change)
     .split("\n")
@@ -63,6 +64,15 @@ function itemPart({ setting, item, after }: SettingChange): Piece {
   const message = `Setting ${setting}/${item}: ${after === null ? "off" : "on"}`;
   const until = numberAt(after, 0, "until");
   return { kind: "text", text: until === 0 ? [message] : [message, " until ", time(until)] };
+}
+
+function passkeyPart({ after }: SettingChange): Piece {
+  const fields = [
+    { label: "Owner", value: [personName(textAt(after, "userId"))] },
+    { label: "Fingerprint", value: [code(textAt(after, "fingerprint"))] },
+    { label: "Works at", value: [code(textAt(after, "origin"))] },
+  ];
+  return { kind: "fields", fields };
 }
 
 function freezePart({ item, before, after }: SettingChange): Piece {

@@ -23,6 +23,7 @@ import { findWaiting, formatWaiting } from "./waiting.ts";
 const switches = {
   halt: { type: "boolean" },
   "keep-policy": { type: "boolean" },
+  "remove-passkeys": { type: "boolean" },
   replace: { type: "boolean" },
 } as const;
 type Switches = Partial<Record<keyof typeof switches, boolean>>;
@@ -59,13 +60,18 @@ function checkUser({ config: { dataDirectory }, bot }: AcceptContext): Answer | 
 function findCommand(words: readonly string[], flags: Switches): (context: AcceptContext) => Promise<Answer> {
   const [subject, ...args] = words;
   const [first = "", second = ""] = args;
-  const owners = { halt: "restore", "keep-policy": "restore", replace: "keys" } as const;
+  const owners = { halt: "restore", "keep-policy": "restore", "remove-passkeys": "restore", replace: "keys" } as const;
   for (const [flag, owner] of Object.entries(owners))
     if (flag in flags && subject !== owner) throw new UsageError(`--${flag} belongs to accept ${owner}.`);
   if (subject === undefined)
     return async (context) => ({ kind: "done", message: formatWaiting(await findWaiting(context)) });
   if (subject === "restore" && args.length === 1)
-    return (context) => acceptRestore(context, first, { halts: "halt" in flags, keepsPolicy: "keep-policy" in flags });
+    return (context) =>
+      acceptRestore(context, first, {
+        halts: "halt" in flags,
+        keepsPolicy: "keep-policy" in flags,
+        removesPasskeys: "remove-passkeys" in flags,
+      });
   if (subject === "log" && args.length === 1) return (context) => acceptLog(context, first);
   if (subject === "policy" && args.length === 1) return (context) => acceptPolicy(context, first);
   if (subject === "cluster" && args.length === 2) return (context) => acceptClusterUid(context, first, second);

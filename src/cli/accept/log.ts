@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { acceptLogFile, makeCheckpointer } from "../../app/audit-log.ts";
 import { detectedRestore } from "../../app/restores.ts";
 import { acceptValue, storedAuditChannel } from "../../app/stored-policy.ts";
-import { acceptanceLine, acceptanceValueFor } from "../../audit/acceptance.ts";
+import { acceptanceLine, acceptanceValueFor, type RestoreOptions } from "../../audit/acceptance.ts";
 import { parseCachedTree } from "../../audit/cached-tree.ts";
 import { directoryCheckpointStore } from "../../audit/checkpoint-store.ts";
 import { findCheckpoint, isLogMismatch, type LogMismatch } from "../../audit/continuity.ts";
@@ -21,7 +21,8 @@ import { storedHead, storedPage } from "../../store/offline.ts";
 import { storedHeadOn, storedPageOn } from "../../store/postgres/offline.ts";
 import { readStoredSetting } from "../doctor/accepted.ts";
 import { keysToAccept } from "../doctor/keys.ts";
-import { describeLost } from "./lost/index.ts";
+import { describeLost, findRestoredPasskeys } from "./lost/index.ts";
+import { describePasskeys, formatPasskey } from "./lost/passkeys.ts";
 import { policyDifferences } from "./settings.ts";
 import { type AcceptContext, type Answer, nothingToAcceptRefusal, submitAcceptance } from "./submit.ts";
 
@@ -86,7 +87,7 @@ export async function acceptLog(context: AcceptContext, input: string): Promise<
 export async function acceptRestore(
   context: AcceptContext,
   id: string,
-  { halts, keepsPolicy }: { readonly halts: boolean; readonly keepsPolicy: boolean },
+  { halts, keepsPolicy, removesPasskeys = false }: RestoreOptions & { readonly keepsPolicy: boolean },
 ): Promise<Answer> {
   const state = await findLogState(context);
   const { restore } = state;
@@ -100,12 +101,22 @@ export async function acceptRestore(
       message: `The backup's settings are in force, and the configuration file differs: ${differences.join("; ")}.`,
       hint: `If the file is right, first run: ${acceptCommand(`policy ${acceptValue(context.config.policy.digest)}`)}\nIf the backup is right: ${acceptCommand(`restore ${id} --keep-policy`)}`,
     };
+  const passkeys = removesPasskeys ? { keys: [], removed: [] } : await findRestoredPasskeys(context, restore);
+  if (passkeys.removed !== null && passkeys.removed.length > 0)
+    return {
+      kind: "refused",
+      message: `Passkeys that were removed after the backup would work again: ${passkeys.removed.map(formatPasskey).join("; ")}.`,
+      hint: `First remove them in Slack: /ops passkey remove FINGERPRINT --of @PERSON\nOr remove all passkeys: ${acceptCommand(`restore ${id} --remove-passkeys`)}`,
+    };
   const lost = await describeLost(context, restore, systemClock.now());
   const nextStep = halts
     ? "All changes are halted. To continue, type in Slack: /ops unhalt because …"
     : "Set the halts and freezes of that time again.";
-  const accepted = `Accepted the restore ${id}. ${formatDataLoss(restore)} ${nextStep}\n\n${lost}`;
-  return submitLogAcceptance(context, state, { line: acceptanceLine(id, { halts }), accepted });
+  const accepted = [
+    `Accepted the restore ${id}. ${formatDataLoss(restore)} ${nextStep}\n\n${lost}`,
+    ...(removesPasskeys ? ["All passkeys are removed."] : describePasskeys(passkeys)),
+  ].join("\n");
+  return submitLogAcceptance(context, state, { line: acceptanceLine(id, { halts, removesPasskeys }), accepted });
 }
 
 async function submitLogAcceptance(

@@ -8,7 +8,8 @@ import { formatReplaced } from "../../core/policy/replaced-cluster.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { keysToAccept } from "../doctor/keys.ts";
 import { findLogState, formatLogState } from "./log.ts";
-import { describeLost } from "./lost/index.ts";
+import { describeLost, findRestoredPasskeys } from "./lost/index.ts";
+import { describePasskeys } from "./lost/passkeys.ts";
 import { formatPolicyChange, policyDifferences, replacedClusters } from "./settings.ts";
 import type { AcceptContext } from "./submit.ts";
 
@@ -45,7 +46,8 @@ async function logAcceptances(context: AcceptContext): Promise<readonly PendingA
   const state = await findLogState(context);
   const { restore, mismatch } = state;
   const lost = restore === null ? "" : `\n\n${await describeLost(context, restore, systemClock.now())}\n`;
-  const message = formatLogState(state) + lost;
+  const passkeys = restore === null ? [] : describePasskeys(await findRestoredPasskeys(context, restore));
+  const message = [formatLogState(state) + lost, ...passkeys].join("\n");
   if (mismatch !== null && mismatch.kind !== "forked") return [{ message, words: null }];
   if (restore !== null) return [{ message, words: state.isCompared ? `restore ${restore.id}` : null }];
   if (mismatch !== null) return [{ message, words: `log ${acceptanceValueFor(mismatch.why)}` }];

@@ -29,11 +29,16 @@ export const help = defineRead({
   summary: "Show commands, or search them",
   examples: ["help", "help rollback", "help set image", "help memory"],
   params: { verb: optionalRest({ usage: "WORD", summary: "a command, a topic, or words to search for" }) },
-  needs: ["catalogue", "policy", "identity", "namedCommands", "namedQueries", "shortCommands"],
-  observe: async ({ catalogue, policy, identity, ...named }, args, commandContext): Promise<Message | Refusal> => {
+  needs: ["catalogue", "policy", "identity", "passkeys", "namedCommands", "namedQueries", "shortCommands"],
+  observe: async (
+    { catalogue, policy, identity, passkeys, ...named },
+    args,
+    commandContext,
+  ): Promise<Message | Refusal> => {
     const verbs = catalogue.verbs.filter(({ name, kind }) => {
       const isUseful = !isReplaced(name) && (identity.provider !== null || !signInVerbs.includes(name));
-      return isUseful && policy.mayEver(name, kind, commandContext.person);
+      const lacksPage = name.startsWith("passkey") && passkeys.origin === null;
+      return isUseful && !lacksPage && policy.mayEver(name, kind, commandContext.person);
     });
     if (args.verb === undefined) return withShortCommandsLine(renderOverview(verbs), named.shortCommands(), verbs);
     const query = args.verb.toLowerCase().replace(/^(?:(?:me|with|on|about|for|to) )+/, "");

@@ -1,10 +1,11 @@
-// `unlink`: lets an admin sign somebody out, for example when an account is gone or was taken over.
+// `unlink`: lets an admin sign somebody out and remove their passkeys, for example when an account is gone or was taken over.
 
 import { code, message, personName } from "../../core/messages/message.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { optionalRest, parsedWord } from "../../core/verbs/params.ts";
 import { parseReason } from "../../core/verbs/reason.ts";
+import { removedKeyPart } from "./passkey-remove.ts";
 
 export const unlink = defineOwn({
   name: "unlink",
@@ -25,10 +26,16 @@ export const unlink = defineOwn({
     }),
     reason: optionalRest({ usage: "REASON", summary: "why" }),
   },
-  needs: ["identity"],
-  run: async ({ identity }, args, commandContext) => {
-    const ended = await identity.unlink(args.account, commandContext.person, parseReason(args.reason));
-    if (isRefusal(ended)) return ended;
+  needs: ["identity", "passkeys"],
+  run: async ({ identity, passkeys }, args, { person }) => {
+    const reason = parseReason(args.reason);
+    // A passkey would still let whoever holds it act as this person.
+    const keys = (await passkeys.all()).filter(({ owner }) => owner.userId === args.account);
+    const removed = (await passkeys.remove(keys, person, reason)).map(removedKeyPart);
+
+    const ended = await identity.unlink(args.account, person, reason);
+    if (isRefusal(ended))
+      return removed.length === 0 ? ended : message("They were not signed in. Their passkeys are removed.", removed);
     return message("They are signed out.", [
       {
         kind: "text",
@@ -40,6 +47,7 @@ export const unlink = defineOwn({
           ". They are notified.",
         ],
       },
+      ...removed,
     ]);
   },
 });

@@ -1,6 +1,8 @@
 // The port through which verbs start a sign-in, show a person's groups and end a link.
+
 import type { GroupName, RequestId } from "../ids.ts";
 import type { Person } from "../person.ts";
+import type { EnrolmentPurpose } from "../records/sign-in.ts";
 import type { Refusal } from "../refusal.ts";
 
 export interface Identity {
@@ -16,6 +18,8 @@ export interface Identity {
    * and if the person could not fetch it now.
    */
   handOver(person: Person, grant: RequestId): Promise<SignInOffer | Refusal>;
+  /** Like `begin`, for a sign-in that leads to a new passkey. Refuses with `sign-in-off` and `not-linked`. */
+  enrol(person: Person, purpose: Omit<EnrolmentPurpose, "kind">): Promise<SignInOffer | Refusal>;
   /** Returns where each of the person's groups comes from and which are weak, without waiting. */
   groupSources(person: Person): IdentityStatus;
   /** Ends the person's own link, and records that. A second call refuses with `not-linked`. */

@@ -19,6 +19,7 @@ import type { Manifests } from "./manifests.ts";
 import type { OnCall } from "./on-call.ts";
 import type { Outputs } from "./outputs.ts";
 import type { Owner } from "./owner.ts";
+import type { Passkeys } from "./passkeys.ts";
 import type { PastChanges } from "./past-changes.ts";
 import type { People } from "./people.ts";
 import type { PolicyFile } from "./policy-file.ts";
@@ -44,6 +45,7 @@ export interface Ports {
   readonly audit: AuditView;
   readonly catalogue: Catalogue;
   readonly identity: Identity;
+  readonly passkeys: Passkeys;
   readonly health: Health;
   readonly systems: Systems;
   readonly prices: PriceList;

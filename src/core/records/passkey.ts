@@ -3,6 +3,7 @@
 import { hash } from "node:crypto";
 import type { RequestId } from "../ids.ts";
 import { canonicalJson, type Digest } from "../json/digest.ts";
+import type { JsonObject } from "../json/json.ts";
 import type { PersonRef } from "../person.ts";
 
 /** A key that approvers have enrolled. A removed one is kept, so that nothing can bring it back unnoticed. */
@@ -18,6 +19,8 @@ export interface Passkey {
   readonly request: RequestId;
   readonly enrolledAt: number;
   readonly removedAt: number | null;
+  /** The store was restored, and nobody has accepted that yet. */
+  readonly isHeld?: true;
 }
 
 /** What a passkey signs. Each `nonce` comes from the bot, and is used once. */
@@ -68,5 +71,10 @@ export function fingerprintOf({ publicKey }: Pick<Passkey, "publicKey">): string
 }
 
 export function isUsableAt(key: Passkey, origin: string): boolean {
-  return key.removedAt === null && key.origin === origin;
+  return key.removedAt === null && key.isHeld !== true && key.origin === origin;
+}
+
+/** The details of the audit event `passkey.removed`. */
+export function removalDetails(key: Passkey, why: string | null): JsonObject {
+  return { key: key.id, fingerprint: fingerprintOf(key), userId: key.owner.userId, why };
 }

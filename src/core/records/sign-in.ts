@@ -16,7 +16,8 @@ export type SignInPurpose =
   | { readonly kind: "link" }
   | VotePurpose
   /** The kubeconfig of a token grant, for its holder, once. */
-  | HandOverPurpose;
+  | HandOverPurpose
+  | EnrolmentPurpose;
 
 /** An approval that needs its own fresh sign-in, with everything that the sign-in is bound to. */
 export interface VotePurpose {
@@ -37,10 +38,19 @@ export interface HandOverPurpose {
   readonly grant: RequestId;
 }
 
+/** It leads to the page that makes a passkey. */
+export interface EnrolmentPurpose {
+  readonly kind: "enrolment";
+  /** The address of the web page. */
+  readonly origin: string;
+  readonly reason: string | null;
+}
+
 /** The request, or grant, that it is about; a grant's id is its request's. */
 export function requestOfPurpose(purpose: SignInPurpose): RequestId | null {
   switch (purpose.kind) {
     case "link":
+    case "enrolment":
       return null;
     case "vote":
       return purpose.input.request;

@@ -83,6 +83,8 @@ export interface CommandContext {
   readonly lineFilter?: LineFilter;
   /** For a read: what the policy says to the same command with these arguments, and about this object unless it is null. */
   readonly decideRead?: (object: ObjectRef | null, args: TypedArgs) => "allowed" | "no-rule" | "denied";
+  /** A person typed it in Slack: it came from no button, form, agent or web page. */
+  readonly isTypedInSlack?: true;
   /** The message that contains the command, or that a shortcut was used on. */
   readonly message?: ChatMessage;
   /** For a read that is a step of a run: what started the run. */

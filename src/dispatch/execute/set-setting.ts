@@ -17,6 +17,7 @@ import { scheduleCardsAfterHalt } from "../request/recount-jobs.ts";
 import { acceptCluster } from "./accept-cluster.ts";
 import { findEntry, withEntry } from "./setting-entry.ts";
 import { lostOrHalted } from "./step.ts";
+import { storePasskey } from "./store-passkey.ts";
 import { transition } from "./transition.ts";
 
 type StepDone = { readonly kind: "stepped"; readonly request: Request } | EarlyOutcome;
@@ -51,11 +52,14 @@ export async function setSetting(
 }
 
 function settingName({ setting, item }: Pick<SettingChange, "setting" | "item">): string {
+  if (setting === "passkey") return "passkey";
   return item === undefined ? `setting ${setting}` : `setting ${setting}/${item}`;
 }
 
 async function writeSetting(deps: Deps, tx: Tx, request: Request, change: SettingChange): Promise<Refusal | null> {
   const { setting, item } = change;
+  if (setting === "passkey") return storePasskey(deps, tx, request, change);
+
   const whole = await tx.settings.get(setting);
   const before = item === undefined ? whole : findEntry(whole, item);
   if (!isAsPlanned(change, before))

@@ -22,6 +22,7 @@ import { watchLeaseMs } from "./context.ts";
 import { withNotRestored } from "./not-restored.ts";
 import { scheduleMark } from "./schedule-mark.ts";
 import { findEntry } from "./setting-entry.ts";
+import { verifyPasskeyStored } from "./store-passkey.ts";
 import { transition } from "./transition.ts";
 import { verifyFields } from "./verify-fields.ts";
 import { verifyServices } from "./verify-services.ts";
@@ -206,6 +207,7 @@ async function watchGoal(execution: ExecutionContext, goal: Goal, options: GoalW
   const { request, signal, progress, startTimer } = options;
   const { deps, clusters } = execution;
   if (goal.kind === "setting") {
+    if (goal.setting === "passkey") return verifyPasskeyStored(deps, request, goal.item);
     const outcome = checkSettingGoal(goal, await deps.store.settings.get(goal.setting));
     const other = isHalt(goal.setting) && goal.value === false ? await otherHaltText(deps, goal.setting) : null;
     return other === null ? outcome : { ...outcome, message: `${outcome.message} ${other}` };

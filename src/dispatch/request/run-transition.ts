@@ -11,6 +11,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { lookUpVoters, type VoterLookup, voterUserIds } from "../decide/voters.ts";
 import type { Deps } from "../deps.ts";
+import { withRemovedKeys } from "../passkeys/removed-keys.ts";
 import { haltFor, haltSetting } from "./on-hold.ts";
 import { storeStep } from "./store-step.ts";
 
@@ -34,6 +35,7 @@ interface TransitionInput<E extends LifecycleEvent> {
 /** Events that count votes look up the voters. Other events must not wait for the directory, or fail with it. */
 const countingEvents: ReadonlySet<LifecycleEvent["kind"]> = new Set([
   ...(["posted", "vote", "withdraw", "claim", "look", "break-glass", "decided-again", "recount"] as const),
+  "passkey-removed",
 ]);
 
 /** Votes that arrive during the lookup cause another round. More rounds would mean more votes than people. */
@@ -96,7 +98,7 @@ async function applyStep<E extends LifecycleEvent>(
       const halt = await haltFor(tx, request.requester);
       const context: LifecycleContext = {
         now: deps.clock.now(),
-        eligibilities: looked?.eligibilities ?? new Map(),
+        eligibilities: looked === null ? new Map() : await withRemovedKeys(tx, request, looked.eligibilities),
         halted: halt !== null,
         halt: haltSetting(halt),
       };

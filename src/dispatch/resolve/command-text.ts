@@ -1,5 +1,6 @@
 // Formats a parsed command back into the text that a person would type.
 
+import { enrolVerb } from "../../core/records/enrolment.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { verbWord } from "../../core/verbs/verb-aliases.ts";
@@ -83,6 +84,7 @@ export function formatRequestAgainHint(
   verbs: ReadonlyMap<string, AnyAction>,
   { invocation, reason, requester }: Pick<Request, "invocation" | "reason" | "requester">,
 ): string {
+  if (invocation.verb === enrolVerb) return "To make a new passkey: `/ops passkey add`";
   const action = verbs.get(invocation.verb);
   if (action === undefined) return "List of commands: `/ops help`";
   // An agent's reason would become the person's own.

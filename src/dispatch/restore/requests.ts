@@ -4,6 +4,7 @@ import { endAfterRestore, reopen } from "../../approvals/lifecycle/restored.ts";
 import { newNonce } from "../../core/ids.ts";
 import type { JobKind, Tx } from "../../core/ports/store.ts";
 import { unlimited } from "../../core/ports/store.ts";
+import { isEnrolment } from "../../core/records/enrolment.ts";
 import { awaitsFollowUp, type Request } from "../../core/records/request.ts";
 import { openStates } from "../../core/records/request-states.ts";
 import { recordAutoUndo } from "../auto-undo/record.ts";
@@ -39,6 +40,8 @@ export function mayAskAgain(request: Request, now: number): boolean {
   const { plan, requirement, execution, under, undoes, isUnreadable, expiresAt } = request;
   if (requirement === null || execution !== null || isUnreadable === true || now >= expiresAt) return false;
   if (under !== undefined || undoes !== undefined || plan.returns !== undefined) return false;
+  // The key may have been enrolled, and removed again.
+  if (isEnrolment(plan)) return false;
   if ((plan.notBefore ?? 0) > now) return true;
   // A change that ends by itself leaves no trace of having run.
   if ((plan.access ?? plan.end ?? plan.timed) !== undefined || isRepeatable(request)) return false;

@@ -7,6 +7,7 @@ import { parseRestore } from "../../core/records/store-restore.ts";
 import { endLink } from "../../identity/linking.ts";
 import { plainEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
+import { holdPasskeys } from "./passkeys.ts";
 import { resetRequests } from "./requests.ts";
 
 /** Does nothing if another replica came first. */
@@ -19,6 +20,8 @@ export async function resetAfterRestore(deps: Deps): Promise<void> {
     for (const feature of deps.features) await feature.onRestore?.(deps, tx);
     await resetRequests(deps, tx);
     await signEverybodyOut(deps, tx);
+    // A stopped bot may have been given the acceptance first.
+    if (restore.acceptedAt === undefined) await holdPasskeys(tx);
     await endDelegations(deps, tx, delegations);
     await tx.settings.set("restored", { ...restore, isReset: true });
   });

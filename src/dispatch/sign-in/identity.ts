@@ -43,6 +43,16 @@ export function identityPort(deps: LinkDeps, options: IdentityOptions): Identity
     },
     handOver: async (person, grant) =>
       signIns === null ? refuseSignInOff() : beginHandOver(deps, signIns.flow, { person, grant }),
+    async enrol({ account, name, link }, purpose) {
+      if (signIns === null) return refuseSignInOff();
+      if (link === undefined) return notLinked(null);
+      const { url, expiresAt } = await signIns.flow.begin({
+        account,
+        name,
+        purpose: { kind: "enrolment", ...purpose },
+      });
+      return { url, expiresAt };
+    },
     groupSources(person) {
       const facts = {
         groups: deps.groups(),

@@ -9,6 +9,8 @@ export interface PageText {
   readonly lines: readonly string[];
   /** Shown whole, on this page and never again. */
   readonly file?: { readonly name: string; readonly text: string };
+  /** For the last page: where the person goes on. */
+  readonly action?: { readonly kind: "link"; readonly href: string; readonly label: string };
 }
 
 export interface ConsentText extends PageText {
@@ -53,6 +55,8 @@ export function bindPurpose(purposes: Purposes, signIn: SignIn): BoundPurpose {
       return bindHandlers(purposes.vote, purpose, signIn);
     case "hand-over":
       return bindHandlers(purposes["hand-over"], purpose, signIn);
+    case "enrolment":
+      return bindHandlers(purposes.enrolment, purpose, signIn);
   }
 }
 

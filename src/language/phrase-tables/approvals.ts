@@ -225,6 +225,9 @@ export const approvalPhrases: PhraseTable = {
   },
   logout: { synonyms: "signout logoff", samples: ["sign|log me out", "sign_out|log_out"] },
   unlink: { samples: ["sign|log PERSON out", "kill|end|revoke PERSON sign-in|login"] },
+  passkeys: { samples: ["my|list|which passkey"] },
+  "passkey add": { samples: ["add|enrol|enroll|register|new passkey"] },
+  "passkey remove": { samples: ["remove|delete|revoke|lost|stolen passkey"] },
   delegate: {
     context: "approvals approval behalf place",
     samples: ["delegate", "let|have PERSON approve", "hand|give approvals PERSON", "let approve_for_me"],

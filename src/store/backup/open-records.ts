@@ -1,7 +1,9 @@
 // Reads what is still open in a store of any version, table by table, so that a damaged one hides no other.
+
 import type { Json } from "../../core/json/json.ts";
 import type { Grant } from "../../core/records/access.ts";
 import type { AuditCode, AuditRecord } from "../../core/records/audit.ts";
+import type { Passkey } from "../../core/records/passkey.ts";
 import type { TemporaryChange } from "../../core/records/temporary-change.ts";
 import type { TimedEdit } from "../../core/records/timed-edit.ts";
 import { migrations } from "../migrations/index.ts";
@@ -10,6 +12,7 @@ import { schemaAfter } from "./schema.ts";
 
 export const readTimedEdits = (store: StoreReader) => readBodies<TimedEdit>(store, "timed_edits");
 export const readTemporaryChanges = (store: StoreReader) => readBodies<TemporaryChange>(store, "timed_changes");
+export const readPasskeys = (store: StoreReader) => readBodies<Passkey>(store, "passkeys");
 export const readOpenGrants = (store: StoreReader) => readBodies<Grant>(store, "grants", "WHERE state <> 'ended'");
 
 export async function readGrantIds(store: StoreReader): Promise<ReadonlySet<string>> {

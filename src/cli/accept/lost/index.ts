@@ -1,4 +1,5 @@
 // Lists what a restore has lost and a person must redo, from the store that it replaced. Also says what is not known.
+
 import { textAt } from "../../../core/json/json.ts";
 import type { AuditCode, AuditRecord } from "../../../core/records/audit.ts";
 import { parseRestore, type StoreRestore } from "../../../core/records/store-restore.ts";
@@ -12,6 +13,7 @@ import type { AcceptContext } from "../submit.ts";
 import type { Comparison } from "./comparison.ts";
 import { lostGrants } from "./grants.ts";
 import { lostFreezes, lostHalts } from "./halts.ts";
+import { comparePasskeys, type RestoredPasskeys } from "./passkeys.ts";
 import { lostReturns, lostUndos } from "./returns.ts";
 
 interface Section {
@@ -32,10 +34,20 @@ const sections: readonly Section[] = [
 const maxEntries = 50;
 const lookInSlack = "Look for them in the audit channel.";
 
-export function describeLost({ config, database }: AcceptContext, restore: StoreRestore, now: number): Promise<string> {
+export function describeLost(context: AcceptContext, restore: StoreRestore, now: number): Promise<string> {
+  return withReaders(context, (readers) => describe(readers, restore, now));
+}
+
+export function findRestoredPasskeys(context: AcceptContext, restore: StoreRestore): Promise<RestoredPasskeys> {
+  return withReaders(context, async (readers) =>
+    comparePasskeys(readers.present, await findReplaced(readers, restore)),
+  );
+}
+
+function withReaders<T>({ config, database }: AcceptContext, read: (readers: StoreReaders) => Promise<T>): Promise<T> {
   return database === null
-    ? describe(storeReaders(config.dataDirectory), restore, now)
-    : withOwnConnection(database, (client) => describe(storeReadersOn(client), restore, now));
+    ? read(storeReaders(config.dataDirectory))
+    : withOwnConnection(database, (client) => read(storeReadersOn(client)));
 }
 
 async function describe(readers: StoreReaders, restore: StoreRestore, now: number): Promise<string> {

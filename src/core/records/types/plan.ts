@@ -38,7 +38,7 @@ export interface SettingChange {
 }
 
 /** Settings that people change by a request. */
-export type PlannedSetting = HaltSetting | "freezes" | "policy" | "access-review";
+export type PlannedSetting = HaltSetting | "freezes" | "policy" | "access-review" | "passkey";
 
 /** One change in an outside system. All of it is on the card and in the digest. */
 export interface EffectChange {
