@@ -33,6 +33,8 @@ interface Asking {
 /** `baseUrl` is what people see; the bot itself listens at `port`. */
 export function openBrowser(of: {
   readonly baseUrl: string;
+  /** Further addresses that lead to the bot. */
+  readonly otherUrls?: readonly string[];
   readonly port: number;
   readonly providers: readonly ScriptedProvider[];
 }): Browser {
@@ -41,7 +43,8 @@ export function openBrowser(of: {
   const ask: Browser["ask"] = async (to, init = {}) => {
     const url = new URL(to, of.baseUrl);
     visited.push(url);
-    if (url.origin !== of.baseUrl) throw new Error(`no page of the bot: ${url.origin}`);
+    if (![of.baseUrl, ...(of.otherUrls ?? [])].includes(url.origin))
+      throw new Error(`no page of the bot: ${url.origin}`);
     const cookie = [...cookies].map(([name, value]) => `${name}=${value}`).join("; ");
     const answer = await fetch(`http://127.0.0.1:${of.port}${url.pathname}${url.search}`, {
       redirect: "manual",
