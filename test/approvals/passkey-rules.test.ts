@@ -53,8 +53,8 @@ test("Guarantee (sign-in): One's own passkeys need no rule, and another's need t
 
   assert.equal(answer("leads", [allowAll], remove("@U2BB")), "deny");
   assert.equal(answer("leads", [unlinking], remove("@U2BB")), "allow");
-  for (const of of ["@U2BB", "all"]) {
-    assert.equal(answer("leads", [unlinking], list(of)), "deny");
-    assert.equal(answer("leads", [auditing], list(of)), "allow");
+  for (const owner of ["@U2BB", "all"]) {
+    assert.equal(answer("leads", [unlinking], list(owner)), "deny");
+    assert.equal(answer("leads", [auditing], list(owner)), "allow");
   }
 });

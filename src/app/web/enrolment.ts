@@ -2,12 +2,13 @@
 
 import type { Route, WebRequest, WebResponse } from "../../core/http/route.ts";
 import type { JsonObject } from "../../core/json/json.ts";
+import { tryJson } from "../../core/json/read-json.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { enrolmentPath } from "../../dispatch/passkeys/links.ts";
 import { findInvited, type KeyForm, openKeyForm, submitKey } from "../../dispatch/passkeys/make-key.ts";
 import type { WebDeps } from "../../dispatch/web/deps.ts";
-import { parseJson, usableKeysOf } from "../../dispatch/web/passkey.ts";
+import { usableKeysOf } from "../../dispatch/web/passkey.ts";
 import { isFromOwnPage } from "./cookie.ts";
 import { page } from "./page.ts";
 import { refusalPage } from "./sessions/site.ts";
@@ -78,7 +79,7 @@ async function creationOptions(web: WebDeps, { person, challenge }: KeyForm): Pr
 async function fingerprintPage(handling: CommandDeps, web: WebDeps, sent: URLSearchParams): Promise<WebResponse> {
   const key = await submitKey(handling, web.webAuthn, {
     secret: sent.get("token") ?? "",
-    created: parseJson(sent.get("passkey") ?? ""),
+    created: tryJson(sent.get("passkey") ?? "") ?? null,
     origin: web.config.baseUrl,
   });
   if (isRefusal(key)) return refusalPage(key);

@@ -15,7 +15,8 @@ import { enterWithPasskey, webUrl, withWebPage } from "../../support/web.ts";
 
 const issuer = "https://id.example.test";
 
-const unlinking = "    - { name: unlinking, when: { verbs: unlink, groups: security }, allow: true }\n";
+const unlinking =
+  "    - { name: unlinking, when: { verbs: unlink, groups: security, assurance: directory }, allow: true }\n";
 
 const breakGlass = `breakglass:
   groups: engineers

@@ -38,7 +38,10 @@ test("a passkey without a sign-in", async (t) => {
 
   await t.test("Guarantee (sign-in): Neither a key's owner, their delegate nor break-glass approves it", async () => {
     assert.match(await say(ana, `delegate @${dev} platform for 1h because I am away`), /can approve for you/);
-    for (const user of [ana, dev]) await assert.rejects(approve(testEnv, user, card));
+    for (const user of [ana, dev]) {
+      await testEnv.press(user, card, "open-approve");
+      assert.match(JSON.stringify((await slack.waitForModal(user)).view), /can't approve/);
+    }
     assert.match(await say(finn, `breakglass ${idOf(card)} because it is urgent`), /can't enrol a passkey/);
 
     await approve(testEnv, ben, card);
@@ -76,7 +79,7 @@ test("a passkey without a sign-in", async (t) => {
 
   await t.test("Guarantee (sign-in): A key that verified nobody, or was made elsewhere, is not requested", async () => {
     for (const ceremony of [{ isVerified: false }, { origin: "https://other.example.test" }]) {
-      const form = formOf(await openKeyPage(browser(), await askForLink(testEnv, eve)), "Make the passkey");
+      const form = formOf(await openKeyPage(browser(), await askForLink(testEnv, finn)), "Make the passkey");
       const passkey = JSON.stringify(makeAuthenticator(webUrl).create(form.challenge, ceremony));
       assert.match((await send(browser(), form, { passkey })).text, /did not make the passkey/);
     }
@@ -89,14 +92,10 @@ test("a passkey without a sign-in", async (t) => {
 
   await t.test("Guarantee (sign-in): A key that two people requested is enrolled for one", async () => {
     const shared = makeAuthenticator(webUrl);
-    const cards = [await stage.requestKey(eve, shared), await stage.requestKey(finn, shared)];
+    const cards = [await stage.requestKey(ben, shared), await stage.requestKey(finn, shared)];
     for (const [index, each] of cards.entries()) {
-      for (const user of [ben, chloe]) await approve(testEnv, user, each);
-      await waitForCardText(
-        testEnv,
-        each,
-        index === 0 ? /is done and verified/ : /^(?!.*(waits|approved|running|being))/,
-      );
+      for (const user of [ana, chloe]) await approve(testEnv, user, each);
+      await waitForCardText(testEnv, each, index === 0 ? /is done and verified/ : /failed/);
     }
     assert.match(await say(finn, "passkeys"), /There is no passkey/);
   });
@@ -205,7 +204,7 @@ test("a passkey with a sign-in at another address", async (t) => {
 
     await logIn();
     const waiting = await requestPasskey(testEnv, browser(), ana);
-    assert.ok((await say(eve, `unlink <@${ana}> because the phone was stolen`)).includes(fingerprint));
+    assert.match(await say(eve, `unlink <@${ana}> because the phone was stolen`), new RegExp(fingerprint));
     for (const user of [ben, chloe]) await approve(testEnv, user, waiting.card);
     await testEnv.idle();
     assert.match(await sendCommand(testEnv, ana, "passkeys"), /There is no passkey/);
