@@ -1,4 +1,5 @@
 // Tests which incidents relax a rule and which restrict it, from the stored incident to the decision.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { features } from "../../src/app/features.ts";
@@ -11,6 +12,7 @@ import { PolicyReplayer } from "../../src/approvals/simulate/replay.ts";
 import { type Person, toPersonRef } from "../../src/core/person.ts";
 import type { Question, Rule } from "../../src/core/policy/policy.ts";
 import { toPolicyRequester } from "../../src/core/policy/question.ts";
+import { enrolVerb } from "../../src/core/records/enrolment.ts";
 import type { Incident } from "../../src/core/records/incident.ts";
 import { severities } from "../../src/core/records/incident-status.ts";
 import { isRefusal, refuse } from "../../src/core/refusal.ts";
@@ -126,6 +128,10 @@ test("Guarantee (incidents): An incident relaxes rules only in its own channel a
     assert.match((await decided(scene)).says, /^usual \| Rule p0 does not apply/, JSON.stringify(scene));
     assert.match((await decided({ ...scene, rules: only })).says, /^denied/, JSON.stringify(scene));
   }
+});
+
+test("Guarantee (incidents): No incident relaxes the approvals of a passkey", async () => {
+  assert.match((await decided({ question: { verb: enrolVerb } })).says, /^usual \|/);
 });
 
 test("Guarantee (incidents): A restricting rule considers every open incident that affects the target, wherever the command is typed", async () => {

@@ -6,8 +6,9 @@ import { writeTemporaryFile } from "../support/temporary-file.ts";
 
 test("a restore is accepted by its own id, with a halt only if the line asks for one", async (t) => {
   for (const [line, expected] of [
-    ["accept a1", [["a1", { halts: false }]]],
-    ["accept a1 halted", [["a1", { halts: true }]]],
+    ["accept a1", [["a1", { halts: false, removesPasskeys: false }]]],
+    ["accept a1 halted", [["a1", { halts: true, removesPasskeys: false }]]],
+    ["accept a1 halted without-passkeys", [["a1", { halts: true, removesPasskeys: true }]]],
     ["accept b2 halted", []],
   ]) {
     const accepted = [];
