@@ -121,7 +121,7 @@ export const ciTiers: readonly CiTier[] = [
   {
     name: "node",
     command: ["run", "test:node", "--"],
-    needs: { packages: ["iproute2", "procps"], programs: [...clusterComponents, "kubelet", "helm"] },
+    needs: { packages: ["chromium", "iproute2", "procps"], programs: [...clusterComponents, "kubelet", "helm"] },
     usesPackage: true,
   },
   { name: "image", command: ["run", "test:image"], split: "none", needs: { packages: ["tini"] } },

@@ -64,7 +64,7 @@ kubectl create clusterrolebinding developers-edit --clusterrole=edit --group=oid
   await createShop(company);
   await waitForBot();
   for (const name of ["Ana", "Ben", "Chloe"]) await logIn(company, name);
-  return { ...company, ingress, testBed, actAs, waitForBot };
+  return { ...company, logIn: (name: string) => logIn(company, name), ingress, testBed, actAs, waitForBot };
 }
 
 async function writeKubeconfig({ run, cluster }, name: string, subject: string): Promise<void> {
