@@ -32,11 +32,13 @@ export interface People {
   channelId?(nameOrId: string): Promise<string | Refusal>;
   /**
    * Refuses with `shared-channel` if other organisations can read the channel, and with `identity-unknown` if that
-   * can't be checked.
+   * can't be checked. A user id stands for the direct messages with that person, and needs no lookup.
    */
   channel(channelId: string, maxAgeMs?: number): Promise<Channel | Refusal>;
   /** Reads all channels that the bot is in at once, so that `channel` needs no call for them. Never rejects. */
   loadChannels?(): Promise<void>;
+  /** Whether Slack does not answer at present. A refusal or a rate limit is an answer. Absent where it can't be away. */
+  isAway?(): boolean;
 }
 
 export interface Channel {

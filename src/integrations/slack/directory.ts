@@ -30,6 +30,7 @@ import {
   userFacts,
 } from "./directory-rules.ts";
 import { failureText, isTokenFailure, toFailure } from "./failure.ts";
+import { watchOutage } from "./outage.ts";
 import { cursorPages } from "./pages.ts";
 import { retryingApi } from "./retrying-api.ts";
 import { makeUserGroups, NoSuchUserGroup, renewEveryMs } from "./user-groups.ts";
@@ -73,9 +74,14 @@ const missingGroupRetryMs = 15_000;
 const retryForMs = 45_000;
 const nameTimeoutMs = 1_000;
 
+const isUserId = (id: string): boolean => /^[UW]/.test(id);
+/** A user id in place of a channel's stands for what only that person sees, such as the web page. */
+const directMessage: Channel = { name: "direct message", isDirect: true };
+
 export function makeDirectory(settings: DirectorySettings): Directory {
   const { home, clock, log, groupMaxAgeMs } = settings;
-  const api = retryingApi(settings.api, { clock, forMs: retryForMs });
+  const outage = watchOutage(settings.api);
+  const api = retryingApi(outage.api, { clock, forMs: retryForMs });
   const batcher = makeUserBatcher({
     api,
     clock,
@@ -245,7 +251,9 @@ export function makeDirectory(settings: DirectorySettings): Directory {
         () => undefined,
         () => undefined,
       ),
+    isAway: outage.isAway,
     channel: async (channelId, maxAgeMs) => {
+      if (isUserId(channelId)) return directMessage;
       try {
         return channelFacts(await channels.get(channelId, maxAgeMs), home);
       } catch (error) {
@@ -256,7 +264,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
       }
     },
     nameOf: async (userId) => {
-      if (!/^[UW]/.test(userId)) return userId;
+      if (!isUserId(userId)) return userId;
       const fetchUser = (): Promise<Json> => users.get(userId).catch(() => null);
       const user =
         users.peek(userId, Number.POSITIVE_INFINITY) ??
@@ -275,6 +283,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     },
     known,
     knownChannel: (channelId) => {
+      if (isUserId(channelId)) return directMessage;
       const channel = channels.peek(channelId);
       return channel === null ? null : channelFacts(channel, home);
     },
