@@ -4,6 +4,7 @@ import type { HandedOver } from "../changes/grants/hand-over.ts";
 import type { RequestId } from "../core/ids.ts";
 import type { Person } from "../core/person.ts";
 import type { JobHandler, JobHandlers, JobWaitReason } from "../core/ports/jobs.ts";
+import type { People } from "../core/ports/people.ts";
 import type { Job } from "../core/ports/store.ts";
 import { allJobKinds, type JobKind } from "../core/ports/stored-jobs.ts";
 import type { Origin, Reply, Surface, VoteInput } from "../core/ports/surface.ts";
@@ -93,29 +94,36 @@ const readFlushMs = 60_000;
 export interface DispatchOptions {
   readonly credentialsIn: CommandDeps["credentialsIn"];
   readonly minUptimeMs?: number | undefined;
+  /** For checks, undos and returns, which go on without Slack. By default they look people up as all else does. */
+  readonly lastKnownPeople?: People;
 }
 
 export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
   const watchers: Watchers = new Map();
-  const checks = makeChangeChecks(deps, (context, target) => diagnoseFor(commandDeps)(context, target));
-  const commandDeps: CommandDeps = {
-    deps,
+  const lastKnownDeps: Deps = { ...deps, people: options.lastKnownPeople ?? deps.people };
+  const checks = makeChangeChecks(lastKnownDeps, (context, target) => diagnoseFor(lastKnown)(context, target));
+  const shared = {
     watchers,
     checks,
     undoChecks,
     pods: { watchRollout, stayUp: makeStayUp(options.minUptimeMs) },
-    portsFor: (person, action) => portsFor(person, action),
     reads: makeReadLog(deps),
     commandRate: personRate("commands", deps.config.limits.commandsPerMinute),
     credentialsIn: options.credentialsIn,
   };
-  const portsFor = actionPorts(commandDeps);
+  const lastKnown = withPorts({ ...shared, deps: lastKnownDeps });
+  const commandDeps = withPorts({ ...shared, deps, lastKnown });
   const stopping = new AbortController();
   let background: Promise<unknown> = Promise.resolve();
   return {
     handling: commandDeps,
     surface: makeSurface(commandDeps),
-    jobs: { ...jobHandlers(commandDeps), "after-change": checks.job },
+    jobs: {
+      ...jobHandlers(commandDeps),
+      return: featureJobs(lastKnown).return,
+      "auto-undo": (job) => advanceAutoUndo(lastKnown, job),
+      "after-change": checks.job,
+    },
     waits: (job, behind) => reportQueued(deps, job, behind),
     sent: (sent) => recordPostedCard(deps, sent),
     outbox: outboxListener(commandDeps),
@@ -150,6 +158,12 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
       await commandDeps.reads.flush();
     },
   };
+}
+
+function withPorts(rest: Omit<CommandDeps, "portsFor">): CommandDeps {
+  const commandDeps: CommandDeps = { ...rest, portsFor: (person, action) => portsFor(person, action) };
+  const portsFor = actionPorts(commandDeps);
+  return commandDeps;
 }
 
 function makeSurface(commandDeps: CommandDeps): Surface {
@@ -279,7 +293,6 @@ function jobHandlers(commandDeps: CommandDeps): Dispatch["jobs"] {
     recount: (job) => recount(deps, job),
     digest: (job) => updateDigests(deps, job),
     timed: (job) => advanceTemporaryChange(deps, job),
-    "auto-undo": (job) => advanceAutoUndo(commandDeps, job),
     "stop-sync": (job) => stopSync(deps, job),
     "erase-output": (job) => eraseOutput(deps, job),
     "freeze-over": async (job) => {

@@ -29,6 +29,8 @@ import { signInRoutes } from "./web/sign-in.ts";
 export interface OpenedIdentity {
   /** Slack's directory, with the linked sign-ins added. */
   readonly people: Directory;
+  /** The same for work that was approved before, which goes on without Slack. */
+  readonly lastKnownPeople: Directory;
   readonly identity: Identity;
   /** The member id of the Slack account that is linked to a sign-in, or null. */
   readonly accountOf: (subject: Subject) => string | null;
@@ -60,7 +62,9 @@ export async function openIdentity(
   };
   const groups = () => base.inForce().policy.groups;
   const maxAges = settings ?? withoutSignIn;
-  const people = linkedPeople(workspace.people, { linkCache, groups, clock, ...maxAges });
+  const linkContext = { linkCache, groups, clock, ...maxAges };
+  const people = linkedPeople(workspace.people, linkContext);
+  const lastKnownPeople = linkedPeople(workspace.people.lastKnown, linkContext);
   const deps: LinkDeps = {
     store,
     clock,
@@ -81,7 +85,7 @@ export async function openIdentity(
   if (settings === null) {
     startRenewing(null);
     const identity = identityPort(deps, { ...options, signIns: null });
-    return { people, identity, accountOf, routes: [], readLinks, offerStepUp: null, companySignIn: null };
+    return { people, lastKnownPeople, identity, accountOf, routes: [], readLinks, offerStepUp: null, companySignIn: null };
   }
   const providers = await openProviders(base, workspace, settings);
   const signIns = { ...deps, config: settings, providers, ends, workspace: workspace.reached.home.teamName };
@@ -95,6 +99,7 @@ export async function openIdentity(
   startRenewing({ config: settings, provider });
   return {
     people,
+    lastKnownPeople,
     accountOf,
     readLinks,
     identity: identityPort(deps, { ...options, signIns: { flow, provider } }),

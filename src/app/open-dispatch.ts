@@ -7,6 +7,7 @@ import type { Config } from "../core/config/config.ts";
 import type { ClusterNames } from "../core/kube/access.ts";
 import type { Person } from "../core/person.ts";
 import type { Policy } from "../core/policy/policy.ts";
+import type { People } from "../core/ports/people.ts";
 import { isHalt } from "../core/records/halt.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { createOwnSecrets, ownSecretValues } from "../core/secrets/own-secrets.ts";
@@ -77,7 +78,8 @@ export async function openDispatch(
   const freezesNow = freezesInStore(record.store, clock);
   const { onCall, accessTargets, systems } = settings.liveSystems;
   const currentPolicy = (): Policy => inForce().policy;
-  const people = peopleWithOnCall(withDelegations(identity.people, { store: record.store, clock }), onCall, clock);
+  const withRights = (people: People): People =>
+    base.wrapDirectory(peopleWithOnCall(withDelegations(people, { store: record.store, clock }), onCall, clock));
   const manifests = openManifests(manifestLimits(config));
   closing.add(() => manifests.close());
   const renderer = lazyRenderer(systems, clock);
@@ -98,7 +100,7 @@ export async function openDispatch(
       language,
       features,
       clusters: withExpiredGroupsHint({ config }, operations.tracedClusters(clusters)),
-      people: base.wrapDirectory(people),
+      people: withRights(identity.people),
       onCall,
       identity: identity.identity,
       channels: workspace.channels,
@@ -146,6 +148,7 @@ export async function openDispatch(
     },
     {
       minUptimeMs: options.minUptimeMs,
+      lastKnownPeople: withRights(identity.lastKnownPeople),
       credentialsIn: async (text) =>
         (await findCredentials(text)).map((found) => `${found.kind} in line ${found.line}`),
     },

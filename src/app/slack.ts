@@ -8,7 +8,7 @@ import { systemClock } from "../core/time/system-clock.ts";
 import { openPictures, type Pictures } from "../integrations/pictures/open.ts";
 import { openSlackSession, type SlackSession, type SlackSettings } from "../integrations/slack/connect.ts";
 import { directChannels } from "../integrations/slack/direct-channels.ts";
-import { type Directory, makeDirectory } from "../integrations/slack/directory.ts";
+import type { Directory } from "../integrations/slack/directory.ts";
 import { limitedWait } from "../integrations/slack/start-wait.ts";
 import {
   retryUntilAnswered,
@@ -17,12 +17,13 @@ import {
 } from "../integrations/slack/until-answered.ts";
 import { isSameBot } from "../integrations/slack/workspace.ts";
 import type { AppContext } from "./base.ts";
+import { type OpenedDirectory, openDirectory } from "./open-directory.ts";
 import { type RequiredChannels, readStoredChannels, requiredChannelId, requiredChannels } from "./required-channels.ts";
 import { readStoredWorkspace, storeWorkspace } from "./stored-workspace.ts";
 
 export interface Workspace {
   readonly reached: SlackSession;
-  readonly people: Directory;
+  readonly people: OpenedDirectory;
   /** The direct message channel with a person. Throws when Slack does not answer. */
   readonly directChannel: (userId: string) => Promise<string>;
   readonly channels: { readonly approvals: string; readonly audit: string };
@@ -46,7 +47,7 @@ export async function openWorkspace(base: AppContext, waits: WaitListener, store
   const workspace = storedChannels === null ? null : await readStoredWorkspace(store);
   const stored = workspace === null ? undefined : { workspace, wait: limitedWait(clock) };
   const reached = await openSlackSession(slackSettings(base, pictures), retryOptions, stored);
-  const people = makeDirectory({
+  const people = openDirectory(base, store, {
     api: reached.clients.lookup,
     home: reached.home,
     clock,
@@ -59,7 +60,7 @@ export async function openWorkspace(base: AppContext, waits: WaitListener, store
     },
   });
 
-  const found = findChannels({ ...retryOptions, config, store }, reached, people);
+  const found = findChannels({ ...retryOptions, config, store }, reached, people.live);
   // The stored channels are of no use if Slack has just named another workspace.
   const isStoredTeam = workspace?.teamId === reached.home.teamId;
   const channels = (isStoredTeam ? await reached.startWait(found, storedChannels) : await found) ?? storedChannels;

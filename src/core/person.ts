@@ -75,6 +75,8 @@ export interface Person {
   readonly unknownSchedules?: readonly string[];
   /** Groups that others have delegated to them, for approving only. Absent if there are none. */
   readonly lent?: readonly DelegatedRights[];
+  /** Slack gave no answer, so its last one about the account and its groups stands in. That was this old. */
+  readonly slackAnswerAgeMs?: number;
   /** Absent while the person has not signed in. */
   readonly link?: Link;
   /** The groups of `link`, and any claims that stand for groups, are too old to count. */
@@ -125,6 +127,11 @@ export function toPersonRef(person: Person): PersonRef {
 /** Returns the `agent` field, to spread into another object that stands for the same requester. */
 export function agentField({ agent }: { readonly agent?: Agent }): { readonly agent?: Agent } {
   return agent === undefined ? {} : { agent };
+}
+
+/** Returns the `slackAnswerAgeMs` field, to spread into a record of what the person did. */
+export function answerAgeField({ slackAnswerAgeMs }: Pick<Person, "slackAnswerAgeMs">): { slackAnswerAgeMs?: number } {
+  return slackAnswerAgeMs === undefined ? {} : { slackAnswerAgeMs };
 }
 
 /** The rights that one delegation gives its delegate. They always follow the delegator's current rights. */

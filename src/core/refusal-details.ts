@@ -41,6 +41,8 @@ type ServerDetail =
   | { readonly kind: "field-faults"; readonly faults: readonly FieldFault[] }
   /** A log store lacks a field that the bot needs: "no field that says a line's pod". */
   | { readonly kind: "lacking-field"; readonly lacks: string }
+  /** For `identity-unknown`: Slack neither refused the lookup nor limited its rate. */
+  | { readonly kind: "no-answer" }
   /** For `not-a-member`. An account that does not exist counts as deactivated: no message reaches either. */
   | { readonly kind: "account"; readonly state: "deactivated" | "bot" };
 

@@ -1,7 +1,7 @@
 // Builds the audit events that dispatch writes.
 
 import type { JsonObject } from "../core/json/json.ts";
-import { agentField, type Person } from "../core/person.ts";
+import { agentField, answerAgeField, type Person } from "../core/person.ts";
 import type { AuditActor, AuditCode, AuditEvent } from "../core/records/audit.ts";
 import type { Request } from "../core/records/request.ts";
 
@@ -14,6 +14,7 @@ function toAuditActor(person: Person): AuditActor {
     subject: person.subject === null ? null : `${person.subject.issuer}#${person.subject.subject}`,
     assurance: person.assurance,
     ...agentField(person),
+    ...answerAgeField(person),
   };
 }
 

@@ -88,6 +88,8 @@ export interface ExecutionDeps {
   readonly checks: ChangeChecks;
   readonly undoChecks: UndoChecks;
   readonly pods: PodWatches;
+  /** The same, but Slack's last answers about people count whenever it gives no new one. For approved work only. */
+  readonly lastKnown?: ExecutionDeps;
 }
 
 /**

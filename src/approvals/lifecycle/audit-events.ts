@@ -1,7 +1,7 @@
 // Builds audit events about a request, filled in from the stored request.
 
 import type { JsonObject } from "../../core/json/json.ts";
-import { type Person, toPersonRef } from "../../core/person.ts";
+import { answerAgeField, type Person, toPersonRef } from "../../core/person.ts";
 import type { AuditActor, AuditCode, AuditEvent } from "../../core/records/audit.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Effect } from "./events.ts";
@@ -33,5 +33,6 @@ export function relaxedAuditDetails({ powers }: Request): JsonObject {
 
 function toAuditActor(person: Person): AuditActor {
   const subject = person.subject === null ? null : `${person.subject.issuer}#${person.subject.subject}`;
-  return { ...toPersonRef(person), teamId: person.account.teamId, subject, assurance: person.assurance };
+  const { account, assurance } = person;
+  return { ...toPersonRef(person), teamId: account.teamId, subject, assurance, ...answerAgeField(person) };
 }

@@ -62,12 +62,18 @@ export function claim(request: Request, event: EventOfKind<"claim">, context: Li
   };
   const details = { runner: event.runner, fence: execution.fence, drift: event.drift, policy: event.decision.policy };
   const effects: Effect[] = [
-    auditEffect("execution.claimed", next, { details }),
+    auditEffect("execution.claimed", next, { details: { ...details, ...oldestAnswer(context) } }),
     recoverJob(next, execution.fence, execution.leaseUntil),
     ...(event.left === undefined ? [] : [autoUndoJob(next, now)]),
     { kind: "card" },
   ];
   return { request: next, effects };
+}
+
+/** The claim looks up the requester and the voters. */
+function oldestAnswer({ eligibilities }: LifecycleContext): { readonly slackAnswerAgeMs?: number } {
+  const ages = [...eligibilities.values()].flatMap(({ slackAnswerAgeMs }) => slackAnswerAgeMs ?? []);
+  return ages.length === 0 ? {} : { slackAnswerAgeMs: Math.max(...ages) };
 }
 
 function checkClaimable(

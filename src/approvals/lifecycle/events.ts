@@ -164,6 +164,8 @@ export interface Escalation {
 export interface Eligibility {
   /** Still a full member of the workspace. */
   readonly active: boolean;
+  /** As in `Person`. */
+  readonly slackAnswerAgeMs?: number;
   readonly groups: readonly GroupName[];
   /** The unverified ones among `groups`. They do not count for rules that require sign-in. */
   readonly weakGroups: readonly GroupName[];

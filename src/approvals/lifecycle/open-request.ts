@@ -5,7 +5,7 @@ import { accountReadOnlyRefusal } from "../../core/account.ts";
 import type { Nonce, RequestId } from "../../core/ids.ts";
 import type { Digest } from "../../core/json/digest.ts";
 import type { Thread } from "../../core/messages/thread.ts";
-import { type Person, type PersonRef, toPersonRef } from "../../core/person.ts";
+import { answerAgeField, type Person, type PersonRef, toPersonRef } from "../../core/person.ts";
 import { execTraits, execVerb } from "../../core/policy/pod-commands.ts";
 import type { Question, Requirement } from "../../core/policy/policy.ts";
 import type { UndoneChange } from "../../core/records/auto-undo.ts";
@@ -108,6 +108,7 @@ function baseFields(
     version: 1,
     revision: 1,
     requester: toPersonRef(input.requester),
+    ...answerAgeField(input.requester),
     ...(plan.access === undefined ? {} : { beneficiary: plan.access.beneficiary }),
     ...(input.deliveryKey === undefined ? {} : { deliveryKey: input.deliveryKey }),
     ...(input.under === undefined ? {} : { under: input.under }),

@@ -1,7 +1,7 @@
 // Lifecycle steps that cast, withdraw and recount the votes on a request.
 
 import type { JsonObject } from "../../core/json/json.ts";
-import { isHuman, toPersonRef } from "../../core/person.ts";
+import { answerAgeField, isHuman, toPersonRef } from "../../core/person.ts";
 import { activeVotes, type Request, type Vote } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { checkReason } from "../policy/reason.ts";
@@ -45,6 +45,7 @@ function buildVote(
   return {
     human: by.human,
     voter: toPersonRef(by),
+    ...answerAgeField(by),
     choice,
     reason: (reason ?? "").trim() === "" ? null : reason,
     at: now,

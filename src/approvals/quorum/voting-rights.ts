@@ -1,7 +1,7 @@
 // Computes the groups that a person's vote on a request counts for: their own, and those delegated to them.
 
 import type { GroupName, HumanId } from "../../core/ids.ts";
-import type { DelegatedRights, Person } from "../../core/person.ts";
+import { answerAgeField, type DelegatedRights, type Person } from "../../core/person.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Eligibility } from "../lifecycle/events.ts";
@@ -111,6 +111,7 @@ export function eligibilityOf(person: Person): Eligibility {
     ...(person.isLapsed === true && link?.renewal === "on" ? { isRenewing: true } : {}),
     assurance,
     heardAt: link?.seenAt ?? null,
+    ...answerAgeField(person),
     ...(alsoKnownAs === undefined ? {} : { alsoKnownAs: [person.human, ...alsoKnownAs] }),
     ...(lent === undefined ? {} : { delegated: lent }),
   };

@@ -47,7 +47,12 @@ export const executionEvents = {
     failure: "write.failed",
   },
   "execution.claimed": {
-    details: { runner: text("The process that holds it."), fence, says },
+    details: {
+      runner: text("The process that holds it."),
+      fence,
+      says,
+      slackAnswerAgeMs: count("Slack gave no answer: the age of the oldest that counted, about requester or voters."),
+    },
     required: ["runner", "fence"],
     success: requestEvent({ code: "execution.claimed", details: { runner: "bot-0:7f3a", fence: 1 } }),
     failure: "execution.refused",

@@ -18,6 +18,10 @@ const actor = {
     teamId: { type: "string" },
     subject: { ...textOrNull, description: "The identity provider's subject, when linked." },
     assurance: { enum: [...assurances] },
+    slackAnswerAgeMs: {
+      type: "integer",
+      description: "Slack gave no answer, so its last one about this person counted. That was this old.",
+    },
     agent: {
       type: "object",
       description: "The agent that did it with this person's token.",

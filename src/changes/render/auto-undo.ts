@@ -37,6 +37,8 @@ function ownerParts({ byOwner }: PlannedUndo): readonly Piece[] {
   return [{ kind: "code", text: [...byOwner.lines.slice(0, maxLines), ...rest].join("\n") }];
 }
 
+const pausedText = "No check and no undo until Slack says who the requester is. The undo's window is paused.";
+
 /** For the card of a change with an undo, and for the card of that undo. */
 export function autoUndoParts(request: Request): readonly Piece[] {
   const { plan, autoUndo, undoes, endedAt, state } = request;
@@ -59,6 +61,7 @@ export function autoUndoParts(request: Request): readonly Piece[] {
   }
   if (autoUndo.obstacle !== undefined) return [{ kind: "text", icon: "undo", text: sentence(autoUndo.obstacle) }];
   if (endedAt === null || plan.undoIfWorse === undefined) return plannedUndoParts(plan);
+  if (request.afterChange?.pausedSince !== undefined) return [{ kind: "text", icon: "undo", text: [pausedText] }];
   const { title } = plan.undoIfWorse;
   return [
     {
@@ -71,9 +74,10 @@ export function autoUndoParts(request: Request): readonly Piece[] {
 
 /** A rollout that outlasts its time, or a bot that was down, does not move the window. */
 export function undoWindowEnd(change: Request, now: number): number {
-  const { plan, endedAt } = change;
+  const { plan, endedAt, afterChange } = change;
+  const pausedMs = (afterChange?.pausedMs ?? 0) + Math.max(0, now - (afterChange?.pausedSince ?? now));
   const latest = (changeStartedAt(change) ?? 0) + plan.verifyWithinMs;
-  return Math.min(endedAt ?? now, latest) + (plan.undoIfWorse?.windowMs ?? 0);
+  return Math.min(endedAt ?? now, latest) + (plan.undoIfWorse?.windowMs ?? 0) + pausedMs;
 }
 
 /** Whether the undo can still be cancelled. */

@@ -34,6 +34,7 @@ import { findSql } from "../../core/records/sql.ts";
 import { isCommandOrSql } from "../../core/sql/command-or-sql.ts";
 import { plural } from "../../core/text/plural.ts";
 import { visible } from "../../core/text/visible.ts";
+import { formatSecondsToHours } from "../../core/time/format-age.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
 import type { ChangeCardContent } from "../change-view.ts";
 import { changeDisplay } from "../display/index.ts";
@@ -198,6 +199,12 @@ export function requesterText(requester: PersonRef): Text {
     : [person(requester.userId), formatAgentSuffix(requester)];
 }
 
+/** Follows a person who acted while Slack gave no answer about them. */
+export function answerAgeText({ slackAnswerAgeMs }: Pick<Vote, "slackAnswerAgeMs">): Text {
+  if (slackAnswerAgeMs === undefined) return [];
+  return [` (Slack did not answer; its last answer about them was ${formatSecondsToHours(slackAnswerAgeMs)} old)`];
+}
+
 export function requestFields(request: Request): Piece {
   const { agent } = request.requester;
   // An automatic undo carries the reason of its change.
@@ -206,7 +213,7 @@ export function requestFields(request: Request): Piece {
   return {
     kind: "fields",
     fields: [
-      { label: "Requested by", value: requesterText(request.requester) },
+      { label: "Requested by", value: [...requesterText(request.requester), ...answerAgeText(request)] },
       { label: agent === undefined ? "Reason" : "Reason, written by the agent", value: reasonText },
       ...(agent === undefined ? [] : [{ label: "The agent's client", value: [code(visible(agent.client))] }]),
       ...(request.beneficiary === undefined ? [] : [{ label: "For", value: [person(request.beneficiary.userId)] }]),
@@ -265,7 +272,12 @@ function votePart(vote: Vote): Piece {
   return {
     kind: "text",
     icon: vote.choice === "approve" ? "ok" : "stop",
-    text: [person(vote.voter.userId), vote.choice === "approve" ? ` approved${signInNote}` : " denied", reason],
+    text: [
+      person(vote.voter.userId),
+      vote.choice === "approve" ? ` approved${signInNote}` : " denied",
+      ...answerAgeText(vote),
+      reason,
+    ],
   };
 }
 

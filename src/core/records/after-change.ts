@@ -27,6 +27,10 @@ export interface AfterChange {
   readonly ownFailureAt?: number | undefined;
   /** When the requester was told that it is better. */
   readonly toldBetterAt?: number;
+  /** With an armed undo: since when no check is possible, because nothing is known about the requester. */
+  readonly pausedSince?: number | undefined;
+  /** How long earlier such pauses took. They are added to the window. */
+  readonly pausedMs?: number;
   /** When the check ended. The verdict is final then. */
   readonly closedAt?: number;
 }

@@ -146,6 +146,8 @@ export interface AuditActor extends PersonRef {
   readonly teamId: string;
   readonly subject: string | null;
   readonly assurance: Assurance;
+  /** Set if the person was known only from Slack's last answer. */
+  readonly slackAnswerAgeMs?: number;
 }
 
 /** A record as the log keeps it. */

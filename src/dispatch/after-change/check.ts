@@ -11,6 +11,7 @@ import { checkWorkload } from "./check-workload.ts";
 import { type CheckedRequest, concludeCheck } from "./conclude.ts";
 import { type CheckTiming, type Finding, unknownFinding, withNote } from "./finding.ts";
 import { nextVerdict, toVerdict } from "./next-verdict.ts";
+import { pauseUpdate } from "./pause.ts";
 import type { CheckUpdate } from "./record.ts";
 import { checkWindowEnd } from "./schedule.ts";
 
@@ -41,6 +42,8 @@ export async function checkChange(deps: Deps, request: CheckedRequest): Promise<
   };
   if (now > end + maxLateMs) return unread("the bot was not running at the end of the window");
   const person = await lookUpRequester(deps, request);
+  const pause = pauseUpdate(request, person, now);
+  if (pause !== null) return pause;
   if (isRefusal(person) || checkSamePerson(request.requester, person) !== null)
     return unread("the requester's rights could not be checked");
 

@@ -13,7 +13,9 @@ import { isTrouble } from "./attribute.ts";
 import { improvementNotice, suspectedNotice, troubleNotice } from "./notice.ts";
 
 /** The parts that changed. With `closedAt`, the check is over. */
-export type CheckUpdate = Partial<Pick<AfterChange, "verdict" | "ownFailureAt" | "closedAt">> & {
+export type CheckUpdate = Partial<
+  Pick<AfterChange, "verdict" | "ownFailureAt" | "closedAt" | "pausedSince" | "pausedMs">
+> & {
   readonly plot?: Attachment;
 };
 
@@ -41,6 +43,8 @@ export async function recordCheck(
     if (!(await tx.requests.replace(next, request.revision)))
       throw new Error(`request ${id} changed within its own transaction`);
     if (next.autoUndo?.state === "armed") await tx.jobs.put(undoJob(id, deps.clock.now()));
+    if (next.afterChange?.pausedSince !== before.pausedSince)
+      await tx.outbox.put(buildCard(deps, next, { halted: null }));
     if (verdict === undefined) return next;
     if (needsNotice(next, before.verdict)) await notifyOfTrouble(deps, tx, next);
     // A step of a run has no card.

@@ -28,7 +28,8 @@ interface CheckedRequest {
   readonly endedAt: number | null;
 }
 
-/** null while the request runs, and where nothing is checked. */
+/** null while the request runs or its check is paused, and where nothing is checked. */
 export function checkWindowEnd({ afterChange, endedAt }: CheckedRequest): number | null {
-  return afterChange === undefined || endedAt === null ? null : endedAt + afterChange.windowMs;
+  if (afterChange === undefined || endedAt === null || afterChange.pausedSince !== undefined) return null;
+  return endedAt + afterChange.windowMs + (afterChange.pausedMs ?? 0);
 }

@@ -15,6 +15,7 @@ import { requestEvent } from "../audit-events.ts";
 import { decideAgain } from "../decide/decide-again.ts";
 import { refuseDenied } from "../decide/denied.ts";
 import { incidentGuard } from "../decide/incident-guard.ts";
+import { executorFor } from "../decide/last-known.ts";
 import { recheckBreakGlass } from "../decide/recheck-break-glass.ts";
 import { checkSamePolicy } from "../decide/same-policy.ts";
 import type { Deps } from "../deps.ts";
@@ -42,12 +43,13 @@ import { eventsAfterLastWrite, handOver, startVerification, supersedeWatchers } 
 /** How long a request that can't start now waits before it is tried again. */
 const retryDelayMs = 3_000;
 
-export async function execute(executor: ExecutionDeps, id: RequestId, mustLeave: MustLeave): Promise<JobOutcome> {
-  const { deps } = executor;
-  const justPlanned = takeJustPlanned(deps, id);
-  const locked = await deps.store.transact((tx) => lockTargets(deps, tx, id));
+export async function execute(usual: ExecutionDeps, id: RequestId, mustLeave: MustLeave): Promise<JobOutcome> {
+  const justPlanned = takeJustPlanned(usual.deps, id);
+  const locked = await usual.deps.store.transact((tx) => lockTargets(usual.deps, tx, id));
   if (!("request" in locked)) return locked;
   const { request, waits } = locked;
+  const executor = executorFor(usual, request);
+  const { deps } = executor;
   if (waits !== null) return retryLater(deps, request, waits);
   const execution = await freshContextAsRequester(executor, request);
   if (isRefusal(execution)) return giveUp(deps, request, execution);

@@ -16,6 +16,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { clusterConfig } from "../cluster-config.ts";
 import { decideAgain } from "../decide/decide-again.ts";
 import { refuseDenied } from "../decide/denied.ts";
+import { executorFor } from "../decide/last-known.ts";
 import { recheckBreakGlass } from "../decide/recheck-break-glass.ts";
 import { refreshIdentities } from "../decide/refresh-identities.ts";
 import { lookUpVoters } from "../decide/voters.ts";
@@ -40,15 +41,16 @@ const haltRetryMs = 3_000;
 const versionRetryMs = 3_000;
 
 /** Takes over a request whose lease has expired, under the next fence. A request that is still held continues by itself. */
-export async function recover(executor: ExecutionDeps, id: RequestId, mustLeave: MustLeave): Promise<JobOutcome> {
-  const { deps } = executor;
-  const request = await deps.store.requests.get(id);
+export async function recover(usual: ExecutionDeps, id: RequestId, mustLeave: MustLeave): Promise<JobOutcome> {
+  const request = await usual.deps.store.requests.get(id);
   if (
     request === null ||
     request.execution === null ||
     (request.state !== "executing" && request.state !== "verifying")
   )
     return { kind: "done" };
+  const executor = executorFor(usual, request);
+  const { deps } = executor;
   if (deps.clock.now() < request.execution.leaseUntil) return { kind: "later", at: request.execution.leaseUntil };
   if (versionMismatch(deps, request) !== null) return { kind: "later", at: deps.clock.now() + versionRetryMs };
   // Recovery bumps resource versions in the cluster, so it waits during a halt too.

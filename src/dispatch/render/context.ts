@@ -1,6 +1,6 @@
 // Renders who asks and why, and what was looked up about the target, for a request's card and its vote form.
 
-import { requesterText, sentence, ticketSpan } from "../../changes/render/request.ts";
+import { answerAgeText, requesterText, sentence, ticketSpan } from "../../changes/render/request.ts";
 import { bold, type Piece, person, type Text, time } from "../../core/messages/message.ts";
 import { isOldHealthLine } from "../../core/records/old-sentences.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -50,7 +50,7 @@ export function whyParts(request: Request, { incident, finding }: ShownContext):
 function whoText(request: Request): Text {
   const { requester, reason, beneficiary, authors, tickets = [], version, incident, context } = request;
   // An automatic undo has its own line that says why it runs. Its reason is that of the original change.
-  if (request.undoes !== undefined) return ["In the name of ", ...requesterText(requester)];
+  if (request.undoes !== undefined) return ["In the name of ", ...requesterText(requester), ...answerAgeText(request)];
   const times = request.proposed?.count ?? 1;
   const others = authors.filter(({ userId }) => userId !== requester.userId);
   const isExplained = incident !== undefined || context?.finding !== undefined;
@@ -58,6 +58,7 @@ function whoText(request: Request): Text {
   return [
     ...(reason === null && isExplained && incident === undefined ? ["Requested by "] : []),
     ...requesterText(requester),
+    ...answerAgeText(request),
     ...(beneficiary === undefined || beneficiary.userId === requester.userId
       ? []
       : [" for ", person(beneficiary.userId)]),

@@ -23,6 +23,8 @@ export async function resetAfterRestore(deps: Deps): Promise<void> {
     // A stopped bot may have been given the acceptance first.
     if (restore.acceptedAt === undefined) await holdPasskeys(tx);
     await endDelegations(deps, tx, delegations);
+    // A copy of the database has them, and a person may have left since.
+    for (const { id } of await tx.slackAnswers.all()) await tx.slackAnswers.remove(id);
     await tx.settings.set("restored", { ...restore, isReset: true });
   });
   deps.nudge();

@@ -2,10 +2,13 @@
 // A missing field counts against an account.
 import type { Json } from "../../core/json/json.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { humanIdOf, type Person } from "../../core/person.ts";
+import type { Channel } from "../../core/ports/people.ts";
 import { type Refusal, refuse, withCause, withDetail } from "../../core/refusal.ts";
-import { SlowListing } from "./failure.ts";
+import { SlowListing, toFailure } from "./failure.ts";
 import { tokenRefused } from "./token-watch.ts";
-import type { SlackWorkspace } from "./workspace.ts";
+import { NoSuchUserGroup } from "./user-groups.ts";
+import { isBot, type SlackWorkspace } from "./workspace.ts";
 
 /** Reduces an account to the fields that are checked or shown, because thousands are cached. */
 export function userFacts(user: Json): Json {
@@ -76,6 +79,34 @@ export function isShared(channel: Json, home: SlackWorkspace): boolean {
   );
 }
 
+export function memberPerson(
+  { enterpriseId, teamId }: SlackWorkspace,
+  userId: string,
+  { name, zone }: Pick<Person, "name" | "zone">,
+): Person {
+  const account = { enterpriseId, teamId, userId };
+  return { human: humanIdOf(account, null), account, subject: null, assurance: "directory", name, zone, groups: [] };
+}
+
+export function channelFacts(channel: Json, home: SlackWorkspace): Channel | Refusal {
+  const id = textAt(channel, "id");
+  if (id === "") return unknownChannel(id, "");
+  const isDirect = at(channel, "is_im") === true || at(channel, "is_mpim") === true;
+  const name = textAt(channel, "name") || (isDirect ? "direct message" : id);
+  if (isShared(channel, home)) return sharedChannel(name);
+  if (isDirect) return { name, isDirect };
+
+  const open: Channel = isBot(textAt(channel, "creator"), home) ? { name, isDirect, isOurs: true } : { name, isDirect };
+  if (at(channel, "is_archived") === true) return { ...open, closed: "archived" };
+  return at(channel, "is_member") === false ? { ...open, closed: "not-a-member" } : open;
+}
+
+/** Marks the refusal of a lookup to which Slack gave no answer at all. */
+export function markSilence(error: unknown, refusal: Refusal): Refusal {
+  const isSilence = !(error instanceof NoSuchUserGroup) && toFailure(error).kind === "unknown";
+  return isSilence ? withDetail({ kind: "no-answer" }, refusal) : refusal;
+}
+
 export function notAMember(userId: string, why: string): Refusal {
   const refusal = refuse(
     "not-a-member",
@@ -88,7 +119,7 @@ export function notAMember(userId: string, why: string): Refusal {
     : refusal;
 }
 
-export function sharedChannel(name: string): Refusal {
+function sharedChannel(name: string): Refusal {
   return refuse(
     "shared-channel",
     `#${name} is shared with another organisation.`,

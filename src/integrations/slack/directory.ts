@@ -5,8 +5,8 @@ import { memoizeWeak } from "../../core/async/memoize.ts";
 import { withTimeout } from "../../core/async/timeout.ts";
 import type { GroupName } from "../../core/ids.ts";
 import type { Json, JsonObject } from "../../core/json/json.ts";
-import { at, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { humanIdOf, type Person, type PersonRef, toPersonRef } from "../../core/person.ts";
+import { at, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
+import { type Person, type PersonRef, toPersonRef } from "../../core/person.ts";
 import { withNestedGroups } from "../../core/policy/groups.ts";
 import type { GroupConfig } from "../../core/policy/policy.ts";
 import type { Clock } from "../../core/ports/clock.ts";
@@ -17,24 +17,25 @@ import { makeUserBatcher } from "./batch-users.ts";
 import { makeCache } from "./cache.ts";
 import { makeChannelNames } from "./channel-names.ts";
 import type { Api } from "./clients.ts";
+import { type DirectoryNotes, noteTaker } from "./directory-notes.ts";
 import {
+  channelFacts,
   checkMembership,
   displayName,
-  isShared,
+  markSilence,
+  memberPerson,
   noSuchChannel,
   notAMember,
   refusedToken,
-  sharedChannel,
   unknownChannel,
   unknownIdentity,
   userFacts,
 } from "./directory-rules.ts";
 import { failureText, isTokenFailure, toFailure } from "./failure.ts";
-import { watchOutage } from "./outage.ts";
 import { cursorPages } from "./pages.ts";
 import { retryingApi } from "./retrying-api.ts";
 import { makeUserGroups, NoSuchUserGroup, renewEveryMs } from "./user-groups.ts";
-import { isBot, type SlackWorkspace } from "./workspace.ts";
+import type { SlackWorkspace } from "./workspace.ts";
 
 export interface Directory extends People {
   /** The person from the cache (under a minute old), for answers that can't wait; null if not cached. */
@@ -63,6 +64,8 @@ export interface DirectorySettings {
    * group counts as empty.
    */
   readonly restricting: () => ReadonlySet<GroupName>;
+  /** Absent where Slack's answers are not kept. */
+  readonly notes?: DirectoryNotes;
 }
 
 const userMaxAgeMs = 60_000;
@@ -80,24 +83,34 @@ const directMessage: Channel = { name: "direct message", isDirect: true };
 
 export function makeDirectory(settings: DirectorySettings): Directory {
   const { home, clock, log, groupMaxAgeMs } = settings;
-  const outage = watchOutage(settings.api);
-  const api = retryingApi(outage.api, { clock, forMs: retryForMs });
+  const api = retryingApi(settings.api, { clock, forMs: retryForMs });
+  const notes = noteTaker(settings);
   const batcher = makeUserBatcher({
     api,
     clock,
-    onUser: (userId, user, askedAt) => users.learn(userId, userFacts(user), askedAt),
+    onUser: (userId, user, askedAt) => {
+      users.learn(userId, { ...mapAt(userFacts(user)), askedAt }, askedAt);
+      notes.listedUser(userId, user, askedAt);
+    },
   });
   const users = makeCache<Json>({
     clock,
     maxAgeMs: () => userMaxAgeMs,
     max: 20_000,
-    ask: async (userId) => userFacts(await batcher.ask(userId)),
+    ask: async (userId) => {
+      const askedAt = clock.now();
+      const user = { ...mapAt(userFacts(await notes.unlessNoUser(userId, batcher.ask(userId)))), askedAt };
+      // This notes the answer, even if the lookup of the groups fails.
+      readAccount(user);
+      return user;
+    },
   });
   const channels = makeCache<Json>({
     clock,
     maxAgeMs: () => userMaxAgeMs,
     max: 10_000,
-    ask: async (channel) => at(await api.call("conversations.info", { channel }), "channel") ?? null,
+    ask: (channel) =>
+      notes.channel(channel, async () => at(await api.call("conversations.info", { channel }), "channel") ?? null),
   });
   const listings = makeCache<true>({
     clock,
@@ -111,11 +124,14 @@ export function makeDirectory(settings: DirectorySettings): Directory {
         return api.call("users.conversations", { ...query, ...paging });
       });
       for await (const page of pages)
-        for (const channel of listAt(page, "channels")) channels.learn(textAt(channel, "id"), channel, askedAt);
+        for (const channel of listAt(page, "channels")) {
+          channels.learn(textAt(channel, "id"), channel, askedAt);
+          notes.listedChannel(channel, askedAt);
+        }
       return true;
     },
   });
-  const groups = makeUserGroups({ api, clock, maxAgeMs: groupMaxAgeMs });
+  const groups = makeUserGroups({ api, clock, maxAgeMs: groupMaxAgeMs, onAnswer: notes.groups });
   const channelIds = makeChannelNames({ api, clock });
   const missingSince = new Map<GroupName, number>();
 
@@ -152,18 +168,15 @@ export function makeDirectory(settings: DirectorySettings): Directory {
   const readAccount = memoizeWeak((user: JsonObject): Person | Refusal => {
     const userId = textAt(user, "id");
     const why = checkMembership(user, home);
-    if (why !== null) return notAMember(userId, why);
-    const account = { enterpriseId: home.enterpriseId, teamId: home.teamId, userId };
-    const zone = textAt(user, "tz") || "UTC";
-    return {
-      human: humanIdOf(account, null),
-      account,
-      subject: null,
-      assurance: "directory",
-      name: displayName(user),
-      zone,
-      groups: [],
-    };
+    const at = numberAt(user, 0, "askedAt");
+    if (why !== null) {
+      notes.person(userId, { kind: "no-member", why }, at);
+      return notAMember(userId, why);
+    }
+
+    const facts = { kind: "member", name: displayName(user), zone: textAt(user, "tz") || "UTC" } as const;
+    notes.person(userId, facts, at);
+    return memberPerson(home, userId, facts);
   });
 
   function toPerson(user: Json, memberOf: readonly GroupName[]): Person | Refusal {
@@ -210,7 +223,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
       log.warn("slack's directory did not answer", { user: userId, why: failureText(failure) });
       if (failure.kind === "refused" && failure.code === "user_not_found") return notAMember(userId, "an unknown");
       if (failure.kind === "refused" && isTokenFailure(failure.code)) return refusedToken(failure.code);
-      return unknownIdentity(userId, error);
+      return markSilence(error, unknownIdentity(userId, error));
     }
   }
 
@@ -243,7 +256,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
         return found.flatMap((member): PersonRef[] => (isRefusal(member) ? [] : [toPersonRef(member)]));
       } catch (error) {
         log.warn("could not read a group's members", { group: name, why: failureText(toFailure(error)) });
-        return unknownIdentity(`in the group ${name}`, error);
+        return markSilence(error, unknownIdentity(`in the group ${name}`, error));
       }
     },
     loadChannels: () =>
@@ -251,7 +264,6 @@ export function makeDirectory(settings: DirectorySettings): Directory {
         () => undefined,
         () => undefined,
       ),
-    isAway: outage.isAway,
     channel: async (channelId, maxAgeMs) => {
       if (isUserId(channelId)) return directMessage;
       try {
@@ -260,7 +272,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
         const failure = toFailure(error);
         log.warn("could not read a channel from slack", { channel: channelId, why: failureText(failure) });
         const code = failure.kind === "refused" ? failure.code : "";
-        return isTokenFailure(code) ? refusedToken(code) : unknownChannel(channelId, code);
+        return isTokenFailure(code) ? refusedToken(code) : markSilence(error, unknownChannel(channelId, code));
       }
     },
     nameOf: async (userId) => {
@@ -296,22 +308,11 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     channelId: async (nameOrId) => {
       const name = nameOrId.replace(/^#/, "");
       if (/^[CGD][A-Z0-9]{6,}$/.test(name)) return name;
-      return (await channelIds(name)) ?? noSuchChannel(name);
+      const channelId = await channelIds(name);
+      if (channelId !== null) notes.channelId(name, channelId);
+      return channelId ?? noSuchChannel(name);
     },
   };
-}
-
-function channelFacts(channel: Json, home: SlackWorkspace): Channel | Refusal {
-  const id = textAt(channel, "id");
-  if (id === "") return unknownChannel(id, "");
-  const isDirect = at(channel, "is_im") === true || at(channel, "is_mpim") === true;
-  const name = textAt(channel, "name") || (isDirect ? "direct message" : id);
-  if (isShared(channel, home)) return sharedChannel(name);
-  if (isDirect) return { name, isDirect };
-  const isOutside = at(channel, "is_member") === false;
-  const closed = at(channel, "is_archived") === true ? "archived" : isOutside ? "not-a-member" : null;
-  const isOurs = isBot(textAt(channel, "creator"), home);
-  return { name, isDirect, ...(isOurs && { isOurs }), ...(closed !== null && { closed }) };
 }
 
 /** True only if Slack itself said so. If Slack is unreachable, nothing is known about the group. */

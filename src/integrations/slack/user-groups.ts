@@ -17,6 +17,9 @@ export interface UserGroups {
   renew(): Promise<void>;
 }
 
+/** Undefined if Slack has no such group. */
+export type FindMembers = (group: string) => readonly string[] | undefined;
+
 /** Also thrown for a disabled group, which does not count as an empty one. */
 export class NoSuchUserGroup extends Error {
   override readonly name = "NoSuchUserGroup";
@@ -35,13 +38,20 @@ export function makeUserGroups(settings: {
   readonly api: Api;
   readonly clock: Clock;
   readonly maxAgeMs: () => number;
+  /** Called for each answer, with the time of the request. */
+  readonly onAnswer: (find: FindMembers, askedAt: number) => void;
 }): UserGroups {
-  const { api, clock, maxAgeMs } = settings;
+  const { api, clock, maxAgeMs, onAnswer } = settings;
   const cache = makeCache<ReadonlyMap<string, readonly string[]>>({
     clock,
     maxAgeMs,
     max: 1,
-    ask: async () => indexByName(listAt(await api.call("usergroups.list", { include_users: true }), "usergroups")),
+    ask: async () => {
+      const askedAt = clock.now();
+      const groups = indexByName(listAt(await api.call("usergroups.list", { include_users: true }), "usergroups"));
+      onAnswer((group) => groups.get(groupName(group)), askedAt);
+      return groups;
+    },
   });
   return {
     members: async (group) => {

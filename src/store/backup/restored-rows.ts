@@ -5,7 +5,7 @@ import type { Schema, TableShape } from "./schema.ts";
 
 /**
  * Leases belong to a process. A sign-in link and a grant's token work once, and may have been used since. Output and
- * saved rows must not outlive their time in a backup. A browser may have signed out since.
+ * saved rows must not outlive their time in a backup. A browser may have signed out since, and a person may have left.
  */
 const transientTables: readonly string[] = [
   "leases",
@@ -14,6 +14,7 @@ const transientTables: readonly string[] = [
   "outputs",
   "saved_rows",
   "web_sessions",
+  "slack_answers",
 ];
 
 export const isBackedUp = ({ name }: TableShape): boolean => !transientTables.includes(name);

@@ -34,6 +34,8 @@ export interface Ticket {
 export interface Vote {
   readonly human: HumanId;
   readonly voter: PersonRef;
+  /** Set if the voter was known only from Slack's last answer: its age at the vote. */
+  readonly slackAnswerAgeMs?: number;
   readonly choice: "approve" | "deny";
   readonly reason: string | null;
   readonly at: number;
@@ -162,6 +164,8 @@ export interface Request {
   readonly state: RequestState;
   readonly invocation: Invocation;
   readonly requester: PersonRef;
+  /** Set if the requester was known only from Slack's last answer: its age at the request. */
+  readonly slackAnswerAgeMs?: number;
   /** Whoever wrote what would be applied, besides the requester. */
   readonly authors: readonly PersonRef[];
   /** The person who benefits, whose vote never counts. Absent: nobody in particular. */
