@@ -85,7 +85,16 @@ export async function openIdentity(
   if (settings === null) {
     startRenewing(null);
     const identity = identityPort(deps, { ...options, signIns: null });
-    return { people, lastKnownPeople, identity, accountOf, routes: [], readLinks, offerStepUp: null, companySignIn: null };
+    return {
+      people,
+      lastKnownPeople,
+      identity,
+      accountOf,
+      routes: [],
+      readLinks,
+      offerStepUp: null,
+      companySignIn: null,
+    };
   }
   const providers = await openProviders(base, workspace, settings);
   const signIns = { ...deps, config: settings, providers, ends, workspace: workspace.reached.home.teamName };

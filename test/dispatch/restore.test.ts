@@ -62,6 +62,14 @@ test("only a request whose earlier execution would be noticed may be approved ag
     assert.equal(mayAskAgain(waiting(over as Partial<Request>), now), may, what);
 });
 
+test("a restored copy of the database brings none of Slack's last answers back", async (t) => {
+  const { store, reset } = await restored(t);
+  const facts = { kind: "member", name: "ana", zone: "UTC" } as const;
+  await store.transact((tx) => tx.slackAnswers.put({ id: "person:U1", at: now, facts }));
+  await reset();
+  assert.deepEqual(await store.slackAnswers.all(), []);
+});
+
 test("Guarantee (audit): A restore is recorded and reset once, whichever replica starts first or dies in between", async (t) => {
   let dies = true;
   const dying = { name: "dying", onTransition: async () => assert.ok(!dies, "killed") };

@@ -35,7 +35,7 @@ test("Guarantee (execution): A return and an undo run without an answer from Sla
   await runChange(testEnv, `${setImage("worse", "v2")} --undo-if-worse`);
   testEnv.slack.setUser(dev, { deleted: true });
   clock.jump(61_000);
-  assert.match(await sendCommand(testEnv, dev, "whoami"), /deactivated/);
+  assert.match(await sendCommand(testEnv, ana, `grants <@${dev}>`), /deactivated/);
 
   await testEnv.stopBot();
   silenceDirectory(testEnv);

@@ -128,6 +128,7 @@ export function testStore(what: string, install: Install): void {
       `INSERT INTO grant_tokens VALUES ('r-1', ${later}, 'sealed-token')`,
       "INSERT INTO outputs VALUES ('r-1', 'encrypted-output')",
       "INSERT INTO saved_rows VALUES ('r-4k7m2qx', 'encrypted-rows', NULL)",
+      "INSERT INTO slack_answers VALUES ('person:U1', '{}')",
       `INSERT INTO sign_ins VALUES ('s', 'link-hash', NULL, ${later}, 0, '{}', NULL)`,
       `INSERT INTO refresh_tokens VALUES ('link', 'sealed', ${later})`,
       ...["jobs", "outbox"].map((name) => `UPDATE ${name} SET claimed_by = 'gone', claimed_until = ${later}`),
@@ -136,7 +137,7 @@ export function testStore(what: string, install: Install): void {
     const file = await from.backUp();
     assert.doesNotMatch(textOf(file), /sealed-token|link-hash|encrypted-output|encrypted-rows/);
     await to.ok("restore", file);
-    for (const name of ["leases", "grant_tokens", "sign_ins", "outputs", "saved_rows"])
+    for (const name of ["leases", "grant_tokens", "sign_ins", "outputs", "saved_rows", "slack_answers"])
       assert.deepEqual(await to.rows(`SELECT * FROM ${name}`), [], name);
     const claims = async (name: string) =>
       (await to.rows(`SELECT claimed_until FROM ${name}`)).map((row) => Number(row.claimed_until));
