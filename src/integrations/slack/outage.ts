@@ -93,9 +93,11 @@ export function watchOutage({ api, clock, notes }: OutageSettings): OutageWatch 
 
   const call: Api["call"] = (method, args) => {
     const answer = observe(method, args);
-    withTimeout(clock, slowMs, answer, probe).catch((error: unknown) => {
-      if (toFailure(error).kind === "unknown") void probe();
-    });
+    const isUnanswered = answer.then(
+      () => false,
+      (error: unknown) => toFailure(error).kind === "unknown",
+    );
+    void withTimeout(clock, slowMs, isUnanswered, () => true).then((isDoubtful) => (isDoubtful ? probe() : undefined));
     return answer;
   };
 

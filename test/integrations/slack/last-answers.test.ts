@@ -224,6 +224,7 @@ test("a repeated answer is not written again, and a full disk breaks no lookup",
   const people = startReplica();
   for (let round = 0; round < 10; round += 1) await said(people.person("UANA"));
   assert.equal(disk.writes, 1);
+  assert.ok(!slack.calls.includes("auth.test"), "a lookup that is answered needs no probe");
 
   disk.isFull = true;
   slack.accounts.UANA = { deleted: true };
