@@ -10,6 +10,7 @@ import { waitFor } from "../support/commit-runs.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { withFastTime } from "../support/scenario-steps.ts";
+import { takeSlackAway } from "../support/slack-outage.ts";
 import { ana, ben, dev, startTestEnv, type TestEnv } from "../support/test-env.ts";
 import { cardSaying, crashOnePod, seedHealthy, setImage, writtenTo } from "../support/undo-if-worse.ts";
 
@@ -38,9 +39,9 @@ test("Guarantee (execution): A return and an undo run without an answer from Sla
   assert.match(await sendCommand(testEnv, ana, `grants <@${dev}>`), /deactivated/);
 
   await testEnv.stopBot();
-  silenceDirectory(testEnv);
+  const bringBack = takeSlackAway(testEnv.slack);
   clock.jump(2 * minuteMs);
-  await testEnv.startBot({ clock, pace: noRateLimit });
+  await withFastTime(clock, testEnv.startBot({ clock, pace: noRateLimit, waitsForSlack: false }));
   crashOnePod(testEnv, "worse");
   const isBack = () => ["timed", "worse"].every((name) => writtenTo(testEnv, name).length === 2);
   await withFastTime(clock, waitFor("the return and the undo", isBack));
@@ -52,8 +53,13 @@ test("Guarantee (execution): A return and an undo run without an answer from Sla
     ],
   );
 
+  bringBack();
+  silenceDirectory(testEnv);
   await withFastTime(clock, cardSaying(testEnv, left, /deactivated/));
   assert.deepEqual(writtenTo(testEnv, "left"), ["3"]);
+
+  await testEnv.stopBot();
+  await testEnv.startBot({ clock, pace: noRateLimit });
   assert.match(await sendCommand(testEnv, ana, "scale shop/timed 4"), /Slack did not answer who/);
 
   await testEnv.stopBot();
