@@ -259,6 +259,7 @@ function buildHealthProbes(
     queue: () => jobs.queue(),
     oldestDueJob: async () => (await jobs.counts()).oldestDueAt,
     tokenRefusal: workspace.reached.tokenRefusal,
+    hasWebPage: config.web !== null,
     isConnected: () => sources.connectedSince() !== null,
     traffic: () => (isAlone ? last.traffic : null),
     checkpointProblem: () => checkpointer.saveFailure(),

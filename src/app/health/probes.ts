@@ -19,6 +19,8 @@ export interface ProbeSources {
   readonly oldestDueJob: () => Promise<number | null>;
   readonly queue: () => QueueState;
   readonly isConnected: () => boolean;
+  /** With the web page, changes go on without Slack. */
+  readonly hasWebPage?: boolean;
   /** Why Slack rejects the bot's calls, as text for people; null if it accepts them. */
   readonly tokenRefusal: () => Promise<string | null>;
   /** Null if this replica can't know: in Socket Mode, or if another replica may have received Slack's requests. */
@@ -60,7 +62,7 @@ export function buildProbes(sources: ProbeSources, clusters: readonly string[]):
     restart: () => blockers.restart()?.message ?? null,
     halt: async () => formatHalt(await sources.store.settings.get("halted"), "unhalt"),
     "halt-agents": async () => formatHalt(await sources.store.settings.get("agents-halted"), "unhalt agents"),
-    slack: () => (sources.isConnected() ? null : "Commands and votes don't arrive. The bot keeps trying to connect."),
+    slack: () => checkConnection(sources),
     token: sources.tokenRefusal,
     inbound: () => {
       const traffic = sources.traffic();
@@ -123,4 +125,10 @@ function checkCluster(asOf: number | null, { now, startedAt }: { now: number; st
   if (asOf === null) return "It has not answered since the bot started. Changes there are refused.";
   if (now - asOf <= staleMs) return null;
   return "What the bot shows of it is out of date. Changes there are refused.";
+}
+
+function checkConnection({ isConnected, hasWebPage }: ProbeSources): ProbeResult {
+  if (isConnected()) return null;
+  if (hasWebPage) return { early: "Commands and votes arrive only by the web page. The bot keeps trying to connect." };
+  return "Commands and votes don't arrive. The bot keeps trying to connect.";
 }

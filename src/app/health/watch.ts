@@ -188,15 +188,15 @@ function toLogLine(event: HealthEvent): HealthLogLine {
 type Component = Pick<HealthEvent["part"], "kind" | "name">;
 
 function outageLine(
-  part: Component,
+  part: Component & Pick<CheckResult, "stops">,
   { problem, since }: { readonly problem: string | null; readonly since: number },
 ): HealthLogLine {
-  const { blocksChanges, alert } = componentCatalog[part.kind];
+  const { alert } = componentCatalog[part.kind];
   const fields = { ...componentFields(part), why: problem, since: new Date(since).toISOString(), runbook: alert };
   // A halt is a decision of people, not a fault.
   if (part.kind === "halt-agents") return { level: "info", message: "agents are refused", fields };
   const level = part.kind === "halt" ? "info" : "error";
-  return { level, message: blocksChanges ? "all changes are refused" : "component is down", fields };
+  return { level, message: part.stops ? "all changes are refused" : "component is down", fields };
 }
 
 function recoveryLine(part: Component, since: number): HealthLogLine {

@@ -3,6 +3,7 @@
 import type { Route, WebRequest, WebResponse } from "../../core/http/route.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
+import { passkeyAlgorithms } from "../../core/records/passkey.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { enrolmentPath } from "../../dispatch/passkeys/links.ts";
@@ -14,9 +15,6 @@ import { page } from "./page.ts";
 import { refusalPage } from "./sessions/site.ts";
 
 const createPath = `${enrolmentPath}/create`;
-
-/** ES256, EdDSA and RS256, by their numbers in COSE. */
-const algorithms = [-7, -8, -257];
 
 export function enrolmentRoutes(handling: CommandDeps, web: WebDeps): readonly Route[] {
   const formRoute = (path: string, answer: (form: URLSearchParams) => Promise<WebResponse>): Route => ({
@@ -69,7 +67,7 @@ async function creationOptions(web: WebDeps, { person, challenge }: KeyForm): Pr
     rp: { id: new URL(web.config.baseUrl).hostname, name: "Countersign" },
     // A device replaces the key that has the same user id, and that one may be waiting for its approvals.
     user: { id: Buffer.from(web.random(16)).toString("base64url"), name: person.name, displayName: person.name },
-    pubKeyCredParams: algorithms.map((alg) => ({ type: "public-key", alg })),
+    pubKeyCredParams: passkeyAlgorithms.map((alg) => ({ type: "public-key", alg })),
     authenticatorSelection: { residentKey: "required", requireResidentKey: true, userVerification: "required" },
     excludeCredentials: keys.map(({ id }) => ({ type: "public-key", id })),
     attestation: "none",

@@ -23,6 +23,9 @@ export interface Passkey {
   readonly isHeld?: true;
 }
 
+/** ES256, EdDSA and RS256, by their numbers in COSE. */
+export const passkeyAlgorithms: readonly number[] = [-7, -8, -257];
+
 /** What a passkey signs. Each `nonce` comes from the bot, and is used once. */
 export type SignedStatement = SignedVote | SignedAction | SignedEntry;
 

@@ -3,6 +3,7 @@
 import type { RegistrationResponseJSON } from "@simplewebauthn/server";
 import { textAt } from "../../core/json/json.ts";
 import type { WebAuthn } from "../../core/ports/webauthn.ts";
+import { passkeyAlgorithms } from "../../core/records/passkey.ts";
 
 const library = (): Promise<typeof import("@simplewebauthn/server")> => import("@simplewebauthn/server");
 
@@ -38,6 +39,7 @@ export const webAuthn: WebAuthn = {
         expectedOrigin: origin,
         expectedRPID: new URL(origin).hostname,
         requireUserVerification: true,
+        supportedAlgorithmIDs: [...passkeyAlgorithms],
       });
       if (registrationInfo === undefined) return null;
 
