@@ -35,6 +35,7 @@ export async function buildCommandContext(
     isForProgram: origin.surface === "agent",
     withIncident: (id) => escapedText(commandText(action, { ...typed, incident: id })),
     ...(isTypedInSlack && { isTypedInSlack }),
+    ...(origin.web && { webProof: origin.web.kind }),
     ...(isFiltered && { isFiltered }),
     ...(lineFilter && { lineFilter }),
     ...(incident === null ? {} : { incident }),

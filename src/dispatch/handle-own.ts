@@ -2,15 +2,19 @@
 
 import { decidePolicy } from "../approvals/policy/policy.ts";
 import { examplePart, retypePart } from "../core/hint.ts";
-import type { Reply } from "../core/ports/surface.ts";
+import type { Origin, Reply } from "../core/ports/surface.ts";
+import type { ProofDemands } from "../core/records/web.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
+import { oneLine } from "../core/text/one-line.ts";
 import type { OwnForm } from "../core/verbs/action.ts";
+import { anyProof, checkProof } from "./check-proof.ts";
 import { markDelivery } from "./dedupe.ts";
+import type { Deps } from "./deps.ts";
 import { refuseDeniedCommand } from "./handle-read.ts";
 import type { CommandDeps, ResolvedCommand } from "./handling.ts";
 import { pickPorts } from "./plan/prepare.ts";
 import { questionOfImmediate } from "./plan/read-question.ts";
-import { recordedRefusal } from "./refused.ts";
+import { recordedRefusal, refusal } from "./refused.ts";
 import { commandText } from "./resolve/command-text.ts";
 
 export async function runImmediate(commandDeps: CommandDeps, command: ResolvedCommand): Promise<Reply> {
@@ -32,6 +36,8 @@ export async function runImmediate(commandDeps: CommandDeps, command: ResolvedCo
   if (isRefusal(form))
     return (await command.otherReading?.(form.code)) ?? recordedRefusal(commandDeps, parsed, sender, form);
   if (form !== null) return { kind: "form", form: { verb: action.name, ...form } };
+  const unproven = input.origin.web && checkProof(input.origin, { kind: "other" }, proofDemands(deps, command));
+  if (unproven) return refusal(unproven);
   const { deliveryKey } = input.origin;
   // Marked outside the effect, which has its own transactions. After a crash in between, nothing was done or reported.
   if (!(await deps.store.transact((tx) => markDelivery(tx, deliveryKey, deps.clock)))) return { kind: "nothing" };
@@ -40,13 +46,27 @@ export async function runImmediate(commandDeps: CommandDeps, command: ResolvedCo
   // This is the only verb here that takes a workload's name. A correction is only offered, because this delivery has run.
   const reread = isRefusal(done) && action.name === "incident service" ? await command.otherReading?.(done.code) : null;
   if (reread) return reread;
-  // A form stays open for its answer, and whoever types in a thread does not see the channel.
-  const seesChannel = input.origin.surface !== "form" && input.origin.threadTs === null;
-  if (!isRefusal(done) && done.repeats === commandContext.channelId && seesChannel)
+  if (!isRefusal(done) && done.repeats === commandContext.channelId && seesChannel(input.origin))
     return { kind: "nothing", isAnnounced: true };
   return isRefusal(done)
     ? ((await command.otherReading?.(done.code)) ?? recordedRefusal(commandDeps, parsed, sender, done))
     : { kind: "message", message: done, audience: "asker" };
+}
+
+/** A form stays open for its answer. Whoever types in a thread or on the web page does not see the channel. */
+function seesChannel({ surface, threadTs, web }: Origin): boolean {
+  return surface !== "form" && threadTs === null && web === undefined;
+}
+
+const maxTitleLength = 600;
+
+function proofDemands(deps: Deps, { invoked, parsed, person }: ResolvedCommand): ProofDemands {
+  const { action, invocation } = invoked;
+  const typed = oneLine(commandText(action, invocation.args, { reason: parsed.reason }), maxTitleLength);
+  const demands = anyProof(deps, `${action.summary}: ${typed}`);
+  return action.needsSignIn?.(person) === true && deps.config.identity !== null
+    ? { ...demands, ways: ["sign-in"] }
+    : demands;
 }
 
 /** Returns the form that a verb asks for first, or null if it has none or this command came from it. */

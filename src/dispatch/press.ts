@@ -4,11 +4,29 @@ import type { RequestId } from "../core/ids.ts";
 import type { Person } from "../core/person.ts";
 import type { CardOrigin, CommandInput, Origin, Reply } from "../core/ports/surface.ts";
 import { isRefusal, refuse } from "../core/refusal.ts";
+import { anyProof, checkProof } from "./check-proof.ts";
 import type { CommandDeps } from "./handling.ts";
 import { firstResult } from "./hooks.ts";
 import { handleLookingButton } from "./request/looking.ts";
 import { isOwnCard, readCardValue } from "./vote/own-buttons.ts";
 import { withdraw, withdrawnMessage } from "./vote/vote.ts";
+
+/** These only send a command or open its form, and the command is checked for its proof. Any other button needs one. */
+const commandButtons: ReadonlySet<string> = new Set([
+  "run-command",
+  "undo",
+  "ask-anyway",
+  "next-page",
+  "open-form",
+  "show-request",
+  "cancel-request",
+]);
+
+const buttonTitles: ReadonlyMap<string, string> = new Map([
+  ["withdraw-vote", "Take back your vote on"],
+  ["start-looking", "Say that you are looking at"],
+  ["stop-looking", "Say that you are not looking at"],
+]);
 
 export async function handleCardButton(
   commandDeps: CommandDeps,
@@ -23,6 +41,14 @@ export async function handleCardButton(
   const { origin, action, value, person } = press;
   const { handle } = commandDeps.deps.language;
   const card = readCardValue(value);
+
+  const demands = anyProof(
+    commandDeps.deps,
+    `${buttonTitles.get(action) ?? "Press a button of"} ${card?.id ?? "a request"}`,
+  );
+  const unproven = commandButtons.has(action) ? null : checkProof(origin, { kind: "other" }, demands);
+  if (unproven !== null) return { kind: "refusal", refusal: unproven };
+
   switch (action) {
     case "run-command":
     case "undo":

@@ -32,7 +32,7 @@ export async function recordedRefusal(
   question?: Question,
 ): Promise<Reply> {
   const { deps, reads } = commandDeps;
-  if (refused.opensForm?.(reason)) return refusal(reason);
+  if (reason.code === "proof-required" || refused.opensForm?.(reason)) return refusal(reason);
   if (parsed.action.kind === "read" && refused.person !== null) {
     reads.note(refused.person, parsed.action.name, refused.input.origin.channelId, "refused");
     return refusal(reason);

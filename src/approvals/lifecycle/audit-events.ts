@@ -4,6 +4,7 @@ import type { JsonObject } from "../../core/json/json.ts";
 import { answerAgeField, type Person, toPersonRef } from "../../core/person.ts";
 import type { AuditActor, AuditCode, AuditEvent } from "../../core/records/audit.ts";
 import type { Request } from "../../core/records/request.ts";
+import type { WebProof } from "../../core/records/web.ts";
 import type { Effect } from "./events.ts";
 
 interface AuditFields {
@@ -29,6 +30,11 @@ export function auditEffect(code: AuditCode, request: Request, fields: AuditFiel
 /** Audit details of an approval that an incident relaxed. Auditors count it as an exception. */
 export function relaxedAuditDetails({ powers }: Request): JsonObject {
   return powers?.isUsed === true ? { relaxedIn: powers.incident } : {};
+}
+
+/** Audit details of a request or a vote from the web page. */
+export function webDetails({ webProof }: { readonly webProof?: WebProof["kind"] | undefined }): JsonObject {
+  return webProof === undefined ? {} : { webProof };
 }
 
 function toAuditActor(person: Person): AuditActor {

@@ -13,6 +13,7 @@ import type { Severity } from "../../core/records/incident-status.ts";
 import type { Invocation, Plan } from "../../core/records/plan.ts";
 import type { Request, StepRecord, StepUpProof } from "../../core/records/request.ts";
 import type { EndFacts } from "../../core/records/types/end-facts.ts";
+import type { WebProof } from "../../core/records/web.ts";
 import type { Refusal } from "../../core/refusal.ts";
 
 /** An incoming vote. Nothing in it is trusted: every field is checked against the stored request. */
@@ -26,6 +27,8 @@ export interface VoteCast {
   readonly nonce: Nonce;
   /** A fresh sign-in made for exactly this vote. The caller has verified and consumed it. */
   readonly stepUp?: StepUpProof;
+  /** Set for a vote from the web page. */
+  readonly webProof?: WebProof["kind"] | undefined;
 }
 
 /** The holder of an execution: the process's name and the fencing number of its claim. */

@@ -13,6 +13,7 @@ import type { IncidentPowers } from "../../core/records/incident-powers.ts";
 import type { Invocation, Plan } from "../../core/records/plan.ts";
 import type { ParentRun, Request } from "../../core/records/request.ts";
 import { sqlTraits, sqlVerb } from "../../core/records/sql.ts";
+import type { WebProof } from "../../core/records/web.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { checkReasonToAsk } from "../policy/reason.ts";
 import { checkTickets, findTickets } from "../policy/ticket.ts";
@@ -24,7 +25,7 @@ import { isOwnRequest } from "../quorum/own-request.ts";
 import { solveNeed, type Voter } from "../quorum/quorum.ts";
 import { listVoteModes, votesIn } from "../quorum/vote-conditions.ts";
 import { recordedQuestion } from "../simulate/recorded-question.ts";
-import { auditEffect, relaxedAuditDetails } from "./audit-events.ts";
+import { auditEffect, relaxedAuditDetails, webDetails } from "./audit-events.ts";
 import type { Applied, Effect } from "./events.ts";
 import { executeJob, expireJob } from "./jobs.ts";
 import { expiresAt, startAt, startDeadline } from "./planned-start.ts";
@@ -55,6 +56,7 @@ export interface OpenRequestInput {
   readonly incident?: string | undefined;
   readonly powers?: IncidentPowers | undefined;
   readonly endsWith?: string | undefined;
+  readonly webProof?: WebProof["kind"] | undefined;
 }
 
 /** Refuses if a reason that the policy requires is missing, or if nobody could ever give the approvals. */
@@ -176,7 +178,8 @@ function formatCommand(request: Request): string {
   ].join(" ");
 }
 
-function openingEffects(request: Request, { requester: by, question }: OpenRequestInput): readonly Effect[] {
+function openingEffects(request: Request, input: OpenRequestInput): readonly Effect[] {
+  const { requester: by, question } = input;
   const details = {
     command: formatCommand(request),
     title: request.plan.title,
@@ -191,6 +194,7 @@ function openingEffects(request: Request, { requester: by, question }: OpenReque
     ...(request.plan.undoIfWorse && { undoIfWorse: request.plan.undoIfWorse.title }),
     ...(request.plan.returns?.approval && { returns: request.plan.returns.request }),
     risks: [...new Set(request.plan.risks.map((risk) => risk.kind))].sort(),
+    ...webDetails(input),
   };
   const created = auditEffect("request.created", request, { by, details });
   if (request.requirement !== null) return [created, expireJob(request, request.expiresAt), { kind: "card" }];

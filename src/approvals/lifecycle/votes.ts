@@ -9,7 +9,7 @@ import { approvingVoters, solveQuorum } from "../quorum/counting-votes.ts";
 import { checkVote } from "../quorum/may-vote.ts";
 import { countOpenStages } from "../quorum/quorum.ts";
 import { checkFreshSignIn } from "../quorum/step-up.ts";
-import { auditEffect } from "./audit-events.ts";
+import { auditEffect, webDetails } from "./audit-events.ts";
 import { nextStageJob } from "./escalation.ts";
 import type { Applied, Effect, EventOfKind, LifecycleContext, VoteCast } from "./events.ts";
 import { requestAgainHint, requestDetailsHint } from "./messages.ts";
@@ -30,7 +30,7 @@ export function vote(request: Request, cast: VoteCast, context: LifecycleContext
   const effects: Effect[] = earlier.map((prior) =>
     auditEffect("vote.withdrawn", request, { by, details: { choice: prior.choice } }),
   );
-  effects.push(auditEffect("vote.cast", request, { by, details: castDetails(added) }));
+  effects.push(auditEffect("vote.cast", request, { by, details: { ...castDetails(added), ...webDetails(cast) } }));
   const stepped = tallyVotes({ ...request, votes }, effects, context);
   const isNextStage = openStageCount(stepped.request, context) > openStageCount(request, context);
   if (!isNextStage || stepped.request.state !== "pending") return stepped;

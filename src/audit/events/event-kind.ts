@@ -89,3 +89,8 @@ export const privacy = {
   incident: text("The private incident that it concerns."),
   isPrivate: booleanDetail("Only the incident's members are shown this in Slack."),
 };
+
+export const webProof = oneOf(
+  ["cookie", "sign-in", "passkey"],
+  "It came from the web page, with this proof. A cookie only denies and halts. Absent for Slack.",
+);

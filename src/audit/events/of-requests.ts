@@ -13,6 +13,7 @@ import {
   text,
   textOrNull,
   texts,
+  webProof,
 } from "./event-kind.ts";
 
 const command = text("What was asked, as the parsed command; without values of manifests.");
@@ -73,6 +74,7 @@ export const requestEvents = {
       demands: texts("What the approvals had to be besides, such as by a fresh sign-in."),
       undoIfWorse: text("The undo that is approved with it, in one sentence."),
       returns: text("The timed change whose approvals cover this return."),
+      webProof,
       question,
       says,
     },

@@ -13,6 +13,7 @@ import {
   text,
   textOrNull,
   texts,
+  webProof,
 } from "./event-kind.ts";
 
 const assurance = oneOf(assurances, "How surely the voter was known, which the vote keeps.");
@@ -30,7 +31,7 @@ const choice = oneOf(["approve", "deny"], "Which way the vote went.");
 
 export const voteEvents = {
   "vote.cast": {
-    details: { choice, reason: textOrNull("The voter's own words."), assurance, stepUp, says },
+    details: { choice, reason: textOrNull("The voter's own words."), assurance, stepUp, webProof, says },
     required: ["choice"],
     success: personRequestEvent({
       code: "vote.cast",

@@ -1,12 +1,20 @@
 // Sentences for the audit events of requests and votes.
 
-import { listAt, textAt } from "../../core/json/json.ts";
+import { type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { code } from "../../core/messages/message.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { lowerFirst, quoted, recordedMessage, renderTimeDetail, say } from "./phrases.ts";
 import type { FormatClause, SentenceTemplate } from "./template.ts";
 
 const voteWord = (choice: string) => (choice === "deny" ? "denial" : "approval");
+
+const webPhrases: ReadonlyMap<string, string> = new Map([
+  ["cookie", ", on the web page"],
+  ["sign-in", ", on the web page after a fresh sign-in"],
+  ["passkey", ", on the web page with a passkey"],
+]);
+
+const webPhrase = (details: JsonObject): string => webPhrases.get(textAt(details, "webProof")) ?? "";
 
 const deniedClause: FormatClause = ({ details }, names) => {
   const deniers = names.all(details.deniers);
@@ -48,7 +56,7 @@ export const requestSentences = {
     did: (record, names) => {
       const { details } = record;
       const needs = textAt(details, "needs");
-      const requestClause = say`${names.actor(record)} asked to ${lowerFirst(textAt(details, "title"))}${quoted(details.reason)}`;
+      const requestClause = say`${names.actor(record)} asked to ${lowerFirst(textAt(details, "title"))}${quoted(details.reason)}${webPhrase(details)}`;
       return say`${requestClause}, which ${needs === "" ? "needs no approval" : `needs ${needs}`}`;
     },
     not: "it could not be requested",
@@ -87,7 +95,7 @@ export const requestSentences = {
   "vote.cast": {
     did: (record, names) => {
       const { details } = record;
-      const phrase = details.stepUp === undefined ? "" : ", after a fresh sign-in";
+      const phrase = webPhrase(details) || (details.stepUp === undefined ? "" : ", after a fresh sign-in");
       return say`${names.actor(record)} ${details.choice === "deny" ? "denied" : "approved"} it${quoted(details.reason)}${phrase}`;
     },
     not: "a vote was refused",

@@ -1,7 +1,8 @@
 // `kubeconfig`: links to the page that shows the holder of a token grant their kubeconfig, once.
 // The kubeconfig never passes through Slack.
 
-import { code, message, time } from "../../core/messages/message.ts";
+import { code, message, runButton, time } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { parsedWord } from "../../core/verbs/params.ts";
@@ -14,7 +15,16 @@ export const fetchKubeconfig = defineOwn({
   examples: ["kubeconfig r-4k7m2qx"],
   params: { grant: parsedWord(grantParam, readGrantId) },
   needs: ["identity"],
+  needsSignIn: () => true,
   run: async ({ identity }, args, commandContext) => {
+    // The web page needs no link: it hands the kubeconfig over itself, once this verb has let the person through.
+    if (commandContext.webProof !== undefined)
+      return notice(
+        "lock",
+        ["The kubeconfig is shown once."],
+        [runButton("Get the kubeconfig", `fetch ${args.grant}`)],
+      );
+
     const offer = await identity.handOver(commandContext.person, args.grant);
     if (isRefusal(offer)) return offer;
     const provider = identity.provider ?? "the company's sign-in";

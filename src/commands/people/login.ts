@@ -5,6 +5,8 @@ import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 
+const firstSignInNote = "The first sign-in needs Slack. If Slack is down, go on with your passkey until it is back.";
+
 export const login = defineOwn({
   name: "login",
   stops: false,
@@ -12,10 +14,9 @@ export const login = defineOwn({
   examples: ["login"],
   params: {},
   needs: ["identity"],
+  needsSignIn: ({ link }) => link !== undefined,
   run: async ({ identity }, _args, commandContext) => {
-    const { person } = commandContext;
-    const offer = await identity.begin(person);
-    if (isRefusal(offer)) return offer;
+    const { person, webProof } = commandContext;
     const provider = identity.provider ?? "the company's sign-in";
     const { tooOld } = identity.groupSources(person);
     const parts: Part[] = [];
@@ -34,6 +35,12 @@ export const login = defineOwn({
         ],
       });
     if (tooOld !== null) parts.push({ kind: "text", icon: "warn", text: sentence(tooOld) });
+    // The web page's own sign-in has just read the groups again, and needs no Slack.
+    if (webProof === "sign-in" && person.link !== undefined) return message("You are signed in", parts);
+
+    const offer = await identity.begin(person);
+    if (isRefusal(offer)) return offer;
+    if (webProof !== undefined) parts.push({ kind: "text", icon: "info", text: [firstSignInNote] });
     parts.push(
       {
         kind: "text",

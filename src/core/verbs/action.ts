@@ -2,6 +2,7 @@
 
 import type { Deployed } from "../kube/gitops-app.ts";
 import type { Message } from "../messages/message.ts";
+import type { Person } from "../person.ts";
 import type { Assignment } from "../policy/edited.ts";
 import type { Ports } from "../ports/index.ts";
 import type { CompletedDraft, DryRunDraft } from "../ports/owner.ts";
@@ -157,6 +158,8 @@ export interface OwnAction<P extends Params, N extends PortName> extends ActionB
    * value.
    */
   readonly typedOnly?: true;
+  /** Whether, on the web page of a bot with a sign-in, a passkey is not enough for this person. */
+  readonly needsSignIn?: (person: Person) => boolean;
   /** The form that asks for the `document` parameter if the command came without one. */
   readonly documentForm?: Omit<OwnForm, "text">;
   readonly run: (ports: Pick<Ports, N>, args: ArgsOf<P>, context: CommandContext) => Promise<Message | Refusal>;
@@ -212,6 +215,7 @@ export interface AnyAction extends VerbTraits {
   readonly edits?: FieldPath;
   readonly present?: PresentValues;
   readonly typedOnly?: true;
+  readonly needsSignIn?: (person: Person) => boolean;
   readonly asksAboutVerb?: true;
   readonly documentForm?: Omit<OwnForm, "text">;
   sets?(args: unknown): readonly Assignment[] | null;

@@ -10,6 +10,7 @@ import type { Incident } from "../records/incident.ts";
 import type { Change, Undo } from "../records/plan.ts";
 import type { ApprovedStep } from "../records/planned-runbook.ts";
 import type { Restores } from "../records/restored.ts";
+import type { WebProof } from "../records/web.ts";
 import type { DatabaseScope } from "../sql/input.ts";
 import type { LineFilter } from "./line-filter.ts";
 import type { Target } from "./params.ts";
@@ -75,6 +76,8 @@ export interface CommandContext {
   readonly isShared?: boolean;
   /** The command came from a button, whose value anybody with the bot's token can forge. */
   readonly isPressed?: boolean;
+  /** Set for a command from the web page. Slack may be down then. */
+  readonly webProof?: WebProof["kind"] | undefined;
   /** An agent reads the answer. Programs parse its tables, so they keep their columns and are not laid out for a phone. */
   readonly isForProgram?: boolean;
   /** A pipe filters the answer. It should have all rows, each of them once, and be marked `isCut` if it does not. */

@@ -37,7 +37,8 @@ export async function findHidden(deps: Deps, parsed: Parsed, commandContext: Com
 /** Keeps only whether the verb was accepted. */
 export function withoutDetails(reply: Reply, verb: string, hidden: string): Reply {
   if (reply.kind === "message") return { ...reply, message: notice("ok", [`The bot accepted “${verb}”. ${hidden}`]) };
-  if (reply.kind !== "refusal") return reply;
+  // The demand for a proof only repeats what the person typed.
+  if (reply.kind !== "refusal" || reply.refusal.code === "proof-required") return reply;
   const { code } = reply.refusal;
   return { ...reply, refusal: refuse(code, `The bot refused “${verb}” (${code}). ${hidden}`, "Ask a member.") };
 }

@@ -77,6 +77,7 @@ async function open(deps: Deps, input: NewRequest): Promise<ReturnType<typeof op
     deliveryKey: input.deliveryKey,
     under: step?.under,
     undoes: input.undoes,
+    webProof: input.webProof,
     incident,
     powers: "powers" in decision ? decision.powers : undefined,
     endsWith: await findEndingIncidentId(deps, plan, incident),

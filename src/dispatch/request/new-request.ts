@@ -9,6 +9,7 @@ import type { ProposalOptions } from "../../core/records/agent.ts";
 import type { UndoneChange } from "../../core/records/auto-undo.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import type { ParentRun, Request } from "../../core/records/request.ts";
+import type { WebProof } from "../../core/records/web.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import type { FindCause } from "../lookups/for-card.ts";
@@ -31,6 +32,8 @@ export interface NewRequest {
   readonly proposal?: ProposalOptions | undefined;
   /** A command of a person or an agent, which can be answered by pointing to anybody's request for the same change. */
   readonly isTyped?: true;
+  /** Set for a command from the web page. */
+  readonly webProof?: WebProof["kind"] | undefined;
   /** Finds what a diagnosis says about it, for its card. */
   readonly findCause?: FindCause;
   /** Called in the transaction that stores the request. If it refuses, nothing is stored. */

@@ -1,5 +1,6 @@
 // The stage "create": stores a permitted change as a request, unless the same change is requested already.
 
+import { anyProof, checkProof } from "../check-proof.ts";
 import type { CommandDeps } from "../handling.ts";
 import { findCause } from "../lookups/find-cause.ts";
 import { createRequest } from "../request/create.ts";
@@ -15,6 +16,7 @@ export function createTypedRequest(
   const { command, invoked, plan, commandContext, digestKey } = planned;
   const { question, decision, authors } = permitted;
   const { origin, proposal } = command.input;
+  const title = `${decision.kind === "allow" ? "Run without approvals" : "Ask for approvals"}: ${plan.title}`;
 
   return createRequest(commandDeps.deps, {
     invoked,
@@ -29,6 +31,8 @@ export function createTypedRequest(
     deliveryKey: origin.deliveryKey,
     proposal,
     isTyped: true,
+    webProof: origin.web?.kind,
+    admits: async () => checkProof(origin, { kind: "request", plan }, anyProof(commandDeps.deps, title)),
     findCause: () => findCause(commandDeps, command, plan),
   });
 }

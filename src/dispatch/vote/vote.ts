@@ -16,6 +16,7 @@ import type { Request, StepUpProof } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent, requestEvent } from "../audit-events.ts";
+import { checkProof } from "../check-proof.ts";
 import { lookUpVoters } from "../decide/voters.ts";
 import { checkFirstDelivery } from "../dedupe.ts";
 import type { Deps, PendingStepUp } from "../deps.ts";
@@ -24,13 +25,14 @@ import { formContext } from "../lookups/for-form.ts";
 import { belongsTo, privateRefusal } from "../privacy/messages.ts";
 import { directKey } from "../privacy/private-cards.ts";
 import { Visibility } from "../privacy/visibility.ts";
-import { formBody } from "../render/vote-form.ts";
+import { type FormFacts, formBody } from "../render/vote-form.ts";
 import { cardKey } from "../request/card-key.ts";
 import { recheckIncidentPowers } from "../request/powers.ts";
 import { transition } from "../request/transition.ts";
 import { findCardHold } from "../undelivered/held-card.ts";
 import { isOwnButton, isOwnCard, readCardValue } from "./own-buttons.ts";
-import { isVoteToken, voteToken } from "./vote-token.ts";
+import { voteDemands } from "./vote-demands.ts";
+import { isVoteToken, type TokenSubject, voteToken } from "./vote-token.ts";
 
 export async function openVote(
   deps: Deps,
@@ -49,20 +51,34 @@ export async function openVote(
     await recordRefused(deps, request, voter, refusal, card.channelId);
     return refusal;
   }
-  const context = await formContext(deps, { request, voter, diagnoseAs });
-  const facts = { ...context, isMatched: matchedRiskFilter(deps.policy(), request) };
-  const rule = choice === "deny" ? "required" : (request.requirement?.reasonToApprove.kind ?? "optional");
+  const facts = await formFacts(deps, { request, voter, diagnoseAs });
   return {
-    request: request.id,
-    version: request.version,
-    choice,
-    token: voteToken({ request, choice, userId: voter.account.userId }, deps.clock.now()),
+    ...voteFields(deps, { request, choice, userId: voter.account.userId }),
     body: withCardLink(
       formBody(request, choice, facts),
       card.ts === request.card.ts ? null : deps.linkTo(request.card),
       request,
     ),
     ...(choice === "approve" && request.diffInForm === true ? { votesOnLastPage: true } : {}),
+  };
+}
+
+export async function formFacts(deps: Deps, shown: Parameters<typeof formContext>[1]): Promise<FormFacts> {
+  const context = await formContext(deps, shown);
+  return { ...context, isMatched: matchedRiskFilter(deps.policy(), shown.request) };
+}
+
+export type VoteFields = Omit<VoteForm, "body" | "votesOnLastPage">;
+
+/** Call it only for a person who is shown the form's body. */
+export function voteFields({ clock }: Deps, subject: TokenSubject & Pick<VoteForm, "choice">): VoteFields {
+  const { request, choice } = subject;
+  const rule = choice === "deny" ? "required" : (request.requirement?.reasonToApprove.kind ?? "optional");
+  return {
+    request: request.id,
+    version: request.version,
+    choice,
+    token: voteToken(subject, clock.now()),
     reason: rule === "optional" ? "optional" : "required",
     reasonHint: reasonHint(request, choice),
   };
@@ -84,7 +100,7 @@ interface OpenVoteInput {
   readonly card: CardOrigin;
 }
 
-async function checkMayOpenVote(deps: Deps, input: OpenVoteInput): Promise<Refusal | null> {
+export async function checkMayOpenVote(deps: Deps, input: OpenVoteInput): Promise<Refusal | null> {
   const { voter, request, choice, version, card } = input;
   if (request.state === "planned" || (await isBeingPosted(deps, request, { voter, card })))
     return notPostedRefusal(request, await findCardHold(deps, request));
@@ -164,7 +180,8 @@ function reasonHint(request: Request, choice: "approve" | "deny"): string {
 
 /**
  * Every vote goes through here. `proof` comes from a sign-in for exactly this vote, which the caller verified and used up.
- * If a vote needs a proof and has none, it is not cast and the voter is offered the sign-in.
+ * If a vote needs a proof and has none, it is not cast and the voter is offered the sign-in. The web page brings its
+ * proof in the origin, and asks for a missing one itself.
  */
 export async function vote(deps: Deps, voter: Person, input: VoteInput, proof?: StepUpProof): Promise<Reply> {
   const { choice, origin } = input;
@@ -173,8 +190,9 @@ export async function vote(deps: Deps, voter: Person, input: VoteInput, proof?: 
     return { kind: "refusal", refusal: await recordForgery(deps, voter, input.request, origin.channelId) };
   const voted = await cast(deps, { voter, request, input, proof });
   if (isRefusal(voted)) {
-    await recordRefused(deps, request, voter, voted, origin.channelId);
-    if (voted.code !== "step-up-required" || proof !== undefined) return { kind: "refusal", refusal: voted };
+    if (voted.code !== "proof-required") await recordRefused(deps, request, voter, voted, origin.channelId);
+    const offersSignIn = voted.code === "step-up-required" && proof === undefined && origin.web === undefined;
+    if (!offersSignIn) return { kind: "refusal", refusal: voted };
     return offerSignIn(deps, { voter, request, input, demands: await stepUpDemands(deps, request, voter) });
   }
   // Tell the voter if their denial does not end the request.
@@ -221,6 +239,10 @@ async function cast(deps: Deps, { voter, request, input, proof }: VoteAttempt): 
     );
   }
   await recheckIncidentPowers(deps, request);
+
+  const { origin, choice } = input;
+  const unproven = origin.web && checkProof(origin, { kind: "vote", choice }, await voteDemands(deps, request, voter));
+  const stepUp = origin.web?.kind === "sign-in" ? origin.web.signIn : proof;
   const event = {
     kind: "vote",
     by: voter,
@@ -230,13 +252,17 @@ async function cast(deps: Deps, { voter, request, input, proof }: VoteAttempt): 
     version: input.version,
     digest: request.plan.digest,
     nonce: request.nonce,
-    ...(proof === undefined ? {} : { stepUp: proof }),
+    webProof: origin.web?.kind,
+    ...(stepUp === undefined ? {} : { stepUp }),
   } as const;
-  return transition(deps, request.id, event, {
+
+  // A vote without its proof is tried and rolled back, so that whatever else is wrong with it is told first.
+  const voted = await transition(deps, request.id, event, {
     known: request,
     byUserId: voter.account.userId,
-    also: (tx) => checkFirstDelivery(tx, input.origin.deliveryKey, deps.clock),
+    also: async (tx) => unproven ?? checkFirstDelivery(tx, origin.deliveryKey, deps.clock),
   });
+  return isRefusal(voted) && voted.code === "step-up-required" ? (unproven ?? voted) : voted;
 }
 
 export function voteRecordedMessage(request: Request, choice: "approve" | "deny"): Message {

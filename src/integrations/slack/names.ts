@@ -44,7 +44,7 @@ export async function withNames(message: Message, { nameOf }: NameContext, scope
 type SpanMap = (span: Span) => Span;
 
 /** Applies a function to every span of a message, and leaves all else as it is. */
-function mapSpans(message: Message, map: SpanMap): Message {
+export function mapSpans(message: Message, map: SpanMap): Message {
   return { ...message, parts: message.parts.map((part) => mapPart(part, map)) };
 }
 

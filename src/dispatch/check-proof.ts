@@ -1,0 +1,47 @@
+// Decides what needs which proof on the web page. A cookie alone only reads, denies and halts.
+
+import type { Origin } from "../core/ports/surface.ts";
+import { isHalt } from "../core/records/halt.ts";
+import type { Plan } from "../core/records/plan.ts";
+import type { ProofDemands } from "../core/records/web.ts";
+import { type Refusal, refuse, withDetail } from "../core/refusal.ts";
+import type { Deps } from "./deps.ts";
+
+/** Anything but a read. Reads and dry runs end before they get here. */
+export type Attempt =
+  | { readonly kind: "request"; readonly plan: Plan }
+  | { readonly kind: "vote"; readonly choice: "approve" | "deny" }
+  | { readonly kind: "other" };
+
+/**
+ * Returns null in Slack, and where the page's proof is enough. Call it last before the effect, so that nobody signs in
+ * only to hear of a typo. The refusal is the normal way to ask for the proof, and is not recorded.
+ */
+export function checkProof({ web }: Origin, attempt: Attempt, demands: ProofDemands): Refusal | null {
+  if (web === undefined || onlyStops(attempt)) return null;
+  if (web.kind !== "cookie" && demands.ways.includes(web.kind)) return null;
+
+  const ways = demands.ways.map((way) => wayNames[way]).join(" or ");
+  const refusal = refuse("proof-required", `This needs ${ways}.`, "Send it again, and confirm it when you are asked.");
+  return withDetail({ kind: "proof", demands }, refusal);
+}
+
+const wayNames = { passkey: "a passkey", "sign-in": "a fresh sign-in" } as const;
+
+/** A stolen cookie can do no more with these than stop work, which anybody with a proof can start again. */
+function onlyStops(attempt: Attempt): boolean {
+  if (attempt.kind === "vote") return attempt.choice === "deny";
+  if (attempt.kind !== "request") return false;
+
+  const { changes } = attempt.plan;
+  return (
+    changes.length > 0 &&
+    changes.every((change) => change.kind === "setting" && isHalt(change.setting) && change.after !== null)
+  );
+}
+
+/** For an action that any proof will do for. */
+export function anyProof({ config }: Pick<Deps, "config">, title: string): ProofDemands {
+  const ways: ProofDemands["ways"] = config.identity === null ? ["passkey"] : ["passkey", "sign-in"];
+  return { title, ways, stepUp: null, digest: null };
+}
