@@ -20,14 +20,13 @@ export interface OfferedVotes {
   readonly deny: VoteFields | Refusal;
 }
 
-export async function offerVotes(
-  deps: Deps,
-  {
-    request,
-    voter,
-    diagnoseAs,
-  }: { readonly request: Request; readonly voter: Person; readonly diagnoseAs: DiagnoseAs },
-): Promise<OfferedVotes> {
+interface ShownRequest {
+  readonly request: Request;
+  readonly voter: Person;
+  readonly diagnoseAs: DiagnoseAs;
+}
+
+export async function offerVotes(deps: Deps, { request, voter, diagnoseAs }: ShownRequest): Promise<OfferedVotes> {
   const { userId } = voter.account;
   // The bot itself shows the request here, to this person alone.
   const card = { channelId: userId, ts: "", isPrivate: true } as const;

@@ -17,8 +17,14 @@ const identity = `identity:
   slack: { clientId: "1.2" }
 `;
 
-export async function startStage(t: TestContext, { hasSignIn }: { readonly hasSignIn: boolean }) {
-  const config = (text: string) => withWebPage(hasSignIn ? `${withMapping(text)}${identity}` : text);
+interface StageOptions {
+  readonly hasSignIn: boolean;
+  /** Changes the whole configuration. */
+  readonly change?: (text: string) => string;
+}
+
+export async function startStage(t: TestContext, { hasSignIn, change = (text) => text }: StageOptions) {
+  const config = (text: string) => change(withWebPage(hasSignIn ? `${withMapping(text)}${identity}` : text));
   const testEnv = await startTestEnv(t, { config });
   const keys = await withStore(testEnv.directory, async (store) => ({
     ana: await storePasskey(store, ana),

@@ -1,30 +1,29 @@
-// The pages behind a session.
+// The pages behind a session. They only translate: dispatch decides everything, as it does for Slack.
 
-import type { Config } from "../../../core/config/config.ts";
-import type { Surface } from "../../../core/ports/surface.ts";
-import type { CommandDeps } from "../../../dispatch/handling.ts";
-import type { Dispatch } from "../../dispatch.ts";
-import { page } from "../page.ts";
-import type { Perform, VisitorRoute, Visitors } from "../visitors.ts";
+import { paths } from "../sessions/site.ts";
+import type { Perform, VisitorRoute } from "../visitors.ts";
+import { type PagesContext, requestPath } from "./context.ts";
+import { homePage } from "./home.ts";
+import { perform } from "./perform.ts";
+import { postRoutes } from "./posts.ts";
+import { requestPage } from "./request.ts";
 
-interface PagesContext {
-  readonly surface: Surface;
-  readonly handling: CommandDeps;
-  readonly handOverKubeconfig: Dispatch["handOverKubeconfig"];
-  readonly config: Config;
-  readonly askToConfirm: Visitors["askToConfirm"];
+interface WebPages {
+  readonly routes: readonly VisitorRoute[];
+  readonly perform: Perform;
 }
 
-export function webPages(_: PagesContext): { readonly routes: readonly VisitorRoute[]; readonly perform: Perform } {
-  const home: VisitorRoute = {
-    method: "GET",
-    path: "/web",
-    answer: async ({ person, csrfToken }) =>
-      page(200, {
-        title: person.name,
-        lines: [],
-        action: { kind: "form", path: "/web/leave", label: "Sign out", fields: { csrf: csrfToken } },
-      }),
+export function webPages(context: PagesContext): WebPages {
+  return {
+    routes: [
+      { method: "GET", path: paths.home, answer: (visitor) => homePage({ ...context, visitor }) },
+      {
+        method: "GET",
+        path: requestPath(":id"),
+        answer: (visitor, request) => requestPage({ ...context, visitor }, request),
+      },
+      ...postRoutes(context),
+    ],
+    perform: (visitor, { action, ...delivery }) => perform({ ...context, visitor }, action, delivery),
   };
-  return { routes: [home], perform: () => Promise.reject(new Error("no page sends an action")) };
 }

@@ -1,0 +1,76 @@
+// Shows what came of an action: a message, a refusal, a form, or the page that asks for its proof.
+
+import type { WebResponse } from "../../../core/http/route.ts";
+import type { RequestId } from "../../../core/ids.ts";
+import { type Message, small } from "../../../core/messages/message.ts";
+import { notice } from "../../../core/messages/notice.ts";
+import { refusalMessage } from "../../../core/messages/refusal-message.ts";
+import type { Reply } from "../../../core/ports/surface.ts";
+import type { WebAction } from "../../../core/records/web.ts";
+import { detailOf, isOffer, type Refusal } from "../../../core/refusal.ts";
+import { sanitizeText } from "../../../integrations/slack/sanitize.ts";
+import { requestPath, type Visit } from "./context.ts";
+import { commandBox, type Typed } from "./html/command-box.ts";
+import { buttonRowHtml, linkButton } from "./html/controls.ts";
+import { layout } from "./html/layout.ts";
+import { showMessage } from "./show-message.ts";
+import { showForm } from "./verb-form.ts";
+
+export async function showReply(visit: Visit, action: WebAction, reply: Reply): Promise<WebResponse> {
+  const voted = action.kind === "vote" ? action.request : undefined;
+
+  switch (reply.kind) {
+    case "message":
+      return answerPage(visit, { message: reply.message, request: reply.request ?? voted });
+    case "nothing": {
+      const message = notice("info", ["This was sent before, and is not done again."]);
+      return answerPage(visit, { message, request: reply.waiting });
+    }
+    case "form": {
+      const content = await showForm(visit, reply.form, action.kind === "command" ? action.document : null);
+      return layout(visit.visitor, { title: reply.form.title, content });
+    }
+    case "refusal": {
+      const { refusal } = reply;
+      const demands = detailOf(refusal, "proof")?.demands;
+      if (demands !== undefined)
+        return visit.askToConfirm(visit.visitor, action, { ...demands, title: sanitizeText(demands.title) });
+
+      return showRefusal(visit, refusal, { request: voted, typed: toCorrect(visit, action, refusal) });
+    }
+  }
+}
+
+/** A refused command comes back in the box, unless it holds a credential. */
+function toCorrect({ handling }: Visit, action: WebAction, { code }: Refusal): Typed | undefined {
+  if (action.kind !== "command" || code === "contains-credential") return undefined;
+  if (action.isFromForm && action.document === null) return undefined;
+  return { text: handling.deps.language.decode(action.text), document: action.document };
+}
+
+interface Answer {
+  readonly message: Message;
+  readonly request?: RequestId | undefined;
+  readonly typed?: Typed | undefined;
+  readonly status?: number;
+}
+
+export function showRefusal(visit: Visit, refusal: Refusal, more: Omit<Answer, "message"> = {}): Promise<WebResponse> {
+  const shown = refusalMessage(refusal);
+  // The refusal itself is that of the first wrong field.
+  const others = Object.entries(detailOf(refusal, "form")?.errors ?? {}).slice(1);
+  const parts = [...shown.parts, ...others.map(([field, error]) => small(`${field}: ${error}`))];
+  return answerPage(visit, { message: { ...shown, parts }, status: isOffer(refusal) ? 200 : 422, ...more });
+}
+
+async function answerPage(visit: Visit, { message, request, typed, status = 200 }: Answer): Promise<WebResponse> {
+  const links = request === undefined ? [] : [linkButton(requestPath(request), `Open ${request}`, "primary")];
+  const content = [
+    await showMessage(visit, message),
+    buttonRowHtml(links),
+    "<hr>",
+    commandBox(visit.visitor.csrfToken, typed),
+  ];
+  // A browser keeps titles in its history, so they hold nothing of the answer.
+  return layout(visit.visitor, { title: "Answer", content, status });
+}

@@ -1,0 +1,48 @@
+// What the pages behind a session share: their dependencies, their paths, and the origin of what a visitor sends.
+
+import type { Config } from "../../../core/config/config.ts";
+import type { RequestId } from "../../../core/ids.ts";
+import type { Origin, Surface } from "../../../core/ports/surface.ts";
+import type { WebProof } from "../../../core/records/web.ts";
+import type { CommandDeps } from "../../../dispatch/handling.ts";
+import type { Dispatch } from "../../dispatch.ts";
+import type { Visitor, Visitors } from "../visitors.ts";
+
+export interface PagesContext {
+  readonly surface: Surface;
+  readonly handling: CommandDeps;
+  readonly handOverKubeconfig: Dispatch["handOverKubeconfig"];
+  readonly config: Config;
+  readonly askToConfirm: Visitors["askToConfirm"];
+}
+
+/** One request of a browser. */
+export interface Visit extends PagesContext {
+  readonly visitor: Visitor;
+}
+
+export const postPaths = {
+  command: "/web/command",
+  form: "/web/form",
+  press: "/web/press",
+  vote: "/web/vote",
+} as const;
+
+export const requestPath = (id: RequestId | ":id"): string => `/web/requests/${id}`;
+
+/** With this in its query, a request's page does not refresh itself, so that one can read and type. */
+export const stillParam = "still";
+
+export interface Delivery {
+  readonly proof: WebProof;
+  readonly deliveryKey: string;
+}
+
+export function byCookie({ handling }: Visit): Delivery {
+  return { proof: { kind: "cookie" }, deliveryKey: `web:${Buffer.from(handling.deps.random(16)).toString("hex")}` };
+}
+
+export function originOf({ visitor }: Visit, { proof, deliveryKey }: Delivery, surface: Origin["surface"]): Origin {
+  const { account } = visitor.person;
+  return { account, channelId: account.userId, threadTs: null, surface, deliveryKey, web: proof };
+}

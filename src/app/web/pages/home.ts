@@ -1,0 +1,46 @@
+// The first page: the box for commands, what Slack's App Home shows, `halt` and the audit search.
+
+import type { WebResponse } from "../../../core/http/route.ts";
+import { refusalMessage } from "../../../core/messages/refusal-message.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { paths } from "../sessions/site.ts";
+import { postPaths, type Visit } from "./context.ts";
+import { commandBox } from "./html/command-box.ts";
+import { postForm, submitButton, textField } from "./html/controls.ts";
+import { layout } from "./html/layout.ts";
+import { showMessage } from "./show-message.ts";
+
+export async function homePage(visit: Visit): Promise<WebResponse> {
+  const { visitor, surface } = visit;
+  const csrf = visitor.csrfToken;
+  const home = await surface.home(visitor.person.account);
+
+  const content = [
+    commandBox(csrf),
+    "<hr>",
+    await showMessage(visit, isRefusal(home) ? refusalMessage(home) : home),
+    haltForm(csrf),
+    auditForm(csrf),
+    "<hr>",
+    postForm({ path: paths.leave, csrf, content: [submitButton("Sign out")] }),
+  ];
+  return layout(visitor, { title: "Home", content });
+}
+
+function haltForm(csrf: string): string {
+  const content = [
+    "<h2>Stop all changes</h2>",
+    textField({ name: "value:reason", label: "Reason", hint: "No request starts until “unhalt”.", isRequired: true }),
+    submitButton("Halt", "danger"),
+  ];
+  return postForm({ path: postPaths.form, csrf, hidden: { verb: "halt", text: "halt" }, content });
+}
+
+function auditForm(csrf: string): string {
+  const content = [
+    "<h2>Audit log</h2>",
+    textField({ name: "text", label: "Words", hint: "For example: checkout --since 7d" }),
+    submitButton("Search"),
+  ];
+  return postForm({ path: postPaths.command, csrf, hidden: { verb: "audit" }, content });
+}

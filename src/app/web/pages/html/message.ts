@@ -1,0 +1,104 @@
+// Renders a whole message as HTML: all its parts, all its pages and all its files. Nothing is cut.
+
+import {
+  type Icon,
+  type Message,
+  message,
+  type Part,
+  runButton,
+  type Step,
+} from "../../../../core/messages/message.ts";
+import { allButtons } from "../../../../core/messages/pieces.ts";
+import { messageWithPrefix } from "../../../../core/messages/with-prefix.ts";
+import { icons } from "../../../../integrations/slack/render/icons.ts";
+import { sanitizeMessage } from "../../../../integrations/slack/sanitize.ts";
+import { escapeHtml } from "../../html.ts";
+import { buttonHtml, buttonRowHtml, folded } from "./controls.ts";
+import { textHtml } from "./text.ts";
+
+export interface Reader {
+  readonly zone: string;
+  readonly csrf: string;
+}
+
+/** The pages of a form follow one another. They keep their numbers, since its text speaks of them. */
+export function allParts({ parts, pages = [] }: Message): readonly Part[] {
+  const heading = (at: number): Part => ({ kind: "heading", text: `Page ${at + 2} of ${pages.length + 1}` });
+  return [...parts, ...pages.flatMap((page, at) => [heading(at), ...page])];
+}
+
+/** The page's box takes commands without a prefix. Secrets and invisible characters are treated as for Slack. */
+export function messageHtml(whole: Message, reader: Reader): string {
+  const onePage = message(whole.summary, allParts(whole), whole.attachments);
+  const { summary, parts, attachments } = sanitizeMessage(messageWithPrefix(onePage, ""));
+
+  const content = parts.length === 0 ? `<p>${escapeHtml(summary)}</p>` : partsHtml(parts, reader);
+  const files = attachments.map(({ name, title, text }) => folded(`${title} (${name})`, preHtml(text)));
+  return [content, ...files].join("\n");
+}
+
+function partsHtml(parts: readonly Part[], reader: Reader): string {
+  return parts.map((part) => partHtml(part, reader)).join("\n");
+}
+
+function partHtml(part: Part, reader: Reader): string {
+  const { zone, csrf } = reader;
+  switch (part.kind) {
+    case "heading":
+      return `<h2>${iconHtml(part.icon)}${escapeHtml(part.text)}</h2>`;
+    case "text":
+      return `<p>${iconHtml(part.icon)}${textHtml(part.text, zone)}</p>`;
+    case "small":
+      return `<p><small>${textHtml(part.text, zone)}</small></p>`;
+    case "fields":
+      return `<dl>${part.fields.map(({ label, value }) => `<dt>${escapeHtml(label)}</dt><dd>${textHtml(value, zone)}</dd>`).join("")}</dl>`;
+    case "code":
+      return preHtml(part.text);
+    case "quote":
+      return `<blockquote><small>${escapeHtml(part.by)}</small>\n${escapeHtml(part.text)}</blockquote>`;
+    case "table":
+      return tableHtml(part);
+    case "details":
+      return folded(part.title, partsHtml(part.parts, reader));
+    case "steps":
+      return `<p><b>${escapeHtml(part.title)}</b></p><ol>${part.steps.map((step) => stepHtml(step, zone)).join("")}</ol>`;
+    case "progress":
+      return `<p>${escapeHtml(part.label)}<progress value="${part.done}" max="${part.total}"></progress></p>`;
+    case "buttons":
+      return buttonRowHtml(allButtons(part).map((button) => buttonHtml(button, csrf)));
+    case "menu": {
+      const choices = part.choices.map(({ label, command }) => buttonHtml(runButton(label, command), csrf));
+      return folded(part.label, buttonRowHtml(choices), "open");
+    }
+    case "list": {
+      const rest = part.others ? `<p><small>And ${part.others} more. ${escapeHtml(part.toSee)}</small></p>` : "";
+      return partsHtml(part.rows.flat(), reader) + rest;
+    }
+    case "line":
+      return "<hr>";
+  }
+}
+
+const iconHtml = (icon: Icon | undefined): string => (icon === undefined ? "" : `${icons[icon]} `);
+
+/** Browsers drop a line break right after the tag, so the text keeps one of its own. */
+const preHtml = (text: string): string => `<pre>\n${escapeHtml(text)}</pre>`;
+
+function tableHtml({ columns, rows }: Extract<Part, { readonly kind: "table" }>): string {
+  const row = (tag: string, cells: readonly string[]): string =>
+    `<tr>${cells.map((cell) => `<${tag}>${escapeHtml(cell)}</${tag}>`).join("")}</tr>`;
+  return `<div class="table"><table>${row("th", columns)}${rows.map((cells) => row("td", cells)).join("")}</table></div>`;
+}
+
+const stepMarks: Readonly<Record<Step["status"], string>> = {
+  pending: icons.wait,
+  running: icons.run,
+  done: icons.ok,
+  failed: icons.stop,
+  skipped: "Skipped:",
+};
+
+function stepHtml({ label, status, detail }: Step, zone: string): string {
+  const more = detail === undefined ? "" : `\n<small>${textHtml(detail, zone)}</small>`;
+  return `<li>${stepMarks[status]} ${escapeHtml(label)}${more}</li>`;
+}

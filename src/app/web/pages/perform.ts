@@ -1,0 +1,95 @@
+// Sends a visitor's action to the surface, first with the cookie and, if dispatch asks for one, again with its proof.
+
+import { checkHandOver, noSuchGrant } from "../../../changes/grants/hand-over.ts";
+import { aheadOfReads } from "../../../core/async/votes-first.ts";
+import type { WebResponse } from "../../../core/http/route.ts";
+import { parseRequestId, type RequestId } from "../../../core/ids.ts";
+import type { CommandInput, Reply } from "../../../core/ports/surface.ts";
+import type { WebAction } from "../../../core/records/web.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { momentText } from "../../../core/time/zone.ts";
+import { escapeHtml } from "../html.ts";
+import { showRefusal, showReply } from "./answer.ts";
+import { type Delivery, originOf, type Visit } from "./context.ts";
+import { layout } from "./html/layout.ts";
+
+export async function perform(visit: Visit, sent: WebAction, delivery: Delivery): Promise<WebResponse> {
+  const grant = wantedKubeconfig(visit, sent);
+  if (grant !== null) return handOver(visit, grant, delivery);
+
+  return showReply(visit, sent, await send(visit, sent, delivery));
+}
+
+function send(visit: Visit, action: WebAction, delivery: Delivery): Promise<Reply> {
+  const { surface } = visit;
+  switch (action.kind) {
+    case "command":
+      return surface.command(commandInput(visit, action, delivery));
+    case "kubeconfig":
+      return surface.command({
+        origin: originOf(visit, delivery, "slash"),
+        text: `fetch ${action.grant}`,
+        document: null,
+      });
+    case "press": {
+      const origin = originOf(visit, delivery, "button");
+      return surface.press(origin, action.action, action.value, {
+        channelId: origin.channelId,
+        ts: "",
+        isPrivate: true,
+      });
+    }
+    case "vote": {
+      const { kind: _, ...vote } = action;
+      return aheadOfReads(() => surface.vote({ ...vote, origin: originOf(visit, delivery, "form") }));
+    }
+  }
+}
+
+export function commandInput(
+  visit: Visit,
+  { text, document, values, isFromForm }: Extract<WebAction, { readonly kind: "command" }>,
+  delivery: Delivery,
+): CommandInput {
+  const origin = originOf(visit, delivery, isFromForm ? "form" : "slash");
+  const attached = document === null ? null : { text: document, authorUserIds: [origin.account.userId] };
+  return values === null ? { origin, text, document: attached } : { origin, text, document: attached, values };
+}
+
+/** The grant whose kubeconfig the action asks for, or null. */
+function wantedKubeconfig({ handling: { deps } }: Visit, action: WebAction): RequestId | null {
+  if (action.kind === "kubeconfig") return action.grant;
+  if (action.kind === "vote") return null;
+
+  const parsed = deps.language.parse(action.kind === "command" ? action.text : action.value, deps.verbs);
+  if (isRefusal(parsed) || parsed.action.name !== "fetch") return null;
+  return parseRequestId(parsed.typed.grant ?? (action.kind === "command" ? action.values?.grant : "") ?? "");
+}
+
+/** The verb asks the policy and demands the proof. Only once it has answered is the kubeconfig taken from the store. */
+async function handOver(visit: Visit, id: RequestId, delivery: Delivery): Promise<WebResponse> {
+  const { visitor, handling } = visit;
+  const { store, clock } = handling.deps;
+  const grant = await store.grants.get(id);
+  const unavailable = grant === null ? noSuchGrant(id) : checkHandOver(grant, visitor.person, clock.now());
+
+  const action = { kind: "kubeconfig", grant: id } as const;
+  const reply = await send(visit, action, delivery);
+  const lacksProof = reply.kind === "refusal" && reply.refusal.code === "proof-required";
+  if (lacksProof && unavailable !== null) return showRefusal(visit, unavailable);
+  if (reply.kind !== "message" || delivery.proof.kind === "cookie") return showReply(visit, action, reply);
+
+  const handed = await visit.handOverKubeconfig(id, visitor.person.account.userId);
+  if (isRefusal(handed)) return showRefusal(visit, handed);
+
+  const { zone } = visitor.person;
+  const fileName = escapeHtml(handed.fileName);
+  const content = [
+    `<h1>Your kubeconfig for ${id}</h1>`,
+    `<p>Save it as ${fileName}, readable only by you (chmod 600). Then: <code>kubectl --kubeconfig ${fileName} get pods</code></p>`,
+    `<p>It is shown only now, and expires at ${escapeHtml(`${momentText(handed.expiresAt, zone)} ${zone}`)}.`,
+    `If you lose it, or somebody else sees it, send: <code>revoke ${id}</code></p>`,
+    `<pre>${escapeHtml(handed.kubeconfig)}</pre>`,
+  ];
+  return layout(visitor, { title: "Your kubeconfig", content });
+}

@@ -1,0 +1,85 @@
+// The page of one request: how it stands and, for those who may vote, all that the vote form shows.
+
+import type { WebRequest, WebResponse } from "../../../core/http/route.ts";
+import { parseRequestId } from "../../../core/ids.ts";
+import type { Button, Message, Part } from "../../../core/messages/message.ts";
+import { isOver, type Request } from "../../../core/records/request.ts";
+import { isRefusal, refuse } from "../../../core/refusal.ts";
+import { diagnoseFor } from "../../../dispatch/lookups/find-cause.ts";
+import { type OfferedVotes, offerVotes } from "../../../dispatch/vote/offer-votes.ts";
+import { showRefusal } from "./answer.ts";
+import { byCookie, originOf, requestPath, stillParam, type Visit } from "./context.ts";
+import { folded } from "./html/controls.ts";
+import { layout } from "./html/layout.ts";
+import { hasVoted, ownButtons, takesVotes } from "./request-buttons.ts";
+import { showMessage } from "./show-message.ts";
+import { showVote, showVotes } from "./vote-forms.ts";
+
+const unknownId = refuse("no-such-request", "This address names no request.", "Open requests: `/ops approvals`");
+
+export async function requestPage(visit: Visit, { id: typedId = "", query }: WebRequest): Promise<WebResponse> {
+  const { visitor, surface, handling } = visit;
+  const id = parseRequestId(typedId);
+  if (id === null) return showRefusal(visit, unknownId, { status: 404 });
+
+  const origin = originOf(visit, byCookie(visit), "form");
+  const read = await surface.command({ origin, text: `request ${id}`, document: null });
+  const whyNot = read.kind === "refusal" ? read.refusal : unknownId;
+  if (whyNot.code === "busy") return showRefusal(visit, whyNot, { status: 429 });
+
+  const request = await handling.deps.store.requests.get(id);
+  if (request === null) return showRefusal(visit, whyNot, { status: 404 });
+
+  const votes = await offerVotes(handling.deps, { request, voter: visitor.person, diagnoseAs: diagnoseFor(handling) });
+  if (read.kind === "message") {
+    const state = await showMessage(visit, withoutVoteButtons(read.message));
+    return statePage(visit, { request, votes, state, isStill: query.has(stillParam) });
+  }
+
+  // As on a card in Slack, a person may vote without the right to send `request`.
+  if (votes.body === null) return showRefusal(visit, whyNot, { status: 403 });
+  return layout(visitor, { title: id, content: [`<h1>${id}</h1>`, await showVotes(visit, votes)] });
+}
+
+interface Shown {
+  readonly request: Request;
+  readonly votes: OfferedVotes;
+  /** The HTML of the answer to `request`. */
+  readonly state: string;
+  readonly isStill: boolean;
+}
+
+/** A page with a field never refreshes itself. Each refresh counts as a command, so that of a waiting request is slow. */
+async function statePage(visit: Visit, { request, votes, state, isStill }: Shown): Promise<WebResponse> {
+  const { visitor } = visit;
+  const { id: title, requester } = request;
+  const isVoter = takesVotes(request) && requester.userId !== visitor.person.account.userId;
+  const isAsked = isVoter && request.state === "pending" && !hasVoted(visit, request);
+
+  if (isAsked && !isRefusal(votes.approve)) {
+    const content = [`<h1>${title}</h1>`, await showVotes(visit, votes), folded("How it stands", state)];
+    return layout(visitor, { title, content });
+  }
+
+  const content = [state, await ownButtons(visit, request)];
+  if (isStill || isOver(request)) {
+    if (isVoter) content.push("<hr>", await showVotes(visit, votes));
+    return layout(visitor, { title, content });
+  }
+
+  if (isAsked) content.push(await showVote(visit, votes.approve));
+  const stop = votes.body === null ? "Stop refreshing" : "Stop refreshing, and show the form for votes";
+  content.push(
+    `<p><small>This page refreshes itself.</small> <a href="${requestPath(title)}?${stillParam}">${stop}</a></p>`,
+  );
+  return layout(visitor, { title, content, refreshSeconds: request.state === "pending" ? 10 : 3 });
+}
+
+/** They would only lead to this page. */
+function withoutVoteButtons(shown: Message): Message {
+  const keeps = ({ action }: Button): boolean => action !== "open-approve" && action !== "open-deny";
+  const parts = shown.parts.map(
+    (part): Part => (part.kind === "buttons" ? { ...part, buttons: part.buttons.filter(keeps) } : part),
+  );
+  return { ...shown, parts };
+}

@@ -1,0 +1,120 @@
+// Shows the form that a verb asks for, and reads its submission as the command that it stands for.
+
+import { message } from "../../../core/messages/message.ts";
+import type { FieldOption, Form, FormField } from "../../../core/ports/surface.ts";
+import type { WebAction } from "../../../core/records/web.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { sentence } from "../../../core/verbs/command-text.ts";
+import { argumentOfField, commandOfForm } from "../../../core/verbs/form-command.ts";
+import { escapeHtml, hiddenFields } from "../html.ts";
+import { byCookie, originOf, postPaths, type Visit } from "./context.ts";
+import { buttonRowHtml, labelled, postForm, submitButton, textField } from "./html/controls.ts";
+import { safeHtml } from "./html/text.ts";
+import { showMessage } from "./show-message.ts";
+
+/** A field's name in the HTML form begins with what becomes of it. */
+const prefixes = { value: "value:", document: "document:", listedFor: "listed-for:" } as const;
+
+/** `document` is the one that was just sent, for a form that asks more about it. */
+export async function showForm(visit: Visit, form: Form, document: string | null): Promise<readonly string[]> {
+  const { verb, text, token, byParams } = form;
+  const hidden: Record<string, string> = { verb, text };
+  if (token !== undefined) hidden.token = token;
+  if (byParams) hidden.byParams = "true";
+
+  // Slack would load the form again as soon as such a field changes. Without a script, that takes a button.
+  const buttons = [submitButton(form.submit ?? "Send", "primary")];
+  if (form.fields.some(({ reloads }) => reloads))
+    buttons.push('<button name="reload" value="true" formnovalidate>Update the form</button>');
+  const sources = form.fields.filter(({ name }) => form.fields.some(({ dependsOn }) => dependsOn === name));
+  for (const { name, initial } of sources) hidden[prefixes.listedFor + name] = initial;
+
+  const body = form.body ?? message(form.intro, [{ kind: "text", text: sentence(form.intro) }]);
+  const fields = await Promise.all(form.fields.map((field) => fieldHtml(visit, field, { verb, document })));
+  const content = [...fields, buttonRowHtml(buttons)];
+  return [
+    `<h1>${safeHtml(form.title)}</h1>`,
+    await showMessage(visit, body),
+    postForm({ path: postPaths.form, csrf: visit.visitor.csrfToken, hidden, content }),
+  ];
+}
+
+async function fieldHtml(
+  visit: Visit,
+  field: FormField,
+  { verb, document }: { readonly verb: string; readonly document: string | null },
+): Promise<string> {
+  const { label, hint, initial } = field;
+  const input = { name: prefixes.value + field.name, label, hint, initial, isRequired: !field.optional };
+
+  switch (field.kind) {
+    case "manifest":
+      // Its hint speaks of Slack's field for a file.
+      return textField({ name: prefixes.document + field.name, label, initial, isRequired: true, rows: 12 });
+    case "same-manifest":
+      return hiddenFields({ [prefixes.document + field.name]: document ?? initial });
+    case "text":
+      return textField({ ...input, rows: field.isMultiline || initial.includes("\n") ? 6 : undefined });
+    case "person":
+      return textField({ ...input, hint: `${hint} Write the Slack member id, such as @U012AB3CD.`.trim() });
+    case "choice": {
+      const options = field.options ?? field.choices.map((value) => ({ value, label: value }));
+      const select = `<select name="${escapeHtml(input.name)}"${field.optional ? "" : " required"}>`;
+      return labelled(input, `${select}<option></option>${optionsHtml(options, initial)}</select>`);
+    }
+    case "search": {
+      const origin = originOf(visit, byCookie(visit), "form");
+      const found = (await visit.surface.forms?.suggest(origin, { verb, field: field.name, query: "" })) ?? [];
+      return `${textField(input, input.name)}<datalist id="${escapeHtml(input.name)}">${optionsHtml(found, null)}</datalist>`;
+    }
+  }
+}
+
+function optionsHtml(options: readonly FieldOption[], chosen: string | null): string {
+  const html = options.map(({ value, label, detail }) => {
+    const text = safeHtml(detail ? `${label}: ${detail}` : label);
+    return `<option value="${escapeHtml(value)}"${value === chosen ? " selected" : ""}>${text}</option>`;
+  });
+  return html.join("");
+}
+
+type Fields = ReadonlyMap<string, string>;
+type Command = Extract<WebAction, { readonly kind: "command" }>;
+
+function fieldsWith(prefix: string, fields: Fields): readonly (readonly [string, string])[] {
+  return [...fields]
+    .filter(([name]) => name.startsWith(prefix))
+    .map(([name, text]) => [name.slice(prefix.length), text]);
+}
+
+export function readForm(fields: Fields): Command | Refusal {
+  const text = fields.get("text") ?? "";
+  const token = fields.get("token");
+  const values = fieldsWith(prefixes.value, fields);
+  const bound = token === undefined ? {} : { token };
+  if (fields.has("byParams"))
+    return {
+      kind: "command",
+      text,
+      document: null,
+      values: { ...Object.fromEntries(values), ...bound },
+      isFromForm: true,
+    };
+
+  const words: string[] = [];
+  for (const [name, value] of values.filter(([, value]) => value.trim() !== "")) {
+    const argument = argumentOfField(name, value);
+    if (argument.kind === "error") return refuse("bad-argument", argument.message, "Go back, and correct it.");
+    words.push(argument.text);
+  }
+
+  const document = fieldsWith(prefixes.document, fields).find(([, value]) => value.trim() !== "")?.[1] ?? null;
+  const command = commandOfForm({ verb: fields.get("verb") ?? "", text, ...bound }, words);
+  return { kind: "command", text: command, document, values: null, isFromForm: true };
+}
+
+/** A choice, such as a revision, must not be sent with another target than the one for which it was listed. */
+export function mustReload(fields: Fields): boolean {
+  const listed = fieldsWith(prefixes.listedFor, fields);
+  return fields.has("reload") || listed.some(([name, value]) => fields.get(prefixes.value + name) !== value);
+}
